@@ -396,6 +396,7 @@ fn direct_clients(directory: &Path) {
     block_on(async {
         let Some((cluster, _exits)) = manual(directory, &[]).await else { return };
         elect(&cluster, N1).await;
+        until(&cluster, N2, "follows n1", |view| view.leader == Some(N1)).await;
         let refused = call(&cluster, N2, &write("x", 1), ReadMode::ByRules).await;
         assert!(matches!(&refused, Outcome::Failed(why) if why.contains("names n1")), "{refused:?}");
         assert_eq!(call(&cluster, N1, &write("x", 1), ReadMode::ByRules).await, Outcome::Ok(Reply::Done));

@@ -163,13 +163,15 @@ mod tests {
 
     use super::*;
 
+    const COMMAND: &[u8] = b"*2\r\n$3\r\nGET\r\n$3\r\nkey\r\n";
+
     /// What the client makes of a reply of these bytes.
     async fn replied(bytes: &'static str) -> Result<Answer, String> {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let node = listener.local_addr().unwrap();
         let server = tokio::spawn(async move {
             let (mut stream, _) = listener.accept().await.unwrap();
-            let mut command = [0; 24];
+            let mut command = [0; COMMAND.len()];
             stream.read_exact(&mut command).await.unwrap();
             stream.write_all(bytes.as_bytes()).await.unwrap();
             command
@@ -177,8 +179,10 @@ mod tests {
         let stream = connect(node, None, Instant::now() + Duration::from_secs(5)).await.unwrap();
         let mut connection = Connection::new(stream, node);
         assert!(connection.is_open_to(node));
-        let answer = connection.ask(&["GET".to_owned(), "key".to_owned()]).await;
-        assert_eq!(&server.await.unwrap()[..22], b"*2\r\n$3\r\nGET\r\n$3\r\nkey\r\n");
+        let words = ["GET".to_owned(), "key".to_owned()];
+        let answer = tokio::time::timeout(Duration::from_secs(30), connection.ask(&words)).await;
+        let answer = answer.expect("the server answers once it has the whole command");
+        assert_eq!(server.await.unwrap(), COMMAND);
         answer
     }
 
