@@ -17,7 +17,8 @@ use checker::history::jsonl::Writer;
 use checker::history::{Event, EventBody, Key, Op, Outcome, ProcessId, Reply, Value};
 use raftcheck::events::{Calls, Phase};
 use raftcheck::plan::Plan;
-use raftcheck::rundir::{EndRecord, FORMAT, PhaseRecord, RunDir, RunRecord, Started};
+use raftcheck::records::{EndRecord, PhaseRecord, RunRecord, Started};
+use raftcheck::rundir::{FORMAT, RunDir};
 use raftcheck::suite;
 use raftkv::raft::io::NodeId;
 use raftkv::raft::rules::Rules;
@@ -193,7 +194,7 @@ impl Cluster {
         for node in NODES {
             let directory = dir.file("nodes").join(node.to_string());
             std::fs::create_dir_all(&directory)?;
-            traces.push(BufWriter::new(File::create(raftcheck::inside::trace_file(&directory))?));
+            traces.push(BufWriter::new(File::create(raftcheck::records::trace_file(&directory))?));
         }
         let mut cluster = Self { traces, leader: 0, term: 0, last: 0 };
         for node in 0..NODES.len() {

@@ -15,9 +15,6 @@ use raftkv::versions::{RELEASE, is_later};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize, Serializer};
 
-use crate::director::End;
-use crate::director::script::Missed;
-use crate::events::Calls;
 use crate::files;
 
 /// What the recording process itself has to say. Locked as long as that process lives.
@@ -30,89 +27,6 @@ pub const FORMAT: u32 = 1;
 #[derive(Clone, Debug)]
 pub struct RunDir {
     path: PathBuf,
-}
-
-/// What the harness knows of a run beside the history: `run.json`.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct RunRecord {
-    /// The layout version.
-    pub format: u32,
-    /// How the run ended.
-    pub end: EndRecord,
-    /// Completed calls.
-    pub calls: Calls,
-    /// When each phase began, in nanoseconds since the start of the run, and how many events the history held then.
-    pub phases: Vec<PhaseRecord>,
-    /// The most memory that the recording process held, in bytes.
-    pub peak_memory_bytes: u64,
-    /// Nodes that ended although no fault ended them.
-    pub unexpected_exits: Vec<ExitRecord>,
-    /// Nodes that ended of what a fault did to their disk, memory or descriptors.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub excused_exits: Vec<ExitRecord>,
-    /// From healing to the first acknowledged write, in nanoseconds; `None` if there was none.
-    pub recovered_after: Option<u64>,
-    /// Why the choreography did not come about, if it did not.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub missed: Option<Missed>,
-}
-
-/// What is known at the start of a run: `started.json`.
-#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
-pub struct Started {
-    /// `CLOCK_MONOTONIC_RAW` of the host at time 0 of the run, in nanoseconds: maps trace times to run times.
-    pub clock_origin: u64,
-    /// The same moment in nanoseconds since 1970.
-    pub unix_ns: u64,
-}
-
-/// How a run ended, as recorded.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum EndRecord {
-    /// Every phase was carried out.
-    Complete,
-    /// The user cut it short.
-    Interrupted,
-    /// The harness failed.
-    Failed,
-    /// The choreography did not come about.
-    Missed,
-}
-
-/// The start of a phase.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct PhaseRecord {
-    /// Which.
-    pub phase: crate::events::Phase,
-    /// When, in nanoseconds since the start of the run.
-    pub at: u64,
-    /// The number of history events before it.
-    pub events: usize,
-}
-
-/// A node that ended by itself.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct ExitRecord {
-    /// Which node.
-    pub node: String,
-    /// When, in nanoseconds since the start of the run.
-    pub at: u64,
-    /// How.
-    pub status: String,
-    /// The last lines that it printed.
-    pub last: String,
-}
-
-impl From<End> for EndRecord {
-    fn from(end: End) -> Self {
-        match end {
-            End::Complete => EndRecord::Complete,
-            End::Interrupted => EndRecord::Interrupted,
-            End::NeverWarm => EndRecord::Failed,
-            End::Missed => EndRecord::Missed,
-        }
-    }
 }
 
 impl RunDir {
@@ -292,6 +206,7 @@ mod tests {
     use std::process::{Command, Stdio};
 
     use super::*;
+    use crate::records::RunRecord;
 
     /// A run directory with these files.
     fn recorded(files: &[(&str, &str)]) -> tempfile::TempDir {

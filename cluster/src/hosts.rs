@@ -12,9 +12,9 @@ use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 
 use nix::sched::{CloneFlags, setns, unshare};
 
-use crate::levers::Endpoint;
+use crate::links::Endpoint;
 use crate::netlink::route::{Mac, Route, VethEnd, index_of};
-use crate::switch::Port;
+use crate::switch::port::Port;
 use crate::system::NodeId;
 
 pub use stores::ids::CONTROL;

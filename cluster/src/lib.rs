@@ -11,11 +11,13 @@ pub mod disk;
 pub mod hosts;
 pub mod levers;
 pub mod limits;
+mod links;
 mod logs;
 mod looks;
 mod netlink;
 pub mod network;
 pub mod process;
+mod process_state;
 mod procfs;
 pub mod programs;
 pub mod sandbox;
@@ -23,7 +25,7 @@ mod seccomp;
 pub mod start;
 pub mod switch;
 
-pub use stores::{client, edit, messages, order, system, view};
+pub use stores::{client, edit, ids, messages, order, system, view};
 
 /// The stores that raftcheck can run.
 pub mod systems {

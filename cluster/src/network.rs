@@ -11,9 +11,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::bridge::{Bridge, ONLY_CUTS};
 use crate::hosts::Hosts;
-use crate::levers::{LeverError, Link, LinkRule, LinkStats};
+use crate::links::{Link, LinkRule, LinkStats};
 use crate::switch::{Switch, SwitchTroubles};
 use crate::system::NodeId;
+use stores::error::LeverError;
 
 /// The kinds of networks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -22,11 +22,10 @@ use tokio::io::unix::AsyncFd;
 use tokio::sync::watch;
 
 use crate::clock::{Door, NodeClock, StoppedThreads, Tracer};
-use crate::cluster::Answered;
 use crate::disk::watched::{self, Entrance, Watched};
 use crate::hosts::Netns;
-use crate::levers::{NodeSignal, ProcessState};
-use crate::limits::Limits;
+use crate::limits::values::Limits;
+use crate::process_state::{Answered, NodeSignal, ProcessState};
 use crate::procfs;
 use crate::system::NodeCommand;
 

@@ -1,4 +1,4 @@
-//! What the faults of running disks have in common: which nodes, and putting their disks in trouble.
+//! What the faults of running disks have in common: the choice of nodes and of the trouble.
 //!
 //! A disk in trouble may end its node, so these count as process faults: no other one touches the node meanwhile, and the
 //! limit of how many nodes may be out holds for those that can write nothing any more.
@@ -6,13 +6,10 @@
 use checker::params::Params;
 use cluster::cluster::FailingDisk;
 use cluster::disk::DiskTrouble;
-use cluster::levers::Levers;
-use cluster::system::BoxFuture;
 use rand::Rng;
 use rand::seq::IndexedRandom;
 
-use crate::fault::{Choice, Fault, Injection, Needs};
-use crate::moves::trouble_disks;
+use crate::fault::{Choice, Fault, Needs};
 use crate::picture::Picture;
 use crate::select::{Limit, Selector, choose_within};
 use crate::target::{DiskTroubled, Target};
@@ -64,15 +61,6 @@ impl Fault for Troubling {
         let trouble = self.troubles.choose(rng).copied().unwrap_or_default();
         choose_within((self.selector, self.limit), picture, rng, |nodes| {
             Target::DiskTroubled(DiskTroubled { nodes, trouble })
-        })
-    }
-
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(async move {
-            match target {
-                Target::DiskTroubled(troubled) => trouble_disks(troubled, levers),
-                _ => Injection::Skipped("the target is not a disk in trouble".to_owned()),
-            }
         })
     }
 }

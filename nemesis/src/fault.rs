@@ -3,8 +3,6 @@
 //! Undoing is deliberately not part of [`Fault`]: it must work from a line of the ledger when the fault object, the suite
 //! and perhaps the harness that made it are gone, so it is a free function of the [`Target`] ([`crate::target::undo`]).
 
-use std::time::Instant;
-
 use checker::params::{Params, Setting};
 use cluster::cluster::{FailingDisk, Part};
 use cluster::levers::Levers;
@@ -13,6 +11,7 @@ use cluster::system::{BoxFuture, Capabilities};
 use rand::Rng;
 use serde::{Deserialize, Serialize};
 
+pub use crate::outcome::{Injection, Installed};
 use crate::picture::Picture;
 use crate::target::Target;
 
@@ -77,8 +76,13 @@ pub trait Fault: Send + Sync {
     /// Chooses what to do it to. Pure: the same picture and the same random numbers give the same choice.
     fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice;
 
-    /// Does it. The ledger holds the target before this is called.
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection>;
+    /// Installs the fault. The ledger holds the target before this is called.
+    ///
+    /// Override this only if the target does not say enough: `stop` takes nodes down with another signal than `kill`. The nemesis
+    /// does not call this for [`Target::Links`]. It sets those rules itself, together with the rules of other active faults.
+    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
+        target.family().install(levers)
+    }
 }
 
 /// What a fault chose.
@@ -88,27 +92,6 @@ pub enum Choice {
     Target(Target),
     /// Nothing, for this reason.
     Skipped(String),
-}
-
-/// How an injection ended.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Injection {
-    /// The fault is in place.
-    Installed(Installed),
-    /// Nothing at all was changed, for this reason.
-    Skipped(String),
-    /// It may be in place, or in part: what is known of it. It is undone like an installed one.
-    Indeterminate(String),
-}
-
-/// The evidence of an installed fault.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Installed {
-    /// What shows that it is in place.
-    pub proof: String,
-    /// The instant from which on it had its effect, where the lever tells. Where it does not, the fault was in place at
-    /// the latest when the injection returned.
-    pub effective: Option<Instant>,
 }
 
 impl Needs {
@@ -190,12 +173,5 @@ impl FaultKind {
             .take_while(|line| *line != "```")
             .map(|line| line.to_owned() + "\n")
             .collect()
-    }
-}
-
-impl Injection {
-    /// An installed fault whose lever tells no instant.
-    pub(crate) fn installed(proof: impl Into<String>) -> Self {
-        Injection::Installed(Installed { proof: proof.into(), effective: None })
     }
 }

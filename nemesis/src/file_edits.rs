@@ -1,12 +1,11 @@
-//! What the faults that edit the files of the bundled node have in common: which nodes, killing them, and the edit.
+//! What the faults that edit the files of the bundled node have in common: the choice of nodes.
 
 use checker::params::Params;
 use cluster::levers::Levers;
-use cluster::system::{BoxFuture, FileEdit};
+use cluster::system::FileEdit;
 use rand::Rng;
 
-use crate::fault::{Choice, Fault, Injection, Needs};
-use crate::moves::kill_and_edit;
+use crate::fault::{Choice, Fault, Needs};
 use crate::picture::Picture;
 use crate::select::{Limit, Selector, take_out};
 use crate::target::{Edited, Target};
@@ -37,17 +36,5 @@ impl Fault for Editing {
             Ok(nodes) => Choice::Target(Target::Edited(Edited { nodes, edit: self.edit.clone() })),
             Err(why) => Choice::Skipped(why),
         }
-    }
-
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(kill_and_edit_files(target, levers))
-    }
-}
-
-/// Kills the nodes of such a target and makes its edit.
-pub(crate) async fn kill_and_edit_files(target: &Target, levers: &dyn Levers) -> Injection {
-    match target {
-        Target::Edited(edited) => kill_and_edit(&edited.nodes, &edited.edit, levers).await,
-        other => Injection::Skipped(format!("{} has no files to be edited", other.describe())),
     }
 }

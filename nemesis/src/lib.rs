@@ -10,30 +10,26 @@
 //!
 //! Adding a fault: one file in `faults/` and one line in [`faults::registry`].
 
-pub mod armed;
 pub mod baseline;
 pub mod claims;
-pub mod damage;
 pub mod fault;
 pub mod faults;
-pub mod gated;
 pub mod ledger;
-pub mod limited;
-pub mod members;
 pub mod nemesis;
 pub mod picture;
-pub mod restarts;
 pub mod schedule;
 pub mod select;
 pub mod settings;
 pub mod shape;
 pub mod stream;
 pub mod target;
-pub mod twins;
 
-mod clocks;
 mod disk_faults;
 mod file_edits;
+mod limit_faults;
 mod lines;
 mod moves;
 mod outage;
+mod outcome;
+
+pub use target::{armed, damage, gated, limited, members, restarts, twins};

@@ -1,12 +1,10 @@
-//! The links of nodes in both directions, and putting a rule on them.
+//! The links of nodes in both directions.
 
 use checker::params::{Kind, Params, Setting};
-use cluster::levers::{Endpoint, Levers, Link, LinkRule};
+use cluster::levers::{Endpoint, Link};
 use cluster::system::NodeId;
 
-use crate::fault::{Injection, Installed};
 use crate::settings;
-use crate::target::{Cut, Target};
 
 /// With whom a node's links are meant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,27 +51,4 @@ pub(crate) fn lines(chosen: &[NodeId], all: &[NodeId], among: Among) -> Vec<Link
     let links = pairs.filter(|(node, other)| node != other);
     let both = links.flat_map(|(from, to)| [Link { from, to }, Link { from: to, to: from }]);
     both.collect::<std::collections::BTreeSet<Link>>().into_iter().collect()
-}
-
-/// Puts the rules of a target on its links.
-pub(crate) async fn shape_lines(target: &Target, levers: &dyn Levers) -> Injection {
-    match target {
-        Target::Links(cut) => shape(cut, levers),
-        other => Injection::Skipped(format!("{} has no links", other.describe())),
-    }
-}
-
-fn shape(cut: &Cut, levers: &dyn Levers) -> Injection {
-    let effective = match levers.set_links(&cut.rules) {
-        Ok(effective) => effective,
-        Err(error) if error.did_nothing() => {
-            return Injection::Skipped(error.to_string());
-        }
-        Err(error) => return Injection::Indeterminate(error.to_string()),
-    };
-    let bad = cut.rules.iter().filter(|(link, _)| levers.link(*link).0 != LinkRule::Pass).count();
-    if bad < cut.rules.len() {
-        return Injection::Indeterminate(format!("only {bad} of {} links are bad", cut.rules.len()));
-    }
-    Injection::Installed(Installed { proof: format!("{bad} links are bad"), effective: Some(effective) })
 }

@@ -6,11 +6,11 @@
 use std::future::poll_fn;
 use std::task::Poll;
 
+use cluster::ids::list;
 use cluster::levers::{LeverError, Levers, NodeSignal, ProcessState};
-use cluster::system::{BoxFuture, FileEdit, NodeId};
+use cluster::system::{BoxFuture, NodeId};
 
-use crate::fault::{Injection, Installed};
-use crate::target::{DiskEdited, DiskTroubled, Target};
+use crate::outcome::{Effect, Injection, NotUndone, Undone};
 
 /// Runs all of these at the same time and returns their results in their order.
 pub(crate) async fn together<T: Send>(futures: Vec<BoxFuture<'_, T>>) -> Vec<T> {
@@ -65,88 +65,61 @@ pub(crate) async fn kill(nodes: &[NodeId], levers: &dyn Levers) -> Result<(), In
     all_in(nodes, ProcessState::Down, levers)
 }
 
-/// Kills these nodes and edits their files. Returns the proofs of the edits.
-pub(crate) async fn kill_and_edit(nodes: &[NodeId], edit: &FileEdit, levers: &dyn Levers) -> Injection {
-    if let Err(injection) = kill(nodes, levers).await {
-        return injection;
-    }
-    let results = together(nodes.iter().map(|node| levers.edit(*node, edit.clone())).collect()).await;
-    outcome_of_edits(nodes, results, "its files could not be edited")
-}
-
-/// Kills these nodes and edits their disks. Returns the proofs of the edits.
-pub(crate) async fn kill_and_edit_disks(edited: &DiskEdited, levers: &dyn Levers) -> Injection {
-    let nodes = &edited.nodes;
-    if let Err(injection) = kill(nodes, levers).await {
-        return injection;
-    }
-    let edit = |node: &NodeId| {
-        // Each disk of its own, or all would lose the same pages.
-        levers.edit_disk(*node, edited.edit.clone(), edited.seed.wrapping_add(node.0.into()))
+/// The effect of a fault that should leave these nodes in this state.
+pub(crate) fn still_in(nodes: &[NodeId], state: ProcessState, levers: &dyn Levers) -> Effect {
+    let (still, not): (Vec<NodeId>, Vec<NodeId>) =
+        nodes.iter().partition(|node| levers.process(**node) == state);
+    let word = match state {
+        ProcessState::Down => "down",
+        ProcessState::Paused => "paused",
+        ProcessState::Running => "running",
     };
-    let results = together(nodes.iter().map(edit).collect()).await;
-    outcome_of_edits(nodes, results, "its disk is as it was")
+    match (still.is_empty(), not.is_empty()) {
+        (_, true) => Effect::Seen(format!("{} still {word} at the end", list(&still))),
+        (false, false) => {
+            Effect::Seen(format!("{} still {word} at the end, {} no longer", list(&still), list(&not)))
+        }
+        (true, false) => Effect::None(format!("{} not {word} at the end", list(&not))),
+    }
 }
 
-/// What came of the edits of these nodes, which were killed for them. One that failed says what that means.
-fn outcome_of_edits(nodes: &[NodeId], results: Vec<Result<String, LeverError>>, means: &str) -> Injection {
-    let (mut proofs, mut failed) = (Vec::new(), Vec::new());
-    for (node, result) in nodes.iter().zip(results) {
-        match result {
-            Ok(proof) => proofs.push(format!("{node}: {proof}")),
-            Err(error) => failed.push(format!("{node} was killed, but {means}: {error}")),
+/// What to do with a node that is found down.
+#[derive(Clone, Copy)]
+pub(crate) enum AfterExit {
+    Start,
+    Leave,
+}
+
+/// Resumes the nodes that are paused, and treats those that are down as `after_exit` says.
+pub(crate) async fn bring_back(
+    nodes: &[NodeId],
+    after_exit: AfterExit,
+    levers: &dyn Levers,
+) -> Result<Undone, NotUndone> {
+    let steps = nodes.iter().map(|node| bring_one_back(*node, after_exit, levers)).collect();
+    let (mut done, mut failed) = (Vec::new(), Vec::new());
+    for (node, step) in nodes.iter().zip(together(steps).await) {
+        match step {
+            Ok(word) => done.push(format!("{node} {word}")),
+            Err(error) => failed.push(format!("{node}: {error}")),
         }
     }
-    if failed.is_empty() {
-        return Injection::installed(proofs.join("; "));
-    }
-    failed.extend(proofs);
-    Injection::Indeterminate(failed.join("; "))
+    if failed.is_empty() { Ok(Undone::new(done.join(", "))) } else { Err(failed.join("; ").into()) }
 }
 
-/// Puts the disks of these nodes in trouble.
-pub(crate) fn trouble_disks(troubled: &DiskTroubled, levers: &dyn Levers) -> Injection {
-    let mut effective = None;
-    for (done, node) in troubled.nodes.iter().enumerate() {
-        match levers.set_disk(*node, troubled.trouble) {
-            Ok(instant) => effective = Some(instant),
-            Err(error) if error.did_nothing() && done == 0 => {
-                return Injection::Skipped(error.to_string());
+fn bring_one_back(
+    node: NodeId,
+    after_exit: AfterExit,
+    levers: &dyn Levers,
+) -> BoxFuture<'_, Result<&'static str, LeverError>> {
+    Box::pin(async move {
+        match (levers.process(node), after_exit) {
+            (ProcessState::Running, _) => Ok("was running"),
+            (ProcessState::Paused, _) => levers.signal(node, NodeSignal::Resume).await.map(|()| "resumed"),
+            (ProcessState::Down, AfterExit::Start) => levers.start(node).await.map(|()| "started"),
+            (ProcessState::Down, AfterExit::Leave) => {
+                Ok("is gone; it was paused, not ended, so it is not started")
             }
-            Err(error) => return Injection::Indeterminate(format!("{node}: {error}")),
         }
-    }
-    let proof = format!("the disks of {} obey", list(&troubled.nodes));
-    Injection::Installed(Installed { proof, effective })
-}
-
-/// Tells the nodes of an order to carry it out. It has begun where a node said so; nothing was done where all refused.
-pub(crate) async fn order(target: &Target, levers: &dyn Levers) -> Injection {
-    let Target::Ordered(ordered) = target else {
-        return Injection::Skipped(format!("{} is no order", target.describe()));
-    };
-    let asked = ordered.nodes.iter().map(|node| levers.order(*node, ordered.order.clone())).collect();
-    let results = together(asked).await;
-    let untouched = |result: &Result<String, LeverError>| result.as_ref().is_err_and(LeverError::did_nothing);
-    let (nothing, all) = (results.iter().all(untouched), results.iter().all(Result::is_ok));
-    let answers: Vec<String> = ordered
-        .nodes
-        .iter()
-        .zip(results)
-        .map(|(node, result)| match result {
-            Ok(answer) => format!("{node}: {answer}"),
-            Err(error) => format!("{node}: {error}"),
-        })
-        .collect();
-    let answers = answers.join("; ");
-    match (all, nothing) {
-        (true, _) => Injection::installed(answers),
-        (false, true) => Injection::Skipped(answers),
-        (false, false) => Injection::Indeterminate(answers),
-    }
-}
-
-/// "n1 n2 n5".
-pub(crate) fn list(nodes: &[NodeId]) -> String {
-    nodes.iter().map(NodeId::to_string).collect::<Vec<_>>().join(" ")
+    })
 }

@@ -10,20 +10,14 @@ use std::io::Write;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use cluster::clock::{ClockFamily, ClockSetting, ClockState};
-use cluster::disk::{DiskEdit, DiskState, DiskTrouble};
-use cluster::edit::{DataEdit, FileEdit};
-use cluster::levers::{LeverError, Levers, Link, LinkRule, LinkStats, NodeSignal, ProcessState};
-use cluster::limits::{LimitState, Limits};
-use cluster::order::Order;
-use cluster::start::{StartAs, StartOutcome};
-use cluster::system::{BoxFuture, NodeId, View};
+use cluster::levers::{LeverError, Levers, Link, LinkRule, ProcessState};
+use cluster::system::NodeId;
 
 use crate::baseline::{Difference, verify_baseline};
 use crate::claims::{Claims, FaultId, stronger};
 use crate::fault::{Fault, Injection};
 use crate::ledger::{Entry, Ledger};
-use crate::target::{Before, Effect, NotUndone, Target, Undone, before, effect, undo};
+use crate::target::{Before, Effect, Links, NotUndone, Target, Undone, before, effect, undo};
 
 /// How often healing tries what fails, and how long it waits before the second and later tries.
 const HEAL_PAUSES: [Duration; 3] = [Duration::ZERO, Duration::from_millis(100), Duration::from_millis(500)];
@@ -185,7 +179,10 @@ impl Nemesis {
         if self.book().slots.get(&id).is_none_or(|slot| slot.stage == Stage::Ending) {
             return Ok(Injection::Skipped("it was undone before it began".to_owned()));
         }
-        let injection = fault.inject(&target, &Shared { nemesis: self, id }).await;
+        let injection = match &target {
+            Target::Links(cut) => cut.apply(&SharedLinks { nemesis: self, id }),
+            _ => fault.inject(&target, self.levers.as_ref()).await,
+        };
         match injection {
             Injection::Installed(_) => {
                 if let Some(slot) = self.book().slots.get_mut(&id) {
@@ -208,7 +205,11 @@ impl Nemesis {
         let _busy = busy.lock().await;
         let (before, certainty) = self.book().ending(id).ok_or(NemesisError::NotActive(id))?;
         let effect = effect(&target, &before, self.levers.as_ref());
-        match undo(&target, &Shared { nemesis: self, id }).await {
+        let undone = match &target {
+            Target::Links(cut) => cut.release(&SharedLinks { nemesis: self, id }),
+            _ => undo(&target, self.levers.as_ref()).await,
+        };
+        match undone {
             Err(NotUndone::Lever(why)) => Err(NemesisError::Stuck(id, why)),
             Err(NotUndone::Cluster(why)) => Err(NemesisError::Outstanding(id, why)),
             Ok(undone) => {
@@ -340,11 +341,11 @@ impl Book {
 
     /// A fault was undone.
     fn undone(&mut self, id: FaultId, target: Target, certainty: Certainty) {
-        let touched = target.touched();
+        let touched = target.family().touched();
         if !touched.is_empty() {
             self.healed = touched;
         }
-        if certainty == Certainty::Unconfirmed || target.may_end_late() {
+        if certainty == Certainty::Unconfirmed || target.family().may_end_late() {
             self.late.push(target);
         }
         self.end(id);
@@ -373,18 +374,14 @@ impl Book {
     }
 }
 
-/// The levers as one fault sees them: what it asks of a link is combined with what the others ask for.
-struct Shared<'a> {
+/// Combines the rules of one fault with those of the other active faults.
+struct SharedLinks<'a> {
     nemesis: &'a Nemesis,
     id: FaultId,
 }
 
-impl Levers for Shared<'_> {
-    fn nodes(&self) -> Vec<NodeId> {
-        self.nemesis.levers.nodes()
-    }
-
-    fn set_links(&self, rules: &[(Link, LinkRule)]) -> Result<Instant, LeverError> {
+impl Links for SharedLinks<'_> {
+    fn set(&self, rules: &[(Link, LinkRule)]) -> Result<Instant, LeverError> {
         // The lock is held while the switch is told, or two overlapping faults could each set what was right before
         // the other moved.
         let book = self.nemesis.book();
@@ -394,102 +391,7 @@ impl Levers for Shared<'_> {
         self.nemesis.levers.set_links(&rules)
     }
 
-    fn link(&self, link: Link) -> (LinkRule, LinkStats) {
-        self.nemesis.levers.link(link)
-    }
-
-    fn process(&self, node: NodeId) -> ProcessState {
-        self.nemesis.levers.process(node)
-    }
-
-    fn signal(&self, node: NodeId, signal: NodeSignal) -> BoxFuture<'_, Result<(), LeverError>> {
-        self.nemesis.levers.signal(node, signal)
-    }
-
-    fn wait_down(&self, node: NodeId, timeout: Duration) -> BoxFuture<'_, bool> {
-        self.nemesis.levers.wait_down(node, timeout)
-    }
-
-    fn start(&self, node: NodeId) -> BoxFuture<'_, Result<(), LeverError>> {
-        self.nemesis.levers.start(node)
-    }
-
-    fn own_rules(&self, node: NodeId) -> Vec<(String, String)> {
-        self.nemesis.levers.own_rules(node)
-    }
-
-    fn program(&self, node: NodeId) -> String {
-        self.nemesis.levers.program(node)
-    }
-
-    fn programs(&self) -> Vec<String> {
-        self.nemesis.levers.programs()
-    }
-
-    fn look(&self, node: NodeId, timeout: Duration) -> BoxFuture<'_, Option<View>> {
-        self.nemesis.levers.look(node, timeout)
-    }
-
-    fn spares(&self) -> Vec<NodeId> {
-        self.nemesis.levers.spares()
-    }
-
-    fn start_as(
-        &self,
-        node: NodeId,
-        how: StartAs,
-        patience: Duration,
-    ) -> BoxFuture<'_, Result<StartOutcome, LeverError>> {
-        self.nemesis.levers.start_as(node, how, patience)
-    }
-
-    fn edit_data(&self, node: NodeId, edit: DataEdit) -> BoxFuture<'_, Result<String, LeverError>> {
-        self.nemesis.levers.edit_data(node, edit)
-    }
-
-    fn edit(&self, node: NodeId, edit: FileEdit) -> BoxFuture<'_, Result<String, LeverError>> {
-        self.nemesis.levers.edit(node, edit)
-    }
-
-    fn set_disk(&self, node: NodeId, trouble: DiskTrouble) -> Result<Instant, LeverError> {
-        self.nemesis.levers.set_disk(node, trouble)
-    }
-
-    fn disk(&self, node: NodeId) -> Option<DiskState> {
-        self.nemesis.levers.disk(node)
-    }
-
-    fn edit_disk(
-        &self,
-        node: NodeId,
-        edit: DiskEdit,
-        seed: u64,
-    ) -> BoxFuture<'_, Result<String, LeverError>> {
-        self.nemesis.levers.edit_disk(node, edit, seed)
-    }
-
-    fn order(&self, node: NodeId, order: Order) -> BoxFuture<'_, Result<String, LeverError>> {
-        self.nemesis.levers.order(node, order)
-    }
-
-    fn set_clock(
-        &self,
-        node: NodeId,
-        family: ClockFamily,
-        setting: &ClockSetting,
-    ) -> Result<Instant, LeverError> {
-        self.nemesis.levers.set_clock(node, family, setting)
-    }
-
-    fn set_limits(&self, node: NodeId, limits: Limits) -> Result<Instant, LeverError> {
-        self.nemesis.levers.set_limits(node, limits)
-    }
-
-    fn limits(&self, node: NodeId) -> LimitState {
-        self.nemesis.levers.limits(node)
-    }
-
-    fn clock(&self, node: NodeId, family: ClockFamily) -> Option<ClockState> {
-        self.nemesis.levers.clock(node, family)
+    fn rule(&self, link: Link) -> LinkRule {
+        self.nemesis.levers.link(link).0
     }
 }

@@ -11,9 +11,9 @@ use cluster::system::NodeId;
 use rand::Rng;
 use rand::seq::SliceRandom;
 
-use crate::moves::list;
 use crate::select::{majority, minority};
 use crate::target::Cut;
+use cluster::ids::list;
 
 /// Links to cut, and what that amounts to in words.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -35,6 +35,12 @@ impl LeaseTime {
     }
 }
 
+/// A seed that differs between starts.
+pub(crate) fn drawn_seed() -> u64 {
+    use std::hash::{BuildHasher, RandomState};
+    RandomState::new().hash_one(std::process::id())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -21,13 +21,11 @@ use rustc_hash::FxHashMap;
 use tokio::sync::oneshot;
 use tokio::time::{Sleep, sleep_until};
 
-use crate::clock::LeaseTime;
-use crate::failpoints::steps;
-use crate::failpoints::{self, At, Point};
+use crate::clock::{LeaseTime, drawn_seed};
+use crate::failpoints::{self, At, Point, steps};
 use crate::http::AddressBook;
 use crate::inbox::{Answer, Arrivals, Ask, Call, Happening, NodeStatus};
 use crate::machine::Machine;
-use crate::node::drawn_seed;
 use crate::peers::{Backlog, Outbox};
 use crate::raft::Raft;
 use crate::raft::control::{Order, OrderOutcome};

@@ -14,6 +14,7 @@ pub mod offline;
 pub mod peers;
 pub mod raft;
 pub mod sessions;
+mod shards;
 pub mod sim;
 pub mod snapshot;
 pub mod store;

@@ -152,7 +152,7 @@ pub fn run(args: &Args) -> Result<(), EditError> {
         Edit::Copy { to } => copy(dir, to),
         Edit::Restore { from } => restore(dir, from),
         Edit::FlipBits { file, offset, bit, count, seed } => {
-            let drawn = || Flip::Drawn { count: *count, seed: seed.unwrap_or_else(crate::node::drawn_seed) };
+            let drawn = || Flip::Drawn { count: *count, seed: seed.unwrap_or_else(crate::clock::drawn_seed) };
             flip_bits(dir, file, offset.map_or_else(drawn, |offset| Flip::At { offset, bit: *bit }))
         }
         Edit::TornWrite { keep } => torn_write(dir, *keep),

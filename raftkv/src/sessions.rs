@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
-use crate::snapshot::Shards;
+use crate::shards::Shards;
 use crate::store::{Digest, Reply};
 
 /// How many sessions are kept.

@@ -11,8 +11,7 @@ use std::sync::Arc;
 use std::sync::mpsc::{Receiver, RecvTimeoutError};
 use std::time::{Duration, Instant};
 
-use crate::failpoints::steps;
-use crate::failpoints::{self, Point};
+use crate::failpoints::{self, Point, steps};
 use crate::raft::io::{DiskSpace, Flush, HardState, NodeId, Persist, PersistId};
 use crate::raft::message::Message;
 use crate::raft::rules::{LogSync, Rules};

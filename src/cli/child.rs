@@ -12,7 +12,7 @@ use nix::sys::wait::{Id, WaitPidFlag, waitid};
 use nix::unistd::{Pid, getppid};
 
 use crate::exit::Exit;
-use crate::{interrupt, session};
+use crate::{interrupt, runs};
 
 /// What happens to what the child says on standard error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -25,7 +25,7 @@ pub(super) enum Complaints {
 /// [`interrupt::watch`].
 pub(super) fn run(arguments: &[impl AsRef<OsStr>], complaints: Complaints) -> io::Result<Output> {
     let scratch = tempfile::Builder::new().prefix("raftcheck-").tempdir()?;
-    let mut command = Command::new(session::executable()?);
+    let mut command = Command::new(runs::executable()?);
     command
         .args(arguments)
         .env("TMPDIR", scratch.path())

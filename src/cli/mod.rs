@@ -10,7 +10,6 @@ mod child;
 mod demo;
 mod doctor;
 mod generate;
-mod in_order;
 mod init;
 mod list;
 mod model;
@@ -24,10 +23,11 @@ use std::path::{Path, PathBuf};
 
 use clap::builder::Styles;
 use clap::builder::styling::{AnsiColor, Effects};
-use clap::{CommandFactory, Parser, Subcommand, ValueEnum};
+use clap::{CommandFactory, Parser, Subcommand};
 
 use crate::exit::Exit;
 use crate::judge::Judged;
+pub use crate::report::Format;
 use crate::report::NotRun;
 use crate::{files, stdout};
 
@@ -95,17 +95,6 @@ enum Command {
     /// Try the store of a directory inside a sandbox
     #[command(hide = true)]
     InsideTry(crate::trial::Args),
-}
-
-/// How results are printed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum Format {
-    /// For people.
-    Human,
-    /// One JSON document at the end.
-    Json,
-    /// One JSON object per event, as they happen.
-    Jsonl,
 }
 
 /// The settings that `run` and `check` share.

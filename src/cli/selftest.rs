@@ -10,12 +10,12 @@ use checker::verdict::counted;
 
 use super::ask::cells::{Outcome, Runner, Tried};
 use super::ask::of_group;
-use super::in_order::in_order;
 use crate::catalogue::results::CellResult;
 use crate::catalogue::{Catalogue, Entry};
 use crate::exit::Exit;
 use crate::interrupt;
 use crate::report::Style;
+use crate::runs::in_order;
 use crate::stdout::print;
 
 /// The arguments of `raftcheck selftest`.

@@ -77,7 +77,7 @@ fn read(args: &Args) -> Result<suite::Suite, Exit> {
 fn carry_out(args: &Args, suite: &suite::Suite) -> std::io::Result<Exit> {
     let directory = fresh(&args.out.join("try").join(&suite.system.system))?;
     std::fs::write(directory.join(trial::SYSTEM), serde_json::to_vec_pretty(&suite.system)?)?;
-    let mut child = Command::new(crate::session::executable()?)
+    let mut child = Command::new(crate::runs::executable()?)
         .arg("inside-try")
         .arg(&directory)
         .args(["--parent".to_owned(), std::process::id().to_string()])

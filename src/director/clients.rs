@@ -9,12 +9,11 @@ use std::collections::{BTreeSet, BinaryHeap, VecDeque};
 use checker::history::{Key, Op, Outcome, ProcessId, Value};
 use workloads::{Context, Step, Workload};
 
-use super::{Action, Nanos};
+use super::Action;
+use crate::records::{FINAL_WRITES, Nanos};
 
 /// A final read that failed is tried again after this long.
 const FINAL_READ_RETRY: Nanos = 50_000_000;
-/// The key of the writes that final reads may need. No workload and no step should use it.
-const FINAL_WRITES: &str = "between-final-reads";
 
 /// The clients of one run. Each has at most one call open.
 pub(super) struct Clients {
@@ -56,11 +55,6 @@ impl FinalReads {
         self.written += 1;
         self.waiting.push_front(Op::Write { key, value: Value::Int(self.written) });
     }
-}
-
-/// Whether a call is one of the writes between final reads: these say nothing about how soon a healed cluster takes writes.
-pub fn is_between_final_reads(op: &Op) -> bool {
-    !op.is_read() && &*op.key().0 == FINAL_WRITES
 }
 
 impl Clients {

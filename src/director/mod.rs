@@ -12,14 +12,11 @@ use checker::history::{Op, Outcome, ProcessId};
 use workloads::Workload;
 
 use crate::events::{Calls, Phase};
+use crate::records::{EndRecord, Missed, Nanos};
 use crate::script::model::{Finish, Script};
 use clients::Clients;
-pub use clients::is_between_final_reads;
 use phases::Phases;
-use script::{Missed, News, Player, Progress, Todo, Wants};
-
-/// Nanoseconds since the start of the run.
-pub type Nanos = u64;
+use script::{News, Player, Progress, Todo, Wants};
 
 /// The first process of the client that comes after the steps, far from those of the steps.
 const LAST_CLIENT_FROM: u64 = 1_000_000;
@@ -385,3 +382,14 @@ impl Director {
 
 #[cfg(test)]
 mod tests;
+
+impl From<End> for EndRecord {
+    fn from(end: End) -> Self {
+        match end {
+            End::Complete => EndRecord::Complete,
+            End::Interrupted => EndRecord::Interrupted,
+            End::NeverWarm => EndRecord::Failed,
+            End::Missed => EndRecord::Missed,
+        }
+    }
+}

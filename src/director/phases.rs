@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use super::{Action, FaultTime, Nanos, Settings};
+use super::{Action, FaultTime, Settings};
 use crate::events::Phase;
+use crate::records::Nanos;
 
 /// What an interruption means in the current phase.
 pub(super) enum Interruption {

@@ -3,8 +3,9 @@
 use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
 use workloads::{Context, Step, Workload};
 
-use super::{Action, Director, End, FaultTime, Nanos, Settings, Signal};
+use super::{Action, Director, End, FaultTime, Settings, Signal};
 use crate::events::Phase;
+use crate::records::Nanos;
 
 const MS: Nanos = 1_000_000;
 

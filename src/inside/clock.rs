@@ -2,8 +2,7 @@
 
 use std::time::{Instant, SystemTime, UNIX_EPOCH};
 
-use crate::director::Nanos;
-use crate::rundir::Started;
+use crate::records::{Nanos, Started};
 
 /// A clock that starts at zero.
 #[derive(Clone, Copy, Debug)]

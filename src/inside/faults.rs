@@ -14,13 +14,11 @@ use nemesis::fault::{Choice, Fault, Injection};
 use nemesis::nemesis::{Ended, Healed, Nemesis, NemesisError};
 use nemesis::picture::Picture;
 use nemesis::schedule::Planned;
-use nemesis::target::Effect;
-use serde::{Deserialize, Serialize};
 use tokio::sync::mpsc::UnboundedSender;
 
 use super::timeline::Incoming;
-use crate::director::Nanos;
 use crate::recorder::LineFile;
+use crate::records::{FaultEvent, FaultLine, Nanos};
 
 /// What became of a fault, as told by the task that did it.
 pub(super) enum Report {
@@ -30,59 +28,6 @@ pub(super) enum Report {
     Undone { id: u64, result: Result<Ended, NemesisError>, returned: Instant },
     /// Everything is undone, or not.
     Healed { healed: Healed, returned: Instant },
-}
-
-/// One line of `faults.jsonl`.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct FaultLine {
-    /// When it was recorded, in nanoseconds since the start of the run.
-    pub t: Nanos,
-    /// The number of the fault in the plan.
-    pub id: u64,
-    /// Its kind.
-    pub fault: String,
-    /// What it was done to.
-    pub what: String,
-    /// What happened.
-    #[serde(flatten)]
-    pub event: FaultEvent,
-}
-
-/// What happened to a fault.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case", tag = "event")]
-pub enum FaultEvent {
-    /// It is in force.
-    Installed {
-        /// When it was asked for.
-        requested: Nanos,
-        /// From when on it had its effect.
-        effective: Nanos,
-        /// What shows that.
-        proof: String,
-    },
-    /// Nothing was done.
-    Skipped {
-        /// Why.
-        why: String,
-    },
-    /// It may be in force in part.
-    Indeterminate {
-        /// What is known.
-        why: String,
-    },
-    /// It is over.
-    Undone {
-        /// What undoing did.
-        how: String,
-        /// Whether the fault did anything while it lasted.
-        effect: Effect,
-    },
-    /// It could not be undone.
-    Stuck {
-        /// Why.
-        why: String,
-    },
 }
 
 /// The faults of one run.
@@ -317,24 +262,5 @@ impl Faults {
             .and_then(|()| self.record.flush())
             .map_err(|error| error.to_string())?;
         Ok(line)
-    }
-}
-
-impl FaultLine {
-    /// One line for people.
-    pub(super) fn text(&self) -> String {
-        let head = format!("{} {}", self.fault, self.what);
-        match &self.event {
-            FaultEvent::Installed { proof, .. } => format!("{head}: installed, {proof}"),
-            FaultEvent::Skipped { why } => format!("{}: skipped, {why}", self.fault),
-            FaultEvent::Indeterminate { why } => format!("{head}: indeterminate, {why}"),
-            FaultEvent::Undone { how, effect: Effect::Seen(seen) } => {
-                format!("{head}: undone, {how}; {seen}")
-            }
-            FaultEvent::Undone { how, effect: Effect::None(none) } => {
-                format!("{head}: undone, {how}; it had no effect: {none}")
-            }
-            FaultEvent::Stuck { why } => format!("{head}: could not be undone, {why}"),
-        }
     }
 }

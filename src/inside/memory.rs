@@ -4,28 +4,14 @@
 //! system and no node can be wrong about itself. A node without a process is not in a sample. Peaks between two samples are
 //! not seen.
 
-use std::collections::BTreeMap;
-
 use cluster::cluster::Cluster;
-use serde::{Deserialize, Serialize};
 
-use crate::director::Nanos;
 use crate::recorder::LineFile;
+use crate::records::{MEMORY, MemorySample, Nanos};
 use crate::rundir::RunDir;
 
-/// The file in the run directory.
-pub const MEMORY: &str = "memory.jsonl";
 /// Between two samples.
 const EVERY: Nanos = 100_000_000;
-
-/// What the nodes held at one moment.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct MemorySample {
-    /// When, in nanoseconds since the start of the run.
-    pub t: Nanos,
-    /// The resident set of each node that had a process, in bytes.
-    pub resident: BTreeMap<String, u64>,
-}
 
 /// Takes samples.
 pub(super) struct Memory {

@@ -1,12 +1,12 @@
 //! The recording process: enters the sandbox, starts the cluster, plays the plan, closes the history.
 //!
-//! Started by [`crate::session`] for each run, so that its death, however it dies, ends a run and nothing else. It
+//! Started by [`crate::runs`] for each run, so that its death, however it dies, ends a run and nothing else. It
 //! judges nothing.
 
 mod clock;
 mod descriptors;
-pub mod faults;
-pub mod memory;
+mod faults;
+mod memory;
 mod output;
 mod scripted;
 mod stage;
@@ -14,7 +14,7 @@ mod tail;
 mod timeline;
 
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -36,7 +36,8 @@ use crate::events::{Phase, RunEvent};
 use crate::exit::Exit;
 use crate::plan::{Packets, Plan};
 use crate::recorder::{HistoryFile, LineFile};
-use crate::rundir::{EndRecord, RunDir, RunRecord};
+use crate::records::{EndRecord, RunRecord};
+use crate::rundir::RunDir;
 use crate::suite::{DataPlace, FaultUse, SCRIPTED, Suite, SystemUse};
 use clock::Clock;
 pub(crate) use clock::raw_now;
@@ -400,9 +401,4 @@ pub fn system_of(using: &SystemUse) -> Result<Arc<dyn System>, String> {
 pub fn probe(suite: &Suite) -> Result<Result<String, Unavailable>, String> {
     let system = system(suite)?;
     Ok(suite.system.find_programs().and_then(|_| system.probe()))
-}
-
-/// Where nodes write their traces in a run directory.
-pub fn trace_file(node_dir: &Path) -> PathBuf {
-    node_dir.join("trace.jsonl")
 }

@@ -2,8 +2,8 @@
 
 use std::io::Write;
 
-use super::faults::FaultLine;
 use crate::events::RunEvent;
+use crate::records::FaultLine;
 
 /// Tells of an event. If nobody listens any more, this process is about to be killed with its parent.
 pub(super) fn event(event: &RunEvent) {

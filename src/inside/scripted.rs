@@ -15,15 +15,16 @@ use cluster::order::{MemberChange, Order};
 use cluster::system::{AfterRemoval, Direct, NodeId, ReadMode, WriteMode};
 use tokio::sync::mpsc::UnboundedSender;
 
-use super::faults::{FaultEvent, Report};
+use super::faults::Report;
 use super::output;
 use super::stage::{Event as StageEvent, Stage};
 use super::tail::Tail;
 use super::timeline::{Incoming, Timeline};
-use crate::director::script::{Attempt, Deed, Invocation, News, StoryLine, Taken, TakenOutcome, Todo};
-use crate::director::{End, Nanos, Signal};
+use crate::director::script::{Attempt, Deed, Invocation, News, Taken, TakenOutcome, Todo};
+use crate::director::{End, Signal};
 use crate::events::RunEvent;
 use crate::recorder::LineFile;
+use crate::records::{FaultEvent, Nanos, StoryLine};
 
 /// Where a client that may turn to any node begins.
 const HOME: NodeId = NodeId(1);

@@ -12,11 +12,12 @@ use std::time::{Duration, Instant};
 use checker::history::visible;
 use cluster::cluster::Cluster;
 use cluster::disk::{DiskEdit, Survival};
+use cluster::ids::list;
 use cluster::levers::{LeverError, Levers, Link, LinkRule, NodeSignal, ProcessState};
 use cluster::messages::MessageOrder;
 use cluster::order::{Elections, Fsync, Order, OrderKind};
 use cluster::start::{StartAs, StartOutcome};
-use cluster::system::{BoxFuture, NodeId};
+use cluster::system::NodeId;
 use nemesis::claims::FaultId;
 use nemesis::fault::{Choice, Fault, Injection, Installed};
 use nemesis::nemesis::{Healed, Nemesis, NemesisError};
@@ -27,8 +28,8 @@ use rand_chacha::ChaCha12Rng;
 use tokio::sync::{Mutex, MutexGuard};
 use tokio::task::JoinSet;
 
-use super::faults::FaultEvent;
 use crate::director::script::{Deed, Edit, Taken, TakenOutcome};
+use crate::records::FaultEvent;
 use crate::script::model::{First, Signal};
 use crate::suite::FaultUse;
 
@@ -548,24 +549,4 @@ impl Fault for Links {
     fn choose(&self, _: &Picture, _: &mut dyn Rng) -> Choice {
         Choice::Target(self.target.clone())
     }
-
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(async move {
-            let Target::Links(cut) = target else {
-                return Injection::Skipped("these are no links".to_owned());
-            };
-            match levers.set_links(&cut.rules) {
-                Ok(effective) => Injection::Installed(Installed {
-                    proof: format!("{} links drop frames", cut.rules.len()),
-                    effective: Some(effective),
-                }),
-                Err(LeverError::Failed(why)) => Injection::Indeterminate(why),
-                Err(error) => Injection::Skipped(error.to_string()),
-            }
-        })
-    }
-}
-
-fn list(nodes: &[NodeId]) -> String {
-    nodes.iter().map(NodeId::to_string).collect::<Vec<_>>().join(" ")
 }

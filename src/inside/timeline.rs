@@ -19,16 +19,16 @@ use nemesis::target::Target;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender};
 
 use super::clock::Clock;
-use super::faults::{FaultEvent, Faults, Report};
+use super::faults::{Faults, Report};
 use super::memory::Memory;
 use super::output;
 use super::scripted::{Scripted, StepCall};
 use super::stage::Event as StageEvent;
-use crate::director::script::{Missed, News, Taken};
-use crate::director::{Action, Director, End, Nanos, Signal, is_between_final_reads};
+use crate::director::script::{News, Taken};
+use crate::director::{Action, Director, End, Signal};
 use crate::events::{Calls, Phase, RunEvent};
 use crate::recorder::HistoryFile;
-use crate::rundir::{ExitRecord, PhaseRecord};
+use crate::records::{ExitRecord, FaultEvent, Missed, Nanos, PhaseRecord, is_between_final_reads};
 
 /// How often every node is asked about itself.
 const OBSERVE_EVERY: Duration = Duration::from_millis(100);

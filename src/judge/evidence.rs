@@ -17,11 +17,9 @@ use checker::verdict::{Budget, Cause};
 use nemesis::target::Effect;
 
 use super::{FaultCounts, Limits};
-use crate::director::script::StoryLine;
 use crate::events::Phase;
-use crate::inside::faults::{FaultEvent, FaultLine};
-use crate::inside::memory::{MEMORY, MemorySample};
-use crate::rundir::{EndRecord, RunDir, RunRecord};
+use crate::records::{EndRecord, FaultEvent, FaultLine, MEMORY, MemorySample, RunRecord, StoryLine};
+use crate::rundir::RunDir;
 use lines::lines;
 
 /// Everything that is judged.

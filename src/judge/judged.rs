@@ -5,9 +5,9 @@ use std::path::PathBuf;
 use checker::verdict::Verdict;
 use serde::{Deserialize, Serialize};
 
-use crate::director::script::StoryLine;
 use crate::events::Calls;
 use crate::exit::Exit;
+use crate::records::StoryLine;
 
 /// One judged run.
 #[derive(Clone, Debug, Serialize, Deserialize)]

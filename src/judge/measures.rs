@@ -8,7 +8,7 @@ use checker::history::{Moment, Recording};
 use super::evidence::Recorded;
 use super::judged::{Meaning, Threshold};
 use crate::events::Phase;
-use crate::rundir::PhaseRecord;
+use crate::records::PhaseRecord;
 use crate::suite::{self, Direction, Suite, Unit};
 use leadership::Leadership;
 

@@ -23,12 +23,11 @@ pub use claims::{CONTROL, Control};
 pub use judged::{Check, Expected, FaultCounts, Judged, Meaning, Threshold};
 pub use limits::{Ceiling, Limits};
 
-use crate::director::is_between_final_reads;
-use crate::director::script::Missed;
 use crate::events::Phase;
 use crate::exit::Exit;
 use crate::plan::Plan;
-use crate::rundir::{EndRecord, RunDir};
+use crate::records::{EndRecord, Missed, is_between_final_reads};
+use crate::rundir::RunDir;
 use crate::suite::{Claim, Expect, NodeEvent, Suite, When};
 pub use evidence::{FaultsRecord, Recorded};
 use expectation::{Circumstances, Interrupted};
@@ -262,7 +261,7 @@ fn not_recovered(suite: &Suite, healed: u64, history: &Recording) -> Verdict {
     )
 }
 
-fn stay_up(suite: &Suite, exits: &[crate::rundir::ExitRecord]) -> Verdict {
+fn stay_up(suite: &Suite, exits: &[crate::records::ExitRecord]) -> Verdict {
     if exits.is_empty() {
         return Verdict::Holds(Coverage {
             examined: u64::from(suite.system.nodes),

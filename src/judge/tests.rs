@@ -8,7 +8,8 @@ use checker::verdict::{Cause, Verdict};
 
 use super::*;
 use crate::events::Calls;
-use crate::rundir::{FORMAT, PhaseRecord, RunRecord};
+use crate::records::{PhaseRecord, RunRecord};
+use crate::rundir::FORMAT;
 
 const SUITE: &str = "version: 1\nname: s\nsystem: { use: raftkv, nodes: 3 }\nworkload: { kind: register }\nduration: 1s\nquiesce: 2s\n\
                      checks: [linearizable, lost-commits, vote-once]\nthresholds: { ops_ok: [count>=1] }\nexpect: safe\n";
@@ -49,7 +50,7 @@ fn run(out: &std::path::Path, calls: u64, wrong: bool) -> RunDir {
     std::fs::write(dir.file("history.jsonl"), history).unwrap();
     let node = dir.file("nodes").join("n1");
     std::fs::create_dir_all(&node).unwrap();
-    std::fs::write(crate::inside::trace_file(&node), votes).unwrap();
+    std::fs::write(crate::records::trace_file(&node), votes).unwrap();
     let phase = |phase, events| PhaseRecord { phase, at: 0, events };
     let record = RunRecord {
         format: FORMAT,

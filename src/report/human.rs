@@ -7,11 +7,11 @@ use std::sync::{Mutex, PoisonError};
 use checker::verdict::{Verdict, counted};
 
 use super::{Reporter, Style};
-use crate::director::script::{Came, StoryLine};
 use crate::events::RunEvent;
 use crate::exit::Exit;
 use crate::judge::{Check, Expected, Judged, Threshold};
 use crate::plan::Plan;
+use crate::records::{Came, StoryLine};
 use crate::stdout;
 
 /// The reporter for people.

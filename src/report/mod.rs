@@ -7,13 +7,23 @@ mod json;
 mod junit;
 mod style;
 
-use crate::cli::Format;
 use crate::events::RunEvent;
 use crate::judge::Judged;
 use crate::plan::Plan;
 
 pub use junit::{NotRun, write as write_junit};
 pub use style::Style;
+
+/// How results are printed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+pub enum Format {
+    /// For people.
+    Human,
+    /// One JSON document at the end.
+    Json,
+    /// One JSON object per event, as they happen.
+    Jsonl,
+}
 
 /// Shows runs as they happen and as they were judged. Runs may go on side by side.
 pub trait Reporter: Sync {

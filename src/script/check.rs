@@ -144,7 +144,7 @@ fn name(expr: &Expr, name: &str, world: &World<'_>, out: &mut Vec<Trouble>) -> T
     let mut known: Vec<&str> = world.names.bindings.keys().map(String::as_str).collect();
     known.extend(&WORDS[..6]);
     let label =
-        crate::suite::did_you_mean(name, &known).unwrap_or_else(|| "nothing has this name".to_owned());
+        crate::suggest::did_you_mean(name, &known).unwrap_or_else(|| "nothing has this name".to_owned());
     let trouble =
         Trouble::new(expr.range.clone(), format!("`{name}` is used before it is bound")).label(label);
     out.push(trouble.help(format!("bind it in a step before: `let: {{ {name}: leader() }}`")));
@@ -236,7 +236,7 @@ fn argument(arg: &Expr, takes: Takes, world: &World<'_>, out: &mut Vec<Trouble>)
     if known.contains(&given.as_str()) {
         return;
     }
-    let label = crate::suite::did_you_mean(given, &known).unwrap_or_else(|| match takes {
+    let label = crate::suggest::did_you_mean(given, &known).unwrap_or_else(|| match takes {
         Takes::Operation if names.orders.contains(given) => "this is an order".to_owned(),
         Takes::Operation | Takes::Begun => "no step before begins it".to_owned(),
         Takes::Label | Takes::Messages => "no step before has this label".to_owned(),
@@ -252,7 +252,7 @@ fn argument(arg: &Expr, takes: Takes, world: &World<'_>, out: &mut Vec<Trouble>)
         }
         Takes::Label => trouble.help(format!("name the step: `label: {given}` beside its verb")),
         _ if known.is_empty() => trouble,
-        _ => trouble.help(format!("there is {}", crate::suite::one_of(&known))),
+        _ => trouble.help(format!("there is {}", crate::suggest::one_of(&known))),
     });
 }
 

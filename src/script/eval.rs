@@ -15,7 +15,7 @@ use serde_json::Value as Json;
 
 use super::expr::{Comparison, Expr, Filter, Function, Kind, Sign, role_word};
 use super::scene::{Scene, Seen, TraceLine};
-use crate::director::Nanos;
+use crate::records::Nanos;
 
 /// A role in a condition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -480,7 +480,7 @@ impl fmt::Display for Value {
         match self {
             Value::Truth(truth) => write!(f, "{truth}"),
             Value::Number(number) => write!(f, "{number}"),
-            Value::Duration(ns) => f.write_str(&crate::suite::duration_text(*ns)),
+            Value::Duration(ns) => f.write_str(&units::duration_text(*ns)),
             Value::Node(node) => write!(f, "{node}"),
             Value::Nodes(nodes) => {
                 let nodes: Vec<String> = nodes.iter().map(NodeId::to_string).collect();

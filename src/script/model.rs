@@ -4,15 +4,16 @@
 //! Nodes are still expressions: who leads is known only when it is needed. A step keeps the line that it stands on, because a
 //! run that stops there has to say so.
 
+use checker::params::Params;
+use cluster::edit::{DataEdit, FileEdit};
 use cluster::messages::{MessageAction, MessageKind};
-use cluster::order::{Elections, FailpointAction, Fsync, Part};
+use cluster::order::{FailpointAction, Order, Part};
 use cluster::start::TwinData;
 use cluster::system::Bootstrap;
 use serde::{Deserialize, Serialize};
 
 use super::expr::Text;
 pub use super::operation::{Call, OpExpect, OpFunction, Operation, Retries, WriteUse};
-use crate::suite::FaultUse;
 
 /// A choreography.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -239,6 +240,18 @@ pub enum Verb {
     },
 }
 
+/// A fault with its settings, in a step or in a mix of faults.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct FaultUse {
+    /// The fault's name in the registry.
+    pub fault: String,
+    /// How often it is chosen, relative to the others; at least 1.
+    pub weight: u64,
+    /// The fault's own settings.
+    pub settings: Params,
+}
+
 /// A signal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -368,16 +381,8 @@ pub enum HeldAction {
 #[serde(rename_all = "kebab-case")]
 #[allow(clippy::large_enum_variant, reason = "as in `Verb`")]
 pub enum OrderUse {
-    /// Stand for election.
-    Campaign,
     /// Hand leadership over.
     Transfer(Option<Text>),
-    /// Take a snapshot.
-    Snapshot,
-    /// Whether elections begin by themselves.
-    Elections(Elections),
-    /// Whether syncs wait.
-    Fsync(Fsync),
     /// Believe something of a follower.
     Poke {
         /// Of whom.
@@ -395,6 +400,9 @@ pub enum OrderUse {
     Remove(Text),
     /// Make these the voters.
     Replace(Nodes),
+    /// An order without expressions. It goes from the reader to the node as it is.
+    #[serde(untagged)]
+    Ready(Order),
 }
 
 /// What has to come of an order.
@@ -414,10 +422,6 @@ pub enum OrderExpect {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum EditUse {
-    /// Forget the vote.
-    LoseVote,
-    /// Forget the term.
-    LoseTerm,
     /// Set term and vote.
     HardState {
         /// The term.
@@ -433,8 +437,6 @@ pub enum EditUse {
     CorruptRecord(Text),
     /// Leave so many bytes of the last write.
     TornWrite(u64),
-    /// Remove everything.
-    Wipe,
     /// Keep a copy.
     Save(String),
     /// Put a copy in its place.
@@ -455,6 +457,12 @@ pub enum EditUse {
     },
     /// Remove a file.
     DeleteFile(String),
+    /// An edit without expressions, in the terms of the store. It goes from the reader to the cluster as it is.
+    #[serde(untagged)]
+    File(FileEdit),
+    /// The same for an edit of plain files.
+    #[serde(untagged)]
+    Data(DataEdit),
 }
 
 /// Whether steps go on beside an operation or an order.

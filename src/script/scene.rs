@@ -11,7 +11,7 @@ use cluster::messages::MessageFilter;
 use cluster::system::{NodeId, View};
 use serde_json::{Map, Value as Json};
 
-use crate::director::Nanos;
+use crate::records::Nanos;
 
 /// All that is known.
 #[derive(Clone, Debug, Default)]

@@ -4,8 +4,8 @@
 //! absent: values of any type; see `settings.rs`.
 
 use super::diagnostics::{Diagnostic, Diagnostics, Place};
-use super::suggest;
 use super::tree::{Entry, Node, Scalar, Value};
+use crate::suggest;
 
 /// The entries of one map while it is read.
 pub(super) struct Fields<'n> {

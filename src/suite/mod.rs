@@ -11,7 +11,6 @@ mod claim;
 mod decode;
 mod diagnostics;
 mod encoding;
-mod feasible;
 mod fields;
 mod model;
 mod programs;
@@ -21,7 +20,6 @@ mod scalars;
 mod schema;
 mod settings;
 mod store;
-mod suggest;
 mod tree;
 mod vocabulary;
 
@@ -168,14 +166,4 @@ pub(crate) fn defaults(settings: &[Setting]) -> Params {
 /// The verbs of steps, each with a sentence.
 pub fn verbs() -> &'static [(&'static str, &'static str)] {
     decode::VERBS
-}
-
-/// "did you mean `x`?", where a word is near enough.
-pub(crate) fn did_you_mean(found: &str, allowed: &[&str]) -> Option<String> {
-    suggest::did_you_mean(found, allowed)
-}
-
-/// The words as a sentence.
-pub(crate) fn one_of(allowed: &[&str]) -> String {
-    suggest::one_of(allowed)
 }

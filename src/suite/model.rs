@@ -13,6 +13,7 @@ use cluster::system::NodeId;
 use cluster::systems::SystemOptions;
 use serde::{Deserialize, Serialize};
 
+pub use crate::script::model::FaultUse;
 use crate::script::model::Script;
 
 use stores::described::Description;
@@ -139,18 +140,6 @@ pub struct FaultPlan {
     pub every_ns: (u64, u64),
     /// What can be injected.
     pub mix: Vec<FaultUse>,
-}
-
-/// One entry of a mix of faults.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub struct FaultUse {
-    /// The fault's name in the registry.
-    pub fault: String,
-    /// How often it is chosen, relative to the others; at least 1.
-    pub weight: u64,
-    /// The fault's own settings.
-    pub settings: Params,
 }
 
 /// One check.

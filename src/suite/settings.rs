@@ -11,8 +11,8 @@ use checker::params::{Kind, Param, Params, Setting};
 use super::diagnostics::{Diagnostic, Diagnostics, Place};
 use super::fields::{Fields, items, scalar};
 use super::scalars::{self, Malformed};
-use super::suggest;
 use super::tree::{self, Node, Value};
+use crate::suggest;
 
 /// What the settings of an entry are read against.
 #[derive(Clone, Debug, Default)]

@@ -18,8 +18,9 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use crate::hosts::{Cable, Hosts, port_number};
-use crate::levers::{LeverError, Link, LinkRule, LinkStats};
+use crate::links::{Link, LinkRule, LinkStats};
 use crate::netlink::route::{Route, index_of};
+use stores::error::LeverError;
 
 use ruleset::Ruleset;
 pub use trial::{Trial, trial};

@@ -24,7 +24,7 @@
 use std::io;
 
 use crate::hosts::CONTROL;
-use crate::levers::{LinkRule, LinkStats};
+use crate::links::{LinkRule, LinkStats};
 use crate::netlink::nftables::{
     Batch, Comparison, FRAME_IN, FRAME_OUT, FRAME_PROTOCOL, Keeps, Nftables, REGISTER, Rule, Verdict,
 };

@@ -5,7 +5,7 @@ use std::net::UdpSocket;
 use std::time::{Duration, Instant};
 
 use crate::hosts::node_address;
-use crate::levers::{Endpoint, Link, LinkRule};
+use crate::links::{Endpoint, Link, LinkRule};
 use crate::system::NodeId;
 
 use super::Bridge;

@@ -4,7 +4,7 @@ use std::io;
 use std::time::Instant;
 
 use super::{ClockFamily, ClockSetting, ClockState};
-use crate::levers::LeverError;
+use stores::error::LeverError;
 
 const WHY: &str = "a node can have clocks of its own on x86-64 only";
 

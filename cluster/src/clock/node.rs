@@ -12,7 +12,7 @@ use super::page::{CLOCKS, Counter, Page, Record, SPEED_ONE, now};
 use super::patch::{Kit, Step};
 use super::vdso::Vdso;
 use super::{COARSE_TICK, ClockFamily, ClockSetting, ClockShift, ClockState, TRUE_SPEED_PPM, Trial, code};
-use crate::levers::LeverError;
+use stores::error::LeverError;
 
 pub(crate) use super::tracer::{Door, StoppedThreads, Tracer};
 

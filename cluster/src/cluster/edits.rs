@@ -6,8 +6,9 @@ use std::process::{Command, Stdio};
 use crate::data;
 use crate::disk::{DiskEdit, EditError};
 use crate::edit::{DataEdit, FileEdit};
-use crate::levers::{LeverError, no_disk};
+use crate::levers::no_disk;
 use crate::system::NodeId;
+use stores::error::LeverError;
 
 use super::Cluster;
 use super::node::Node;

@@ -6,13 +6,16 @@ use std::time::{Duration, Instant};
 use crate::clock::{COARSE_TICK, ClockFamily, ClockSetting, ClockState};
 use crate::disk::{DiskEdit, DiskState, DiskTrouble, Ground};
 use crate::edit::{DataEdit, FileEdit};
-use crate::levers::{LeverError, Levers, Link, LinkRule, LinkStats, NodeSignal, ProcessState, no_disk};
+use crate::levers::{Levers, no_disk};
 use crate::limits::{LimitError, LimitState, Limits};
+use crate::links::{Link, LinkRule, LinkStats};
 use crate::order::{FailpointAction, Order};
 use crate::process::NodeProcess;
+use crate::process_state::{NodeSignal, ProcessState};
 use crate::programs::OWN;
 use crate::start::{StartAs, StartOutcome};
 use crate::system::{BoxFuture, NodeId, View};
+use stores::error::LeverError;
 
 use super::node::Node;
 use super::{Cluster, ORDER_LIMIT, SETTLE_LIMIT};

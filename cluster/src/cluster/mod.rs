@@ -26,16 +26,18 @@ use tokio::task::JoinHandle;
 use crate::client::Client;
 use crate::disk::{Disk, DiskTrouble, Ground, Metadata};
 use crate::hosts::Hosts;
-use crate::levers::{LeverError, NodeSignal};
 use crate::limits::Limits;
 use crate::looks;
 use crate::network::{Network, NetworkKind};
+pub use crate::process_state::Answered;
+use crate::process_state::NodeSignal;
 use crate::procfs;
 use crate::programs::Programs;
 use crate::start::StartAs;
 use crate::switch::SwitchTroubles;
 use crate::system::{Direct, NodeId, NodeSpec, System, View};
 use node::{Hosting, Node};
+use stores::error::LeverError;
 
 /// What the nodes' data directories lie on.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -185,15 +187,6 @@ pub struct NodeExited {
     pub disk_errors: u64,
     /// The limits that it was under.
     pub limits: Limits,
-}
-
-/// Whether a process has ever answered.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Answered {
-    /// No: whoever ends without being asked has refused to start.
-    Never,
-    /// Yes.
-    Once,
 }
 
 /// A running cluster.

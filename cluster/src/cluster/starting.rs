@@ -9,11 +9,12 @@ use std::time::{Duration, Instant};
 use tokio::task::JoinSet;
 
 use crate::disk::Ground;
-use crate::levers::{LeverError, ProcessState};
 use crate::order::FailpointAction;
 use crate::process::{NodeProcess, Under};
+use crate::process_state::ProcessState;
 use crate::start::{StartAs, StartOutcome};
 use crate::system::{Entry, NodeId, NodeSpec, Start, System};
+use stores::error::LeverError;
 
 use super::node::Node;
 use super::{Cluster, NodeExited, Reporter, StartError};

@@ -9,7 +9,7 @@ use std::time::Instant;
 
 use super::watched::Watched;
 use super::{Disk, DiskEdit, DiskState, DiskTrouble, EditError, NobodyWaits};
-use crate::levers::LeverError;
+use stores::error::LeverError;
 
 /// One or the other.
 pub(crate) enum Ground {

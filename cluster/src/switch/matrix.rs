@@ -8,8 +8,9 @@ use std::time::Instant;
 use rand::Rng;
 
 use crate::hosts::{CONTROL, port_number, port_of};
-use crate::levers::{Connections, Endpoint, LeverError, Link, LinkRule, LinkStats, Shaping};
+use crate::links::{Connections, Endpoint, Link, LinkRule, LinkStats, Shaping};
 use crate::system::NodeId;
+use stores::error::LeverError;
 
 use super::connections::{Fresh, Rebooted, Segment};
 use super::port::VNET_HEADER;

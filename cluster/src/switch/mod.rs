@@ -10,7 +10,7 @@
 mod capture;
 mod connections;
 mod matrix;
-mod port;
+pub(crate) mod port;
 mod shaping;
 mod waiting;
 
@@ -24,8 +24,9 @@ use std::time::{Duration, Instant};
 use rand::SeedableRng;
 use rand_chacha::ChaCha8Rng;
 
-use crate::levers::{LeverError, Link, LinkRule, LinkStats};
+use crate::links::{Link, LinkRule, LinkStats};
 use crate::system::NodeId;
+use stores::error::LeverError;
 
 use capture::{Capture, Note};
 use matrix::{Frame, Matrix, Verdict, decide};

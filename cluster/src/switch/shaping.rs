@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use rand::{Rng, RngExt};
 
-use crate::levers::Shaping;
+use crate::links::Shaping;
 
 /// A frame that would wait longer than this for its turn on a slow link is dropped.
 const QUEUE_MAX: Duration = Duration::from_millis(500);

@@ -16,15 +16,14 @@
 use checker::params::{Kind, Params, Setting};
 use cluster::levers::Levers;
 use cluster::order::{OrderKind, Part};
-use cluster::system::BoxFuture;
 use rand::Rng;
 use rand::seq::IndexedRandom;
 
-use crate::fault::{Choice, Fault, FaultKind, Injection, Needs, Spare};
-use crate::members::{Added, add};
+use crate::fault::{Choice, Fault, FaultKind, Needs, Spare};
 use crate::picture::Picture;
 use crate::settings::{self, FOR};
 use crate::target::Target;
+use crate::target::members::Added;
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "add-member",
@@ -77,14 +76,5 @@ impl Fault for AddMember {
             Ok(added) => Choice::Target(Target::Added(added)),
             Err(why) => Choice::Skipped(why),
         }
-    }
-
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(async move {
-            match target {
-                Target::Added(added) => add(added, levers).await,
-                other => Injection::Skipped(format!("{} is no new member", other.describe())),
-            }
-        })
     }
 }

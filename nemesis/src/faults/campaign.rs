@@ -12,13 +12,10 @@
 //! The reader sees that the node began; who led afterwards stands in the traces.
 
 use checker::params::Params;
-use cluster::levers::Levers;
 use cluster::order::{Order, OrderKind};
-use cluster::system::BoxFuture;
 use rand::Rng;
 
-use crate::fault::{Choice, Fault, FaultKind, Injection, Needs};
-use crate::moves::order;
+use crate::fault::{Choice, Fault, FaultKind, Needs};
 use crate::picture::Picture;
 use crate::select::Selector;
 use crate::settings::TARGET;
@@ -51,9 +48,5 @@ impl Fault for Campaign {
             Ok(nodes) => Choice::Target(Target::Ordered(Ordered { nodes, order: Order::Campaign })),
             Err(why) => Choice::Skipped(why),
         }
-    }
-
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(order(target, levers))
     }
 }

@@ -18,12 +18,12 @@ use rand::Rng;
 use rand::seq::SliceRandom;
 
 use crate::fault::{Choice, Fault, FaultKind, Injection};
-use crate::moves::list;
 use crate::picture::Picture;
-use crate::restarts::{self, Way, begun};
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, FOR, LIMIT, TARGET};
 use crate::target::Target;
+use crate::target::restarts::{self, Way, begun};
+use cluster::ids::list;
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "cascade",

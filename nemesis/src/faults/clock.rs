@@ -27,13 +27,10 @@
 
 use checker::params::{Kind, Params, Setting};
 use cluster::clock::{ClockFamily, ClockSetting, ClockShift, Strobe, TRUE_SPEED_PPM};
-use cluster::levers::Levers;
-use cluster::system::BoxFuture;
 use rand::Rng;
 use rand::seq::IndexedRandom;
 
-use crate::clocks;
-use crate::fault::{Choice, Fault, FaultKind, Injection, Needs};
+use crate::fault::{Choice, Fault, FaultKind, Needs};
 use crate::picture::Picture;
 use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
@@ -217,14 +214,5 @@ impl Fault for Clock {
             })),
             Err(why) => Choice::Skipped(why),
         }
-    }
-
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(async move {
-            match target {
-                Target::Clocks(moved) => clocks::install(moved, levers).await,
-                other => Injection::Skipped(format!("{} has no clocks", other.describe())),
-            }
-        })
     }
 }

@@ -17,18 +17,17 @@
 //! The reader sees how many frames were dropped and how many were answered with resets.
 
 use checker::params::{Kind, Params, Setting};
-use cluster::levers::{Connections as Old, Levers, LinkRule, Shaping};
-use cluster::system::BoxFuture;
+use cluster::levers::{Connections as Old, LinkRule, Shaping};
 use rand::Rng;
 use rand::seq::IndexedRandom;
 
-use crate::fault::{Choice, Fault, FaultKind, Injection, Needs};
-use crate::lines::{Among, lines, shape_lines};
-use crate::moves::list;
+use crate::fault::{Choice, Fault, FaultKind, Needs};
+use crate::lines::{Among, lines};
 use crate::picture::Picture;
 use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
 use crate::target::{Cut, Target};
+use cluster::ids::list;
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "connections",
@@ -88,9 +87,5 @@ impl Fault for Connections {
             what,
             rules: links.into_iter().map(|link| (link, rule)).collect(),
         }))
-    }
-
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(shape_lines(target, levers))
     }
 }

@@ -12,11 +12,11 @@
 
 use checker::params::{Kind, Params, Setting};
 use cluster::levers::Levers;
-use cluster::system::{BoxFuture, FileEdit, NodeId};
+use cluster::system::{FileEdit, NodeId};
 use rand::Rng;
 
-use crate::fault::{Choice, Fault, FaultKind, Injection};
-use crate::file_edits::{kill_and_edit_files, needs};
+use crate::fault::{Choice, Fault, FaultKind};
+use crate::file_edits::needs;
 use crate::picture::Picture;
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, FOR, LIMIT, TARGET};
@@ -74,9 +74,5 @@ impl Fault for CorruptRecord {
             Ok(edited) => Choice::Target(Target::Edited(edited)),
             Err(why) => Choice::Skipped(why),
         }
-    }
-
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(kill_and_edit_files(target, levers))
     }
 }

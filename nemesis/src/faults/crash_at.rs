@@ -14,18 +14,16 @@
 //! The reader sees which nodes were armed, and which of them had crashed there by the end.
 
 use checker::params::{Kind, Params, Setting};
-use cluster::levers::Levers;
 use cluster::order::{Failpoint, FailpointAction, OrderKind};
-use cluster::system::BoxFuture;
 use rand::Rng;
 use rand::seq::IndexedRandom;
 
-use crate::armed::{Armed, arm};
-use crate::fault::{Choice, Fault, FaultKind, Injection, Needs};
+use crate::fault::{Choice, Fault, FaultKind, Needs};
 use crate::picture::Picture;
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, FOR, LIMIT, TARGET};
 use crate::target::Target;
+use crate::target::armed::Armed;
 
 /// The places that the bundled node knows. A test of the program compares them with its own list.
 pub const POINTS: &[&str] = &[
@@ -105,14 +103,5 @@ impl Fault for CrashAt {
             Ok(nodes) => Choice::Target(Target::Armed(Armed { nodes, failpoint })),
             Err(why) => Choice::Skipped(why),
         }
-    }
-
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(async move {
-            match target {
-                Target::Armed(armed) => arm(armed, levers).await,
-                other => Injection::Skipped(format!("{} has no failpoint", other.describe())),
-            }
-        })
     }
 }

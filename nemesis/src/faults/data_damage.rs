@@ -27,17 +27,15 @@
 use std::time::Duration;
 
 use checker::params::{Kind, Params, Setting};
-use cluster::levers::Levers;
-use cluster::system::BoxFuture;
 use rand::Rng;
 use rand::seq::IndexedRandom;
 
-use crate::damage::{Damage, Damaged, damage};
-use crate::fault::{Choice, Fault, FaultKind, Injection};
+use crate::fault::{Choice, Fault, FaultKind};
 use crate::picture::Picture;
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, BITS, FOR, LIMIT, TARGET};
 use crate::target::Target;
+use crate::target::damage::{Damage, Damaged};
 
 /// As long as a suite may want to wait for it.
 const AGE_MAX: Duration = Duration::from_secs(60);
@@ -148,14 +146,5 @@ impl Fault for DataDamage {
             Ok(damaged) => Choice::Target(Target::Damaged(damaged)),
             Err(why) => Choice::Skipped(why),
         }
-    }
-
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(async move {
-            match target {
-                Target::Damaged(damaged) => damage(damaged, levers).await,
-                other => Injection::Skipped(format!("{} has no data", other.describe())),
-            }
-        })
     }
 }

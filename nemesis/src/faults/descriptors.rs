@@ -17,7 +17,7 @@ use checker::params::{Kind, Params, Setting};
 use cluster::limits::Limits;
 
 use crate::fault::{Fault, FaultKind};
-use crate::limited::Limiting;
+use crate::limit_faults::Limiting;
 use crate::select::{Limit, Selector};
 use crate::settings::{self, FOR, TARGET};
 

@@ -21,13 +21,10 @@
 use checker::params::{Kind, Params, Setting};
 use cluster::cluster::{FailingDisk, Past};
 use cluster::disk::DiskEdit;
-use cluster::levers::Levers;
-use cluster::system::BoxFuture;
 use rand::Rng;
 use rand::seq::IndexedRandom;
 
-use crate::fault::{Choice, Fault, FaultKind, Injection, Needs};
-use crate::moves::kill_and_edit_disks;
+use crate::fault::{Choice, Fault, FaultKind, Needs};
 use crate::picture::Picture;
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, BITS, FOR, LIMIT, TARGET};
@@ -108,14 +105,5 @@ impl Fault for DiskDamage {
             (Ok(_), None) => Choice::Skipped("there is nothing to be done".to_owned()),
             (Err(why), _) => Choice::Skipped(why),
         }
-    }
-
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(async move {
-            match target {
-                Target::DiskEdited(edited) => kill_and_edit_disks(edited, levers).await,
-                _ => Injection::Skipped("the target is not a disk to be edited".to_owned()),
-            }
-        })
     }
 }

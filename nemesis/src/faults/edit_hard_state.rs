@@ -14,13 +14,12 @@
 //! The reader sees both terms and votes, as the node's own library printed them.
 
 use checker::params::{Kind, Params, Setting};
-use cluster::levers::Levers;
-use cluster::system::{BoxFuture, FileEdit};
+use cluster::system::FileEdit;
 use rand::Rng;
 use rand::seq::IndexedRandom;
 
-use crate::fault::{Choice, Fault, FaultKind, Injection};
-use crate::file_edits::{kill_and_edit_files, needs};
+use crate::fault::{Choice, Fault, FaultKind};
+use crate::file_edits::needs;
 use crate::picture::Picture;
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, FOR, LIMIT, TARGET};
@@ -91,9 +90,5 @@ impl Fault for EditHardState {
             })),
             Err(why) => Choice::Skipped(why),
         }
-    }
-
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(kill_and_edit_files(target, levers))
     }
 }

@@ -11,17 +11,16 @@
 //! The reader sees how many frames were dropped, on how many links.
 
 use checker::params::{Kind, Params, Setting};
-use cluster::levers::{Levers, LinkRule, Shaping};
-use cluster::system::BoxFuture;
+use cluster::levers::{LinkRule, Shaping};
 use rand::Rng;
 
-use crate::fault::{Choice, Fault, FaultKind, Injection, Needs};
-use crate::lines::{Among, lines, shape_lines};
-use crate::moves::list;
+use crate::fault::{Choice, Fault, FaultKind, Needs};
+use crate::lines::{Among, lines};
 use crate::picture::Picture;
 use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
 use crate::target::{Cut, Target};
+use cluster::ids::list;
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "flap",
@@ -81,9 +80,5 @@ impl Fault for Flap {
         let what =
             format!("links of {} dead for {down_ms} ms of every {} ms", list(&chosen), up_ms + down_ms);
         Choice::Target(Target::Links(Cut { what, rules }))
-    }
-
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(shape_lines(target, levers))
     }
 }

@@ -10,12 +10,9 @@
 //! The reader sees which nodes were killed, that the kernel had reaped them, and when they were started again.
 
 use checker::params::Params;
-use cluster::levers::Levers;
-use cluster::system::{BoxFuture, NodeId};
 use rand::Rng;
 
-use crate::fault::{Choice, Fault, FaultKind, Injection};
-use crate::moves::{kill, list};
+use crate::fault::{Choice, Fault, FaultKind};
 use crate::picture::Picture;
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{FOR, LIMIT, TARGET};
@@ -46,15 +43,4 @@ impl Fault for Kill {
             Err(why) => Choice::Skipped(why),
         }
     }
-
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(kill_all(target.processes(), levers))
-    }
-}
-
-async fn kill_all(nodes: &[NodeId], levers: &dyn Levers) -> Injection {
-    if let Err(injection) = kill(nodes, levers).await {
-        return injection;
-    }
-    Injection::installed(format!("{} killed and reaped", list(nodes)))
 }

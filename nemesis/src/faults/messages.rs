@@ -21,15 +21,16 @@ use checker::params::{Kind, Params, Setting};
 use cluster::levers::{Levers, ProcessState};
 use cluster::messages::{MessageAction, MessageFilter, MessageRule};
 use cluster::order::OrderKind;
-use cluster::system::{BoxFuture, NodeId};
+use cluster::system::NodeId;
 use rand::Rng;
 
-use crate::fault::{Choice, Fault, FaultKind, Injection, Needs};
-use crate::gated::{Gated, install};
+use crate::claims::Claims;
+use crate::fault::{Choice, Fault, FaultKind, Needs};
 use crate::picture::Picture;
 use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
 use crate::target::Target;
+use crate::target::gated::Gated;
 
 const KINDS: &[&str] = &[
     "pre-vote",
@@ -174,20 +175,28 @@ impl Messages {
 impl Fault for Messages {
     fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
         match self.gates(picture, rng) {
-            Ok(gated) => match gated.conflict(&picture.active) {
+            Ok(gated) => match conflict(&gated, &picture.active) {
                 None => Choice::Target(Target::Gated(gated)),
                 Some(why) => Choice::Skipped(why),
             },
             Err(why) => Choice::Skipped(why),
         }
     }
+}
 
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(async move {
-            match target {
-                Target::Gated(gated) => install(gated, levers).await,
-                other => Injection::Skipped(format!("{} has no messages", other.describe())),
-            }
-        })
-    }
+/// Why this cannot be put up beside what is active. A gate knows its rules by their filters, and only the first one that
+/// matches a message counts: of two faults with a type in common, the second would do nothing, and end with the first.
+fn conflict(gated: &Gated, active: &Claims) -> Option<String> {
+    active.0.iter().find_map(|(id, target)| {
+        let Target::Gated(other) = target else { return None };
+        let node = gated.nodes.iter().find(|node| other.nodes.contains(node))?;
+        let (mine, theirs) = (&gated.rule.filter.kinds, &other.rule.filter.kinds);
+        let common = match (mine.is_empty(), theirs.is_empty()) {
+            (true, true) => "all messages".to_owned(),
+            (true, false) => theirs.first()?.name().to_owned(),
+            (false, true) => mine.first()?.name().to_owned(),
+            (false, false) => mine.iter().find(|kind| theirs.contains(kind))?.name().to_owned(),
+        };
+        Some(format!("{common} at {node} is under {id}"))
+    })
 }

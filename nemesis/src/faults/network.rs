@@ -26,18 +26,18 @@
 //! during which nobody used its links is reported as without effect.
 
 use checker::params::{Kind, Params, Setting};
-use cluster::levers::{Connections, Endpoint, Levers, Link, LinkRule, Shaping};
-use cluster::system::{BoxFuture, NodeId};
+use cluster::levers::{Connections, Endpoint, Link, LinkRule, Shaping};
+use cluster::system::NodeId;
 use rand::Rng;
 use rand::seq::IndexedRandom;
 
-use crate::fault::{Choice, Fault, FaultKind, Injection, Needs};
-use crate::lines::{Among, shape_lines};
-use crate::moves::list;
+use crate::fault::{Choice, Fault, FaultKind, Needs};
+use crate::lines::Among;
 use crate::picture::Picture;
 use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
 use crate::target::{Cut, Target};
+use cluster::ids::list;
 
 const SHARE: Kind = Kind::Ratio;
 
@@ -249,9 +249,5 @@ impl Fault for Network {
             Ok(cut) => Choice::Target(Target::Links(cut)),
             Err(why) => Choice::Skipped(why),
         }
-    }
-
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(shape_lines(target, levers))
     }
 }

@@ -28,12 +28,11 @@
 //! partition during which nobody tried to use a cut link is reported as without effect.
 
 use checker::params::{Kind, Params, Setting};
-use cluster::levers::{Levers, LinkRule};
-use cluster::system::{BoxFuture, NodeId};
+use cluster::system::NodeId;
 use rand::Rng;
 use rand::seq::IndexedRandom;
 
-use crate::fault::{Choice, Fault, FaultKind, Injection, Installed, Needs};
+use crate::fault::{Choice, Fault, FaultKind, Needs};
 use crate::picture::Picture;
 use crate::select::{Selector, node_named};
 use crate::settings::{self, FOR, TARGET};
@@ -227,31 +226,4 @@ impl Fault for Partition {
             Err(why) => Choice::Skipped(why),
         }
     }
-
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(async move {
-            match target {
-                Target::Links(cut) => cut_links(cut, levers),
-                other => Injection::Skipped(format!("{} is no target of a partition", other.describe())),
-            }
-        })
-    }
-}
-
-fn cut_links(cut: &Cut, levers: &dyn Levers) -> Injection {
-    let effective = match levers.set_links(&cut.rules) {
-        Ok(effective) => effective,
-        Err(error) if error.did_nothing() => {
-            return Injection::Skipped(error.to_string());
-        }
-        Err(error) => return Injection::Indeterminate(error.to_string()),
-    };
-    let dropping = cut.rules.iter().filter(|(link, _)| levers.link(*link).0 == LinkRule::Drop).count();
-    if dropping < cut.rules.len() {
-        return Injection::Indeterminate(format!("only {dropping} of {} links drop frames", cut.rules.len()));
-    }
-    Injection::Installed(Installed {
-        proof: format!("{dropping} links drop frames"),
-        effective: Some(effective),
-    })
 }

@@ -11,12 +11,9 @@
 //! The reader sees which nodes the kernel showed as stopped, at the beginning and still at the end.
 
 use checker::params::Params;
-use cluster::levers::{Levers, NodeSignal, ProcessState};
-use cluster::system::{BoxFuture, NodeId};
 use rand::Rng;
 
-use crate::fault::{Choice, Fault, FaultKind, Injection};
-use crate::moves::{all_in, list, signal_all};
+use crate::fault::{Choice, Fault, FaultKind};
 use crate::picture::Picture;
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{FOR, LIMIT, TARGET};
@@ -47,18 +44,4 @@ impl Fault for Pause {
             Err(why) => Choice::Skipped(why),
         }
     }
-
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(pause(target.processes(), levers))
-    }
-}
-
-async fn pause(nodes: &[NodeId], levers: &dyn Levers) -> Injection {
-    if let Err(injection) = signal_all(nodes, NodeSignal::Pause, levers).await {
-        return injection;
-    }
-    if let Err(injection) = all_in(nodes, ProcessState::Paused, levers) {
-        return injection;
-    }
-    Injection::installed(format!("the kernel shows {} as stopped", list(nodes)))
 }

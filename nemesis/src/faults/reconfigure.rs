@@ -11,15 +11,14 @@
 
 use checker::params::{Kind, Params, Setting};
 use cluster::levers::Levers;
-use cluster::system::BoxFuture;
 use rand::Rng;
 
-use crate::fault::{Choice, Fault, FaultKind, Injection, Needs};
+use crate::fault::{Choice, Fault, FaultKind, Needs};
 use crate::picture::Picture;
-use crate::restarts::{Reconfigured, reconfigure};
 use crate::select::{Limit, Selector, choose_within};
 use crate::settings::{self, FOR, LIMIT, TARGET};
 use crate::target::Target;
+use crate::target::restarts::Reconfigured;
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "reconfigure",
@@ -70,15 +69,6 @@ impl Fault for Reconfigure {
             let chosen = picture.nodes.iter().filter(|node| nodes.contains(&node.id));
             let before = chosen.map(|node| (node.id, node.rules.clone())).collect();
             Target::Reconfigured(Reconfigured { nodes, rules: self.rules.clone(), before, program: None })
-        })
-    }
-
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(async move {
-            match target {
-                Target::Reconfigured(reconfigured) => reconfigure(reconfigured, levers).await,
-                other => Injection::Skipped(format!("{} has no rules", other.describe())),
-            }
         })
     }
 }

@@ -12,17 +12,15 @@
 //! The reader sees the index of the entry that removed it, and who added it again.
 
 use checker::params::Params;
-use cluster::levers::Levers;
 use cluster::order::OrderKind;
-use cluster::system::BoxFuture;
 use rand::Rng;
 
-use crate::fault::{Choice, Fault, FaultKind, Injection, Needs};
-use crate::members::{Removed, remove};
+use crate::fault::{Choice, Fault, FaultKind, Needs};
 use crate::picture::Picture;
 use crate::select::Selector;
 use crate::settings::{FOR, TARGET};
 use crate::target::Target;
+use crate::target::members::Removed;
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "remove-member",
@@ -74,14 +72,5 @@ impl Fault for RemoveMember {
             Ok(removed) => Choice::Target(Target::Removed(removed)),
             Err(why) => Choice::Skipped(why),
         }
-    }
-
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(async move {
-            match target {
-                Target::Removed(removed) => remove(removed, levers).await,
-                other => Injection::Skipped(format!("{} is no member", other.describe())),
-            }
-        })
     }
 }

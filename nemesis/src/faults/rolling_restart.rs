@@ -11,17 +11,15 @@
 //! The reader sees the order in which they went.
 
 use checker::params::{Kind, Params, Setting};
-use cluster::levers::Levers;
-use cluster::system::BoxFuture;
 use rand::Rng;
 use rand::seq::SliceRandom;
 
-use crate::fault::{Choice, Fault, FaultKind, Injection};
+use crate::fault::{Choice, Fault, FaultKind};
 use crate::picture::Picture;
-use crate::restarts::{Rolled, Way, roll};
 use crate::select::Selector;
 use crate::settings::{self, TARGET};
 use crate::target::Target;
+use crate::target::restarts::{Rolled, Way};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "rolling-restart",
@@ -87,14 +85,5 @@ impl Fault for RollingRestart {
             }
             Err(why) => Choice::Skipped(why),
         }
-    }
-
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(async move {
-            match target {
-                Target::Rolled(rolled) => roll(rolled, levers).await,
-                other => Injection::Skipped(format!("{} is no order of nodes", other.describe())),
-            }
-        })
     }
 }

@@ -18,11 +18,12 @@ use cluster::system::{BoxFuture, NodeId};
 use rand::Rng;
 
 use crate::fault::{Choice, Fault, FaultKind, Injection};
-use crate::moves::{all_in, list, signal_all, together};
+use crate::moves::{all_in, signal_all, together};
 use crate::picture::Picture;
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, FOR, LIMIT, TARGET};
 use crate::target::Target;
+use cluster::ids::list;
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "stop",

@@ -10,13 +10,10 @@
 //! The reader sees that the node began. One that has nothing new to write refuses, and the fault is skipped.
 
 use checker::params::Params;
-use cluster::levers::Levers;
 use cluster::order::{Order, OrderKind};
-use cluster::system::BoxFuture;
 use rand::Rng;
 
-use crate::fault::{Choice, Fault, FaultKind, Injection, Needs};
-use crate::moves::order;
+use crate::fault::{Choice, Fault, FaultKind, Needs};
 use crate::picture::Picture;
 use crate::select::Selector;
 use crate::settings::TARGET;
@@ -49,9 +46,5 @@ impl Fault for TakeSnapshot {
             Ok(nodes) => Choice::Target(Target::Ordered(Ordered { nodes, order: Order::Snapshot })),
             Err(why) => Choice::Skipped(why),
         }
-    }
-
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(order(target, levers))
     }
 }

@@ -11,13 +11,10 @@
 //! The reader sees what the leader answered. Skipped while no leader is known, or if `target` is the leader itself.
 
 use checker::params::{Params, Setting};
-use cluster::levers::Levers;
 use cluster::order::{Order, OrderKind};
-use cluster::system::BoxFuture;
 use rand::Rng;
 
-use crate::fault::{Choice, Fault, FaultKind, Injection, Needs};
-use crate::moves::order;
+use crate::fault::{Choice, Fault, FaultKind, Needs};
 use crate::picture::Picture;
 use crate::select::Selector;
 use crate::settings::TARGET;
@@ -79,9 +76,5 @@ impl Fault for TransferLeader {
             Ok(ordered) => Choice::Target(Target::Ordered(ordered)),
             Err(why) => Choice::Skipped(why),
         }
-    }
-
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(order(target, levers))
     }
 }

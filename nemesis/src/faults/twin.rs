@@ -23,16 +23,15 @@
 
 use checker::params::{Kind, Params, Setting};
 use cluster::levers::Levers;
-use cluster::system::BoxFuture;
 use rand::Rng;
 use rand::seq::IndexedRandom;
 
-use crate::fault::{Choice, Fault, FaultKind, Injection, Needs, Spare};
+use crate::fault::{Choice, Fault, FaultKind, Needs, Spare};
 use crate::picture::Picture;
 use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
 use crate::target::Target;
-use crate::twins::{Store, Twinned, start};
+use crate::target::twins::{Store, Twinned};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "twin",
@@ -99,14 +98,5 @@ impl Fault for TwinOf {
             Ok(twinned) => Choice::Target(Target::Twinned(twinned)),
             Err(why) => Choice::Skipped(why),
         }
-    }
-
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(async move {
-            match target {
-                Target::Twinned(twinned) => start(twinned, levers).await,
-                other => Injection::Skipped(format!("{} is no twin", other.describe())),
-            }
-        })
     }
 }

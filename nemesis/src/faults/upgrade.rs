@@ -20,16 +20,16 @@
 use checker::params::Params;
 use cluster::levers::Levers;
 use cluster::programs::OWN;
-use cluster::system::{BoxFuture, NodeId};
+use cluster::system::NodeId;
 use rand::Rng;
 use rand::seq::SliceRandom;
 
-use crate::fault::{Choice, Fault, FaultKind, Injection, Needs};
+use crate::fault::{Choice, Fault, FaultKind, Needs};
 use crate::picture::Picture;
-use crate::restarts::{Reconfigured, Replaced, reconfigure};
 use crate::select::{Limit, Selector, choose_within};
 use crate::settings::{FOR, LIMIT, TARGET};
 use crate::target::Target;
+use crate::target::restarts::{Reconfigured, Replaced};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "upgrade",
@@ -68,15 +68,6 @@ impl Fault for Upgrade {
             let by = programs.iter().find(is_other).cloned().unwrap_or_else(|| OWN.to_owned());
             let program = Some(Replaced { by, before });
             Target::Reconfigured(Reconfigured { nodes, rules: Vec::new(), before: Vec::new(), program })
-        })
-    }
-
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(async move {
-            match target {
-                Target::Reconfigured(reconfigured) => reconfigure(reconfigured, levers).await,
-                other => Injection::Skipped(format!("{} runs no program", other.describe())),
-            }
         })
     }
 }

@@ -18,6 +18,11 @@ use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 pub use plan::{Action, At, Plan};
 pub use points::Point;
 
+/// The threads that can be held without the node's own: the writer of the log, and that of snapshots.
+pub(crate) const DISK_THREADS: [&str; 2] = [WRITER, SNAPSHOTS];
+pub(crate) const WRITER: &str = "wal";
+pub(crate) const SNAPSHOTS: &str = "snapshots";
+
 /// The registry of this process.
 static NODE: Registry = Registry::new();
 

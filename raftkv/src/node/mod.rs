@@ -20,9 +20,9 @@ use tokio::sync::oneshot;
 
 pub use args::{Args, Member};
 use args::{Cluster, arm, rule_text, rules};
-pub(crate) use threads::DISK_THREADS;
 use threads::{ControlThread, new_runtime, run_snapshots, run_writer, spawn};
 
+use crate::clock::drawn_seed;
 use crate::datadir::{DataDir, DataDirError, FirstStart, Identity};
 use crate::driver::{Driver, Ways, micros_since};
 use crate::failpoints::{self, Action};
@@ -442,12 +442,6 @@ fn log_recovery(id: NodeId, boot: u64, recovered: &Recovered) {
         last.0,
         last.1
     );
-}
-
-/// A seed that differs between starts.
-pub(crate) fn drawn_seed() -> u64 {
-    use std::hash::{BuildHasher, RandomState};
-    RandomState::new().hash_one(std::process::id())
 }
 
 #[cfg(test)]

@@ -14,15 +14,11 @@ use tokio::sync::oneshot;
 use super::{NodeError, io_error};
 use crate::datadir::DataDir;
 use crate::failpoints;
+use crate::failpoints::{SNAPSHOTS, WRITER};
 use crate::http::{self, HttpConfig};
 use crate::inbox::{Happening, Inbox};
 use crate::snapshot;
 use crate::writer::{Job, Writer};
-
-/// The threads that can be held without the node's own: the writer of the log, and that of snapshots.
-pub(crate) const DISK_THREADS: [&str; 2] = [WRITER, SNAPSHOTS];
-const WRITER: &str = "wal";
-const SNAPSHOTS: &str = "snapshots";
 
 /// The runtime in which all of a node lives but its writer.
 pub(super) fn new_runtime() -> Result<Runtime, NodeError> {

@@ -10,9 +10,8 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use super::Raft;
-use super::election::Admission;
-use super::io::{Micros, NodeId};
-use super::message::{Message, StateHash, StateHashReply};
+use super::ids::{Micros, NodeId};
+use super::message::{Admission, Message, StateHash, StateHashReply};
 use super::rules::Toggle;
 use super::trace::EventKind;
 

@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use super::Raft;
 use super::control::{Change, OrderOutcome, Part};
-use super::io::{Micros, NodeId, RequestId};
+use super::ids::{Micros, NodeId, RequestId};
 use super::log::Payload;
 use super::progress::Reached;
 use super::quorum::Configuration;

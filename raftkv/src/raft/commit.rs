@@ -5,7 +5,7 @@
 //! References: sections 5.3 and 5.4.2 of the paper, figure 8; section 10.2.1 of the thesis for a leader's own copy.
 
 use super::Raft;
-use super::io::NodeId;
+use super::ids::NodeId;
 use super::replication::OpenKind;
 use super::rules::{AckAt, ApplyAt, LeaderCountsSelf};
 use super::trace::{Commit, EventKind};

@@ -3,11 +3,11 @@
 //! Invariant: an order is carried out by the same code as what the protocol does by itself, or refused with the reason.
 
 use super::Raft;
-use super::io::{Micros, NodeId, RequestId};
+use super::ids::{Micros, NodeId, RequestId};
 use super::message::Occasion;
 use super::trace::Role;
 
-pub use super::election::Timer;
+pub use super::timeout::Timer;
 
 /// What can be ordered.
 #[derive(Clone, Debug, PartialEq, Eq)]

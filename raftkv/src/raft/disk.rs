@@ -7,7 +7,8 @@
 //! Reference: Huang et al., "Gray Failure: The Achilles' Heel of Cloud-Scale Systems", HotOS 2017, for slow disks.
 
 use super::Raft;
-use super::io::{DiskSpace, Micros};
+use super::ids::Micros;
+use super::io::DiskSpace;
 use super::rules::{Millis, SlowDisk};
 use super::trace::Role;
 

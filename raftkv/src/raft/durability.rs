@@ -7,7 +7,8 @@
 
 use std::collections::VecDeque;
 
-use super::io::{Flush, HardState, Micros, NodeId, Persist, PersistId};
+use super::ids::{Micros, NodeId, PersistId};
+use super::io::{Flush, HardState, Persist};
 use super::log::{Entry, Log, Position};
 use super::message::Message;
 use super::rules::{Fsync as FsyncRule, Millis, PersistTerm, PersistVote};
@@ -377,14 +378,14 @@ mod tests {
     #[test]
     fn what_is_only_cached_follows_what_is_synced() {
         let [quiet, voted] =
-            [None, Some(super::super::io::NodeId(2))].map(|voted_for| HardState { term: 3, voted_for });
+            [None, Some(super::super::ids::NodeId(2))].map(|voted_for| HardState { term: 3, voted_for });
         let mut durability = Durability::recovered(HardState::default(), 0);
         let both = Wanted { cached: voted, ..all(quiet) };
         let first = durability.take(Micros(0), both, &Log::default()).unwrap();
         assert_eq!((first.hard_state, first.cached), (Some(quiet), Some(voted)));
         assert!(first.must_be_synced());
         assert!(durability.take(Micros(0), both, &Log::default()).is_none());
-        let voted = HardState { voted_for: Some(super::super::io::NodeId(1)), ..voted };
+        let voted = HardState { voted_for: Some(super::super::ids::NodeId(1)), ..voted };
         let both = Wanted { cached: voted, ..all(quiet) };
         let again = durability.take(Micros(0), both, &Log::default()).unwrap();
         assert_eq!((again.hard_state, again.cached), (None, Some(voted)));

@@ -10,61 +10,14 @@
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
-use super::io::{Micros, NodeId, PersistId, Refusal};
+use super::ids::{Micros, NodeId, PersistId};
+use super::io::Refusal;
 use super::log::{Payload, Position};
-use super::message::{Ballot, Message, Occasion, VoteReply, VoteRequest};
+use super::message::{Admission, Ballot, Message, Occasion, VoteReply, VoteRequest};
 use super::replication::{Leading, OpenKind};
-use super::rules::{
-    ElectionTimer, LeaderHint, Millis, MillisRange, PreVote, Rules, Toggle, UncommittedOnElection,
-    VoteCompare, VoteSelf, Votes,
-};
+use super::rules::{LeaderHint, PreVote, Toggle, UncommittedOnElection, VoteCompare, VoteSelf, Votes};
 use super::trace::{EventKind, Role, Vote};
-use super::{Raft, Random, recovery};
-
-/// Whether elections start by themselves.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Timer {
-    /// When a follower's patience ends.
-    Armed,
-    /// Only by order.
-    Manual,
-}
-
-/// How long a follower waits for its leader before it asks for votes.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Patience {
-    /// From which it is drawn.
-    pub(super) range: MillisRange,
-    /// What happens at its end.
-    pub(super) timer: Timer,
-    drawn: u64,
-}
-
-impl Patience {
-    /// Timeouts are drawn at random so that split votes are rare and resolve (section 5.2 of the paper), from
-    /// a range far above the time of a broadcast (section 5.6).
-    pub(super) fn of(rules: &Rules) -> Self {
-        let range = rules.vote.election_timeout;
-        let (range, timer) = match rules.vote.election_timer {
-            ElectionTimer::Random => (range, Timer::Armed),
-            ElectionTimer::RandomIn(own) => (own, Timer::Armed),
-            ElectionTimer::Fixed(Millis(fixed)) => (MillisRange { min: fixed, max: fixed }, Timer::Armed),
-            ElectionTimer::Manual => (range, Timer::Manual),
-        };
-        Self { range, timer, drawn: range.max }
-    }
-
-    /// Whether it ends at a random time, as nodes do on their own.
-    pub(super) fn is_random(&self) -> bool {
-        self.timer == Timer::Armed && self.range.min < self.range.max
-    }
-
-    /// A new timeout, kept until the next draw.
-    pub(super) fn draw(&mut self, random: &mut Random) -> u64 {
-        self.drawn = random.between(self.range.min, self.range.max);
-        self.drawn
-    }
-}
+use super::{Raft, recovery};
 
 /// The votes of one election or rehearsal.
 #[derive(Clone, Debug, Default)]
@@ -97,15 +50,6 @@ impl OwnVote {
             *self = OwnVote::Issued(id);
         }
     }
-}
-
-/// Whether a message may still be acted upon.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Admission {
-    /// It is of the present term.
-    Current,
-    /// Its term is over.
-    Stale,
 }
 
 /// Terms.

@@ -6,11 +6,10 @@
 //! Reference: the receiver of AppendEntries in figure 2 and section 5.3 of the paper.
 
 use super::Raft;
-use super::election::Admission;
-use super::io::{Micros, NodeId};
+use super::ids::{Micros, NodeId};
 use super::log::Entry;
 use super::message::{
-    AppendEntries, AppendOutcome, AppendReply, Heartbeat, HeartbeatReply, Message, Rejection,
+    Admission, AppendEntries, AppendOutcome, AppendReply, Heartbeat, HeartbeatReply, Message, Rejection,
 };
 use super::rules::{AppendConflict, FollowerCommitCap};
 use super::trace::{EventKind, Role};

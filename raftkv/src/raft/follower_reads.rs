@@ -9,9 +9,9 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use super::election::Admission;
-use super::io::{Micros, NodeId, Refusal, RequestId};
-use super::message::{Message, ReadIndex, ReadIndexReply};
+use super::ids::{Micros, NodeId, RequestId};
+use super::io::Refusal;
+use super::message::{Admission, Message, ReadIndex, ReadIndexReply};
 use super::reads::Asker;
 use super::rules::{ReadMode, Toggle};
 use super::{Raft, Random};

@@ -11,13 +11,12 @@
 //! verifying the whole.
 
 use super::Raft;
-use super::election::Admission;
-use super::io::{Micros, NodeId};
+use super::ids::{Micros, NodeId};
 use super::log::Position;
-use super::message::{InstallOutcome, InstallReply, InstallSnapshot, Message};
+use super::message::{Admission, InstallOutcome, InstallReply, InstallSnapshot, Message};
 use super::progress::{Feeding, Probe, Progress};
 use super::rules::{SnapshotTransfer, Witness};
-use super::snapshot::{
+use super::snapshot_io::{
     Chunk, SendChunk, SnapshotId, SnapshotMeta, SnapshotReport, SnapshotWork, Verification,
 };
 use super::trace::{EventKind, Role, SnapshotState};

@@ -13,7 +13,7 @@
 use std::collections::VecDeque;
 
 use super::Raft;
-use super::io::Micros;
+use super::ids::Micros;
 use super::rules::{LeaseDuration, Millis, ReadMode};
 use super::trace::Role;
 

@@ -10,7 +10,7 @@
 use std::collections::BTreeSet;
 
 use super::Raft;
-use super::io::{Micros, NodeId};
+use super::ids::{Micros, NodeId};
 use super::log::{Entry, Payload, Position};
 use super::progress::Progress;
 use super::quorum::Configuration;

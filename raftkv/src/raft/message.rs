@@ -9,7 +9,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::log::{Entry, Position};
-use super::snapshot::SnapshotId;
+use super::snapshot_io::SnapshotId;
 
 /// A message from one node to another.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -302,4 +302,13 @@ mod bytes {
         }
         deserializer.deserialize_bytes(Bytes)
     }
+}
+
+/// Whether a message may still be acted upon.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Admission {
+    /// It is of the present term.
+    Current,
+    /// Its term is over.
+    Stale,
 }

@@ -9,7 +9,7 @@
 //! and then lowers the target; section 3.10 of the thesis for a leader that hands over to a server that is more suitable.
 
 use super::Raft;
-use super::io::{Micros, NodeId};
+use super::ids::{Micros, NodeId};
 
 /// A leader offers its place again after so many of the longest election timeouts.
 const OFFER_EVERY_TIMEOUTS: u64 = 10;

@@ -7,8 +7,8 @@
 
 use std::collections::VecDeque;
 
+use super::ids::Micros;
 use super::install::Sending;
-use super::io::Micros;
 
 /// How a leader feeds a follower.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::io::NodeId;
+use super::ids::NodeId;
 use super::rules::{QuorumSize, QuorumSizes};
 
 /// The members of a cluster and what each of them counts for.

@@ -10,7 +10,8 @@
 use std::collections::VecDeque;
 
 use super::Raft;
-use super::io::{Micros, NodeId, ReadAsk, Refusal, RequestId};
+use super::ids::{Micros, NodeId, RequestId};
+use super::io::{ReadAsk, Refusal};
 use super::log::Payload;
 use super::message::{Message, ReadIndexReply};
 use super::replication::OpenKind;

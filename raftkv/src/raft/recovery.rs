@@ -6,7 +6,8 @@
 //! "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018.
 
 use super::Raft;
-use super::io::{HardState, Micros};
+use super::ids::Micros;
+use super::io::HardState;
 use super::log::Log;
 use super::message::Heartbeat;
 use super::rules::{NodeIdentity, OnLogRegression, Rules, VoteLossGuard};

@@ -10,12 +10,12 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::Raft;
 use super::change::Changes;
-use super::election::Admission;
-use super::io::{Micros, NodeId, Refusal, RequestId};
+use super::ids::{Micros, NodeId, RequestId};
+use super::io::Refusal;
 use super::lease::Rounds;
 use super::log::{Entry, Payload, SliceLimit};
 use super::message::{
-    AppendEntries, AppendOutcome, AppendReply, Heartbeat, HeartbeatReply, Message, Rejection,
+    Admission, AppendEntries, AppendOutcome, AppendReply, Heartbeat, HeartbeatReply, Message, Rejection,
 };
 use super::progress::{Bounds, Progress};
 use super::reads::Reads;

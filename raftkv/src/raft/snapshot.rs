@@ -8,134 +8,17 @@
 //! ([`SnapshotReport`]).
 //! Reference: section 7 of the paper, chapter 5 of the thesis.
 
-use serde::{Deserialize, Serialize};
-
 use super::Raft;
 use super::control::OrderOutcome;
+use super::ids::RequestId;
 use super::install::{Receiving, Setbacks};
-use super::io::{NodeId, RequestId};
 use super::log::{Entry, Position};
-use super::message::{InstallSnapshot, Message};
-use super::quorum::Configuration;
 use super::rules::{Compact, SnapshotAt, SnapshotContents, SnapshotEvery};
+pub use super::snapshot_io::{
+    Chunk, SendChunk, Sessions, SnapshotId, SnapshotMeta, SnapshotReport, SnapshotWork, Take, Verification,
+};
 use super::trace::{EventKind, SnapshotState};
 use super::witness::Keeping;
-
-/// What tells one snapshot from every other.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct SnapshotId {
-    /// The last entry that it covers.
-    pub last: Position,
-    /// Over all its bytes.
-    pub checksum: u32,
-}
-
-/// A snapshot on disk.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct SnapshotMeta {
-    /// Which.
-    pub id: SnapshotId,
-    /// Its size in bytes.
-    pub size: u64,
-    /// The configuration in force at its place, and the index of the entry that it came from.
-    pub configuration: Option<(u64, Configuration)>,
-}
-
-/// What the driver has to do about snapshots. Everything is done in the order in which it was asked for.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum SnapshotWork {
-    /// Take a snapshot of the state machine as it is now. Answered by [`SnapshotReport::Taken`].
-    Take(Take),
-    /// Keep a part of a snapshot that a leader sends; at offset 0 a new one begins. Of a failure
-    /// [`SnapshotReport::NotReceived`] tells.
-    Store(Chunk),
-    /// All parts are there: make them a snapshot. Answered by [`SnapshotReport::Received`].
-    Complete(SnapshotId, Verification),
-    /// Send a part of a snapshot of this node to a follower.
-    Send(SendChunk),
-}
-
-/// What a snapshot is made of beside the state machine.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Take {
-    /// The last entry that it covers.
-    pub last: Position,
-    /// Entries behind the applied ones that it also covers. None, under the honest rules.
-    pub beyond: Vec<Entry>,
-    /// The configuration in force there, and the index of the entry that it came from.
-    pub configuration: Option<(u64, Configuration)>,
-    /// What becomes of the clients' sessions.
-    pub sessions: Sessions,
-}
-
-/// Whether the sessions of clients go into a snapshot.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Sessions {
-    /// They do.
-    Kept,
-    /// They do not.
-    LeftOut,
-}
-
-/// Whether a received snapshot is compared with the checksum that its leader named.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Verification {
-    /// All of it.
-    Whole,
-    /// It is taken as it came.
-    None,
-}
-
-/// A part of a snapshot.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Chunk {
-    /// Of which.
-    pub id: SnapshotId,
-    /// Where it begins.
-    pub offset: u64,
-    /// Its bytes.
-    pub data: Vec<u8>,
-}
-
-/// A part that is to be read and sent.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct SendChunk {
-    /// To whom.
-    pub to: NodeId,
-    /// The leader's term when it decided so.
-    pub term: u64,
-    /// Of which snapshot.
-    pub id: SnapshotId,
-    /// The size of that.
-    pub total: u64,
-    /// Where the part begins.
-    pub offset: u64,
-    /// How long it is; 0 to ask how far the follower is.
-    pub len: usize,
-}
-
-impl SendChunk {
-    /// The message with these bytes.
-    pub fn message(&self, data: Vec<u8>) -> Message {
-        let Self { term, id, total, offset, .. } = *self;
-        Message::InstallSnapshot(InstallSnapshot { term, id, total, offset, data })
-    }
-}
-
-/// What the driver tells about snapshots.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum SnapshotReport {
-    /// A snapshot of this node's own state is durable.
-    Taken(SnapshotMeta),
-    /// It could not be taken.
-    NotTaken(String),
-    /// A received snapshot is durable, and its state is ready to replace the state machine's.
-    Received(SnapshotMeta),
-    /// It could not be completed: it is not what its leader named, or the disk failed.
-    NotReceived(SnapshotId, String),
-    /// A part that was to be sent could not be read.
-    NotSent(NodeId, SnapshotId),
-}
 
 /// What a node knows of its own snapshots.
 #[derive(Clone, Debug, Default)]

@@ -5,7 +5,8 @@
 //! Reference: figures 2 and 4 of the paper.
 
 use super::Raft;
-use super::io::{HardState, Micros};
+use super::ids::Micros;
+use super::io::HardState;
 use super::message::Occasion;
 use super::rules::{PreVote, StartRole};
 

@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use super::Raft;
-use super::io::{Micros, NodeId};
+use super::ids::{Micros, NodeId};
 use super::rules::Rules;
 
 /// A node's state at one moment.

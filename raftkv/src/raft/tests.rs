@@ -1,12 +1,13 @@
 //! Laws of the core that no script can show: which inputs share a write, and bounds that only large logs reach.
 
 use super::control::OrderOutcome;
-use super::io::{ReadAsk, RequestId};
+use super::ids::RequestId;
+use super::io::ReadAsk;
 use super::log::Payload;
 use super::message::{
     AppendEntries, Ballot, Heartbeat, InstallSnapshot, Occasion, TimeoutNow, VoteReply, VoteRequest,
 };
-use super::snapshot::SnapshotId;
+use super::snapshot_io::SnapshotId;
 use super::*;
 
 const NOW: Micros = Micros(1_000_000);

@@ -8,7 +8,7 @@
 
 use std::fmt::{self, Write};
 
-use super::io::NodeId;
+use super::ids::NodeId;
 use super::log::{Entry, Position};
 use super::quorum::Configuration;
 use super::rules::Rules;

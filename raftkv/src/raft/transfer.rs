@@ -10,9 +10,8 @@
 
 use super::Raft;
 use super::control::OrderOutcome;
-use super::election::Admission;
-use super::io::{Micros, NodeId, RequestId};
-use super::message::{Message, Occasion, TimeoutNow};
+use super::ids::{Micros, NodeId, RequestId};
+use super::message::{Admission, Message, Occasion, TimeoutNow};
 use super::rules::LeaderTransfer;
 use super::trace::{EventKind, Handover, Role};
 

@@ -11,11 +11,11 @@
 //! of the paper for what an acknowledgement is worth.
 
 use super::Raft;
-use super::io::{Micros, NodeId};
+use super::ids::{Micros, NodeId};
 use super::log::Entry;
 use super::message::AppendEntries;
 use super::rules::Witness;
-use super::snapshot::SnapshotMeta;
+use super::snapshot_io::SnapshotMeta;
 use super::trace::{EventKind, SnapshotState};
 
 /// What clients are told.

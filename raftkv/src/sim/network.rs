@@ -6,9 +6,8 @@ use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 
 use super::Shape;
-use super::storms::{is_bulk, is_vote};
 use crate::raft::io::{Micros, NodeId};
-use crate::raft::message::Message;
+use crate::raft::message::{Ballot, Message};
 
 /// The shortest way of a message, in microseconds.
 pub(super) const LATENCY_US_MIN: u64 = 50;
@@ -72,4 +71,22 @@ pub(super) fn arrivals(
         way + if late > 0 { random.random_range(0..=late) } else { 0 }
     };
     copies.into_iter().map(|late| Micros(now.0 + delay(late.max(overtaken)))).collect()
+}
+
+/// Whether a message may be late while others are not.
+pub(super) fn is_bulk(message: &Message) -> bool {
+    match message {
+        Message::AppendEntries(append) => !append.entries.is_empty(),
+        Message::InstallSnapshot(_) => true,
+        _ => false,
+    }
+}
+
+/// Whether a message is about votes that bind.
+pub(super) fn is_vote(message: &Message) -> bool {
+    match message {
+        Message::RequestVote(_) => true,
+        Message::VoteReply(reply) => reply.ballot == Ballot::Vote,
+        _ => false,
+    }
 }

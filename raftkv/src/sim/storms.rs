@@ -18,9 +18,10 @@ use rand_chacha::ChaCha8Rng;
 use super::Shape;
 use super::disk::Crash;
 use super::nemesis::Rest;
+use super::network::is_bulk;
 use super::world::{Event as Happening, World};
 use crate::raft::io::{Effects, Micros, NodeId};
-use crate::raft::message::{Ballot, Message};
+use crate::raft::message::Message;
 use crate::raft::snapshot::SnapshotWork;
 use crate::raft::trace::{ConfigState, Event, EventKind, Role};
 
@@ -189,24 +190,6 @@ fn at_the_edge(random: &mut ChaCha8Rng, shape: &mut Shape) {
     let slow = random.random_range(0..shape.nodes) as usize;
     for (node, rate) in shape.clocks_permille.iter_mut().enumerate() {
         *rate = if node == slow { 954 } else { 1049 };
-    }
-}
-
-/// Whether a message is about votes that bind.
-pub(super) fn is_vote(message: &Message) -> bool {
-    match message {
-        Message::RequestVote(_) => true,
-        Message::VoteReply(reply) => reply.ballot == Ballot::Vote,
-        _ => false,
-    }
-}
-
-/// Whether a message may be late while others are not.
-pub(super) fn is_bulk(message: &Message) -> bool {
-    match message {
-        Message::AppendEntries(append) => !append.entries.is_empty(),
-        Message::InstallSnapshot(_) => true,
-        _ => false,
     }
 }
 

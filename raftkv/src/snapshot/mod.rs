@@ -9,7 +9,6 @@
 
 mod directory;
 mod format;
-mod shards;
 mod worker;
 
 use std::path::{Path, PathBuf};
@@ -17,7 +16,6 @@ use std::path::{Path, PathBuf};
 use crate::raft::rules::Rules;
 use crate::versions::Newer;
 pub use directory::Directory;
-pub(crate) use shards::Shards;
 pub(crate) use worker::{Done, Job, Worker};
 
 /// Why a snapshot cannot be written or used.

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use super::{Cell, Store, Value};
 use crate::raft::rules::Rules;
 use crate::sessions::{FrozenSessions, SessionImage};
-use crate::snapshot::Shards;
+use crate::shards::Shards;
 use crate::versions::Newer;
 
 /// What every image begins with, before its version.

@@ -21,7 +21,7 @@ pub(crate) use image::{Frozen, Piece, Pieces};
 
 use crate::raft::rules::{ApplyNondeterminism, DedupSessions, Rules, SessionExpiry, TtlClock};
 use crate::sessions::{Admission, Moment, SESSIONS_MAX, SessionCall, Sessions};
-use crate::snapshot::Shards;
+use crate::shards::Shards;
 
 /// What differs between the processes that apply the same log. An honest state machine looks at none of it.
 #[derive(Clone, Copy, Debug, Default)]

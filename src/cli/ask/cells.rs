@@ -8,15 +8,11 @@ use std::time::Instant;
 
 use crate::catalogue::results::{CellResult, Sample};
 use crate::catalogue::{Entry, Runs};
-use crate::cli::run::random_seed;
 use crate::exit::Exit;
-use crate::inside;
 use crate::interrupt;
-use crate::judge::{Control, Judged};
-use crate::plan::Plan;
+use crate::judge::Judged;
 use crate::report::Silent;
-use crate::rundir::RunDir;
-use crate::session::{After, Session};
+use crate::runs::{self, Run, random_seed};
 use crate::shell;
 use crate::suite::Suite;
 
@@ -135,47 +131,23 @@ impl<'a> Runner<'a> {
     ) -> (Sample, Option<Judged>) {
         let begun = Instant::now();
         let seconds = || begun.elapsed().as_secs_f64();
-        let version = match inside::probe(suite) {
-            Ok(Ok(version)) => version,
-            Ok(Err(unavailable)) => {
-                return (Sample::failed(Exit::Unavailable, &unavailable.to_string(), seconds()), None);
-            }
-            Err(error) => return (Sample::failed(Exit::Usage, &error, seconds()), None),
+        let version = match runs::probe(suite, &entry.id) {
+            Ok(version) => version,
+            Err((exit, why)) => return (Sample::failed(exit, &why, seconds()), None),
         };
-        match self.session(entry, runs, suite, seed, &version, controls) {
+        let cell =
+            suite.cell.as_ref().map_or_else(String::new, |cell| format!(" --cell {}", shell::quote(cell)));
+        let is_control =
+            |(cell, judged): &&(String, Judged)| suite.control() == Some(cell) && judged.seed == seed;
+        let run = Run {
+            version: &version,
+            control: controls.iter().find(is_control).map(|(_, judged)| judged),
+            ..Run::new(suite, runs.text, format!("raftcheck ask {}{cell}", entry.id), seed)
+        };
+        match run.execute(self.out, &Silent) {
             Ok(judged) => (Sample::of(&judged, seconds()), Some(judged)),
             Err(error) => (Sample::failed(Exit::Harness, &error, seconds()), None),
         }
-    }
-
-    fn session(
-        &self,
-        entry: &Entry,
-        runs: &Runs,
-        suite: &Suite,
-        seed: u64,
-        version: &str,
-        controls: &[(String, Judged)],
-    ) -> Result<Judged, String> {
-        let cell =
-            suite.cell.as_ref().map_or_else(String::new, |cell| format!(" --cell {}", shell::quote(cell)));
-        let command = format!("raftcheck ask {}{cell}", entry.id);
-        let plan = Plan::draw(suite.clone(), &command, &[], seed)?;
-        let control = suite.control().and_then(|wanted| {
-            let same = |(cell, judged): &&(String, Judged)| cell == wanted && judged.seed == seed;
-            let (_, judged) = controls.iter().find(same)?;
-            let dir = RunDir::open(&judged.directory).ok()?;
-            Some(Control::read(suite, wanted, &dir))
-        });
-        let session = Session {
-            plan: &plan,
-            suite_text: runs.text,
-            system_version: version,
-            out: self.out,
-            after: After::Stop,
-            control: control.as_ref(),
-        };
-        session.run(&Silent).map_err(|error| error.to_string())
     }
 }
 

@@ -14,9 +14,9 @@ use serde_json::json;
 
 use crate::catalogue::results::{EntryResult, Results, digest, host};
 use crate::catalogue::{Answer, Catalogue, Entry, Found, GROUPS, Runs, group_title};
-use crate::cli::in_order::in_order;
 use crate::exit::Exit;
 use crate::interrupt;
+use crate::runs::in_order;
 use crate::stdout::print;
 use crate::suite::Language;
 use cells::{Outcome, Runner, Tried};

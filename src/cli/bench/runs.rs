@@ -11,10 +11,10 @@ use crate::events::Phase;
 use crate::exit::Exit;
 use crate::interrupt;
 use crate::judge::Judged;
-use crate::plan::Plan;
+use crate::records::{RunRecord, Started};
 use crate::report::Silent;
-use crate::rundir::{RunDir, RunRecord, Started};
-use crate::session::{After, Session};
+use crate::rundir::RunDir;
+use crate::runs::Run;
 use crate::suite;
 
 /// Five nodes with default timers, and faults, as in the suites.
@@ -88,7 +88,8 @@ fn under_load() -> Result<Vec<Sample>, String> {
 fn first_leader(dir: &RunDir, started: &Started) -> Result<u64, String> {
     let mut builder = TraceBuilder::new(started.clock_origin);
     for (node, directory) in dir.node_dirs().map_err(|error| error.to_string())? {
-        let text = std::fs::read(crate::inside::trace_file(&directory)).map_err(|error| error.to_string())?;
+        let text =
+            std::fs::read(crate::records::trace_file(&directory)).map_err(|error| error.to_string())?;
         builder.read(&node, text.split(|byte| *byte == b'\n')).map_err(|error| error.to_string())?;
     }
     let trace = builder.finish();
@@ -111,16 +112,7 @@ pub(super) fn run(text: &str) -> Result<Measured, String> {
         .map_err(|error| error.to_string())?;
     let suite = suite::read("bench", text.as_bytes(), &[], &suite::vocabulary())
         .map_err(|problems| problems.to_string())?;
-    let plan = Plan::draw(suite, "raftcheck bench", &[], 1)?;
-    let session = Session {
-        plan: &plan,
-        suite_text: text,
-        system_version: env!("CARGO_PKG_VERSION"),
-        out: out.path(),
-        after: After::Stop,
-        control: None,
-    };
-    let judged = session.run(&Silent).map_err(|error| error.to_string())?;
+    let judged = Run::new(&suite, text, "raftcheck bench", 1).execute(out.path(), &Silent)?;
     if interrupt::interrupted() {
         return Err("interrupted".to_owned());
     }

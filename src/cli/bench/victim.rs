@@ -15,7 +15,7 @@ use cluster::system::{NodeCommand, NodeId};
 use super::{SEEN_CLOCK, Sample};
 use crate::exit::Exit;
 use crate::inside::raw_now;
-use crate::session;
+use crate::runs;
 
 /// Changes whose effect is looked for.
 const CHANGES: usize = 40;
@@ -61,7 +61,7 @@ pub(super) async fn figures() -> Result<Vec<Sample>, String> {
         stdout: directory.path().join("stdout"),
         stderr: directory.path().join("stderr"),
     };
-    let program = session::executable().map_err(|error| error.to_string())?;
+    let program = runs::executable().map_err(|error| error.to_string())?;
     let command = NodeCommand { program, args: vec!["bench".into(), "--victim".into()], env: Vec::new() };
     let clock = NodeClock::new().map_err(|error| error.to_string())?;
     let under = Under { clock: Some(&clock), ..Under::default() };

@@ -2,13 +2,11 @@
 
 use std::path::PathBuf;
 
-use super::run::random_seed;
 use crate::exit::Exit;
 use crate::interrupt;
 use crate::judge::Judged;
-use crate::plan::Plan;
 use crate::report;
-use crate::session::{After, Session};
+use crate::runs::{Run, random_seed};
 use crate::stdout::print;
 use crate::suite;
 
@@ -69,17 +67,8 @@ pub(super) fn main(args: &Args) -> Exit {
 fn side(args: &Args, text: &str, seed: u64) -> Result<Judged, String> {
     let suite = suite::read("demo", text.as_bytes(), &[], &suite::vocabulary())
         .map_err(|problems| problems.to_string())?;
-    let plan = Plan::draw(suite, "raftcheck demo", &[], seed)?;
     let reporter = report::reporter(super::Format::Human, 1);
-    let session = Session {
-        plan: &plan,
-        suite_text: text,
-        system_version: env!("CARGO_PKG_VERSION"),
-        out: &args.out,
-        after: After::Stop,
-        control: None,
-    };
-    let judged = session.run(reporter.as_ref()).map_err(|error| error.to_string())?;
+    let judged = Run::new(&suite, text, "raftcheck demo", seed).execute(&args.out, reporter.as_ref())?;
     reporter.judged(&judged);
     Ok(judged)
 }

@@ -4,8 +4,7 @@ use std::collections::BTreeSet;
 
 use super::Job;
 use super::sources::Loaded;
-use crate::judge::{Control, Judged};
-use crate::rundir::RunDir;
+use crate::judge::Judged;
 
 /// The chosen cells, with the controls that they are compared with; all if none is named.
 pub(super) fn choose(loaded: Vec<Loaded>, names: &[String]) -> Result<Vec<Loaded>, String> {
@@ -37,9 +36,12 @@ pub(super) fn choose(loaded: Vec<Loaded>, names: &[String]) -> Result<Vec<Loaded
     Ok(loaded.into_iter().filter(|one| chosen(one) || needed(one)).collect())
 }
 
-/// What the run of the control with the same seed measured; `None` if this run is compared with none, or that one left no run
-/// directory.
-pub(super) fn control(jobs: &[Job<'_>], number: usize, before: &[(usize, Judged)]) -> Option<Control> {
+/// The run of the control cell with the same seed, if this run is compared with one.
+pub(super) fn control<'a>(
+    jobs: &[Job<'_>],
+    number: usize,
+    before: &'a [(usize, Judged)],
+) -> Option<&'a Judged> {
     let job = &jobs[number];
     let cell = job.loaded.suite.control()?;
     let is_control = |other: &Job<'_>| {
@@ -48,6 +50,5 @@ pub(super) fn control(jobs: &[Job<'_>], number: usize, before: &[(usize, Judged)
             && other.seed == job.seed
     };
     let (_, judged) = before.iter().find(|(number, _)| is_control(&jobs[*number]))?;
-    let dir = RunDir::open(&judged.directory).ok()?;
-    Some(Control::read(&job.loaded.suite, cell, &dir))
+    Some(judged)
 }

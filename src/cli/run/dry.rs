@@ -47,7 +47,7 @@ pub(super) fn main(args: &Args, loaded: &[Loaded], first_seed: u64) -> Exit {
     let mut text = String::new();
     let mut runs = Vec::new();
     for job in super::jobs(&suites, first_seed, args.runs) {
-        let plan = match job.plan(args) {
+        let plan = match job.run(args).plan().map_err(|error| format!("{}: {error}", job.loaded.file)) {
             Ok(plan) => plan,
             Err(problem) => {
                 eprintln!("error: {problem}");

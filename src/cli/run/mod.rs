@@ -4,21 +4,19 @@ mod cells;
 mod dry;
 mod sources;
 
-use std::hash::{BuildHasher, Hasher, RandomState};
+use std::hash::Hasher;
 use std::path::PathBuf;
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 
 use cluster::network::NetworkKind;
 
 use super::Output;
 use crate::exit::Exit;
-use crate::inside;
 use crate::interrupt;
-use crate::judge::{Control, Judged};
-use crate::plan::{self, Packets, Plan};
+use crate::judge::Judged;
+use crate::plan::Packets;
 use crate::report::{self, NotRun, Reporter};
-use crate::session::{After, Session};
+use crate::runs::{self, After, Run, in_order, random_seed};
 use crate::shell;
 use sources::Loaded;
 
@@ -164,11 +162,6 @@ fn connected_by(net: Option<Net>, mut loaded: Vec<Loaded>) -> Vec<Loaded> {
     loaded
 }
 
-/// A seed for those who do not ask for one. Short, because people type it again.
-pub(super) fn random_seed() -> u64 {
-    RandomState::new().build_hasher().finish() % 1_000_000
-}
-
 fn usage(message: &str) -> Exit {
     eprintln!("error: {message}");
     Exit::Usage
@@ -180,7 +173,7 @@ fn probe(loaded: &[Loaded]) -> (Vec<(&Loaded, String)>, Vec<NotRun>) {
     let mut ready = Vec::new();
     let mut not_run = Vec::new();
     for one in loaded {
-        let (exit, why) = match can_run(one) {
+        let (exit, why) = match runs::probe(&one.suite, &one.file) {
             Ok(version) => {
                 ready.push((one, version));
                 continue;
@@ -193,92 +186,39 @@ fn probe(loaded: &[Loaded]) -> (Vec<(&Loaded, String)>, Vec<NotRun>) {
     (ready, not_run)
 }
 
-/// The version of the suite's system, or why the suite cannot be run here.
-fn can_run(one: &Loaded) -> Result<String, (Exit, String)> {
-    if let Some(lack) = plan::network_lacks(&one.suite) {
-        return Err((Exit::Unavailable, format!("{} cannot run like this: {lack}", one.file)));
-    }
-    let found = inside::probe(&one.suite).map_err(|error| (Exit::Usage, format!("{}: {error}", one.file)))?;
-    found.map_err(|lack| (Exit::Unavailable, format!("{} cannot run here: {lack}", one.file)))
-}
-
-/// Makes the runs. Those that are compared with another cell come behind all others, and find its results.
+/// Makes the runs, `--jobs` of them at a time. Runs that are compared with another cell come after all others.
 fn carry_out(args: &Args, jobs: &[Job<'_>], reporter: &dyn Reporter) -> (Vec<Judged>, Vec<NotRun>) {
     let (later, first): (Vec<usize>, Vec<usize>) =
         (0..jobs.len()).partition(|number| jobs[*number].loaded.suite.control().is_some());
-    let mut done = side_by_side(args, jobs, &first, &[], reporter);
-    let compared = side_by_side(args, jobs, &later, &done.judged, reporter);
-    done.judged.extend(compared.judged);
-    done.failures.extend(compared.failures);
-    done.judged.sort_by_key(|(number, _)| *number);
-    (done.judged.into_iter().map(|(_, judged)| judged).collect(), done.failures)
-}
-
-/// What became of some jobs, by their numbers.
-#[derive(Default)]
-struct Done {
-    judged: Vec<(usize, Judged)>,
-    failures: Vec<NotRun>,
-}
-
-/// Makes these runs, `--jobs` of them at a time. Each worker lives as long as the processes that it started.
-fn side_by_side(
-    args: &Args,
-    jobs: &[Job<'_>],
-    numbers: &[usize],
-    before: &[(usize, Judged)],
-    reporter: &dyn Reporter,
-) -> Done {
-    let next = AtomicUsize::new(0);
-    let done = Mutex::new(Done::default());
-    let work = || {
-        while !interrupt::interrupted() {
-            let Some(&number) = numbers.get(next.fetch_add(1, Ordering::SeqCst)) else { return };
-            let control = cells::control(jobs, number, before);
-            let result = one(args, &jobs[number], control.as_ref(), reporter);
-            let mut done = done.lock().unwrap_or_else(PoisonError::into_inner);
+    let (mut judged, mut failures) = (Vec::new(), Vec::new());
+    let reporting = Mutex::new(());
+    for numbers in [first, later] {
+        let work = |_, number: &usize, _: &dyn Fn(String)| {
+            let job = &jobs[*number];
+            let run = Run { control: cells::control(jobs, *number, &judged), ..job.run(args) };
+            let done = run.execute(&args.out, reporter).map_err(|error| NotRun {
+                suite: job.loaded.suite.title(),
+                exit: Exit::Harness,
+                why: format!("{} seed {}: {error}", job.loaded.file, job.seed),
+            })?;
+            let _alone = reporting.lock();
+            reporter.judged(&done);
+            Ok((*number, done))
+        };
+        for result in in_order(args.jobs as usize, &numbers, work, |_| ()) {
             match result {
-                Ok(result) => {
-                    reporter.judged(&result);
-                    done.judged.push((number, result));
-                }
-                Err(why) => {
-                    let suite = jobs[number].loaded.suite.title();
-                    done.failures.push(NotRun { suite, exit: Exit::Harness, why });
-                }
+                Ok(done) => judged.push(done),
+                Err(failure) => failures.push(failure),
             }
         }
-    };
-    std::thread::scope(|scope| {
-        for _ in 1..args.jobs {
-            scope.spawn(work);
-        }
-        work();
-    });
-    done.into_inner().unwrap_or_else(PoisonError::into_inner)
-}
-
-fn one(
-    args: &Args,
-    job: &Job<'_>,
-    control: Option<&Control>,
-    reporter: &dyn Reporter,
-) -> Result<Judged, String> {
-    let session = Session {
-        plan: &job.plan(args)?,
-        suite_text: &job.loaded.text,
-        system_version: job.version,
-        out: &args.out,
-        after: if args.keep_running { After::Keep } else { After::Stop },
-        control,
-    };
-    session.run(reporter).map_err(|error| format!("{} seed {}: {error}", job.loaded.file, job.seed))
+    }
+    judged.sort_by_key(|(number, _)| *number);
+    (judged.into_iter().map(|(_, judged)| judged).collect(), failures)
 }
 
 impl Job<'_> {
-    /// Everything that is decided before the run begins.
-    fn plan(&self, args: &Args) -> Result<Plan, String> {
-        let Loaded { file, word, suite, .. } = self.loaded;
+    fn run<'a>(&'a self, args: &'a Args) -> Run<'a> {
+        let Loaded { file, word, suite, text } = self.loaded;
         let mut command = format!("raftcheck run {word}");
         if let Some(cell) = &suite.cell {
             command.push_str(&format!(" --cell {}", shell::quote(cell)));
@@ -292,12 +232,13 @@ impl Job<'_> {
             Some(Net::Kernel) => " --net kernel",
         });
         command.push_str(if args.pcap { " --pcap" } else { "" });
-        let mut plan = Plan::draw(suite.clone(), &command, &args.set, self.seed)
-            .map_err(|error| format!("{file}: {error}"))?;
-        plan.file = Some(file.clone());
-        if args.pcap {
-            plan.packets = Packets::Captured;
+        Run {
+            file: Some(file),
+            overrides: &args.set,
+            version: self.version,
+            packets: if args.pcap { Packets::Captured } else { Packets::Forgotten },
+            after: if args.keep_running { After::Keep } else { After::Stop },
+            ..Run::new(suite, text, command, self.seed)
         }
-        Ok(plan)
     }
 }

@@ -112,7 +112,7 @@ fn nowhere(path: &Path) -> String {
     if Catalogue::get().is_ok_and(|catalogue| catalogue.entry(&name).is_some()) {
         return format!("{NEITHER}; it is a question: raftcheck ask {name}");
     }
-    match suite::did_you_mean(&name, &carried) {
+    match crate::suggest::did_you_mean(&name, &carried) {
         Some(near) => format!("{NEITHER}; {near}"),
         None => format!("{NEITHER}; see `raftcheck list suites`, or name a file"),
     }

@@ -8,6 +8,7 @@ use checker::history::{Key, Op, ProcessId, Reply, Value as Datum};
 use checker::params::Param;
 use cluster::client::Place;
 use cluster::edit::{DataEdit, FileEdit, SeedEntry};
+use cluster::ids::list;
 use cluster::levers::{Endpoint, Link};
 use cluster::messages::{MessageFilter, MessageOrder, MessagePick, MessageRule};
 use cluster::order::{Belief, Failpoint, FailpointAction, MemberChange, Order};
@@ -315,11 +316,8 @@ impl Maker<'_> {
 
     fn order(&self, order: &OrderUse) -> Option<Order> {
         Some(match order {
-            OrderUse::Campaign => Order::Campaign,
+            OrderUse::Ready(order) => order.clone(),
             OrderUse::Transfer(to) => Order::Transfer { to: self.maybe(to.as_ref(), Self::node)? },
-            OrderUse::Snapshot => Order::Snapshot,
-            OrderUse::Elections(elections) => Order::Elections(*elections),
-            OrderUse::Fsync(fsync) => Order::Fsync(*fsync),
             OrderUse::Poke { of, next, matched } => {
                 let next = self.maybe(next.as_ref(), Self::number)?;
                 let matched = self.maybe(matched.as_ref(), Self::number)?;
@@ -339,8 +337,8 @@ impl Maker<'_> {
 
     fn edit(&self, edit: &EditUse) -> Option<Edit> {
         Some(match edit {
-            EditUse::LoseVote => Edit::File(FileEdit::LoseVote),
-            EditUse::LoseTerm => Edit::File(FileEdit::LoseTerm),
+            EditUse::File(edit) => Edit::File(edit.clone()),
+            EditUse::Data(edit) => Edit::Data(edit.clone()),
             EditUse::HardState { term, voted_for } => {
                 let vote = match voted_for {
                     None => None,
@@ -361,7 +359,6 @@ impl Maker<'_> {
                 Edit::File(FileEdit::CorruptRecord { index: self.number(index)? })
             }
             EditUse::TornWrite(keep) => Edit::File(FileEdit::TornWrite { keep: *keep }),
-            EditUse::Wipe => Edit::Data(DataEdit::Wipe),
             EditUse::Save(name) => Edit::Data(DataEdit::Save { name: name.clone() }),
             EditUse::Restore { from, of } => {
                 let of = self.maybe(of.as_ref(), Self::node)?;
@@ -496,8 +493,4 @@ fn padded(value: Datum, bytes: Option<usize>) -> Datum {
     let missing = bytes.saturating_sub(text.len());
     text.extend(std::iter::repeat_n('.', missing));
     stored(&text)
-}
-
-fn list(nodes: &[NodeId]) -> String {
-    nodes.iter().map(NodeId::to_string).collect::<Vec<_>>().join(" ")
 }

@@ -11,7 +11,7 @@ use cluster::system::{NodeId, Role, View};
 
 use super::Player;
 use super::deed::Deed;
-use crate::director::Nanos;
+use crate::records::Nanos;
 use crate::script::eval::Context;
 use crate::script::expr::{Comparison, Expr, Function, Kind};
 

@@ -19,12 +19,11 @@ use cluster::client::Place;
 use cluster::levers::ProcessState;
 use cluster::system::{NodeId, Role, View, WriteMode};
 use cluster::view::Vote;
-use serde::{Deserialize, Serialize};
 
 pub use deed::{Attempt, Deed, Edit, Invocation, Taken, TakenOutcome};
 pub use last::LastClient;
 
-use super::Nanos;
+use crate::records::{Missed, Nanos, StoryLine};
 use crate::script::model::Script;
 use crate::script::scene::{Scene, Seen, TraceLine};
 use election::CutLinks;
@@ -88,66 +87,6 @@ pub enum Todo {
     Invoke(Invocation),
     /// Write this into the story of the run.
     Tell(StoryLine),
-}
-
-/// One line of the story of a choreography: `steps.jsonl`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct StoryLine {
-    /// When the step began, in nanoseconds since the start of the run.
-    pub from: Nanos,
-    /// When it was done.
-    pub t: Nanos,
-    /// The line of the suite file.
-    pub line: usize,
-    /// The step in short.
-    pub step: String,
-    /// Its label.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub label: Option<String>,
-    /// What it is for, in the words of the author.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub note: Option<String>,
-    /// What was seen.
-    pub seen: String,
-    /// Whether it came about.
-    pub came: Came,
-}
-
-impl StoryLine {
-    /// One line for people.
-    pub fn text(&self) -> String {
-        let seen = if self.seen.is_empty() { String::new() } else { format!(": {}", self.seen) };
-        match self.came {
-            Came::Done => format!("{}{seen}", self.step),
-            Came::Otherwise => format!("{} did not come about{seen}", self.step),
-            Came::Missed => format!("{} was missed{seen}", self.step),
-        }
-    }
-}
-
-/// Whether a step came about.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Came {
-    /// It did.
-    Done,
-    /// It did not, and the choreography goes on elsewhere.
-    Otherwise,
-    /// It did not, and the choreography ends.
-    Missed,
-}
-
-/// Why a choreography did not come about.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Missed {
-    /// The line of the suite file.
-    pub line: usize,
-    /// The step in short.
-    pub step: String,
-    /// What was awaited, and what was there instead.
-    pub why: String,
-    /// The last view of every node.
-    pub views: Vec<String>,
 }
 
 /// How far a choreography is.

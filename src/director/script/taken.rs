@@ -8,8 +8,8 @@ use checker::history::{Outcome, Reply};
 use super::deed::{Deed, Taken, TakenOutcome};
 use super::program::What;
 use super::threads::{State, Step, filled_in};
-use super::{Came, Player, StoryLine, Todo};
-use crate::director::Nanos;
+use super::{Player, Todo};
+use crate::records::{Came, Nanos, StoryLine};
 use crate::script::model::{OrderExpect, StartExpect, Verb};
 use crate::script::scene;
 

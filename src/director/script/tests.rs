@@ -6,8 +6,8 @@ use cluster::order::Order;
 use cluster::system::{NodeId, Role, View, WriteMode};
 use cluster::view::Membership;
 
-use super::{Attempt, Came, Deed, News, Player, Progress, StoryLine, Taken, TakenOutcome, Todo};
-use crate::director::Nanos;
+use super::{Attempt, Deed, News, Player, Progress, Taken, TakenOutcome, Todo};
+use crate::records::{Came, Nanos, StoryLine};
 
 const MS: Nanos = 1_000_000;
 

@@ -6,8 +6,8 @@ use cluster::system::NodeId;
 
 use super::deed::Maker;
 use super::program::{Instruction, Pc, Title, What};
-use super::{Came, Missed, Player, StoryLine, Todo, Wants};
-use crate::director::Nanos;
+use super::{Player, Todo, Wants};
+use crate::records::{Came, Missed, Nanos, StoryLine};
 use crate::script::eval::{Bindings, Context, Value};
 use crate::script::expr::{Expr, Function, Kind, Text};
 use crate::script::model::{Ground, Verb};

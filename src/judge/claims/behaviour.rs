@@ -166,7 +166,8 @@ mod tests {
 
     use super::*;
     use crate::events::{Calls, Phase};
-    use crate::rundir::{EndRecord, FORMAT, PhaseRecord, RunRecord};
+    use crate::records::{EndRecord, PhaseRecord, RunRecord};
+    use crate::rundir::FORMAT;
     use crate::suite::Part;
 
     /// A run whose steps began at 2 ns and were over at 5.

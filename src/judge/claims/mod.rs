@@ -14,8 +14,8 @@ pub use control::{CONTROL, Control};
 
 use super::evidence::Recorded;
 use super::judged::{Check, Expected};
-use crate::director::script::StoryLine;
 use crate::events::Phase;
+use crate::records::StoryLine;
 use crate::rundir::RunDir;
 use crate::suite::{Claim, Part, Progress, Suite};
 

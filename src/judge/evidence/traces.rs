@@ -9,9 +9,9 @@ use checker::verdict::Budget;
 use cluster::system::NodeId;
 
 use super::Recorded;
-use crate::inside::trace_file;
 use crate::plan::Plan;
-use crate::rundir::{RunDir, Started, named};
+use crate::records::{Started, trace_file};
+use crate::rundir::{RunDir, named};
 
 /// Bytes that are read at once.
 const BUFFER: usize = 256 << 10;

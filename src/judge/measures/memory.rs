@@ -1,7 +1,7 @@
 //! What nodes held in memory while faults came and went, from the samples that the harness took of their processes.
 
 use super::Window;
-use crate::inside::memory::MemorySample;
+use crate::records::MemorySample;
 
 /// The most that this node held at any moment of the window, or any node; `None` if nothing was sampled there.
 pub(super) fn most(

@@ -8,8 +8,8 @@ use checker::trace::{Event, Node, Role, Trace, What};
 use super::escape::clip;
 use super::items;
 use super::page::{Item, Mark, Shape, Tab};
+use crate::records::ExitRecord;
 use crate::report::explain::Actor;
-use crate::rundir::ExitRecord;
 
 /// Bars and events on one tab.
 const ITEMS: usize = 1_200;

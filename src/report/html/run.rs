@@ -14,11 +14,11 @@ use super::escape::clip;
 use super::page::{Band, Finding, Mark, Page, Picture, Table, Tone};
 use super::{End, Timeline, keys, nodes, story};
 use crate::exit::Exit;
-use crate::inside::faults::{FaultEvent, FaultLine};
 use crate::judge::{Check, Expected, Judged, Judgement, Meaning};
 use crate::plan::Plan;
+use crate::records::{ExitRecord, FaultEvent, FaultLine, PhaseRecord};
 use crate::report::explain::{Actor, Material, Origin, explain};
-use crate::rundir::{ExitRecord, PhaseRecord, RunDir};
+use crate::rundir::RunDir;
 
 /// Rows of the table of faults, and bands of the picture.
 const FAULTS: usize = 400;

@@ -4,7 +4,7 @@
 
 use super::escape::clip;
 use super::page::Table;
-use crate::director::script::{Came, StoryLine};
+use crate::records::{Came, StoryLine};
 
 /// Rows of the table.
 const STEPS: usize = 400;

@@ -6,12 +6,13 @@ use super::super::claim::{Behaviour, Claim, Degrades, Factor, Liveness, NodeEven
 use super::super::diagnostics::{Diagnostic, Diagnostics};
 use super::super::fields::{Fields, items, scalar};
 use super::super::model::{CheckUse, Expect};
+use super::super::scalars;
 use super::super::settings::{self, malformed};
 use super::super::tree::{Entry, Node, Value};
 use super::super::vocabulary::Vocabulary;
-use super::super::{scalars, suggest};
 use super::system::System;
 use super::{checks, unknown};
+use crate::suggest;
 
 /// The most that a measure can be said to be worse.
 const FACTOR_MAX: f64 = 1e6;

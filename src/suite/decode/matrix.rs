@@ -8,10 +8,10 @@
 use super::super::diagnostics::{Diagnostic, Diagnostics, Place};
 use super::super::fields::{Fields, scalar};
 use super::super::model::Suite;
-use super::super::suggest;
 use super::super::tree::{Entry, Node, Value};
 use super::called;
 use super::template::Values;
+use crate::suggest;
 
 /// The most cells of a matrix.
 const CELLS_MAX: usize = 100;

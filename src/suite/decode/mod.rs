@@ -8,6 +8,7 @@ mod called;
 mod checks;
 mod expect;
 mod faults;
+mod feasible;
 mod matrix;
 mod programs;
 mod question;
@@ -26,16 +27,16 @@ pub(super) use thresholds::Bound;
 pub(super) use workload::{CLIENTS, CLIENTS_MAX, OP_TIMEOUT, RATE, RATE_MAX, Rate};
 
 use super::diagnostics::{Diagnostic, Diagnostics, Place};
-use super::feasible::{self, Draft};
 use super::fields::{Fields, scalar};
 use super::model::Suite;
 use super::question::Question;
 use super::settings::{self, malformed};
-use super::suggest;
 use super::tree::Node;
 use super::vocabulary::Vocabulary;
 use super::{scalars, tree};
 use crate::script::model::Finish;
+use crate::suggest;
+use feasible::Draft;
 use steps::Scripted;
 
 /// The version of the format that this reader knows.

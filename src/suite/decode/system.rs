@@ -7,11 +7,12 @@ use cluster::network::NetworkKind;
 use super::super::diagnostics::{Diagnostic, Diagnostics, Place};
 use super::super::fields::{Fields, scalar};
 use super::super::model::{DataPlace, RuleUse, SystemUse};
+use super::super::scalars;
 use super::super::settings::{self, Scope, malformed};
 use super::super::tree::{Node, Value};
 use super::super::vocabulary::{RuleBook, SystemEntry, Vocabulary};
-use super::super::{scalars, suggest};
 use super::{misfit, programs, unknown};
+use crate::suggest;
 
 /// The most nodes of a cluster.
 pub(in super::super) const NODES_MAX: u64 = 9;

@@ -5,8 +5,8 @@
 //! in it. Deliberately absent: expressions, defaults, and templates in keys.
 
 use super::super::diagnostics::{Diagnostic, Diagnostics, Place};
-use super::super::suggest;
 use super::super::tree::{Entry, Node, Scalar, Value};
+use crate::suggest;
 
 const OPEN: &str = "${{";
 const CLOSE: &str = "}}";

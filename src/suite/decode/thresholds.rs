@@ -3,13 +3,14 @@
 use super::super::diagnostics::{Diagnostic, Diagnostics, Place};
 use super::super::fields::{Fields, items, scalar};
 use super::super::model::Threshold;
+use super::super::scalars;
 use super::super::settings::malformed;
 use super::super::tree::{Node, Value};
 use super::super::vocabulary::{MeasureEntry, Unit, Vocabulary};
-use super::super::{scalars, suggest};
 use super::faults::Given;
 use super::steps::Scripted;
 use super::unknown;
+use crate::suggest;
 
 /// A threshold with its place.
 pub(in super::super) struct Bound {

@@ -5,13 +5,14 @@ use checker::params::Params;
 use super::super::diagnostics::{Diagnostic, Diagnostics, Place};
 use super::super::fields::{Fields, scalar};
 use super::super::model::{SCRIPTED, WorkloadUse};
+use super::super::scalars;
 use super::super::settings::{self, malformed};
 use super::super::vocabulary::{Vocabulary, WorkloadEntry};
-use super::super::{scalars, suggest};
 use super::steps::Scripted;
 use super::system::System;
 use super::{Timed, known, misfit, unknown};
 use crate::script::model::Script;
+use crate::suggest;
 
 /// The most clients.
 pub(in super::super) const CLIENTS_MAX: u64 = workloads::CLIENTS_MAX as u64;

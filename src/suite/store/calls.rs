@@ -5,10 +5,10 @@ use stores::described::{Call, Client, How, OPS, Step};
 
 use super::super::diagnostics::{Diagnostic, Diagnostics};
 use super::super::fields::{Fields, items, scalar};
-use super::super::suggest;
 use super::super::tree::{Node, Value};
 use super::requests::{port, request};
 use super::{Known, command};
+use crate::suggest;
 
 /// What the texts of calls may hold.
 pub(super) const OF_CALLS: [&str; 4] = ["key", "value", "expected", "new"];

@@ -17,7 +17,8 @@ use super::diagnostics::{Diagnostic, Diagnostics, Place, Problems};
 use super::fields::{Fields, items, scalar};
 use super::settings::{malformed, word};
 use super::tree::{self, Node, Value};
-use super::{characters, encoding, scalars, suggest};
+use super::{characters, encoding, scalars};
+use crate::suggest;
 
 /// What every text about a node may hold.
 const OF_NODES: [&str; 7] = ["name", "number", "address", "port", "data", "folder", "count"];

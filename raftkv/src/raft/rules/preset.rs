@@ -113,9 +113,9 @@ impl Rules {
     /// Refuses combinations with which no cluster could work, and says why.
     pub fn validate(&self) -> Result<(), RuleError> {
         self.validate_sizes()?;
-        let patience = super::super::election::Patience::of(self);
+        let patience = super::super::timeout::Patience::of(self);
         let (longest, heartbeat) = (patience.range.max, self.vote.heartbeat_interval.0);
-        if patience.timer == super::super::election::Timer::Armed && heartbeat >= longest {
+        if patience.timer == super::super::timeout::Timer::Armed && heartbeat >= longest {
             return Err(RuleError(format!(
                 "heartbeat_interval is {heartbeat}ms, but followers wait at most {longest}ms (election_timeout, \
                  election_timer): every leader would be deposed; make the heartbeat shorter"

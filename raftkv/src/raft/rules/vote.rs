@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::super::io::NodeId;
+use super::super::ids::NodeId;
 use super::super::switch::{Millis, MillisRange, Switch, Toggle, switch};
 
 group! {

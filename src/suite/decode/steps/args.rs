@@ -4,13 +4,13 @@ use super::super::super::diagnostics::{Diagnostic, Diagnostics, Place};
 use super::super::super::fields::{Fields, items, scalar};
 use super::super::super::scalars;
 use super::super::super::settings::{malformed, word};
-use super::super::super::suggest;
 use super::super::super::tree::{Node, Scalar, Style, Value};
 use super::Reader;
 use crate::script::check::demand;
 use crate::script::expr::{Text, Type, WORDS};
 use crate::script::model::Nodes;
 use crate::script::parse::{self, Trouble};
+use crate::suggest;
 
 /// What a single node or several are.
 pub(super) const NODES: [Type; 2] = [Type::Node, Type::Nodes];

@@ -7,6 +7,7 @@ use super::args::{count, possible, required};
 use super::{Given, Reader};
 use crate::script::expr::Type;
 use crate::script::model::{EditUse, Verb};
+use cluster::edit::{DataEdit, FileEdit};
 
 /// The key of a file, with an example.
 const FILE: (&str, &str) = ("file", "file: wal/*");
@@ -29,11 +30,11 @@ impl<'r, 'n> Reader<'r, 'n> {
         out: &mut Diagnostics,
     ) -> Option<Verb> {
         let edit = match given.verb {
-            "lose-vote" => EditUse::LoseVote,
-            "lose-term" => EditUse::LoseTerm,
-            _ => EditUse::Wipe,
+            "lose-vote" => EditUse::File(FileEdit::LoseVote),
+            "lose-term" => EditUse::File(FileEdit::LoseTerm),
+            _ => EditUse::Data(DataEdit::Wipe),
         };
-        if edit != EditUse::Wipe {
+        if edit != EditUse::Data(DataEdit::Wipe) {
             self.can_be_edited(given, out)?;
         }
         Some(Verb::Edit { nodes: self.nodes(given.value, out)?, edit })

@@ -3,7 +3,7 @@
 //! Invariant: it is nothing but steps that an author could have written: campaigns, and waits behind them. One campaign alone is not
 //! enough behind a cut or a restart, because what is sent while a connection is being made again is lost.
 
-use cluster::order::OrderKind;
+use cluster::order::{Order, OrderKind};
 
 use super::super::super::diagnostics::{Diagnostic, Diagnostics};
 use super::super::super::fields::{Fields, items};
@@ -40,7 +40,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         let stand = |rest: Vec<Step>, node: &Text| {
             let campaign = Verb::Order {
                 nodes: vec![node.clone()],
-                order: OrderUse::Campaign,
+                order: OrderUse::Ready(Order::Campaign),
                 expect: OrderExpect::Any,
                 ground: Ground::Foreground,
                 name: None,

@@ -18,7 +18,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::super::diagnostics::{Diagnostic, Diagnostics, Place};
 use super::super::fields::{Fields, scalar};
-use super::super::suggest;
 use super::super::tree::{Entry, Node, Value};
 use super::super::vocabulary::Vocabulary;
 use super::system::System;
@@ -26,6 +25,7 @@ use super::time;
 use crate::script::check::{Names, World};
 use crate::script::expr::Function;
 use crate::script::model::{Finish, Script, Step, Verb};
+use crate::suggest;
 
 /// How long a wait may take where the suite says nothing.
 pub(in super::super) const WITHIN: &str = "5s";

@@ -5,15 +5,16 @@ use cluster::system::ReadMode;
 
 use super::super::super::diagnostics::{Diagnostic, Diagnostics};
 use super::super::super::fields::{Fields, items, scalar};
+use super::super::super::scalars;
 use super::super::super::settings::malformed;
 use super::super::super::tree::{Node, Value};
-use super::super::super::{scalars, suggest};
 use super::super::{named, unknown};
 use super::args::{choice, duration, one_of, possible, required};
 use super::orders::LONG;
 use super::{Given, Reader};
 use crate::script::expr::{Text, Type};
 use crate::script::model::{Call, Ground, OpExpect, OpFunction, Operation, Retries, Verb, WriteUse};
+use crate::suggest;
 
 /// How long an operation has to stay open to count as pending, where the step says nothing.
 const PENDING_NS: u64 = 200_000_000;

@@ -2,7 +2,7 @@
 //!
 //! Invariant: an order that the system does not know is refused here, and so is an expectation of one that only begins.
 
-use cluster::order::{Elections, Fsync, OrderKind, Part};
+use cluster::order::{Elections, Fsync, Order, OrderKind, Part};
 
 use super::super::super::diagnostics::{Diagnostic, Diagnostics};
 use super::super::super::fields::Fields;
@@ -63,12 +63,12 @@ impl<'r, 'n> Reader<'r, 'n> {
         out: &mut Diagnostics,
     ) -> Option<Verb> {
         let (order, kind) = match given.verb {
-            "campaign" => (OrderUse::Campaign, OrderKind::Campaign),
-            "snapshot" => (OrderUse::Snapshot, OrderKind::Snapshot),
-            "hold-fsync" => (OrderUse::Fsync(Fsync::Hold), OrderKind::Fsync),
-            _ => (OrderUse::Fsync(Fsync::Release), OrderKind::Fsync),
+            "campaign" => (Order::Campaign, OrderKind::Campaign),
+            "snapshot" => (Order::Snapshot, OrderKind::Snapshot),
+            "hold-fsync" => (Order::Fsync(Fsync::Hold), OrderKind::Fsync),
+            _ => (Order::Fsync(Fsync::Release), OrderKind::Fsync),
         };
-        self.order((kind, "node"), given, out, |_, _, _| Some(order))
+        self.order((kind, "node"), given, out, |_, _, _| Some(OrderUse::Ready(order)))
     }
 
     pub(super) fn transfer(
@@ -101,11 +101,11 @@ impl<'r, 'n> Reader<'r, 'n> {
             return self.order((OrderKind::Elections, "nodes"), given, out, |_, fields, out| {
                 let example = ("elections", "elections: manual");
                 let read = |node, out: &mut _| choice(node, "elections", ELECTIONS, out);
-                required(fields, example, out, read).map(OrderUse::Elections)
+                required(fields, example, out, read).map(Order::Elections).map(OrderUse::Ready)
             });
         }
         self.can_be_told(OrderKind::Elections, given, out)?;
-        let order = OrderUse::Elections(choice(given.value, "elections", ELECTIONS, out)?);
+        let order = OrderUse::Ready(Order::Elections(choice(given.value, "elections", ELECTIONS, out)?));
         let (expect, ground) = (OrderExpect::Done, Ground::Foreground);
         Some(Verb::Order { nodes: everybody(), order, expect, ground, name: None })
     }

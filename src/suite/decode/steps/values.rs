@@ -7,12 +7,12 @@
 
 use super::super::super::diagnostics::{Diagnostic, Diagnostics};
 use super::super::super::fields::scalar;
-use super::super::super::suggest;
 use super::super::super::tree::{Node, Scalar, Style, Value};
 use super::Reader;
 use crate::script::check::check;
 use crate::script::expr::{Expr, Kind, Text, Type};
 use crate::script::parse;
+use crate::suggest;
 
 /// What a name can be bound to.
 const BINDABLE: [Type; 9] = [

@@ -6,14 +6,16 @@
 use std::time::Duration;
 
 use cluster::edit::DataEdit;
-use cluster::levers::Levers;
-use cluster::system::NodeId;
+use cluster::ids::list;
+use cluster::levers::{Levers, ProcessState};
+use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
 use tokio::time::sleep;
 
-use crate::fault::Injection;
-use crate::moves::{kill, list};
-use crate::restarts::begun;
+use super::family::{Before, Family, Undoing};
+use super::restarts::begun;
+use crate::moves::{AfterExit, bring_back, kill, still_in};
+use crate::outcome::{Effect, Injection};
 
 /// The name of the copy that is restored.
 const COPY: &str = "earlier";
@@ -70,9 +72,8 @@ pub enum Damage {
     Swap,
 }
 
-impl Damaged {
-    /// One line for the status and the report.
-    pub(crate) fn describe(&self) -> String {
+impl Family for Damaged {
+    fn describe(&self) -> String {
         let what = match &self.damage {
             Damage::FlipBits { file, bits } => format!("{bits} wrong bits in {file}"),
             Damage::Truncate { file, bytes } => format!("{file} {bytes} bytes shorter"),
@@ -84,10 +85,26 @@ impl Damaged {
         };
         format!("{}: {what}", list(&self.nodes))
     }
+
+    fn processes(&self) -> &[NodeId] {
+        &self.nodes
+    }
+
+    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
+        Box::pin(damage(self, levers))
+    }
+
+    fn effect(&self, _: &Before, levers: &dyn Levers) -> Effect {
+        still_in(&self.nodes, ProcessState::Down, levers)
+    }
+
+    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
+        Box::pin(bring_back(&self.nodes, AfterExit::Start, levers))
+    }
 }
 
 /// Kills the nodes and damages what they have stored.
-pub(crate) async fn damage(damaged: &Damaged, levers: &dyn Levers) -> Injection {
+async fn damage(damaged: &Damaged, levers: &dyn Levers) -> Injection {
     let (nodes, edits) = (&damaged.nodes, edits(damaged));
     if edits.is_empty() {
         return Injection::Skipped(format!("{} takes two nodes", damaged.describe()));

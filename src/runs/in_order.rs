@@ -16,7 +16,7 @@ enum News<T> {
 
 /// Does `work` for each of `items`, `jobs` of them at a time, and returns what came out, in their order. After an interruption
 /// nothing more is begun, and what was not begun is missing at the end.
-pub(super) fn in_order<I: Sync, T: Send>(
+pub fn in_order<I: Sync, T: Send>(
     jobs: usize,
     items: &[I],
     work: impl Fn(usize, &I, &dyn Fn(String)) -> T + Sync,

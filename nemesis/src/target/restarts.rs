@@ -5,15 +5,16 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use cluster::ids::list;
 use cluster::levers::{LeverError, Levers, NodeSignal, ProcessState};
 use cluster::start::{StartAs, StartOutcome};
-use cluster::system::NodeId;
+use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
 use tokio::time::sleep;
 
-use crate::fault::Injection;
-use crate::moves::{all_in, list, signal_all};
-use crate::target::{NotUndone, Undone};
+use super::family::{Before, Family, Undoing};
+use crate::moves::{AfterExit, all_in, bring_back, signal_all, still_in};
+use crate::outcome::{Effect, Injection, NotUndone, Undone};
 
 /// How long a node may take until it answers.
 const START_LIMIT: Duration = Duration::from_secs(10);
@@ -94,20 +95,6 @@ impl Reconfigured {
         let program = before.find(|(one, _)| *one == node).map(|(_, program)| program.clone());
         StartAs { rules, program, ..StartAs::default() }
     }
-
-    /// What is done to whom, in words.
-    pub(crate) fn describe(&self) -> String {
-        let nodes = list(&self.nodes);
-        let rules: Vec<String> = self.rules.iter().map(|(name, value)| format!("{name}={value}")).collect();
-        match &self.program {
-            None => format!("{nodes} under {}", rules.join(" ")),
-            Some(Replaced { by, before }) => {
-                let before: BTreeSet<&str> = before.iter().map(|(_, program)| program.as_str()).collect();
-                let before: Vec<&str> = before.into_iter().collect();
-                format!("{nodes} from {} to {by}", before.join(" "))
-            }
-        }
-    }
 }
 
 impl Way {
@@ -130,6 +117,69 @@ impl Way {
     }
 }
 
+impl Family for Rolled {
+    fn describe(&self) -> String {
+        format!("{} {} one after another", list(&self.nodes), self.way.word())
+    }
+
+    fn processes(&self) -> &[NodeId] {
+        &self.nodes
+    }
+
+    /// The next node goes after the last one is back.
+    fn takes_out(&self) -> usize {
+        self.nodes.len().min(1)
+    }
+
+    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
+        Box::pin(roll(self, levers))
+    }
+
+    fn effect(&self, _: &Before, levers: &dyn Levers) -> Effect {
+        still_in(&self.nodes, ProcessState::Running, levers)
+    }
+
+    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
+        Box::pin(bring_back(&self.nodes, AfterExit::Start, levers))
+    }
+}
+
+impl Family for Reconfigured {
+    fn describe(&self) -> String {
+        let nodes = list(&self.nodes);
+        let rules: Vec<String> = self.rules.iter().map(|(name, value)| format!("{name}={value}")).collect();
+        match &self.program {
+            None => format!("{nodes} under {}", rules.join(" ")),
+            Some(Replaced { by, before }) => {
+                let before: BTreeSet<&str> = before.iter().map(|(_, program)| program.as_str()).collect();
+                let before: Vec<&str> = before.into_iter().collect();
+                format!("{nodes} from {} to {by}", before.join(" "))
+            }
+        }
+    }
+
+    fn processes(&self) -> &[NodeId] {
+        &self.nodes
+    }
+
+    /// The next node goes after the last one is back.
+    fn takes_out(&self) -> usize {
+        self.nodes.len().min(1)
+    }
+
+    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
+        Box::pin(reconfigure(self, levers))
+    }
+
+    fn effect(&self, _: &Before, levers: &dyn Levers) -> Effect {
+        still_in(&self.nodes, ProcessState::Running, levers)
+    }
+
+    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
+        Box::pin(restore_rules(self, levers))
+    }
+}
+
 /// Takes one node out. `Err` is how the injection ended if that did not succeed.
 pub(crate) async fn take_out(node: NodeId, way: Way, levers: &dyn Levers) -> Result<(), Injection> {
     signal_all(&[node], way.signal(), levers).await?;
@@ -141,7 +191,7 @@ pub(crate) async fn take_out(node: NodeId, way: Way, levers: &dyn Levers) -> Res
 }
 
 /// Lets all of the nodes go and come back. The last one is back when this ends.
-pub(crate) async fn roll(rolled: &Rolled, levers: &dyn Levers) -> Injection {
+async fn roll(rolled: &Rolled, levers: &dyn Levers) -> Injection {
     for (position, node) in rolled.nodes.iter().enumerate() {
         if position > 0 {
             sleep(Duration::from_millis(rolled.between_ms)).await;
@@ -158,7 +208,7 @@ pub(crate) async fn roll(rolled: &Rolled, levers: &dyn Levers) -> Injection {
             return Injection::Indeterminate(format!("{node} did not come back: {error}"));
         }
     }
-    Injection::installed(format!("{} {} one after another", list(&rolled.nodes), rolled.way.word()))
+    Injection::installed(rolled.describe())
 }
 
 /// Once a node was touched, nothing is skipped any more.
@@ -170,7 +220,7 @@ pub(crate) fn begun(injection: Injection) -> Injection {
 }
 
 /// Kills the nodes and starts them otherwise.
-pub(crate) async fn reconfigure(reconfigured: &Reconfigured, levers: &dyn Levers) -> Injection {
+async fn reconfigure(reconfigured: &Reconfigured, levers: &dyn Levers) -> Injection {
     let mut proofs = Vec::new();
     for (position, node) in reconfigured.nodes.iter().enumerate() {
         if let Err(injection) = take_out(*node, Way::Kill, levers).await {
@@ -186,10 +236,7 @@ pub(crate) async fn reconfigure(reconfigured: &Reconfigured, levers: &dyn Levers
 }
 
 /// Starts the nodes as they were.
-pub(crate) async fn restore_rules(
-    reconfigured: &Reconfigured,
-    levers: &dyn Levers,
-) -> Result<Undone, NotUndone> {
+async fn restore_rules(reconfigured: &Reconfigured, levers: &dyn Levers) -> Result<Undone, NotUndone> {
     let failed = |node: &NodeId, error: LeverError| NotUndone::Lever(format!("{node}: {error}"));
     let mut done = Vec::new();
     for node in &reconfigured.nodes {

@@ -2,14 +2,15 @@
 //!
 //! Invariant: undoing ends with nodes that run and have the point disarmed, whether they came to it or not.
 
+use cluster::ids::list;
 use cluster::levers::{LeverError, Levers, ProcessState};
 use cluster::order::{Failpoint, Order};
-use cluster::system::NodeId;
+use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
 
-use crate::fault::Injection;
-use crate::moves::{list, together};
-use crate::target::Effect;
+use super::family::{Before, Family, Undoing};
+use crate::moves::{AfterExit, bring_back, together};
+use crate::outcome::{Effect, Injection};
 
 /// Nodes with an armed failpoint.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -20,17 +21,35 @@ pub struct Armed {
     pub failpoint: Failpoint,
 }
 
-impl Armed {
-    /// One line for the status and the report.
-    pub(crate) fn describe(&self) -> String {
+impl Family for Armed {
+    fn describe(&self) -> String {
         let Failpoint { point, skip, .. } = &self.failpoint;
         let times = if *skip == 0 { String::new() } else { format!(", {skip} times past it") };
         format!("{} to crash at {point}{times}", list(&self.nodes))
     }
+
+    fn processes(&self) -> &[NodeId] {
+        &self.nodes
+    }
+
+    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
+        Box::pin(arm(self, levers))
+    }
+
+    fn effect(&self, _: &Before, levers: &dyn Levers) -> Effect {
+        effect(self, levers)
+    }
+
+    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
+        Box::pin(async {
+            disarm(self, levers).await?;
+            bring_back(&self.nodes, AfterExit::Start, levers).await
+        })
+    }
 }
 
 /// Arms the point.
-pub(crate) async fn arm(armed: &Armed, levers: &dyn Levers) -> Injection {
+async fn arm(armed: &Armed, levers: &dyn Levers) -> Injection {
     let order = || Order::Failpoint(armed.failpoint.clone());
     let results = together(armed.nodes.iter().map(|node| levers.order(*node, order())).collect()).await;
     let untouched = |result: &Result<String, LeverError>| result.as_ref().is_err_and(LeverError::did_nothing);
@@ -57,7 +76,7 @@ pub(crate) async fn arm(armed: &Armed, levers: &dyn Levers) -> Injection {
 }
 
 /// Which of them came to the point.
-pub(crate) fn effect(armed: &Armed, levers: &dyn Levers) -> Effect {
+fn effect(armed: &Armed, levers: &dyn Levers) -> Effect {
     let point = &armed.failpoint.point;
     let (down, up): (Vec<NodeId>, Vec<NodeId>) =
         armed.nodes.iter().partition(|node| levers.process(**node) == ProcessState::Down);
@@ -71,7 +90,7 @@ pub(crate) fn effect(armed: &Armed, levers: &dyn Levers) -> Effect {
 }
 
 /// Disarms the point at those that run.
-pub(crate) async fn disarm(armed: &Armed, levers: &dyn Levers) -> Result<(), String> {
+async fn disarm(armed: &Armed, levers: &dyn Levers) -> Result<(), String> {
     let release = || Order::ReleaseFailpoint { point: Some(armed.failpoint.point.clone()) };
     for node in &armed.nodes {
         if levers.process(*node) == ProcessState::Down {

@@ -5,19 +5,60 @@
 use std::time::{Duration, Instant};
 
 use cluster::clock::{ClockFamily, ClockSetting};
+use cluster::ids::list;
 use cluster::levers::Levers;
-use cluster::system::NodeId;
+use cluster::system::{BoxFuture, NodeId};
+use serde::{Deserialize, Serialize};
 
-use crate::fault::{Injection, Installed};
-use crate::moves::list;
-use crate::target::{Effect, Moved, Undone};
+use super::family::{Before, Family, Undoing};
+use crate::outcome::{Effect, Injection, Installed, Undone};
 
 /// How long an injection waits for the nodes to read their clocks, and how often it looks.
 const READING_LIMIT: Duration = Duration::from_millis(100);
 const LOOK_INTERVAL: Duration = Duration::from_millis(1);
 
+/// A change of the clocks of nodes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Moved {
+    /// Which nodes.
+    pub nodes: Vec<NodeId>,
+    /// Which of their clocks.
+    pub families: Vec<ClockFamily>,
+    /// The change.
+    pub setting: ClockSetting,
+    /// What it is, for people: "clocks 20% fast".
+    pub what: String,
+}
+
+impl Family for Moved {
+    fn describe(&self) -> String {
+        format!("{} with {}", list(&self.nodes), self.what)
+    }
+
+    fn processes(&self) -> &[NodeId] {
+        &self.nodes
+    }
+
+    /// A node with a wrong clock still runs and answers.
+    fn takes_out(&self) -> usize {
+        0
+    }
+
+    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
+        Box::pin(install(self, levers))
+    }
+
+    fn effect(&self, _: &Before, levers: &dyn Levers) -> Effect {
+        effect(self, levers)
+    }
+
+    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
+        Box::pin(async { Ok(undo(self, levers)?) })
+    }
+}
+
 /// Moves the clocks, and waits for a while until the nodes have read them.
-pub(crate) async fn install(moved: &Moved, levers: &dyn Levers) -> Injection {
+async fn install(moved: &Moved, levers: &dyn Levers) -> Injection {
     let mut effective: Option<Instant> = None;
     for (node, family) in each(moved) {
         match levers.set_clock(node, family, &moved.setting) {
@@ -44,8 +85,9 @@ pub(crate) async fn install(moved: &Moved, levers: &dyn Levers) -> Injection {
     Injection::Installed(Installed { proof: readings(moved, levers), effective })
 }
 
-/// Makes the clocks as true as they can be.
-pub(crate) fn undo(moved: &Moved, levers: &dyn Levers) -> Result<Undone, String> {
+/// Lets the clocks go at the true speed again. A wall clock jumps to the true time. A monotonic clock must not go back, so it
+/// keeps its offset.
+fn undo(moved: &Moved, levers: &dyn Levers) -> Result<Undone, String> {
     let (mut effective, mut failed, mut ahead) = (None, Vec::new(), Vec::new());
     for (node, family) in each(moved) {
         match levers.set_clock(node, family, &ClockSetting::healed(family)) {
@@ -69,7 +111,7 @@ pub(crate) fn undo(moved: &Moved, levers: &dyn Levers) -> Result<Undone, String>
 }
 
 /// Whether the nodes have read the clocks since they were moved.
-pub(crate) fn effect(moved: &Moved, levers: &dyn Levers) -> Effect {
+fn effect(moved: &Moved, levers: &dyn Levers) -> Effect {
     if unread(moved, levers).len() == moved.nodes.len() * moved.families.len() {
         return Effect::None(format!("no process of {} read the clocks that were moved", list(&moved.nodes)));
     }

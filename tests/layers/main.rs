@@ -1,6 +1,8 @@
 //! Dependencies point one way, as `docs/architecture.md` says: read from the manifests and the sources, so that the page
 //! stays true.
 
+mod circles;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
@@ -116,6 +118,13 @@ fn judges_and_workloads_do_no_io_and_read_no_clock() {
 fn the_core_of_the_node_does_no_io_and_reads_no_clock() {
     refuse("raftkv/src/raft", IO_AND_CLOCKS);
     refuse("raftkv/src/raft", &["tokio::", "rand::rng(", "thread_rng", "std::thread"]);
+}
+
+#[test]
+fn the_judge_and_the_reports_know_a_run_only_by_its_files() {
+    for folder in ["src/judge", "src/report"] {
+        refuse(folder, &["crate::inside", "crate::recorder", "crate::director", "crate::cli"]);
+    }
 }
 
 #[test]

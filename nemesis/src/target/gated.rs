@@ -5,16 +5,16 @@
 use std::time::Duration;
 
 use checker::verdict::counted;
+use cluster::ids::list;
 use cluster::levers::{LeverError, Levers, ProcessState};
 use cluster::messages::{MessageAction, MessageOrder, MessagePick, MessageRule};
 use cluster::order::Order;
-use cluster::system::NodeId;
+use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
 
-use crate::claims::Claims;
-use crate::fault::Injection;
-use crate::moves::{list, together};
-use crate::target::{Effect, Target, Undone};
+use super::family::{Before, Family, Undoing};
+use crate::moves::together;
+use crate::outcome::{Effect, Injection, Undone};
 
 /// How long a node may take over an answer about itself.
 const LOOK_LIMIT: Duration = Duration::from_millis(500);
@@ -28,32 +28,27 @@ pub struct Gated {
     pub rule: MessageRule,
 }
 
-impl Gated {
-    /// One line for the status and the report.
-    pub(crate) fn describe(&self) -> String {
+impl Family for Gated {
+    fn describe(&self) -> String {
         format!("{} told to {}", list(&self.nodes), MessageOrder::Arm(self.rule.clone()))
     }
 
-    /// Why this cannot be put up beside what is active. A gate knows its rules by their filters, and only the first one that
-    /// matches a message counts: of two faults with a type in common, the second would do nothing, and end with the first.
-    pub(crate) fn conflict(&self, active: &Claims) -> Option<String> {
-        active.0.iter().find_map(|(id, target)| {
-            let Target::Gated(other) = target else { return None };
-            let node = self.nodes.iter().find(|node| other.nodes.contains(node))?;
-            let (mine, theirs) = (&self.rule.filter.kinds, &other.rule.filter.kinds);
-            let common = match (mine.is_empty(), theirs.is_empty()) {
-                (true, true) => "all messages".to_owned(),
-                (true, false) => theirs.first()?.name().to_owned(),
-                (false, true) => mine.first()?.name().to_owned(),
-                (false, false) => mine.iter().find(|kind| theirs.contains(kind))?.name().to_owned(),
-            };
-            Some(format!("{common} at {node} is under {id}"))
-        })
+    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
+        Box::pin(install(self, levers))
+    }
+
+    fn effect(&self, _: &Before, _: &dyn Levers) -> Effect {
+        // Only the nodes know the effect. Undoing asks them.
+        Effect::None("its nodes were not asked".to_owned())
+    }
+
+    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
+        Box::pin(async { Ok(undo(self, levers).await?) })
     }
 }
 
 /// Puts the rule up.
-pub(crate) async fn install(gated: &Gated, levers: &dyn Levers) -> Injection {
+async fn install(gated: &Gated, levers: &dyn Levers) -> Injection {
     let order = Order::Messages(MessageOrder::Arm(gated.rule.clone()));
     let asked = gated.nodes.iter().map(|node| levers.order(*node, order.clone())).collect();
     let results = together(asked).await;
@@ -70,7 +65,7 @@ pub(crate) async fn install(gated: &Gated, levers: &dyn Levers) -> Injection {
 }
 
 /// Takes the rule down and lets go what it holds.
-pub(crate) async fn undo(gated: &Gated, levers: &dyn Levers) -> Result<Undone, String> {
+async fn undo(gated: &Gated, levers: &dyn Levers) -> Result<Undone, String> {
     let (mut done, mut failed, mut touched) = (Vec::new(), Vec::new(), 0);
     for node in &gated.nodes {
         if levers.process(*node) == ProcessState::Down {

@@ -24,19 +24,19 @@ use crate::report::{Reporter, html};
 use crate::rundir::{RunDir, named};
 
 /// What to run, and where to put it.
-pub struct Session<'a> {
+pub(super) struct Session<'a> {
     /// The plan.
-    pub plan: &'a Plan,
+    pub(super) plan: &'a Plan,
     /// The suite file as the user wrote it.
-    pub suite_text: &'a str,
+    pub(super) suite_text: &'a str,
     /// The version of the system, as its probe told it.
-    pub system_version: &'a str,
+    pub(super) system_version: &'a str,
     /// Where run directories go.
-    pub out: &'a Path,
+    pub(super) out: &'a Path,
     /// Whether the nodes are left running at the end, for the user to look at.
-    pub after: After,
+    pub(super) after: After,
     /// What the run measured that this one is compared with.
-    pub control: Option<&'a Control>,
+    pub(super) control: Option<&'a Control>,
 }
 
 /// What to do with the nodes once the final reads are done.
@@ -57,7 +57,7 @@ struct Heard {
 
 impl Session<'_> {
     /// Carries the run out and judges it.
-    pub fn run(&self, reporter: &dyn Reporter) -> io::Result<Judged> {
+    pub(super) fn run(&self, reporter: &dyn Reporter) -> io::Result<Judged> {
         let dir = RunDir::create(self.out, &self.plan.suite.title(), self.plan.seed)?;
         // From here on the directory tells that its run goes on.
         let log = dir.start_log()?;

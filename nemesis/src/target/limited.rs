@@ -5,17 +5,15 @@
 use std::time::Duration;
 
 use checker::verdict::counted;
+use cluster::ids::list;
 use cluster::levers::{LeverError, Levers, ProcessState};
 use cluster::limits::{LimitState, Limits};
 use cluster::system::{BoxFuture, NodeId};
-use rand::Rng;
 use serde::{Deserialize, Serialize};
 
-use crate::fault::{Choice, Fault, Injection, Installed};
-use crate::moves::list;
-use crate::picture::Picture;
-use crate::select::{Limit, Selector, choose_within};
-use crate::target::{Effect, Target};
+use super::family::{Before, Family, Undoing};
+use crate::moves::{AfterExit, bring_back};
+use crate::outcome::{Effect, Injection, Installed};
 
 /// The least that a process can get of memory.
 const PAGE: u64 = 4096;
@@ -29,9 +27,8 @@ pub struct Limited {
     pub limits: Limits,
 }
 
-impl Limited {
-    /// One line for the status and the report.
-    pub(crate) fn describe(&self) -> String {
+impl Family for Limited {
+    fn describe(&self) -> String {
         let Limits { descriptors, memory, duty } = self.limits;
         let descriptors = descriptors.map(|spare| format!("with {spare} more descriptors"));
         let memory = memory.map(|headroom| format!("with {} more of memory", kib(headroom)));
@@ -42,31 +39,32 @@ impl Limited {
         let limits: Vec<String> = descriptors.into_iter().chain(memory).chain(duty).collect();
         format!("{} {}", list(&self.nodes), limits.join(", "))
     }
-}
 
-/// The fault that puts the nodes that it selects under limits.
-pub(crate) struct Limiting {
-    /// Which nodes.
-    pub(crate) selector: Selector,
-    /// How many nodes may be out at one time, for limits that end nodes.
-    pub(crate) limit: Limit,
-    /// Which limits.
-    pub(crate) limits: Limits,
-}
-
-impl Fault for Limiting {
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
-        choose_within((self.selector, self.limit), picture, rng, |nodes| {
-            Target::Limited(Limited { nodes, limits: self.limits })
-        })
+    fn processes(&self) -> &[NodeId] {
+        &self.nodes
     }
 
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(async move {
-            match target {
-                Target::Limited(limited) => install(limited, levers),
-                other => Injection::Skipped(format!("{} has no limits", other.describe())),
-            }
+    /// A program that gets no memory usually ends. Without descriptors it keeps its connections, and a throttled one is only late.
+    fn takes_out(&self) -> usize {
+        if self.limits.memory.is_some() { self.nodes.len() } else { 0 }
+    }
+
+    fn may_end_late(&self) -> bool {
+        self.limits.may_end_it()
+    }
+
+    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
+        Box::pin(async { install(self, levers) })
+    }
+
+    fn effect(&self, _: &Before, levers: &dyn Levers) -> Effect {
+        effect(self, levers)
+    }
+
+    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
+        Box::pin(async {
+            lift(&self.nodes, levers)?;
+            bring_back(&self.nodes, AfterExit::Start, levers).await
         })
     }
 }
@@ -107,7 +105,7 @@ fn shown(state: &LimitState) -> String {
 }
 
 /// Frees the nodes of their limits. One that is down has none; whoever calls this starts it.
-pub(crate) fn lift(nodes: &[NodeId], levers: &dyn Levers) -> Result<(), String> {
+fn lift(nodes: &[NodeId], levers: &dyn Levers) -> Result<(), String> {
     for node in nodes {
         match levers.set_limits(*node, Limits::default()) {
             Ok(_) | Err(LeverError::WrongState(_)) => {}
@@ -118,7 +116,7 @@ pub(crate) fn lift(nodes: &[NodeId], levers: &dyn Levers) -> Result<(), String> 
 }
 
 /// What the limits did until now. Asked while they are still in place.
-pub(crate) fn effect(limited: &Limited, levers: &dyn Levers) -> Effect {
+fn effect(limited: &Limited, levers: &dyn Levers) -> Effect {
     let seen = |node: &NodeId| match levers.process(*node) {
         ProcessState::Down => Ok(format!("{node} ended")),
         ProcessState::Running | ProcessState::Paused => met(*node, &levers.limits(*node)),

@@ -7,12 +7,12 @@ use std::time::Duration;
 use cluster::edit::DataEdit;
 use cluster::levers::{LeverError, Levers, NodeSignal, ProcessState};
 use cluster::start::{StartAs, StartOutcome, Twin, TwinData};
-use cluster::system::NodeId;
+use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
 
-use crate::fault::Injection;
+use super::family::{Before, Family, Undoing};
 use crate::moves::kill;
-use crate::target::{Effect, Undone};
+use crate::outcome::{Effect, Injection, Undone};
 
 /// How long a twin may take until it answers.
 const START_LIMIT: Duration = Duration::from_secs(5);
@@ -40,9 +40,8 @@ pub enum Store {
     Empty,
 }
 
-impl Twinned {
-    /// One line for the status and the report.
-    pub(crate) fn describe(&self) -> String {
+impl Family for Twinned {
+    fn describe(&self) -> String {
         let [of, host] = self.parties;
         let store = match self.store {
             Store::Shared => "its data directory",
@@ -51,10 +50,32 @@ impl Twinned {
         };
         format!("{of} a second time, on the host {host}, with {store}")
     }
+
+    fn processes(&self) -> &[NodeId] {
+        &self.parties
+    }
+
+    /// The node itself runs beside its twin.
+    fn takes_out(&self) -> usize {
+        0
+    }
+
+    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
+        Box::pin(start(self, levers))
+    }
+
+    fn effect(&self, _: &Before, _: &dyn Levers) -> Effect {
+        // Undoing finds out whether the twin still runs.
+        Effect::Seen("it was started".to_owned())
+    }
+
+    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
+        Box::pin(async { Ok(end(self, levers).await?) })
+    }
 }
 
 /// Starts the twin.
-pub(crate) async fn start(twinned: &Twinned, levers: &dyn Levers) -> Injection {
+async fn start(twinned: &Twinned, levers: &dyn Levers) -> Injection {
     let [of, host] = twinned.parties;
     let copied = match twinned.store {
         Store::Shared | Store::Empty => None,
@@ -94,7 +115,7 @@ async fn copy(of: NodeId, host: NodeId, levers: &dyn Levers) -> Result<String, I
 }
 
 /// Ends the twin and removes what it has stored of its own, and starts the node if it is down.
-pub(crate) async fn end(twinned: &Twinned, levers: &dyn Levers) -> Result<Undone, String> {
+async fn end(twinned: &Twinned, levers: &dyn Levers) -> Result<Undone, String> {
     let [of, host] = twinned.parties;
     let effect = match levers.process(host) {
         ProcessState::Running | ProcessState::Paused => format!("{host} ran as {of} until the end"),

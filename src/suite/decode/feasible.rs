@@ -7,10 +7,10 @@
 use nemesis::schedule::FAULTS_MAX;
 use units::duration_text;
 
-use super::decode::{Bound, Faults, Given, Rate, Timed};
-use super::diagnostics::{Diagnostic, Diagnostics};
-use super::model::Comparison;
-use super::vocabulary::{Ceiling, Vocabulary};
+use super::{Bound, Faults, Given, Rate, Timed};
+use crate::suite::diagnostics::{Diagnostic, Diagnostics};
+use crate::suite::model::Comparison;
+use crate::suite::vocabulary::{Ceiling, Vocabulary};
 
 /// What could be read of a suite, as far as its parts have to fit together.
 pub(super) struct Draft<'d> {

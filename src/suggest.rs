@@ -23,13 +23,13 @@ const TWINS: [(&str, &str); 12] = [
 ];
 
 /// The allowed word that `found` is probably meant to be.
-pub(super) fn nearest<'a>(found: &str, allowed: &[&'a str]) -> Option<&'a str> {
+pub(crate) fn nearest<'a>(found: &str, allowed: &[&'a str]) -> Option<&'a str> {
     let twin = |word: &&&str| TWINS.iter().any(|(twin, meant)| *twin == found && *meant == **word);
     allowed.iter().find(twin).copied().or_else(|| alike(found, allowed))
 }
 
 /// The allowed word that looks like `found`.
-pub(super) fn alike<'a>(found: &str, allowed: &[&'a str]) -> Option<&'a str> {
+pub(crate) fn alike<'a>(found: &str, allowed: &[&'a str]) -> Option<&'a str> {
     if let Some(word) = boolean_twin(found).into_iter().flatten().find(|twin| allowed.contains(twin)) {
         return allowed.iter().copied().find(|allowed| *allowed == word);
     }
@@ -52,12 +52,12 @@ pub(super) fn alike<'a>(found: &str, allowed: &[&'a str]) -> Option<&'a str> {
 }
 
 /// "did you mean `x`?", where a word is near enough.
-pub(super) fn did_you_mean(found: &str, allowed: &[&str]) -> Option<String> {
+pub(crate) fn did_you_mean(found: &str, allowed: &[&str]) -> Option<String> {
     nearest(found, allowed).map(|word| format!("did you mean `{word}`?"))
 }
 
 /// The allowed words as a sentence: "`a`, `b` or `c`".
-pub(super) fn one_of(allowed: &[&str]) -> String {
+pub(crate) fn one_of(allowed: &[&str]) -> String {
     // "or 1 others" is no shorter than the word.
     let listed = if allowed.len() == LISTED_MAX + 1 { allowed.len() } else { LISTED_MAX };
     let shown: Vec<String> = allowed.iter().take(listed).map(|word| format!("`{word}`")).collect();

@@ -5,17 +5,18 @@
 
 use std::time::Duration;
 
+use cluster::ids::list;
 use cluster::levers::{LeverError, Levers, NodeSignal, ProcessState};
 use cluster::order::{MemberChange, Order, Part};
 use cluster::start::{StartAs, StartOutcome};
-use cluster::system::{NodeId, Role};
+use cluster::system::{BoxFuture, NodeId, Role};
 use cluster::view::Membership;
 use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, sleep};
 
-use crate::fault::Injection;
-use crate::moves::{list, together};
-use crate::target::{NotUndone, Undone};
+use super::family::{Before, Family, Undoing};
+use crate::moves::together;
+use crate::outcome::{Effect, Injection, NotUndone, Undone};
 
 /// How long the cluster may take until somebody carries a change out. Longer than several elections.
 const PATIENCE: Duration = Duration::from_secs(8);
@@ -46,16 +47,54 @@ pub struct Added {
     pub part: Part,
 }
 
-impl Added {
-    /// One line for the status and the report.
-    pub(crate) fn describe(&self) -> String {
+impl Family for Removed {
+    fn describe(&self) -> String {
+        format!("{} no member", self.node)
+    }
+
+    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
+        Box::pin(remove(self, levers))
+    }
+
+    fn effect(&self, _: &Before, _: &dyn Levers) -> Effect {
+        Effect::Seen("committed when it was installed".to_owned())
+    }
+
+    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
+        Box::pin(add_again(self, levers))
+    }
+}
+
+impl Family for Added {
+    fn describe(&self) -> String {
         let part = if self.part == Part::Learner { "learner" } else { "voter" };
         format!("{} a new {part}", self.node)
+    }
+
+    fn processes(&self) -> &[NodeId] {
+        std::slice::from_ref(&self.node)
+    }
+
+    /// A new member runs beside all others.
+    fn takes_out(&self) -> usize {
+        0
+    }
+
+    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
+        Box::pin(add(self, levers))
+    }
+
+    fn effect(&self, _: &Before, _: &dyn Levers) -> Effect {
+        Effect::Seen("committed when it was installed".to_owned())
+    }
+
+    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
+        Box::pin(remove_again(self, levers))
     }
 }
 
 /// Has the leader remove it, and waits until that is committed.
-pub(crate) async fn remove(removed: &Removed, levers: &dyn Levers) -> Injection {
+async fn remove(removed: &Removed, levers: &dyn Levers) -> Injection {
     let order = Order::Members(MemberChange::Remove { node: removed.node });
     let answer = match levers.order(removed.leader, order).await {
         Ok(answer) => answer,
@@ -82,7 +121,7 @@ pub(crate) async fn remove(removed: &Removed, levers: &dyn Levers) -> Injection 
 }
 
 /// Has whoever leads add it again, until it has that committed.
-pub(crate) async fn add_again(removed: &Removed, levers: &dyn Levers) -> Result<Undone, NotUndone> {
+async fn add_again(removed: &Removed, levers: &dyn Levers) -> Result<Undone, NotUndone> {
     let node = removed.node;
     let add = MemberChange::Add { node, part: Part::Voter };
     let next = |config: &Membership| (!config.voters.contains(&node)).then(|| add.clone());
@@ -93,7 +132,7 @@ pub(crate) async fn add_again(removed: &Removed, levers: &dyn Levers) -> Result<
 }
 
 /// Starts the new member and has it added: as a learner first, and as a voter once it has caught up.
-pub(crate) async fn add(added: &Added, levers: &dyn Levers) -> Injection {
+async fn add(added: &Added, levers: &dyn Levers) -> Injection {
     let node = added.node;
     match levers.start_as(node, StartAs::default(), START_LIMIT).await {
         Ok(StartOutcome::Answers) => {}
@@ -122,7 +161,7 @@ pub(crate) async fn add(added: &Added, levers: &dyn Levers) -> Injection {
 
 /// Has whoever leads remove the new member, and ends it then. Its data stays: peers know a member by its directory, and would not
 /// listen to another one under its name.
-pub(crate) async fn remove_again(added: &Added, levers: &dyn Levers) -> Result<Undone, NotUndone> {
+async fn remove_again(added: &Added, levers: &dyn Levers) -> Result<Undone, NotUndone> {
     let node = added.node;
     let next = |config: &Membership| {
         let is_member = config.voters.contains(&node) || config.learners.contains(&node);

@@ -1,0 +1,38 @@
+//! The states of the process of a node, and the signals that change them.
+
+use serde::{Deserialize, Serialize};
+
+/// A signal that a fault sends to the whole process group of a node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum NodeSignal {
+    /// SIGKILL.
+    Kill,
+    /// SIGTERM.
+    Terminate,
+    /// SIGSTOP.
+    Pause,
+    /// SIGCONT.
+    Resume,
+}
+
+/// The state of a node's process.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum ProcessState {
+    /// It runs (as far as the kernel knows).
+    Running,
+    /// It is stopped by SIGSTOP.
+    Paused,
+    /// It does not exist.
+    Down,
+}
+
+/// Whether a process has ever answered.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Answered {
+    /// No: whoever ends without being asked has refused to start.
+    Never,
+    /// Yes.
+    Once,
+}

@@ -1,0 +1,78 @@
+//! The results of installing and of undoing a fault.
+
+use std::time::Instant;
+
+use serde::{Deserialize, Serialize};
+
+/// How an injection ended.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Injection {
+    /// The fault is in place.
+    Installed(Installed),
+    /// Nothing at all was changed, for this reason.
+    Skipped(String),
+    /// It may be in place, or in part: what is known of it. It is undone like an installed one.
+    Indeterminate(String),
+}
+
+impl Injection {
+    /// An installed fault whose lever tells no instant.
+    pub(crate) fn installed(proof: impl Into<String>) -> Self {
+        Injection::Installed(Installed { proof: proof.into(), effective: None })
+    }
+}
+
+/// The evidence of an installed fault.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Installed {
+    /// What shows that it is in place.
+    pub proof: String,
+    /// The instant from which on it had its effect, where the lever tells. Where it does not, the fault was in place at
+    /// the latest when the injection returned.
+    pub effective: Option<Instant>,
+}
+
+/// What undoing did.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Undone {
+    /// What was done, in words.
+    pub done: String,
+    /// The instant from which on the fault had no effect, where the lever tells.
+    pub effective: Option<Instant>,
+    /// Whether the fault did anything, where only undoing it tells.
+    pub effect: Option<Effect>,
+}
+
+impl Undone {
+    /// This was done, and nothing more is known.
+    pub(crate) fn new(done: impl Into<String>) -> Self {
+        Self { done: done.into(), effective: None, effect: None }
+    }
+}
+
+/// Why a fault is not undone. What could be done of it was.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum NotUndone {
+    /// A lever failed.
+    #[error("{0}")]
+    Lever(String),
+    /// The levers moved, and the cluster did not do its part. That is a state of the cluster, not a failure of the harness.
+    #[error("{0}")]
+    Cluster(String),
+}
+
+impl From<String> for NotUndone {
+    fn from(why: String) -> Self {
+        NotUndone::Lever(why)
+    }
+}
+
+/// Whether a fault did anything while it lasted, by what was read just before it was undone.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Effect {
+    /// It did; this shows it.
+    Seen(String),
+    /// It did not, or nobody could have noticed; why.
+    None(String),
+}

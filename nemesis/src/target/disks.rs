@@ -1,0 +1,151 @@
+//! Disks that fail or are slow while their nodes run.
+
+use cluster::disk::{DiskStats, DiskTrouble, Wait};
+use cluster::ids::list;
+use cluster::levers::Levers;
+use cluster::system::{BoxFuture, NodeId};
+use serde::{Deserialize, Serialize};
+
+use super::family::{Before, Family, Undoing};
+use crate::moves::{AfterExit, bring_back};
+use crate::outcome::{Effect, Injection, Installed, NotUndone, Undone};
+
+/// A trouble of the disks of nodes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DiskTroubled {
+    /// Which nodes.
+    pub nodes: Vec<NodeId>,
+    /// What is wrong.
+    pub trouble: DiskTrouble,
+}
+
+impl Family for DiskTroubled {
+    fn describe(&self) -> String {
+        format!("{}: {}", list(&self.nodes), trouble_in_words(&self.trouble))
+    }
+
+    fn processes(&self) -> &[NodeId] {
+        &self.nodes
+    }
+
+    fn takes_out(&self) -> usize {
+        if stops_writing(&self.trouble) { self.nodes.len() } else { 0 }
+    }
+
+    fn may_end_late(&self) -> bool {
+        self.trouble.gives_errors()
+    }
+
+    fn before(&self, levers: &dyn Levers) -> Before {
+        Before { disks: counters(&self.nodes, levers), ..Before::default() }
+    }
+
+    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
+        Box::pin(async { trouble_disks(self, levers) })
+    }
+
+    fn effect(&self, before: &Before, levers: &dyn Levers) -> Effect {
+        let waiting = |node: &NodeId| levers.disk(*node).map_or(0, |disk| disk.waiting);
+        trouble_seen(before, &counters(&self.nodes, levers), self.nodes.iter().map(waiting).sum())
+    }
+
+    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
+        Box::pin(undo_trouble(&self.nodes, levers))
+    }
+}
+
+/// Puts the disks of these nodes in trouble.
+fn trouble_disks(troubled: &DiskTroubled, levers: &dyn Levers) -> Injection {
+    let mut effective = None;
+    for (done, node) in troubled.nodes.iter().enumerate() {
+        match levers.set_disk(*node, troubled.trouble) {
+            Ok(instant) => effective = Some(instant),
+            Err(error) if error.did_nothing() && done == 0 => {
+                return Injection::Skipped(error.to_string());
+            }
+            Err(error) => return Injection::Indeterminate(format!("{node}: {error}")),
+        }
+    }
+    let proof = format!("the disks of {} obey", list(&troubled.nodes));
+    Injection::Installed(Installed { proof, effective })
+}
+
+/// A node that can make nothing durable acknowledges nothing, and does right to stop. One whose disk is slow is only late; a wrong
+/// bit is noticed at the next start, if at all.
+fn stops_writing(trouble: &DiskTrouble) -> bool {
+    trouble.gives_errors() || [trouble.sync_wait, trouble.read_wait].contains(&Wait::Held)
+}
+
+fn counters(nodes: &[NodeId], levers: &dyn Levers) -> Vec<DiskStats> {
+    nodes.iter().map(|node| levers.disk(*node).unwrap_or_default().stats).collect()
+}
+
+/// Reads one counter of a disk.
+type DiskCounter = fn(&DiskStats) -> u64;
+
+/// What a disk in trouble does to requests, in words, and its counter.
+const ANSWERS: [(&str, DiskCounter); 8] = [
+    ("syncs failed with EIO", |stats| stats.sync_errors),
+    ("writes failed with EIO", |stats| stats.write_errors),
+    ("reads failed with EIO", |stats| stats.read_errors),
+    ("requests failed with ENOSPC", |stats| stats.no_space),
+    ("requests failed with EROFS", |stats| stats.read_only),
+    ("writes stored with a wrong bit", |stats| stats.flipped),
+    ("syncs made to wait", |stats| stats.syncs_waited),
+    ("reads made to wait", |stats| stats.reads_waited),
+];
+
+fn trouble_seen(before: &Before, now: &[DiskStats], waiting: u64) -> Effect {
+    let earlier = |index: usize| before.disks.get(index).copied().unwrap_or_default();
+    let since = |count: DiskCounter| -> u64 {
+        let disks = now.iter().enumerate();
+        disks.map(|(index, stats)| count(stats).saturating_sub(count(&earlier(index)))).sum()
+    };
+    let mut seen: Vec<String> = ANSWERS
+        .iter()
+        .map(|(word, count)| (since(*count), word))
+        .filter(|(count, _)| *count > 0)
+        .map(|(count, word)| format!("{count} {word}"))
+        .collect();
+    if waiting > 0 {
+        seen.push(format!("{waiting} of them until the end"));
+    }
+    if seen.is_empty() {
+        let asked = since(|stats| stats.writes + stats.reads + stats.syncs);
+        return Effect::None(format!("none of the {asked} requests to the disk was touched"));
+    }
+    Effect::Seen(seen.join(", "))
+}
+
+fn trouble_in_words(trouble: &DiskTrouble) -> String {
+    let share =
+        |ppm: u32, what: &str| (ppm > 0).then(|| format!("{} % of {what}", f64::from(ppm) / 10_000.0));
+    let wait = |wait: Wait, what: &str| match wait {
+        Wait::None => None,
+        Wait::For(us) => Some(format!("{what} {} ms later", f64::from(us) / 1000.0)),
+        Wait::Held => Some(format!("{what} held")),
+    };
+    let parts = [
+        share(trouble.sync_error_ppm, "syncs fail"),
+        share(trouble.write_error_ppm, "writes fail"),
+        share(trouble.read_error_ppm, "reads fail"),
+        share(trouble.flip_ppm, "writes stored wrong"),
+        trouble.full.then(|| "disk full".to_owned()),
+        trouble.read_only.then(|| "disk read-only".to_owned()),
+        wait(trouble.sync_wait, "syncs"),
+        wait(trouble.read_wait, "reads"),
+    ];
+    let parts: Vec<String> = parts.into_iter().flatten().collect();
+    if parts.is_empty() { "a sound disk".to_owned() } else { parts.join(", ") }
+}
+
+/// Makes the disks sound, and starts the nodes that the trouble has ended.
+async fn undo_trouble(nodes: &[NodeId], levers: &dyn Levers) -> Result<Undone, NotUndone> {
+    let mut effective = None;
+    for node in nodes {
+        let released = levers.set_disk(*node, DiskTrouble::default());
+        effective = Some(released.map_err(|error| format!("{node}: {error}"))?);
+    }
+    let undone = bring_back(nodes, AfterExit::Start, levers).await?;
+    Ok(Undone { effective, ..undone })
+}

@@ -1,0 +1,128 @@
+//! Nodes that are killed, and whose files or disks are then changed.
+
+use cluster::disk::{DiskEdit, Survival};
+use cluster::ids::list;
+use cluster::levers::{LeverError, Levers, ProcessState};
+use cluster::system::{BoxFuture, FileEdit, NodeId};
+use serde::{Deserialize, Serialize};
+
+use super::family::{Before, Family, Undoing};
+use crate::moves::{AfterExit, bring_back, kill, still_in, together};
+use crate::outcome::{Effect, Injection};
+
+/// A change to the files of nodes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Edited {
+    /// Which nodes.
+    pub nodes: Vec<NodeId>,
+    /// The change.
+    pub edit: FileEdit,
+}
+
+/// A change to the disks of nodes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DiskEdited {
+    /// Which nodes.
+    pub nodes: Vec<NodeId>,
+    /// The change.
+    pub edit: DiskEdit,
+    /// What is random in it is drawn from this.
+    pub seed: u64,
+}
+
+impl Family for Edited {
+    fn describe(&self) -> String {
+        format!("{} {}", list(&self.nodes), self.edit)
+    }
+
+    fn processes(&self) -> &[NodeId] {
+        &self.nodes
+    }
+
+    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
+        Box::pin(kill_and_edit(&self.nodes, &self.edit, levers))
+    }
+
+    fn effect(&self, _: &Before, levers: &dyn Levers) -> Effect {
+        still_in(&self.nodes, ProcessState::Down, levers)
+    }
+
+    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
+        Box::pin(bring_back(&self.nodes, AfterExit::Start, levers))
+    }
+}
+
+impl Family for DiskEdited {
+    fn describe(&self) -> String {
+        format!("{}: {}", list(&self.nodes), edit_in_words(&self.edit))
+    }
+
+    fn processes(&self) -> &[NodeId] {
+        &self.nodes
+    }
+
+    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
+        Box::pin(kill_and_edit_disks(self, levers))
+    }
+
+    fn effect(&self, _: &Before, levers: &dyn Levers) -> Effect {
+        still_in(&self.nodes, ProcessState::Down, levers)
+    }
+
+    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
+        Box::pin(bring_back(&self.nodes, AfterExit::Start, levers))
+    }
+}
+
+/// Kills these nodes and edits their files. Returns the proofs of the edits.
+async fn kill_and_edit(nodes: &[NodeId], edit: &FileEdit, levers: &dyn Levers) -> Injection {
+    if let Err(injection) = kill(nodes, levers).await {
+        return injection;
+    }
+    let results = together(nodes.iter().map(|node| levers.edit(*node, edit.clone())).collect()).await;
+    outcome_of_edits(nodes, results, "its files could not be edited")
+}
+
+/// Kills these nodes and edits their disks. Returns the proofs of the edits.
+async fn kill_and_edit_disks(edited: &DiskEdited, levers: &dyn Levers) -> Injection {
+    let nodes = &edited.nodes;
+    if let Err(injection) = kill(nodes, levers).await {
+        return injection;
+    }
+    let edit = |node: &NodeId| {
+        // Each disk of its own, or all would lose the same pages.
+        levers.edit_disk(*node, edited.edit.clone(), edited.seed.wrapping_add(node.0.into()))
+    };
+    let results = together(nodes.iter().map(edit).collect()).await;
+    outcome_of_edits(nodes, results, "its disk is as it was")
+}
+
+/// What came of the edits of these nodes, which were killed for them. One that failed says what that means.
+fn outcome_of_edits(nodes: &[NodeId], results: Vec<Result<String, LeverError>>, means: &str) -> Injection {
+    let (mut proofs, mut failed) = (Vec::new(), Vec::new());
+    for (node, result) in nodes.iter().zip(results) {
+        match result {
+            Ok(proof) => proofs.push(format!("{node}: {proof}")),
+            Err(error) => failed.push(format!("{node} was killed, but {means}: {error}")),
+        }
+    }
+    if failed.is_empty() {
+        return Injection::installed(proofs.join("; "));
+    }
+    failed.extend(proofs);
+    Injection::Indeterminate(failed.join("; "))
+}
+
+fn edit_in_words(edit: &DiskEdit) -> String {
+    match edit {
+        DiskEdit::PowerFailure { survival: Survival::Nothing } => "power failure".to_owned(),
+        DiskEdit::PowerFailure { survival: Survival::Some { .. } } => {
+            "power failure, a part of the unsynced survives".to_owned()
+        }
+        DiskEdit::Rollback { age_ms } => format!("disk rolled back by {age_ms} ms"),
+        DiskEdit::FlipBits { bits } => format!("{bits} bits of the disk flipped"),
+        DiskEdit::Truncate { bytes } => format!("a file {bytes} bytes shorter"),
+        DiskEdit::DeleteFile => "a file deleted".to_owned(),
+        DiskEdit::Wipe => "disk wiped".to_owned(),
+    }
+}

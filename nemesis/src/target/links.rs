@@ -1,0 +1,148 @@
+//! Links that are cut or bad. These faults hold no process: a node that is cut off runs, and is back with the link.
+
+use std::collections::BTreeMap;
+use std::time::Instant;
+
+use checker::verdict::counted;
+use cluster::levers::{Endpoint, LeverError, Levers, Link, LinkRule, LinkStats};
+use cluster::system::{BoxFuture, NodeId};
+use serde::{Deserialize, Serialize};
+
+use super::family::{Before, Family, Undoing};
+use crate::outcome::{Effect, Injection, Installed, NotUndone, Undone};
+
+/// Links and the rules that a fault puts on them.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Cut {
+    /// What it is, for people: "majority: n1 n2 n4 | n3 n5".
+    pub what: String,
+    /// The links that are changed, each once.
+    pub rules: Vec<(Link, LinkRule)>,
+}
+
+/// The links of a cluster, as one fault sees them.
+pub(crate) trait Links {
+    /// Replaces the rules that this fault puts on these links, and returns the instant from which they hold.
+    fn set(&self, rules: &[(Link, LinkRule)]) -> Result<Instant, LeverError>;
+
+    /// The rule that is in force on a link.
+    fn rule(&self, link: Link) -> LinkRule;
+}
+
+/// The links of a cluster with no other fault.
+impl Links for &dyn Levers {
+    fn set(&self, rules: &[(Link, LinkRule)]) -> Result<Instant, LeverError> {
+        self.set_links(rules)
+    }
+
+    fn rule(&self, link: Link) -> LinkRule {
+        self.link(link).0
+    }
+}
+
+impl Cut {
+    /// Puts the rules on the links, and checks that they are in force.
+    pub(crate) fn apply(&self, links: &dyn Links) -> Injection {
+        let effective = match links.set(&self.rules) {
+            Ok(effective) => Some(effective),
+            Err(error) if error.did_nothing() => return Injection::Skipped(error.to_string()),
+            Err(error) => return Injection::Indeterminate(error.to_string()),
+        };
+        let obeys = |(link, wanted): &&(Link, LinkRule)| match wanted {
+            LinkRule::Drop => links.rule(*link) == LinkRule::Drop,
+            _ => links.rule(*link) != LinkRule::Pass,
+        };
+        let (all, obeying) = (self.rules.len(), self.rules.iter().filter(obeys).count());
+        let state = if self.only_drops() { "drop frames" } else { "are bad" };
+        if obeying < all {
+            return Injection::Indeterminate(format!("only {obeying} of {all} links {state}"));
+        }
+        Injection::Installed(Installed { proof: format!("{all} links {state}"), effective })
+    }
+
+    /// Takes the rules off the links.
+    pub(crate) fn release(&self, links: &dyn Links) -> Result<Undone, NotUndone> {
+        let pass: Vec<(Link, LinkRule)> =
+            self.rules.iter().map(|(link, _)| (*link, LinkRule::Pass)).collect();
+        let effective = Some(links.set(&pass).map_err(|error| format!("{}: {error}", self.what))?);
+        Ok(Undone { effective, ..Undone::new(format!("{} released", counted(pass.len() as u64, "links"))) })
+    }
+
+    fn only_drops(&self) -> bool {
+        self.rules.iter().all(|(_, rule)| *rule == LinkRule::Drop)
+    }
+
+    fn counters(&self, levers: &dyn Levers) -> Vec<LinkStats> {
+        self.rules.iter().map(|(link, _)| levers.link(*link).1).collect()
+    }
+}
+
+impl Family for Cut {
+    fn describe(&self) -> String {
+        self.what.clone()
+    }
+
+    /// The nodes that lose the most links.
+    fn touched(&self) -> Vec<NodeId> {
+        let mut links: BTreeMap<NodeId, usize> = BTreeMap::new();
+        for (link, _) in &self.rules {
+            for end in [link.from, link.to] {
+                if let Endpoint::Node(node) = end {
+                    *links.entry(node).or_default() += 1;
+                }
+            }
+        }
+        let most = links.values().copied().max().unwrap_or(0);
+        links.into_iter().filter(|(_, count)| *count == most).map(|(node, _)| node).collect()
+    }
+
+    fn before(&self, levers: &dyn Levers) -> Before {
+        Before { frames: self.counters(levers), ..Before::default() }
+    }
+
+    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
+        Box::pin(async move { self.apply(&levers) })
+    }
+
+    fn effect(&self, before: &Before, levers: &dyn Levers) -> Effect {
+        frames_touched(self, before, &self.counters(levers))
+    }
+
+    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
+        Box::pin(async move { self.release(&levers) })
+    }
+}
+
+/// Reads one counter of a link.
+type Counter = fn(&LinkStats) -> u64;
+
+/// What can happen to a frame beside passing, in words, and its counter.
+const TOUCHES: [(&str, Counter); 6] = [
+    ("dropped", |stats| stats.dropped),
+    ("delayed", |stats| stats.delayed),
+    ("duplicated", |stats| stats.duplicated),
+    ("reordered", |stats| stats.reordered),
+    ("corrupted", |stats| stats.corrupted),
+    ("answered with resets", |stats| stats.reset),
+];
+
+fn frames_touched(cut: &Cut, before: &Before, now: &[LinkStats]) -> Effect {
+    let earlier = |index: usize| before.frames.get(index).copied().unwrap_or_default();
+    let since = |index: usize, count: Counter| count(&now[index]).saturating_sub(count(&earlier(index)));
+    let touched = |index: usize| TOUCHES.iter().any(|(_, count)| since(index, *count) > 0);
+    let (all, links) = (cut.rules.len(), (0..now.len()).filter(|index| touched(*index)).count());
+    let sums =
+        TOUCHES.map(|(word, count)| (word, (0..now.len()).map(|index| since(index, count)).sum::<u64>()));
+    if links == 0 {
+        let words = if cut.only_drops() { "dropped" } else { "touched" };
+        return Effect::None(format!(
+            "no frame was {words} on any of its {all} links: nobody tried to use them"
+        ));
+    }
+    let seen: Vec<String> = sums
+        .iter()
+        .filter(|(_, frames)| *frames > 0)
+        .map(|(word, frames)| format!("{} {word}", counted(*frames, "frames")))
+        .collect();
+    Effect::Seen(format!("{} on {links} of {all} links", seen.join(", ")))
+}

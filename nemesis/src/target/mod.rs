@@ -1,0 +1,144 @@
+//! The target of a fault: a value that can be written down, and from which alone the fault can be undone.
+//!
+//! There is one variant for each family of faults: many faults take nodes down, and all of them are undone alike. This file only
+//! dispatches. The file of a family describes, installs, proves and undoes its faults.
+
+pub mod armed;
+mod clocks;
+pub mod damage;
+mod disks;
+mod edits;
+mod family;
+pub mod gated;
+pub mod limited;
+mod links;
+pub mod members;
+mod orders;
+mod processes;
+pub mod restarts;
+pub mod twins;
+
+use cluster::levers::{Levers, Link, LinkRule};
+use cluster::system::{BoxFuture, NodeId};
+use ref_cast::RefCast;
+use serde::{Deserialize, Serialize};
+
+pub use crate::outcome::{Effect, NotUndone, Undone};
+use armed::Armed;
+pub use clocks::Moved;
+use damage::Damaged;
+pub use disks::DiskTroubled;
+pub use edits::{DiskEdited, Edited};
+pub use family::Before;
+use family::Family;
+use gated::Gated;
+use limited::Limited;
+pub use links::Cut;
+pub(crate) use links::Links;
+use members::{Added, Removed};
+pub use orders::Ordered;
+use processes::{Down, Paused};
+use restarts::{Reconfigured, Rolled};
+use twins::Twinned;
+
+/// What a fault is done to.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Target {
+    /// Rules for links.
+    Links(Cut),
+    /// Nodes whose processes are ended.
+    Down(Vec<NodeId>),
+    /// Nodes whose processes are stopped by SIGSTOP.
+    Paused(Vec<NodeId>),
+    /// Nodes that are killed and whose files are then changed.
+    Edited(Edited),
+    /// Nodes that are killed and whose disks are then changed.
+    DiskEdited(DiskEdited),
+    /// Nodes whose disks are in trouble while they run. The trouble may end a node.
+    DiskTroubled(DiskTroubled),
+    /// Nodes that are asked for something.
+    Ordered(Ordered),
+    /// Nodes whose clocks are moved.
+    Clocks(Moved),
+    /// Nodes at which messages of their peers are lost, late, repeated or held.
+    Gated(Gated),
+    /// Nodes that go and come back one after another.
+    Rolled(Rolled),
+    /// Nodes that run under other rules.
+    Reconfigured(Reconfigured),
+    /// A member that is removed.
+    Removed(Removed),
+    /// A spare host that is a member.
+    Added(Added),
+    /// Nodes that may use less of the machine. The limits may end a node.
+    Limited(Limited),
+    /// Nodes that kill themselves at a failpoint.
+    Armed(Armed),
+    /// A node that runs a second time.
+    Twinned(Twinned),
+    /// Nodes that are killed and whose stored data is then damaged.
+    Damaged(Damaged),
+}
+
+impl Target {
+    pub(crate) fn family(&self) -> &dyn Family {
+        match self {
+            Target::Links(family) => family,
+            Target::Down(nodes) => Down::ref_cast(nodes),
+            Target::Paused(nodes) => Paused::ref_cast(nodes),
+            Target::Edited(family) => family,
+            Target::DiskEdited(family) => family,
+            Target::DiskTroubled(family) => family,
+            Target::Ordered(family) => family,
+            Target::Clocks(family) => family,
+            Target::Gated(family) => family,
+            Target::Rolled(family) => family,
+            Target::Reconfigured(family) => family,
+            Target::Removed(family) => family,
+            Target::Added(family) => family,
+            Target::Limited(family) => family,
+            Target::Armed(family) => family,
+            Target::Twinned(family) => family,
+            Target::Damaged(family) => family,
+        }
+    }
+
+    /// The rule that this puts on a link.
+    pub fn rule(&self, link: Link) -> LinkRule {
+        let Target::Links(cut) = self else { return LinkRule::Pass };
+        cut.rules.iter().find(|(changed, _)| *changed == link).map_or(LinkRule::Pass, |(_, rule)| *rule)
+    }
+
+    /// The nodes whose processes the fault holds.
+    pub fn processes(&self) -> &[NodeId] {
+        self.family().processes()
+    }
+
+    /// How many of its nodes the fault takes out at one time, at most.
+    pub fn takes_out(&self) -> usize {
+        self.family().takes_out()
+    }
+
+    /// One line for the status and the report.
+    pub fn describe(&self) -> String {
+        self.family().describe()
+    }
+}
+
+/// Undoes a fault from its target alone. A second call changes nothing.
+///
+/// Links go back to `Pass`. If faults may overlap, use [`crate::nemesis::Nemesis::undo`], which keeps the rules of the others.
+pub fn undo<'a>(target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Result<Undone, NotUndone>> {
+    target.family().undo(levers)
+}
+
+/// Reads the counters that [`effect`] compares with.
+pub fn before(target: &Target, levers: &dyn Levers) -> Before {
+    target.family().before(levers)
+}
+
+/// The effect of the fault from `before` until now. Call this while the fault is still in place.
+pub fn effect(target: &Target, before: &Before, levers: &dyn Levers) -> Effect {
+    target.family().effect(before, levers)
+}

@@ -1,0 +1,61 @@
+//! Nodes that are asked to do something. An order holds no process, and it takes its course: there is nothing to undo.
+
+use cluster::ids::list;
+use cluster::levers::{LeverError, Levers};
+use cluster::order::Order;
+use cluster::system::{BoxFuture, NodeId};
+use serde::{Deserialize, Serialize};
+
+use super::family::{Before, Family, Undoing};
+use crate::moves::together;
+use crate::outcome::{Effect, Injection, Undone};
+
+/// Something that nodes are asked for.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Ordered {
+    /// Which nodes.
+    pub nodes: Vec<NodeId>,
+    /// For what.
+    pub order: Order,
+}
+
+impl Family for Ordered {
+    fn describe(&self) -> String {
+        format!("{} told to {}", list(&self.nodes), self.order)
+    }
+
+    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
+        Box::pin(order(self, levers))
+    }
+
+    fn effect(&self, _: &Before, _: &dyn Levers) -> Effect {
+        Effect::Seen("begun when it was ordered".to_owned())
+    }
+
+    fn undo<'a>(&'a self, _: &'a dyn Levers) -> Undoing<'a> {
+        Box::pin(async { Ok(Undone::new("nothing to undo")) })
+    }
+}
+
+/// Tells the nodes of an order to carry it out. It has begun where a node said so; nothing was done where all refused.
+async fn order(ordered: &Ordered, levers: &dyn Levers) -> Injection {
+    let asked = ordered.nodes.iter().map(|node| levers.order(*node, ordered.order.clone())).collect();
+    let results = together(asked).await;
+    let untouched = |result: &Result<String, LeverError>| result.as_ref().is_err_and(LeverError::did_nothing);
+    let (nothing, all) = (results.iter().all(untouched), results.iter().all(Result::is_ok));
+    let answers: Vec<String> = ordered
+        .nodes
+        .iter()
+        .zip(results)
+        .map(|(node, result)| match result {
+            Ok(answer) => format!("{node}: {answer}"),
+            Err(error) => format!("{node}: {error}"),
+        })
+        .collect();
+    let answers = answers.join("; ");
+    match (all, nothing) {
+        (true, _) => Injection::installed(answers),
+        (false, true) => Injection::Skipped(answers),
+        (false, false) => Injection::Indeterminate(answers),
+    }
+}

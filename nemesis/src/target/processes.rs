@@ -1,0 +1,90 @@
+//! Nodes that are down or paused.
+
+use cluster::ids::list;
+use cluster::levers::{Levers, NodeSignal, ProcessState};
+use cluster::system::{BoxFuture, NodeId};
+use ref_cast::RefCast;
+
+use super::family::{Before, Family, Undoing};
+use crate::moves::{AfterExit, all_in, bring_back, kill, signal_all, still_in};
+use crate::outcome::{Effect, Injection};
+
+/// Nodes whose processes are ended.
+#[derive(RefCast)]
+#[repr(transparent)]
+pub(super) struct Down(Vec<NodeId>);
+
+/// Nodes whose processes are stopped by SIGSTOP. A pause ends no process. If such a node is gone, undoing leaves it down, so that
+/// the exit is found.
+#[derive(RefCast)]
+#[repr(transparent)]
+pub(super) struct Paused(Vec<NodeId>);
+
+impl Family for Down {
+    fn describe(&self) -> String {
+        format!("{} down", list(&self.0))
+    }
+
+    fn processes(&self) -> &[NodeId] {
+        &self.0
+    }
+
+    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
+        Box::pin(kill_all(&self.0, levers))
+    }
+
+    fn effect(&self, _: &Before, levers: &dyn Levers) -> Effect {
+        still_in_either(&self.0, [ProcessState::Down, ProcessState::Paused], levers)
+    }
+
+    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
+        Box::pin(bring_back(&self.0, AfterExit::Start, levers))
+    }
+}
+
+impl Family for Paused {
+    fn describe(&self) -> String {
+        format!("{} paused", list(&self.0))
+    }
+
+    fn processes(&self) -> &[NodeId] {
+        &self.0
+    }
+
+    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
+        Box::pin(pause(&self.0, levers))
+    }
+
+    fn effect(&self, _: &Before, levers: &dyn Levers) -> Effect {
+        still_in_either(&self.0, [ProcessState::Paused, ProcessState::Down], levers)
+    }
+
+    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
+        Box::pin(bring_back(&self.0, AfterExit::Leave, levers))
+    }
+}
+
+async fn kill_all(nodes: &[NodeId], levers: &dyn Levers) -> Injection {
+    if let Err(injection) = kill(nodes, levers).await {
+        return injection;
+    }
+    Injection::installed(format!("{} killed and reaped", list(nodes)))
+}
+
+async fn pause(nodes: &[NodeId], levers: &dyn Levers) -> Injection {
+    if let Err(injection) = signal_all(nodes, NodeSignal::Pause, levers).await {
+        return injection;
+    }
+    if let Err(injection) = all_in(nodes, ProcessState::Paused, levers) {
+        return injection;
+    }
+    Injection::installed(format!("the kernel shows {} as stopped", list(nodes)))
+}
+
+/// Something else may have done to a node what leaves it as useless: who is killed is paused no longer.
+fn still_in_either(nodes: &[NodeId], states: [ProcessState; 2], levers: &dyn Levers) -> Effect {
+    match (still_in(nodes, states[0], levers), still_in(nodes, states[1], levers)) {
+        (Effect::None(_), Effect::Seen(other)) => Effect::Seen(other),
+        (first, _) => first,
+    }
+}

@@ -1,0 +1,245 @@
+//! The records of a run directory. The recording process writes them, and the judge and the reports read them.
+//!
+//! Invariant: these types are a stored format (`docs/compatibility.md`). A new field needs a default. Histories and traces have
+//! their types in `checker`, and the ledger has its types in `nemesis`.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use checker::history::Op;
+use nemesis::target::Effect;
+use serde::{Deserialize, Serialize};
+
+use crate::events::Calls;
+
+/// Nanoseconds since the start of the run.
+pub type Nanos = u64;
+
+/// The file of [`MemorySample`]s.
+pub const MEMORY: &str = "memory.jsonl";
+
+/// The key of the writes that final reads may need. No workload and no step should use it.
+pub const FINAL_WRITES: &str = "between-final-reads";
+
+/// What the harness knows of a run beside the history: `run.json`.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct RunRecord {
+    /// The layout version.
+    pub format: u32,
+    /// How the run ended.
+    pub end: EndRecord,
+    /// Completed calls.
+    pub calls: Calls,
+    /// When each phase began, in nanoseconds since the start of the run, and how many events the history held then.
+    pub phases: Vec<PhaseRecord>,
+    /// The most memory that the recording process held, in bytes.
+    pub peak_memory_bytes: u64,
+    /// Nodes that ended although no fault ended them.
+    pub unexpected_exits: Vec<ExitRecord>,
+    /// Nodes that ended of what a fault did to their disk, memory or descriptors.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub excused_exits: Vec<ExitRecord>,
+    /// From healing to the first acknowledged write, in nanoseconds; `None` if there was none.
+    pub recovered_after: Option<u64>,
+    /// Why the choreography did not come about, if it did not.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub missed: Option<Missed>,
+}
+
+/// What is known at the start of a run: `started.json`.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub struct Started {
+    /// `CLOCK_MONOTONIC_RAW` of the host at time 0 of the run, in nanoseconds: maps trace times to run times.
+    pub clock_origin: u64,
+    /// The same moment in nanoseconds since 1970.
+    pub unix_ns: u64,
+}
+
+/// How a run ended, as recorded.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum EndRecord {
+    /// Every phase was carried out.
+    Complete,
+    /// The user cut it short.
+    Interrupted,
+    /// The harness failed.
+    Failed,
+    /// The choreography did not come about.
+    Missed,
+}
+
+/// The start of a phase.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct PhaseRecord {
+    /// Which.
+    pub phase: crate::events::Phase,
+    /// When, in nanoseconds since the start of the run.
+    pub at: u64,
+    /// The number of history events before it.
+    pub events: usize,
+}
+
+/// A node that ended by itself.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct ExitRecord {
+    /// Which node.
+    pub node: String,
+    /// When, in nanoseconds since the start of the run.
+    pub at: u64,
+    /// How.
+    pub status: String,
+    /// The last lines that it printed.
+    pub last: String,
+}
+
+/// One line of `faults.jsonl`.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct FaultLine {
+    /// When it was recorded, in nanoseconds since the start of the run.
+    pub t: Nanos,
+    /// The number of the fault in the plan.
+    pub id: u64,
+    /// Its kind.
+    pub fault: String,
+    /// What it was done to.
+    pub what: String,
+    /// What happened.
+    #[serde(flatten)]
+    pub event: FaultEvent,
+}
+
+impl FaultLine {
+    /// One line for people.
+    pub(super) fn text(&self) -> String {
+        let head = format!("{} {}", self.fault, self.what);
+        match &self.event {
+            FaultEvent::Installed { proof, .. } => format!("{head}: installed, {proof}"),
+            FaultEvent::Skipped { why } => format!("{}: skipped, {why}", self.fault),
+            FaultEvent::Indeterminate { why } => format!("{head}: indeterminate, {why}"),
+            FaultEvent::Undone { how, effect: Effect::Seen(seen) } => {
+                format!("{head}: undone, {how}; {seen}")
+            }
+            FaultEvent::Undone { how, effect: Effect::None(none) } => {
+                format!("{head}: undone, {how}; it had no effect: {none}")
+            }
+            FaultEvent::Stuck { why } => format!("{head}: could not be undone, {why}"),
+        }
+    }
+}
+
+/// What happened to a fault.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", tag = "event")]
+pub enum FaultEvent {
+    /// It is in force.
+    Installed {
+        /// When it was asked for.
+        requested: Nanos,
+        /// From when on it had its effect.
+        effective: Nanos,
+        /// What shows that.
+        proof: String,
+    },
+    /// Nothing was done.
+    Skipped {
+        /// Why.
+        why: String,
+    },
+    /// It may be in force in part.
+    Indeterminate {
+        /// What is known.
+        why: String,
+    },
+    /// It is over.
+    Undone {
+        /// What undoing did.
+        how: String,
+        /// Whether the fault did anything while it lasted.
+        effect: Effect,
+    },
+    /// It could not be undone.
+    Stuck {
+        /// Why.
+        why: String,
+    },
+}
+
+/// One line of the story of a choreography: `steps.jsonl`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StoryLine {
+    /// When the step began, in nanoseconds since the start of the run.
+    pub from: Nanos,
+    /// When it was done.
+    pub t: Nanos,
+    /// The line of the suite file.
+    pub line: usize,
+    /// The step in short.
+    pub step: String,
+    /// Its label.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub label: Option<String>,
+    /// What it is for, in the words of the author.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub note: Option<String>,
+    /// What was seen.
+    pub seen: String,
+    /// Whether it came about.
+    pub came: Came,
+}
+
+impl StoryLine {
+    /// One line for people.
+    pub fn text(&self) -> String {
+        let seen = if self.seen.is_empty() { String::new() } else { format!(": {}", self.seen) };
+        match self.came {
+            Came::Done => format!("{}{seen}", self.step),
+            Came::Otherwise => format!("{} did not come about{seen}", self.step),
+            Came::Missed => format!("{} was missed{seen}", self.step),
+        }
+    }
+}
+
+/// Whether a step came about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Came {
+    /// It did.
+    Done,
+    /// It did not, and the choreography goes on elsewhere.
+    Otherwise,
+    /// It did not, and the choreography ends.
+    Missed,
+}
+
+/// Why a choreography did not come about.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Missed {
+    /// The line of the suite file.
+    pub line: usize,
+    /// The step in short.
+    pub step: String,
+    /// What was awaited, and what was there instead.
+    pub why: String,
+    /// The last view of every node.
+    pub views: Vec<String>,
+}
+
+/// What the nodes held at one moment.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MemorySample {
+    /// When, in nanoseconds since the start of the run.
+    pub t: Nanos,
+    /// The resident set of each node that had a process, in bytes.
+    pub resident: BTreeMap<String, u64>,
+}
+
+/// Whether a call is one of the writes between final reads: these say nothing about how soon a healed cluster takes writes.
+pub fn is_between_final_reads(op: &Op) -> bool {
+    !op.is_read() && &*op.key().0 == FINAL_WRITES
+}
+
+/// Where nodes write their traces in a run directory.
+pub fn trace_file(node_dir: &Path) -> PathBuf {
+    node_dir.join("trace.jsonl")
+}
