@@ -5,7 +5,7 @@ use std::process::{Command, Stdio};
 
 use checker::history::{Event, EventBody, Key, Op, Outcome, ProcessId, Reply, Value};
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
-use raftcheck::director::{Director, Settings, Signal};
+use raftcheck::director::{Director, DirectorEvent, DirectorSettings};
 use raftcheck::recorder::HistoryFile;
 use workloads::{Context, Step, Workload};
 
@@ -47,7 +47,7 @@ fn record(criterion: &mut Criterion) {
 /// One completion told to the director of 64 clients without a rate, and the next call asked for.
 fn direct(criterion: &mut Criterion) {
     let second = 1_000_000_000;
-    let settings = Settings {
+    let settings = DirectorSettings {
         clients: 64,
         rate: None,
         warm_up: 0,
@@ -63,7 +63,7 @@ fn direct(criterion: &mut Criterion) {
     };
     let mut director = Director::new(settings, Box::new(Writes(0)));
     let mut actions = Vec::new();
-    director.handle(0, Signal::Ready, &mut actions);
+    director.handle(0, DirectorEvent::Ready, &mut actions);
     let mut now = 0;
     let mut group = criterion.benchmark_group("direct");
     group.throughput(Throughput::Elements(1));
@@ -75,7 +75,7 @@ fn direct(criterion: &mut Criterion) {
             actions.clear();
             director.handle(
                 now,
-                Signal::Completed { client: 5, process: ProcessId(5), op, outcome },
+                DirectorEvent::Completed { client: 5, process: ProcessId(5), op, outcome },
                 &mut actions,
             );
             black_box(&actions);

@@ -15,14 +15,16 @@ use std::path::Path;
 
 use checker::history::jsonl::Writer;
 use checker::history::{Event, EventBody, Key, Op, Outcome, ProcessId, Reply, Value};
-use raftcheck::events::{Calls, Phase};
+use raftcheck::events::{CallCounts, Phase};
 use raftcheck::plan::Plan;
 use raftcheck::records::{EndRecord, PhaseRecord, RunRecord, Started};
 use raftcheck::rundir::{FORMAT, RunDir};
 use raftcheck::suite;
 use raftkv::raft::io::NodeId;
 use raftkv::raft::rules::Rules;
-use raftkv::raft::trace::{Boot, Commit, EntryMark, Event as TraceEvent, EventKind, Fsync, Role, Vote};
+use raftkv::raft::trace::{
+    BootEvent, CommitEvent, EntryMark, EventKind, FsyncEvent, RaftEvent as TraceEvent, Role, VoteEvent,
+};
 use workloads::{Context, Step, Workload};
 
 const SUITE: &str = "
@@ -73,7 +75,7 @@ struct Clients {
     writer: Writer,
     events: usize,
     now: u64,
-    calls: Calls,
+    calls: CallCounts,
 }
 
 impl Clients {
@@ -84,7 +86,7 @@ impl Clients {
         file.write_all(header.as_bytes())?;
         let open = (0..CLIENTS as u64).map(|client| (ProcessId(client), None)).collect();
         let (held, processes) = (std::collections::HashMap::new(), CLIENTS as u64);
-        let (cluster, calls) = (Cluster::start(dir)?, Calls::default());
+        let (cluster, calls) = (Cluster::start(dir)?, CallCounts::default());
         Ok(Self { cluster, held, open, processes, file, writer, events: 0, now: 0, calls })
     }
 
@@ -198,7 +200,7 @@ impl Cluster {
         }
         let mut cluster = Self { traces, leader: 0, term: 0, last: 0 };
         for node in 0..NODES.len() {
-            let boot = Boot {
+            let boot = BootEvent {
                 boot: 1,
                 voted_for: None,
                 last_index: 0,
@@ -229,8 +231,8 @@ impl Cluster {
             self.tell(now, node, EventKind::Term)?;
             let role = if node == leader { Role::Candidate } else { Role::Follower };
             self.tell(now, node, EventKind::Role(role, Vec::new()))?;
-            self.tell(now, node, EventKind::Fsync(Fsync { index: self.last, hard_state: true }))?;
-            let vote = Vote { to: NODES[leader], last_index: self.last, last_term: self.term - 1 };
+            self.tell(now, node, EventKind::Fsync(FsyncEvent { index: self.last, hard_state: true }))?;
+            let vote = VoteEvent { to: NODES[leader], last_index: self.last, last_term: self.term - 1 };
             self.tell(now, node, EventKind::Vote(vote))?;
         }
         self.leader = leader;
@@ -257,14 +259,14 @@ impl Cluster {
         let leader = self.leader;
         for node in 0..NODES.len() {
             self.tell(now, node, EventKind::Append(vec![entry]))?;
-            self.tell(now, node, EventKind::Fsync(Fsync { index, hard_state: false }))?;
+            self.tell(now, node, EventKind::Fsync(FsyncEvent { index, hard_state: false }))?;
             if node != leader {
                 self.tell(now, node, EventKind::Ack(NODES[leader], index))?;
             }
         }
         for node in 0..NODES.len() {
             let acks = (node == leader).then(|| NODES.to_vec());
-            self.tell(now, node, EventKind::Commit(Commit { index, entry_term: self.term, acks }))?;
+            self.tell(now, node, EventKind::Commit(CommitEvent { index, entry_term: self.term, acks }))?;
             self.tell(now, node, EventKind::Apply(vec![entry]))?;
             if index.is_multiple_of(100) {
                 self.tell(now, node, EventKind::State(index, index))?;

@@ -45,7 +45,7 @@ impl Phase {
 
 /// Counts of completed calls.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Calls {
+pub struct CallCounts {
     /// Took effect.
     pub ok: u64,
     /// Provably without effect.
@@ -59,18 +59,12 @@ pub struct Calls {
 #[serde(rename_all = "kebab-case", tag = "event")]
 pub enum RunEvent {
     /// A phase began.
-    Phase {
-        /// When.
-        at: u64,
-        /// Which.
-        phase: Phase,
-    },
+    Phase { at: u64, phase: Phase },
     /// Some time has passed.
     Progress {
-        /// When.
         at: u64,
         /// Calls so far.
-        calls: Calls,
+        calls: CallCounts,
         /// What is known of leadership: "n3 leads term 7".
         leader: Option<String>,
         /// The faults in force, as short texts.
@@ -78,23 +72,19 @@ pub enum RunEvent {
     },
     /// A fault was installed, skipped, or undone.
     Fault {
-        /// When.
         at: u64,
         /// One line: "partition isolate-leader n3 | n1 n2 n4 n5: installed".
         text: String,
     },
     /// A step of a choreography is done, or was missed.
     Step {
-        /// When.
         at: u64,
         /// One line: "campaign: n1: told to stand for election, which it has begun".
         text: String,
     },
     /// A node's process ended although no fault ended it.
     NodeExited {
-        /// When.
         at: u64,
-        /// Which node.
         node: String,
         /// How: "signal 6".
         status: String,
@@ -116,7 +106,6 @@ pub enum RunEvent {
     },
     /// The run is over and its directory complete.
     Finished {
-        /// When.
         at: u64,
         /// Whether the user cut it short.
         interrupted: bool,

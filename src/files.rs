@@ -1,6 +1,6 @@
 //! Files that are replaced whole, and whether that will be possible.
 //!
-//! Invariant: whoever reads such a file finds the old content or the new one, also after a kill at any moment. What is no
+//! Invariant: a reader of such a file finds the old content or the new one, also after a kill at any moment. What is no
 //! ordinary file (a pipe, a device) is written to and never replaced.
 
 use std::fs::{self, File, OpenOptions, Permissions};

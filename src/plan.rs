@@ -14,7 +14,7 @@ use rand::{Rng, SeedableRng};
 use rand_chacha::ChaCha12Rng;
 use serde::{Deserialize, Serialize};
 
-use crate::director::{Background, FaultTime, Settings};
+use crate::director::{Background, DirectorSettings, FaultTime};
 use crate::script::model::Script;
 use crate::shell;
 use crate::suite::{FaultPlan, FaultUse, SCRIPTED, Suite};
@@ -23,11 +23,11 @@ use crate::suite::{FaultPlan, FaultUse, SCRIPTED, Suite};
 const CALLS_MAX: u64 = 20;
 /// A cluster that has not acknowledged those by then cannot be tested.
 const WARM_UP_LIMIT_NS: u64 = 20_000_000_000;
-/// The longest that the nodes may take to agree before the final state is read all the same.
+/// The longest that the nodes may take to agree before the final state is read anyway.
 const SETTLE_LIMIT_NS: u64 = 2_000_000_000;
 /// How many writes a second the client tries that comes after the steps.
 const LAST_CLIENT_RATE: f64 = 100.0;
-/// The same behind steps, where the nodes have little to catch up with; those that differ for good never agree.
+/// The same after steps, where the nodes have little to catch up with; those that differ for good never agree.
 const STEPS_SETTLE_LIMIT_NS: u64 = 300_000_000;
 /// The longest that the final reads may take.
 const FINAL_READS_LIMIT_NS: u64 = 10_000_000_000;
@@ -112,12 +112,12 @@ impl Plan {
     }
 
     /// The numbers that the director needs.
-    pub fn director_settings(&self) -> Settings {
+    pub fn director_settings(&self) -> DirectorSettings {
         let suite = &self.suite;
         let faults = self.faults.iter();
         let calls = suite.workload.rate.map_or(CALLS_MAX, |rate| (rate as u64).clamp(1, CALLS_MAX));
         let alone = suite.workload.kind == SCRIPTED;
-        Settings {
+        DirectorSettings {
             clients: if alone { 1 } else { suite.workload.clients },
             rate: if alone { Some(LAST_CLIENT_RATE) } else { suite.workload.rate },
             warm_up: suite.warm_up_ns,
@@ -185,7 +185,7 @@ fn mix(faults: &FaultPlan) -> Mix {
 mod tests {
     use super::{Plan, Streams};
 
-    fn settings(source: &str) -> crate::director::Settings {
+    fn settings(source: &str) -> crate::director::DirectorSettings {
         let suite = crate::suite::read("x.yaml", source.as_bytes(), &[], &crate::suite::vocabulary());
         let suite = suite.unwrap_or_else(|problems| panic!("{problems}"));
         Plan::draw(suite, "raftcheck run x.yaml", &[], 1).expect("it can be drawn").director_settings()

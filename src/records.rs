@@ -10,7 +10,7 @@ use checker::history::Op;
 use nemesis::target::Effect;
 use serde::{Deserialize, Serialize};
 
-use crate::events::Calls;
+use crate::events::CallCounts;
 
 /// Nanoseconds since the start of the run.
 pub type Nanos = u64;
@@ -29,7 +29,7 @@ pub struct RunRecord {
     /// How the run ended.
     pub end: EndRecord,
     /// Completed calls.
-    pub calls: Calls,
+    pub calls: CallCounts,
     /// When each phase began, in nanoseconds since the start of the run, and how many events the history held then.
     pub phases: Vec<PhaseRecord>,
     /// The most memory that the recording process held, in bytes.
@@ -43,7 +43,7 @@ pub struct RunRecord {
     pub recovered_after: Option<u64>,
     /// Why the choreography did not come about, if it did not.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub missed: Option<Missed>,
+    pub missed: Option<StepFailure>,
 }
 
 /// What is known at the start of a run: `started.json`.
@@ -72,7 +72,6 @@ pub enum EndRecord {
 /// The start of a phase.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct PhaseRecord {
-    /// Which.
     pub phase: crate::events::Phase,
     /// When, in nanoseconds since the start of the run.
     pub at: u64,
@@ -83,11 +82,9 @@ pub struct PhaseRecord {
 /// A node that ended by itself.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ExitRecord {
-    /// Which node.
     pub node: String,
     /// When, in nanoseconds since the start of the run.
     pub at: u64,
-    /// How.
     pub status: String,
     /// The last lines that it printed.
     pub last: String,
@@ -104,7 +101,6 @@ pub struct FaultLine {
     pub fault: String,
     /// What it was done to.
     pub what: String,
-    /// What happened.
     #[serde(flatten)]
     pub event: FaultEvent,
 }
@@ -138,31 +134,20 @@ pub enum FaultEvent {
         requested: Nanos,
         /// From when on it had its effect.
         effective: Nanos,
-        /// What shows that.
         proof: String,
     },
     /// Nothing was done.
-    Skipped {
-        /// Why.
-        why: String,
-    },
+    Skipped { why: String },
     /// It may be in force in part.
-    Indeterminate {
-        /// What is known.
-        why: String,
-    },
+    Indeterminate { why: String },
     /// It is over.
     Undone {
-        /// What undoing did.
         how: String,
         /// Whether the fault did anything while it lasted.
         effect: Effect,
     },
     /// It could not be undone.
-    Stuck {
-        /// Why.
-        why: String,
-    },
+    Stuck { why: String },
 }
 
 /// One line of the story of a choreography: `steps.jsonl`.
@@ -176,16 +161,14 @@ pub struct StoryLine {
     pub line: usize,
     /// The step in short.
     pub step: String,
-    /// Its label.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub label: Option<String>,
     /// What it is for, in the words of the author.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
-    /// What was seen.
     pub seen: String,
     /// Whether it came about.
-    pub came: Came,
+    pub came: StepStatus,
 }
 
 impl StoryLine {
@@ -193,9 +176,9 @@ impl StoryLine {
     pub fn text(&self) -> String {
         let seen = if self.seen.is_empty() { String::new() } else { format!(": {}", self.seen) };
         match self.came {
-            Came::Done => format!("{}{seen}", self.step),
-            Came::Otherwise => format!("{} did not come about{seen}", self.step),
-            Came::Missed => format!("{} was missed{seen}", self.step),
+            StepStatus::Done => format!("{}{seen}", self.step),
+            StepStatus::Otherwise => format!("{} did not come about{seen}", self.step),
+            StepStatus::Missed => format!("{} was missed{seen}", self.step),
         }
     }
 }
@@ -203,7 +186,7 @@ impl StoryLine {
 /// Whether a step came about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Came {
+pub enum StepStatus {
     /// It did.
     Done,
     /// It did not, and the choreography goes on elsewhere.
@@ -214,7 +197,7 @@ pub enum Came {
 
 /// Why a choreography did not come about.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Missed {
+pub struct StepFailure {
     /// The line of the suite file.
     pub line: usize,
     /// The step in short.

@@ -73,7 +73,7 @@ impl RunDir {
             format: u32,
         }
         for name in ["plan.json", "run.json"] {
-            // What cannot be read at all is for whoever needs it.
+            // If the file cannot be read at all, its reader reports that.
             let Ok(Head { format }) = self.parse(name) else { continue };
             if format > FORMAT {
                 let release = self.release().unwrap_or_else(|| "a newer release".to_owned());

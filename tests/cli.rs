@@ -23,7 +23,7 @@ fn help_names_every_command_and_the_exit_codes() {
     for word in ["Exit codes:", "64", "70", "77", "99", "130"] {
         assert!(help.stdout.contains(word), "{word} is missing\n{help}");
     }
-    let hidden = ["inside", "node-edit"];
+    let hidden = ["record", "node-edit"];
     assert!(hidden.iter().all(|hidden| !help.stdout.contains(&format!("\n  {hidden} "))), "{help}");
     typed(&["--version"]).exits(0).prints(concat!("raftcheck ", env!("CARGO_PKG_VERSION")));
 }

@@ -1,7 +1,7 @@
 //! Runs that do not end by themselves: interrupted, killed from inside, without a disk, without nodes; and what can still
 //! be judged afterwards.
 //!
-//! The two rules under test: what was recorded is judged, and a run of an honest cluster that was cut off anywhere never
+//! The two rules under test: what was recorded is judged, and a run of a correct cluster that was cut off anywhere never
 //! looks like a violation.
 
 mod support;
@@ -135,7 +135,7 @@ fn recording_processes(live: &Live) -> (Pid, Pid) {
     let inside = support::processes::descendants(live.pid());
     let named: BTreeSet<i32> = inside
         .iter()
-        .filter(|process| process.arguments.contains(" inside "))
+        .filter(|process| process.arguments.contains(" record "))
         .map(|process| process.pid)
         .collect();
     let has_the_other =
@@ -308,7 +308,7 @@ fn a_full_disk_is_said_and_what_was_written_stays_valid() {
 
 // ---- histories that are cut off --------------------------------------------------------------------------------------
 
-/// The files of a recorded run of an honest cluster, by their names in the run directory. Recorded once.
+/// The files of a recorded run of a correct cluster, by their names in the run directory. Recorded once.
 fn recorded() -> &'static BTreeMap<PathBuf, Vec<u8>> {
     static RECORDED: OnceLock<BTreeMap<PathBuf, Vec<u8>>> = OnceLock::new();
     RECORDED.get_or_init(|| {

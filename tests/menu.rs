@@ -1,4 +1,4 @@
-//! Whole runs with the faults that need more than one lever, and the capture of what the network did.
+//! Whole runs with the faults that need more than one mechanism, and the capture of what the network did.
 //!
 //! Every suite is short and written here. No test asserts how fast something is.
 

@@ -33,7 +33,7 @@ const MARKER: &str = "RAFTCHECK_TEST_MARKER";
 /// Who runs raftcheck.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum User {
-    /// Whoever runs the tests.
+    /// The user who runs the tests.
     Own,
     /// `nobody`, which only root can become.
     Nobody,
@@ -185,7 +185,7 @@ fn kill_one(site: &Site, suite: &Path, seed: u64, delay: Duration) -> Hit {
     Hit { running: ended.is_none(), before, marked }
 }
 
-/// Judges everything that was recorded: cut-off runs of honest clusters are never a violation.
+/// Judges everything that was recorded: cut-off runs of correct clusters are never a violation.
 fn all_can_be_judged(site: &Site) -> usize {
     let mut judged = 0;
     for run in support::run_dirs(&site.place.out()) {

@@ -18,7 +18,6 @@ const SMALL_BYTES: usize = 16;
 /// How many keys there are.
 const KEYS: u64 = 10_000;
 
-/// What is asked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Kind {
     /// A write of 256 bytes.
@@ -29,10 +28,8 @@ pub(crate) enum Kind {
     Get,
 }
 
-/// A load.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Load {
-    /// What is asked.
     pub(crate) kind: Kind,
     /// By how many clients.
     pub(crate) clients: usize,

@@ -44,7 +44,6 @@ pub(crate) struct Clock {
 }
 
 impl Clock {
-    /// Reads it.
     pub(crate) fn read(cluster: &Cluster) -> Outcome<Self> {
         let mut of_cluster = 0.0;
         for pid in cluster.pids() {

@@ -19,7 +19,6 @@ use hyper::body::Bytes;
 use super::load::{Kind, Load};
 use super::{Outcome, grpc, http, machine};
 
-/// What is measured.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum System {
     /// The node of this package.
@@ -59,7 +58,7 @@ pub(crate) fn etcd_version() -> Option<String> {
 const CLIENT_PORT: u16 = 7001;
 const PEER_PORT: u16 = 7002;
 /// How long anything may take before the program gives up.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A cluster of processes.
 pub(crate) struct Cluster {
@@ -207,7 +206,7 @@ impl Cluster {
     /// only mean that it is too early.
     async fn first_put(&mut self, began: Instant) -> Outcome {
         let mut last = String::new();
-        while began.elapsed() < PATIENCE {
+        while began.elapsed() < TIMEOUT {
             for position in 0..self.nodes.len() {
                 match self.try_put(position).await {
                     Ok(()) if self.system == System::Etcd => return self.find_etcd_leader().await,
@@ -220,7 +219,7 @@ impl Cluster {
             }
             tokio::time::sleep(Duration::from_millis(2)).await;
         }
-        Err(format!("no put within {PATIENCE:?}: {last}\n{}", self.logs()).into())
+        Err(format!("no put within {TIMEOUT:?}: {last}\n{}", self.logs()).into())
     }
 
     async fn try_put(&self, position: usize) -> Outcome {
@@ -296,7 +295,7 @@ impl Cluster {
         let killed = Instant::now();
         let others: Vec<usize> = (0..self.nodes.len()).filter(|&position| position != self.leader).collect();
         let mut last = String::new();
-        while killed.elapsed() < PATIENCE {
+        while killed.elapsed() < TIMEOUT {
             for &position in &others {
                 match self.try_put(position).await {
                     Ok(()) => return Ok(killed.elapsed()),
@@ -305,7 +304,7 @@ impl Cluster {
             }
             tokio::time::sleep(Duration::from_millis(2)).await;
         }
-        Err(format!("no put within {PATIENCE:?} after the leader was killed: {last}\n{}", self.logs()).into())
+        Err(format!("no put within {TIMEOUT:?} after the leader was killed: {last}\n{}", self.logs()).into())
     }
 
     /// Kills a cluster of one and starts it again; how long until it acknowledges a put.

@@ -157,7 +157,7 @@ fn judge(c: &mut Criterion) {
         })
     });
     group.bench_function("read the traces", |b| b.iter(|| parse(&traces)));
-    for kind in registry().iter().filter(|kind| kind.needs == checker::properties::Needs::Trace) {
+    for kind in registry().iter().filter(|kind| kind.needs == checker::properties::PropertyInput::Trace) {
         group.bench_function(kind.name, |b| {
             b.iter(|| {
                 let run = Run { history: &history, final_reads_from: None, trace: &trace };

@@ -13,7 +13,7 @@
 use std::time::{Duration, Instant};
 
 use checker::history::formats::Specification;
-use checker::linearizability::twin::{self, Report};
+use checker::linearizability::twin::{self, TwinReport};
 
 /// Histories of a model before it is the next one's turn.
 const SLICE: u64 = 100_000;
@@ -21,14 +21,14 @@ const SLICE: u64 = 100_000;
 /// What one model has come to.
 struct Progress {
     specification: Specification,
-    total: Report,
+    total: TwinReport,
     rounds: u64,
     took: Duration,
 }
 
 fn main() {
     let (mut rounds, mut seed, mut model) = (SLICE, 1, None);
-    let mut compare: fn(Specification, u64, u64) -> Report = twin::compare;
+    let mut compare: fn(Specification, u64, u64) -> TwinReport = twin::compare;
     let mut words = std::env::args().skip(1);
     while let Some(word) = words.next() {
         if word == "--large" {
@@ -48,8 +48,12 @@ fn main() {
         }
     }
     let chosen = |specification: &Specification| model.as_deref().is_none_or(|m| m == specification.name());
-    let start =
-        |specification| Progress { specification, total: Report::default(), rounds: 0, took: Duration::ZERO };
+    let start = |specification| Progress {
+        specification,
+        total: TwinReport::default(),
+        rounds: 0,
+        took: Duration::ZERO,
+    };
     let mut all: Vec<Progress> = twin::MODELS.into_iter().filter(chosen).map(start).collect();
     for slice in 0..rounds.div_ceil(SLICE) {
         for progress in &mut all {

@@ -28,12 +28,12 @@ pub fn edn(bytes: &[u8]) {
 pub fn transactions(bytes: &[u8]) {
     let Some((how, text)) = bytes.split_first() else { return };
     let _ = transactions::looks_like(text);
-    let mut reader = transactions::Reader::default();
+    let mut reader = transactions::TransactionReader::default();
     let pushed = text.chunks(piece(*how)).try_for_each(|piece| reader.push(piece));
     let pieces = pushed.and_then(|()| reader.finish());
     let whole = transactions::read(text);
     assert_eq!(pieces, whole, "in pieces of {}", piece(*how));
-    let mut reader = transactions::Reader::default();
+    let mut reader = transactions::TransactionReader::default();
     let pushed = blocks(text, piece(*how)).try_for_each(|block| reader.push_lines(block));
     assert_eq!(pushed.and_then(|()| reader.finish()), whole, "in blocks of {} lines", piece(*how));
     if let Err(error) = whole {
@@ -128,7 +128,7 @@ fn in_blocks(format: Format, text: &[u8], reading: &Reading, lines: usize) -> Re
     reader.finish()
 }
 
-/// The place of an error is in the text, or right behind it.
+/// The place of an error is in the text, or right after it.
 fn within(text: &[u8], error: &FormatError) {
     let mut lines = text.split(|&byte| byte == b'\n');
     let line = error.line.checked_sub(1).and_then(|before| lines.nth(before));

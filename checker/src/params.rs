@@ -13,8 +13,8 @@ use serde::{Deserialize, Serialize};
 pub struct Setting {
     /// The key in the suite file, in kebab-case.
     pub name: &'static str,
-    /// What may stand behind it.
-    pub kind: Kind,
+    /// What may stand after it.
+    pub kind: SettingType,
     /// The value if the key is absent, written as in a suite file; `None` for a key that must be given.
     pub default: Option<&'static str>,
     /// One sentence for the reference page.
@@ -23,7 +23,7 @@ pub struct Setting {
 
 /// The type of a setting's value.
 #[derive(Clone, Copy, Debug)]
-pub enum Kind {
+pub enum SettingType {
     /// A duration with its unit: `250ms`, `2s`, `1m30s`.
     Duration,
     /// A duration, or a range `2s..8s` from which the plan draws.
@@ -53,7 +53,7 @@ pub enum Kind {
     /// One of these words.
     Word(&'static [&'static str]),
     /// A list of these, or one of them alone.
-    List(&'static Kind),
+    List(&'static SettingType),
     /// A map from these words to relative weights (whole numbers): `{ read: 5, write: 4 }`.
     Weights(&'static [&'static str]),
     /// A node selector: `leader`, `follower`, `any`, `majority`, `minority`, `all`, or a node's name.
@@ -66,21 +66,21 @@ pub enum Kind {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Param {
-    /// A [`Kind::Duration`], in nanoseconds.
+    /// A [`SettingType::Duration`], in nanoseconds.
     Duration(u64),
-    /// A [`Kind::DurationRange`], in nanoseconds, low then high; both equal for a plain duration.
+    /// A [`SettingType::DurationRange`], in nanoseconds, low then high; both equal for a plain duration.
     Range(u64, u64),
-    /// A [`Kind::Count`], or the bytes of a [`Kind::Bytes`].
+    /// A [`SettingType::Count`], or the bytes of a [`SettingType::Bytes`].
     Count(u64),
-    /// A [`Kind::Rate`] (per second) or a [`Kind::Ratio`].
+    /// A [`SettingType::Rate`] (per second) or a [`SettingType::Ratio`].
     Number(f64),
-    /// A [`Kind::Flag`].
+    /// A [`SettingType::Flag`].
     Flag(bool),
-    /// A [`Kind::Text`], [`Kind::Word`] or [`Kind::Target`].
+    /// A [`SettingType::Text`], [`SettingType::Word`] or [`SettingType::Target`].
     Text(String),
-    /// A [`Kind::List`], or one group of [`Kind::Groups`].
+    /// A [`SettingType::List`], or one group of [`SettingType::Groups`].
     List(Vec<Param>),
-    /// A [`Kind::Weights`].
+    /// A [`SettingType::Weights`].
     Weights(BTreeMap<String, u64>),
 }
 
@@ -89,3 +89,7 @@ pub enum Param {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Params(pub BTreeMap<String, Param>);
+
+#[deprecated(note = "renamed to `SettingType`")]
+#[doc(hidden)]
+pub use self::SettingType as Kind;

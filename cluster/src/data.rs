@@ -15,7 +15,6 @@ use crate::edit::DataEdit;
 
 /// The directories of an edit.
 pub(crate) struct Places {
-    /// The data.
     pub(crate) data: PathBuf,
     /// Where the copies of the node lie, whose copy it is about.
     pub(crate) copies: PathBuf,
@@ -153,7 +152,7 @@ fn swap(places: &Places) -> Result<String, DataError> {
 fn flip_bits(data: &Path, pattern: &str, bits: u32, seed: u64) -> Result<String, DataError> {
     let (name, path) = one_file(data, pattern)?;
     let bytes = fs::read(&path).map_err(failed("read", &path))?;
-    // Logs are often zeroed in advance; what lies behind the last byte that was written is not worth a drawing.
+    // Logs are often zeroed in advance; what lies after the last byte that was written is not worth a drawing.
     let written = bytes.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1);
     if written == 0 || bits == 0 {
         return Err(DataError::Nothing(format!("{name} has no byte to flip a bit of")));

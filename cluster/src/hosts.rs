@@ -13,7 +13,7 @@ use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 use nix::sched::{CloneFlags, setns, unshare};
 
 use crate::links::Endpoint;
-use crate::netlink::route::{Mac, Route, VethEnd, index_of};
+use crate::netlink::route::{Mac, RouteSocket, VethEnd, index_of};
 use crate::switch::port::Port;
 use crate::system::NodeId;
 
@@ -139,7 +139,7 @@ impl Hosts {
         let spaces = (0..nodes).map(|_| Netns::new()).collect::<io::Result<Vec<_>>>()?;
         let connection = middle.run(|| {
             disable_ipv6();
-            let mut netlink = Route::open()?;
+            let mut netlink = RouteSocket::open()?;
             let mut cables = vec![plug(&mut netlink, 0, CLIENTS_MAC, &clients)?];
             for (id, space) in ids(nodes).zip(&spaces) {
                 cables.push(plug(&mut netlink, usize::from(id.0), node_mac(id), space)?);
@@ -169,7 +169,7 @@ impl Drop for Hosts {
     /// The namespaces go with their last user; the clients' end lies in a namespace that stays, and would be in the
     /// way of the next cluster.
     fn drop(&mut self) {
-        let _ = self.clients.run(|| Route::open()?.delete_link(index_of(INTERFACE)?));
+        let _ = self.clients.run(|| RouteSocket::open()?.delete_link(index_of(INTERFACE)?));
     }
 }
 
@@ -178,7 +178,7 @@ fn ids(nodes: u16) -> impl Iterator<Item = NodeId> {
 }
 
 /// Lays a cable from the middle (whose namespace this thread is in) to a host.
-fn plug(netlink: &mut Route, number: usize, mac: Mac, host: &Netns) -> io::Result<Cable> {
+fn plug(netlink: &mut RouteSocket, number: usize, mac: Mac, host: &Netns) -> io::Result<Cable> {
     let name = format!("p{number}");
     let near = VethEnd { name: &name, mac: [0x02, 0x78, mac[2], mac[3], mac[4], mac[5]] };
     netlink.add_veth(&near, &VethEnd { name: INTERFACE, mac }, host.as_fd())?;
@@ -189,7 +189,7 @@ fn plug(netlink: &mut Route, number: usize, mac: Mac, host: &Netns) -> io::Resul
 
 fn configure_clients(nodes: u16) -> io::Result<()> {
     disable_ipv6();
-    let mut netlink = Route::open()?;
+    let mut netlink = RouteSocket::open()?;
     netlink.set_up(LOOPBACK_INDEX)?;
     let index = index_of(INTERFACE)?;
     // The first address is the one that sockets get which do not ask for another.
@@ -204,7 +204,7 @@ fn configure_clients(nodes: u16) -> io::Result<()> {
 
 fn configure_node(own: NodeId, nodes: u16) -> io::Result<()> {
     disable_ipv6();
-    let mut netlink = Route::open()?;
+    let mut netlink = RouteSocket::open()?;
     netlink.set_up(LOOPBACK_INDEX)?;
     let index = index_of(INTERFACE)?;
     netlink.add_address(index, node_address(own), PREFIX)?;

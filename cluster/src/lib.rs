@@ -1,4 +1,4 @@
-//! Real node processes in a private network, and the levers on them.
+//! Real node processes in a private network, and the means to break them.
 //!
 //! Invariant: everything that this crate creates (process, namespace, interface, mount) lives inside the sandbox of
 //! the run and dies with it. Knows nothing of suites, faults or verdicts.
@@ -6,10 +6,10 @@
 pub mod bridge;
 pub mod clock;
 pub mod cluster;
+pub mod control;
 mod data;
 pub mod disk;
 pub mod hosts;
-pub mod levers;
 pub mod limits;
 mod links;
 mod logs;
@@ -29,6 +29,14 @@ pub use stores::{client, edit, ids, messages, order, system, view};
 
 /// The stores that raftcheck can run.
 pub mod systems {
-    pub use stores::registry::{Build, SystemKind, SystemOptions, registry, registry_with};
+    pub use stores::registry::{SystemBuilder, SystemKind, SystemOptions, registry, registry_with};
     pub use stores::{etcd, raftkv};
+
+    #[deprecated(note = "renamed to `SystemBuilder`")]
+    #[doc(hidden)]
+    pub type Build = SystemBuilder;
 }
+
+#[deprecated(note = "renamed to `control`")]
+#[doc(hidden)]
+pub use control as levers;

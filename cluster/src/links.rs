@@ -66,7 +66,7 @@ pub struct Shaping {
 }
 
 impl Shaping {
-    /// Two bad lines one behind the other: delays and their jitters add up, a frame gets through where both let it, and
+    /// Two bad lines one after the other: delays and their jitters add up, a frame gets through where both let it, and
     /// the slower one sets the rate.
     #[must_use]
     pub fn and(self, other: Self) -> Self {

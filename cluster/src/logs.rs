@@ -24,7 +24,7 @@ pub(crate) fn last_lines(path: &Path, count: usize) -> String {
     message
 }
 
-/// The last lines of what was appended to a file behind this offset.
+/// The last lines of what was appended to a file after this offset.
 pub(crate) fn lines_since(path: &Path, offset: u64, count: usize) -> Vec<String> {
     let text = read_from(path, offset).unwrap_or_default();
     let lines: Vec<&str> = text.lines().filter(|line| !line.trim().is_empty()).collect();
@@ -35,7 +35,7 @@ fn tail(path: &Path) -> std::io::Result<String> {
     read_from(path, 0)
 }
 
-/// What stands behind the offset, but no more than the end of it.
+/// What stands after the offset, but no more than the end of it.
 fn read_from(path: &Path, offset: u64) -> std::io::Result<String> {
     let mut file = File::open(path)?;
     let length = file.metadata()?.len();

@@ -12,9 +12,9 @@ use serde::{Deserialize, Serialize};
 use crate::bridge::{Bridge, ONLY_CUTS};
 use crate::hosts::Hosts;
 use crate::links::{Link, LinkRule, LinkStats};
-use crate::switch::{Switch, SwitchTroubles};
+use crate::switch::{Switch, SwitchErrors};
 use crate::system::NodeId;
-use stores::error::LeverError;
+use stores::error::ControlError;
 
 /// The kinds of networks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -52,7 +52,7 @@ impl Network {
     }
 
     /// Replaces the rules of these links at one instant, and returns it.
-    pub fn set_links(&self, rules: &[(Link, LinkRule)]) -> Result<Instant, LeverError> {
+    pub fn set_links(&self, rules: &[(Link, LinkRule)]) -> Result<Instant, ControlError> {
         match self {
             Self::Switch(switch) => switch.set_links(rules),
             Self::Kernel(bridge) => bridge.set_links(rules),
@@ -88,21 +88,21 @@ impl Network {
 
     /// From now on the host of this node sends nothing of the connections that it has, but resets. A bridge cannot tell them
     /// from others.
-    pub fn lost_power(&self, node: NodeId) -> Result<(), LeverError> {
+    pub fn lost_power(&self, node: NodeId) -> Result<(), ControlError> {
         match self {
             Self::Switch(switch) => {
                 switch.lost_power(node);
                 Ok(())
             }
-            Self::Kernel(_) => Err(LeverError::Unsupported(ONLY_CUTS.to_owned())),
+            Self::Kernel(_) => Err(ControlError::Unsupported(ONLY_CUTS.to_owned())),
         }
     }
 
     /// What went wrong so far. A bridge keeps no account of it.
-    pub fn troubles(&self) -> SwitchTroubles {
+    pub fn troubles(&self) -> SwitchErrors {
         match self {
             Self::Switch(switch) => switch.troubles(),
-            Self::Kernel(_) => SwitchTroubles::default(),
+            Self::Kernel(_) => SwitchErrors::default(),
         }
     }
 }

@@ -21,8 +21,8 @@ use tokio::io::Interest;
 use tokio::io::unix::AsyncFd;
 use tokio::sync::watch;
 
-use crate::clock::{Door, NodeClock, StoppedThreads, Tracer};
-use crate::disk::watched::{self, Entrance, Watched};
+use crate::clock::{NodeClock, StoppedThreads, Tracer, TracerSocket};
+use crate::disk::watched::{self, SyncFilter, WatchedDirectory};
 use crate::hosts::Netns;
 use crate::limits::values::Limits;
 use crate::process_state::{Answered, NodeSignal, ProcessState};
@@ -36,7 +36,7 @@ pub(crate) const LATE_END: Duration = Duration::from_secs(5);
 
 /// Where a node's process lives.
 #[derive(Clone, Debug)]
-pub struct Place {
+pub struct ProcessHome {
     /// Its working directory.
     pub directory: PathBuf,
     /// The file that its standard output is appended to.
@@ -47,11 +47,11 @@ pub struct Place {
 
 /// What stands between a node and the kernel.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Under<'a> {
+pub struct Interposers<'a> {
     /// The clocks that it and whatever it starts go by, instead of the host's.
     pub clock: Option<&'a NodeClock>,
     /// Its data directory, if what it does there is watched.
-    pub watched: Option<&'a Arc<Watched>>,
+    pub watched: Option<&'a Arc<WatchedDirectory>>,
 }
 
 /// A started node.
@@ -75,7 +75,7 @@ struct Inner {
     /// Whether the last of `Pause` and `Resume` was a `Pause`.
     paused: bool,
     /// What a throttle asked for last.
-    held: Hold,
+    held: ThrottleState,
     /// The limits that it is under; at its end, those that it may have ended of.
     limits: Limits,
     /// The limits that were lifted last, and when.
@@ -88,7 +88,7 @@ struct Inner {
 
 /// What a throttle asks of a process, beneath any pause.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Hold {
+pub(crate) enum ThrottleState {
     /// It runs, unless it is paused.
     #[default]
     Going,
@@ -102,21 +102,23 @@ impl NodeProcess {
     pub fn spawn(
         command: &NodeCommand,
         netns: &Netns,
-        place: &Place,
-        under: Under<'_>,
+        place: &ProcessHome,
+        under: Interposers<'_>,
     ) -> io::Result<Arc<Self>> {
         let network = File::from(netns.as_fd().try_clone_to_owned()?).metadata()?.ino();
         let mut tracer = under.clock.map(NodeClock::tracer).transpose()?;
-        let entrance = under.watched.map(|_| Entrance::new()).transpose()?;
-        let doors = Doors {
-            watched: entrance.as_ref().map(Entrance::door),
+        let sync_filter = under.watched.map(|_| SyncFilter::new()).transpose()?;
+        let hooks = PreExecHooks {
+            watched: sync_filter.as_ref().map(SyncFilter::door),
             tracer: tracer.as_ref().and_then(Tracer::door),
         };
-        let mut child = prepare(command, netns, place, doors)?.spawn()?;
+        let mut child = prepare(command, netns, place, hooks)?.spawn()?;
         tracer.iter_mut().for_each(Tracer::close_door);
         let leader = child.id() as i32;
-        let watched =
-            under.watched.zip(entrance).map_or(Ok(()), |(watched, entrance)| watched.watch(entrance));
+        let watched = under
+            .watched
+            .zip(sync_filter)
+            .map_or(Ok(()), |(watched, sync_filter)| watched.watch(sync_filter));
         let pidfd = match watched.and_then(|()| open_pidfd(leader)) {
             Ok(pidfd) => pidfd,
             Err(error) => {
@@ -154,7 +156,7 @@ impl NodeProcess {
         *self.exit.borrow()
     }
 
-    /// The lever that was asked to end it, if any. A SIGKILL that it may have sent itself, because it was told to, counts as
+    /// The signal that was sent to end it, if any. A SIGKILL that it may have sent itself, because it was told to, counts as
     /// asked for.
     pub fn asked(&self) -> Option<NodeSignal> {
         let inner = self.lock();
@@ -173,7 +175,6 @@ impl NodeProcess {
         inner.crashes = inner.crashes.saturating_sub(1);
     }
 
-    /// It has answered.
     pub(crate) fn has_answered(&self) {
         self.lock().answered = true;
     }
@@ -211,7 +212,7 @@ impl NodeProcess {
             return ProcessState::Down;
         }
         match procfs::process(self.leader) {
-            Some(stat) if inner.held == Hold::Stopped && !inner.paused && is_stopped(stat.state) => {
+            Some(stat) if inner.held == ThrottleState::Stopped && !inner.paused && is_stopped(stat.state) => {
                 ProcessState::Running
             }
             // A tracer stops a thread for moments, and a stopped one under a tracer looks the same.
@@ -249,16 +250,16 @@ impl NodeProcess {
     }
 
     /// Lets the whole group stand still for a moment, or go on. A pause stays a pause. False if the node has ended.
-    pub(crate) fn hold(&self, hold: Hold) -> io::Result<bool> {
+    pub(crate) fn hold(&self, hold: ThrottleState) -> io::Result<bool> {
         let mut inner = self.lock();
         if inner.reaped.is_some() || has_ended(self.leader) {
             return Ok(false);
         }
         inner.held = hold;
         let signal = match hold {
-            Hold::Stopped => libc::SIGSTOP,
-            Hold::Going if inner.paused => return Ok(true),
-            Hold::Going => libc::SIGCONT,
+            ThrottleState::Stopped => libc::SIGSTOP,
+            ThrottleState::Going if inner.paused => return Ok(true),
+            ThrottleState::Going => libc::SIGCONT,
         };
         // SAFETY: a plain system call; the leader is not reaped (the lock is held), so the group is its own.
         match unsafe { libc::kill(-self.leader, signal) } {
@@ -458,13 +459,18 @@ fn reap(child: i32) -> Option<ExitStatus> {
 
 /// What the process goes through between fork and exec.
 #[derive(Clone, Copy)]
-struct Doors {
-    watched: Option<watched::Door>,
-    tracer: Option<Door>,
+struct PreExecHooks {
+    watched: Option<watched::SyncFilterFd>,
+    tracer: Option<TracerSocket>,
 }
 
 /// The command with nothing of the harness in it but its place.
-fn prepare(command: &NodeCommand, netns: &Netns, place: &Place, doors: Doors) -> io::Result<Command> {
+fn prepare(
+    command: &NodeCommand,
+    netns: &Netns,
+    place: &ProcessHome,
+    hooks: PreExecHooks,
+) -> io::Result<Command> {
     let append = |path: &PathBuf| OpenOptions::new().create(true).append(true).open(path);
     let mut prepared = Command::new(&command.program);
     prepared
@@ -498,10 +504,18 @@ fn prepare(command: &NodeCommand, netns: &Netns, place: &Place, doors: Doors) ->
             let no_dump = libc::rlimit { rlim_cur: 1, rlim_max: 1 };
             libc::setrlimit(libc::RLIMIT_CORE, &raw const no_dump);
         }
-        doors.watched.map_or(Ok(()), watched::Door::enter)?;
-        doors.tracer.map_or(Ok(()), Door::enter)
+        hooks.watched.map_or(Ok(()), watched::SyncFilterFd::enter)?;
+        hooks.tracer.map_or(Ok(()), TracerSocket::enter)
     };
     // SAFETY: the closure allocates nothing and takes no lock.
     unsafe { prepared.pre_exec(enter_host) };
     Ok(prepared)
 }
+
+#[deprecated(note = "renamed to `ProcessHome`")]
+#[doc(hidden)]
+pub type Place = ProcessHome;
+
+#[deprecated(note = "renamed to `Interposers`")]
+#[doc(hidden)]
+pub use self::Interposers as Under;

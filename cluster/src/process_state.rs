@@ -31,7 +31,7 @@ pub enum ProcessState {
 /// Whether a process has ever answered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Answered {
-    /// No: whoever ends without being asked has refused to start.
+    /// No: a process that ends without being asked has refused to start.
     Never,
     /// Yes.
     Once,

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use stores::error::LeverError;
+use stores::error::ControlError;
 
 use crate::system::{NodeCommand, NodeId, System};
 
@@ -35,13 +35,13 @@ impl Programs {
         program: &str,
         system: &dyn System,
         command: NodeCommand,
-    ) -> Result<NodeCommand, LeverError> {
+    ) -> Result<NodeCommand, ControlError> {
         if program == OWN {
             return Ok(command);
         }
         match self.others.get(program) {
             Some(path) => Ok(system.with_program(command, path)),
-            None => Err(LeverError::Unsupported(format!("there is no program `{program}`"))),
+            None => Err(ControlError::Unsupported(format!("there is no program `{program}`"))),
         }
     }
 }

@@ -28,12 +28,12 @@ pub enum Entered {
     /// This process is pid 1 of the sandbox: go on with the run.
     Inside,
     /// This is the process that the user started; the run is over. Exit with this.
-    Outer(Ended),
+    Outer(SandboxExit),
 }
 
 /// How the process inside the sandbox ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Ended {
+pub enum SandboxExit {
     /// It exited with this code.
     Exited(u8),
     /// This signal killed it, which no run ever asks for.
@@ -43,12 +43,12 @@ pub enum Ended {
 /// The exit code of a failure of the harness itself.
 const HARNESS_FAILURE: u8 = 70;
 
-impl Ended {
+impl SandboxExit {
     /// The exit code to pass on: the child's own, or 70 if it did not get to choose one.
     pub fn code(self) -> u8 {
         match self {
-            Ended::Exited(code) => code,
-            Ended::Killed(_) => HARNESS_FAILURE,
+            SandboxExit::Exited(code) => code,
+            SandboxExit::Killed(_) => HARNESS_FAILURE,
         }
     }
 }
@@ -66,7 +66,6 @@ pub enum SandboxError {
     Forbidden {
         /// "an ordinary user" or "root".
         who: &'static str,
-        /// What was tried.
         step: &'static str,
         /// What the kernel said.
         source: io::Error,
@@ -76,7 +75,6 @@ pub enum SandboxError {
     /// Something that always works did not.
     #[error("cannot set the sandbox up: {step}: {source}")]
     Setup {
-        /// What was tried.
         step: &'static str,
         /// What the kernel said.
         source: io::Error,
@@ -116,7 +114,7 @@ pub fn enter() -> Result<Entered, SandboxError> {
         }
         ForkResult::Child => {
             drop(parent_end);
-            // Whoever started this may take these signals with sigwait and have them blocked. Blocked here as well, a
+            // The parent may take these signals with sigwait and have them blocked. Blocked here as well, a
             // Ctrl-C would never arrive.
             waited_for.iter().for_each(|signal| before.remove(signal));
             become_init(&parent_lives, &before, who)?;
@@ -282,7 +280,7 @@ fn become_init(parent_lives: &OwnedFd, mask: &SigSet, who: &'static str) -> Resu
     die_with_parent(parent_lives)?;
     // A group of its own: the terminal's Ctrl-C then reaches the outer process alone, which hands it on, once.
     setpgid(Pid::from_raw(0), Pid::from_raw(0)).map_err(|e| setup("setpgid", e.into()))?;
-    // That group is not the terminal's foreground group. Ignoring SIGTTOU lets it write there all the same; pid 1
+    // That group is not the terminal's foreground group. Ignoring SIGTTOU lets it write there anyway; pid 1
     // would otherwise spin, because its default action can neither stop it nor end the write.
     set_disposition(Signal::SIGTTOU, SigHandler::SigIgn)?;
     set_disposition(Signal::SIGTTIN, SigHandler::SigIgn)?;
@@ -333,7 +331,7 @@ fn waited_signals() -> SigSet {
 /// The same signal twice within this time is one wish: `timeout` signals its child and then the child's whole group.
 const SAME_WISH: Duration = Duration::from_millis(250);
 
-fn wait_and_forward(child: Pid, signals: &SigSet) -> nix::Result<Ended> {
+fn wait_and_forward(child: Pid, signals: &SigSet) -> nix::Result<SandboxExit> {
     let mut last: Option<(Signal, Instant)> = None;
     loop {
         match signals.wait() {
@@ -357,14 +355,18 @@ fn wait_and_forward(child: Pid, signals: &SigSet) -> nix::Result<Ended> {
     }
 }
 
-fn ended(child: Pid) -> nix::Result<Option<Ended>> {
+fn ended(child: Pid) -> nix::Result<Option<SandboxExit>> {
     match waitpid(child, Some(WaitPidFlag::WNOHANG)) {
-        Ok(WaitStatus::Exited(_, code)) => Ok(Some(Ended::Exited(code as u8))),
-        Ok(WaitStatus::Signaled(_, signal, _)) => Ok(Some(Ended::Killed(signal as i32))),
+        Ok(WaitStatus::Exited(_, code)) => Ok(Some(SandboxExit::Exited(code as u8))),
+        Ok(WaitStatus::Signaled(_, signal, _)) => Ok(Some(SandboxExit::Killed(signal as i32))),
         Ok(_) | Err(Errno::EINTR) => Ok(None),
         Err(e) => Err(e),
     }
 }
+
+#[deprecated(note = "renamed to `SandboxExit`")]
+#[doc(hidden)]
+pub use self::SandboxExit as Ended;
 
 #[cfg(test)]
 mod tests {
@@ -397,7 +399,7 @@ mod tests {
 
     #[test]
     fn a_death_by_signal_is_a_harness_failure() {
-        assert_eq!(Ended::Killed(9).code(), 70);
-        assert_eq!(Ended::Exited(3).code(), 3);
+        assert_eq!(SandboxExit::Killed(9).code(), 70);
+        assert_eq!(SandboxExit::Exited(3).code(), 3);
     }
 }

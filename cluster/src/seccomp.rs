@@ -48,7 +48,7 @@ pub(crate) fn install(filter: &'static [libc::sock_filter], flags: libc::c_ulong
         let result = unsafe { libc::syscall(libc::SYS_seccomp, mode, flags, &raw const program) };
         if result < 0 { Err(io::Error::last_os_error()) } else { Ok(result as RawFd) }
     };
-    // Root of the sandbox may; whoever else may once it has given up gaining rights by exec.
+    // Root of the sandbox may; another user may once it has given up gaining rights by exec.
     install().or_else(|error| {
         // SAFETY: sets an attribute of this process.
         let given_up = error.raw_os_error() == Some(libc::EACCES)

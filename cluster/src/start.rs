@@ -35,9 +35,7 @@ pub struct StartAs {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Twin {
-    /// For which.
     pub of: NodeId,
-    /// On which data.
     pub data: TwinData,
 }
 

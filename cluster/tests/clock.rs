@@ -13,8 +13,8 @@ use std::sync::{Condvar, Mutex};
 use std::time::{Duration, Instant};
 
 use cluster::clock::{ClockFamily, ClockSetting, ClockShift, Strobe, TRUE_SPEED_PPM};
-use cluster::cluster::{Clocks, Cluster, ClusterOptions};
-use cluster::levers::{LeverError, Levers, NodeSignal, ProcessState};
+use cluster::cluster::{ClockSource, Cluster, ClusterOptions};
+use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
 use cluster::system::NodeId;
 
 use common::{Play, Scene, block_on, eventually, scripts, start};
@@ -229,7 +229,7 @@ fn speed(one: Reading, two: Reading, clock: fn(&Reading) -> i64) -> f64 {
 fn probes(script: &'static str, nodes: u16, directory: &Path) -> ClusterOptions {
     // A name that the scripts can use: the program that plays this scene.
     fs::copy("/proc/self/exe", directory.join("probe")).expect("a copy of the probe");
-    ClusterOptions { clocks: Clocks::PerNode, ..scripts(script, nodes, directory) }
+    ClusterOptions { clocks: ClockSource::PerNode, ..scripts(script, nodes, directory) }
 }
 
 /// The probe as a node: `$1` is the node's data directory, which lies four below the scene's.
@@ -341,7 +341,7 @@ fn a_wall_clock_jumps(directory: &Path) {
         near(cluster.clock(N1, ClockFamily::Wall).unwrap().offset_ns, 0, Duration::ZERO);
         let back = setting(ClockShift::By(-1), 1.0);
         let refused = cluster.set_clock(N1, ClockFamily::Monotonic, &back);
-        assert!(matches!(refused, Err(LeverError::Unsupported(_))), "{refused:?}");
+        assert!(matches!(refused, Err(ControlError::Unsupported(_))), "{refused:?}");
     });
 }
 
@@ -431,7 +431,7 @@ fn stops_and_kills(directory: &Path) {
             println!("    killed and reaped after {:?}", begun.elapsed());
             assert_eq!(cluster.process(N1), ProcessState::Down);
             assert_eq!(exits.recv().await.unwrap().asked, Some(NodeSignal::Kill));
-            Levers::start(&*cluster, N1).await.unwrap();
+            ClusterControl::start(&*cluster, N1).await.unwrap();
             next(directory, N1);
         }
         for node in [N1, N2] {
@@ -463,7 +463,7 @@ fn clocks_outlive_a_restart(directory: &Path) {
         let first = next(directory, N1);
         set(&cluster, N1, ClockFamily::Wall, setting(ClockShift::By(5 * SECOND), 1.0));
         cluster.signal(N1, NodeSignal::Kill).await.unwrap();
-        Levers::start(&*cluster, N1).await.unwrap();
+        ClusterControl::start(&*cluster, N1).await.unwrap();
         let second = next(directory, N1);
         near(second.wall - second.raw, first.wall - first.raw + 5 * SECOND, CLOSE);
     });
@@ -471,10 +471,10 @@ fn clocks_outlive_a_restart(directory: &Path) {
 
 fn no_clocks(directory: &Path) {
     block_on(async {
-        let options = ClusterOptions { clocks: Clocks::Host, ..probes(PROBE, 1, directory) };
+        let options = ClusterOptions { clocks: ClockSource::Host, ..probes(PROBE, 1, directory) };
         let (cluster, _exits) = start(options).await;
         let refused = cluster.set_clock(N1, ClockFamily::Wall, &setting(ClockShift::By(SECOND), 1.0));
-        assert!(matches!(refused, Err(LeverError::Unsupported(_))), "{refused:?}");
+        assert!(matches!(refused, Err(ControlError::Unsupported(_))), "{refused:?}");
         assert_eq!(cluster.clock(N1, ClockFamily::Wall), None);
     });
 }

@@ -12,8 +12,8 @@ use std::time::{Duration, Instant};
 
 use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
 use cluster::cluster::{Cluster, ClusterOptions, FailingDisk, Medium};
-use cluster::disk::{DiskEdit, DiskTrouble, Survival, Wait, available};
-use cluster::levers::{LeverError, Levers, NodeSignal, ProcessState};
+use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
+use cluster::disk::{DiskEdit, DiskFault, Survival, Wait, available};
 use cluster::system::{NodeId, System};
 use cluster::systems::raftkv::RaftKv;
 use cluster::systems::{SystemOptions, registry};
@@ -68,7 +68,7 @@ fn data(cluster: &Cluster) -> PathBuf {
 async fn power_failure(cluster: &Cluster, survival: Survival) -> String {
     cluster.signal(N1, NodeSignal::Kill).await.unwrap();
     let proof = cluster.edit_disk(N1, DiskEdit::PowerFailure { survival }, 7).await.unwrap();
-    Levers::start(cluster, N1).await.unwrap();
+    ClusterControl::start(cluster, N1).await.unwrap();
     proof
 }
 
@@ -163,7 +163,7 @@ fn only_what_was_synced_survives(directory: &Path) {
         // A kill alone takes nothing.
         cluster.signal(N1, NodeSignal::Kill).await.unwrap();
         assert_eq!(fs::read(at.join("log")).unwrap().len(), 12_000);
-        Levers::start(&*cluster, N1).await.unwrap();
+        ClusterControl::start(&*cluster, N1).await.unwrap();
         drop(log);
         let proof = power_failure(&cluster, Survival::Nothing).await;
         println!("    {proof}");
@@ -178,7 +178,7 @@ fn only_what_was_synced_survives(directory: &Path) {
         let proof = power_failure(&cluster, some).await;
         assert!(proof.contains("everything was durable"), "{proof}");
         let refused = cluster.edit_disk(N1, DiskEdit::Wipe, 1).await;
-        assert!(matches!(refused, Err(LeverError::WrongState(_))), "{refused:?}");
+        assert!(matches!(refused, Err(ControlError::WrongState(_))), "{refused:?}");
     });
 }
 
@@ -225,22 +225,22 @@ fn programs_see_the_errors(directory: &Path) {
         let at = data(&cluster);
         let mut file = File::create(at.join("log")).unwrap();
         let errno = |result: std::io::Result<()>| result.err().and_then(|error| error.raw_os_error());
-        let sound = DiskTrouble::default();
-        let trouble = |trouble: DiskTrouble| _ = cluster.set_disk(N1, trouble).unwrap();
+        let sound = DiskFault::default();
+        let trouble = |trouble: DiskFault| _ = cluster.set_disk(N1, trouble).unwrap();
         file.write_all(b"x").unwrap();
-        trouble(DiskTrouble { sync_error_ppm: 1_000_000, errors_max: 1, ..sound });
+        trouble(DiskFault { sync_error_ppm: 1_000_000, errors_max: 1, ..sound });
         assert_eq!(errno(file.sync_all()), Some(libc::EIO));
         assert_eq!(errno(file.sync_all()), None);
-        trouble(DiskTrouble { write_error_ppm: 1_000_000, ..sound });
+        trouble(DiskFault { write_error_ppm: 1_000_000, ..sound });
         assert_eq!(errno(file.write_all(b"x")), Some(libc::EIO));
-        trouble(DiskTrouble { full: true, ..sound });
+        trouble(DiskFault { full: true, ..sound });
         assert_eq!(errno(file.write_all(&[0; 8192])), Some(libc::ENOSPC));
-        trouble(DiskTrouble { read_only: true, ..sound });
+        trouble(DiskFault { read_only: true, ..sound });
         assert_eq!(errno(File::create(at.join("new")).map(drop)), Some(libc::EROFS));
-        trouble(DiskTrouble { read_error_ppm: 1_000_000, ..sound });
+        trouble(DiskFault { read_error_ppm: 1_000_000, ..sound });
         let mut byte = [0];
         assert_eq!(errno(File::open(at.join("log")).unwrap().read_exact(&mut byte)), Some(libc::EIO));
-        trouble(DiskTrouble { sync_wait: Wait::For(20_000), ..sound });
+        trouble(DiskFault { sync_wait: Wait::For(20_000), ..sound });
         let began = Instant::now();
         file.sync_all().unwrap();
         assert!(began.elapsed() >= Duration::from_millis(20), "{:?}", began.elapsed());
@@ -253,7 +253,7 @@ fn programs_see_the_errors(directory: &Path) {
     });
 }
 
-const HELD: DiskTrouble = DiskTrouble {
+const HELD: DiskFault = DiskFault {
     sync_error_ppm: 0,
     write_error_ppm: 0,
     read_error_ppm: 0,
@@ -279,8 +279,8 @@ fn held_and_killed(directory: &Path) {
             assert!(began.elapsed() < Duration::from_secs(5));
             assert_eq!(cluster.process(N1), ProcessState::Down);
             cluster.edit_disk(N1, DiskEdit::PowerFailure { survival: Survival::Nothing }, 1).await.unwrap();
-            cluster.set_disk(N1, DiskTrouble::default()).unwrap();
-            Levers::start(&*cluster, N1).await.unwrap();
+            cluster.set_disk(N1, DiskFault::default()).unwrap();
+            ClusterControl::start(&*cluster, N1).await.unwrap();
         }
     });
 }
@@ -296,7 +296,7 @@ fn held_and_paused(directory: &Path) {
         cluster.signal(N1, NodeSignal::Pause).await.unwrap();
         assert_eq!(cluster.process(N1), ProcessState::Paused);
         cluster.signal(N1, NodeSignal::Resume).await.unwrap();
-        cluster.set_disk(N1, DiskTrouble::default()).unwrap();
+        cluster.set_disk(N1, DiskFault::default()).unwrap();
         let before = cluster.disk(N1).unwrap().stats.syncs;
         eventually("it goes on", || cluster.disk(N1).unwrap().stats.syncs > before + 2);
     });
@@ -374,7 +374,7 @@ async fn loses_nothing(system: Arc<dyn System>, directory: &Path) {
             println!("    {name} {node}: {}", cluster.edit_disk(node, edit, seed).await.unwrap());
         }
         for node in cluster.nodes() {
-            Levers::start(&*cluster, node).await.unwrap();
+            ClusterControl::start(&*cluster, node).await.unwrap();
         }
         for number in 0..40 {
             let read = Op::Read { key: Key::new(format!("k{number}")) };

@@ -8,7 +8,7 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use cluster::cluster::Cluster;
-use cluster::levers::{LeverError, Levers, NodeSignal, ProcessState};
+use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
 use cluster::limits::{Duty, LimitState, Limits};
 use cluster::system::NodeId;
 
@@ -114,7 +114,7 @@ fn log(directory: &Path) -> Vec<String> {
     text.lines().map(str::to_owned).collect()
 }
 
-/// The number of lines that begin so, among those behind the first `after`.
+/// The number of lines that begin so, among those after the first `after`.
 fn count(directory: &Path, after: usize, word: &str) -> usize {
     log(directory).iter().skip(after).filter(|line| line.starts_with(word)).count()
 }
@@ -188,7 +188,7 @@ fn starved(directory: &Path) {
         assert_eq!((exit.limits, exit.asked), (limits, None));
         assert!(limits.may_end_it() && log(directory).is_empty());
         // Its next start has what it needs.
-        Levers::start(&*cluster, N1).await.unwrap();
+        ClusterControl::start(&*cluster, N1).await.unwrap();
         eventually("it gets its memory", || count(directory, 0, "there is room") == 1);
     });
 }
@@ -212,7 +212,7 @@ fn never_raised(directory: &Path) {
         let (cluster, _exits) = start(scripts(HOARDER, 1, directory)).await;
         let refused = cluster.set_limits(N1, Limits { descriptors: Some(u32::MAX), ..NONE });
         assert!(
-            matches!(&refused, Err(LeverError::WrongState(why)) if why.contains("as it is")),
+            matches!(&refused, Err(ControlError::WrongState(why)) if why.contains("as it is")),
             "{refused:?}"
         );
         assert_eq!(cluster.limits(N1), LimitState::default());
@@ -259,8 +259,8 @@ fn restart(directory: &Path) {
         assert_eq!(exits.recv().await.unwrap().limits, limits);
         assert_eq!(cluster.limits(N1), LimitState::default());
         let down = cluster.set_limits(N1, limits);
-        assert!(matches!(down, Err(LeverError::WrongState(_))), "{down:?}");
-        Levers::start(&*cluster, N1).await.unwrap();
+        assert!(matches!(down, Err(ControlError::WrongState(_))), "{down:?}");
+        ClusterControl::start(&*cluster, N1).await.unwrap();
         assert_eq!((cluster.limits(N1), cluster.process(N1)), (LimitState::default(), ProcessState::Running));
         // The orderly end of a run does not wait for a turn.
         set(&cluster, limits);

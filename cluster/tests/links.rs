@@ -11,10 +11,10 @@ use std::path::Path;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
+use cluster::control::{Connections, ControlError, Endpoint, Link, LinkRule, LinkStats, Shaping};
 use cluster::hosts::{CLIENTS, CONTROL, node_address};
-use cluster::levers::{Connections, Endpoint, LeverError, Link, LinkRule, LinkStats, Shaping};
 use cluster::network::NetworkKind::{self, Kernel, Switch};
-use cluster::switch::SwitchTroubles;
+use cluster::switch::SwitchErrors;
 use cluster::system::NodeId;
 
 use common::{Play, Scene};
@@ -77,7 +77,7 @@ fn every_host_reaches_every_other(kind: NetworkKind) {
             assert_eq!(arriving(from, to, 20), 20, "from {i} to {j}");
         }
     }
-    assert_eq!(network.links.troubles(), SwitchTroubles::default());
+    assert_eq!(network.links.troubles(), SwitchErrors::default());
 }
 
 fn a_cut_is_one_way_silent_and_counted(kind: NetworkKind) {
@@ -271,7 +271,7 @@ fn a_change_with_an_unknown_link_changes_nothing(kind: NetworkKind) {
         Link { from: node(0), to: node(1) },
     ] {
         let result = network.links.set_links(&[(good, LinkRule::Drop), (bad, LinkRule::Drop)]);
-        assert!(matches!(result, Err(LeverError::Unsupported(_))), "{bad:?}: {result:?}");
+        assert!(matches!(result, Err(ControlError::Unsupported(_))), "{bad:?}: {result:?}");
         assert_eq!(network.links.link(good).0, LinkRule::Pass);
         assert_eq!(network.links.link(bad), (LinkRule::Pass, LinkStats::default()));
     }
@@ -292,7 +292,7 @@ fn what_the_kernel_cannot_do_is_refused(_: &Path) {
     ];
     for shaping in bad_lines {
         let result = network.links.set_links(&[(back, LinkRule::Drop), (there, LinkRule::Shape(shaping))]);
-        let Err(LeverError::Unsupported(why)) = result else { panic!("{shaping:?}: {result:?}") };
+        let Err(ControlError::Unsupported(why)) = result else { panic!("{shaping:?}: {result:?}") };
         assert!(why.contains("network: switch"), "{why}");
         assert_eq!([there, back].map(|link| network.links.link(link).0), [LinkRule::Pass; 2]);
     }

@@ -10,8 +10,8 @@ use std::path::Path;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
+use cluster::control::{Connections, LinkRule, LinkStats, Shaping};
 use cluster::hosts::node_address;
-use cluster::levers::{Connections, LinkRule, LinkStats, Shaping};
 use cluster::network::NetworkKind::Switch;
 use cluster::system::NodeId;
 

@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 
 use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
 use cluster::cluster::{Cluster, ClusterOptions, Medium, NodeExited, StartError};
-use cluster::levers::{Endpoint, LeverError, Levers, Link, LinkRule, NodeSignal, ProcessState};
+use cluster::control::{ClusterControl, ControlError, Endpoint, Link, LinkRule, NodeSignal, ProcessState};
 use cluster::programs::{OWN, Programs};
 use cluster::sandbox::early_signal;
 use cluster::start::{StartAs, StartOutcome};
@@ -132,7 +132,7 @@ fn two_programs(directory: &Path) {
         assert_eq!(edited, Ok("this is the other one".to_owned()));
         let unknown = StartAs { program: Some("third".to_owned()), ..StartAs::default() };
         let refused = cluster.start_as(N1, unknown, Duration::from_secs(1)).await;
-        assert_eq!(refused, Err(LeverError::Unsupported("there is no program `third`".to_owned())));
+        assert_eq!(refused, Err(ControlError::Unsupported("there is no program `third`".to_owned())));
     });
 }
 
@@ -169,7 +169,7 @@ fn a_kill_leaves_nothing(directory: &Path) {
             assert_eq!(exits.recv().await.unwrap().asked, Some(NodeSignal::Kill));
             let ready = cluster.spec(N1).unwrap().data_dir.join("ready");
             fs::remove_file(&ready).unwrap();
-            Levers::start(&*cluster, N1).await.unwrap();
+            ClusterControl::start(&*cluster, N1).await.unwrap();
             eventually("started again", || ready.exists());
         }
     });
@@ -206,7 +206,7 @@ fn late_kill(directory: &Path) {
             others().iter().any(|(_, name, state)| name == "sh" && *state == 'Z')
         });
         let late = cluster.signal(N1, NodeSignal::Kill).await;
-        assert!(matches!(late, Err(LeverError::WrongState(_))), "{late:?}");
+        assert!(matches!(late, Err(ControlError::WrongState(_))), "{late:?}");
         let NodeExited { status, asked, .. } = exits.recv().await.unwrap();
         assert_eq!((status.code(), asked), (Some(3), None));
     });
@@ -239,26 +239,26 @@ fn levers_refuse(directory: &Path) {
     block_on(async {
         let (cluster, _exits) = start(scripts(SLEEPER, 1, directory)).await;
         let truncate = || FileEdit::TruncateLog { entries: 2 };
-        let wrong = |result: Result<(), LeverError>| {
-            assert!(matches!(result, Err(LeverError::WrongState(_))), "{result:?}")
+        let wrong = |result: Result<(), ControlError>| {
+            assert!(matches!(result, Err(ControlError::WrongState(_))), "{result:?}")
         };
-        wrong(Levers::start(&*cluster, N1).await);
+        wrong(ClusterControl::start(&*cluster, N1).await);
         wrong(cluster.edit(N1, truncate()).await.map(drop));
         let unknown = cluster.signal(NodeId(7), NodeSignal::Kill).await;
-        assert!(matches!(unknown, Err(LeverError::Unsupported(_))), "{unknown:?}");
+        assert!(matches!(unknown, Err(ControlError::Unsupported(_))), "{unknown:?}");
         cluster.signal(N1, NodeSignal::Kill).await.unwrap();
         for signal in [NodeSignal::Kill, NodeSignal::Terminate, NodeSignal::Pause, NodeSignal::Resume] {
             wrong(cluster.signal(N1, signal).await);
         }
         assert_eq!(cluster.edit(N1, truncate()).await.unwrap(), "removed 2");
         let unsupported = cluster.edit(N1, FileEdit::LoseVote).await;
-        assert!(matches!(unsupported, Err(LeverError::Unsupported(_))), "{unsupported:?}");
+        assert!(matches!(unsupported, Err(ControlError::Unsupported(_))), "{unsupported:?}");
         // Without the file, the edit has nothing to do and fails.
         fs::remove_file(cluster.spec(N1).unwrap().data_dir.join("ready")).unwrap();
         let failed = cluster.edit(N1, truncate()).await;
-        assert!(matches!(failed, Err(LeverError::Failed(_))), "{failed:?}");
+        assert!(matches!(failed, Err(ControlError::Failed(_))), "{failed:?}");
         let cut = Link { from: Endpoint::Clients, to: Endpoint::Node(NodeId(2)) };
-        assert!(matches!(cluster.set_links(&[(cut, LinkRule::Drop)]), Err(LeverError::Unsupported(_))));
+        assert!(matches!(cluster.set_links(&[(cut, LinkRule::Drop)]), Err(ControlError::Unsupported(_))));
     });
 }
 
@@ -395,7 +395,7 @@ fn serves_through_a_partition(system: Arc<dyn System>, directory: &Path) {
         // Killed and started again, it catches up.
         cluster.signal(leader, NodeSignal::Kill).await.unwrap();
         assert_eq!(exits.recv().await.unwrap().asked, Some(NodeSignal::Kill));
-        Levers::start(&*cluster, leader).await.unwrap();
+        ClusterControl::start(&*cluster, leader).await.unwrap();
         let home = cluster.connect(leader, Duration::from_secs(1));
         let deadline = Instant::now() + Duration::from_secs(20);
         let read = Op::Read { key: Key::new("other") };
@@ -491,7 +491,7 @@ fn busy(directory: &Path) {
                 cluster.set_links(&rules).unwrap();
                 cluster.signal(node, NodeSignal::Pause).await.unwrap();
                 cluster.signal(node, NodeSignal::Kill).await.unwrap();
-                Levers::start(&*cluster, node).await.unwrap();
+                ClusterControl::start(&*cluster, node).await.unwrap();
             }
         }
     });
@@ -624,7 +624,7 @@ fn signals_pass(stage: &Stage) {
         let mut lines = wait_for_line(&mut outer);
         if whole_group {
             killpg(id, Signal::SIGINT).unwrap();
-            // Right behind it, as `timeout` does: still one wish.
+            // Right after it, as `timeout` does: still one wish.
             kill(id, Signal::SIGINT).unwrap();
         } else {
             kill(id, Signal::SIGINT).unwrap();
@@ -635,7 +635,7 @@ fn signals_pass(stage: &Stage) {
         assert_eq!(count, "1\n", "whole group: {whole_group}");
         assert_eq!(outer.wait().unwrap().code(), Some(5));
     }
-    // Whoever starts the sandbox may have its own signals blocked, which the sandbox then inherits.
+    // The parent of the sandbox may have its own signals blocked, which the sandbox then inherits.
     let mut blocked = stage.actor("count_interrupts");
     // SAFETY: sigprocmask is async-signal-safe, and the set was made before the fork.
     unsafe {

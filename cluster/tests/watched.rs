@@ -9,9 +9,9 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use cluster::clock::{ClockFamily, ClockSetting, ClockShift};
-use cluster::cluster::{Clocks, Cluster, ClusterOptions, Medium};
-use cluster::disk::{DiskEdit, DiskTrouble, Survival, Wait};
-use cluster::levers::{LeverError, Levers, NodeSignal, ProcessState};
+use cluster::cluster::{ClockSource, Cluster, ClusterOptions, Medium};
+use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
+use cluster::disk::{DiskEdit, DiskFault, Survival, Wait};
 use cluster::system::NodeId;
 
 use common::{Play, Scene, Stage, block_on, eventually, scripts, start};
@@ -36,8 +36,8 @@ const N1: NodeId = NodeId(1);
 const WRITER: &str = "touch $1/ready; while :; do
     if dd if=/dev/zero of=$1/log bs=512 count=8 conv=fsync 2>/dev/null; then echo >> $1/../good; else echo >> $1/../bad; fi
 done";
-const HELD: DiskTrouble = DiskTrouble { sync_wait: Wait::Held, ..SOUND };
-const SOUND: DiskTrouble = DiskTrouble {
+const HELD: DiskFault = DiskFault { sync_wait: Wait::Held, ..SOUND };
+const SOUND: DiskFault = DiskFault {
     sync_error_ppm: 0,
     write_error_ppm: 0,
     read_error_ppm: 0,
@@ -71,7 +71,7 @@ fn failing_syncs(directory: &Path) {
     block_on(async {
         let (cluster, _exits) = start(watched(WRITER, directory)).await;
         eventually("syncs succeed", || noted(&cluster, "good") > 0);
-        cluster.set_disk(N1, DiskTrouble { sync_error_ppm: 1_000_000, errors_max: 3, ..SOUND }).unwrap();
+        cluster.set_disk(N1, DiskFault { sync_error_ppm: 1_000_000, errors_max: 3, ..SOUND }).unwrap();
         eventually("three syncs fail", || noted(&cluster, "bad") == 3);
         let good = noted(&cluster, "good");
         eventually("the next ones succeed", || noted(&cluster, "good") > good + 3);
@@ -82,7 +82,7 @@ fn failing_syncs(directory: &Path) {
 fn waiting_syncs(directory: &Path) {
     block_on(async {
         let (cluster, _exits) = start(watched(WRITER, directory)).await;
-        cluster.set_disk(N1, DiskTrouble { sync_wait: Wait::For(30_000), ..SOUND }).unwrap();
+        cluster.set_disk(N1, DiskFault { sync_wait: Wait::For(30_000), ..SOUND }).unwrap();
         let done = noted(&cluster, "good");
         // The first may have begun before.
         eventually("late syncs are done", || noted(&cluster, "good") > done + 2);
@@ -104,7 +104,7 @@ fn ways_to_sync(directory: &Path) {
         touch $1/../done; exec sleep 1000";
     block_on(async {
         let (cluster, _exits) = start(watched(WAYS, directory)).await;
-        cluster.set_disk(N1, DiskTrouble { sync_error_ppm: 1_000_000, ..SOUND }).unwrap();
+        cluster.set_disk(N1, DiskFault { sync_error_ppm: 1_000_000, ..SOUND }).unwrap();
         fs::write(beside(&cluster, "go"), "").unwrap();
         eventually("all are tried", || beside(&cluster, "done").exists());
         // fsync, fdatasync and syncfs of a file, and fsync of a directory.
@@ -133,7 +133,7 @@ fn held_and_killed(directory: &Path) {
             cluster.signal(N1, NodeSignal::Kill).await.unwrap();
             assert_eq!((cluster.process(N1), waiting(&cluster)), (ProcessState::Down, 0));
             cluster.set_disk(N1, SOUND).unwrap();
-            Levers::start(&*cluster, N1).await.unwrap();
+            ClusterControl::start(&*cluster, N1).await.unwrap();
         }
     });
 }
@@ -162,7 +162,7 @@ fn clocks_beside(directory: &Path) {
         return;
     }
     block_on(async {
-        let options = ClusterOptions { clocks: Clocks::PerNode, ..watched(DATED, directory) };
+        let options = ClusterOptions { clocks: ClockSource::PerNode, ..watched(DATED, directory) };
         let (cluster, _exits) = start(options).await;
         let hour = 3_600_000_000_000;
         let ahead = ClockSetting { shift: ClockShift::By(hour), speed_ppm: 1_000_000, strobe: None };
@@ -172,7 +172,7 @@ fn clocks_beside(directory: &Path) {
         eventually("a sync waits", || waiting(&cluster) == 1);
         cluster.signal(N1, NodeSignal::Pause).await.unwrap();
         cluster.signal(N1, NodeSignal::Resume).await.unwrap();
-        cluster.set_disk(N1, DiskTrouble { sync_error_ppm: 1_000_000, errors_max: 1, ..SOUND }).unwrap();
+        cluster.set_disk(N1, DiskFault { sync_error_ppm: 1_000_000, errors_max: 1, ..SOUND }).unwrap();
         eventually("a sync fails", || noted(&cluster, "bad") == 1);
         let done = noted(&cluster, "good");
         eventually("it goes on", || noted(&cluster, "good") > done + 2);
@@ -185,18 +185,18 @@ fn refused(directory: &Path) {
         let (cluster, _exits) = start(watched(WRITER, directory)).await;
         eventually("it has written", || noted(&cluster, "good") > 0);
         for trouble in [
-            DiskTrouble { full: true, ..SOUND },
-            DiskTrouble { write_error_ppm: 1, sync_error_ppm: 1, ..SOUND },
-            DiskTrouble { read_wait: Wait::For(1), ..HELD },
+            DiskFault { full: true, ..SOUND },
+            DiskFault { write_error_ppm: 1, sync_error_ppm: 1, ..SOUND },
+            DiskFault { read_wait: Wait::For(1), ..HELD },
         ] {
             let answer = cluster.set_disk(N1, trouble);
-            assert!(matches!(answer, Err(LeverError::Unsupported(_))), "{trouble:?}: {answer:?}");
+            assert!(matches!(answer, Err(ControlError::Unsupported(_))), "{trouble:?}: {answer:?}");
         }
         assert_eq!(cluster.disk(N1).unwrap().trouble, SOUND);
         cluster.signal(N1, NodeSignal::Kill).await.unwrap();
         let edit = DiskEdit::PowerFailure { survival: Survival::Nothing };
         let answer = cluster.edit_disk(N1, edit, 1).await;
-        assert!(matches!(answer, Err(LeverError::Unsupported(_))), "{answer:?}");
+        assert!(matches!(answer, Err(ControlError::Unsupported(_))), "{answer:?}");
         // What was written is there after the run.
         cluster.stop_all(Duration::from_millis(200)).await;
         cluster.save_disks().unwrap();

@@ -6,8 +6,8 @@
 use std::fmt;
 
 use cluster::clock::{ClockFamily, ClockState, TRUE_SPEED_PPM};
-use cluster::disk::DiskTrouble;
-use cluster::levers::{Endpoint, Levers, Link, LinkRule, ProcessState};
+use cluster::control::{ClusterControl, Endpoint, Link, LinkRule, ProcessState};
+use cluster::disk::DiskFault;
 use cluster::limits::Limits;
 use cluster::system::NodeId;
 
@@ -19,7 +19,7 @@ pub enum Difference {
     /// This node's process does not run.
     Process(NodeId, ProcessState),
     /// This node's disk is in trouble.
-    Disk(NodeId, DiskTrouble),
+    Disk(NodeId, DiskFault),
     /// This node is under limits.
     Limits(NodeId, Limits),
     /// This clock of this node does not go as the true one. A monotonic clock may be ahead or behind.
@@ -44,27 +44,27 @@ impl fmt::Display for Difference {
 }
 
 /// Everything that differs from the baseline; empty for an unharmed cluster.
-pub fn verify_baseline(levers: &dyn Levers) -> Vec<Difference> {
-    let nodes = levers.nodes();
-    let links = all_links(&nodes).into_iter().map(|link| (link, levers.link(link).0));
+pub fn verify_baseline(control: &dyn ClusterControl) -> Vec<Difference> {
+    let nodes = control.nodes();
+    let links = all_links(&nodes).into_iter().map(|link| (link, control.link(link).0));
     let links =
         links.filter(|(_, rule)| *rule != LinkRule::Pass).map(|(link, rule)| Difference::Link(link, rule));
-    let processes = nodes.iter().map(|node| (*node, levers.process(*node)));
+    let processes = nodes.iter().map(|node| (*node, control.process(*node)));
     let processes = processes.filter(|(_, state)| *state != ProcessState::Running);
     let processes = processes.map(|(node, state)| Difference::Process(node, state));
-    let disks = nodes.iter().filter_map(|node| Some((*node, levers.disk(*node)?.trouble)));
-    let disks = disks.filter(|(_, trouble)| *trouble != DiskTrouble::default());
+    let disks = nodes.iter().filter_map(|node| Some((*node, control.disk(*node)?.trouble)));
+    let disks = disks.filter(|(_, trouble)| *trouble != DiskFault::default());
     let disks = disks.map(|(node, trouble)| Difference::Disk(node, trouble));
-    let limits = nodes.iter().map(|node| (*node, levers.limits(*node).limits));
+    let limits = nodes.iter().map(|node| (*node, control.limits(*node).limits));
     let limits = limits.filter(|(_, limits)| *limits != Limits::default());
     let limits = limits.map(|(node, limits)| Difference::Limits(node, limits));
-    let clocks = nodes.iter().flat_map(|node| untrue_clocks(*node, levers));
+    let clocks = nodes.iter().flat_map(|node| untrue_clocks(*node, control));
     links.chain(processes).chain(disks).chain(limits).chain(clocks).collect()
 }
 
-fn untrue_clocks(node: NodeId, levers: &dyn Levers) -> impl Iterator<Item = Difference> {
+fn untrue_clocks(node: NodeId, control: &dyn ClusterControl) -> impl Iterator<Item = Difference> {
     [ClockFamily::Wall, ClockFamily::Monotonic].into_iter().filter_map(move |family| {
-        let state = levers.clock(node, family)?;
+        let state = control.clock(node, family)?;
         let off = family == ClockFamily::Wall && state.offset_ns != 0;
         let untrue = off || state.strobing || state.speed_ppm != TRUE_SPEED_PPM;
         untrue.then_some(Difference::Clock(node, family, state))

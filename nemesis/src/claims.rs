@@ -4,7 +4,7 @@
 //! untouched only when none does anything to it. A node is
 //! held by at most one process fault. No fault owns a link, so undoing one leaves what another still asks for.
 
-use cluster::levers::{Link, LinkRule};
+use cluster::control::{Link, LinkRule};
 use cluster::system::NodeId;
 use serde::{Deserialize, Serialize};
 

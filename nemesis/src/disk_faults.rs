@@ -5,40 +5,36 @@
 
 use checker::params::Params;
 use cluster::cluster::FailingDisk;
-use cluster::disk::DiskTrouble;
+use cluster::disk::DiskFault;
 use rand::Rng;
 use rand::seq::IndexedRandom;
 
-use crate::fault::{Choice, Fault, Needs};
-use crate::picture::Picture;
+use crate::fault::{Fault, Requirements, TargetChoice};
 use crate::select::{Limit, Selector, choose_within};
-use crate::target::{DiskTroubled, Target};
+use crate::snapshot::ClusterSnapshot;
+use crate::target::{FaultyDisks, Target};
 
 /// A fault that puts disks in one of these troubles.
-pub(crate) struct Troubling {
+pub(crate) struct DiskFaultChooser {
     selector: Selector,
     limit: Limit,
-    troubles: Vec<DiskTrouble>,
+    troubles: Vec<DiskFault>,
 }
 
 /// What such a fault needs, whatever the trouble.
-pub(crate) fn needs(params: &Params) -> Needs {
-    Needs { disk: Some(FailingDisk::default()), ..Selector::needs(params) }
+pub(crate) fn needs(params: &Params) -> Requirements {
+    Requirements { disk: Some(FailingDisk::default()), ..Selector::needs(params) }
 }
 
 /// What such a fault needs with this trouble, if its settings make one.
-pub(crate) fn needs_for(trouble: Result<DiskTrouble, String>, params: &Params) -> Needs {
+pub(crate) fn needs_for(trouble: Result<DiskFault, String>, params: &Params) -> Requirements {
     let disk = trouble.map(|trouble| FailingDisk::for_trouble(&trouble)).unwrap_or_default();
-    Needs { disk: Some(disk), ..Selector::needs(params) }
+    Requirements { disk: Some(disk), ..Selector::needs(params) }
 }
 
-impl Troubling {
+impl DiskFaultChooser {
     /// The fault with one trouble.
-    pub(crate) fn build(
-        params: &Params,
-        nodes: usize,
-        trouble: DiskTrouble,
-    ) -> Result<Box<dyn Fault>, String> {
+    pub(crate) fn build(params: &Params, nodes: usize, trouble: DiskFault) -> Result<Box<dyn Fault>, String> {
         Self::build_any(params, nodes, vec![trouble])
     }
 
@@ -46,7 +42,7 @@ impl Troubling {
     pub(crate) fn build_any(
         params: &Params,
         nodes: usize,
-        troubles: Vec<DiskTrouble>,
+        troubles: Vec<DiskFault>,
     ) -> Result<Box<dyn Fault>, String> {
         if troubles.is_empty() {
             return Err("the list of what is wrong with the disk is empty".to_owned());
@@ -56,11 +52,11 @@ impl Troubling {
     }
 }
 
-impl Fault for Troubling {
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
+impl Fault for DiskFaultChooser {
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
         let trouble = self.troubles.choose(rng).copied().unwrap_or_default();
-        choose_within((self.selector, self.limit), picture, rng, |nodes| {
-            Target::DiskTroubled(DiskTroubled { nodes, trouble })
+        choose_within((self.selector, self.limit), snapshot, rng, |nodes| {
+            Target::DiskTroubled(FaultyDisks { nodes, trouble })
         })
     }
 }

@@ -4,15 +4,15 @@
 //! and perhaps the harness that made it are gone, so it is a free function of the [`Target`] ([`crate::target::undo`]).
 
 use checker::params::{Params, Setting};
-use cluster::cluster::{FailingDisk, Part};
-use cluster::levers::Levers;
+use cluster::cluster::{DiskFaultScope, FailingDisk};
+use cluster::control::ClusterControl;
 use cluster::order::OrderKind;
 use cluster::system::{BoxFuture, Capabilities};
 use rand::Rng;
 use serde::{Deserialize, Serialize};
 
 pub use crate::outcome::{Injection, Installed};
-use crate::picture::Picture;
+use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 
 /// One kind of fault: its entry in [`crate::faults::registry`].
@@ -27,17 +27,17 @@ pub struct FaultKind {
     /// The settings that it takes.
     pub settings: &'static [Setting],
     /// What a system must be able to do for a fault with these settings.
-    pub needs: fn(&Params) -> Needs,
+    pub needs: fn(&Params) -> Requirements,
     /// Makes the fault of these settings for a cluster of this many nodes, or says which setting cannot work there.
-    pub build: Build,
+    pub build: FaultBuilder,
 }
 
 /// Makes a fault from its settings and the number of nodes.
-pub type Build = fn(&Params, usize) -> Result<Box<dyn Fault>, String>;
+pub type FaultBuilder = fn(&Params, usize) -> Result<Box<dyn Fault>, String>;
 
 /// What a system must be able to do so that a fault can be injected into it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Needs {
+pub struct Requirements {
     /// It must know how to edit the files of a stopped node.
     pub edits: bool,
     /// It must tell the roles of its nodes.
@@ -73,31 +73,31 @@ pub enum Spare {
 
 /// One fault, ready to be injected any number of times.
 pub trait Fault: Send + Sync {
-    /// Chooses what to do it to. Pure: the same picture and the same random numbers give the same choice.
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice;
+    /// Chooses what to do it to. Pure: the same snapshot and the same random numbers give the same choice.
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice;
 
     /// Installs the fault. The ledger holds the target before this is called.
     ///
     /// Override this only if the target does not say enough: `stop` takes nodes down with another signal than `kill`. The nemesis
     /// does not call this for [`Target::Links`]. It sets those rules itself, together with the rules of other active faults.
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        target.family().install(levers)
+    fn inject<'a>(&'a self, target: &'a Target, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection> {
+        target.family().install(control)
     }
 }
 
 /// What a fault chose.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Choice {
-    /// This.
+pub enum TargetChoice {
     Target(Target),
     /// Nothing, for this reason.
     Skipped(String),
 }
 
-impl Needs {
+impl Requirements {
     /// What it takes, in words, for people who choose a fault; empty if nothing.
     pub fn in_words(&self) -> Vec<&'static str> {
-        let Needs { edits, roles, disk, order, starts, returns, bad_lines, spare, programs, clocks } = self;
+        let Requirements { edits, roles, disk, order, starts, returns, bad_lines, spare, programs, clocks } =
+            self;
         let told = order.map(|order| match order {
             OrderKind::Members => "a system whose members raftcheck can change",
             OrderKind::Messages => "a system with a gate for the messages of its peers",
@@ -109,8 +109,8 @@ impl Needs {
             starts.then_some("a system whose nodes can be started under rules of their own"),
             returns.then_some("a system that takes a removed member back"),
             disk.map(|disk| match disk.part {
-                Part::Syncs => "`/dev/fuse` or seccomp, for syncs that wait or fail",
-                Part::All => "`/dev/fuse`, for disks in memory",
+                DiskFaultScope::Syncs => "`/dev/fuse` or seccomp, for syncs that wait or fail",
+                DiskFaultScope::All => "`/dev/fuse`, for disks in memory",
             }),
             bad_lines.then_some("the packet switch (`network: switch`, the default)"),
             clocks.then_some("ptrace and seccomp on x86_64, for clocks of the nodes' own"),
@@ -175,3 +175,15 @@ impl FaultKind {
             .collect()
     }
 }
+
+#[deprecated(note = "renamed to `FaultBuilder`")]
+#[doc(hidden)]
+pub type Build = FaultBuilder;
+
+#[deprecated(note = "renamed to `TargetChoice`")]
+#[doc(hidden)]
+pub use self::TargetChoice as Choice;
+
+#[deprecated(note = "renamed to `Requirements`")]
+#[doc(hidden)]
+pub type Needs = Requirements;

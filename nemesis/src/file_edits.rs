@@ -1,13 +1,13 @@
 //! What the faults that edit the files of the bundled node have in common: the choice of nodes.
 
 use checker::params::Params;
-use cluster::levers::Levers;
+use cluster::control::ClusterControl;
 use cluster::system::FileEdit;
 use rand::Rng;
 
-use crate::fault::{Choice, Fault, Needs};
-use crate::picture::Picture;
+use crate::fault::{Fault, Requirements, TargetChoice};
 use crate::select::{Limit, Selector, take_out};
+use crate::snapshot::ClusterSnapshot;
 use crate::target::{Edited, Target};
 
 /// A fault that kills nodes and makes this edit to the files of each.
@@ -18,8 +18,8 @@ pub(crate) struct Editing {
 }
 
 /// What such a fault needs.
-pub(crate) fn needs(params: &Params) -> Needs {
-    Needs { edits: true, ..Selector::needs(params) }
+pub(crate) fn needs(params: &Params) -> Requirements {
+    Requirements { edits: true, ..Selector::needs(params) }
 }
 
 impl Editing {
@@ -31,10 +31,10 @@ impl Editing {
 }
 
 impl Fault for Editing {
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
-        match take_out(self.selector, self.limit, picture, rng) {
-            Ok(nodes) => Choice::Target(Target::Edited(Edited { nodes, edit: self.edit.clone() })),
-            Err(why) => Choice::Skipped(why),
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
+        match take_out(self.selector, self.limit, snapshot, rng) {
+            Ok(nodes) => TargetChoice::Target(Target::Edited(Edited { nodes, edit: self.edit.clone() })),
+            Err(why) => TargetChoice::Skipped(why),
         }
     }
 }

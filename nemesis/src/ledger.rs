@@ -16,7 +16,7 @@ pub const FORMAT: u32 = 1;
 
 /// One fault that is not undone.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Entry {
+pub struct LedgerEntry {
     /// Its number.
     pub id: FaultId,
     /// The name of its kind.
@@ -30,23 +30,23 @@ pub struct Entry {
 #[serde(rename_all = "kebab-case")]
 enum Record {
     Ledger { format: u32 },
-    Begin(Entry),
+    Begin(LedgerEntry),
     End(FaultId),
 }
 
 /// The ledger of a run.
 pub struct Ledger {
     out: Box<dyn Write + Send>,
-    active: Vec<Entry>,
+    active: Vec<LedgerEntry>,
     /// Whether the last write may have left half a line, which the next one must not continue.
     torn: bool,
 }
 
 /// What was read from a ledger file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Recovered {
+pub struct RecoveredLedger {
     /// The faults that were begun and not ended, oldest first.
-    pub active: Vec<Entry>,
+    pub active: Vec<LedgerEntry>,
     /// The numbers of the lines that could not be read, from 1. The last line of a file may be among them after a crash.
     pub damaged: Vec<usize>,
 }
@@ -60,14 +60,14 @@ impl Ledger {
     }
 
     /// A ledger that goes on after a crash, with the entries that were left: they are written again to `out`.
-    pub fn resume(out: Box<dyn Write + Send>, left: Vec<Entry>) -> io::Result<Self> {
+    pub fn resume(out: Box<dyn Write + Send>, left: Vec<LedgerEntry>) -> io::Result<Self> {
         let mut ledger = Self::new(out)?;
         left.into_iter().try_for_each(|entry| ledger.begin(entry))?;
         Ok(ledger)
     }
 
     /// Records what is about to be done. After an error it must not be done.
-    pub fn begin(&mut self, entry: Entry) -> io::Result<()> {
+    pub fn begin(&mut self, entry: LedgerEntry) -> io::Result<()> {
         let record = Record::Begin(entry);
         self.write(&record)?;
         if let Record::Begin(entry) = record {
@@ -76,7 +76,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Records that a fault is undone. After an error it is undone all the same, and a reader of the file would undo it
+    /// Records that a fault is undone. After an error it is undone anyway, and a reader of the file would undo it
     /// once more.
     pub fn end(&mut self, id: FaultId) -> io::Result<()> {
         self.active.retain(|entry| entry.id != id);
@@ -84,13 +84,13 @@ impl Ledger {
     }
 
     /// The faults that were begun and not ended, oldest first.
-    pub fn active(&self) -> &[Entry] {
+    pub fn active(&self) -> &[LedgerEntry] {
         &self.active
     }
 
     /// Reads a ledger file, also one that was cut off.
-    pub fn read(input: impl BufRead) -> io::Result<Recovered> {
-        let mut recovered = Recovered::default();
+    pub fn read(input: impl BufRead) -> io::Result<RecoveredLedger> {
+        let mut recovered = RecoveredLedger::default();
         for (index, line) in input.split(b'\n').enumerate() {
             let line = line?;
             match serde_json::from_slice(&line) {
@@ -122,3 +122,11 @@ fn unknown_format(format: u32) -> io::Error {
     );
     io::Error::new(io::ErrorKind::InvalidData, message)
 }
+
+#[deprecated(note = "renamed to `LedgerEntry`")]
+#[doc(hidden)]
+pub type Entry = LedgerEntry;
+
+#[deprecated(note = "renamed to `RecoveredLedger`")]
+#[doc(hidden)]
+pub type Recovered = RecoveredLedger;

@@ -1,12 +1,12 @@
 //! Faults: planning, choosing, installing and undoing them.
 //!
 //! A suite's `faults:` become a list of [`schedule::Planned`] faults, drawn up front. When one is due, its
-//! [`fault::Fault`] chooses a [`target::Target`] from a [`picture::Picture`] of the cluster, the [`nemesis::Nemesis`]
+//! [`fault::Fault`] chooses a [`target::Target`] from a [`snapshot::Picture`] of the cluster, the [`nemesis::Nemesis`]
 //! writes it to the ledger and only then installs it, and later undoes it from the ledger's line alone.
 //!
 //! Invariants: nothing is done to a cluster that the ledger does not already hold; whatever was done can be undone from
 //! the serialized target without the fault that did it; choosing is pure. This crate never sees a client or a history,
-//! and knows a cluster only as [`cluster::levers::Levers`].
+//! and knows a cluster only as [`cluster::control::ClusterControl`].
 //!
 //! Adding a fault: one file in `faults/` and one line in [`faults::registry`].
 
@@ -16,11 +16,11 @@ pub mod fault;
 pub mod faults;
 pub mod ledger;
 pub mod nemesis;
-pub mod picture;
 pub mod schedule;
 pub mod select;
 pub mod settings;
 pub mod shape;
+pub mod snapshot;
 pub mod stream;
 pub mod target;
 
@@ -33,3 +33,7 @@ mod outage;
 mod outcome;
 
 pub use target::{armed, damage, gated, limited, members, restarts, twins};
+
+#[deprecated(note = "renamed to `snapshot`")]
+#[doc(hidden)]
+pub use snapshot as picture;

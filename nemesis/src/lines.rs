@@ -1,14 +1,14 @@
 //! The links of nodes in both directions.
 
-use checker::params::{Kind, Params, Setting};
-use cluster::levers::{Endpoint, Link};
+use checker::params::{Params, Setting, SettingType};
+use cluster::control::{Endpoint, Link};
 use cluster::system::NodeId;
 
 use crate::settings;
 
 /// With whom a node's links are meant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Among {
+pub(crate) enum LinkScope {
     /// With the other nodes.
     Nodes,
     /// With the clients.
@@ -17,11 +17,11 @@ pub(crate) enum Among {
     All,
 }
 
-impl Among {
+impl LinkScope {
     /// The setting `links`.
     pub(crate) const SETTING: Setting = Setting {
         name: "links",
-        kind: Kind::Word(&["nodes", "clients", "all"]),
+        kind: SettingType::Word(&["nodes", "clients", "all"]),
         default: Some("nodes"),
         doc: "Whether it concerns the links with the other nodes, with the clients, or all.",
     };
@@ -30,21 +30,21 @@ impl Among {
     pub(crate) fn read(params: &Params, nodes: usize) -> Result<Self, String> {
         match settings::text(params, "links")? {
             "nodes" if nodes < 2 => Err("`links: nodes` needs 2 nodes".to_owned()),
-            "nodes" => Ok(Among::Nodes),
-            "clients" => Ok(Among::Clients),
-            "all" => Ok(Among::All),
+            "nodes" => Ok(LinkScope::Nodes),
+            "clients" => Ok(LinkScope::Clients),
+            "all" => Ok(LinkScope::All),
             other => Err(format!("`links` is `nodes`, `clients` or `all`, not `{other}`")),
         }
     }
 }
 
 /// Both directions of the links of these nodes, each once, in order.
-pub(crate) fn lines(chosen: &[NodeId], all: &[NodeId], among: Among) -> Vec<Link> {
+pub(crate) fn lines(chosen: &[NodeId], all: &[NodeId], among: LinkScope) -> Vec<Link> {
     let nodes = all.iter().map(|node| Endpoint::Node(*node));
     let others: Vec<Endpoint> = match among {
-        Among::Nodes => nodes.collect(),
-        Among::Clients => vec![Endpoint::Clients],
-        Among::All => nodes.chain([Endpoint::Clients]).collect(),
+        LinkScope::Nodes => nodes.collect(),
+        LinkScope::Clients => vec![Endpoint::Clients],
+        LinkScope::All => nodes.chain([Endpoint::Clients]).collect(),
     };
     let chosen = chosen.iter().map(|node| Endpoint::Node(*node));
     let pairs = chosen.flat_map(|node| others.iter().map(move |other| (node, *other)));

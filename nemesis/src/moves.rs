@@ -1,4 +1,4 @@
-//! Moving the levers of several nodes at once, and saying what came of it.
+//! Changes to several nodes at once, and their results.
 //!
 //! A move that failed for every node because the cluster was not in the right state changed nothing, and the fault is
 //! skipped. Anything else that is not a full success is indeterminate: a part may be in place.
@@ -6,8 +6,8 @@
 use std::future::poll_fn;
 use std::task::Poll;
 
+use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
 use cluster::ids::list;
-use cluster::levers::{LeverError, Levers, NodeSignal, ProcessState};
 use cluster::system::{BoxFuture, NodeId};
 
 use crate::outcome::{Effect, Injection, NotUndone, Undone};
@@ -34,10 +34,10 @@ pub(crate) async fn together<T: Send>(futures: Vec<BoxFuture<'_, T>>) -> Vec<T> 
 pub(crate) async fn signal_all(
     nodes: &[NodeId],
     signal: NodeSignal,
-    levers: &dyn Levers,
+    control: &dyn ClusterControl,
 ) -> Result<(), Injection> {
-    let results = together(nodes.iter().map(|node| levers.signal(*node, signal)).collect()).await;
-    let failed: Vec<(NodeId, LeverError)> =
+    let results = together(nodes.iter().map(|node| control.signal(*node, signal)).collect()).await;
+    let failed: Vec<(NodeId, ControlError)> =
         nodes.iter().zip(results).filter_map(|(node, result)| Some((*node, result.err()?))).collect();
     if failed.is_empty() {
         return Ok(());
@@ -49,10 +49,14 @@ pub(crate) async fn signal_all(
 }
 
 /// Checks that the kernel shows all of these nodes in this state. `Err` names those that it does not.
-pub(crate) fn all_in(nodes: &[NodeId], state: ProcessState, levers: &dyn Levers) -> Result<(), Injection> {
+pub(crate) fn all_in(
+    nodes: &[NodeId],
+    state: ProcessState,
+    control: &dyn ClusterControl,
+) -> Result<(), Injection> {
     let others: Vec<String> = nodes
         .iter()
-        .map(|node| (node, levers.process(*node)))
+        .map(|node| (node, control.process(*node)))
         .filter(|(_, found)| *found != state)
         .map(|(node, found)| format!("{node} is {found:?}, not {state:?}"))
         .collect();
@@ -60,15 +64,15 @@ pub(crate) fn all_in(nodes: &[NodeId], state: ProcessState, levers: &dyn Levers)
 }
 
 /// Kills these nodes. `Err` is how the injection ended if the kernel does not show all of them gone.
-pub(crate) async fn kill(nodes: &[NodeId], levers: &dyn Levers) -> Result<(), Injection> {
-    signal_all(nodes, NodeSignal::Kill, levers).await?;
-    all_in(nodes, ProcessState::Down, levers)
+pub(crate) async fn kill(nodes: &[NodeId], control: &dyn ClusterControl) -> Result<(), Injection> {
+    signal_all(nodes, NodeSignal::Kill, control).await?;
+    all_in(nodes, ProcessState::Down, control)
 }
 
 /// The effect of a fault that should leave these nodes in this state.
-pub(crate) fn still_in(nodes: &[NodeId], state: ProcessState, levers: &dyn Levers) -> Effect {
+pub(crate) fn still_in(nodes: &[NodeId], state: ProcessState, control: &dyn ClusterControl) -> Effect {
     let (still, not): (Vec<NodeId>, Vec<NodeId>) =
-        nodes.iter().partition(|node| levers.process(**node) == state);
+        nodes.iter().partition(|node| control.process(**node) == state);
     let word = match state {
         ProcessState::Down => "down",
         ProcessState::Paused => "paused",
@@ -94,9 +98,9 @@ pub(crate) enum AfterExit {
 pub(crate) async fn bring_back(
     nodes: &[NodeId],
     after_exit: AfterExit,
-    levers: &dyn Levers,
+    control: &dyn ClusterControl,
 ) -> Result<Undone, NotUndone> {
-    let steps = nodes.iter().map(|node| bring_one_back(*node, after_exit, levers)).collect();
+    let steps = nodes.iter().map(|node| bring_one_back(*node, after_exit, control)).collect();
     let (mut done, mut failed) = (Vec::new(), Vec::new());
     for (node, step) in nodes.iter().zip(together(steps).await) {
         match step {
@@ -110,13 +114,13 @@ pub(crate) async fn bring_back(
 fn bring_one_back(
     node: NodeId,
     after_exit: AfterExit,
-    levers: &dyn Levers,
-) -> BoxFuture<'_, Result<&'static str, LeverError>> {
+    control: &dyn ClusterControl,
+) -> BoxFuture<'_, Result<&'static str, ControlError>> {
     Box::pin(async move {
-        match (levers.process(node), after_exit) {
+        match (control.process(node), after_exit) {
             (ProcessState::Running, _) => Ok("was running"),
-            (ProcessState::Paused, _) => levers.signal(node, NodeSignal::Resume).await.map(|()| "resumed"),
-            (ProcessState::Down, AfterExit::Start) => levers.start(node).await.map(|()| "started"),
+            (ProcessState::Paused, _) => control.signal(node, NodeSignal::Resume).await.map(|()| "resumed"),
+            (ProcessState::Down, AfterExit::Start) => control.start(node).await.map(|()| "started"),
             (ProcessState::Down, AfterExit::Leave) => {
                 Ok("is gone; it was paused, not ended, so it is not started")
             }

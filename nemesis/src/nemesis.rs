@@ -1,6 +1,6 @@
 //! The nemesis of a run: begins, installs, undoes and heals faults, through the ledger.
 //!
-//! Invariants: the ledger holds a fault before any lever moves for it; a fault is never undone beside its own injection;
+//! Invariants: the ledger holds a fault before anything is changed for it; a fault is never undone beside its own injection;
 //! where faults overlap on a link, every change of that link takes all of them into account, under one lock.
 //! It reads no clock and decides nothing: when, what and where are the caller's.
 
@@ -10,13 +10,13 @@ use std::io::Write;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use cluster::levers::{LeverError, Levers, Link, LinkRule, ProcessState};
+use cluster::control::{ClusterControl, ControlError, Link, LinkRule, ProcessState};
 use cluster::system::NodeId;
 
 use crate::baseline::{Difference, verify_baseline};
 use crate::claims::{Claims, FaultId, stronger};
 use crate::fault::{Fault, Injection};
-use crate::ledger::{Entry, Ledger};
+use crate::ledger::{Ledger, LedgerEntry};
 use crate::target::{Before, Effect, Links, NotUndone, Target, Undone, before, effect, undo};
 
 /// How often healing tries what fails, and how long it waits before the second and later tries.
@@ -44,10 +44,9 @@ pub enum NemesisError {
 
 /// A fault that is over.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Ended {
+pub struct EndedFault {
     /// Whether it did anything.
     pub effect: Effect,
-    /// What undoing did.
     pub undone: Undone,
 }
 
@@ -55,24 +54,24 @@ pub struct Ended {
 #[derive(Debug, Default)]
 pub struct Healed {
     /// The faults that were undone, in this order.
-    pub ended: Vec<(FaultId, Ended)>,
+    pub ended: Vec<(FaultId, EndedFault)>,
     /// The faults that could not be, with the last error. A harness failure.
-    pub broken: Vec<(Entry, String)>,
+    pub broken: Vec<(LedgerEntry, String)>,
     /// The faults that are not undone because the cluster did not do its part, with what it left undone. Whether it is still
     /// of use is for others to find out.
-    pub outstanding: Vec<(Entry, String)>,
-    /// What differs from an unharmed cluster all the same. With nothing broken, this is what the nodes did by
+    pub outstanding: Vec<(LedgerEntry, String)>,
+    /// What differs from an unharmed cluster anyway. With nothing broken, this is what the nodes did by
     /// themselves (a process that ended), or a defect of the harness.
     pub differences: Vec<Difference>,
 }
 
 /// The nemesis of one run.
 pub struct Nemesis {
-    levers: Arc<dyn Levers>,
-    book: Mutex<Book>,
+    control: Arc<dyn ClusterControl>,
+    faults: Mutex<ActiveFaults>,
 }
 
-struct Book {
+struct ActiveFaults {
     ledger: Ledger,
     slots: BTreeMap<FaultId, Slot>,
     /// Ended faults of which something may still come true late: their injection was never confirmed, or what they refused may
@@ -110,25 +109,26 @@ enum Stage {
 
 impl Nemesis {
     /// A nemesis for this cluster, with an empty ledger that is written to `out`.
-    pub fn new(levers: Arc<dyn Levers>, out: Box<dyn Write + Send>) -> Result<Self, NemesisError> {
-        Self::with(levers, Ledger::new(out)?)
+    pub fn new(control: Arc<dyn ClusterControl>, out: Box<dyn Write + Send>) -> Result<Self, NemesisError> {
+        Self::with(control, Ledger::new(out)?)
     }
 
     /// A nemesis that takes over what a ledger file says is still active.
     pub fn resume(
-        levers: Arc<dyn Levers>,
+        control: Arc<dyn ClusterControl>,
         out: Box<dyn Write + Send>,
-        left: Vec<Entry>,
+        left: Vec<LedgerEntry>,
     ) -> Result<Self, NemesisError> {
-        Self::with(levers, Ledger::resume(out, left)?)
+        Self::with(control, Ledger::resume(out, left)?)
     }
 
-    fn with(levers: Arc<dyn Levers>, ledger: Ledger) -> Result<Self, NemesisError> {
-        let slot = |entry: &Entry| Slot { before: before(&entry.target, levers.as_ref()), ..Slot::default() };
+    fn with(control: Arc<dyn ClusterControl>, ledger: Ledger) -> Result<Self, NemesisError> {
+        let slot =
+            |entry: &LedgerEntry| Slot { before: before(&entry.target, control.as_ref()), ..Slot::default() };
         let slots = ledger.active().iter().map(|entry| (entry.id, slot(entry))).collect();
         Ok(Self {
-            levers,
-            book: Mutex::new(Book {
+            control,
+            faults: Mutex::new(ActiveFaults {
                 ledger,
                 slots,
                 late: Vec::new(),
@@ -139,35 +139,35 @@ impl Nemesis {
     }
 
     /// The faults that are active, oldest first.
-    pub fn active(&self) -> Vec<Entry> {
-        self.book().ledger.active().to_vec()
+    pub fn active(&self) -> Vec<LedgerEntry> {
+        self.faults().ledger.active().to_vec()
     }
 
-    /// What the active faults hold, for a [`crate::picture::Picture`].
+    /// What the active faults hold, for a [`crate::snapshot::Picture`].
     pub fn claims(&self) -> Claims {
-        self.book().all_claims()
+        self.faults().all_claims()
     }
 
-    /// The nodes that the fault was done to that ended last, for a [`crate::picture::Picture`].
+    /// The nodes that the fault was done to that ended last, for a [`crate::snapshot::Picture`].
     pub fn healed(&self) -> Vec<NodeId> {
-        self.book().healed.clone()
+        self.faults().healed.clone()
     }
 
     /// Writes a fault to the ledger. From now on it counts as active, and [`Nemesis::inject`] may follow.
     pub fn begin(&self, id: FaultId, fault: &str, target: Target) -> Result<(), NemesisError> {
-        let before = before(&target, self.levers.as_ref());
-        let mut book = self.book();
-        if book.slots.contains_key(&id) {
+        let before = before(&target, self.control.as_ref());
+        let mut faults = self.faults();
+        if faults.slots.contains_key(&id) {
             return Err(NemesisError::Conflict(format!("{id} is active already")));
         }
-        let held = book.all_claims();
+        let held = faults.all_claims();
         if let Some((node, holder)) =
             target.processes().iter().find_map(|node| Some((node, held.holder(*node)?)))
         {
             return Err(NemesisError::Conflict(format!("{node} is under {holder}")));
         }
-        book.ledger.begin(Entry { id, fault: fault.to_owned(), target })?;
-        book.slots.insert(id, Slot { before, ..Slot::default() });
+        faults.ledger.begin(LedgerEntry { id, fault: fault.to_owned(), target })?;
+        faults.slots.insert(id, Slot { before, ..Slot::default() });
         Ok(())
     }
 
@@ -176,22 +176,22 @@ impl Nemesis {
     pub async fn inject(&self, id: FaultId, fault: &dyn Fault) -> Result<Injection, NemesisError> {
         let (target, busy) = self.find(id)?;
         let _busy = busy.lock().await;
-        if self.book().slots.get(&id).is_none_or(|slot| slot.stage == Stage::Ending) {
+        if self.faults().slots.get(&id).is_none_or(|slot| slot.stage == Stage::Ending) {
             return Ok(Injection::Skipped("it was undone before it began".to_owned()));
         }
         let injection = match &target {
             Target::Links(cut) => cut.apply(&SharedLinks { nemesis: self, id }),
-            _ => fault.inject(&target, self.levers.as_ref()).await,
+            _ => fault.inject(&target, self.control.as_ref()).await,
         };
         match injection {
             Injection::Installed(_) => {
-                if let Some(slot) = self.book().slots.get_mut(&id) {
+                if let Some(slot) = self.faults().slots.get_mut(&id) {
                     slot.certainty = Certainty::Installed;
                 }
             }
             Injection::Indeterminate(_) => {}
             Injection::Skipped(_) => {
-                self.book().end(id);
+                self.faults().end(id);
                 self.bring_back_missing().await;
             }
         }
@@ -200,35 +200,35 @@ impl Nemesis {
 
     /// Undoes one fault. Waits for its injection where that is still under way. After [`NemesisError::Stuck`] and
     /// [`NemesisError::Outstanding`] it may be tried again.
-    pub async fn undo(&self, id: FaultId) -> Result<Ended, NemesisError> {
+    pub async fn undo(&self, id: FaultId) -> Result<EndedFault, NemesisError> {
         let (target, busy) = self.find(id)?;
         let _busy = busy.lock().await;
-        let (before, certainty) = self.book().ending(id).ok_or(NemesisError::NotActive(id))?;
-        let effect = effect(&target, &before, self.levers.as_ref());
+        let (before, certainty) = self.faults().ending(id).ok_or(NemesisError::NotActive(id))?;
+        let effect = effect(&target, &before, self.control.as_ref());
         let undone = match &target {
             Target::Links(cut) => cut.release(&SharedLinks { nemesis: self, id }),
-            _ => undo(&target, self.levers.as_ref()).await,
+            _ => undo(&target, self.control.as_ref()).await,
         };
         match undone {
             Err(NotUndone::Lever(why)) => Err(NemesisError::Stuck(id, why)),
             Err(NotUndone::Cluster(why)) => Err(NemesisError::Outstanding(id, why)),
             Ok(undone) => {
-                self.book().undone(id, target, certainty);
+                self.faults().undone(id, target, certainty);
                 self.bring_back_missing().await;
                 let effect = undone.effect.clone().unwrap_or(effect);
-                Ok(Ended { effect, undone })
+                Ok(EndedFault { effect, undone })
             }
         }
     }
 
     /// Leaves a node down that is down: no healing starts it again.
     pub fn abandon(&self, node: NodeId) {
-        let mut book = self.book();
+        let mut faults = self.faults();
         let down = |target: &Target| *target == Target::Down(vec![node]);
         let entries: Vec<FaultId> =
-            book.ledger.active().iter().filter(|entry| down(&entry.target)).map(|entry| entry.id).collect();
-        entries.into_iter().for_each(|id| book.end(id));
-        book.late.retain(|target| !down(target));
+            faults.ledger.active().iter().filter(|entry| down(&entry.target)).map(|entry| entry.id).collect();
+        entries.into_iter().for_each(|id| faults.end(id));
+        faults.late.retain(|target| !down(target));
     }
 
     /// Undoes everything, newest first, tries again what fails, and compares the cluster with an unharmed one.
@@ -260,13 +260,13 @@ impl Nemesis {
                 }
             }
         }
-        healed.differences = verify_baseline(self.levers.as_ref());
+        healed.differences = verify_baseline(self.control.as_ref());
         healed
     }
 
     /// Starts the nodes that another fault held when they ended late, if none does any more.
     async fn bring_back_missing(&self) {
-        let missing = std::mem::take(&mut self.book().missing);
+        let missing = std::mem::take(&mut self.faults().missing);
         for node in missing {
             if let Err(error) = self.bring_back(node).await {
                 tracing::warn!("{node} ended late of a fault that was over: {error}");
@@ -276,55 +276,55 @@ impl Nemesis {
 
     /// Starts a node that has ended of a fault which is over by now; true if it did. One that another fault holds comes back when
     /// that ends, and what ran on a spare host does not.
-    pub async fn bring_back(&self, node: NodeId) -> Result<bool, LeverError> {
+    pub async fn bring_back(&self, node: NodeId) -> Result<bool, ControlError> {
         // An undoing that is under way may have seen it alive.
-        let undoing = self.book().undoing(node);
+        let undoing = self.faults().undoing(node);
         if let Some(busy) = undoing {
             drop(busy.lock().await);
         }
-        if !self.levers.nodes().contains(&node) || self.levers.process(node) != ProcessState::Down {
+        if !self.control.nodes().contains(&node) || self.control.process(node) != ProcessState::Down {
             return Ok(false);
         }
         if self.claims().holder(node).is_some() {
-            self.book().missing.insert(node);
+            self.faults().missing.insert(node);
             return Ok(false);
         }
-        match self.levers.start(node).await {
+        match self.control.start(node).await {
             Ok(()) => Ok(true),
             // Somebody else has started it meanwhile.
-            Err(LeverError::WrongState(_)) => Ok(false),
+            Err(ControlError::WrongState(_)) => Ok(false),
             Err(error) => Err(error),
         }
     }
 
     /// Undoes once more what may have come true late: a node that ignored SIGTERM for long may have ended since.
     async fn undo_late_effects(&self) {
-        let late = std::mem::take(&mut self.book().late);
+        let late = std::mem::take(&mut self.faults().late);
         let free = |target: &Target| {
             let claims = self.claims();
             target.processes().iter().all(|node| claims.holder(*node).is_none())
         };
         for target in late.iter().filter(|target| !target.processes().is_empty() && free(target)) {
-            if let Err(why) = undo(target, self.levers.as_ref()).await {
+            if let Err(why) = undo(target, self.control.as_ref()).await {
                 tracing::warn!("{} could not be undone: {why}", target.describe());
             }
         }
     }
 
     fn find(&self, id: FaultId) -> Result<(Target, Arc<tokio::sync::Mutex<()>>), NemesisError> {
-        let book = self.book();
-        let entry = book.ledger.active().iter().find(|entry| entry.id == id);
-        let found = entry.and_then(|entry| Some((entry.target.clone(), book.slots.get(&id)?.busy.clone())));
+        let faults = self.faults();
+        let entry = faults.ledger.active().iter().find(|entry| entry.id == id);
+        let found = entry.and_then(|entry| Some((entry.target.clone(), faults.slots.get(&id)?.busy.clone())));
         found.ok_or(NemesisError::NotActive(id))
     }
 
-    fn book(&self) -> MutexGuard<'_, Book> {
+    fn faults(&self) -> MutexGuard<'_, ActiveFaults> {
         // No code panics under this lock half-way through a change, so the content is sound in any case.
-        self.book.lock().unwrap_or_else(PoisonError::into_inner)
+        self.faults.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Book {
+impl ActiveFaults {
     /// What all active faults hold, also those that are being undone.
     fn all_claims(&self) -> Claims {
         Claims(self.ledger.active().iter().map(|entry| (entry.id, entry.target.clone())).collect())
@@ -381,17 +381,21 @@ struct SharedLinks<'a> {
 }
 
 impl Links for SharedLinks<'_> {
-    fn set(&self, rules: &[(Link, LinkRule)]) -> Result<Instant, LeverError> {
+    fn set(&self, rules: &[(Link, LinkRule)]) -> Result<Instant, ControlError> {
         // The lock is held while the switch is told, or two overlapping faults could each set what was right before
         // the other moved.
-        let book = self.nemesis.book();
-        let others = book.claims_beside(self.id);
+        let faults = self.nemesis.faults();
+        let others = faults.claims_beside(self.id);
         let rules: Vec<(Link, LinkRule)> =
             rules.iter().map(|(link, rule)| (*link, stronger(*rule, others.rule(*link)))).collect();
-        self.nemesis.levers.set_links(&rules)
+        self.nemesis.control.set_links(&rules)
     }
 
     fn rule(&self, link: Link) -> LinkRule {
-        self.nemesis.levers.link(link).0
+        self.nemesis.control.link(link).0
     }
 }
+
+#[deprecated(note = "renamed to `EndedFault`")]
+#[doc(hidden)]
+pub type Ended = EndedFault;

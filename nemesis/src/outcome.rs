@@ -16,7 +16,7 @@ pub enum Injection {
 }
 
 impl Injection {
-    /// An installed fault whose lever tells no instant.
+    /// An installed fault whose exact instant is not known.
     pub(crate) fn installed(proof: impl Into<String>) -> Self {
         Injection::Installed(Installed { proof: proof.into(), effective: None })
     }
@@ -27,7 +27,7 @@ impl Injection {
 pub struct Installed {
     /// What shows that it is in place.
     pub proof: String,
-    /// The instant from which on it had its effect, where the lever tells. Where it does not, the fault was in place at
+    /// The instant from which on it had its effect, where the cluster tells. Where it does not, the fault was in place at
     /// the latest when the injection returned.
     pub effective: Option<Instant>,
 }
@@ -37,7 +37,7 @@ pub struct Installed {
 pub struct Undone {
     /// What was done, in words.
     pub done: String,
-    /// The instant from which on the fault had no effect, where the lever tells.
+    /// The instant from which on the fault had no effect, where the cluster tells.
     pub effective: Option<Instant>,
     /// Whether the fault did anything, where only undoing it tells.
     pub effect: Option<Effect>,
@@ -53,10 +53,10 @@ impl Undone {
 /// Why a fault is not undone. What could be done of it was.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotUndone {
-    /// A lever failed.
+    /// The harness failed.
     #[error("{0}")]
     Lever(String),
-    /// The levers moved, and the cluster did not do its part. That is a state of the cluster, not a failure of the harness.
+    /// The harness did its part, and the nodes did not. That is a state of the cluster, not a failure of the harness.
     #[error("{0}")]
     Cluster(String),
 }

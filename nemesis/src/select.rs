@@ -8,16 +8,16 @@ use cluster::system::NodeId;
 use rand::Rng;
 use rand::seq::{IndexedRandom, SliceRandom};
 
-use crate::fault::{Choice, Needs};
+use crate::fault::{Requirements, TargetChoice};
 use crate::outage::out_now;
-use crate::picture::Picture;
 use crate::settings;
+use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 
 /// Which nodes a fault is aimed at.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Selector {
-    /// The leader, see [`Picture::leader`].
+    /// The leader, see [`ClusterSnapshot::leader`].
     Leader,
     /// One node that follows.
     Follower,
@@ -31,7 +31,6 @@ pub enum Selector {
     All,
     /// The node that another fault has let go last.
     Healed,
-    /// This one.
     Named(NodeId),
 }
 
@@ -73,40 +72,40 @@ impl Selector {
     }
 
     /// What a system must tell so that this can be selected.
-    pub fn needs(params: &Params) -> Needs {
+    pub fn needs(params: &Params) -> Requirements {
         let target = settings::text(params, "target").unwrap_or_default();
-        Needs { roles: matches!(target, "leader" | "follower"), ..Needs::default() }
+        Requirements { roles: matches!(target, "leader" | "follower"), ..Requirements::default() }
     }
 
     /// The nodes, in the order of their ids; never empty. `Err` says why there are none.
-    pub fn select(self, picture: &Picture, rng: &mut dyn Rng) -> Result<Vec<NodeId>, String> {
-        let eligible = picture.eligible();
+    pub fn select(self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> Result<Vec<NodeId>, String> {
+        let eligible = snapshot.eligible();
         match self {
             Selector::Leader => {
-                let leader = picture.leader().ok_or("no leader is known")?;
-                free(picture, leader)
+                let leader = snapshot.leader().ok_or("no leader is known")?;
+                free(snapshot, leader)
             }
             Selector::Follower => {
                 let followers: Vec<NodeId> =
-                    picture.followers().into_iter().filter(|id| eligible.contains(id)).collect();
+                    snapshot.followers().into_iter().filter(|id| eligible.contains(id)).collect();
                 one_of(&followers, rng)
-                    .ok_or_else(|| format!("no free follower is known ({})", picture.obstacles()))
+                    .ok_or_else(|| format!("no free follower is known ({})", snapshot.obstacles()))
             }
             Selector::Any => {
-                one_of(&eligible, rng).ok_or_else(|| format!("no node is free: {}", picture.obstacles()))
+                one_of(&eligible, rng).ok_or_else(|| format!("no node is free: {}", snapshot.obstacles()))
             }
-            Selector::Named(id) => free(picture, id),
+            Selector::Named(id) => free(snapshot, id),
             Selector::Healed => {
                 let free: Vec<NodeId> =
-                    picture.healed.iter().copied().filter(|id| eligible.contains(id)).collect();
-                one_of(&free, rng).ok_or_else(|| match picture.healed.is_empty() {
+                    snapshot.healed.iter().copied().filter(|id| eligible.contains(id)).collect();
+                one_of(&free, rng).ok_or_else(|| match snapshot.healed.is_empty() {
                     true => "no fault has let a node go yet".to_owned(),
-                    false => format!("what was let go last is not free: {}", picture.obstacles()),
+                    false => format!("what was let go last is not free: {}", snapshot.obstacles()),
                 })
             }
-            Selector::Majority => some(majority(picture.settled()), eligible, picture, rng),
-            Selector::Minority => some(minority(picture.settled()), eligible, picture, rng),
-            Selector::All => some(picture.settled(), eligible, picture, rng),
+            Selector::Majority => some(majority(snapshot.settled()), eligible, snapshot, rng),
+            Selector::Minority => some(minority(snapshot.settled()), eligible, snapshot, rng),
+            Selector::All => some(snapshot.settled(), eligible, snapshot, rng),
         }
     }
 }
@@ -122,17 +121,17 @@ impl Limit {
     }
 
     /// Why so many nodes, chosen by this selector, must not be taken out now, if they must not.
-    pub fn objection(self, selector: Selector, more: usize, picture: &Picture) -> Option<String> {
+    pub fn objection(self, selector: Selector, more: usize, snapshot: &ClusterSnapshot) -> Option<String> {
         if self == Limit::None || more == 0 || matches!(selector, Selector::Majority | Selector::All) {
             return None;
         }
-        let count = more + out_now(picture);
-        let members = picture.members().count();
+        let count = more + out_now(snapshot);
+        let members = snapshot.members().count();
         let allowed = minority(members).max(1);
         (count > allowed).then(|| {
             format!(
                 "{count} of {members} nodes would be down or paused at one time, and the limit is {allowed} ({})",
-                picture.obstacles()
+                snapshot.obstacles()
             )
         })
     }
@@ -142,11 +141,11 @@ impl Limit {
 pub(crate) fn take_out(
     selector: Selector,
     limit: Limit,
-    picture: &Picture,
+    snapshot: &ClusterSnapshot,
     rng: &mut dyn Rng,
 ) -> Result<Vec<NodeId>, String> {
-    let chosen = selector.select(picture, rng)?;
-    match limit.objection(selector, chosen.len(), picture) {
+    let chosen = selector.select(snapshot, rng)?;
+    match limit.objection(selector, chosen.len(), snapshot) {
         Some(objection) => Err(objection),
         None => Ok(chosen),
     }
@@ -155,17 +154,17 @@ pub(crate) fn take_out(
 /// Selects nodes for a fault that may leave some of them at work, within the limit.
 pub(crate) fn choose_within(
     (selector, limit): (Selector, Limit),
-    picture: &Picture,
+    snapshot: &ClusterSnapshot,
     rng: &mut dyn Rng,
     target: impl FnOnce(Vec<NodeId>) -> Target,
-) -> Choice {
-    let target = match selector.select(picture, rng) {
+) -> TargetChoice {
+    let target = match selector.select(snapshot, rng) {
         Ok(nodes) => target(nodes),
-        Err(why) => return Choice::Skipped(why),
+        Err(why) => return TargetChoice::Skipped(why),
     };
-    match limit.objection(selector, target.takes_out(), picture) {
-        Some(objection) => Choice::Skipped(objection),
-        None => Choice::Target(target),
+    match limit.objection(selector, target.takes_out(), snapshot) {
+        Some(objection) => TargetChoice::Skipped(objection),
+        None => TargetChoice::Target(target),
     }
 }
 
@@ -179,8 +178,8 @@ pub(crate) fn node_named(name: &str, nodes: usize) -> Result<NodeId, String> {
     })
 }
 
-fn free(picture: &Picture, id: NodeId) -> Result<Vec<NodeId>, String> {
-    match picture.obstacle(id) {
+fn free(snapshot: &ClusterSnapshot, id: NodeId) -> Result<Vec<NodeId>, String> {
+    match snapshot.obstacle(id) {
         Some(obstacle) => Err(obstacle),
         None => Ok(vec![id]),
     }
@@ -193,14 +192,14 @@ fn one_of(nodes: &[NodeId], rng: &mut dyn Rng) -> Option<Vec<NodeId>> {
 fn some(
     count: usize,
     mut eligible: Vec<NodeId>,
-    picture: &Picture,
+    snapshot: &ClusterSnapshot,
     rng: &mut dyn Rng,
 ) -> Result<Vec<NodeId>, String> {
     if eligible.len() < count || count == 0 {
-        let (free, all) = (eligible.len(), picture.settled());
+        let (free, all) = (eligible.len(), snapshot.settled());
         return Err(format!(
             "{count} nodes are wanted and {free} of {all} are free: {}",
-            picture.obstacles()
+            snapshot.obstacles()
         ));
     }
     eligible.shuffle(rng);

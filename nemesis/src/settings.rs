@@ -1,16 +1,16 @@
 //! The settings that several faults share, and reading them.
 //!
-//! The suite reader has checked every value against its [`Kind`] and filled in every default, so a message of this file is
+//! The suite reader has checked every value against its [`SettingType`] and filled in every default, so a message of this file is
 //! seen only by a caller that built its [`Params`] by hand. It still never panics.
 
 use std::time::Duration;
 
-use checker::params::{Kind, Param, Params, Setting};
+use checker::params::{Param, Params, Setting, SettingType};
 
 /// How long the fault lasts.
 pub const FOR: Setting = Setting {
     name: "for",
-    kind: Kind::DurationRange,
+    kind: SettingType::DurationRange,
     default: Some("2s..5s"),
     doc: "How long the fault lasts; a range is drawn from.",
 };
@@ -18,7 +18,7 @@ pub const FOR: Setting = Setting {
 /// Which node or nodes.
 pub const TARGET: Setting = Setting {
     name: "target",
-    kind: Kind::Target,
+    kind: SettingType::Target,
     default: Some("any"),
     doc: "Which node or nodes it is done to.",
 };
@@ -26,7 +26,7 @@ pub const TARGET: Setting = Setting {
 /// How many nodes may be down or paused at one time.
 pub const LIMIT: Setting = Setting {
     name: "limit",
-    kind: Kind::Word(&["minority", "none"]),
+    kind: SettingType::Word(&["minority", "none"]),
     default: Some("minority"),
     doc: "`minority`: skipped where more than a minority of the nodes (but at least one) would be down or paused at one \
           time, unless `target` is `majority` or `all`; those that are only slow do not count. `none`: no such limit.",
@@ -35,7 +35,7 @@ pub const LIMIT: Setting = Setting {
 /// How many bits of a file are flipped.
 pub const BITS: Setting = Setting {
     name: "bits",
-    kind: Kind::Count { min: 1, max: 1_000_000 },
+    kind: SettingType::Count { min: 1, max: 1_000_000 },
     default: Some("1"),
     doc: "With `flip-bits`, how many.",
 };
@@ -52,7 +52,6 @@ pub fn for_range(params: &Params) -> Result<(u64, u64), String> {
     }
 }
 
-/// A duration.
 pub fn duration(params: &Params, name: &str) -> Result<Duration, String> {
     match get(params, name)? {
         Param::Duration(ns) => Ok(Duration::from_nanos(*ns)),

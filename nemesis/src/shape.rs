@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use cluster::levers::{Endpoint, Link, LinkRule};
+use cluster::control::{Endpoint, Link, LinkRule};
 use cluster::system::NodeId;
 use rand::Rng;
 use rand::seq::SliceRandom;
@@ -17,7 +17,7 @@ use cluster::ids::list;
 
 /// Links to cut, and what that amounts to in words.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Plan {
+pub struct PartitionPlan {
     /// "majority: n1 n2 n4 | n3 n5".
     pub what: String,
     /// The directed links that are cut.
@@ -34,23 +34,26 @@ pub enum Direction {
 }
 
 /// A random split into a majority and as many nodes as it can spare, with all links between the two sides cut.
-pub fn split(nodes: &[NodeId], rng: &mut dyn Rng) -> Plan {
+pub fn split(nodes: &[NodeId], rng: &mut dyn Rng) -> PartitionPlan {
     let mut nodes = nodes.to_vec();
     nodes.shuffle(rng);
     let mut minor = nodes.split_off(nodes.len() - minority(nodes.len()));
     nodes.sort();
     minor.sort();
-    Plan { what: format!("majority: {} | {}", list(&nodes), list(&minor)), cut: between(&nodes, &minor) }
+    PartitionPlan {
+        what: format!("majority: {} | {}", list(&nodes), list(&minor)),
+        cut: between(&nodes, &minor),
+    }
 }
 
 /// Each of these nodes loses both directions to every other node, also to one another.
-pub fn isolate(isolated: &[NodeId], nodes: &[NodeId]) -> Plan {
+pub fn isolate(isolated: &[NodeId], nodes: &[NodeId]) -> PartitionPlan {
     let cut = isolated.iter().flat_map(|node| between(&[*node], nodes)).collect();
-    Plan { what: format!("isolate: {} alone", list(isolated)), cut }
+    PartitionPlan { what: format!("isolate: {} alone", list(isolated)), cut }
 }
 
 /// Each of these nodes loses one direction to every other node.
-pub fn one_way(chosen: &[NodeId], direction: Direction, nodes: &[NodeId]) -> Plan {
+pub fn one_way(chosen: &[NodeId], direction: Direction, nodes: &[NodeId]) -> PartitionPlan {
     let cut = links(chosen, nodes).into_iter().map(|link| match direction {
         Direction::Outgoing => link,
         Direction::Incoming => reverse(link),
@@ -59,20 +62,20 @@ pub fn one_way(chosen: &[NodeId], direction: Direction, nodes: &[NodeId]) -> Pla
         Direction::Outgoing => format!("one-way: nobody hears {}", list(chosen)),
         Direction::Incoming => format!("one-way: {} hears nobody", list(chosen)),
     };
-    Plan { what, cut: cut.collect() }
+    PartitionPlan { what, cut: cut.collect() }
 }
 
 /// Two halves that are cut from one another, and one node that sees both.
-pub fn bridge(nodes: &[NodeId], rng: &mut dyn Rng) -> Plan {
+pub fn bridge(nodes: &[NodeId], rng: &mut dyn Rng) -> PartitionPlan {
     let mut nodes = nodes.to_vec();
     nodes.shuffle(rng);
     let Some(middle) = nodes.pop() else {
-        return Plan { what: "bridge: no nodes".to_owned(), cut: BTreeSet::new() };
+        return PartitionPlan { what: "bridge: no nodes".to_owned(), cut: BTreeSet::new() };
     };
     let mut half = nodes.split_off(nodes.len() / 2);
     nodes.sort();
     half.sort();
-    Plan {
+    PartitionPlan {
         what: format!("bridge: {} | {middle} | {}", list(&nodes), list(&half)),
         cut: between(&nodes, &half),
     }
@@ -83,7 +86,7 @@ pub fn bridge(nodes: &[NodeId], rng: &mut dyn Rng) -> Plan {
 ///
 /// Needs four nodes: of three, a node and its two neighbours are everybody. Unlike Jepsen's, the windows are always
 /// symmetric, so that no link is cut in one direction only.
-pub fn ring(nodes: &[NodeId], rng: &mut dyn Rng) -> Plan {
+pub fn ring(nodes: &[NodeId], rng: &mut dyn Rng) -> PartitionPlan {
     let mut circle = nodes.to_vec();
     circle.shuffle(rng);
     let reach = majority(circle.len()).saturating_sub(1).div_ceil(2);
@@ -91,23 +94,26 @@ pub fn ring(nodes: &[NodeId], rng: &mut dyn Rng) -> Plan {
     let positions = 0..circle.len();
     let pairs = positions.clone().flat_map(|a| positions.clone().map(move |b| (a, b)));
     let cut = pairs.filter(|(a, b)| apart(*a, *b) > reach).map(|(a, b)| node_link(circle[a], circle[b]));
-    Plan { what: format!("ring: {}, each sees {reach} on either side", list(&circle)), cut: cut.collect() }
+    PartitionPlan {
+        what: format!("ring: {}, each sees {reach} on either side", list(&circle)),
+        cut: cut.collect(),
+    }
 }
 
 /// Two nodes see one another exactly where they share a group.
-pub fn groups(groups: &[Vec<NodeId>], nodes: &[NodeId]) -> Plan {
+pub fn groups(groups: &[Vec<NodeId>], nodes: &[NodeId]) -> PartitionPlan {
     let share = |a: NodeId, b: NodeId| groups.iter().any(|group| group.contains(&a) && group.contains(&b));
     let cut = links(nodes, nodes).into_iter().filter(|link| match (link.from, link.to) {
         (Endpoint::Node(from), Endpoint::Node(to)) => !share(from, to),
         _ => false,
     });
     let names: Vec<String> = groups.iter().map(|group| list(group)).collect();
-    Plan { what: format!("groups: {}", names.join(" | ")), cut: cut.collect() }
+    PartitionPlan { what: format!("groups: {}", names.join(" | ")), cut: cut.collect() }
 }
 
 /// These nodes and the clients lose one another.
-pub fn clients(chosen: &[NodeId]) -> Plan {
-    Plan { what: format!("clients: cut from {}", list(chosen)), cut: client_links(chosen) }
+pub fn clients(chosen: &[NodeId]) -> PartitionPlan {
+    PartitionPlan { what: format!("clients: cut from {}", list(chosen)), cut: client_links(chosen) }
 }
 
 /// The nodes that see fewer than a majority, themselves counted, under these cuts.
@@ -123,7 +129,7 @@ pub fn client_links(nodes: &[NodeId]) -> BTreeSet<Link> {
     inward.flat_map(|link| [link, reverse(link)]).collect()
 }
 
-impl Plan {
+impl PartitionPlan {
     /// The rules that carry this out.
     pub fn into_cut(self) -> Cut {
         Cut { what: self.what, rules: self.cut.into_iter().map(|link| (link, LinkRule::Drop)).collect() }
@@ -149,3 +155,7 @@ fn links(from: &[NodeId], to: &[NodeId]) -> BTreeSet<Link> {
 fn between(one: &[NodeId], other: &[NodeId]) -> BTreeSet<Link> {
     links(one, other).into_iter().flat_map(|link| [link, reverse(link)]).collect()
 }
+
+#[deprecated(note = "renamed to `PartitionPlan`")]
+#[doc(hidden)]
+pub type Plan = PartitionPlan;

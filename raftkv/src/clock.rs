@@ -14,7 +14,7 @@ pub(crate) struct LeaseTime(libc::clockid_t);
 impl LeaseTime {
     /// The clock that the rules name.
     pub(crate) fn of(rules: &Rules) -> Self {
-        // The honest law: a lease bounds real time, so its clock must run on while a suspended machine does not, and must never be
+        // Correct rule: a lease bounds real time, so its clock must run on while a suspended machine does not, and must never be
         // set back. That is why etcd's and TiKV's leases go by a monotonic clock, and why even that is not enough on machines that
         // are suspended.
         Self(match rules.read.lease_clock {

@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 
 use crate::raft::io::NodeId;
-use crate::raft::recovery::Standing;
+use crate::raft::recovery::RecoveryStatus;
 use crate::raft::rules::{OnEmptyDir, Rules};
 use crate::versions::{self, Newer, RELEASE};
 
@@ -73,7 +73,6 @@ pub enum DataDirError {
     Newer {
         /// The directory.
         path: PathBuf,
-        /// What is newer.
         newer: Newer,
     },
     /// It has contents but does not say whose it is.
@@ -84,7 +83,6 @@ pub enum DataDirError {
     Damaged {
         /// The directory.
         path: PathBuf,
-        /// What is wrong.
         what: String,
     },
 }
@@ -102,9 +100,7 @@ impl DataDirError {
 pub struct Identity {
     /// The version of the layout.
     pub format: u32,
-    /// The node.
     pub node: NodeId,
-    /// The cluster.
     pub cluster: String,
 }
 
@@ -123,7 +119,7 @@ impl std::fmt::Display for Identity {
 
 /// Whether two names are the same cluster's, or nobody cares.
 pub fn same_cluster(rules: &Rules, one: &str, other: &str) -> bool {
-    // The honest law: messages are between the members of one cluster. Terms and indices of another one mean nothing here,
+    // Correct rule: messages are between the members of one cluster. Terms and indices of another one mean nothing here,
     // and a quorum counted across both is none.
     one == other || !rules.storage.cluster_id_check
 }
@@ -133,7 +129,6 @@ pub fn same_cluster(rules: &Rules, one: &str, other: &str) -> bool {
 pub enum FirstStart {
     /// `--bootstrap` was given.
     Announced,
-    /// It was not.
     NotAnnounced,
 }
 
@@ -146,7 +141,7 @@ struct Deed {
     #[serde(default = "drawn")]
     directory: String,
     #[serde(default)]
-    standing: Standing,
+    standing: RecoveryStatus,
     /// The latest release that has worked here.
     #[serde(default)]
     release: String,
@@ -180,7 +175,7 @@ pub struct DataDir {
 }
 
 impl DataDir {
-    /// Takes the directory for `identity` under the honest rules, creating it if it does not exist.
+    /// Takes the directory for `identity` under the correct rules, creating it if it does not exist.
     pub fn open(path: &Path, identity: &Identity) -> Result<Self, DataDirError> {
         Self::open_under(&Rules::default(), path, identity, FirstStart::Announced)
     }
@@ -265,16 +260,16 @@ impl DataDir {
         path: &Path,
         node: NodeId,
         first_start: FirstStart,
-    ) -> Result<Standing, DataDirError> {
+    ) -> Result<RecoveryStatus, DataDirError> {
         if first_start == FirstStart::Announced {
-            return Ok(Standing::Voter);
+            return Ok(RecoveryStatus::Voter);
         }
-        // The honest law: what a member promised binds it for ever; "a server that loses any of its persistent state cannot
+        // Correct rule: what a member promised binds it for ever; "a server that loses any of its persistent state cannot
         // safely rejoin the cluster with its prior identity" (thesis, section 11.7.3).
         match rules.storage.on_empty_dir {
-            OnEmptyDir::JoinAsVoter => Ok(Standing::Voter),
+            OnEmptyDir::JoinAsVoter => Ok(RecoveryStatus::Voter),
             OnEmptyDir::Refuse => Err(DataDirError::Empty { path: path.into(), node }),
-            OnEmptyDir::RejoinAsLearner => Ok(Standing::Learner),
+            OnEmptyDir::RejoinAsLearner => Ok(RecoveryStatus::Learner),
         }
     }
 
@@ -284,12 +279,12 @@ impl DataDir {
     }
 
     /// Whether its node may vote.
-    pub fn standing(&self) -> Standing {
+    pub fn standing(&self) -> RecoveryStatus {
         self.deed.as_ref().map(|deed| deed.standing).unwrap_or_default()
     }
 
     /// Where the other members are remembered.
-    pub fn acquaintances(&self) -> PathBuf {
+    pub fn known_peers(&self) -> PathBuf {
         self.path.join(PEERS)
     }
 
@@ -466,17 +461,20 @@ mod tests {
         assert!(refused.contains("--bootstrap") && refused.contains("n1 has run before"), "{refused}");
         let held = open("a", "refuse", FirstStart::Announced).unwrap();
         let drawn = held.directory().to_owned();
-        assert_eq!((drawn.len(), held.standing()), (32, Standing::Voter));
+        assert_eq!((drawn.len(), held.standing()), (32, RecoveryStatus::Voter));
         drop(held);
         let again = open("a", "refuse", FirstStart::NotAnnounced).unwrap();
         assert_eq!(again.directory(), drawn, "a directory keeps its number");
         assert_ne!(open("b", "refuse", FirstStart::Announced).unwrap().directory(), drawn);
-        assert_eq!(open("c", "join_as_voter", FirstStart::NotAnnounced).unwrap().standing(), Standing::Voter);
+        assert_eq!(
+            open("c", "join_as_voter", FirstStart::NotAnnounced).unwrap().standing(),
+            RecoveryStatus::Voter
+        );
         let learner = open("d", "rejoin_as_learner", FirstStart::NotAnnounced).unwrap();
-        assert_eq!(learner.standing(), Standing::Learner);
+        assert_eq!(learner.standing(), RecoveryStatus::Learner);
         drop(learner);
         let again = open("d", "join_as_voter", FirstStart::Announced).unwrap();
-        assert_eq!(again.standing(), Standing::Learner, "for as long as the directory lives");
+        assert_eq!(again.standing(), RecoveryStatus::Learner, "for as long as the directory lives");
     }
 
     #[test]

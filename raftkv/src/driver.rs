@@ -24,22 +24,22 @@ use tokio::time::{Sleep, sleep_until};
 use crate::clock::{LeaseTime, drawn_seed};
 use crate::failpoints::{self, At, Point, steps};
 use crate::http::AddressBook;
-use crate::inbox::{Answer, Arrivals, Ask, Call, Happening, NodeStatus};
+use crate::inbox::{Arrivals, ClientCall, ClientRequest, NodeEvent, NodeStatus, RequestResult};
 use crate::machine::Machine;
 use crate::peers::{Backlog, Outbox};
 use crate::raft::Raft;
-use crate::raft::control::{Order, OrderOutcome};
+use crate::raft::control::{AdminCommand, OrderOutcome};
 use crate::raft::io::{Effects, Input, Micros, NodeId, Now, PersistId, Refusal, RequestId};
 use crate::raft::log::{Entry, Log, Payload};
 use crate::raft::message::Message;
 use crate::raft::rules::SnapshotMode;
-use crate::raft::snapshot::{SnapshotId, SnapshotReport, SnapshotWork, Take};
-use crate::raft::trace::{Event, EventKind, Role};
+use crate::raft::snapshot::{SnapshotId, SnapshotReport, SnapshotRequest, SnapshotWork};
+use crate::raft::trace::{EventKind, RaftEvent, Role};
 use crate::sessions::LeaderMemory;
-use crate::snapshot::{self, Done};
-use crate::store::{Applied, Command, Frozen, Local, Proposal, Reply, Store, wall_clock_ms};
+use crate::snapshot::{self, SnapshotResult};
+use crate::store::{Applied, Command, CommandReply, Frozen, Local, Proposal, Store, wall_clock_ms};
 use crate::tracefile::TraceFile;
-use crate::writer::{Job, Report};
+use crate::writer::{WriteJob, WriteReport};
 
 /// Requests that may be open at once; more are refused as busy.
 const PENDING_MAX: usize = 16_384;
@@ -54,7 +54,7 @@ const SWEEP_INTERVAL: Duration = Duration::from_millis(100);
 /// A request that waits for its answer.
 #[derive(Debug)]
 struct Pending {
-    answer: oneshot::Sender<Answer>,
+    answer: oneshot::Sender<RequestResult>,
     kind: PendingKind,
     expires: Instant,
 }
@@ -89,13 +89,13 @@ pub(crate) struct Driver {
     /// The handover that has to end before the node stops.
     last_order: Option<RequestId>,
     flow: Flow,
-    /// Commands whose clients were answered in this step, while the point behind that is armed.
+    /// Commands whose clients were answered in this step, while the point after that is armed.
     replied: Vec<At>,
     /// Messages of this step that wait for that point.
     unsent: Vec<(NodeId, Message)>,
     /// A received snapshot that the core has been told of, and the state in it.
     received: Option<(SnapshotId, Box<Store>)>,
-    ways: Ways,
+    outputs: Outputs,
 }
 
 /// An order that is not done yet.
@@ -106,11 +106,11 @@ struct OpenOrder {
 }
 
 /// Where effects go.
-pub(crate) struct Ways {
+pub(crate) struct Outputs {
     /// To the writer.
-    pub(crate) jobs: Sender<Job>,
+    pub(crate) jobs: Sender<WriteJob>,
     /// To the thread of snapshots.
-    pub(crate) snapshots: Sender<snapshot::Job>,
+    pub(crate) snapshots: Sender<snapshot::SnapshotJob>,
     /// To the peers.
     pub(crate) outbox: Outbox,
     /// The port of the peers, the same on all members.
@@ -119,7 +119,6 @@ pub(crate) struct Ways {
     pub(crate) addresses: AddressBook,
     /// The count of messages from the peers.
     pub(crate) backlog: Backlog,
-    /// To the trace.
     pub(crate) trace: Option<Arc<TraceFile>>,
 }
 
@@ -172,7 +171,7 @@ impl Driver {
         machine: Machine,
         epoch: Instant,
         request_timeout: Duration,
-        ways: Ways,
+        outputs: Outputs,
     ) -> Self {
         Self {
             deadline: raft.deadline(),
@@ -196,7 +195,7 @@ impl Driver {
             replied: Vec::new(),
             unsent: Vec::new(),
             received: None,
-            ways,
+            outputs,
         }
     }
 
@@ -218,8 +217,8 @@ impl Driver {
             }
             self.local.clock_ms = wall_clock_ms();
             self.machine.observe(self.local);
-            for happening in taken.drain(..) {
-                if self.take(happening)? == Flow::Stop {
+            for event in taken.drain(..) {
+                if self.handle_event(event)? == Flow::Stop {
                     return Ok(());
                 }
             }
@@ -276,7 +275,7 @@ impl Driver {
 
     /// The point between the answer to a client and the next word to a peer.
     async fn pass_replies(&mut self) {
-        // The runtime runs whoever was woken before it comes back here: the tasks that write the answers.
+        // The runtime runs every task that was woken before it comes back here: the tasks that write the answers.
         for _ in 0..steps::TASKS_BETWEEN {
             tokio::task::yield_now().await;
         }
@@ -287,40 +286,40 @@ impl Driver {
         self.send(unsent);
     }
 
-    fn take(&mut self, happening: Happening) -> Result<Flow, String> {
-        match happening {
-            Happening::Peer(from, message) => {
-                self.ways.backlog.taken();
+    fn handle_event(&mut self, event: NodeEvent) -> Result<Flow, String> {
+        match event {
+            NodeEvent::Peer(from, message) => {
+                self.outputs.backlog.taken();
                 self.inputs.push_back(Input::Message { from, message });
             }
-            Happening::Call(call) => self.call(call)?,
-            Happening::Status(answer) => {
-                // Whoever asked may have gone away.
+            NodeEvent::Call(call) => self.call(call)?,
+            NodeEvent::Status(answer) => {
+                // The client may have gone away.
                 let _ = answer.send(self.status());
             }
-            Happening::Order(order, answer) => {
+            NodeEvent::Order(order, answer) => {
                 let request = self.draw_request();
                 let expires = self.expiry();
                 self.orders.insert(request, OpenOrder { answer, expires });
                 self.inputs.push_back(Input::Order { request, order });
             }
-            Happening::Writer(Report::Finished { persisted, send }) => {
+            NodeEvent::Writer(WriteReport::Finished { persisted, send }) => {
                 self.send(send);
                 if let Some(id) = persisted {
                     self.persisted = Some(id);
                     self.inputs.push_back(Input::Persisted(id));
                 }
             }
-            Happening::Writer(Report::Disk(space)) => self.inputs.push_back(Input::Disk(space)),
-            Happening::Writer(Report::Failed(error)) => return Err(error),
-            Happening::Snapshots(Done::Send(to, message)) => self.ways.outbox.send(to, message),
-            Happening::Snapshots(Done::Report(report, state)) => {
+            NodeEvent::Writer(WriteReport::Disk(space)) => self.inputs.push_back(Input::Disk(space)),
+            NodeEvent::Writer(WriteReport::Failed(error)) => return Err(error),
+            NodeEvent::Snapshots(SnapshotResult::Send(to, message)) => self.outputs.outbox.send(to, message),
+            NodeEvent::Snapshots(SnapshotResult::Report(report, state)) => {
                 if let (SnapshotReport::Received(meta), Some(state)) = (&report, state) {
                     self.received = Some((meta.id, state));
                 }
                 self.inputs.push_back(Input::Snapshot(report));
             }
-            Happening::Stop => return Ok(self.stop()),
+            NodeEvent::Stop => return Ok(self.stop()),
         }
         Ok(Flow::On)
     }
@@ -331,31 +330,31 @@ impl Driver {
             return Flow::Stop;
         }
         let request = self.draw_request();
-        self.inputs.push_back(Input::Order { request, order: Order::Transfer(None) });
+        self.inputs.push_back(Input::Order { request, order: AdminCommand::Transfer(None) });
         self.last_order = Some(request);
         Flow::On
     }
 
-    fn call(&mut self, call: Call) -> Result<(), String> {
+    fn call(&mut self, call: ClientCall) -> Result<(), String> {
         if self.pending.len() >= PENDING_MAX {
-            respond(call.answer, Answer::Refused(Refusal::Busy("too many requests are open")));
+            respond(call.answer, RequestResult::Refused(Refusal::Busy("too many requests are open")));
             return Ok(());
         }
         let request = self.draw_request();
         let kind = match call.ask {
-            Ask::Propose(command) => {
+            ClientRequest::Propose(command) => {
                 if let Some(reply) = self.remembered(&command) {
-                    respond(call.answer, Answer::Done { index: self.machine.applied(), reply });
+                    respond(call.answer, RequestResult::Done { index: self.machine.applied(), reply });
                     return Ok(());
                 }
                 self.inputs.push_back(Input::Propose { request, command });
                 PendingKind::Write
             }
-            Ask::ReadLog(command) => {
+            ClientRequest::ReadLog(command) => {
                 self.inputs.push_back(Input::Propose { request, command });
                 PendingKind::LogRead
             }
-            Ask::Read(key, ask) => {
+            ClientRequest::Read(key, ask) => {
                 self.inputs.push_back(Input::Read { request, ask });
                 PendingKind::Read(key)
             }
@@ -377,13 +376,13 @@ impl Driver {
         now + self.request_timeout
     }
 
-    /// Talks to whoever the latest configuration names with an address.
+    /// Talks to every node that the latest configuration names with an address.
     fn meet_members(&self) {
         for (&node, address) in self.raft.latest().addresses() {
             match address.parse() {
                 Ok(ip) => {
-                    self.ways.outbox.know(node, SocketAddr::new(ip, self.ways.peer_port));
-                    self.ways.addresses.know(node, ip);
+                    self.outputs.outbox.know(node, SocketAddr::new(ip, self.outputs.peer_port));
+                    self.outputs.addresses.know(node, ip);
                 }
                 Err(_) => tracing::warn!(
                     "the configuration says that {node} is at `{address}`, which is no IP address"
@@ -406,7 +405,7 @@ impl Driver {
             failpoints::hit(Point::InstallChunk);
         }
         let mut job =
-            Job { persist: effects.persist, trace: effects.trace_durable, send: effects.send_durable };
+            WriteJob { persist: effects.persist, trace: effects.trace_durable, send: effects.send_durable };
         if steps::sends_wait_for_the_disk() {
             job.send.splice(..0, effects.send);
         } else if failpoints::armed(Point::AfterReplyBeforeCommitBroadcast) && !effects.applied.is_empty() {
@@ -435,15 +434,18 @@ impl Driver {
                 tracing::info!("handing over before the end: {outcome:?}");
                 self.flow = Flow::Stop;
             } else if let Some(OpenOrder { answer, .. }) = self.orders.remove(&request) {
-                // Whoever ordered may have gone away.
+                // The client may have gone away.
                 let _ = answer.send(outcome);
             }
         }
         for (request, refusal) in effects.refused {
-            self.finish(request, Answer::Refused(refusal));
+            self.finish(request, RequestResult::Refused(refusal));
         }
         for request in effects.dropped {
-            self.finish(request, Answer::Unknown("this node was deposed before the outcome was known"));
+            self.finish(
+                request,
+                RequestResult::Unknown("this node was deposed before the outcome was known"),
+            );
         }
         self.deadline = effects.deadline;
         Ok(())
@@ -451,12 +453,12 @@ impl Driver {
 
     fn send(&self, messages: Vec<(NodeId, Message)>) {
         for (to, message) in messages {
-            self.ways.outbox.send(to, message);
+            self.outputs.outbox.send(to, message);
         }
     }
 
     /// Hands a job to the writer; what depends on no open write is said at once.
-    fn write(&mut self, job: Job) -> Result<(), String> {
+    fn write(&mut self, job: WriteJob) -> Result<(), String> {
         if let Some(persist) = &job.persist {
             self.issued = Some(persist.id);
         } else if job.trace.is_empty() && job.send.is_empty() {
@@ -467,12 +469,12 @@ impl Driver {
             return Ok(());
         }
         // A writer that has ended has reported why, and the report is on its way.
-        let _ = self.ways.jobs.send(job);
+        let _ = self.outputs.jobs.send(job);
         Ok(())
     }
 
     /// What this node, as the leader that it still is, has answered to the same command before.
-    fn remembered(&self, command: &[u8]) -> Option<Reply> {
+    fn remembered(&self, command: &[u8]) -> Option<CommandReply> {
         if self.memory.is_empty() {
             return None;
         }
@@ -488,7 +490,7 @@ impl Driver {
                 continue;
             };
             if Proposal::decode(command.as_bytes()).is_some_and(|proposal| proposal.command.is_blind()) {
-                self.finish(request, Answer::Done { index, reply: Reply::Done });
+                self.finish(request, RequestResult::Done { index, reply: CommandReply::Done });
             }
         }
     }
@@ -508,9 +510,9 @@ impl Driver {
                     if let Some(call) = remember {
                         self.memory.record(self.raft.term(), call, &reply);
                     }
-                    Answer::Done { index, reply }
+                    RequestResult::Done { index, reply }
                 }
-                None => Answer::Unknown("the entry was not among those applied"),
+                None => RequestResult::Unknown("the entry was not among those applied"),
             };
             respond(pending.answer, answer);
         }
@@ -523,7 +525,7 @@ impl Driver {
             Some((received, state)) if received == id => {
                 let before = self.machine.restore(id.last.index, *state)?;
                 // A thread that has ended has done so because the node ends.
-                let _ = self.ways.snapshots.send(snapshot::Job::Free(Box::new(before)));
+                let _ = self.outputs.snapshots.send(snapshot::SnapshotJob::Free(Box::new(before)));
                 Ok(())
             }
             _ => Err(format!("the state of the snapshot up to {} is not at hand; this is a bug", id.last)),
@@ -539,13 +541,13 @@ impl Driver {
                 self.inputs.push_back(Input::Snapshot(SnapshotReport::NotTaken(reason)));
             }
             SnapshotWork::Take(take) => self.take_snapshot(take),
-            work => drop(self.ways.snapshots.send(snapshot::Job::Work(work))),
+            work => drop(self.outputs.snapshots.send(snapshot::SnapshotJob::Work(work))),
         }
     }
 
-    fn take_snapshot(&self, take: Take) {
+    fn take_snapshot(&self, take: SnapshotRequest) {
         let rules = self.raft.rules();
-        // The law: "writing a snapshot can take a significant amount of time, and we do not want this to delay normal
+        // Correct rule: "writing a snapshot can take a significant amount of time, and we do not want this to delay normal
         // operations. The solution is to use copy-on-write" (section 7 of the paper).
         let (end, wait) = match rules.snapshot.snapshot_mode {
             SnapshotMode::BackgroundCopy => (None, None),
@@ -555,32 +557,32 @@ impl Driver {
             }
         };
         let state = Box::new(state_in(&take, self.machine.store()));
-        let _ = self.ways.snapshots.send(snapshot::Job::Take(Box::new(take), state, end));
+        let _ = self.outputs.snapshots.send(snapshot::SnapshotJob::Take(Box::new(take), state, end));
         if let Some(wait) = wait {
             // The sender is dropped when the snapshot is on disk, or cannot be.
             let _ = wait.recv();
         }
     }
 
-    fn read_now(&self, key: &str) -> Answer {
-        Answer::Done {
+    fn read_now(&self, key: &str) -> RequestResult {
+        RequestResult::Done {
             index: self.machine.applied(),
-            reply: Reply::Value(self.machine.store().get(key).cloned()),
+            reply: CommandReply::Value(self.machine.store().get(key).cloned()),
         }
     }
 
-    fn read_event(&self, mode: &'static str, index: u64) -> Event {
-        Event { term: self.raft.term(), kind: EventKind::Read(mode, index) }
+    fn read_event(&self, mode: &'static str, index: u64) -> RaftEvent {
+        RaftEvent { term: self.raft.term(), kind: EventKind::Read(mode, index) }
     }
 
-    fn finish(&mut self, request: RequestId, answer: Answer) {
+    fn finish(&mut self, request: RequestId, answer: RequestResult) {
         if let Some(pending) = self.pending.remove(&request) {
             respond(pending.answer, answer);
         }
     }
 
-    fn trace(&self, events: &[Event]) -> Result<(), String> {
-        match &self.ways.trace {
+    fn trace(&self, events: &[RaftEvent]) -> Result<(), String> {
+        match &self.outputs.trace {
             Some(trace) => trace.write(events).map_err(|error| format!("cannot write the trace: {error}")),
             None => Ok(()),
         }
@@ -593,7 +595,7 @@ impl Driver {
             return;
         }
         for (_, late) in self.pending.extract_if(|_, pending| pending.expires <= now) {
-            respond(late.answer, Answer::Unknown("no answer within the request timeout"));
+            respond(late.answer, RequestResult::Unknown("no answer within the request timeout"));
         }
         self.pending.retain(|_, pending| !pending.answer.is_closed());
         for (_, late) in self.orders.extract_if(|_, order| order.expires <= now) {
@@ -640,9 +642,9 @@ fn log_tail(log: &Log) -> Vec<(u64, u64, &'static str)> {
     entries.map(|entry| (entry.index, entry.term, kind(&entry.payload))).collect()
 }
 
-/// The state that a snapshot holds: that of the state machine, and under weakened rules what entries behind that would make of
+/// The state that a snapshot holds: that of the state machine, and under weakened rules what entries after that would make of
 /// it.
-fn state_in(take: &Take, store: &Store) -> Frozen {
+fn state_in(take: &SnapshotRequest, store: &Store) -> Frozen {
     if take.beyond.is_empty() {
         return store.frozen();
     }
@@ -656,6 +658,6 @@ fn state_in(take: &Take, store: &Store) -> Frozen {
 }
 
 /// Answers a request. That its client has gone away is no failure.
-fn respond(to: oneshot::Sender<Answer>, answer: Answer) {
+fn respond(to: oneshot::Sender<RequestResult>, answer: RequestResult) {
     let _ = to.send(answer);
 }

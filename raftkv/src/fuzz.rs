@@ -9,19 +9,19 @@ use std::collections::VecDeque;
 use std::path::{Path, PathBuf};
 
 use crate::http;
-use crate::peers::codec::{self, FRAME_MAX, Refusal};
-use crate::raft::control::{Change, Order, Part, Poke, Timer};
+use crate::peers::codec::{self, FRAME_MAX, RefusalFrame};
+use crate::raft::control::{AdminCommand, MemberKind, MembershipChange, Poke, Timer};
 use crate::raft::io::{DiskSpace, HardState, Input, Micros, NodeId, PersistId, ReadAsk, RequestId};
 use crate::raft::log::Position;
 use crate::raft::message::*;
 use crate::raft::quorum::Configuration;
-use crate::raft::recovery::Standing;
+use crate::raft::recovery::RecoveryStatus;
 use crate::raft::rules::Rules;
 use crate::raft::snapshot::{SnapshotId, SnapshotMeta, SnapshotReport, SnapshotWork};
 use crate::raft::{Config, Raft};
 use crate::sim::UNSAFE_RULES;
 use crate::sim::disk::Crash;
-use crate::sim::pool::{Act, Pool};
+use crate::sim::pool::{Pool, PoolAction};
 use crate::snapshot::{self, Verified};
 use crate::wal::{self, Sizes, Wal};
 
@@ -40,7 +40,7 @@ pub const TARGETS: &[Target] = &[
 
 /// The bytes of a segment file: a start on it reads them or says why not, and a second start finds what the first left.
 ///
-/// Bytes with an even first one are the file as it is. Otherwise they are the payloads of its frames, each behind its
+/// Bytes with an even first one are the file as it is. Otherwise they are the payloads of its frames, each after its
 /// length, so that the records are reached without guessing a checksum; and the first byte says
 /// which rules read it.
 pub fn wal_reader(bytes: &[u8]) {
@@ -71,7 +71,7 @@ pub fn wal_reader(bytes: &[u8]) {
 /// The bytes of a snapshot file: refused, or read to a state that is the same after it was written and read again.
 ///
 /// The lowest bit of the first byte says whether checksums are compared. With the next one set the rest is the payloads of
-/// blocks, each behind its length in two bytes.
+/// blocks, each after its length in two bytes.
 pub fn snapshot_file(bytes: &[u8]) {
     let Some((&how, bytes)) = bytes.split_first() else { return };
     let rules = Rules::default();
@@ -170,7 +170,7 @@ pub fn peer_frame(bytes: &[u8]) {
         stream = &whole;
     }
     let _ = codec::decode_hello(&Rules::default(), stream);
-    let _ = Refusal::decode(stream);
+    let _ = RefusalFrame::decode(stream);
     while let Ok(Some((message, len))) = codec::decode::<Message>(stream, FRAME_MAX) {
         let mut again = Vec::new();
         codec::encode(&message, &mut again);
@@ -200,7 +200,7 @@ pub fn raft_steps(bytes: &[u8]) {
         chunk_bytes: 64,
         apply_max: 3,
         commit: 0,
-        standing: if script.byte() % 8 == 0 { Standing::Learner } else { Standing::Voter },
+        standing: if script.byte() % 8 == 0 { RecoveryStatus::Learner } else { RecoveryStatus::Voter },
         seed: u64::from(script.byte()),
     };
     let Ok(mut raft) = Raft::new(config, Micros(0)) else { return };
@@ -281,7 +281,7 @@ impl Script<'_> {
     }
 
     /// What happens next in a cluster of `nodes`.
-    fn act(&mut self, nodes: u16) -> Option<Act> {
+    fn act(&mut self, nodes: u16) -> Option<PoolAction> {
         if self.0.is_empty() {
             return None;
         }
@@ -289,23 +289,23 @@ impl Script<'_> {
         let id = NodeId(1 + u16::from(self.byte()) % nodes);
         Some(match kind % 32 {
             // Mostly what was sent lately.
-            0..11 => Act::Deliver(usize::from(self.byte() % 8)),
-            11 | 12 => Act::Deliver(usize::from(self.byte()) * 7),
-            13..16 => Act::Pass(id, u64::from(self.byte()) * 2),
-            16..19 => Act::Write(id, self.byte()),
-            19 => Act::Read(id),
-            20..27 => Act::Sync(id),
-            27 | 28 => Act::Snapshot(id),
-            29 => Act::Restart(id, Crash::Process, usize::from(self.byte())),
-            30 => Act::Restart(id, Crash::Power, usize::from(self.byte())),
-            _ => Act::Order(id, self.harmless_order()),
+            0..11 => PoolAction::Deliver(usize::from(self.byte() % 8)),
+            11 | 12 => PoolAction::Deliver(usize::from(self.byte()) * 7),
+            13..16 => PoolAction::Pass(id, u64::from(self.byte()) * 2),
+            16..19 => PoolAction::Write(id, self.byte()),
+            19 => PoolAction::Read(id),
+            20..27 => PoolAction::Sync(id),
+            27 | 28 => PoolAction::Snapshot(id),
+            29 => PoolAction::Restart(id, Crash::Process, usize::from(self.byte())),
+            30 => PoolAction::Restart(id, Crash::Power, usize::from(self.byte())),
+            _ => PoolAction::Order(id, self.harmless_order()),
         })
     }
 
     /// An order that breaks nothing: `poke` is left out, which makes a leader believe what is not so.
-    fn harmless_order(&mut self) -> Order {
+    fn harmless_order(&mut self) -> AdminCommand {
         match self.order() {
-            Order::Poke(_) => Order::Campaign,
+            AdminCommand::Poke(_) => AdminCommand::Campaign,
             order => order,
         }
     }
@@ -394,31 +394,33 @@ impl Script<'_> {
         })
     }
 
-    fn order(&mut self) -> Order {
+    fn order(&mut self) -> AdminCommand {
         match self.byte() % 9 {
-            0 => Order::Campaign,
-            1 => Order::Transfer(None),
-            2 => Order::Transfer(Some(self.node())),
-            3 => Order::Snapshot,
-            4 => Order::Poke(Poke::NextIndex(self.node(), self.number())),
-            5 => Order::Poke(Poke::MatchIndex(self.node(), self.number())),
-            6 => Order::Timer(if self.byte().is_multiple_of(2) { Timer::Manual } else { Timer::Armed }),
-            _ => Order::Change(self.change()),
+            0 => AdminCommand::Campaign,
+            1 => AdminCommand::Transfer(None),
+            2 => AdminCommand::Transfer(Some(self.node())),
+            3 => AdminCommand::Snapshot,
+            4 => AdminCommand::Poke(Poke::NextIndex(self.node(), self.number())),
+            5 => AdminCommand::Poke(Poke::MatchIndex(self.node(), self.number())),
+            6 => {
+                AdminCommand::Timer(if self.byte().is_multiple_of(2) { Timer::Manual } else { Timer::Armed })
+            }
+            _ => AdminCommand::Change(self.change()),
         }
     }
 
-    fn change(&mut self) -> Change {
+    fn change(&mut self) -> MembershipChange {
         match self.byte() % 4 {
-            0 => Change::Remove(self.node()),
-            1 => Change::Promote(self.node()),
+            0 => MembershipChange::Remove(self.node()),
+            1 => MembershipChange::Promote(self.node()),
             2 => {
-                let parts = [Part::Voter, Part::Learner, Part::Witness];
+                let parts = [MemberKind::Voter, MemberKind::Learner, MemberKind::Witness];
                 let part = parts[usize::from(self.byte()) % parts.len()];
-                Change::Add { node: self.node(), address: String::new(), part }
+                MembershipChange::Add { node: self.node(), address: String::new(), part }
             }
             _ => {
                 let count = self.byte() % 5;
-                Change::Replace((0..count).map(|_| (self.node(), None)).collect())
+                MembershipChange::Replace((0..count).map(|_| (self.node(), None)).collect())
             }
         }
     }

@@ -1,11 +1,11 @@
 //! What can happen to a node, and the queue in which it waits for the driver.
 //!
-//! Whoever has something to tell the node holds a clone of the [`Inbox`] and puts a [`Happening`] into it: the tasks of the
+//! Every task that has something to tell the node holds a clone of the [`Inbox`] and puts a [`NodeEvent`] into it: the tasks of the
 //! same thread (HTTP, peers) as well as other threads (the writer, whatever works in the background). The driver takes all
 //! that is there at once, so what arrives together shares one step of the core and one write to the disk.
 //!
-//! A new kind of input is a variant of [`Happening`] and an arm of `Driver::take`. A new question of clients is a variant of
-//! [`Ask`] and an arm of `Driver::call`; it is answered with an [`Answer`] through the sender that came with it. What the
+//! A new kind of input is a variant of [`NodeEvent`] and an arm of `Driver::take`. A new question of clients is a variant of
+//! [`ClientRequest`] and an arm of `Driver::call`; it is answered with an [`RequestResult`] through the sender that came with it. What the
 //! core wants done is carried out in `Driver::carry_out` and nowhere else.
 //!
 //! Invariant: order is kept, and putting never blocks. The queue itself has no limit; each of its sources has one: clients
@@ -15,45 +15,44 @@ use std::time::Duration;
 
 use tokio::sync::{mpsc, oneshot};
 
-use crate::raft::control::{Order, OrderOutcome};
+use crate::raft::control::{AdminCommand, OrderOutcome};
 use crate::raft::io::{NodeId, ReadAsk, Refusal};
 use crate::raft::message::Message;
 use crate::raft::status::Status;
-use crate::snapshot::Done;
-use crate::store::Reply;
-use crate::writer::Report;
+use crate::snapshot::SnapshotResult;
+use crate::store::CommandReply;
+use crate::writer::WriteReport;
 
 /// What can happen to a node.
 #[derive(Debug)]
-pub(crate) enum Happening {
+pub(crate) enum NodeEvent {
     /// A peer's message arrived.
     Peer(NodeId, Message),
     /// A client asks for something.
-    Call(Call),
+    Call(ClientCall),
     /// Somebody wants to know the state.
     Status(oneshot::Sender<NodeStatus>),
     /// An operator orders something.
-    Order(Order, oneshot::Sender<OrderOutcome>),
+    Order(AdminCommand, oneshot::Sender<OrderOutcome>),
     /// The writer has something to say.
-    Writer(Report),
+    Writer(WriteReport),
     /// Something about a snapshot is done.
-    Snapshots(Done),
+    Snapshots(SnapshotResult),
     /// The node is to stop.
     Stop,
 }
 
 /// A client's request.
 #[derive(Debug)]
-pub(crate) struct Call {
-    /// What it asks.
-    pub(crate) ask: Ask,
+pub(crate) struct ClientCall {
+    pub(crate) ask: ClientRequest,
     /// Where the answer goes.
-    pub(crate) answer: oneshot::Sender<Answer>,
+    pub(crate) answer: oneshot::Sender<RequestResult>,
 }
 
 /// What a client asks.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) enum Ask {
+pub(crate) enum ClientRequest {
     /// A command through the log.
     Propose(Vec<u8>),
     /// A read of a key through the log, whatever the rules say.
@@ -64,9 +63,9 @@ pub(crate) enum Ask {
 
 /// How a request ended.
 #[derive(Debug)]
-pub(crate) enum Answer {
+pub(crate) enum RequestResult {
     /// The state machine's reply, at this index of the log.
-    Done { index: u64, reply: Reply },
+    Done { index: u64, reply: CommandReply },
     /// Refused without effect.
     Refused(Refusal),
     /// Nobody knows.
@@ -94,11 +93,11 @@ pub(crate) struct NodeStatus {
 
 /// The way to the driver. Cheap to clone, usable from every thread.
 #[derive(Clone, Debug)]
-pub(crate) struct Inbox(mpsc::UnboundedSender<Happening>);
+pub(crate) struct Inbox(mpsc::UnboundedSender<NodeEvent>);
 
 /// Where the driver finds what was put into the [`Inbox`].
 #[derive(Debug)]
-pub(crate) struct Arrivals(mpsc::UnboundedReceiver<Happening>);
+pub(crate) struct Arrivals(mpsc::UnboundedReceiver<NodeEvent>);
 
 impl Inbox {
     /// An empty queue and its end.
@@ -108,15 +107,15 @@ impl Inbox {
     }
 
     /// Tells the node. Returns false if it has ended; then what was told is dropped, and with it the sender of its answer.
-    pub(crate) fn put(&self, happening: Happening) -> bool {
-        self.0.send(happening).is_ok()
+    pub(crate) fn put(&self, event: NodeEvent) -> bool {
+        self.0.send(event).is_ok()
     }
 }
 
 impl Arrivals {
     /// Waits until something is there and moves up to `max` of it to `taken`; returns how much, 0 if nothing can come any
     /// more. Nothing is lost if the future is dropped.
-    pub(crate) async fn take(&mut self, taken: &mut Vec<Happening>, max: usize) -> usize {
+    pub(crate) async fn take(&mut self, taken: &mut Vec<NodeEvent>, max: usize) -> usize {
         self.0.recv_many(taken, max).await
     }
 }

@@ -8,7 +8,7 @@
 //! Invariant under `applied_index: atomic`: the index of a command is in the frame of the command, so that whatever a crash
 //! leaves, the index says exactly which entries the state contains. The other values break that and nothing else.
 //! Deliberately without fsync: the log is what is durable. A power failure takes a tail of the journal, index and all, and
-//! the log has those entries, because it is only shortened behind a durable snapshot; of snapshot and journal the newer counts.
+//! the log has those entries, because it is only shortened after a durable snapshot; of snapshot and journal the newer counts.
 //! Reference: the etcd 3.5 data inconsistency (etcd issue 13766): an index that was saved apart from the data.
 
 use std::fs::{self, File, OpenOptions};
@@ -70,9 +70,9 @@ impl Journal {
             Err(error) => return Err(failed("read", &path)(error)),
         };
         let found = found.filter(|(last, _)| *last >= index);
-        // The honest law: lastApplied is exactly as durable as the state machine ("if the state machine is persistent,
+        // Correct rule: lastApplied is exactly as durable as the state machine ("if the state machine is persistent,
         // lastApplied should be as persistent", thesis, section 3.8), and becomes so together with it. An index that is
-        // behind its data has entries applied twice after a crash, one that is ahead has them left out.
+        // after its data has entries applied twice after a crash, one that is ahead has them left out.
         let order = rules.storage.applied_index;
         let apart = matches!(order, AppliedIndex::Behind | AppliedIndex::Ahead);
         let counted = match &found {
@@ -195,7 +195,7 @@ fn read_index(file: &File) -> Option<u64> {
         .then(|| u64::from_le_bytes(index.try_into().unwrap_or_default()))
 }
 
-/// The record at the beginning of `bytes`, and what is behind it. A frame that is not whole was being written when the
+/// The record at the beginning of `bytes`, and what is after it. A frame that is not whole was being written when the
 /// process or the machine stopped; one that is whole and no record of this release is the error.
 fn next_record(bytes: &[u8]) -> Result<Option<(Record, &[u8])>, String> {
     let Some((payload, rest)) = next_frame(bytes) else { return Ok(None) };
@@ -205,7 +205,7 @@ fn next_record(bytes: &[u8]) -> Result<Option<(Record, &[u8])>, String> {
     Ok(Some((record, rest)))
 }
 
-/// The contents of the whole frame at the beginning of `bytes`, and what is behind it.
+/// The contents of the whole frame at the beginning of `bytes`, and what is after it.
 fn next_frame(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
     let (len, rest) = bytes.split_at_checked(HEADER / 2)?;
     let (crc, rest) = rest.split_at_checked(HEADER / 2)?;

@@ -15,7 +15,7 @@ use crate::failpoints::steps;
 use crate::kept::Journal;
 use crate::raft::log::{Entry, Payload};
 use crate::raft::rules::{OnApplyPanic, Rules};
-use crate::store::{Applied, Local, Reply, Store};
+use crate::store::{Applied, CommandReply, Local, Store};
 use crate::versions::RELEASE;
 
 /// A state machine and how far it is.
@@ -54,7 +54,7 @@ impl Machine {
         Ok(machine)
     }
 
-    /// Whether the state contains entries behind `index`, which were applied before this start and were not handed out again
+    /// Whether the state contains entries after `index`, which were applied before this start and were not handed out again
     /// yet. It is not the state at `index` then.
     pub fn is_ahead_of(&self, index: u64) -> bool {
         self.journal.as_ref().is_some_and(|journal| journal.contains(index + 1))
@@ -117,7 +117,7 @@ impl Machine {
         let result = self.apply_one(entry)?;
         match &mut self.journal {
             Some(journal) => {
-                journal.keep(entry, result.reply == Reply::Skipped, || steps::applying(entry))?;
+                journal.keep(entry, result.reply == CommandReply::Skipped, || steps::applying(entry))?;
             }
             None => steps::applying(entry),
         }
@@ -138,7 +138,7 @@ impl Machine {
         let store = &mut self.store;
         let reason = match catch_unwind(AssertUnwindSafe(|| store.apply(entry.index, command.as_bytes()))) {
             // Other replicas may know it, and would differ from now on.
-            Ok(Applied { reply: Reply::Malformed, .. }) => {
+            Ok(Applied { reply: CommandReply::Malformed, .. }) => {
                 return Err(format!(
                     "entry {} of term {} holds a command that this release, {RELEASE}, does not know: a node of a newer release \
                      has led. Nothing from that entry on was applied: start this node with that release",
@@ -148,7 +148,7 @@ impl Machine {
             Ok(applied) => return Ok(applied),
             Err(panic) => panic_text(panic.as_ref()),
         };
-        // The honest law: a replica that cannot apply a committed entry stops. It may not decide on its own that the entry is
+        // Correct rule: a replica that cannot apply a committed entry stops. It may not decide on its own that the entry is
         // left out, because others apply it (state machine safety, section 5.4.3 of the paper); and a state that a panic has
         // left half changed is no state to answer from.
         match self.rules.client.on_apply_panic {
@@ -159,7 +159,7 @@ impl Machine {
             )),
             OnApplyPanic::SkipEntry => {
                 tracing::error!("entry {} is left out: applying it panicked: {reason}", entry.index);
-                Ok(Applied { reply: Reply::Skipped, remember: None })
+                Ok(Applied { reply: CommandReply::Skipped, remember: None })
             }
         }
     }
@@ -180,7 +180,7 @@ impl Machine {
         (self.results.len() as u64).checked_sub(from_the_end + 1).map(|position| position as usize)
     }
 
-    /// The index of each entry of the last call and the hash of the state behind it.
+    /// The index of each entry of the last call and the hash of the state after it.
     pub fn states(&self) -> &[(u64, u64)] {
         &self.states
     }
@@ -188,7 +188,7 @@ impl Machine {
 
 /// The result of what changes nothing.
 fn nothing() -> Applied {
-    Applied { reply: Reply::Done, remember: None }
+    Applied { reply: CommandReply::Done, remember: None }
 }
 
 fn panic_text(panic: &(dyn std::any::Any + Send)) -> String {
@@ -199,7 +199,7 @@ fn panic_text(panic: &(dyn std::any::Any + Send)) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::store::{Command, Poison, Proposal, Value};
+    use crate::store::{Command, Poison, Proposal, StoredValue};
 
     fn entry(index: u64, command: Command) -> Entry {
         let command = Proposal { stamp_ms: 0, session: None, command }.encode();
@@ -212,7 +212,7 @@ mod tests {
 
     fn number(machine: &Machine, index: u64) -> Option<i64> {
         match machine.result(index)?.reply {
-            Reply::Number(number) => Some(number),
+            CommandReply::Number(number) => Some(number),
             _ => None,
         }
     }
@@ -234,7 +234,7 @@ mod tests {
         assert_eq!(number(&machine, 6), None);
     }
 
-    /// The state behind `n` increments of one key.
+    /// The state after `n` increments of one key.
     fn counted(n: u64) -> Store {
         let mut machine = Machine::new(&Rules::default());
         machine.apply(&(1..=n).map(incr).collect::<Vec<_>>(), n).unwrap();
@@ -253,20 +253,23 @@ mod tests {
         let journal = std::fs::read(&path).unwrap();
         std::fs::write(&path, &journal[..journal.len() - 3]).unwrap();
         let mut again = open(0, Store::new(&rules));
-        assert_eq!(value(&again), Some(Value::Text("2".into())));
+        assert_eq!(value(&again), Some(StoredValue::Text("2".into())));
         assert!(again.is_ahead_of(1) && !again.is_ahead_of(2));
         again.apply(&[incr(1)], 1).unwrap();
         assert_eq!(again.states(), [], "it is not the state behind that entry");
         again.apply(&[incr(2), incr(3)], 3).unwrap();
-        assert_eq!(value(&again), Some(Value::Text("3".into())));
+        assert_eq!(value(&again), Some(StoredValue::Text("3".into())));
         assert_eq!(again.states().iter().map(|state| state.0).collect::<Vec<_>>(), [2, 3]);
 
         // An installed snapshot replaces the state, also across a restart, and whether its installation was finished or not.
         again.restore(10, counted(10)).unwrap();
         again.apply(&[incr(11)], 11).unwrap();
-        assert_eq!(value(&open(10, counted(10))), Some(Value::Text("11".into())));
+        assert_eq!(value(&open(10, counted(10))), Some(StoredValue::Text("11".into())));
         let installed = open(20, counted(20));
-        assert_eq!((value(&installed), installed.is_ahead_of(20)), (Some(Value::Text("20".into())), false));
+        assert_eq!(
+            (value(&installed), installed.is_ahead_of(20)),
+            (Some(StoredValue::Text("20".into())), false)
+        );
     }
 
     #[test]
@@ -293,13 +296,13 @@ mod tests {
             })
         };
         let [(one, machine), (two, stopped)] = replicas("stop_node");
-        assert_eq!((one, machine.store().get("p")), (Ok(()), Some(&Value::Text("v".into()))));
+        assert_eq!((one, machine.store().get("p")), (Ok(()), Some(&StoredValue::Text("v".into()))));
         assert!(two.unwrap_err().contains("applying entry 2 of term 1 panicked (the command at 2"));
         assert_eq!(stopped.applied(), 1, "nothing behind it was applied");
 
         let [(one, machine), (two, skipped)] = replicas("skip_entry");
         assert_eq!((one, two), (Ok(()), Ok(())));
-        assert_eq!(skipped.result(2).map(|applied| &applied.reply), Some(&Reply::Skipped));
+        assert_eq!(skipped.result(2).map(|applied| &applied.reply), Some(&CommandReply::Skipped));
         assert_eq!(number(&skipped, 3), Some(2), "it goes on");
         assert_ne!(machine.store().hash(), skipped.store().hash(), "and differs from then on");
     }

@@ -1,4 +1,4 @@
-//! Changing the files of a stopped node, by no code path that an honest node ever takes.
+//! Changing the files of a stopped node, by no code path that a correct node ever takes.
 //!
 //! Invariants: the directory is locked, so a running node is refused; the log is replaced atomically, and its count of
 //! starts survives; one line on standard output says exactly what changed; where nothing can change, the command fails
@@ -14,7 +14,7 @@ use crate::raft::io::NodeId;
 use crate::wal::{self, Recovered, WalError};
 
 pub use files::{Flip, copy, delete_file, flip_bits, restore, torn_write, wipe};
-pub use seed::{Seed, Term, Vote, edit_hard_state, seed_log};
+pub use seed::{Seed, Term, VoteEdit, edit_hard_state, seed_log};
 
 /// The arguments of an edit.
 #[derive(Clone, Debug, clap::Args)]
@@ -24,12 +24,12 @@ pub struct Args {
     pub data_dir: PathBuf,
     /// What to do to it
     #[command(subcommand)]
-    pub edit: Edit,
+    pub edit: OfflineEdit,
 }
 
 /// What can be done to the files of a stopped node.
 #[derive(Clone, Debug, clap::Subcommand)]
-pub enum Edit {
+pub enum OfflineEdit {
     /// Remove the last entries of the log
     TruncateLog {
         /// How many
@@ -138,25 +138,25 @@ pub enum EditError {
 pub fn run(args: &Args) -> Result<(), EditError> {
     let dir = &args.data_dir;
     let proof = match &args.edit {
-        Edit::TruncateLog { entries } => truncate_log(dir, *entries),
-        Edit::LoseVote => lose_vote(dir),
-        Edit::LoseTerm => lose_term(dir),
-        Edit::CorruptRecord { index } => corrupt_record(dir, *index),
-        Edit::SeedLog { entries } => seed_log(dir, entries),
-        Edit::EditHardState { term, raise, voted_for, no_vote } => {
-            let unspoken = if *no_vote { Vote::Nobody } else { Vote::Keep };
+        OfflineEdit::TruncateLog { entries } => truncate_log(dir, *entries),
+        OfflineEdit::LoseVote => lose_vote(dir),
+        OfflineEdit::LoseTerm => lose_term(dir),
+        OfflineEdit::CorruptRecord { index } => corrupt_record(dir, *index),
+        OfflineEdit::SeedLog { entries } => seed_log(dir, entries),
+        OfflineEdit::EditHardState { term, raise, voted_for, no_vote } => {
+            let unspoken = if *no_vote { VoteEdit::Nobody } else { VoteEdit::Keep };
             let raised = raise.map_or(Term::Keep, Term::Raise);
-            edit_hard_state(dir, term.map_or(raised, Term::Set), voted_for.map_or(unspoken, Vote::For))
+            edit_hard_state(dir, term.map_or(raised, Term::Set), voted_for.map_or(unspoken, VoteEdit::For))
         }
-        Edit::Wipe => wipe(dir),
-        Edit::Copy { to } => copy(dir, to),
-        Edit::Restore { from } => restore(dir, from),
-        Edit::FlipBits { file, offset, bit, count, seed } => {
+        OfflineEdit::Wipe => wipe(dir),
+        OfflineEdit::Copy { to } => copy(dir, to),
+        OfflineEdit::Restore { from } => restore(dir, from),
+        OfflineEdit::FlipBits { file, offset, bit, count, seed } => {
             let drawn = || Flip::Drawn { count: *count, seed: seed.unwrap_or_else(crate::clock::drawn_seed) };
             flip_bits(dir, file, offset.map_or_else(drawn, |offset| Flip::At { offset, bit: *bit }))
         }
-        Edit::TornWrite { keep } => torn_write(dir, *keep),
-        Edit::DeleteFile { file } => delete_file(dir, file),
+        OfflineEdit::TornWrite { keep } => torn_write(dir, *keep),
+        OfflineEdit::DeleteFile { file } => delete_file(dir, file),
     }?;
     println!("{proof}");
     Ok(())
@@ -272,9 +272,9 @@ pub(crate) mod tests {
             let words = std::iter::once("node-edit").chain(line.split_whitespace());
             <Cli as clap::Parser>::try_parse_from(words).map(|cli| cli.args.edit)
         };
-        assert!(matches!(parse("--data-dir d truncate-log 3"), Ok(Edit::TruncateLog { entries: 3 })));
-        assert!(matches!(parse("--data-dir d lose-vote"), Ok(Edit::LoseVote)));
-        assert!(matches!(parse("--data-dir d flip-bits f"), Ok(Edit::FlipBits { offset: None, .. })));
+        assert!(matches!(parse("--data-dir d truncate-log 3"), Ok(OfflineEdit::TruncateLog { entries: 3 })));
+        assert!(matches!(parse("--data-dir d lose-vote"), Ok(OfflineEdit::LoseVote)));
+        assert!(matches!(parse("--data-dir d flip-bits f"), Ok(OfflineEdit::FlipBits { offset: None, .. })));
         assert!(parse("--data-dir d flip-bits f --offset 3 --bit 7").is_ok());
         assert!(parse("--data-dir d edit-hard-state --raise 3").is_ok());
         for bad in [
@@ -411,3 +411,11 @@ pub(crate) mod tests {
         );
     }
 }
+
+#[deprecated(note = "renamed to `OfflineEdit`")]
+#[doc(hidden)]
+pub use self::OfflineEdit as Edit;
+
+#[deprecated(note = "renamed to `VoteEdit`")]
+#[doc(hidden)]
+pub use self::VoteEdit as Vote;

@@ -1,6 +1,6 @@
 //! Exactly-once writes: the result of the last command of each client session, as part of the replicated state.
 //!
-//! Invariant: under the honest rules everything here is decided from the log alone (index, session, sequence number, the
+//! Invariant: under the correct rules everything here is decided from the log alone (index, session, sequence number, the
 //! log's time), so that all replicas that applied the same prefix hold the same sessions and answer a duplicate with the
 //! same *stored result*. Sessions end when they were not used for a while, and are bounded by count: the one that was used
 //! longest ago, in log order, goes first. Once any session has ended, a session that is not known may only begin with its
@@ -15,7 +15,7 @@ use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
 use crate::shards::Shards;
-use crate::store::{Digest, Reply};
+use crate::store::{CommandReply, Digest};
 
 /// How many sessions are kept.
 pub const SESSIONS_MAX: usize = 65_536;
@@ -33,7 +33,7 @@ pub struct SessionCall {
 
 /// When and where a session is used.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Moment {
+pub(crate) struct SessionUse {
     /// The index of the entry.
     pub(crate) index: u64,
     /// The time, in milliseconds.
@@ -42,17 +42,17 @@ pub(crate) struct Moment {
 
 /// What the sessions say of a command.
 #[derive(Debug, PartialEq)]
-pub(crate) enum Admission {
+pub(crate) enum SessionCheck {
     /// It was not applied before.
     Fresh,
     /// It is not to be applied: this is the answer.
-    Answered(Reply),
+    Answered(CommandReply),
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 struct Session {
     sequence: u64,
-    reply: Reply,
+    reply: CommandReply,
     /// The log index of its last use.
     used: u64,
     /// The time of its last use.
@@ -63,7 +63,7 @@ impl Session {
     fn hash(&self, client: u64) -> u64 {
         let digest = Digest::new(2).word(client).word(self.sequence);
         match self.reply {
-            Reply::Done => digest.end(),
+            CommandReply::Done => digest.end(),
             ref reply => {
                 let bytes = postcard::to_stdvec(reply).expect("a reply always encodes into memory");
                 digest.bytes(&bytes).end()
@@ -164,23 +164,29 @@ impl Sessions {
     }
 
     /// Decides whether a command is applied.
-    pub(crate) fn admit(&mut self, at: Moment, call: SessionCall) -> Admission {
+    pub(crate) fn admit(&mut self, at: SessionUse, call: SessionCall) -> SessionCheck {
         let Some(session) = self.by_client.get_mut(&call.client) else {
             let forgotten = self.ended > 0 && call.sequence > FIRST_SEQUENCE_MAX;
-            return if forgotten { Admission::Answered(Reply::SessionExpired) } else { Admission::Fresh };
+            return if forgotten {
+                SessionCheck::Answered(CommandReply::SessionExpired)
+            } else {
+                SessionCheck::Fresh
+            };
         };
         self.by_use.remove(&session.used);
         (session.used, session.used_ms) = (at.index, at.time_ms);
         self.by_use.insert(at.index, call.client);
         match call.sequence.cmp(&session.sequence) {
-            std::cmp::Ordering::Greater => Admission::Fresh,
-            std::cmp::Ordering::Equal => Admission::Answered(session.reply.clone()),
-            std::cmp::Ordering::Less => Admission::Answered(Reply::StaleSequence { last: session.sequence }),
+            std::cmp::Ordering::Greater => SessionCheck::Fresh,
+            std::cmp::Ordering::Equal => SessionCheck::Answered(session.reply.clone()),
+            std::cmp::Ordering::Less => {
+                SessionCheck::Answered(CommandReply::StaleSequence { last: session.sequence })
+            }
         }
     }
 
     /// Keeps the result of a command that was applied.
-    pub(crate) fn record(&mut self, at: Moment, call: SessionCall, reply: &Reply) {
+    pub(crate) fn record(&mut self, at: SessionUse, call: SessionCall, reply: &CommandReply) {
         let session =
             Session { sequence: call.sequence, reply: reply.clone(), used: at.index, used_ms: at.time_ms };
         self.insert(call.client, session);
@@ -225,12 +231,12 @@ impl Sessions {
 #[derive(Debug, Default)]
 pub struct LeaderMemory {
     term: u64,
-    last: FxHashMap<u64, (u64, Reply)>,
+    last: FxHashMap<u64, (u64, CommandReply)>,
 }
 
 impl LeaderMemory {
     /// Keeps the result of a command that this node, as leader of `term`, has answered.
-    pub fn record(&mut self, term: u64, call: SessionCall, reply: &Reply) {
+    pub fn record(&mut self, term: u64, call: SessionCall, reply: &CommandReply) {
         if self.term != term {
             *self = Self { term, ..Self::default() };
         }
@@ -243,12 +249,12 @@ impl LeaderMemory {
     }
 
     /// The result of a command that was answered in this term.
-    pub fn answer(&self, term: u64, call: SessionCall) -> Option<Reply> {
+    pub fn answer(&self, term: u64, call: SessionCall) -> Option<CommandReply> {
         let (sequence, reply) = self.last.get(&call.client).filter(|_| self.term == term)?;
         match call.sequence.cmp(sequence) {
             std::cmp::Ordering::Greater => None,
             std::cmp::Ordering::Equal => Some(reply.clone()),
-            std::cmp::Ordering::Less => Some(Reply::StaleSequence { last: *sequence }),
+            std::cmp::Ordering::Less => Some(CommandReply::StaleSequence { last: *sequence }),
         }
     }
 }
@@ -261,8 +267,8 @@ mod tests {
         Sessions::new(max, 1_000)
     }
 
-    fn at(index: u64) -> Moment {
-        Moment { index, time_ms: 10 * index }
+    fn at(index: u64) -> SessionUse {
+        SessionUse { index, time_ms: 10 * index }
     }
 
     fn call(client: u64, sequence: u64) -> SessionCall {
@@ -272,12 +278,15 @@ mod tests {
     #[test]
     fn a_duplicate_gets_the_stored_result() {
         let mut sessions = sessions(4);
-        assert_eq!(sessions.admit(at(1), call(7, 1)), Admission::Fresh);
-        sessions.record(at(1), call(7, 1), &Reply::Swapped);
-        assert_eq!(sessions.admit(at(2), call(7, 1)), Admission::Answered(Reply::Swapped));
-        assert_eq!(sessions.admit(at(3), call(7, 2)), Admission::Fresh);
-        sessions.record(at(3), call(7, 2), &Reply::Done);
-        assert_eq!(sessions.admit(at(4), call(7, 1)), Admission::Answered(Reply::StaleSequence { last: 2 }));
+        assert_eq!(sessions.admit(at(1), call(7, 1)), SessionCheck::Fresh);
+        sessions.record(at(1), call(7, 1), &CommandReply::Swapped);
+        assert_eq!(sessions.admit(at(2), call(7, 1)), SessionCheck::Answered(CommandReply::Swapped));
+        assert_eq!(sessions.admit(at(3), call(7, 2)), SessionCheck::Fresh);
+        sessions.record(at(3), call(7, 2), &CommandReply::Done);
+        assert_eq!(
+            sessions.admit(at(4), call(7, 1)),
+            SessionCheck::Answered(CommandReply::StaleSequence { last: 2 })
+        );
     }
 
     #[test]
@@ -286,36 +295,40 @@ mod tests {
         for (index, client) in [(1, 10), (2, 20)] {
             assert_eq!(
                 sessions.admit(at(index), call(client, 5)),
-                Admission::Fresh,
+                SessionCheck::Fresh,
                 "any number before an expiry"
             );
-            sessions.record(at(index), call(client, 5), &Reply::Done);
+            sessions.record(at(index), call(client, 5), &CommandReply::Done);
         }
         assert_eq!(
             sessions.admit(at(3), call(10, 5)),
-            Admission::Answered(Reply::Done),
+            SessionCheck::Answered(CommandReply::Done),
             "a use, although a duplicate"
         );
-        sessions.record(at(4), call(30, 1), &Reply::Done);
+        sessions.record(at(4), call(30, 1), &CommandReply::Done);
         assert_eq!(sessions.len(), 2);
-        assert_eq!(sessions.admit(at(5), call(20, 6)), Admission::Answered(Reply::SessionExpired));
-        assert_eq!(sessions.admit(at(6), call(10, 5)), Admission::Answered(Reply::Done));
-        assert_eq!(sessions.admit(at(7), call(40, 1)), Admission::Fresh);
+        assert_eq!(sessions.admit(at(5), call(20, 6)), SessionCheck::Answered(CommandReply::SessionExpired));
+        assert_eq!(sessions.admit(at(6), call(10, 5)), SessionCheck::Answered(CommandReply::Done));
+        assert_eq!(sessions.admit(at(7), call(40, 1)), SessionCheck::Fresh);
         assert_eq!(sessions.by_use.len(), sessions.by_client.len());
     }
 
     #[test]
     fn a_session_ends_when_it_was_not_used_for_the_timeout() {
         let mut sessions = sessions(4);
-        sessions.record(Moment { index: 1, time_ms: 0 }, call(1, 1), &Reply::Done);
-        sessions.record(Moment { index: 2, time_ms: 500 }, call(2, 1), &Reply::Done);
+        sessions.record(SessionUse { index: 1, time_ms: 0 }, call(1, 1), &CommandReply::Done);
+        sessions.record(SessionUse { index: 2, time_ms: 500 }, call(2, 1), &CommandReply::Done);
         sessions.expire(999);
         assert_eq!(sessions.len(), 2);
         sessions.expire(1_000);
         assert_eq!(sessions.len(), 1, "1 was last used at 0");
-        let late = Moment { index: 3, time_ms: 1_000 };
-        assert_eq!(sessions.admit(late, call(1, 2)), Admission::Answered(Reply::SessionExpired));
-        assert_eq!(sessions.admit(late, call(2, 1)), Admission::Answered(Reply::Done), "a use at 1000");
+        let late = SessionUse { index: 3, time_ms: 1_000 };
+        assert_eq!(sessions.admit(late, call(1, 2)), SessionCheck::Answered(CommandReply::SessionExpired));
+        assert_eq!(
+            sessions.admit(late, call(2, 1)),
+            SessionCheck::Answered(CommandReply::Done),
+            "a use at 1000"
+        );
         sessions.expire(1_999);
         assert_eq!(sessions.len(), 1);
     }
@@ -324,7 +337,7 @@ mod tests {
     fn an_image_restores_everything_that_decides() {
         let mut sessions = sessions(2);
         for index in 1..4 {
-            sessions.record(at(index), call(index, 7), &Reply::Number(index as i64));
+            sessions.record(at(index), call(index, 7), &CommandReply::Number(index as i64));
         }
         let mut restored = Sessions::new(2, 1_000);
         restored.restore(sessions.frozen().into_images().remove(0));
@@ -339,10 +352,10 @@ mod tests {
     #[test]
     fn what_was_frozen_never_changes() {
         let mut sessions = sessions(64);
-        (1..=50).for_each(|index| sessions.record(at(index), call(index, 1), &Reply::Done));
+        (1..=50).for_each(|index| sessions.record(at(index), call(index, 1), &CommandReply::Done));
         let (frozen, hash) = (sessions.frozen(), sessions.hash());
         sessions.admit(at(60), call(7, 2));
-        sessions.record(at(60), call(7, 2), &Reply::Swapped);
+        sessions.record(at(60), call(7, 2), &CommandReply::Swapped);
         sessions.expire(1_000 + 10 * 20);
         assert_eq!((frozen.hash(), sessions.len()), (hash, 31));
         let image = frozen.into_images().remove(0);
@@ -358,12 +371,12 @@ mod tests {
     #[test]
     fn the_memory_of_a_leader_ends_with_its_term() {
         let mut memory = LeaderMemory::default();
-        memory.record(3, call(7, 2), &Reply::Swapped);
-        assert_eq!(memory.answer(3, call(7, 2)), Some(Reply::Swapped));
-        assert_eq!(memory.answer(3, call(7, 1)), Some(Reply::StaleSequence { last: 2 }));
+        memory.record(3, call(7, 2), &CommandReply::Swapped);
+        assert_eq!(memory.answer(3, call(7, 2)), Some(CommandReply::Swapped));
+        assert_eq!(memory.answer(3, call(7, 1)), Some(CommandReply::StaleSequence { last: 2 }));
         assert_eq!(memory.answer(3, call(7, 3)), None);
         assert_eq!(memory.answer(4, call(7, 2)), None);
-        memory.record(4, call(8, 1), &Reply::Done);
+        memory.record(4, call(8, 1), &CommandReply::Done);
         assert_eq!(memory.answer(3, call(7, 2)), None);
     }
 }

@@ -1,11 +1,11 @@
 //! A map of keys that can be copied without copying what is in it.
 //!
-//! The keys are spread over a fixed number of parts. A copy shares all parts; whoever changes a part that is still shared
+//! The keys are spread over a fixed number of parts. A copy shares all parts; a writer that changes a part that is still shared
 //! copies that part first (copy-on-write). So a copy of a map of any size costs a few microseconds, what it costs later is
 //! spread over the writes that come while the copy lives, and each of those pays for one part at most. That is what the
 //! pages of a forked child do, without the fork.
 //! Invariant: a copy never changes.
-//! What it lacks on purpose: an order. Whoever needs one sorts what they get, as the writer of a snapshot does part by part.
+//! It keeps no order on purpose. A caller that needs one sorts the keys, as the writer of a snapshot does part by part.
 
 use std::borrow::Borrow;
 use std::collections::HashMap;
@@ -87,7 +87,7 @@ impl<K: Eq + Hash + Clone, V: Clone> Shards<K, V> {
         self.parts.iter().flat_map(|part| part.iter())
     }
 
-    /// All keys, part by part. Each part that was visited is given up, so that whoever changes it need not copy it.
+    /// All keys, part by part. Each part that was visited is given up, so that a writer need not copy it.
     pub(crate) fn into_parts(self) -> impl Iterator<Item = Arc<Part<K, V>>> {
         self.parts.into_iter()
     }

@@ -11,7 +11,7 @@ use std::path::Path;
 use std::sync::Mutex;
 
 use crate::raft::io::NodeId;
-use crate::raft::trace::Event;
+use crate::raft::trace::RaftEvent;
 
 /// An open trace. Shared by the threads that have something to say.
 #[derive(Debug)]
@@ -34,7 +34,7 @@ impl TraceFile {
     }
 
     /// Writes one line per event. The clock is read under the lock, so that the order of lines is that of their times.
-    pub fn write(&self, events: &[Event]) -> io::Result<()> {
+    pub fn write(&self, events: &[RaftEvent]) -> io::Result<()> {
         if events.is_empty() {
             return Ok(());
         }
@@ -69,7 +69,7 @@ mod tests {
         let path = dir.path().join("trace.jsonl");
         for term in 1..=2 {
             let trace = TraceFile::open(&path, NodeId(3)).unwrap();
-            let event = Event { term, kind: EventKind::Term };
+            let event = RaftEvent { term, kind: EventKind::Term };
             trace.write(&[event.clone(), event]).unwrap();
         }
         let text = std::fs::read_to_string(&path).unwrap();

@@ -17,7 +17,6 @@
 
 use std::fmt;
 
-/// This release.
 pub const RELEASE: &str = env!("CARGO_PKG_VERSION");
 
 /// Something that only a newer release can read.

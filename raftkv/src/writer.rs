@@ -15,7 +15,7 @@ use crate::failpoints::{self, Point, steps};
 use crate::raft::io::{DiskSpace, Flush, HardState, NodeId, Persist, PersistId};
 use crate::raft::message::Message;
 use crate::raft::rules::{LogSync, Rules};
-use crate::raft::trace::{Event, EventKind, Fsync};
+use crate::raft::trace::{EventKind, FsyncEvent, RaftEvent};
 use crate::tracefile::TraceFile;
 use crate::wal::{Wal, WalError};
 
@@ -27,18 +27,18 @@ const GROUP_BYTES_MAX: usize = 1 << 20;
 
 /// A write and what depends on it.
 #[derive(Debug, Default)]
-pub(crate) struct Job {
+pub(crate) struct WriteJob {
     /// What to write; nothing, for what only depends on earlier writes.
     pub(crate) persist: Option<Persist>,
     /// Trace lines of what holds then.
-    pub(crate) trace: Vec<Event>,
+    pub(crate) trace: Vec<RaftEvent>,
     /// Messages that may leave then.
     pub(crate) send: Vec<(NodeId, Message)>,
 }
 
 /// What the writer tells the core's thread.
 #[derive(Debug)]
-pub(crate) enum Report {
+pub(crate) enum WriteReport {
     /// Some jobs are done.
     Finished {
         /// Everything up to this batch is durable.
@@ -53,32 +53,32 @@ pub(crate) enum Report {
 }
 
 /// Everything that the thread needs.
-pub(crate) struct Writer {
+pub(crate) struct WalWriter {
     wal: Wal,
     rules: Rules,
     trace: Option<Arc<TraceFile>>,
     /// Jobs that arrived while the disk was full.
-    waiting: VecDeque<Job>,
+    waiting: VecDeque<WriteJob>,
     /// The sync that was not made yet, and when it has to be.
-    late: Option<(Instant, Option<Event>)>,
+    late: Option<(Instant, Option<RaftEvent>)>,
 }
 
 /// Jobs that share a write.
 #[derive(Default)]
 struct Group {
-    jobs: Vec<Job>,
-    /// What is to be written behind them without a sync.
+    jobs: Vec<WriteJob>,
+    /// What is to be written after them without a sync.
     cached: Option<HardState>,
 }
 
-impl Writer {
+impl WalWriter {
     /// A thread's work on an open log.
     pub(crate) fn new(wal: Wal, rules: Rules, trace: Option<Arc<TraceFile>>) -> Self {
         Self { wal, rules, trace, waiting: VecDeque::new(), late: None }
     }
 
     /// Works until no job can come any more.
-    pub(crate) fn run(mut self, jobs: &Receiver<Job>, report: impl Fn(Report)) {
+    pub(crate) fn run(mut self, jobs: &Receiver<WriteJob>, report: impl Fn(WriteReport)) {
         let mut group = Group::default();
         loop {
             let result = match self.next(jobs) {
@@ -90,13 +90,13 @@ impl Writer {
                 Err(error) => Err(error),
             };
             if let Err(error) = result {
-                return report(Report::Failed(error));
+                return report(WriteReport::Failed(error));
             }
         }
     }
 
     /// The next job; syncs what is due meanwhile. `None` when no job can come any more.
-    fn next(&mut self, jobs: &Receiver<Job>) -> Result<Option<Job>, String> {
+    fn next(&mut self, jobs: &Receiver<WriteJob>) -> Result<Option<WriteJob>, String> {
         if let Some(job) = self.waiting.pop_front() {
             return Ok(Some(job));
         }
@@ -115,7 +115,12 @@ impl Writer {
     }
 
     /// Stages a job and those that may share its sync.
-    fn gather(&mut self, first: Job, jobs: &Receiver<Job>, group: &mut Group) -> Result<(), String> {
+    fn gather(
+        &mut self,
+        first: WriteJob,
+        jobs: &Receiver<WriteJob>,
+        group: &mut Group,
+    ) -> Result<(), String> {
         // Everything that waits shares one sync: none is reported before it, and either all of them are on disk or none
         // (section 10.2.2 of the thesis on batching). One sync for each is as safe, and as slow as the disk.
         match self.rules.storage.log_sync {
@@ -132,17 +137,17 @@ impl Writer {
         }
     }
 
-    fn stage(&mut self, job: Job, group: &mut Group) {
+    fn stage(&mut self, job: WriteJob, group: &mut Group) {
         if let Some(persist) = &job.persist {
             self.wal.stage(persist);
-            // What is only cached stands behind everything that is synced, unless that is newer.
+            // What is only cached stands after everything that is synced, unless that is newer.
             group.cached = persist.cached.or(group.cached.filter(|_| persist.hard_state.is_none()));
         }
         group.jobs.push(job);
     }
 
     /// Writes and syncs each entry of a job on its own, up to the last one.
-    fn stage_serially(&mut self, mut job: Job, group: &mut Group) -> Result<(), String> {
+    fn stage_serially(&mut self, mut job: WriteJob, group: &mut Group) -> Result<(), String> {
         if let Some(persist) = &mut job.persist
             && persist.must_be_synced()
         {
@@ -172,9 +177,9 @@ impl Writer {
     fn finish(
         &mut self,
         group: &mut Group,
-        jobs: &Receiver<Job>,
-        report: &impl Fn(Report),
-    ) -> Result<Report, String> {
+        jobs: &Receiver<WriteJob>,
+        report: &impl Fn(WriteReport),
+    ) -> Result<WriteReport, String> {
         let covered = group.jobs.iter().filter_map(|job| job.persist.as_ref()?.compact).max();
         self.write(covered, jobs, report)?;
         if self.group_is_synced(group)? {
@@ -199,7 +204,7 @@ impl Writer {
             send.append(&mut job.send);
             persisted = job.persist.map(|persist| persist.id).or(persisted);
         }
-        Ok(Report::Finished { persisted, send })
+        Ok(WriteReport::Finished { persisted, send })
     }
 
     /// Syncs if anything in the group has to be synced now.
@@ -214,7 +219,7 @@ impl Writer {
     /// Takes out of the group what claims a sync that was not made, and makes sure that it is made in time.
     fn remember_sync(&mut self, group: &mut Group) {
         for job in &mut group.jobs {
-            let claims = |event: &mut Event| matches!(event.kind, EventKind::Fsync(_));
+            let claims = |event: &mut RaftEvent| matches!(event.kind, EventKind::Fsync(_));
             let claimed = job.trace.extract_if(.., claims).last();
             if let Some(Persist { flush: Flush::Within(millis), .. }) = &job.persist
                 && job.persist.as_ref().is_some_and(Persist::writes)
@@ -237,8 +242,8 @@ impl Writer {
     fn write(
         &mut self,
         mut covered: Option<u64>,
-        jobs: &Receiver<Job>,
-        report: &impl Fn(Report),
+        jobs: &Receiver<WriteJob>,
+        report: &impl Fn(WriteReport),
     ) -> Result<(), String> {
         let mut told = false;
         loop {
@@ -253,18 +258,18 @@ impl Writer {
             }
             if !std::mem::replace(&mut told, true) {
                 tracing::error!("the disk is full: this node acknowledges nothing until there is room");
-                report(Report::Disk(DiskSpace::Full));
+                report(WriteReport::Disk(DiskSpace::Full));
             }
             self.wait_for_room(jobs)?;
         }
         if told {
             tracing::info!("the disk has room again");
-            report(Report::Disk(DiskSpace::Free));
+            report(WriteReport::Disk(DiskSpace::Free));
         }
         Ok(())
     }
 
-    fn wait_for_room(&mut self, jobs: &Receiver<Job>) -> Result<(), String> {
+    fn wait_for_room(&mut self, jobs: &Receiver<WriteJob>) -> Result<(), String> {
         let again = Instant::now() + FULL_RETRY;
         loop {
             match jobs.recv_timeout(again.saturating_duration_since(Instant::now())) {
@@ -286,7 +291,7 @@ impl Writer {
         self.wal.sync().and_then(|()| self.wal.compact(index)).map_err(|error| error.to_string())
     }
 
-    fn trace(&self, events: Vec<Event>) -> Result<(), String> {
+    fn trace(&self, events: Vec<RaftEvent>) -> Result<(), String> {
         let Some(trace) = self.trace.as_ref().filter(|_| !events.is_empty()) else { return Ok(()) };
         trace.write(&merge_syncs(events)).map_err(|error| format!("cannot write the trace: {error}"))
     }
@@ -294,15 +299,15 @@ impl Writer {
 
 /// One sync made several batches durable: successive lines about it become one, unless the log became shorter between
 /// them.
-fn merge_syncs(events: Vec<Event>) -> Vec<Event> {
-    let mut merged: Vec<Event> = Vec::with_capacity(events.len());
+fn merge_syncs(events: Vec<RaftEvent>) -> Vec<RaftEvent> {
+    let mut merged: Vec<RaftEvent> = Vec::with_capacity(events.len());
     for event in events {
         if let EventKind::Fsync(next) = &event.kind
-            && let Some(Event { term, kind: EventKind::Fsync(last) }) = merged.last_mut()
+            && let Some(RaftEvent { term, kind: EventKind::Fsync(last) }) = merged.last_mut()
             && *term == event.term
             && last.index <= next.index
         {
-            *last = Fsync { index: next.index, hard_state: last.hard_state || next.hard_state };
+            *last = FsyncEvent { index: next.index, hard_state: last.hard_state || next.hard_state };
             continue;
         }
         merged.push(event);
@@ -314,13 +319,13 @@ fn merge_syncs(events: Vec<Event>) -> Vec<Event> {
 mod tests {
     use super::*;
 
-    fn sync(term: u64, index: u64, hard_state: bool) -> Event {
-        Event { term, kind: EventKind::Fsync(Fsync { index, hard_state }) }
+    fn sync(term: u64, index: u64, hard_state: bool) -> RaftEvent {
+        RaftEvent { term, kind: EventKind::Fsync(FsyncEvent { index, hard_state }) }
     }
 
     #[test]
     fn successive_syncs_are_one_line() {
-        let ack = Event { term: 1, kind: EventKind::Ack(NodeId(2), 5) };
+        let ack = RaftEvent { term: 1, kind: EventKind::Ack(NodeId(2), 5) };
         let events =
             vec![sync(1, 4, true), sync(1, 5, false), ack.clone(), sync(1, 6, false), sync(1, 3, false)];
         let expected = [sync(1, 5, true), ack, sync(1, 6, false), sync(1, 3, false)];
@@ -338,14 +343,17 @@ mod tests {
         for index in 1..=5 {
             let entry = crate::raft::log::Entry { index, term: 1, payload: crate::raft::log::Payload::Noop };
             let persist = Persist { id: PersistId(index), entries: vec![entry], ..Persist::default() };
-            jobs.send(Job { persist: Some(persist), ..Job::default() }).unwrap();
+            jobs.send(WriteJob { persist: Some(persist), ..WriteJob::default() }).unwrap();
         }
         drop(jobs);
         let reports = std::cell::RefCell::new(Vec::new());
-        Writer::new(wal, rules, None).run(&received, |report| reports.borrow_mut().push(report));
+        WalWriter::new(wal, rules, None).run(&received, |report| reports.borrow_mut().push(report));
         let reports = reports.into_inner();
         let last = reports.last();
-        assert!(matches!(last, Some(Report::Finished { persisted: Some(PersistId(5)), .. })), "{last:?}");
+        assert!(
+            matches!(last, Some(WriteReport::Finished { persisted: Some(PersistId(5)), .. })),
+            "{last:?}"
+        );
         reports.len()
     }
 

@@ -24,7 +24,8 @@ fn corpus(target: &str) -> PathBuf {
 fn messages() -> Vec<Message> {
     let entry = |index, payload| Entry { index, term: 1, payload };
     let entries = vec![entry(1, Payload::Noop), entry(2, Payload::Command(vec![7; 5].into()))];
-    let vote = VoteRequest { term: 1, last_index: 0, last_term: 0, occasion: Occasion::Timeout, asker: 1 };
+    let vote =
+        VoteRequest { term: 1, last_index: 0, last_term: 0, occasion: CampaignReason::Timeout, asker: 1 };
     vec![
         Message::RequestVote(vote),
         Message::VoteReply(VoteReply {
@@ -142,7 +143,7 @@ fn pool_script(kind: u8) -> Vec<u8> {
     script
 }
 
-/// A segment file without its blank space, and the same as payloads behind their lengths.
+/// A segment file without its blank space, and the same as payloads after their lengths.
 fn segment() -> (Vec<u8>, Vec<u8>) {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("wal");

@@ -2,12 +2,12 @@
 //! panics.
 
 use proptest::prelude::*;
-use raftkv::raft::control::{Change, Order, Part, Poke, Timer};
+use raftkv::raft::control::{AdminCommand, MemberKind, MembershipChange, Poke, Timer};
 use raftkv::raft::io::{DiskSpace, HardState, Input, Micros, NodeId, PersistId, ReadAsk, RequestId};
 use raftkv::raft::log::{Entry, Payload, Position};
 use raftkv::raft::message::*;
 use raftkv::raft::quorum::Configuration;
-use raftkv::raft::recovery::Standing;
+use raftkv::raft::recovery::RecoveryStatus;
 use raftkv::raft::rules::Rules;
 use raftkv::raft::{Config, Raft};
 use raftkv::sim::UNSAFE_RULES;
@@ -21,7 +21,7 @@ fn node() -> impl Strategy<Value = NodeId> {
     prop_oneof![8 => (0_u16..6).prop_map(NodeId), 1 => Just(NodeId(u16::MAX))]
 }
 
-/// What no honest node would make: voters out of order, twice or none at all, witnesses that do not vote.
+/// What no correct node would make: voters out of order, twice or none at all, witnesses that do not vote.
 fn configuration() -> impl Strategy<Value = Configuration> {
     let nodes = || proptest::collection::vec(node(), 0..4);
     (nodes(), nodes(), nodes(), nodes()).prop_map(|(voters, outgoing, learners, witnesses)| {
@@ -63,7 +63,7 @@ fn entries() -> impl Strategy<Value = (u64, u64, Vec<Entry>)> {
 fn message() -> impl Strategy<Value = Message> {
     let request = || {
         (number(), number(), number(), any::<bool>()).prop_map(|(term, last_index, last_term, handed)| {
-            let occasion = if handed { Occasion::Transfer } else { Occasion::Timeout };
+            let occasion = if handed { CampaignReason::Transfer } else { CampaignReason::Timeout };
             VoteRequest { term, last_index, last_term, occasion, asker: 7 }
         })
     };
@@ -122,26 +122,30 @@ fn input() -> impl Strategy<Value = Input> {
     ]
 }
 
-fn change() -> impl Strategy<Value = Change> {
-    let part = prop_oneof![Just(Part::Voter), Just(Part::Learner), Just(Part::Witness)];
+fn change() -> impl Strategy<Value = MembershipChange> {
+    let part = prop_oneof![Just(MemberKind::Voter), Just(MemberKind::Learner), Just(MemberKind::Witness)];
     prop_oneof![
-        (node(), part).prop_map(|(node, part)| Change::Add { node, address: "10.0.0.9".into(), part }),
-        node().prop_map(Change::Promote),
-        node().prop_map(Change::Remove),
-        proptest::collection::vec((node(), Just(None)), 0..4).prop_map(Change::Replace),
+        (node(), part).prop_map(|(node, part)| MembershipChange::Add {
+            node,
+            address: "10.0.0.9".into(),
+            part
+        }),
+        node().prop_map(MembershipChange::Promote),
+        node().prop_map(MembershipChange::Remove),
+        proptest::collection::vec((node(), Just(None)), 0..4).prop_map(MembershipChange::Replace),
     ]
 }
 
-fn order() -> impl Strategy<Value = Order> {
+fn order() -> impl Strategy<Value = AdminCommand> {
     let timer = prop_oneof![Just(Timer::Armed), Just(Timer::Manual)];
     prop_oneof![
-        2 => Just(Order::Campaign),
-        1 => Just(Order::Snapshot),
-        1 => timer.prop_map(Order::Timer),
-        3 => change().prop_map(Order::Change),
-        1 => proptest::option::of(node()).prop_map(Order::Transfer),
-        1 => (node(), number()).prop_map(|(node, index)| Order::Poke(Poke::NextIndex(node, index))),
-        1 => (node(), number()).prop_map(|(node, index)| Order::Poke(Poke::MatchIndex(node, index))),
+        2 => Just(AdminCommand::Campaign),
+        1 => Just(AdminCommand::Snapshot),
+        1 => timer.prop_map(AdminCommand::Timer),
+        3 => change().prop_map(AdminCommand::Change),
+        1 => proptest::option::of(node()).prop_map(AdminCommand::Transfer),
+        1 => (node(), number()).prop_map(|(node, index)| AdminCommand::Poke(Poke::NextIndex(node, index))),
+        1 => (node(), number()).prop_map(|(node, index)| AdminCommand::Poke(Poke::MatchIndex(node, index))),
     ]
 }
 
@@ -167,7 +171,7 @@ proptest! {
         inputs in proptest::collection::vec((input(), 0_u64..100_000), 1..120),
     ) {
         let members = Configuration::new((1..=size).map(NodeId).collect());
-        let config = Config { id: NodeId(1), members, rules, hard_state: HardState::default(), snapshot: None, log: Vec::new(), apply_max: 3, chunk_bytes: 64, commit: 0, standing: Standing::Voter, seed: 7 };
+        let config = Config { id: NodeId(1), members, rules, hard_state: HardState::default(), snapshot: None, log: Vec::new(), apply_max: 3, chunk_bytes: 64, commit: 0, standing: RecoveryStatus::Voter, seed: 7 };
         let Ok(mut raft) = Raft::new(config, Micros(0)) else {
             // A quorum of more members than there are is refused.
             prop_assert!(size < 3);

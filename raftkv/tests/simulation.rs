@@ -1,4 +1,4 @@
-//! Simulated clusters: with the honest rules nothing breaks, with each weakened rule something does.
+//! Simulated clusters: with the correct rules nothing breaks, with each weakened rule something does.
 //!
 //! `cargo run --release -p raftkv --example simulate` plays as many seeds as wanted; here a bounded number. The first seed
 //! is fixed, so a failure is the same everywhere; `SIM_FIRST_SEED` moves it.
@@ -37,7 +37,7 @@ fn nothing_breaks(preset: &str, seeds: u64) {
 }
 
 #[test]
-fn the_honest_rules_hold_and_clusters_recover() {
+fn the_correct_rules_hold_and_clusters_recover() {
     nothing_breaks("production", 400);
 }
 
@@ -78,7 +78,7 @@ fn a_seed_fixes_the_run() {
     let rules = Rules::default();
     for seed in 1..20 {
         let [first, second] = [(); 2].map(|()| sim::run(seed, &rules, Demand::Safety));
-        let numbers = |r: &sim::Report| {
+        let numbers = |r: &sim::SimReport| {
             (r.shape.clone(), r.steps, r.elections, r.writes, r.reads, r.crashes, r.transfers)
         };
         assert_eq!(numbers(&first), numbers(&second));

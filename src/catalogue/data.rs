@@ -5,8 +5,8 @@
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
-use super::{Answer, Entry};
-use crate::suite::Both;
+use super::{CatalogueEntry, EntryAnswer};
+use crate::suite::Bilingual;
 
 /// An answer in words: a file of `texts/`.
 #[derive(Debug, Deserialize)]
@@ -14,8 +14,8 @@ use crate::suite::Both;
 pub(super) struct TextFile {
     pub(super) id: String,
     pub(super) asked: Vec<String>,
-    pub(super) question: Both,
-    pub(super) answer: Both,
+    pub(super) question: Bilingual,
+    pub(super) answer: Bilingual,
     #[serde(default)]
     pub(super) see: Vec<String>,
 }
@@ -41,19 +41,19 @@ pub(super) struct NotYetFile {
 }
 
 impl NumberFile {
-    pub(super) fn question(&self) -> Both {
-        Both { zh: self.zh.clone(), en: self.en.clone() }
+    pub(super) fn question(&self) -> Bilingual {
+        Bilingual { zh: self.zh.clone(), en: self.en.clone() }
     }
 }
 
 impl NotYetFile {
-    pub(super) fn into_entry(self) -> Entry {
-        Entry {
+    pub(super) fn into_entry(self) -> CatalogueEntry {
+        CatalogueEntry {
             id: self.id,
             group: None,
-            question: Both { zh: self.zh, en: self.en },
+            question: Bilingual { zh: self.zh, en: self.en },
             asked: self.asked,
-            answer: Answer::NotYet,
+            answer: EntryAnswer::NotYet,
         }
     }
 }

@@ -15,10 +15,10 @@ mod tests;
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
-use crate::suite::{self, Both, Language, SuiteFile};
+use crate::suite::{self, Bilingual, Language, SuiteFile};
 use data::{NotYetFile, NumberFile, TextFile};
 
-pub use search::Found;
+pub use search::QueryResult;
 
 /// The files below `suites/questions`, by their paths from there.
 static FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/questions.rs"));
@@ -44,32 +44,27 @@ pub const GROUPS: [(char, &str, &str); 12] = [
 
 /// Everything.
 pub struct Catalogue {
-    entries: BTreeMap<String, Entry>,
+    entries: BTreeMap<String, CatalogueEntry>,
     numbers: BTreeMap<String, Number>,
 }
 
-/// One entry.
-pub struct Entry {
+pub struct CatalogueEntry {
     /// Its name: that of its file.
     pub id: String,
     /// Its group; `None` where nothing but a name is known.
     pub group: Option<char>,
-    /// The question.
-    pub question: Both,
+    pub question: Bilingual,
     /// The numbers that lead here, sorted.
     pub asked: Vec<String>,
-    /// What answers it.
-    pub answer: Answer,
+    pub answer: EntryAnswer,
 }
 
 /// What answers a question.
-pub enum Answer {
-    /// Runs.
+pub enum EntryAnswer {
     Runs(Box<Runs>),
-    /// Words.
     Words {
         /// The answer.
-        text: Both,
+        text: Bilingual,
         /// Entries that bear on it.
         see: Vec<String>,
     },
@@ -89,8 +84,7 @@ pub struct Runs {
 
 /// A question as it was found.
 pub struct Number {
-    /// The question.
-    pub question: Both,
+    pub question: Bilingual,
     /// The entries that answer it: suites first, then words, then what is not there yet.
     pub entries: Vec<String>,
 }
@@ -120,12 +114,12 @@ impl Catalogue {
         }
         for number in &numbers {
             for id in &number.leads_to {
-                let entry = entries.entry(id.clone()).or_insert_with(|| Entry {
+                let entry = entries.entry(id.clone()).or_insert_with(|| CatalogueEntry {
                     id: id.clone(),
                     group: None,
                     question: number.question(),
                     asked: Vec::new(),
-                    answer: Answer::NotYet,
+                    answer: EntryAnswer::NotYet,
                 });
                 if !entry.asked.contains(&number.number) {
                     entry.asked.push(number.number.clone());
@@ -134,7 +128,7 @@ impl Catalogue {
         }
         entries.values_mut().for_each(|entry| entry.asked.sort());
         let numbers = numbers.into_iter().map(|number| {
-            let mut ids: Vec<&Entry> =
+            let mut ids: Vec<&CatalogueEntry> =
                 entries.values().filter(|entry| entry.asked.contains(&number.number)).collect();
             ids.sort_by_key(|entry| entry.rank());
             let ids = ids.into_iter().map(|entry| entry.id.clone()).collect();
@@ -145,17 +139,17 @@ impl Catalogue {
     }
 
     /// All entries, sorted by name.
-    pub fn entries(&self) -> impl Iterator<Item = &Entry> {
+    pub fn entries(&self) -> impl Iterator<Item = &CatalogueEntry> {
         self.entries.values()
     }
 
     /// The entry of this name.
-    pub fn entry(&self, id: &str) -> Option<&Entry> {
+    pub fn entry(&self, id: &str) -> Option<&CatalogueEntry> {
         self.entries.get(id)
     }
 
     /// The entries of a group, sorted by name.
-    pub fn group(&self, group: char) -> Vec<&Entry> {
+    pub fn group(&self, group: char) -> Vec<&CatalogueEntry> {
         self.entries().filter(|entry| entry.group == Some(group)).collect()
     }
 
@@ -170,20 +164,20 @@ impl Catalogue {
     }
 }
 
-impl Entry {
+impl CatalogueEntry {
     /// Its suite, if runs answer it.
     pub fn runs(&self) -> Option<&Runs> {
         match &self.answer {
-            Answer::Runs(runs) => Some(runs),
-            Answer::Words { .. } | Answer::NotYet => None,
+            EntryAnswer::Runs(runs) => Some(runs),
+            EntryAnswer::Words { .. } | EntryAnswer::NotYet => None,
         }
     }
 
     fn rank(&self) -> u8 {
         match self.answer {
-            Answer::Runs(_) => 0,
-            Answer::Words { .. } => 1,
-            Answer::NotYet => 2,
+            EntryAnswer::Runs(_) => 0,
+            EntryAnswer::Words { .. } => 1,
+            EntryAnswer::NotYet => 2,
         }
     }
 }
@@ -194,7 +188,7 @@ pub fn group_title(group: char, language: Language) -> &'static str {
     found.map_or("", |(_, zh, en)| if language == Language::Zh { zh } else { en })
 }
 
-fn put(entries: &mut BTreeMap<String, Entry>, entry: Entry) -> Result<(), String> {
+fn put(entries: &mut BTreeMap<String, CatalogueEntry>, entry: CatalogueEntry) -> Result<(), String> {
     let id = entry.id.clone();
     match entries.insert(id.clone(), entry) {
         None => Ok(()),
@@ -207,7 +201,7 @@ fn id_of(file: &str) -> &str {
     file.rsplit('/').next().and_then(|name| name.strip_suffix(".yaml")).unwrap_or(file)
 }
 
-fn runs(file: &'static str, text: &'static str) -> Result<Entry, String> {
+fn runs(file: &'static str, text: &'static str) -> Result<CatalogueEntry, String> {
     let mut suite = suite::read_file(file, text.as_bytes(), &[], &suite::vocabulary())
         .map_err(|found| found.to_string())?;
     let Some(question) = suite.question.clone() else {
@@ -217,25 +211,25 @@ fn runs(file: &'static str, text: &'static str) -> Result<Entry, String> {
         return Err(format!("{file} holds a suite that is called {}", suite.suites[0].name));
     }
     suite.suites.sort_by_key(|suite| suite.control().is_some());
-    Ok(Entry {
+    Ok(CatalogueEntry {
         id: id_of(file).to_owned(),
         group: Some(question.group),
         question: question.question.clone(),
         asked: question.asked,
-        answer: Answer::Runs(Box::new(Runs { file, text, suite })),
+        answer: EntryAnswer::Runs(Box::new(Runs { file, text, suite })),
     })
 }
 
-fn words(file: &str, text: &str) -> Result<Entry, String> {
+fn words(file: &str, text: &str) -> Result<CatalogueEntry, String> {
     let read: TextFile = data::one(file, text)?;
     if read.id != id_of(file) {
         return Err(format!("{file} holds a text that is called {}", read.id));
     }
-    Ok(Entry {
+    Ok(CatalogueEntry {
         id: read.id,
         group: Some(TEXTS),
         question: read.question,
         asked: read.asked,
-        answer: Answer::Words { text: read.answer, see: read.see },
+        answer: EntryAnswer::Words { text: read.answer, see: read.see },
     })
 }

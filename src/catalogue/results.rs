@@ -71,7 +71,6 @@ pub struct Sample {
     pub exit: Exit,
     /// Why, in one sentence.
     pub headline: String,
-    /// What proves it.
     pub evidence: Vec<String>,
     /// How long it took, in seconds.
     pub seconds: f64,
@@ -150,7 +149,7 @@ impl CellResult {
 impl Sample {
     /// A judged run.
     pub fn of(judged: &Judged, seconds: f64) -> Self {
-        // Where the run lay says nothing to whoever reads its result later.
+        // The path of the run is of no use to a later reader of its result.
         let directory = format!("{}/", judged.directory.display());
         let evidence = evidence(judged).iter().map(|line| line.replace(&directory, "")).collect();
         Self { exit: judged.exit, headline: judged.headline.clone(), evidence, seconds }
@@ -202,7 +201,7 @@ pub fn digest(text: &str) -> String {
 pub fn host() -> String {
     let kernel = nix::sys::utsname::uname().ok();
     let release = kernel.as_ref().map(|kernel| kernel.release().to_string_lossy().into_owned());
-    // What stands behind is the name of somebody's build.
+    // The rest is the name of somebody's build.
     let release = release.as_deref().and_then(|release| release.split('-').next()).unwrap_or_default();
     let cpus = std::thread::available_parallelism().map_or(0, std::num::NonZero::get);
     format!("Linux {release}, {cpus} processors")

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{Answer, Catalogue, Entry};
+use super::{Catalogue, CatalogueEntry, EntryAnswer};
 
 /// How many entries are named where none is meant for certain.
 const NEAREST: usize = 3;
@@ -50,23 +50,23 @@ const SAID: &[(&str, &str)] = &[
 ];
 
 /// What a query leads to.
-pub enum Found<'c> {
+pub enum QueryResult<'c> {
     /// These entries, for certain.
-    Entries(Vec<&'c Entry>),
+    Entries(Vec<&'c CatalogueEntry>),
     /// All of these are about that, the best first.
-    Several(Vec<&'c Entry>),
+    Several(Vec<&'c CatalogueEntry>),
     /// None; these have similar names.
-    Near(Vec<&'c Entry>),
+    Near(Vec<&'c CatalogueEntry>),
     /// It has the form of a number, and there is none such: the first and the last of its source, if there is that.
     NoNumber(Option<(&'c str, &'c str)>),
 }
 
 impl Catalogue {
     /// The entries that a query means.
-    pub fn find(&self, query: &str) -> Found<'_> {
+    pub fn find(&self, query: &str) -> QueryResult<'_> {
         let query = query.trim();
         if let Some(entry) = self.entry(&query.to_lowercase()) {
-            return Found::Entries(vec![entry]);
+            return QueryResult::Entries(vec![entry]);
         }
         if let Some((source, number)) = numbered(query) {
             let whole = number
@@ -74,13 +74,13 @@ impl Catalogue {
                 .map_or_else(|_| query.to_owned(), |number: u32| format!("{source}{number:03}"));
             return match self.number(&whole) {
                 Some(number) => {
-                    Found::Entries(number.entries.iter().filter_map(|id| self.entry(id)).collect())
+                    QueryResult::Entries(number.entries.iter().filter_map(|id| self.entry(id)).collect())
                 }
-                None => Found::NoNumber(self.source(&source)),
+                None => QueryResult::NoNumber(self.source(&source)),
             };
         }
         let wanted = wanted(query);
-        let mut scored: Vec<(u64, &Entry)> = self
+        let mut scored: Vec<(u64, &CatalogueEntry)> = self
             .entries()
             .map(|entry| (self.score(entry, &wanted), entry))
             .filter(|(score, _)| *score > 0)
@@ -89,12 +89,12 @@ impl Catalogue {
         match scored.as_slice() {
             // As good as nothing else.
             [(best, entry), rest @ ..] if rest.first().is_none_or(|(second, _)| *best >= 2 * second) => {
-                Found::Entries(vec![entry])
+                QueryResult::Entries(vec![entry])
             }
-            [] => Found::Near(self.alike(query)),
+            [] => QueryResult::Near(self.alike(query)),
             // A name that was misspelt is nearer than what merely has a word in common.
-            _ if query.contains('-') => Found::Near(self.alike(query)),
-            scored => Found::Several(scored.iter().take(NEAREST).map(|(_, entry)| *entry).collect()),
+            _ if query.contains('-') => QueryResult::Near(self.alike(query)),
+            scored => QueryResult::Several(scored.iter().take(NEAREST).map(|(_, entry)| *entry).collect()),
         }
     }
 
@@ -107,9 +107,9 @@ impl Catalogue {
     }
 
     /// The entries with the most similar names.
-    fn alike(&self, query: &str) -> Vec<&Entry> {
+    fn alike(&self, query: &str) -> Vec<&CatalogueEntry> {
         let query = query.to_lowercase();
-        let mut entries: Vec<&Entry> = self.entries().collect();
+        let mut entries: Vec<&CatalogueEntry> = self.entries().collect();
         entries.sort_by(|one, other| {
             strsim::jaro_winkler(&other.id, &query).total_cmp(&strsim::jaro_winkler(&one.id, &query))
         });
@@ -118,19 +118,19 @@ impl Catalogue {
     }
 
     /// How much of the query an entry holds: names and questions count more than answers.
-    fn score(&self, entry: &Entry, wanted: &BTreeSet<String>) -> u64 {
+    fn score(&self, entry: &CatalogueEntry, wanted: &BTreeSet<String>) -> u64 {
         let numbers = entry.asked.iter().filter_map(|number| self.number(number));
         let found = numbers.map(|number| format!("{} {}", number.question.zh, number.question.en));
         let question = format!("{} {}", entry.question.zh, entry.question.en);
         let answer = match &entry.answer {
-            Answer::Words { text, .. } => format!("{} {}", text.zh, text.en),
-            Answer::Runs(runs) => runs.suite.question.as_ref().map_or_else(String::new, |question| {
+            EntryAnswer::Words { text, .. } => format!("{} {}", text.zh, text.en),
+            EntryAnswer::Runs(runs) => runs.suite.question.as_ref().map_or_else(String::new, |question| {
                 format!(
                     "{} {} {} {}",
                     question.answer.zh, question.answer.en, question.why.zh, question.why.en
                 )
             }),
-            Answer::NotYet => String::new(),
+            EntryAnswer::NotYet => String::new(),
         };
         let places: Vec<(u64, BTreeSet<String>)> = vec![
             (8, parts(&entry.id)),

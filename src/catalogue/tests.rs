@@ -18,7 +18,7 @@ fn every_number_leads_to_an_entry() {
     assert_eq!(catalogue.numbers().count(), NUMBERS);
     for (number, question) in catalogue.numbers() {
         assert!(!question.entries.is_empty(), "{number} leads nowhere");
-        let Found::Entries(found) = catalogue.find(number) else { panic!("{number} is not found") };
+        let QueryResult::Entries(found) = catalogue.find(number) else { panic!("{number} is not found") };
         assert_eq!(found.len(), question.entries.len());
         for entry in found {
             assert!(entry.asked.iter().any(|asked| asked == number));
@@ -32,7 +32,7 @@ fn every_entry_is_asked_by_a_number_that_exists() {
         for number in &entry.asked {
             assert!(catalogue().number(number).is_some(), "{} names {number}", entry.id);
         }
-        if let Answer::Words { see, .. } = &entry.answer {
+        if let EntryAnswer::Words { see, .. } = &entry.answer {
             assert!(!entry.asked.is_empty(), "{} answers nobody", entry.id);
             assert!(see.iter().all(|id| *id != entry.id));
         }
@@ -46,7 +46,7 @@ fn every_entry_is_asked_by_a_number_that_exists() {
 fn entries_are_found_by_name_number_and_words() {
     let catalogue = catalogue();
     for entry in catalogue.entries() {
-        let Found::Entries(found) = catalogue.find(&entry.id) else { panic!("{}", entry.id) };
+        let QueryResult::Entries(found) = catalogue.find(&entry.id) else { panic!("{}", entry.id) };
         assert_eq!(found[0].id, entry.id);
         // A letter too few.
         let short = &entry.id[..entry.id.len() - 1];
@@ -101,28 +101,30 @@ fn people_in_trouble_find_their_question() {
     }
 }
 
-fn all(found: Found<'static>) -> Vec<&'static Entry> {
+fn all(found: QueryResult<'static>) -> Vec<&'static CatalogueEntry> {
     match found {
-        Found::Entries(found) | Found::Several(found) | Found::Near(found) => found,
-        Found::NoNumber(_) => Vec::new(),
+        QueryResult::Entries(found) | QueryResult::Several(found) | QueryResult::Near(found) => found,
+        QueryResult::NoNumber(_) => Vec::new(),
     }
 }
 
 #[test]
 fn a_number_that_does_not_exist_is_no_word_to_search_for() {
     for short in ["s1-23", "S1-0023", " S1-23 "] {
-        let Found::Entries(found) = catalogue().find(short) else { panic!("{short} is not understood") };
+        let QueryResult::Entries(found) = catalogue().find(short) else {
+            panic!("{short} is not understood")
+        };
         assert!(found.iter().all(|entry| entry.asked.iter().any(|asked| asked == "S1-023")), "{short}");
     }
     let last =
         catalogue().numbers().map(|(number, _)| number).filter(|number| number.starts_with("S1-")).last();
     for wrong in ["S1-9999", "S1-", "s1-abc", "S1-99999999999"] {
-        let Found::NoNumber(Some((first, to))) = catalogue().find(wrong) else {
+        let QueryResult::NoNumber(Some((first, to))) = catalogue().find(wrong) else {
             panic!("{wrong} means something")
         };
         assert_eq!((first, Some(to)), ("S1-001", last));
     }
-    assert!(matches!(catalogue().find("S99-1"), Found::NoNumber(None)));
+    assert!(matches!(catalogue().find("S99-1"), QueryResult::NoNumber(None)));
 }
 
 /// What a question needs stands in its file. A case for one question in Rust would make its answer worthless.
@@ -141,7 +143,7 @@ fn no_source_names_a_question() {
     let ids: Vec<&str> = ids.collect();
     for source in sources {
         let text = fs::read_to_string(&source).expect("a source can be read");
-        // The language page's examples are whole suites; whoever reads them in a test names them.
+        // The language page's examples are whole suites; a test that reads them names them.
         let code: String = text.lines().filter(|line| !line.trim_start().starts_with("//")).collect();
         for id in &ids {
             assert!(!code.contains(id), "{} names the question {id}", source.display());

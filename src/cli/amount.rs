@@ -3,12 +3,12 @@
 use std::time::Duration;
 
 /// `250ms`, `60s`, `1h30m`.
-pub(super) fn duration(text: &str) -> Result<Duration, units::Malformed> {
+pub(super) fn duration(text: &str) -> Result<Duration, units::UnitError> {
     units::duration(text).map(Duration::from_nanos)
 }
 
 /// `512MiB`, `1GiB`, `2GB`.
-pub(super) fn bytes(text: &str) -> Result<usize, units::Malformed> {
+pub(super) fn bytes(text: &str) -> Result<usize, units::UnitError> {
     units::bytes(text).map(|bytes| usize::try_from(bytes).unwrap_or(usize::MAX))
 }
 

@@ -32,7 +32,7 @@ impl Carried {
         self.file.trim_end_matches(".yaml")
     }
 
-    /// The first sentence of the comment that it begins with. What follows a colon is detail, except behind a word or two.
+    /// The first sentence of the comment that it begins with. What follows a colon is detail, except after a word or two.
     pub(super) fn summary(self) -> String {
         let comment: Vec<&str> =
             self.text.lines().map_while(|line| line.strip_prefix('#')).map(str::trim).collect();

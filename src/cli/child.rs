@@ -16,14 +16,14 @@ use crate::{interrupt, runs};
 
 /// What happens to what the child says on standard error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Complaints {
+pub(super) enum StderrMode {
     Shown,
     Dropped,
 }
 
 /// Runs `raftcheck` with these arguments to its end. Call from a thread that lives as long as this process, and after
 /// [`interrupt::watch`].
-pub(super) fn run(arguments: &[impl AsRef<OsStr>], complaints: Complaints) -> io::Result<Output> {
+pub(super) fn run(arguments: &[impl AsRef<OsStr>], complaints: StderrMode) -> io::Result<Output> {
     let scratch = tempfile::Builder::new().prefix("raftcheck-").tempdir()?;
     let mut command = Command::new(runs::executable()?);
     command
@@ -31,7 +31,7 @@ pub(super) fn run(arguments: &[impl AsRef<OsStr>], complaints: Complaints) -> io
         .env("TMPDIR", scratch.path())
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
-        .stderr(if complaints == Complaints::Shown { Stdio::inherit() } else { Stdio::null() });
+        .stderr(if complaints == StderrMode::Shown { Stdio::inherit() } else { Stdio::null() });
     let parent = Pid::this();
     // SAFETY: prctl and getppid are async-signal-safe, and the closure allocates nothing.
     unsafe {
@@ -55,7 +55,7 @@ pub(super) fn run(arguments: &[impl AsRef<OsStr>], complaints: Complaints) -> io
     Ok(Output { status: child.wait()?, stdout: output, stderr: Vec::new() })
 }
 
-/// How a command ends that failed like this: whoever has ended its child knows why.
+/// How a command ends that failed like this: a command that has ended its child knows why.
 pub(super) fn failed(message: &str) -> Exit {
     if interrupt::interrupted() {
         return Exit::Interrupted;

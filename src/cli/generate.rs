@@ -9,7 +9,7 @@ use checker::history::formats::Specification;
 use checker::history::jsonl;
 use clap::ValueEnum;
 
-use super::model::{self, Model};
+use super::model::{self, ModelOption};
 use crate::exit::Exit;
 
 /// The arguments of `raftcheck generate`.
@@ -29,7 +29,7 @@ enum What {
 struct HistoryArgs {
     /// What kind of store
     #[arg(long, default_value = "register", value_parser = model::named())]
-    model: Model,
+    model: ModelOption,
     /// How many operations
     #[arg(long, default_value = "1000", value_parser = clap::value_parser!(u64).range(1..))]
     operations: u64,
@@ -97,11 +97,11 @@ fn values(text: &str) -> Result<Values, String> {
 pub(super) fn main(args: &Args) -> Exit {
     let What::History(args) = &args.what;
     let format = match (args.model, args.format) {
-        (Model::ListAppend, Some(Format::Jsonl)) => {
+        (ModelOption::ListAppend, Some(Format::Jsonl)) => {
             eprintln!("error: --format jsonl has no transactions; list-append is written as edn");
             return Exit::Usage;
         }
-        (Model::ListAppend, _) => Format::Edn,
+        (ModelOption::ListAppend, _) => Format::Edn,
         (_, format) => format.unwrap_or(Format::Jsonl),
     };
     // Before a file that exists is written over.
@@ -120,7 +120,7 @@ pub(super) fn main(args: &Args) -> Exit {
         },
     };
     match args.model {
-        Model::ListAppend => transactions(args, BufWriter::new(out)),
+        ModelOption::ListAppend => transactions(args, BufWriter::new(out)),
         _ => history(args, format, BufWriter::new(out)),
     }
 }
@@ -128,9 +128,9 @@ pub(super) fn main(args: &Args) -> Exit {
 fn settings(args: &HistoryArgs) -> Settings {
     Settings {
         model: match args.model {
-            Model::Of(specification) => specification,
+            ModelOption::Of(specification) => specification,
             // Transactions have a generator of their own, to which the model means nothing.
-            Model::Auto | Model::ListAppend => Specification::Append,
+            ModelOption::Auto | ModelOption::ListAppend => Specification::Append,
         },
         operations: args.operations,
         clients: args.clients,
@@ -207,7 +207,7 @@ fn told<W: Write>(
         }
     };
     match file.finish() {
-        // Whoever reads has seen enough.
+        // The reader has seen enough.
         Err(error) if error.kind() == ErrorKind::BrokenPipe => return Exit::AsExpected,
         Err(error) => {
             eprintln!("error: the history could not be written: {error}");

@@ -3,14 +3,14 @@
 use std::fmt::Write as _;
 use std::io;
 
-use checker::params::{Kind, Setting};
+use checker::params::{Setting, SettingType};
 use clap::ValueEnum;
 
 use crate::exit::Exit;
 use crate::report::Style;
 use crate::script::expr::Function;
 use crate::stdout::print;
-use crate::suite::{self, Entry, Vocabulary};
+use crate::suite::{self, RegistryEntry, Vocabulary};
 
 use super::carried::{self, Carried};
 use super::reference;
@@ -181,7 +181,7 @@ fn rules(book: &suite::RuleBook) -> Vec<Item> {
         .collect()
 }
 
-fn entry(entry: &Entry) -> Item {
+fn entry(entry: &RegistryEntry) -> Item {
     let mut page = format!("{}: {}\n\n{}\n", entry.name, entry.summary, entry.example.trim_end());
     if !entry.settings.is_empty() {
         page.push_str("\nsettings\n");
@@ -197,23 +197,25 @@ pub(super) fn default(setting: &Setting) -> String {
     setting.default.map_or_else(|| ", must be given".to_owned(), |default| format!(", default {default}"))
 }
 
-/// What may stand behind a setting's key.
-pub(super) fn form(kind: Kind) -> String {
+/// What may stand after a setting's key.
+pub(super) fn form(kind: SettingType) -> String {
     match kind {
-        Kind::Duration => "a duration (250ms)".to_owned(),
-        Kind::DurationRange => "a duration or a range (2s..8s)".to_owned(),
-        Kind::Count { min, max } => format!("a whole number from {min} to {max}"),
-        Kind::Bytes { min, max } => {
+        SettingType::Duration => "a duration (250ms)".to_owned(),
+        SettingType::DurationRange => "a duration or a range (2s..8s)".to_owned(),
+        SettingType::Count { min, max } => format!("a whole number from {min} to {max}"),
+        SettingType::Bytes { min, max } => {
             format!("a size from {} to {} (64MiB)", units::bytes_text(min), units::bytes_text(max))
         }
-        Kind::Rate => "a rate (400/s)".to_owned(),
-        Kind::Ratio => "a number from 0 to 1, or a percentage".to_owned(),
-        Kind::Flag => "true or false".to_owned(),
-        Kind::Text => "text".to_owned(),
-        Kind::Word(words) => words.join(" | "),
-        Kind::List(kind) => format!("a list of: {}", form(*kind)),
-        Kind::Weights(words) => format!("weights of {}", words.join(", ")),
-        Kind::Target => "leader | follower | any | majority | minority | all | healed | a node".to_owned(),
-        Kind::Groups => "groups of nodes ([[n1, n2], [n3]])".to_owned(),
+        SettingType::Rate => "a rate (400/s)".to_owned(),
+        SettingType::Ratio => "a number from 0 to 1, or a percentage".to_owned(),
+        SettingType::Flag => "true or false".to_owned(),
+        SettingType::Text => "text".to_owned(),
+        SettingType::Word(words) => words.join(" | "),
+        SettingType::List(kind) => format!("a list of: {}", form(*kind)),
+        SettingType::Weights(words) => format!("weights of {}", words.join(", ")),
+        SettingType::Target => {
+            "leader | follower | any | majority | minority | all | healed | a node".to_owned()
+        }
+        SettingType::Groups => "groups of nodes ([[n1, n2], [n3]])".to_owned(),
     }
 }

@@ -27,8 +27,8 @@ use clap::{CommandFactory, Parser, Subcommand};
 
 use crate::exit::Exit;
 use crate::judge::Judged;
-pub use crate::report::Format;
 use crate::report::NotRun;
+pub use crate::report::OutputFormat;
 use crate::{files, stdout};
 
 const STYLES: Styles = Styles::styled()
@@ -90,8 +90,8 @@ enum Command {
     #[command(hide = true)]
     NodeEdit(raftkv::offline::Args),
     /// Carry out the plan of a run directory inside a sandbox
-    #[command(hide = true)]
-    Inside(crate::inside::Args),
+    #[command(hide = true, alias = "inside")]
+    Record(crate::recording::Args),
     /// Try the store of a directory inside a sandbox
     #[command(hide = true)]
     InsideTry(crate::trial::Args),
@@ -102,7 +102,7 @@ enum Command {
 pub struct Output {
     /// How to print results
     #[arg(long, value_enum, default_value = "human")]
-    pub format: Format,
+    pub format: OutputFormat,
     /// Also write a JUnit report
     #[arg(long, value_name = "FILE")]
     pub junit: Option<PathBuf>,
@@ -157,7 +157,7 @@ fn carry_out(cli: Cli) -> Exit {
         }
         Command::Node(args) => node(raftkv::node::run(args)),
         Command::NodeEdit(args) => node(raftkv::offline::run(&args)),
-        Command::Inside(args) => crate::inside::main(&args),
+        Command::Record(args) => crate::recording::main(&args),
         Command::InsideTry(args) => crate::trial::main(&args),
     }
 }
@@ -188,7 +188,7 @@ fn jobs(text: &str) -> Result<usize, String> {
 }
 
 impl Output {
-    /// Fails, with a message, if the JUnit report could not be written: better now than behind all runs.
+    /// Fails, with a message, if the JUnit report could not be written: better now than after all runs.
     fn can_write(&self) -> Result<(), Exit> {
         self.junit.as_deref().map_or(Ok(()), |path| can_write("--junit", path))
     }

@@ -8,7 +8,7 @@ use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 
 /// What a history is judged against, or made for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Model {
+pub(super) enum ModelOption {
     /// Found in the history.
     Auto,
     /// Single operations.
@@ -18,46 +18,46 @@ pub(super) enum Model {
 }
 
 const COUNT: usize = Specification::ALL.len() + 2;
-static ALL: [Model; COUNT] = {
-    let mut all = [Model::Auto; COUNT];
+static ALL: [ModelOption; COUNT] = {
+    let mut all = [ModelOption::Auto; COUNT];
     let mut at = 0;
     while at < Specification::ALL.len() {
-        all[at + 1] = Model::Of(Specification::ALL[at]);
+        all[at + 1] = ModelOption::Of(Specification::ALL[at]);
         at += 1;
     }
-    all[COUNT - 1] = Model::ListAppend;
+    all[COUNT - 1] = ModelOption::ListAppend;
     all
 };
 
-impl Model {
+impl ModelOption {
     /// Its name.
     pub(super) fn name(self) -> &'static str {
         match self {
-            Model::Auto => "auto",
-            Model::Of(specification) => specification.name(),
-            Model::ListAppend => "list-append",
+            ModelOption::Auto => "auto",
+            ModelOption::Of(specification) => specification.name(),
+            ModelOption::ListAppend => "list-append",
         }
     }
 }
 
-impl ValueEnum for Model {
+impl ValueEnum for ModelOption {
     fn value_variants<'a>() -> &'a [Self] {
         &ALL
     }
 
     fn to_possible_value(&self) -> Option<PossibleValue> {
         let about = match self {
-            Model::Auto => "The narrowest one that knows all functions of the history",
-            Model::Of(specification) => specification.about(),
-            Model::ListAppend => "Transactions of appends to lists and reads of them",
+            ModelOption::Auto => "The narrowest one that knows all functions of the history",
+            ModelOption::Of(specification) => specification.about(),
+            ModelOption::ListAppend => "Transactions of appends to lists and reads of them",
         };
         Some(PossibleValue::new(self.name()).help(about))
     }
 }
 
 /// Reads the name of a model that a history can be made for.
-pub(super) fn named() -> impl TypedValueParser<Value = Model> {
-    let values = ALL[1..].iter().filter_map(Model::to_possible_value);
+pub(super) fn named() -> impl TypedValueParser<Value = ModelOption> {
+    let values = ALL[1..].iter().filter_map(ModelOption::to_possible_value);
     PossibleValuesParser::new(values)
-        .map(|name| ALL.into_iter().find(|model| model.name() == name).unwrap_or(Model::Auto))
+        .map(|name| ALL.into_iter().find(|model| model.name() == name).unwrap_or(ModelOption::Auto))
 }

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use checker::params::{Kind, Param, Params, Setting};
+use checker::params::{Param, Params, Setting, SettingType};
 use nemesis::fault::FaultKind;
 use nemesis::faults::registry;
 
@@ -70,8 +70,8 @@ fn needs(kind: &FaultKind) -> String {
         false => format!("{}.", always.iter().copied().collect::<Vec<_>>().join("; ")),
     };
     for setting in kind.settings {
-        if matches!(setting.kind, Kind::Target) && !(kind.needs)(&defaults).roles {
-            let roles = nemesis::fault::Needs { roles: true, ..Default::default() };
+        if matches!(setting.kind, SettingType::Target) && !(kind.needs)(&defaults).roles {
+            let roles = nemesis::fault::Requirements { roles: true, ..Default::default() };
             let _ = write!(text, " {ROLES}: {}.", roles.in_words().join("; "));
         }
         for word in words(setting.kind) {
@@ -85,11 +85,11 @@ fn needs(kind: &FaultKind) -> String {
     text
 }
 
-/// The words that may stand behind a setting.
-fn words(kind: Kind) -> &'static [&'static str] {
+/// The words that may stand after a setting.
+fn words(kind: SettingType) -> &'static [&'static str] {
     match kind {
-        Kind::Word(words) => words,
-        Kind::List(inner) => words(*inner),
+        SettingType::Word(words) => words,
+        SettingType::List(inner) => words(*inner),
         _ => &[],
     }
 }

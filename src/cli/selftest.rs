@@ -8,10 +8,10 @@ use std::path::PathBuf;
 
 use checker::verdict::counted;
 
-use super::ask::cells::{Outcome, Runner, Tried};
+use super::ask::cells::{EntryOutcome, EntryRun, Runner};
 use super::ask::of_group;
 use crate::catalogue::results::CellResult;
-use crate::catalogue::{Catalogue, Entry};
+use crate::catalogue::{Catalogue, CatalogueEntry};
 use crate::exit::Exit;
 use crate::interrupt;
 use crate::report::Style;
@@ -47,7 +47,7 @@ pub(super) fn main(args: &Args) -> Exit {
             return Exit::Harness;
         }
     };
-    let entries: Vec<&Entry> = match &args.group {
+    let entries: Vec<&CatalogueEntry> = match &args.group {
         None => catalogue.entries().collect(),
         Some(group) => match of_group(catalogue, group) {
             Ok(entries) => entries,
@@ -65,7 +65,7 @@ pub(super) fn main(args: &Args) -> Exit {
         eprintln!("error: cannot watch for signals: {error}");
         return Exit::Harness;
     }
-    let testable: Vec<&Entry> = entries.into_iter().filter(|entry| entry.runs().is_some()).collect();
+    let testable: Vec<&CatalogueEntry> = entries.into_iter().filter(|entry| entry.runs().is_some()).collect();
     let (exit, table) = run(args, &testable);
     print(&summary(&table));
     match (table.is_empty(), interrupt::interrupted()) {
@@ -75,14 +75,14 @@ pub(super) fn main(args: &Args) -> Exit {
     }
 }
 
-fn run<'c>(args: &Args, entries: &[&'c Entry]) -> (Exit, Vec<(&'c str, CellResult)>) {
+fn run<'c>(args: &Args, entries: &[&'c CatalogueEntry]) -> (Exit, Vec<(&'c str, CellResult)>) {
     let runner = Runner::new(&args.out, args.seed, args.runs);
-    let one = |_: usize, entry: &&'c Entry, say: &dyn Fn(String)| {
+    let one = |_: usize, entry: &&'c CatalogueEntry, say: &dyn Fn(String)| {
         let tried = entry
             .runs()
             .map(|runs| runner.entry(entry, runs, &[], |watched| say(row(&entry.id, watched.result))));
         match tried {
-            Some(Ok(Tried::Run(Outcome { exit, cells, .. }))) => (entry.id.as_str(), exit, cells),
+            Some(Ok(EntryRun::Run(EntryOutcome { exit, cells, .. }))) => (entry.id.as_str(), exit, cells),
             _ => (entry.id.as_str(), Exit::AsExpected, Vec::new()),
         }
     };

@@ -32,7 +32,7 @@ pub(super) fn main(args: &Args) -> Exit {
         Ok(suite) => suite,
         Err(exit) => return exit,
     };
-    let version = crate::inside::system(&suite).map(|system| system.probe());
+    let version = crate::recording::system(&suite).map(|system| system.probe());
     let version = match version {
         Ok(Ok(version)) => version,
         Ok(Err(unavailable)) => return fail(&unavailable.to_string(), Exit::Unavailable),

@@ -9,7 +9,7 @@ use std::collections::{BTreeSet, BinaryHeap, VecDeque};
 use checker::history::{Key, Op, Outcome, ProcessId, Value};
 use workloads::{Context, Step, Workload};
 
-use super::Action;
+use super::DirectorCommand;
 use crate::records::{FINAL_WRITES, Nanos};
 
 /// A final read that failed is tried again after this long.
@@ -41,7 +41,7 @@ struct FinalReads {
 }
 
 impl FinalReads {
-    /// A read was not answered: it is asked again, behind a write.
+    /// A read was not answered: it is asked again, after a write.
     fn unanswered(&mut self, read: Op) {
         self.waiting.push_back(read);
         if self.waiting.front().is_some_and(|next| !next.is_read()) {
@@ -75,7 +75,7 @@ impl Clients {
     }
 
     /// Hands out every call that is due.
-    pub(super) fn due_calls(&mut self, now: Nanos, actions: &mut Vec<Action>) {
+    pub(super) fn due_calls(&mut self, now: Nanos, actions: &mut Vec<DirectorCommand>) {
         while let Some(&Reverse((at, client))) = self.idle.peek() {
             if at > now {
                 break;
@@ -145,13 +145,13 @@ impl Clients {
         self.idle.peek().filter(|_| waiting).map(|Reverse((at, _))| *at)
     }
 
-    fn work_call(&mut self, now: Nanos, client: usize, actions: &mut Vec<Action>) {
+    fn work_call(&mut self, now: Nanos, client: usize, actions: &mut Vec<DirectorCommand>) {
         let process = ProcessId(self.processes[client]);
         match self.workload.next(&Context { client, process, now_ns: now }) {
             Step::Call(op) => {
                 self.last_due[client] =
                     if self.interval == 0 { now } else { now.max(self.last_due[client] + self.interval) };
-                actions.push(Action::Call { client, process, op });
+                actions.push(DirectorCommand::Call { client, process, op });
             }
             Step::WaitUntil(at) => self.idle.push(Reverse((at.max(now + 1), client))),
             // It stays out of the heap until the final reads, where its hands are welcome again.
@@ -159,7 +159,7 @@ impl Clients {
         }
     }
 
-    fn final_call(&mut self, client: usize, actions: &mut Vec<Action>) {
+    fn final_call(&mut self, client: usize, actions: &mut Vec<DirectorCommand>) {
         let Some(reads) = &mut self.final_reads else { return };
         let Some(op) = reads.waiting.pop_front() else {
             // Nothing to read: wait for a failed read of another client to come back.
@@ -167,6 +167,6 @@ impl Clients {
             return;
         };
         reads.reading.insert(client);
-        actions.push(Action::Call { client, process: ProcessId(self.processes[client]), op });
+        actions.push(DirectorCommand::Call { client, process: ProcessId(self.processes[client]), op });
     }
 }

@@ -1,6 +1,6 @@
 //! What happens next in a run: pure, in virtual time.
 //!
-//! The timeline tells the director what happened and when ([`Signal`]) and performs what comes back ([`Action`]). The
+//! The timeline tells the director what happened and when ([`DirectorEvent`]) and performs what comes back ([`DirectorCommand`]). The
 //! director holds no clock, socket or file, so every phase change and every pacing decision is tested with numbers.
 //! It never looks into a fault: whether and where one is installed is decided between the timeline and `nemesis`.
 
@@ -11,12 +11,12 @@ pub mod script;
 use checker::history::{Op, Outcome, ProcessId};
 use workloads::Workload;
 
-use crate::events::{Calls, Phase};
-use crate::records::{EndRecord, Missed, Nanos};
+use crate::events::{CallCounts, Phase};
+use crate::records::{EndRecord, Nanos, StepFailure};
 use crate::script::model::{Finish, Script};
 use clients::Clients;
 use phases::Phases;
-use script::{News, Player, Progress, Todo, Wants};
+use script::{Player, ScriptCommand, ScriptEvent, ScriptProgress, WatchList};
 
 /// The first process of the client that comes after the steps, far from those of the steps.
 const LAST_CLIENT_FROM: u64 = 1_000_000;
@@ -25,7 +25,7 @@ const STEPS_BESIDE_CLIENTS_FROM: u64 = 1_000_000_000;
 
 /// The fixed numbers of a run. All durations in nanoseconds.
 #[derive(Clone, Debug)]
-pub struct Settings {
+pub struct DirectorSettings {
     /// How many clients call at once.
     pub clients: usize,
     /// Calls per second of all clients together; `None` for as many as come back.
@@ -76,7 +76,7 @@ pub struct FaultTime {
 
 /// What the director is told.
 #[derive(Clone, Debug)]
-pub enum Signal {
+pub enum DirectorEvent {
     /// All nodes answer.
     Ready,
     /// The open call of a client ended.
@@ -105,7 +105,7 @@ pub enum Signal {
     /// No call is open, and all nodes have applied the same, as far as they tell.
     Converged,
     /// Something that a choreography waits for, or may.
-    Script(News),
+    Script(ScriptEvent),
     /// A time that was asked for has come.
     Due,
     /// The user wants it to end.
@@ -114,7 +114,7 @@ pub enum Signal {
 
 /// What the timeline has to do.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Action {
+pub enum DirectorCommand {
     /// Record the invocation and send the call.
     Call {
         /// The client, from 0.
@@ -134,19 +134,19 @@ pub enum Action {
         /// Its number in the plan.
         id: u64,
     },
-    /// Undo everything that is in force, newest first, then say [`Signal::Healed`].
+    /// Undo everything that is in force, newest first, then say [`DirectorEvent::Healed`].
     Heal,
     /// A step of a choreography wants this.
-    Script(Todo),
+    Script(ScriptCommand),
     /// A phase begins; the next invocation belongs to it.
     Enter(Phase),
     /// The run is over.
-    Stop(End),
+    Stop(RunEnd),
 }
 
 /// How a run ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum End {
+pub enum RunEnd {
     /// Every phase was carried out. Where progress or a final read is missing, the history shows it.
     Complete,
     /// The user cut it short.
@@ -159,22 +159,22 @@ pub enum End {
 
 /// The state of one run.
 pub struct Director {
-    settings: Settings,
+    settings: DirectorSettings,
     phases: Phases,
     clients: Clients,
-    calls: Calls,
+    calls: CallCounts,
     player: Option<(Player, Finish)>,
 }
 
 impl Director {
     /// A run of this workload that has not begun.
-    pub fn new(settings: Settings, workload: Box<dyn Workload>) -> Self {
+    pub fn new(settings: DirectorSettings, workload: Box<dyn Workload>) -> Self {
         let first = match settings.background {
             Background::Clients => 0,
             Background::Nobody => LAST_CLIENT_FROM,
         };
         let clients = Clients::new(settings.clients, settings.rate, workload, first);
-        Self { phases: Phases::new(&settings), settings, clients, calls: Calls::default(), player: None }
+        Self { phases: Phases::new(&settings), settings, clients, calls: CallCounts::default(), player: None }
     }
 
     /// Takes the steps of a choreography in the place of planned faults.
@@ -189,30 +189,30 @@ impl Director {
     }
 
     /// What the timeline should look at as often as it can.
-    pub fn wants(&self) -> Wants {
+    pub fn wants(&self) -> WatchList {
         match (&self.player, self.phases.phase()) {
             (Some((player, _)), Phase::Faults) => player.wants(),
             // Whether the nodes agree.
             (Some((player, _)), Phase::Settling) => player.everybody(),
-            _ => Wants::default(),
+            _ => WatchList::default(),
         }
     }
 
     /// Why the choreography did not come about, if it did not.
-    pub fn missed(&self) -> Option<&Missed> {
+    pub fn missed(&self) -> Option<&StepFailure> {
         self.player.as_ref()?.0.missed()
     }
 
     /// Takes note of `signal` and says what to do, in order.
-    pub fn handle(&mut self, now: Nanos, signal: Signal, actions: &mut Vec<Action>) {
+    pub fn handle(&mut self, now: Nanos, signal: DirectorEvent, actions: &mut Vec<DirectorCommand>) {
         match signal {
             // Without clients nobody warms anything up.
-            Signal::Ready if self.settings.background == Background::Nobody => {
+            DirectorEvent::Ready if self.settings.background == Background::Nobody => {
                 self.begin_faults(now, actions)
             }
-            Signal::Ready => self.enter(now, Phase::WarmUp, actions),
-            Signal::Script(news) => self.hear(now, news, actions),
-            Signal::Completed { client, process, op, outcome } => {
+            DirectorEvent::Ready => self.enter(now, Phase::WarmUp, actions),
+            DirectorEvent::Script(event) => self.hear(now, event, actions),
+            DirectorEvent::Completed { client, process, op, outcome } => {
                 self.count(&outcome);
                 let acknowledged = matches!(outcome, Outcome::Ok(_));
                 self.clients.completed(now, client, process, &op, &outcome);
@@ -220,25 +220,25 @@ impl Director {
                     self.phases.acknowledged(op.is_read());
                 }
             }
-            Signal::Installed { id } => self.phases.installed(now, id),
-            Signal::Skipped { id } => self.phases.skipped(id),
-            Signal::Healed if self.phases.interrupted() => {
+            DirectorEvent::Installed { id } => self.phases.installed(now, id),
+            DirectorEvent::Skipped { id } => self.phases.skipped(id),
+            DirectorEvent::Healed if self.phases.interrupted() => {
                 self.enter(now, Phase::Stopping, actions);
-                actions.push(Action::Stop(End::Interrupted));
+                actions.push(DirectorCommand::Stop(RunEnd::Interrupted));
             }
-            Signal::Healed => self.enter(now, Phase::Recovery, actions),
-            Signal::Converged if self.phases.phase() == Phase::Settling => {
+            DirectorEvent::Healed => self.enter(now, Phase::Recovery, actions),
+            DirectorEvent::Converged if self.phases.phase() == Phase::Settling => {
                 self.enter(now, Phase::FinalReads, actions);
             }
-            Signal::Due if self.steps_began() => self.play(now, actions, Player::tick),
-            Signal::Due => {}
-            Signal::Converged => {}
-            Signal::Interrupted => self.interrupt(now, actions),
+            DirectorEvent::Due if self.steps_began() => self.play(now, actions, Player::tick),
+            DirectorEvent::Due => {}
+            DirectorEvent::Converged => {}
+            DirectorEvent::Interrupted => self.interrupt(now, actions),
         }
         self.advance(now, actions);
     }
 
-    /// When to come back with [`Signal::Due`] if nothing else happens.
+    /// When to come back with [`DirectorEvent::Due`] if nothing else happens.
     pub fn next_due(&self, now: Nanos) -> Option<Nanos> {
         let phase = self.phases.next_due(&self.settings);
         let call = if self.clients_work() { self.clients.next_due() } else { None };
@@ -253,20 +253,20 @@ impl Director {
     }
 
     /// The faults begin, or the steps.
-    fn begin_faults(&mut self, now: Nanos, actions: &mut Vec<Action>) {
+    fn begin_faults(&mut self, now: Nanos, actions: &mut Vec<DirectorCommand>) {
         self.enter(now, Phase::Faults, actions);
         self.play(now, actions, Player::tick);
     }
 
-    fn hear(&mut self, now: Nanos, news: News, actions: &mut Vec<Action>) {
-        if let News::Ended { outcome, .. } = &news {
+    fn hear(&mut self, now: Nanos, event: ScriptEvent, actions: &mut Vec<DirectorCommand>) {
+        if let ScriptEvent::Ended { outcome, .. } = &event {
             self.count(outcome);
         }
         if self.steps_began() {
-            self.play(now, actions, |player, now, todo| player.hear(now, news, todo));
+            self.play(now, actions, |player, now, commands| player.hear(now, event, commands));
         } else if let Some((player, _)) = &mut self.player {
             // A step that was taken while clients warm the cluster up would be lost.
-            player.note(now, news, &mut Vec::new());
+            player.note(now, event, &mut Vec::new());
         }
     }
 
@@ -278,37 +278,37 @@ impl Director {
     fn play(
         &mut self,
         now: Nanos,
-        actions: &mut Vec<Action>,
-        go_on: impl FnOnce(&mut Player, Nanos, &mut Vec<Todo>),
+        actions: &mut Vec<DirectorCommand>,
+        go_on: impl FnOnce(&mut Player, Nanos, &mut Vec<ScriptCommand>),
     ) {
         let Some((player, finish)) = &mut self.player else { return };
-        let mut todo = Vec::new();
-        let playing = self.phases.phase() == Phase::Faults && player.progress() == Progress::Going;
-        go_on(player, now, &mut todo);
+        let mut commands = Vec::new();
+        let playing = self.phases.phase() == Phase::Faults && player.progress() == ScriptProgress::Going;
+        go_on(player, now, &mut commands);
         if !playing {
             return;
         }
         let (progress, finish) = (player.progress(), *finish);
-        actions.extend(todo.into_iter().map(Action::Script));
+        actions.extend(commands.into_iter().map(DirectorCommand::Script));
         match (progress, finish) {
-            (Progress::Going, _) => {}
-            (Progress::Done, Finish::Heal) => {
+            (ScriptProgress::Going, _) => {}
+            (ScriptProgress::Done, Finish::Heal) => {
                 self.enter(now, Phase::Healing, actions);
-                actions.push(Action::Heal);
+                actions.push(DirectorCommand::Heal);
             }
-            (Progress::Done, Finish::AsIs) => {
+            (ScriptProgress::Done, Finish::AsIs) => {
                 self.enter(now, Phase::Stopping, actions);
-                actions.push(Action::Stop(End::Complete));
+                actions.push(DirectorCommand::Stop(RunEnd::Complete));
             }
-            (Progress::Missed, _) => {
+            (ScriptProgress::Missed, _) => {
                 self.enter(now, Phase::Stopping, actions);
-                actions.push(Action::Stop(End::Missed));
+                actions.push(DirectorCommand::Stop(RunEnd::Missed));
             }
         }
     }
 
     /// Calls completed so far.
-    pub fn calls(&self) -> Calls {
+    pub fn calls(&self) -> CallCounts {
         self.calls
     }
 
@@ -320,23 +320,23 @@ impl Director {
         }
     }
 
-    fn interrupt(&mut self, now: Nanos, actions: &mut Vec<Action>) {
+    fn interrupt(&mut self, now: Nanos, actions: &mut Vec<DirectorCommand>) {
         match self.phases.interrupt() {
             phases::Interruption::Heal => {
                 self.enter(now, Phase::Healing, actions);
-                actions.push(Action::Heal);
+                actions.push(DirectorCommand::Heal);
             }
             phases::Interruption::Stop => {
                 self.enter(now, Phase::Stopping, actions);
-                actions.push(Action::Stop(End::Interrupted));
+                actions.push(DirectorCommand::Stop(RunEnd::Interrupted));
             }
             phases::Interruption::AlreadyEnding => {}
         }
     }
 
-    fn enter(&mut self, now: Nanos, phase: Phase, actions: &mut Vec<Action>) {
+    fn enter(&mut self, now: Nanos, phase: Phase, actions: &mut Vec<DirectorCommand>) {
         self.phases.enter(now, phase);
-        actions.push(Action::Enter(phase));
+        actions.push(DirectorCommand::Enter(phase));
         if phase == Phase::FinalReads {
             let touched = self.player.as_ref().map(|(player, _)| player.final_reads()).unwrap_or_default();
             self.clients.begin_final_reads(now, touched);
@@ -344,16 +344,16 @@ impl Director {
     }
 
     /// Does what is due at `now`: phase changes first, then faults, then calls.
-    fn advance(&mut self, now: Nanos, actions: &mut Vec<Action>) {
+    fn advance(&mut self, now: Nanos, actions: &mut Vec<DirectorCommand>) {
         match self.phases.phase() {
             Phase::WarmUp if self.phases.warm(now, &self.settings) => self.begin_faults(now, actions),
             Phase::WarmUp if self.phases.lasted(now) >= self.settings.warm_up_limit => {
                 self.enter(now, Phase::Stopping, actions);
-                actions.push(Action::Stop(End::NeverWarm));
+                actions.push(DirectorCommand::Stop(RunEnd::NeverWarm));
             }
             Phase::Faults if self.phases.lasted(now) >= self.settings.duration => {
                 self.enter(now, Phase::Healing, actions);
-                actions.push(Action::Heal);
+                actions.push(DirectorCommand::Heal);
             }
             Phase::Recovery
                 if self.phases.recovered(&self.settings)
@@ -369,7 +369,7 @@ impl Director {
                     || self.phases.lasted(now) >= self.settings.final_reads_limit =>
             {
                 self.enter(now, Phase::Stopping, actions);
-                actions.push(Action::Stop(End::Complete));
+                actions.push(DirectorCommand::Stop(RunEnd::Complete));
             }
             _ => {}
         }
@@ -383,13 +383,13 @@ impl Director {
 #[cfg(test)]
 mod tests;
 
-impl From<End> for EndRecord {
-    fn from(end: End) -> Self {
+impl From<RunEnd> for EndRecord {
+    fn from(end: RunEnd) -> Self {
         match end {
-            End::Complete => EndRecord::Complete,
-            End::Interrupted => EndRecord::Interrupted,
-            End::NeverWarm => EndRecord::Failed,
-            End::Missed => EndRecord::Missed,
+            RunEnd::Complete => EndRecord::Complete,
+            RunEnd::Interrupted => EndRecord::Interrupted,
+            RunEnd::NeverWarm => EndRecord::Failed,
+            RunEnd::Missed => EndRecord::Missed,
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{Action, FaultTime, Settings};
+use super::{DirectorCommand, DirectorSettings, FaultTime};
 use crate::events::Phase;
 use crate::records::Nanos;
 
@@ -33,7 +33,7 @@ pub(super) struct Phases {
 }
 
 impl Phases {
-    pub(super) fn new(settings: &Settings) -> Self {
+    pub(super) fn new(settings: &DirectorSettings) -> Self {
         let mut pending = settings.faults.clone();
         pending.sort_by_key(|fault| std::cmp::Reverse((fault.at, fault.id)));
         Self {
@@ -75,18 +75,18 @@ impl Phases {
     }
 
     /// Whether the warm-up has done its work.
-    pub(super) fn warm(&self, now: Nanos, settings: &Settings) -> bool {
+    pub(super) fn warm(&self, now: Nanos, settings: &DirectorSettings) -> bool {
         self.lasted(now) >= settings.warm_up && self.answers(settings)
     }
 
     /// Whether the cluster has acknowledged enough for the warm-up.
-    fn answers(&self, settings: &Settings) -> bool {
+    fn answers(&self, settings: &DirectorSettings) -> bool {
         let demanded = settings.warm_up_calls;
         demanded == 0 || (self.acknowledged >= demanded && self.acknowledged_writes > 0)
     }
 
     /// Whether the healed cluster has shown progress. A read alone does not show it: a deposed leader can answer one.
-    pub(super) fn recovered(&self, settings: &Settings) -> bool {
+    pub(super) fn recovered(&self, settings: &DirectorSettings) -> bool {
         self.acknowledged >= settings.recovery_calls && self.acknowledged_writes > 0
     }
 
@@ -124,13 +124,13 @@ impl Phases {
 
     /// Asks for the faults that are due and ends those whose time is over. Only in the fault phase: at its end
     /// everything is healed at once.
-    pub(super) fn due_faults(&mut self, now: Nanos, actions: &mut Vec<Action>) {
+    pub(super) fn due_faults(&mut self, now: Nanos, actions: &mut Vec<DirectorCommand>) {
         if self.phase != Phase::Faults {
             return;
         }
         self.ends.retain(|&id, &mut end| {
             if end <= now {
-                actions.push(Action::Undo { id });
+                actions.push(DirectorCommand::Undo { id });
             }
             end > now
         });
@@ -140,12 +140,12 @@ impl Phases {
             }
             self.pending.pop();
             self.asked.insert(fault.id, fault.lasts);
-            actions.push(Action::Inject { id: fault.id });
+            actions.push(DirectorCommand::Inject { id: fault.id });
         }
     }
 
     /// When the phase or a fault needs attention if nothing happens before.
-    pub(super) fn next_due(&self, settings: &Settings) -> Option<Nanos> {
+    pub(super) fn next_due(&self, settings: &DirectorSettings) -> Option<Nanos> {
         let limit = match self.phase {
             Phase::WarmUp if self.answers(settings) => Some(settings.warm_up),
             Phase::WarmUp => Some(settings.warm_up_limit),

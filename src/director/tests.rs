@@ -3,7 +3,7 @@
 use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
 use workloads::{Context, Step, Workload};
 
-use super::{Action, Director, End, FaultTime, Settings, Signal};
+use super::{Director, DirectorCommand, DirectorEvent, DirectorSettings, FaultTime, RunEnd};
 use crate::events::Phase;
 use crate::records::Nanos;
 
@@ -25,8 +25,8 @@ impl Workload for Writes {
     }
 }
 
-fn settings() -> Settings {
-    Settings {
+fn settings() -> DirectorSettings {
+    DirectorSettings {
         clients: 2,
         rate: Some(100.0),
         warm_up: 0,
@@ -49,19 +49,19 @@ fn settings() -> Settings {
 #[derive(Clone, Debug, PartialEq)]
 struct Entry {
     at: Nanos,
-    action: Action,
+    action: DirectorCommand,
 }
 
 /// Runs a director to its end: every call is answered 1 ms later by `answer`, faults install at once.
 fn drive(
-    settings: Settings,
+    settings: DirectorSettings,
     interrupt_at: Option<Nanos>,
     answer: impl Fn(Nanos, &Op) -> Outcome,
 ) -> Vec<Entry> {
     let mut director = Director::new(settings, Box::new(Writes(0)));
     let mut log = Vec::new();
-    let mut open: Vec<(Nanos, Signal)> = vec![(0, Signal::Ready)];
-    open.extend(interrupt_at.map(|at| (at, Signal::Interrupted)));
+    let mut open: Vec<(Nanos, DirectorEvent)> = vec![(0, DirectorEvent::Ready)];
+    open.extend(interrupt_at.map(|at| (at, DirectorEvent::Interrupted)));
     let mut now = 0;
     for _ in 0..100_000 {
         let incoming = open.iter().map(|(at, _)| *at).min();
@@ -69,22 +69,24 @@ fn drive(
         now = incoming.into_iter().chain(due).min().expect("something happens next").max(now);
         let signal = match open.iter().position(|(at, _)| *at <= now) {
             Some(position) => open.remove(position).1,
-            None => Signal::Due,
+            None => DirectorEvent::Due,
         };
         let mut actions = Vec::new();
         director.handle(now, signal, &mut actions);
         for action in actions {
             log.push(Entry { at: now, action: action.clone() });
             match action {
-                Action::Call { client, process, op } => {
+                DirectorCommand::Call { client, process, op } => {
                     let outcome = answer(now, &op);
-                    open.push((now + MS, Signal::Completed { client, process, op, outcome }));
+                    open.push((now + MS, DirectorEvent::Completed { client, process, op, outcome }));
                 }
-                Action::Inject { id } => open.push((now, Signal::Installed { id })),
-                Action::Heal => open.push((now + 5 * MS, Signal::Healed)),
-                Action::Enter(Phase::Settling) => open.push((now + 7 * MS, Signal::Converged)),
-                Action::Undo { .. } | Action::Enter(_) | Action::Script(_) => {}
-                Action::Stop(_) => return log,
+                DirectorCommand::Inject { id } => open.push((now, DirectorEvent::Installed { id })),
+                DirectorCommand::Heal => open.push((now + 5 * MS, DirectorEvent::Healed)),
+                DirectorCommand::Enter(Phase::Settling) => {
+                    open.push((now + 7 * MS, DirectorEvent::Converged))
+                }
+                DirectorCommand::Undo { .. } | DirectorCommand::Enter(_) | DirectorCommand::Script(_) => {}
+                DirectorCommand::Stop(_) => return log,
             }
         }
     }
@@ -98,15 +100,20 @@ fn ok(op: &Op) -> Outcome {
 fn phases(log: &[Entry]) -> Vec<(Nanos, Phase)> {
     log.iter()
         .filter_map(|entry| match entry.action {
-            Action::Enter(phase) => Some((entry.at / MS, phase)),
+            DirectorCommand::Enter(phase) => Some((entry.at / MS, phase)),
             _ => None,
         })
         .collect()
 }
 
-fn faults(log: &[Entry]) -> Vec<(Nanos, Action)> {
+fn faults(log: &[Entry]) -> Vec<(Nanos, DirectorCommand)> {
     log.iter()
-        .filter(|entry| matches!(entry.action, Action::Inject { .. } | Action::Undo { .. } | Action::Heal))
+        .filter(|entry| {
+            matches!(
+                entry.action,
+                DirectorCommand::Inject { .. } | DirectorCommand::Undo { .. } | DirectorCommand::Heal
+            )
+        })
         .map(|entry| (entry.at / MS, entry.action.clone()))
         .collect()
 }
@@ -114,7 +121,7 @@ fn faults(log: &[Entry]) -> Vec<(Nanos, Action)> {
 fn calls(log: &[Entry]) -> Vec<(Nanos, usize, u64, Op)> {
     log.iter()
         .filter_map(|entry| match &entry.action {
-            Action::Call { client, process, op } => Some((entry.at, *client, process.0, op.clone())),
+            DirectorCommand::Call { client, process, op } => Some((entry.at, *client, process.0, op.clone())),
             _ => None,
         })
         .collect()
@@ -134,20 +141,20 @@ fn a_run_goes_through_its_phases_in_order() {
         Phase::Stopping,
     ];
     assert_eq!(order, expected);
-    assert_eq!(log.last().map(|entry| &entry.action), Some(&Action::Stop(End::Complete)));
+    assert_eq!(log.last().map(|entry| &entry.action), Some(&DirectorCommand::Stop(RunEnd::Complete)));
 }
 
 #[test]
 fn faults_begin_and_end_as_planned_and_healing_ends_the_rest() {
     let log = drive(settings(), None, |_, op| ok(op));
     let start = phases(&log)[1].0;
-    let relative: Vec<(Nanos, Action)> =
+    let relative: Vec<(Nanos, DirectorCommand)> =
         faults(&log).into_iter().map(|(at, action)| (at - start, action)).collect();
     let expected = [
-        (100, Action::Inject { id: 1 }),
-        (150, Action::Undo { id: 1 }),
-        (400, Action::Inject { id: 2 }),
-        (500, Action::Heal),
+        (100, DirectorCommand::Inject { id: 1 }),
+        (150, DirectorCommand::Undo { id: 1 }),
+        (400, DirectorCommand::Inject { id: 2 }),
+        (500, DirectorCommand::Heal),
     ];
     assert_eq!(relative, expected);
 }
@@ -195,7 +202,7 @@ fn final_reads_are_repeated_until_answered() {
     let reads: Vec<Op> = calls(&log).into_iter().filter(|call| call.3.is_read()).map(|call| call.3).collect();
     // Two keys, three failures, and the key of the writes between them.
     assert_eq!(reads.len(), 6, "{reads:?}");
-    assert_eq!(log.last().map(|entry| &entry.action), Some(&Action::Stop(End::Complete)));
+    assert_eq!(log.last().map(|entry| &entry.action), Some(&DirectorCommand::Stop(RunEnd::Complete)));
 }
 
 #[test]
@@ -219,16 +226,16 @@ fn a_leader_without_an_entry_of_its_term_gets_one_and_answers() {
 fn a_cluster_that_never_answers_ends_the_run_before_any_fault() {
     let log = drive(settings(), None, |_, _| Outcome::Failed("connection refused".to_owned()));
     assert!(faults(&log).is_empty());
-    assert_eq!(log.last().map(|entry| &entry.action), Some(&Action::Stop(End::NeverWarm)));
+    assert_eq!(log.last().map(|entry| &entry.action), Some(&DirectorCommand::Stop(RunEnd::NeverWarm)));
 }
 
 #[test]
 fn where_no_calls_are_demanded_the_warm_up_is_a_time_alone() {
     for warm_up in [0, 30 * MS] {
-        let settings = Settings { warm_up, warm_up_calls: 0, ..settings() };
+        let settings = DirectorSettings { warm_up, warm_up_calls: 0, ..settings() };
         let log = drive(settings, None, |_, _| Outcome::Failed("nobody leads".to_owned()));
         assert_eq!(phases(&log)[1], (warm_up / MS, Phase::Faults));
-        assert_eq!(log.last().map(|entry| &entry.action), Some(&Action::Stop(End::Complete)));
+        assert_eq!(log.last().map(|entry| &entry.action), Some(&DirectorCommand::Stop(RunEnd::Complete)));
     }
 }
 
@@ -251,8 +258,8 @@ fn a_cluster_that_does_not_recover_is_still_read_and_ends_in_time() {
 #[test]
 fn an_interruption_heals_first_and_makes_no_more_calls() {
     let log = drive(settings(), Some(250 * MS), |_, op| ok(op));
-    assert_eq!(faults(&log).last(), Some(&(250, Action::Heal)));
-    assert_eq!(log.last().map(|entry| &entry.action), Some(&Action::Stop(End::Interrupted)));
+    assert_eq!(faults(&log).last(), Some(&(250, DirectorCommand::Heal)));
+    assert_eq!(log.last().map(|entry| &entry.action), Some(&DirectorCommand::Stop(RunEnd::Interrupted)));
     assert!(calls(&log).iter().all(|call| call.0 <= 250 * MS));
 }
 
@@ -260,5 +267,5 @@ fn an_interruption_heals_first_and_makes_no_more_calls() {
 fn an_interruption_before_the_faults_has_nothing_to_heal() {
     let log = drive(settings(), Some(1), |_, op| ok(op));
     assert!(faults(&log).is_empty());
-    assert_eq!(log.last().map(|entry| &entry.action), Some(&Action::Stop(End::Interrupted)));
+    assert_eq!(log.last().map(|entry| &entry.action), Some(&DirectorCommand::Stop(RunEnd::Interrupted)));
 }

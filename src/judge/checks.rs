@@ -5,19 +5,24 @@
 
 use std::time::Instant;
 
-use checker::properties::{self, Needs, PackedRun, PropertyKind};
+use checker::properties::{self, PackedRun, PropertyInput, PropertyKind};
 use checker::trace::PackedTrace;
 use checker::verdict::{Budget, Cause, Verdict};
 
-use super::evidence::Recorded;
+use super::evidence::RecordedRun;
 use super::judged::Check;
-use super::limits::Limits;
+use super::limits::JudgeLimits;
 use super::{expected, undecided};
 use crate::rundir::RunDir;
 use crate::suite::{CheckUse, Suite};
 
 /// Reads traces and history into `recorded`, and judges the checks of the suite, in its order.
-pub(super) fn judge(suite: &Suite, dir: &RunDir, recorded: &mut Recorded, limits: &Limits) -> Vec<Check> {
+pub(super) fn judge(
+    suite: &Suite,
+    dir: &RunDir,
+    recorded: &mut RecordedRun,
+    limits: &JudgeLimits,
+) -> Vec<Check> {
     let begun = Instant::now();
     let expired = || limits.timeout.is_some_and(|timeout| begun.elapsed() >= timeout);
     // The rest is for what is made of it.
@@ -41,14 +46,14 @@ pub(super) fn judge(suite: &Suite, dir: &RunDir, recorded: &mut Recorded, limits
 }
 
 fn of_trace(kind: &PropertyKind) -> bool {
-    kind.needs == Needs::Trace
+    kind.needs == PropertyInput::Trace
 }
 
 /// What a check may cost.
 struct Cost<'c> {
     /// Whether the time for all checks is over.
     expired: &'c (dyn Fn() -> bool + Sync),
-    limits: &'c Limits,
+    limits: &'c JudgeLimits,
     /// What the evidence takes of the memory, in bytes.
     held: usize,
 }
@@ -56,7 +61,7 @@ struct Cost<'c> {
 fn property(
     check: &CheckUse,
     suite: &Suite,
-    (recorded, trace): (&Recorded, &PackedTrace),
+    (recorded, trace): (&RecordedRun, &PackedTrace),
     cost: &Cost<'_>,
 ) -> Check {
     let begun = Instant::now();
@@ -75,7 +80,7 @@ fn property(
                 trace,
             };
             match (kind.judge_packed)(&run, &check.settings, &budget) {
-                // What can be read proves a violation all the same, and never that there is none.
+                // What can be read proves a violation anyway, and never that there is none.
                 Verdict::Violated(found) => Verdict::Violated(found),
                 Verdict::Inconclusive(cause) => {
                     Verdict::Inconclusive(spent(kind.needs, recorded).cloned().unwrap_or(cause))
@@ -101,15 +106,15 @@ fn property(
 }
 
 /// Why not all of what a property needs was read, if the budget was over before.
-fn spent(needs: Needs, recorded: &Recorded) -> Option<&Cause> {
+fn spent(needs: PropertyInput, recorded: &RecordedRun) -> Option<&Cause> {
     match needs {
-        Needs::Trace => recorded.trace_spent.as_ref(),
-        Needs::History | Needs::HistoryAndFinalReads => recorded.history_spent.as_ref(),
+        PropertyInput::Trace => recorded.trace_spent.as_ref(),
+        PropertyInput::History | PropertyInput::HistoryAndFinalReads => recorded.history_spent.as_ref(),
     }
 }
 
 /// The evidence that a property needs and the run does not have, or that was not read.
-fn missing(needs: Needs, recorded: &Recorded) -> Option<Cause> {
-    let damage = recorded.trace_damage.as_ref().filter(|_| needs == Needs::Trace);
+fn missing(needs: PropertyInput, recorded: &RecordedRun) -> Option<Cause> {
+    let damage = recorded.trace_damage.as_ref().filter(|_| needs == PropertyInput::Trace);
     spent(needs, recorded).cloned().or_else(|| Some(Cause::Evidence { reason: damage?.clone() }))
 }

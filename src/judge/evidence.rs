@@ -16,7 +16,7 @@ use checker::trace::{PackedTrace, Trace};
 use checker::verdict::{Budget, Cause};
 use nemesis::target::Effect;
 
-use super::{FaultCounts, Limits};
+use super::{FaultCounts, JudgeLimits};
 use crate::events::Phase;
 use crate::records::{EndRecord, FaultEvent, FaultLine, MEMORY, MemorySample, RunRecord, StoryLine};
 use crate::rundir::RunDir;
@@ -24,7 +24,7 @@ use lines::lines;
 
 /// Everything that is judged.
 #[derive(Default)]
-pub struct Recorded {
+pub struct RecordedRun {
     /// What the clients saw.
     pub history: Recording,
     /// Why the history was read only as far as it is here, if the budget was over.
@@ -62,7 +62,7 @@ pub struct FaultsRecord {
     pub left: Vec<String>,
 }
 
-impl Recorded {
+impl RecordedRun {
     /// Whether every phase of the run was carried out.
     pub(super) fn is_whole(&self) -> bool {
         self.record.as_ref().is_some_and(|record| record.end == EndRecord::Complete)
@@ -88,15 +88,15 @@ impl Recorded {
         trace
     }
 
-    /// Reads the history.
     pub(super) fn read_history(&mut self, dir: &RunDir, budget: &Budget<'_>) {
         history::read(dir, self, budget);
     }
 }
 
 /// Reads what a run directory holds beside history and traces. Never fails: what cannot be read is said in the result.
-pub(super) fn read(dir: &RunDir) -> Recorded {
-    let mut recorded = Recorded { remarks: dir.later_release().into_iter().collect(), ..Recorded::default() };
+pub(super) fn read(dir: &RunDir) -> RecordedRun {
+    let mut recorded =
+        RecordedRun { remarks: dir.later_release().into_iter().collect(), ..RecordedRun::default() };
     match dir.read_json::<RunRecord>("run.json") {
         Ok(record) => recorded.record = Some(record),
         Err(error) if error.kind() == io::ErrorKind::NotFound => {
@@ -119,15 +119,15 @@ pub(super) fn read(dir: &RunDir) -> Recorded {
 }
 
 /// Reads all of it, as far as the usual limits reach.
-pub(super) fn read_all(dir: &RunDir) -> Recorded {
-    let budget = Budget { expired: &|| false, memory_bytes: Limits::default().memory };
+pub(super) fn read_all(dir: &RunDir) -> RecordedRun {
+    let budget = Budget { expired: &|| false, memory_bytes: JudgeLimits::default().memory };
     let mut recorded = read(dir);
     drop(recorded.read_traces(dir, &budget));
     recorded.read_history(dir, &budget);
     recorded
 }
 
-fn read_faults(dir: &RunDir, recorded: &mut Recorded) {
+fn read_faults(dir: &RunDir, recorded: &mut RecordedRun) {
     let mut installed: BTreeMap<u64, String> = BTreeMap::new();
     let mut indeterminate = BTreeSet::new();
     let mut idle = BTreeSet::new();
@@ -166,7 +166,7 @@ fn read_faults(dir: &RunDir, recorded: &mut Recorded) {
     counts.indeterminate = indeterminate.len() as u64;
 }
 
-fn read_steps(dir: &RunDir, recorded: &mut Recorded) {
+fn read_steps(dir: &RunDir, recorded: &mut RecordedRun) {
     // A cut last line is a step that was not recorded, no more.
     let steps = lines(&dir.file("steps.jsonl")).filter_map(|line| serde_json::from_slice(&line).ok());
     recorded.steps = steps.collect();

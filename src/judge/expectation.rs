@@ -6,7 +6,7 @@
 
 use checker::verdict::Verdict;
 
-use super::judged::{Check, Expected, Meaning, Threshold};
+use super::judged::{Check, Expected, JudgedThreshold, ThresholdMeaning};
 use crate::exit::Exit;
 
 /// How a run was cut short.
@@ -20,7 +20,7 @@ pub(super) enum Interrupted {
 
 /// What is known beside the verdicts.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Circumstances<'a> {
+pub(super) struct RunContext<'a> {
     /// The harness failed, for this reason.
     pub(super) harness: Option<&'a str>,
     /// The host cannot run it, for this reason.
@@ -36,8 +36,8 @@ pub(super) struct Circumstances<'a> {
 /// The result of a run and the sentence that says why.
 pub(super) fn result(
     checks: &[Check],
-    thresholds: &[Threshold],
-    circumstances: Circumstances<'_>,
+    thresholds: &[JudgedThreshold],
+    circumstances: RunContext<'_>,
 ) -> (Exit, String) {
     let violated = |expected| names(checks, |check| is_violated(check) && check.expected == expected);
     let unexpected = violated(Expected::Holds);
@@ -62,7 +62,7 @@ pub(super) fn result(
         };
         return (Exit::Interrupted, format!("{how}no violation in what was recorded"));
     }
-    // Neither that nothing was found nor that something did not appear says anything then.
+    // The scenario did not happen, so "no violation found" proves nothing.
     if let Some(reason) = circumstances.missed {
         return (Exit::Inconclusive, format!("the scenario did not come about: {}", first_line(reason)));
     }
@@ -93,11 +93,11 @@ pub(super) fn result(
             .collect::<Vec<_>>()
             .join(", ")
     };
-    let coverage = missed(Meaning::Coverage);
+    let coverage = missed(ThresholdMeaning::Coverage);
     if !coverage.is_empty() {
         return (Exit::Vacuous, format!("too little happened to say anything: {coverage}"));
     }
-    let performance = missed(Meaning::Performance);
+    let performance = missed(ThresholdMeaning::Performance);
     if !performance.is_empty() {
         return (Exit::Thresholds, format!("no violation found, but {performance}"));
     }
@@ -138,43 +138,46 @@ mod tests {
         Verdict::Inconclusive(Cause::Time { reached: String::new() })
     }
 
-    fn threshold(kept: bool, meaning: Meaning) -> Threshold {
+    fn threshold(kept: bool, meaning: ThresholdMeaning) -> JudgedThreshold {
         let text = || "x".to_owned();
-        Threshold { measure: text(), bound: text(), measured: text(), kept, meaning }
+        JudgedThreshold { measure: text(), bound: text(), measured: text(), kept, meaning }
     }
 
-    fn exit(checks: &[Check], thresholds: &[Threshold], circumstances: Circumstances<'_>) -> Exit {
+    fn exit(checks: &[Check], thresholds: &[JudgedThreshold], circumstances: RunContext<'_>) -> Exit {
         result(checks, thresholds, circumstances).0
     }
 
     #[test]
     fn a_violation_is_never_hidden_by_a_failure_of_the_harness() {
         let checks = [check("a", Expected::Holds, violated()), check("b", Expected::Holds, undecided())];
-        let circumstances = Circumstances {
+        let circumstances = RunContext {
             harness: Some("disk full"),
             interrupted: Some(Interrupted::AtOnce),
             missed: None,
             unavailable: None,
             unread: None,
         };
-        assert_eq!(exit(&checks, &[threshold(false, Meaning::Coverage)], circumstances), Exit::Differs);
+        assert_eq!(
+            exit(&checks, &[threshold(false, ThresholdMeaning::Coverage)], circumstances),
+            Exit::Differs
+        );
     }
 
     #[test]
     fn one_of_the_expected_violations_is_enough_and_no_other_is_allowed() {
         let expected = [check("a", Expected::Violated, violated()), check("b", Expected::Violated, holds())];
-        assert_eq!(exit(&expected, &[], Circumstances::default()), Exit::AsExpected);
+        assert_eq!(exit(&expected, &[], RunContext::default()), Exit::AsExpected);
         let other = [check("a", Expected::Violated, violated()), check("c", Expected::Holds, violated())];
-        assert_eq!(exit(&other, &[], Circumstances::default()), Exit::Differs);
+        assert_eq!(exit(&other, &[], RunContext::default()), Exit::Differs);
         let none = [check("a", Expected::Violated, holds()), check("b", Expected::Violated, holds())];
-        assert_eq!(exit(&none, &[], Circumstances::default()), Exit::Differs);
+        assert_eq!(exit(&none, &[], RunContext::default()), Exit::Differs);
         let open = [check("a", Expected::Violated, holds()), check("b", Expected::Violated, undecided())];
-        assert_eq!(exit(&open, &[], Circumstances::default()), Exit::Inconclusive);
+        assert_eq!(exit(&open, &[], RunContext::default()), Exit::Inconclusive);
     }
 
     #[test]
     fn a_scenario_that_did_not_come_about_shows_nothing_but_what_was_seen() {
-        let missed = Circumstances { missed: Some("line 7"), ..Circumstances::default() };
+        let missed = RunContext { missed: Some("line 7"), ..RunContext::default() };
         assert_eq!(exit(&[check("a", Expected::Holds, holds())], &[], missed), Exit::Inconclusive);
         assert_eq!(exit(&[check("a", Expected::Violated, holds())], &[], missed), Exit::Inconclusive);
         assert_eq!(exit(&[check("a", Expected::Violated, violated())], &[], missed), Exit::AsExpected);
@@ -185,20 +188,20 @@ mod tests {
     fn what_is_undecided_or_too_little_is_never_green() {
         let safe = [check("a", Expected::Holds, holds())];
         let open = [check("a", Expected::Holds, undecided())];
-        let harness = Circumstances { harness: Some("no node started"), ..Circumstances::default() };
-        let interrupted =
-            Circumstances { interrupted: Some(Interrupted::InOrder), ..Circumstances::default() };
-        assert_eq!(exit(&safe, &[], Circumstances::default()), Exit::AsExpected);
-        assert_eq!(exit(&open, &[], Circumstances::default()), Exit::Inconclusive);
+        let harness = RunContext { harness: Some("no node started"), ..RunContext::default() };
+        let interrupted = RunContext { interrupted: Some(Interrupted::InOrder), ..RunContext::default() };
+        assert_eq!(exit(&safe, &[], RunContext::default()), Exit::AsExpected);
+        assert_eq!(exit(&open, &[], RunContext::default()), Exit::Inconclusive);
         assert_eq!(exit(&safe, &[], harness), Exit::Harness);
         assert_eq!(exit(&safe, &[], interrupted), Exit::Interrupted);
         assert_eq!(
-            exit(&safe, &[threshold(false, Meaning::Coverage)], Circumstances::default()),
+            exit(&safe, &[threshold(false, ThresholdMeaning::Coverage)], RunContext::default()),
             Exit::Vacuous
         );
-        let slow = [threshold(false, Meaning::Performance), threshold(true, Meaning::Coverage)];
-        assert_eq!(exit(&safe, &slow, Circumstances::default()), Exit::Thresholds);
-        let unread = Circumstances { unread: Some("the memory ran out"), ..Circumstances::default() };
+        let slow =
+            [threshold(false, ThresholdMeaning::Performance), threshold(true, ThresholdMeaning::Coverage)];
+        assert_eq!(exit(&safe, &slow, RunContext::default()), Exit::Thresholds);
+        let unread = RunContext { unread: Some("the memory ran out"), ..RunContext::default() };
         assert_eq!(exit(&safe, &slow, unread), Exit::Inconclusive);
         assert_eq!(exit(&safe, &slow[1..], unread), Exit::AsExpected);
     }

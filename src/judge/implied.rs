@@ -110,8 +110,7 @@ mod tests {
         };
         let mut checks: Vec<Check> = suite.checks.iter().map(check).collect();
         mark(&mut checks, &suite);
-        let (exit, _) =
-            super::super::expectation::result(&checks, &[], super::super::Circumstances::default());
+        let (exit, _) = super::super::expectation::result(&checks, &[], super::super::RunContext::default());
         exit == crate::exit::Exit::AsExpected
     }
 

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use checker::verdict::Verdict;
 use serde::{Deserialize, Serialize};
 
-use crate::events::Calls;
+use crate::events::CallCounts;
 use crate::exit::Exit;
 use crate::records::StoryLine;
 
@@ -32,13 +32,13 @@ pub struct Judged {
     /// From the first to the last event of the history, in nanoseconds.
     pub lasted: u64,
     /// Completed calls.
-    pub calls: Calls,
+    pub calls: CallCounts,
     /// What became of the planned faults.
     pub faults: FaultCounts,
     /// The properties, in the order of the suite.
     pub checks: Vec<Check>,
     /// The measures that the suite sets thresholds for.
-    pub thresholds: Vec<Threshold>,
+    pub thresholds: Vec<JudgedThreshold>,
     /// When the first violation was complete, in nanoseconds since the start of the run.
     pub first_violation: Option<u64>,
     /// Why the harness itself failed, if it did.
@@ -64,7 +64,7 @@ pub struct Judged {
 /// What became of the planned faults.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FaultCounts {
-    /// In force, as the levers confirmed.
+    /// In force, as the cluster confirmed.
     pub installed: u64,
     /// Not tried, for a stated reason.
     pub skipped: u64,
@@ -83,7 +83,6 @@ pub struct Check {
     pub expected: Expected,
     /// Milliseconds that the judgement took.
     pub took_ms: u64,
-    /// The verdict.
     pub verdict: Verdict,
 }
 
@@ -101,7 +100,7 @@ pub enum Expected {
 
 /// A threshold on a measure.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Threshold {
+pub struct JudgedThreshold {
     /// The measure's name.
     pub measure: String,
     /// The bound as the suite writes it: "count>=5000".
@@ -111,13 +110,13 @@ pub struct Threshold {
     /// Whether the bound was kept.
     pub kept: bool,
     /// What missing it means.
-    pub meaning: Meaning,
+    pub meaning: ThresholdMeaning,
 }
 
 /// What a missed threshold says.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Meaning {
+pub enum ThresholdMeaning {
     /// Too little happened for the verdicts to mean anything.
     Coverage,
     /// The system was slower or less available than asked.

@@ -18,35 +18,35 @@ const USUAL: u64 = 2 << 30;
 
 /// The most that one judgement may cost.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Limits {
+pub struct JudgeLimits {
     /// Bytes that are held at once, about.
     pub memory: usize,
     /// The limit of the system that made this less than was asked for, or than usual.
-    pub ceiling: Option<Ceiling>,
+    pub ceiling: Option<MemoryCeiling>,
     /// The longest time in all. Without it each check of a run has the time that its suite gives it.
     pub timeout: Option<Duration>,
 }
 
 /// A limit that the system sets to the memory of this process.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Ceiling {
+pub struct MemoryCeiling {
     /// What it leaves, in bytes.
     pub bytes: u64,
     /// Its name: "`ulimit -v`".
     pub name: String,
 }
 
-impl Default for Limits {
+impl Default for JudgeLimits {
     fn default() -> Self {
         Self::of(None, None)
     }
 }
 
-impl Limits {
+impl JudgeLimits {
     /// What was asked for, as far as the system allows it.
     pub fn of(memory: Option<usize>, timeout: Option<Duration>) -> Self {
         let asked = memory.map_or(USUAL, |bytes| bytes as u64);
-        let within = |ceiling: &Ceiling| ceiling.bytes / 2 < asked;
+        let within = |ceiling: &MemoryCeiling| ceiling.bytes / 2 < asked;
         let ceiling = ceilings().into_iter().min_by_key(|ceiling| ceiling.bytes).filter(within);
         let memory = ceiling.as_ref().map_or(asked, |ceiling| ceiling.bytes / 2) as usize;
         Self { memory, ceiling, timeout }
@@ -70,7 +70,7 @@ impl Limits {
     /// Has this process say which limit it met, in place of an abort, if it needs more than was planned for.
     pub fn explain_their_end() {
         let smallest = ceilings().into_iter().min_by_key(|ceiling| ceiling.bytes);
-        let limit = smallest.map_or_else(String::new, |Ceiling { bytes, name }| {
+        let limit = smallest.map_or_else(String::new, |MemoryCeiling { bytes, name }| {
             format!(": {name} leaves {} to this process", mib(bytes))
         });
         let message = format!(
@@ -82,7 +82,7 @@ impl Limits {
     fn more_memory(&self) -> String {
         let memory = mib(self.memory as u64);
         match &self.ceiling {
-            Some(Ceiling { bytes, name }) => format!(
+            Some(MemoryCeiling { bytes, name }) => format!(
                 "{memory} is half of the {} that {name} leaves to this process: with a higher limit it holds more",
                 mib(*bytes)
             ),
@@ -96,7 +96,7 @@ fn mib(bytes: u64) -> String {
 }
 
 /// All limits that there are.
-fn ceilings() -> Vec<Ceiling> {
+fn ceilings() -> Vec<MemoryCeiling> {
     let read = |path: &Path| std::fs::read_to_string(path).ok();
     let pages = read(Path::new("/proc/self/statm")).unwrap_or_default();
     let used = |field: usize| {
@@ -105,19 +105,19 @@ fn ceilings() -> Vec<Ceiling> {
     };
     // The fields are the whole address space, and data with stacks.
     let own = [(Resource::RLIMIT_AS, "`ulimit -v`", 0), (Resource::RLIMIT_DATA, "`ulimit -d`", 5)];
-    let mut ceilings: Vec<Ceiling> = Vec::new();
+    let mut ceilings: Vec<MemoryCeiling> = Vec::new();
     for (resource, name, field) in own {
         if let Ok((soft, _)) = getrlimit(resource)
             && soft != RLIM_INFINITY
         {
-            ceilings.push(Ceiling { bytes: soft.saturating_sub(used(field)), name: name.to_owned() });
+            ceilings.push(MemoryCeiling { bytes: soft.saturating_sub(used(field)), name: name.to_owned() });
         }
     }
     let groups = read(Path::new("/proc/self/cgroup")).unwrap_or_default();
     let mounts = read(Path::new("/proc/self/mountinfo")).unwrap_or_default();
     ceilings.extend(of_groups(&groups, &mounts, &read));
     let host = read(Path::new("/proc/meminfo")).as_deref().and_then(total);
-    ceilings.extend(host.map(|bytes| Ceiling { bytes, name: "the memory of this host".to_owned() }));
+    ceilings.extend(host.map(|bytes| MemoryCeiling { bytes, name: "the memory of this host".to_owned() }));
     ceilings
 }
 
@@ -136,7 +136,7 @@ fn total(meminfo: &str) -> Option<u64> {
 
 /// The limits of the control groups that this process is in, and of those around them. `groups` is `/proc/self/cgroup`,
 /// `mounts` is `/proc/self/mountinfo`.
-fn of_groups(groups: &str, mounts: &str, read: &dyn Fn(&Path) -> Option<String>) -> Vec<Ceiling> {
+fn of_groups(groups: &str, mounts: &str, read: &dyn Fn(&Path) -> Option<String>) -> Vec<MemoryCeiling> {
     let mut ceilings = Vec::new();
     for line in groups.lines() {
         let mut fields = line.splitn(3, ':');
@@ -157,7 +157,7 @@ fn of_groups(groups: &str, mounts: &str, read: &dyn Fn(&Path) -> Option<String>)
             for file in files {
                 let bytes = read(&directory.join(file)).and_then(|text| text.trim().parse().ok());
                 let name = || format!("{} of the control group {}", file, directory.display());
-                ceilings.extend(bytes.map(|bytes| Ceiling { bytes, name: name() }));
+                ceilings.extend(bytes.map(|bytes| MemoryCeiling { bytes, name: name() }));
             }
         }
     }
@@ -219,11 +219,11 @@ mod tests {
     #[test]
     fn the_smallest_limit_is_halved_and_named() {
         assert_eq!(total("MemTotal:       24576 kB\nMemFree: 1 kB\n"), Some(24 << 20));
-        let little = Limits::of(Some(1 << 20), None);
+        let little = JudgeLimits::of(Some(1 << 20), None);
         assert_eq!((little.memory, &little.ceiling), (1 << 20, &None));
         let spent = Verdict::Inconclusive(Cause::Memory { reached: String::new() });
         assert_eq!(little.advice(&spent).unwrap(), "a --memory of more than 1.0 MiB holds more");
-        let much = Limits::of(Some(usize::MAX), None);
+        let much = JudgeLimits::of(Some(usize::MAX), None);
         let ceiling = much.ceiling.clone().expect("a host has an end");
         assert_eq!(much.memory as u64, ceiling.bytes / 2);
         assert!(much.advice(&spent).unwrap().contains(&ceiling.name));

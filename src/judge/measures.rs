@@ -5,39 +5,39 @@ mod memory;
 
 use checker::history::{Moment, Recording};
 
-use super::evidence::Recorded;
-use super::judged::{Meaning, Threshold};
+use super::evidence::RecordedRun;
+use super::judged::{JudgedThreshold, ThresholdMeaning};
 use crate::events::Phase;
 use crate::records::PhaseRecord;
-use crate::suite::{self, Direction, Suite, Unit};
+use crate::suite::{self, Suite, Unit, WorseDirection};
 use leadership::Leadership;
 
 /// A time without an acknowledged call that counts as a window of unavailability, in nanoseconds.
 const GAP: u64 = 100_000_000;
 
 /// Compares the measures of a run with the bounds of its suite.
-pub(super) fn thresholds(suite: &Suite, recorded: &Recorded) -> Vec<Threshold> {
+pub(super) fn thresholds(suite: &Suite, recorded: &RecordedRun) -> Vec<JudgedThreshold> {
     suite.thresholds.iter().map(|threshold| compare(threshold, recorded)).collect()
 }
 
-fn compare(threshold: &suite::Threshold, recorded: &Recorded) -> Threshold {
+fn compare(threshold: &suite::Threshold, recorded: &RecordedRun) -> JudgedThreshold {
     let measured = measure(&threshold.measure, &threshold.aggregate, None, recorded);
-    Threshold {
+    JudgedThreshold {
         measure: threshold.measure.clone(),
         bound: threshold.text.clone(),
         measured: measured.map_or_else(|| "not measured".to_owned(), |(value, unit)| text(value, unit)),
         kept: measured.is_some_and(|(value, _)| threshold.comparison.holds(value, threshold.value)),
         meaning: match threshold.measure.as_str() {
-            "ops_ok" | "faults_installed" => Meaning::Coverage,
-            _ => Meaning::Performance,
+            "ops_ok" | "faults_installed" => ThresholdMeaning::Coverage,
+            _ => ThresholdMeaning::Performance,
         },
     }
 }
 
 /// Which way a measure is worse.
-pub(super) fn direction(name: &str) -> Direction {
+pub(super) fn direction(name: &str) -> WorseDirection {
     let entry = suite::measures().into_iter().find(|entry| entry.name == name);
-    entry.map_or(Direction::MoreIsWorse, |entry| entry.direction)
+    entry.map_or(WorseDirection::MoreIsWorse, |entry| entry.direction)
 }
 
 /// One number of a run, for a measure of nodes that of one of them if it is named; `None` if the run did not come far enough
@@ -46,7 +46,7 @@ pub(super) fn measure(
     name: &str,
     aggregate: &str,
     node: Option<&str>,
-    recorded: &Recorded,
+    recorded: &RecordedRun,
 ) -> Option<(f64, Unit)> {
     let entry = suite::measures().into_iter().find(|entry| entry.name == name)?;
     let (_, unit) = entry.aggregates.iter().find(|(known, _)| *known == aggregate)?;
@@ -67,7 +67,7 @@ pub(super) fn measure(
 }
 
 /// What is measured while faults came and went.
-fn during_faults(name: &str, aggregate: &str, node: Option<&str>, recorded: &Recorded) -> Option<f64> {
+fn during_faults(name: &str, aggregate: &str, node: Option<&str>, recorded: &RecordedRun) -> Option<f64> {
     let phases = &recorded.record.as_ref()?.phases;
     let window = window(phases, &recorded.history)?;
     // An outage may outlast the fault that caused it. Calls that are served as if nothing had been would hide those that were not.
@@ -130,7 +130,7 @@ fn quantile(times: &mut [u64], name: &str) -> Option<f64> {
 }
 
 /// Calls acknowledged before the final reads.
-fn acknowledged(recorded: &Recorded) -> usize {
+fn acknowledged(recorded: &RecordedRun) -> usize {
     let until = recorded.final_reads_from().unwrap_or(usize::MAX);
     let ends = recorded.history.operations().filter_map(|operation| operation.acknowledged());
     ends.filter(|end| end.index < until).count()

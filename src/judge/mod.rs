@@ -19,18 +19,18 @@ use std::sync::{Mutex, PoisonError};
 use checker::history::{Recording, visible};
 use checker::verdict::{Cause, Counterexample, Coverage, Evidence, Verdict, counted};
 
-pub use claims::{CONTROL, Control};
-pub use judged::{Check, Expected, FaultCounts, Judged, Meaning, Threshold};
-pub use limits::{Ceiling, Limits};
+pub use claims::{CONTROL, ControlRun};
+pub use judged::{Check, Expected, FaultCounts, Judged, JudgedThreshold, ThresholdMeaning};
+pub use limits::{JudgeLimits, MemoryCeiling};
 
 use crate::events::Phase;
 use crate::exit::Exit;
 use crate::plan::Plan;
-use crate::records::{EndRecord, Missed, is_between_final_reads};
+use crate::records::{EndRecord, StepFailure, is_between_final_reads};
 use crate::rundir::RunDir;
-use crate::suite::{Claim, Expect, NodeEvent, Suite, When};
-pub use evidence::{FaultsRecord, Recorded};
-use expectation::{Circumstances, Interrupted};
+use crate::suite::{Claim, ClaimedEvent, Expect, Suite, When};
+pub use evidence::{FaultsRecord, RecordedRun};
+use expectation::{Interrupted, RunContext};
 
 /// The check that a healed cluster acknowledges writes again. Part of every run.
 pub const RECOVERS: &str = "recovers";
@@ -42,7 +42,7 @@ pub struct Judgement {
     /// The verdicts.
     pub judged: Judged,
     /// What the run left behind.
-    pub recorded: Recorded,
+    pub recorded: RecordedRun,
     /// What was to be done.
     pub plan: Plan,
     /// Bytes that may be held beside what was recorded, to show it.
@@ -51,7 +51,7 @@ pub struct Judgement {
 
 /// How the recording process ended, if not as it should.
 #[derive(Debug, Default)]
-pub struct Ending {
+pub struct RecorderExit {
     /// Why it failed.
     pub failure: Option<String>,
     /// Why this host cannot run it.
@@ -66,7 +66,7 @@ static LONG: Mutex<()> = Mutex::new(());
 const LONG_HISTORY: u64 = 64 << 20;
 
 /// Judges a run and writes `verdict.json`.
-pub fn judge(dir: &RunDir, ending: Ending, limits: &Limits) -> io::Result<Judgement> {
+pub fn judge(dir: &RunDir, ending: RecorderExit, limits: &JudgeLimits) -> io::Result<Judgement> {
     let is_long = dir.file("history.jsonl").metadata().is_ok_and(|history| history.len() > LONG_HISTORY);
     let _alone = is_long.then(|| LONG.lock().unwrap_or_else(PoisonError::into_inner));
     let Judgement { mut judged, recorded, plan, room } = verdicts(dir, ending, limits)?;
@@ -82,8 +82,8 @@ pub fn judge(dir: &RunDir, ending: Ending, limits: &Limits) -> io::Result<Judgem
     Ok(Judgement { judged, recorded, plan, room })
 }
 
-fn verdicts(dir: &RunDir, ending: Ending, limits: &Limits) -> io::Result<Judgement> {
-    let Ending { failure, unavailable, killed_by_user } = ending;
+fn verdicts(dir: &RunDir, ending: RecorderExit, limits: &JudgeLimits) -> io::Result<Judgement> {
+    let RecorderExit { failure, unavailable, killed_by_user } = ending;
     let plan: Plan = dir.read_json("plan.json")?;
     let mut recorded = evidence::read(dir);
     if plan.suite.faults.is_some() && plan.faults.is_empty() {
@@ -99,7 +99,7 @@ fn verdicts(dir: &RunDir, ending: Ending, limits: &Limits) -> io::Result<Judgeme
     let thresholds = measures::thresholds(suite, &recorded);
     // What the host does not allow has left nothing to read, and that is no failure of its own.
     let end = recorded.record.as_ref().map(|record| record.end);
-    // Whoever kills a run gets what was written until then. One that had left its record was over.
+    // A user who kills a run gets what was written until then. One that had left its record was over.
     let at_once = killed_by_user && end.is_none();
     let broken = recorded.damage.clone().or(match end {
         // Without its record nobody knows which part of the run is missing: such a run is never green.
@@ -117,7 +117,7 @@ fn verdicts(dir: &RunDir, ending: Ending, limits: &Limits) -> io::Result<Judgeme
     let (exit, headline) = expectation::result(
         &checks,
         &thresholds,
-        Circumstances {
+        RunContext {
             harness: harness.as_deref(),
             unavailable: unavailable.as_deref(),
             interrupted: match end {
@@ -140,7 +140,7 @@ fn verdicts(dir: &RunDir, ending: Ending, limits: &Limits) -> io::Result<Judgeme
         exit,
         headline,
         lasted: lasted(&recorded),
-        calls: crate::events::Calls { ok: counts.ok, failed: counts.failed, unknown: counts.unknown },
+        calls: crate::events::CallCounts { ok: counts.ok, failed: counts.failed, unknown: counts.unknown },
         faults: recorded.faults.counts,
         first_violation: first_violation(&checks),
         checks,
@@ -158,12 +158,12 @@ fn verdicts(dir: &RunDir, ending: Ending, limits: &Limits) -> io::Result<Judgeme
 }
 
 /// When the last call ended or the last step, in nanoseconds since the start of the run.
-fn lasted(recorded: &Recorded) -> u64 {
+fn lasted(recorded: &RecordedRun) -> u64 {
     recorded.steps.iter().map(|step| step.t).fold(recorded.history.end(), u64::max)
 }
 
 /// Which step did not come about, what was awaited, and the last view of every node.
-fn missed_in_words(plan: &Plan, missed: &Missed) -> String {
+fn missed_in_words(plan: &Plan, missed: &StepFailure) -> String {
     // Plans of 0.1.0 name the file in their command only.
     let named = |word: &&str| word.ends_with(".yaml") || word.ends_with(".yml");
     let file = plan.file.as_deref().or_else(|| plan.command.split_whitespace().find(named));
@@ -177,12 +177,12 @@ fn missed_in_words(plan: &Plan, missed: &Missed) -> String {
 }
 
 /// Judges a run that was judged before: what the recording process said is taken from `verdict.json`, which is written
-/// anew where that is possible. A run on a medium that is read only can be judged all the same. A verdict that these limits
+/// anew where that is possible. A run on a medium that is read only can be judged anyway. A verdict that these limits
 /// were too small for does not take the place of one that was complete.
-pub fn again(dir: &RunDir, limits: &Limits) -> io::Result<Judgement> {
+pub fn again(dir: &RunDir, limits: &JudgeLimits) -> io::Result<Judgement> {
     let before: Option<Judged> = dir.read_json("verdict.json").ok();
     let was_complete = before.as_ref().is_some_and(|judged| !ran_out(judged));
-    let ending = before.map_or_else(Ending::default, |judged| Ending {
+    let ending = before.map_or_else(RecorderExit::default, |judged| RecorderExit {
         killed_by_user: judged.killed_by_user,
         failure: judged.harness_failure,
         unavailable: judged.unavailable,
@@ -205,7 +205,7 @@ fn ran_out(judged: &Judged) -> bool {
 }
 
 /// The checks that every run is subject to.
-fn always(suite: &Suite, recorded: &Recorded) -> Vec<Check> {
+fn always(suite: &Suite, recorded: &RecordedRun) -> Vec<Check> {
     let Some(record) = &recorded.record else { return Vec::new() };
     let check = |name: &str, verdict| Check {
         name: name.to_owned(),
@@ -296,7 +296,7 @@ fn expected(name: &str, suite: &Suite) -> Expected {
         Expect::Violates(names) if names.iter().any(|violated| violated == name) => Expected::Violated,
         // A weakened cluster may also fall over: that is not what its suite asks about.
         Expect::Violates(_) if name == RECOVERS || name == NODES_STAY_UP => Expected::Tolerated,
-        // Whoever claims that the cluster stalls does not ask whether it gets going again, and a node that ends by itself
+        // A suite that claims that the cluster stalls does not ask whether it gets going again, and a node that ends by itself
         // may be what is claimed.
         Expect::Shows(claims) if tolerates(claims, name) => Expected::Tolerated,
         _ => Expected::Holds,
@@ -307,7 +307,7 @@ fn tolerates(claims: &[Claim], name: &str) -> bool {
     claims.iter().any(|claim| match claim {
         Claim::Stalls(_) => name == RECOVERS,
         Claim::Behaviour(claim) => {
-            name == NODES_STAY_UP && claim.when == When::Occurs && claim.event == NodeEvent::Exits
+            name == NODES_STAY_UP && claim.when == When::Occurs && claim.event == ClaimedEvent::Exits
         }
         Claim::Live(_) | Claim::Degrades(_) => false,
     })

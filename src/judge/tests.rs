@@ -7,7 +7,7 @@ use checker::history::{Event, EventBody, Key, Op, Outcome, ProcessId, Recorder, 
 use checker::verdict::{Cause, Verdict};
 
 use super::*;
-use crate::events::Calls;
+use crate::events::CallCounts;
 use crate::records::{PhaseRecord, RunRecord};
 use crate::rundir::FORMAT;
 
@@ -55,7 +55,7 @@ fn run(out: &std::path::Path, calls: u64, wrong: bool) -> RunDir {
     let record = RunRecord {
         format: FORMAT,
         end: EndRecord::Complete,
-        calls: Calls::default(),
+        calls: CallCounts::default(),
         phases: vec![phase(Phase::Faults, 0), phase(Phase::FinalReads, 2 * calls as usize)],
         peak_memory_bytes: 0,
         unexpected_exits: Vec::new(),
@@ -67,8 +67,8 @@ fn run(out: &std::path::Path, calls: u64, wrong: bool) -> RunDir {
     dir
 }
 
-fn limits(memory: usize, timeout: Option<Duration>) -> Limits {
-    Limits { memory, ceiling: None, timeout }
+fn limits(memory: usize, timeout: Option<Duration>) -> JudgeLimits {
+    JudgeLimits { memory, ceiling: None, timeout }
 }
 
 /// One letter for each check of the suite.

@@ -9,9 +9,9 @@ use checker::verdict::{Verdict, counted};
 use super::{Reporter, Style};
 use crate::events::RunEvent;
 use crate::exit::Exit;
-use crate::judge::{Check, Expected, Judged, Threshold};
+use crate::judge::{Check, Expected, Judged, JudgedThreshold};
 use crate::plan::Plan;
-use crate::records::{Came, StoryLine};
+use crate::records::{StepStatus, StoryLine};
 use crate::stdout;
 
 /// The reporter for people.
@@ -239,14 +239,14 @@ fn story(judged: &Judged, style: Style) -> String {
 
 /// Whether a step is one of the same line that went as well.
 fn is_one_more(step: &StoryLine, next: &StoryLine) -> bool {
-    step.line == next.line && next.came != Came::Missed
+    step.line == next.line && next.came != StepStatus::Missed
 }
 
 fn told(step: &StoryLine, style: Style) -> String {
     let mark = match step.came {
-        Came::Done => ' ',
-        Came::Otherwise => '-',
-        Came::Missed => '!',
+        StepStatus::Done => ' ',
+        StepStatus::Otherwise => '-',
+        StepStatus::Missed => '!',
     };
     let at = step.t as f64 / 1e6;
     let mut text = format!("  {mark}{at:>8.1} ms  {}\n", step.step);
@@ -265,7 +265,7 @@ fn details(judged: &Judged, style: Style) -> String {
         text.push_str(&line(check, style));
     }
     // That anything happened at all is only news if nothing did.
-    let news = |threshold: &&Threshold| !threshold.kept || threshold.bound != "count>=1";
+    let news = |threshold: &&JudgedThreshold| !threshold.kept || threshold.bound != "count>=1";
     for threshold in judged.thresholds.iter().filter(news) {
         let mark = if threshold.kept { style.good("ok") } else { style.bad("missed") };
         let _ = writeln!(text, "  {mark} {} {}: {}", threshold.measure, threshold.bound, threshold.measured);

@@ -22,7 +22,6 @@ pub struct NotRun {
     pub suite: String,
     /// What that means for the exit code.
     pub exit: Exit,
-    /// Why.
     pub why: String,
 }
 

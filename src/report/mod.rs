@@ -16,7 +16,7 @@ pub use style::Style;
 
 /// How results are printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
-pub enum Format {
+pub enum OutputFormat {
     /// For people.
     Human,
     /// One JSON document at the end.
@@ -38,11 +38,11 @@ pub trait Reporter: Sync {
 }
 
 /// The reporter for a format. `runs` is how many there will be.
-pub fn reporter(format: Format, runs: usize) -> Box<dyn Reporter> {
+pub fn reporter(format: OutputFormat, runs: usize) -> Box<dyn Reporter> {
     match format {
-        Format::Human => Box::new(human::Human::new(runs)),
-        Format::Json => Box::new(json::Document),
-        Format::Jsonl => Box::new(json::Lines),
+        OutputFormat::Human => Box::new(human::Human::new(runs)),
+        OutputFormat::Json => Box::new(json::Document),
+        OutputFormat::Jsonl => Box::new(json::Lines),
     }
 }
 

@@ -19,7 +19,6 @@ impl Style {
         if stream.is_terminal() && !unwanted { Style::Ansi } else { Style::Plain }
     }
 
-    /// Bold.
     pub fn bold(self, text: &str) -> String {
         self.paint("1", text)
     }

@@ -1,7 +1,7 @@
-//! Work on several things side by side, told in their order.
+//! Works on several items side by side, and prints their output in the order of the items.
 //!
-//! Invariant: what is said of one thing stands together and behind all that was said of those before it; of the first that is not
-//! done yet it is heard at once. Each worker lives as long as the processes that it starts.
+//! The first unfinished item prints at once. The output of later items waits. Each worker thread lives as long as the processes
+//! that it starts.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -9,7 +9,7 @@ use std::sync::mpsc;
 
 use crate::interrupt;
 
-enum News<T> {
+enum WorkerEvent<T> {
     Said(String),
     Done(T),
 }
@@ -24,14 +24,14 @@ pub fn in_order<I: Sync, T: Send>(
 ) -> Vec<T> {
     let next = AtomicUsize::new(0);
     let (sender, news) = mpsc::channel();
-    let worker = |sender: mpsc::Sender<(usize, News<T>)>| {
+    let worker = |sender: mpsc::Sender<(usize, WorkerEvent<T>)>| {
         while !interrupt::interrupted() {
             let at = next.fetch_add(1, Ordering::SeqCst);
             let Some(item) = items.get(at) else { return };
             // Somebody listens until the last sender is gone.
             let tell = |news| drop(sender.send((at, news)));
-            let done = work(at, item, &|said| tell(News::Said(said)));
-            tell(News::Done(done));
+            let done = work(at, item, &|said| tell(WorkerEvent::Said(said)));
+            tell(WorkerEvent::Done(done));
         }
     };
     std::thread::scope(|scope| {
@@ -45,8 +45,8 @@ pub fn in_order<I: Sync, T: Send>(
         for (at, news) in news {
             let (said, done) = waiting.entry(at).or_default();
             match news {
-                News::Said(more) => said.push_str(&more),
-                News::Done(result) => *done = Some(result),
+                WorkerEvent::Said(more) => said.push_str(&more),
+                WorkerEvent::Done(result) => *done = Some(result),
             }
             while let Some((said, done)) = waiting.get_mut(&results.len()) {
                 hear(&std::mem::take(said));

@@ -1,6 +1,6 @@
 //! From a suite and a seed to a judged run. Every command that starts runs comes through here.
 //!
-//! [`Run`] is one run. [`in_order`] does many things side by side.
+//! [`RunRequest`] is one run. [`in_order`] does many things side by side.
 
 mod in_order;
 mod session;
@@ -9,9 +9,9 @@ use std::hash::{BuildHasher, Hasher, RandomState};
 use std::path::Path;
 
 use crate::exit::Exit;
-use crate::inside;
-use crate::judge::{Control, Judged};
+use crate::judge::{ControlRun, Judged};
 use crate::plan::{self, Packets, Plan};
+use crate::recording;
 use crate::report::Reporter;
 use crate::rundir::RunDir;
 use crate::suite::Suite;
@@ -20,7 +20,7 @@ use session::Session;
 pub use session::{After, executable};
 
 /// A run that a command asks for.
-pub struct Run<'a> {
+pub struct RunRequest<'a> {
     pub suite: &'a Suite,
     /// The suite file as the user wrote it.
     pub text: &'a str,
@@ -39,7 +39,7 @@ pub struct Run<'a> {
     pub control: Option<&'a Judged>,
 }
 
-impl<'a> Run<'a> {
+impl<'a> RunRequest<'a> {
     /// A run without options. Its `version` is that of the bundled store.
     pub fn new(suite: &'a Suite, text: &'a str, command: impl Into<String>, seed: u64) -> Self {
         Self {
@@ -78,9 +78,9 @@ impl<'a> Run<'a> {
         session.run(reporter).map_err(|error| error.to_string())
     }
 
-    fn measures_of_control(&self) -> Option<Control> {
+    fn measures_of_control(&self) -> Option<ControlRun> {
         let dir = RunDir::open(&self.control?.directory).ok()?;
-        Some(Control::read(self.suite, self.suite.control()?, &dir))
+        Some(ControlRun::read(self.suite, self.suite.control()?, &dir))
     }
 }
 
@@ -89,7 +89,7 @@ pub fn probe(suite: &Suite, name: &str) -> Result<String, (Exit, String)> {
     if let Some(lack) = plan::network_lacks(suite) {
         return Err((Exit::Unavailable, format!("{name} cannot run like this: {lack}")));
     }
-    let found = inside::probe(suite).map_err(|error| (Exit::Usage, format!("{name}: {error}")))?;
+    let found = recording::probe(suite).map_err(|error| (Exit::Usage, format!("{name}: {error}")))?;
     found.map_err(|lack| (Exit::Unavailable, format!("{name} cannot run here: {lack}")))
 }
 

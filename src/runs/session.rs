@@ -18,14 +18,13 @@ use serde_json::json;
 
 use crate::events::RunEvent;
 use crate::interrupt;
-use crate::judge::{self, Control, Ending, Judged, Limits};
+use crate::judge::{self, ControlRun, JudgeLimits, Judged, RecorderExit};
 use crate::plan::Plan;
 use crate::report::{Reporter, html};
 use crate::rundir::{RunDir, named};
 
 /// What to run, and where to put it.
 pub(super) struct Session<'a> {
-    /// The plan.
     pub(super) plan: &'a Plan,
     /// The suite file as the user wrote it.
     pub(super) suite_text: &'a str,
@@ -36,7 +35,7 @@ pub(super) struct Session<'a> {
     /// Whether the nodes are left running at the end, for the user to look at.
     pub(super) after: After,
     /// What the run measured that this one is compared with.
-    pub(super) control: Option<&'a Control>,
+    pub(super) control: Option<&'a ControlRun>,
 }
 
 /// What to do with the nodes once the final reads are done.
@@ -66,12 +65,12 @@ impl Session<'_> {
         let status = self.record(&dir, log, reporter, &mut heard)?;
         let killed_by_user =
             status.signal() == Some(Signal::SIGKILL as i32) && interrupt::wants_the_end_at_once();
-        let ending = Ending {
+        let ending = RecorderExit {
             killed_by_user,
             failure: heard.failure.take().or_else(|| lost(status).filter(|_| !killed_by_user)),
             unavailable: heard.unavailable,
         };
-        let mut judgement = judge::judge(&dir, ending, &Limits::default())?;
+        let mut judgement = judge::judge(&dir, ending, &JudgeLimits::default())?;
         let page = html::page_of_run(&dir, &judgement);
         if let Err(error) = html::write(&dir.file(html::FILE), &page) {
             judgement.judged.remarks.push(format!("the page could not be written: {error}"));
@@ -103,7 +102,7 @@ impl Session<'_> {
     ) -> io::Result<ExitStatus> {
         let mut command = Command::new(executable()?);
         command
-            .arg("inside")
+            .arg("record")
             .arg(dir.path())
             .args(["--parent".to_owned(), std::process::id().to_string()])
             .args((self.after == After::Keep).then_some("--keep-running"))

@@ -5,12 +5,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::expr::{Comparison, Expr, Function, Kind, Takes, Type, WORDS, role_word};
-use super::parse::Trouble;
+use super::expr::{Comparison, Expr, ExprKind, Function, Parameter, Type, WORDS, role_word};
+use super::parse::ParseError;
 
 /// What names mean at one place of a choreography.
 #[derive(Clone, Debug, Default)]
-pub struct Names {
+pub struct NameScope {
     /// Bindings with their types.
     pub bindings: BTreeMap<String, Type>,
     /// Operations that have begun.
@@ -27,9 +27,8 @@ pub struct Names {
 
 /// What an expression is checked against.
 #[derive(Clone, Debug)]
-pub struct World<'w> {
-    /// The names.
-    pub names: &'w Names,
+pub struct CheckContext<'w> {
+    pub names: &'w NameScope,
     /// How many nodes there are, spare ones counted; `None` where that could not be read.
     pub nodes: Option<u16>,
     /// The failpoints of the system; empty where it has none.
@@ -47,28 +46,28 @@ pub const EVENTS: [&str; 15] = [
 ];
 
 /// The type of an expression, with what is wrong in it added to `out`.
-pub fn check(expr: &Expr, world: &World<'_>, out: &mut Vec<Trouble>) -> Type {
+pub fn check(expr: &Expr, world: &CheckContext<'_>, out: &mut Vec<ParseError>) -> Type {
     match &expr.kind {
-        Kind::Number(_) => Type::Number,
-        Kind::Duration(_) => Type::Duration,
-        Kind::Quoted(_) => Type::Reply,
-        Kind::Node(node) => {
+        ExprKind::Number(_) => Type::Number,
+        ExprKind::Duration(_) => Type::Duration,
+        ExprKind::Quoted(_) => Type::Reply,
+        ExprKind::Node(node) => {
             if let Some(last) = world.nodes.filter(|last| node.0 == 0 || node.0 > *last) {
                 let label = format!("the nodes are `n1` to `n{last}`");
                 let help = "`spares: 1` in `system` prepares a host for a node that comes later";
-                let trouble = Trouble::new(expr.range.clone(), format!("there is no node `{node}`"));
+                let trouble = ParseError::new(expr.range.clone(), format!("there is no node `{node}`"));
                 out.push(trouble.label(label).help(help));
             }
             Type::Node
         }
-        Kind::Name(name) => self::name(expr, name, world, out),
-        Kind::Call { .. } => call(expr, world, out),
-        Kind::At(role, term) => {
+        ExprKind::Name(name) => self::name(expr, name, world, out),
+        ExprKind::Call { .. } => call(expr, world, out),
+        ExprKind::At(role, term) => {
             demand(role, &[Type::Role], world, out);
             demand(term, &[Type::Number], world, out);
             Type::Role
         }
-        Kind::Slash(left, right) => {
+        ExprKind::Slash(left, right) => {
             demand(left, &[Type::Number], world, out);
             match demand(right, &[Type::Node, Type::Number, Type::Vote], world, out) {
                 Type::Number => Type::Position,
@@ -76,42 +75,42 @@ pub fn check(expr: &Expr, world: &World<'_>, out: &mut Vec<Trouble>) -> Type {
                 _ => Type::Vote,
             }
         }
-        Kind::List(items) => {
+        ExprKind::List(items) => {
             for item in items {
                 demand(item, &[Type::Number, Type::Reply], world, out);
             }
             Type::Numbers
         }
-        Kind::Set(items) => {
+        ExprKind::Set(items) => {
             for item in items {
                 demand(item, &[Type::Node], world, out);
             }
             Type::Nodes
         }
-        Kind::Sum(left, _, right) => {
+        ExprKind::Sum(left, _, right) => {
             demand(left, &[Type::Number], world, out);
             demand(right, &[Type::Number], world, out);
             Type::Number
         }
-        Kind::Compare(left, comparison, right) => compare(expr, (left, *comparison, right), world, out),
-        Kind::And(parts) | Kind::Or(parts) => {
+        ExprKind::Compare(left, comparison, right) => compare(expr, (left, *comparison, right), world, out),
+        ExprKind::And(parts) | ExprKind::Or(parts) => {
             for part in parts {
                 demand(part, &[Type::Truth], world, out);
             }
             Type::Truth
         }
-        Kind::Not(inner) => demand(inner, &[Type::Truth], world, out),
+        ExprKind::Not(inner) => demand(inner, &[Type::Truth], world, out),
     }
 }
 
 /// The same, where only some types make sense.
-pub fn demand(expr: &Expr, wanted: &[Type], world: &World<'_>, out: &mut Vec<Trouble>) -> Type {
+pub fn demand(expr: &Expr, wanted: &[Type], world: &CheckContext<'_>, out: &mut Vec<ParseError>) -> Type {
     let before = out.len();
     let found = check(expr, world, out);
     if out.len() == before && found != Type::Anything && !wanted.contains(&found) {
         let nouns: Vec<&str> = wanted.iter().map(|wanted| wanted.noun()).collect();
         let message = format!("this is {}, and {} is needed here", found.noun(), nouns.join(" or "));
-        out.push(Trouble::new(expr.range.clone(), message).help(way_out(expr, found, wanted)));
+        out.push(ParseError::new(expr.range.clone(), message).help(way_out(expr, found, wanted)));
     }
     if out.len() == before { found } else { Type::Anything }
 }
@@ -119,10 +118,10 @@ pub fn demand(expr: &Expr, wanted: &[Type], world: &World<'_>, out: &mut Vec<Tro
 /// What was probably meant by a value of another type; empty where that is not clear.
 fn way_out(expr: &Expr, found: Type, wanted: &[Type]) -> &'static str {
     match &expr.kind {
-        Kind::Name(name) if wanted.contains(&Type::Node) && name == "leader" => {
+        ExprKind::Name(name) if wanted.contains(&Type::Node) && name == "leader" => {
             "the node that leads is `leader()`"
         }
-        Kind::Name(name) if wanted.contains(&Type::Nodes) && name == "follower" => {
+        ExprKind::Name(name) if wanted.contains(&Type::Nodes) && name == "follower" => {
             "the nodes that follow are `followers()`"
         }
         _ if wanted == [Type::Truth] && found == Type::Node => {
@@ -132,7 +131,7 @@ fn way_out(expr: &Expr, found: Type, wanted: &[Type]) -> &'static str {
     }
 }
 
-fn name(expr: &Expr, name: &str, world: &World<'_>, out: &mut Vec<Trouble>) -> Type {
+fn name(expr: &Expr, name: &str, world: &CheckContext<'_>, out: &mut Vec<ParseError>) -> Type {
     if let Some(found) = world.names.bindings.get(name) {
         return *found;
     }
@@ -146,26 +145,26 @@ fn name(expr: &Expr, name: &str, world: &World<'_>, out: &mut Vec<Trouble>) -> T
     let label =
         crate::suggest::did_you_mean(name, &known).unwrap_or_else(|| "nothing has this name".to_owned());
     let trouble =
-        Trouble::new(expr.range.clone(), format!("`{name}` is used before it is bound")).label(label);
+        ParseError::new(expr.range.clone(), format!("`{name}` is used before it is bound")).label(label);
     out.push(trouble.help(format!("bind it in a step before: `let: {{ {name}: leader() }}`")));
     Type::Anything
 }
 
-fn call(expr: &Expr, world: &World<'_>, out: &mut Vec<Trouble>) -> Type {
-    let Kind::Call { function, args, filters } = &expr.kind else { return Type::Anything };
+fn call(expr: &Expr, world: &CheckContext<'_>, out: &mut Vec<ParseError>) -> Type {
+    let ExprKind::Call { function, args, filters } = &expr.kind else { return Type::Anything };
     let name = function.name();
     if !world.tells.contains(function) {
         let message = format!("`{}` does not tell `{name}`", world.system);
-        out.push(Trouble::new(expr.range.clone(), message).label("this can never hold"));
+        out.push(ParseError::new(expr.range.clone(), message).label("this can never hold"));
         return function.gives();
     }
     let takes = function.takes();
-    let least = takes.iter().filter(|takes| **takes != Takes::Point).count();
+    let least = takes.iter().filter(|takes| **takes != Parameter::Point).count();
     if args.len() < least || args.len() > takes.len() {
         let shown: Vec<&str> = takes.iter().map(|takes| example(*takes)).collect();
         let message = format!("`{name}` takes {}, and this gives {}", counted(least), counted(args.len()));
         let help = format!("write `{name}({})`", shown.join(", "));
-        out.push(Trouble::new(expr.range.clone(), message).help(help));
+        out.push(ParseError::new(expr.range.clone(), message).help(help));
     }
     for (arg, takes) in args.iter().zip(takes) {
         argument(arg, *takes, world, out);
@@ -173,10 +172,11 @@ fn call(expr: &Expr, world: &World<'_>, out: &mut Vec<Trouble>) -> Type {
     for filter in filters {
         if !function.reads_trace() {
             let message = format!("`{name}` takes no conditions on fields");
-            out.push(Trouble::new(filter.range.clone(), message));
+            out.push(ParseError::new(filter.range.clone(), message));
         } else if filter.field == "since" {
-            argument(&filter.value, Takes::Label, world, out);
-        } else if !matches!(&filter.value.kind, Kind::Name(_) | Kind::Number(_) | Kind::Quoted(_)) {
+            argument(&filter.value, Parameter::Label, world, out);
+        } else if !matches!(&filter.value.kind, ExprKind::Name(_) | ExprKind::Number(_) | ExprKind::Quoted(_))
+        {
             demand(&filter.value, &[Type::Node, Type::Number], world, out);
         }
     }
@@ -191,15 +191,15 @@ fn counted(count: usize) -> String {
     }
 }
 
-fn example(takes: Takes) -> &'static str {
+fn example(takes: Parameter) -> &'static str {
     match takes {
-        Takes::Node | Takes::NodeOrAny => "n1",
-        Takes::Nodes => "n2",
-        Takes::Operation | Takes::Begun => "w",
-        Takes::Label => "label",
-        Takes::Messages => "h",
-        Takes::Point => "mid_apply",
-        Takes::Event => "vote",
+        Parameter::Node | Parameter::NodeOrAny => "n1",
+        Parameter::Nodes => "n2",
+        Parameter::Operation | Parameter::Begun => "w",
+        Parameter::Label => "label",
+        Parameter::Messages => "h",
+        Parameter::Point => "mid_apply",
+        Parameter::Event => "vote",
     }
 }
 
@@ -207,50 +207,50 @@ fn own(set: &BTreeSet<String>) -> Vec<&str> {
     set.iter().map(String::as_str).collect()
 }
 
-fn argument(arg: &Expr, takes: Takes, world: &World<'_>, out: &mut Vec<Trouble>) {
+fn argument(arg: &Expr, takes: Parameter, world: &CheckContext<'_>, out: &mut Vec<ParseError>) {
     let names = world.names;
     let (known, what) = match takes {
-        Takes::NodeOrAny if matches!(&arg.kind, Kind::Name(name) if name == "any") => return,
-        Takes::Node | Takes::NodeOrAny => {
+        Parameter::NodeOrAny if matches!(&arg.kind, ExprKind::Name(name) if name == "any") => return,
+        Parameter::Node | Parameter::NodeOrAny => {
             demand(arg, &[Type::Node], world, out);
             return;
         }
-        Takes::Nodes => {
+        Parameter::Nodes => {
             demand(arg, &[Type::Node, Type::Nodes], world, out);
             return;
         }
-        Takes::Operation => (own(&names.operations), "operation"),
-        Takes::Begun => ([own(&names.operations), own(&names.orders)].concat(), "operation or order"),
-        Takes::Label => (own(&names.labels), "label"),
-        Takes::Messages => (own(&names.messages), "label of held messages"),
-        Takes::Point => (world.points.to_vec(), "failpoint"),
-        Takes::Event => (EVENTS.to_vec(), "event"),
+        Parameter::Operation => (own(&names.operations), "operation"),
+        Parameter::Begun => ([own(&names.operations), own(&names.orders)].concat(), "operation or order"),
+        Parameter::Label => (own(&names.labels), "label"),
+        Parameter::Messages => (own(&names.messages), "label of held messages"),
+        Parameter::Point => (world.points.to_vec(), "failpoint"),
+        Parameter::Event => (EVENTS.to_vec(), "event"),
     };
     let given = match &arg.kind {
-        Kind::Name(name) | Kind::Quoted(name) => name,
+        ExprKind::Name(name) | ExprKind::Quoted(name) => name,
         _ => {
             return out
-                .push(Trouble::new(arg.range.clone(), format!("the name of an {what} is needed here")));
+                .push(ParseError::new(arg.range.clone(), format!("the name of an {what} is needed here")));
         }
     };
     if known.contains(&given.as_str()) {
         return;
     }
     let label = crate::suggest::did_you_mean(given, &known).unwrap_or_else(|| match takes {
-        Takes::Operation if names.orders.contains(given) => "this is an order".to_owned(),
-        Takes::Operation | Takes::Begun => "no step before begins it".to_owned(),
-        Takes::Label | Takes::Messages => "no step before has this label".to_owned(),
+        Parameter::Operation if names.orders.contains(given) => "this is an order".to_owned(),
+        Parameter::Operation | Parameter::Begun => "no step before begins it".to_owned(),
+        Parameter::Label | Parameter::Messages => "no step before has this label".to_owned(),
         _ => format!("unknown {what}"),
     });
-    let trouble = Trouble::new(arg.range.clone(), format!("there is no {what} `{given}`")).label(label);
+    let trouble = ParseError::new(arg.range.clone(), format!("there is no {what} `{given}`")).label(label);
     out.push(match takes {
-        Takes::Operation if names.orders.contains(given) => {
+        Parameter::Operation if names.orders.contains(given) => {
             trouble.help("orders are acked, failed, unknown or pending, and tell no more")
         }
-        Takes::Operation | Takes::Begun => {
+        Parameter::Operation | Parameter::Begun => {
             trouble.help(format!("name it where it begins: `put: {{ ..., as: {given} }}`"))
         }
-        Takes::Label => trouble.help(format!("name the step: `label: {given}` beside its verb")),
+        Parameter::Label => trouble.help(format!("name the step: `label: {given}` beside its verb")),
         _ if known.is_empty() => trouble,
         _ => trouble.help(format!("there is {}", crate::suggest::one_of(&known))),
     });
@@ -259,8 +259,8 @@ fn argument(arg: &Expr, takes: Takes, world: &World<'_>, out: &mut Vec<Trouble>)
 fn compare(
     whole: &Expr,
     (left, comparison, right): (&Expr, Comparison, &Expr),
-    world: &World<'_>,
-    out: &mut Vec<Trouble>,
+    world: &CheckContext<'_>,
+    out: &mut Vec<ParseError>,
 ) -> Type {
     let before = out.len();
     let (a, b) = (check(left, world, out), check(right, world, out));
@@ -275,16 +275,16 @@ fn compare(
     }
     if !comparable(a, b) {
         let message = format!("{} cannot be compared with {}", a.noun(), b.noun());
-        let trouble = Trouble::new(whole.range.clone(), message);
+        let trouble = ParseError::new(whole.range.clone(), message);
         out.push(match (&left.kind, &right.kind) {
-            (Kind::Quoted(word), _) | (_, Kind::Quoted(word)) => {
+            (ExprKind::Quoted(word), _) | (_, ExprKind::Quoted(word)) => {
                 trouble.help(format!("only values of operations have quotes: write `{word}`"))
             }
             _ => trouble,
         });
     } else if comparison.is_order() && !has_order(a) {
         let message = format!("{} is not more or less than another: use `=` or `!=`", a.noun());
-        out.push(Trouble::new(whole.range.clone(), message));
+        out.push(ParseError::new(whole.range.clone(), message));
     }
     Type::Truth
 }
@@ -311,13 +311,13 @@ mod tests {
     use super::*;
 
     fn troubles(text: &str) -> Vec<String> {
-        let mut names = Names::default();
+        let mut names = NameScope::default();
         names.bindings.insert("L".to_owned(), Type::Node);
         names.operations.insert("w".to_owned());
         names.orders.insert("grow".to_owned());
         names.labels.insert("cut".to_owned());
         let told: Vec<Function> = Function::ALL.iter().copied().filter(|f| *f != Function::Lease).collect();
-        let world = World {
+        let world = CheckContext {
             names: &names,
             nodes: Some(3),
             points: &["mid_apply", "before_fsync"],

@@ -8,45 +8,41 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use checker::history::{Outcome, Reply, Value as Datum};
-use cluster::levers::ProcessState;
+use cluster::control::ProcessState;
 use cluster::system::{NodeId, Role as Played, View};
 use cluster::view::{Lease, Vote};
 use serde_json::Value as Json;
 
-use super::expr::{Comparison, Expr, Filter, Function, Kind, Sign, role_word};
-use super::scene::{Scene, Seen, TraceLine};
+use super::expr::{Comparison, EventFilter, Expr, ExprKind, Function, Sign, role_word};
+use super::scene::{ObservedNode, Scene, TraceLine};
 use crate::records::Nanos;
 
 /// A role in a condition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Role {
+pub enum RoleValue {
     /// It follows, or learns.
     Follower,
     /// It rehearses an election.
     PreCandidate,
     /// It stands for election.
     Candidate,
-    /// It leads.
     Leader,
     /// It has no process.
     Down,
 }
 
-/// A value.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Value {
+pub enum ExprValue {
     /// True or not.
     Truth(bool),
-    /// A number.
     Number(i128),
     /// A duration in nanoseconds.
     Duration(u64),
-    /// A node.
     Node(NodeId),
     /// Several.
     Nodes(BTreeSet<NodeId>),
     /// A role, perhaps with a term.
-    Role(Role, Option<i128>),
+    Role(RoleValue, Option<i128>),
     /// A vote, perhaps with its term.
     Vote(Option<NodeId>, Option<i128>),
     /// An index with its term.
@@ -58,66 +54,67 @@ pub enum Value {
 }
 
 /// Bindings with their values.
-pub type Bindings = BTreeMap<String, Value>;
+pub type Bindings = BTreeMap<String, ExprValue>;
 
 /// What an expression is evaluated in.
 #[derive(Clone, Copy, Debug)]
-pub struct Context<'c> {
-    /// What is known.
+pub struct EvalContext<'c> {
     pub scene: &'c Scene,
-    /// The bindings.
     pub bindings: &'c Bindings,
-    /// Now.
     pub now: Nanos,
     /// What was asked for before this does not count.
     pub since: Nanos,
 }
 
-impl Context<'_> {
+impl EvalContext<'_> {
     /// Whether a condition holds; `None` if that is not known.
     pub fn holds(&self, expr: &Expr) -> Option<bool> {
         match self.value(expr)? {
-            Value::Truth(truth) => Some(truth),
+            ExprValue::Truth(truth) => Some(truth),
             _ => None,
         }
     }
 
     /// The value of an expression.
-    pub fn value(&self, expr: &Expr) -> Option<Value> {
+    pub fn value(&self, expr: &Expr) -> Option<ExprValue> {
         Some(match &expr.kind {
-            Kind::Number(number) => Value::Number(*number),
-            Kind::Duration(ns) => Value::Duration(*ns),
-            Kind::Quoted(text) => Value::Reply(stored(text)),
-            Kind::Node(node) => Value::Node(*node),
-            Kind::Name(name) => return self.named(name),
-            Kind::Call { function, args, filters } => return self.call(*function, args, filters),
-            Kind::At(role, term) => match (self.value(role)?, self.value(term)?) {
-                (Value::Role(role, _), Value::Number(term)) => Value::Role(role, Some(term)),
+            ExprKind::Number(number) => ExprValue::Number(*number),
+            ExprKind::Duration(ns) => ExprValue::Duration(*ns),
+            ExprKind::Quoted(text) => ExprValue::Reply(stored(text)),
+            ExprKind::Node(node) => ExprValue::Node(*node),
+            ExprKind::Name(name) => return self.named(name),
+            ExprKind::Call { function, args, filters } => return self.call(*function, args, filters),
+            ExprKind::At(role, term) => match (self.value(role)?, self.value(term)?) {
+                (ExprValue::Role(role, _), ExprValue::Number(term)) => ExprValue::Role(role, Some(term)),
                 _ => return None,
             },
-            Kind::Slash(left, right) => match (self.value(left)?, self.value(right)?) {
-                (Value::Number(index), Value::Number(term)) => Value::Position(index, term),
-                (Value::Number(term), Value::Node(node)) => Value::Vote(Some(node), Some(term)),
-                (Value::Number(term), Value::Vote(node, _)) => Value::Vote(node, Some(term)),
+            ExprKind::Slash(left, right) => match (self.value(left)?, self.value(right)?) {
+                (ExprValue::Number(index), ExprValue::Number(term)) => ExprValue::Position(index, term),
+                (ExprValue::Number(term), ExprValue::Node(node)) => ExprValue::Vote(Some(node), Some(term)),
+                (ExprValue::Number(term), ExprValue::Vote(node, _)) => ExprValue::Vote(node, Some(term)),
                 _ => return None,
             },
-            Kind::List(items) => {
-                Value::Numbers(items.iter().map(|item| self.datum(item)).collect::<Option<_>>()?)
+            ExprKind::List(items) => {
+                ExprValue::Numbers(items.iter().map(|item| self.datum(item)).collect::<Option<_>>()?)
             }
-            Kind::Set(items) => {
-                Value::Nodes(items.iter().map(|item| self.node(item)).collect::<Option<_>>()?)
+            ExprKind::Set(items) => {
+                ExprValue::Nodes(items.iter().map(|item| self.node(item)).collect::<Option<_>>()?)
             }
-            Kind::Sum(left, sign, right) => match (self.value(left)?, self.value(right)?, sign) {
-                (Value::Number(a), Value::Number(b), Sign::Plus) => Value::Number(a.saturating_add(b)),
-                (Value::Number(a), Value::Number(b), Sign::Minus) => Value::Number(a.saturating_sub(b)),
+            ExprKind::Sum(left, sign, right) => match (self.value(left)?, self.value(right)?, sign) {
+                (ExprValue::Number(a), ExprValue::Number(b), Sign::Plus) => {
+                    ExprValue::Number(a.saturating_add(b))
+                }
+                (ExprValue::Number(a), ExprValue::Number(b), Sign::Minus) => {
+                    ExprValue::Number(a.saturating_sub(b))
+                }
                 _ => return None,
             },
-            Kind::Compare(left, comparison, right) => {
-                Value::Truth(compare(&self.value(left)?, *comparison, &self.value(right)?)?)
+            ExprKind::Compare(left, comparison, right) => {
+                ExprValue::Truth(compare(&self.value(left)?, *comparison, &self.value(right)?)?)
             }
-            Kind::And(parts) => return self.all(parts, false).map(Value::Truth),
-            Kind::Or(parts) => return self.all(parts, true).map(Value::Truth),
-            Kind::Not(inner) => Value::Truth(!self.holds(inner)?),
+            ExprKind::And(parts) => return self.all(parts, false).map(ExprValue::Truth),
+            ExprKind::Or(parts) => return self.all(parts, true).map(ExprValue::Truth),
+            ExprKind::Not(inner) => ExprValue::Truth(!self.holds(inner)?),
         })
     }
 
@@ -133,7 +130,7 @@ impl Context<'_> {
     /// The node that an expression names.
     pub fn node(&self, expr: &Expr) -> Option<NodeId> {
         match self.value(expr)? {
-            Value::Node(node) => Some(node),
+            ExprValue::Node(node) => Some(node),
             _ => None,
         }
     }
@@ -141,37 +138,37 @@ impl Context<'_> {
     /// The nodes that an expression names, in the order of their numbers.
     pub fn nodes(&self, expr: &Expr) -> Option<BTreeSet<NodeId>> {
         match self.value(expr)? {
-            Value::Node(node) => Some(BTreeSet::from([node])),
-            Value::Nodes(nodes) => Some(nodes),
+            ExprValue::Node(node) => Some(BTreeSet::from([node])),
+            ExprValue::Nodes(nodes) => Some(nodes),
             _ => None,
         }
     }
 
     fn datum(&self, expr: &Expr) -> Option<Datum> {
         match self.value(expr)? {
-            Value::Number(number) => Some(stored(&number.to_string())),
-            Value::Reply(datum) => Some(datum),
+            ExprValue::Number(number) => Some(stored(&number.to_string())),
+            ExprValue::Reply(datum) => Some(datum),
             _ => None,
         }
     }
 
-    fn named(&self, name: &str) -> Option<Value> {
+    fn named(&self, name: &str) -> Option<ExprValue> {
         if let Some(value) = self.bindings.get(name) {
             return Some(value.clone());
         }
         let role = match role_word(name) {
-            Some("leader") => Role::Leader,
-            Some("follower") => Role::Follower,
-            Some("candidate") => Role::Candidate,
-            Some("pre_candidate") => Role::PreCandidate,
-            Some("down") => Role::Down,
-            _ => return (name == "none").then_some(Value::Vote(None, None)),
+            Some("leader") => RoleValue::Leader,
+            Some("follower") => RoleValue::Follower,
+            Some("candidate") => RoleValue::Candidate,
+            Some("pre_candidate") => RoleValue::PreCandidate,
+            Some("down") => RoleValue::Down,
+            _ => return (name == "none").then_some(ExprValue::Vote(None, None)),
         };
-        Some(Value::Role(role, None))
+        Some(ExprValue::Role(role, None))
     }
 
     /// What is known of a node's process since the step began.
-    fn process(&self, node: NodeId) -> Option<(&Seen, ProcessState)> {
+    fn process(&self, node: NodeId) -> Option<(&ObservedNode, ProcessState)> {
         let seen = self.scene.nodes.get(&node)?;
         (seen.process_at >= self.since).then_some((seen, seen.process))
     }
@@ -183,26 +180,26 @@ impl Context<'_> {
         seen.view.as_ref()
     }
 
-    fn role_of(&self, node: NodeId) -> Option<Value> {
+    fn role_of(&self, node: NodeId) -> Option<ExprValue> {
         if let Some((_, ProcessState::Down)) = self.process(node) {
-            return Some(Value::Role(Role::Down, None));
+            return Some(ExprValue::Role(RoleValue::Down, None));
         }
         let view = self.view(node)?;
         let role = match view.role? {
-            Played::Follower => Role::Follower,
-            Played::PreCandidate => Role::PreCandidate,
-            Played::Candidate => Role::Candidate,
-            Played::Leader => Role::Leader,
+            Played::Follower => RoleValue::Follower,
+            Played::PreCandidate => RoleValue::PreCandidate,
+            Played::Candidate => RoleValue::Candidate,
+            Played::Leader => RoleValue::Leader,
         };
-        Some(Value::Role(role, view.term.map(i128::from)))
+        Some(ExprValue::Role(role, view.term.map(i128::from)))
     }
 
     /// All nodes that play this role, by their own word. Not known while a running one has not been asked.
-    fn playing(&self, wanted: Role) -> Option<Vec<(Option<i128>, NodeId)>> {
+    fn playing(&self, wanted: RoleValue) -> Option<Vec<(Option<i128>, NodeId)>> {
         let mut playing = Vec::new();
         for (node, seen) in &self.scene.nodes {
             match self.role_of(*node) {
-                Some(Value::Role(role, term)) if role == wanted => playing.push((term, *node)),
+                Some(ExprValue::Role(role, term)) if role == wanted => playing.push((term, *node)),
                 Some(_) => {}
                 // Asked, and no answer: it may be paused or held. What the others say is all that there is.
                 None if seen.asked.is_some_and(|asked| asked >= self.since) => {}
@@ -212,12 +209,12 @@ impl Context<'_> {
         Some(playing)
     }
 
-    fn call(&self, function: Function, args: &[Expr], filters: &[Filter]) -> Option<Value> {
+    fn call(&self, function: Function, args: &[Expr], filters: &[EventFilter]) -> Option<ExprValue> {
         let node = |index: usize| args.get(index).and_then(|arg| self.node(arg));
-        let number = |value: Option<u64>| Some(Value::Number(i128::from(value?)));
+        let number = |value: Option<u64>| Some(ExprValue::Number(i128::from(value?)));
         let view = || self.view(node(0)?);
-        let set = |nodes: &[NodeId]| Value::Nodes(nodes.iter().copied().collect());
-        let state = |wanted| Some(Value::Truth(self.process(node(0)?)?.1 == wanted));
+        let set = |nodes: &[NodeId]| ExprValue::Nodes(nodes.iter().copied().collect());
+        let state = |wanted| Some(ExprValue::Truth(self.process(node(0)?)?.1 == wanted));
         match function {
             Function::Role => self.role_of(node(0)?),
             Function::Term => number(view()?.term),
@@ -232,15 +229,15 @@ impl Context<'_> {
             Function::Log => log(view()?),
             Function::VotedFor => voted_for(view()?),
             Function::Leader => {
-                self.playing(Role::Leader)?.into_iter().max().map(|(_, node)| Value::Node(node))
+                self.playing(RoleValue::Leader)?.into_iter().max().map(|(_, node)| ExprValue::Node(node))
             }
-            Function::Leaders => Some(only_nodes(self.playing(Role::Leader)?)),
-            Function::Followers => Some(only_nodes(self.playing(Role::Follower)?)),
-            Function::NoLeader => self.no_leader().map(Value::Truth),
-            Function::Nodes => Some(Value::Nodes(self.scene.members.clone())),
+            Function::Leaders => Some(only_nodes(self.playing(RoleValue::Leader)?)),
+            Function::Followers => Some(only_nodes(self.playing(RoleValue::Follower)?)),
+            Function::NoLeader => self.no_leader().map(ExprValue::Truth),
+            Function::Nodes => Some(ExprValue::Nodes(self.scene.members.clone())),
             Function::Others => {
                 let without = self.nodes(args.first()?)?;
-                Some(Value::Nodes(self.scene.members.difference(&without).copied().collect()))
+                Some(ExprValue::Nodes(self.scene.members.difference(&without).copied().collect()))
             }
             Function::Match | Function::Next => {
                 let follower = node(1)?;
@@ -253,12 +250,12 @@ impl Context<'_> {
             Function::Learners => Some(set(&view()?.config.as_ref()?.learners)),
             Function::Outgoing => Some(set(&view()?.config.as_ref()?.outgoing)),
             Function::ConfigIndex => number(Some(view()?.config.as_ref()?.index)),
-            Function::ConfigCommitted => Some(Value::Truth(view()?.config.as_ref()?.committed)),
-            Function::Lease => Some(Value::Truth(matches!(view()?.lease?, Lease::Lasts { .. }))),
+            Function::ConfigCommitted => Some(ExprValue::Truth(view()?.config.as_ref()?.committed)),
+            Function::Lease => Some(ExprValue::Truth(matches!(view()?.lease?, Lease::Lasts { .. }))),
             Function::Held => {
                 let held = view()?.held.as_ref()?;
                 let point = args.get(1).and_then(word);
-                Some(Value::Truth(held.iter().any(|held| point.is_none_or(|point| held.point == point))))
+                Some(ExprValue::Truth(held.iter().any(|held| point.is_none_or(|point| held.point == point))))
             }
             Function::HeldBack => {
                 let (node, filter) = self.scene.messages.get(word(args.first()?)?)?;
@@ -268,29 +265,29 @@ impl Context<'_> {
             Function::Running => state(ProcessState::Running),
             Function::Paused => state(ProcessState::Paused),
             Function::Exited => state(ProcessState::Down),
-            Function::RefusedStart => Some(Value::Truth(self.process(node(0)?)?.0.refused)),
-            Function::Converged => self.converged().map(Value::Truth),
+            Function::RefusedStart => Some(ExprValue::Truth(self.process(node(0)?)?.0.refused)),
+            Function::Converged => self.converged().map(ExprValue::Truth),
             Function::Elapsed => {
                 let label = self.scene.labels.get(word(args.first()?)?)?;
-                Some(Value::Duration(self.now.saturating_sub(*label)))
+                Some(ExprValue::Duration(self.now.saturating_sub(*label)))
             }
-            Function::Event => self.events(args, filters).map(|count| Value::Truth(count > 0)),
-            Function::Events => self.events(args, filters).map(|count| Value::Number(count as i128)),
+            Function::Event => self.events(args, filters).map(|count| ExprValue::Truth(count > 0)),
+            Function::Events => self.events(args, filters).map(|count| ExprValue::Number(count as i128)),
             _ => self.of_operation(function, word(args.first()?)?),
         }
     }
 
-    fn of_operation(&self, function: Function, name: &str) -> Option<Value> {
+    fn of_operation(&self, function: Function, name: &str) -> Option<ExprValue> {
         let operation = self.scene.operations.get(name)?;
         let ended = operation.outcome.as_ref();
-        Some(Value::Truth(match function {
+        Some(ExprValue::Truth(match function {
             Function::Acked => matches!(ended, Some(Outcome::Ok(_))),
             Function::Failed => matches!(ended, Some(Outcome::Failed(_))),
             Function::Unknown => matches!(ended, Some(Outcome::Unknown(_))),
             Function::Pending => ended.is_none(),
             Function::Unanswered => ended.is_none() && operation.unanswered,
             Function::Reply => {
-                return Some(Value::Reply(match operation.reply()? {
+                return Some(ExprValue::Reply(match operation.reply()? {
                     Reply::Value(value) => value.clone(),
                     Reply::Mismatch(Some(value)) => value.clone(),
                     Reply::Done | Reply::Mismatch(None) => return None,
@@ -304,7 +301,7 @@ impl Context<'_> {
         let mut open = false;
         for node in self.scene.nodes.keys() {
             match self.role_of(*node) {
-                Some(Value::Role(Role::Leader, _)) => return Some(false),
+                Some(ExprValue::Role(RoleValue::Leader, _)) => return Some(false),
                 Some(_) => {}
                 None => open = true,
             }
@@ -328,7 +325,7 @@ impl Context<'_> {
         Some(true)
     }
 
-    fn events(&self, args: &[Expr], filters: &[Filter]) -> Option<usize> {
+    fn events(&self, args: &[Expr], filters: &[EventFilter]) -> Option<usize> {
         if self.scene.trace_read < self.since {
             return None;
         }
@@ -347,7 +344,7 @@ impl Context<'_> {
         Some(count)
     }
 
-    fn event_matches(&self, line: &TraceLine, filter: &Filter) -> Option<bool> {
+    fn event_matches(&self, line: &TraceLine, filter: &EventFilter) -> Option<bool> {
         if filter.field == "since" {
             let label = self.scene.labels.get(word(&filter.value)?)?;
             return Some(line.at >= i128::from(*label));
@@ -355,14 +352,14 @@ impl Context<'_> {
         let Some(found) = line.fields.get(&filter.field) else { return Some(false) };
         // A word of the trace, such as `leader` or `taken`, unless it is bound to something.
         let wanted = match (&filter.value.kind, word(&filter.value)) {
-            (Kind::Name(name), Some(text)) if !self.bindings.contains_key(name) => {
+            (ExprKind::Name(name), Some(text)) if !self.bindings.contains_key(name) => {
                 role_word(text).unwrap_or(text).to_owned()
             }
             _ => match self.value(&filter.value)? {
-                Value::Node(node) => node.to_string(),
-                Value::Number(number) => number.to_string(),
-                Value::Reply(Datum::Text(text)) => text.to_string(),
-                Value::Reply(Datum::Int(number)) => number.to_string(),
+                ExprValue::Node(node) => node.to_string(),
+                ExprValue::Number(number) => number.to_string(),
+                ExprValue::Reply(Datum::Text(text)) => text.to_string(),
+                ExprValue::Reply(Datum::Int(number)) => number.to_string(),
                 _ => return None,
             },
         };
@@ -393,34 +390,34 @@ pub fn stored(text: &str) -> Datum {
 /// The name that stands there.
 fn word(expr: &Expr) -> Option<&str> {
     match &expr.kind {
-        Kind::Name(name) | Kind::Quoted(name) => Some(name),
+        ExprKind::Name(name) | ExprKind::Quoted(name) => Some(name),
         _ => None,
     }
 }
 
-fn only_nodes(playing: Vec<(Option<i128>, NodeId)>) -> Value {
-    Value::Nodes(playing.into_iter().map(|(_, node)| node).collect())
+fn only_nodes(playing: Vec<(Option<i128>, NodeId)>) -> ExprValue {
+    ExprValue::Nodes(playing.into_iter().map(|(_, node)| node).collect())
 }
 
-fn position(view: &View) -> Option<Value> {
-    Some(Value::Position(view.last_log_index?.into(), view.last_log_term?.into()))
+fn position(view: &View) -> Option<ExprValue> {
+    Some(ExprValue::Position(view.last_log_index?.into(), view.last_log_term?.into()))
 }
 
-fn log(view: &View) -> Option<Value> {
+fn log(view: &View) -> Option<ExprValue> {
     let log = view.log.as_ref()?;
     // A tail alone says nothing of what is before it.
     if log.len() >= cluster::view::LOG_TAIL_MAX {
         return None;
     }
-    Some(Value::Numbers(log.iter().map(|entry| Datum::Int(entry.term as i64)).collect()))
+    Some(ExprValue::Numbers(log.iter().map(|entry| Datum::Int(entry.term as i64)).collect()))
 }
 
-fn voted_for(view: &View) -> Option<Value> {
+fn voted_for(view: &View) -> Option<ExprValue> {
     let node = match view.voted_for? {
         Vote::Nobody => None,
         Vote::For(node) => Some(node),
     };
-    Some(Value::Vote(node, Some(view.term?.into())))
+    Some(ExprValue::Vote(node, Some(view.term?.into())))
 }
 
 fn ordered<T: Ord>(a: T, comparison: Comparison, b: T) -> bool {
@@ -435,36 +432,35 @@ fn ordered<T: Ord>(a: T, comparison: Comparison, b: T) -> bool {
 }
 
 /// Whether two values compare so; `None` if they are of kinds that do not.
-fn compare(a: &Value, comparison: Comparison, b: &Value) -> Option<bool> {
+fn compare(a: &ExprValue, comparison: Comparison, b: &ExprValue) -> Option<bool> {
     match (a, b) {
-        (Value::Number(a), Value::Number(b)) => return Some(ordered(a, comparison, b)),
-        (Value::Duration(a), Value::Duration(b)) => return Some(ordered(a, comparison, b)),
-        (Value::Reply(Datum::Int(a)), Value::Number(b)) => {
+        (ExprValue::Number(a), ExprValue::Number(b)) => return Some(ordered(a, comparison, b)),
+        (ExprValue::Duration(a), ExprValue::Duration(b)) => return Some(ordered(a, comparison, b)),
+        (ExprValue::Reply(Datum::Int(a)), ExprValue::Number(b)) => {
             return Some(ordered(&i128::from(*a), comparison, b));
         }
-        (Value::Number(a), Value::Reply(Datum::Int(b))) => {
+        (ExprValue::Number(a), ExprValue::Reply(Datum::Int(b))) => {
             return Some(ordered(a, comparison, &i128::from(*b)));
         }
-        (Value::Reply(Datum::Int(a)), Value::Reply(Datum::Int(b))) => {
+        (ExprValue::Reply(Datum::Int(a)), ExprValue::Reply(Datum::Int(b))) => {
             return Some(ordered(a, comparison, b));
         }
         _ => {}
     }
     let equal = match (a, b) {
-        (Value::Role(a, a_term), Value::Role(b, b_term)) => {
+        (ExprValue::Role(a, a_term), ExprValue::Role(b, b_term)) => {
             a == b && a_term.zip(*b_term).is_none_or(|(a, b)| a == b)
         }
-        (Value::Vote(a, a_term), Value::Vote(b, b_term)) => {
+        (ExprValue::Vote(a, a_term), ExprValue::Vote(b, b_term)) => {
             a == b && a_term.zip(*b_term).is_none_or(|(a, b)| a == b)
         }
-        (Value::Vote(vote, _), Value::Node(node)) | (Value::Node(node), Value::Vote(vote, _)) => {
-            *vote == Some(*node)
-        }
-        (Value::Reply(Datum::Nil), Value::Vote(None, None))
-        | (Value::Vote(None, None), Value::Reply(Datum::Nil)) => true,
-        (Value::Reply(Datum::List(list)), Value::Numbers(items))
-        | (Value::Numbers(items), Value::Reply(Datum::List(list))) => list == items,
-        (Value::Reply(_), _) | (_, Value::Reply(_)) => a == b,
+        (ExprValue::Vote(vote, _), ExprValue::Node(node))
+        | (ExprValue::Node(node), ExprValue::Vote(vote, _)) => *vote == Some(*node),
+        (ExprValue::Reply(Datum::Nil), ExprValue::Vote(None, None))
+        | (ExprValue::Vote(None, None), ExprValue::Reply(Datum::Nil)) => true,
+        (ExprValue::Reply(Datum::List(list)), ExprValue::Numbers(items))
+        | (ExprValue::Numbers(items), ExprValue::Reply(Datum::List(list))) => list == items,
+        (ExprValue::Reply(_), _) | (_, ExprValue::Reply(_)) => a == b,
         _ if std::mem::discriminant(a) == std::mem::discriminant(b) => a == b,
         _ => return None,
     };
@@ -475,31 +471,31 @@ fn compare(a: &Value, comparison: Comparison, b: &Value) -> Option<bool> {
     }
 }
 
-impl fmt::Display for Value {
+impl fmt::Display for ExprValue {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Value::Truth(truth) => write!(f, "{truth}"),
-            Value::Number(number) => write!(f, "{number}"),
-            Value::Duration(ns) => f.write_str(&units::duration_text(*ns)),
-            Value::Node(node) => write!(f, "{node}"),
-            Value::Nodes(nodes) => {
+            ExprValue::Truth(truth) => write!(f, "{truth}"),
+            ExprValue::Number(number) => write!(f, "{number}"),
+            ExprValue::Duration(ns) => f.write_str(&units::duration_text(*ns)),
+            ExprValue::Node(node) => write!(f, "{node}"),
+            ExprValue::Nodes(nodes) => {
                 let nodes: Vec<String> = nodes.iter().map(NodeId::to_string).collect();
                 write!(f, "{{{}}}", nodes.join(", "))
             }
-            Value::Role(role, term) => {
+            ExprValue::Role(role, term) => {
                 write!(f, "{}", format!("{role:?}").to_lowercase())?;
                 term.iter().try_for_each(|term| write!(f, "@{term}"))
             }
-            Value::Vote(node, term) => {
+            ExprValue::Vote(node, term) => {
                 term.iter().try_for_each(|term| write!(f, "{term}/"))?;
                 match node {
                     Some(node) => write!(f, "{node}"),
                     None => f.write_str("none"),
                 }
             }
-            Value::Position(index, term) => write!(f, "{index}/{term}"),
-            Value::Numbers(items) => f.debug_list().entries(items).finish(),
-            Value::Reply(datum) => write!(f, "{datum}"),
+            ExprValue::Position(index, term) => write!(f, "{index}/{term}"),
+            ExprValue::Numbers(items) => f.debug_list().entries(items).finish(),
+            ExprValue::Reply(datum) => write!(f, "{datum}"),
         }
     }
 }
@@ -507,7 +503,7 @@ impl fmt::Display for Value {
 #[cfg(test)]
 mod tests {
     use super::super::parse::parse;
-    use super::super::scene::Operation;
+    use super::super::scene::OperationState;
     use super::*;
 
     fn scene() -> Scene {
@@ -520,15 +516,17 @@ mod tests {
             last_log_term: Some(2),
             ..View::default()
         };
-        let seen = |view, asked, process| Seen { view, asked, process, process_at: 10, refused: false };
+        let seen =
+            |view, asked, process| ObservedNode { view, asked, process, process_at: 10, refused: false };
         let leads = view(Played::Leader, 2, Vote::For(NodeId(1)));
         scene.nodes.insert(NodeId(1), seen(Some(leads), Some(10), ProcessState::Running));
         let follows = view(Played::Follower, 2, Vote::Nobody);
         scene.nodes.insert(NodeId(2), seen(Some(follows), Some(5), ProcessState::Running));
         scene.nodes.insert(NodeId(3), seen(None, Some(10), ProcessState::Down));
-        let acked = Operation { outcome: Some(Outcome::Ok(Reply::Value(Datum::Int(7)))), unanswered: false };
+        let acked =
+            OperationState { outcome: Some(Outcome::Ok(Reply::Value(Datum::Int(7)))), unanswered: false };
         scene.operations.insert("r".to_owned(), acked);
-        scene.operations.insert("w".to_owned(), Operation::default());
+        scene.operations.insert("w".to_owned(), OperationState::default());
         scene.labels.insert("cut".to_owned(), 4);
         let fields = |text: &str| serde_json::from_str(text).unwrap();
         let line = |at, event: &str, text| TraceLine { at, event: event.to_owned(), fields: fields(text) };
@@ -544,8 +542,8 @@ mod tests {
     }
 
     fn holds(text: &str, since: Nanos) -> Option<bool> {
-        let (scene, bindings) = (scene(), Bindings::from([("L".to_owned(), Value::Node(NodeId(1)))]));
-        Context { scene: &scene, bindings: &bindings, now: 20, since }.holds(&parse(text).unwrap())
+        let (scene, bindings) = (scene(), Bindings::from([("L".to_owned(), ExprValue::Node(NodeId(1)))]));
+        EvalContext { scene: &scene, bindings: &bindings, now: 20, since }.holds(&parse(text).unwrap())
     }
 
     #[test]

@@ -27,7 +27,7 @@ impl Text {
     /// A text that stands for itself, whatever is in it.
     pub fn literal(text: &str) -> Self {
         let written = format!("'{}'", text.replace('\'', "''"));
-        let expr = Expr { range: 0..written.len(), kind: Kind::Quoted(text.to_owned()) };
+        let expr = Expr { range: 0..written.len(), kind: ExprKind::Quoted(text.to_owned()) };
         Self { text: written, expr }
     }
 }
@@ -59,12 +59,12 @@ pub struct Expr {
     /// Which bytes of the text it is.
     pub range: Range<usize>,
     /// What it is.
-    pub kind: Kind,
+    pub kind: ExprKind,
 }
 
 /// The kinds of expression.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Kind {
+pub enum ExprKind {
     /// `7`
     Number(i128),
     /// `300ms`, in nanoseconds.
@@ -82,7 +82,7 @@ pub enum Kind {
         /// Its arguments.
         args: Vec<Expr>,
         /// `to = n2`: what an event has to say.
-        filters: Vec<Filter>,
+        filters: Vec<EventFilter>,
     },
     /// `leader@3`
     At(Box<Expr>, Box<Expr>),
@@ -106,7 +106,7 @@ pub enum Kind {
 
 /// What an event has to say: `to = n2`.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Filter {
+pub struct EventFilter {
     /// The field.
     pub field: String,
     /// Where its name stands.
@@ -152,7 +152,7 @@ impl Comparison {
 
 /// What a function takes in one place.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Takes {
+pub enum Parameter {
     /// A node.
     Node,
     /// A node or several.
@@ -238,8 +238,8 @@ macro_rules! functions {
             }
 
             /// What it takes.
-            pub fn takes(self) -> &'static [Takes] {
-                match self { $(Function::$variant => &[$(Takes::$takes),*],)+ }
+            pub fn takes(self) -> &'static [Parameter] {
+                match self { $(Function::$variant => &[$(Parameter::$takes),*],)+ }
             }
 
             /// What it gives.
@@ -399,32 +399,41 @@ impl Expr {
     pub fn walk(&self, visit: &mut dyn FnMut(&Expr)) {
         visit(self);
         match &self.kind {
-            Kind::Number(_) | Kind::Duration(_) | Kind::Quoted(_) | Kind::Node(_) | Kind::Name(_) => {}
-            Kind::Call { args, filters, .. } => {
+            ExprKind::Number(_)
+            | ExprKind::Duration(_)
+            | ExprKind::Quoted(_)
+            | ExprKind::Node(_)
+            | ExprKind::Name(_) => {}
+            ExprKind::Call { args, filters, .. } => {
                 args.iter().chain(filters.iter().map(|filter| &filter.value)).for_each(|e| e.walk(visit));
             }
-            Kind::At(a, b) | Kind::Slash(a, b) | Kind::Sum(a, _, b) | Kind::Compare(a, _, b) => {
+            ExprKind::At(a, b)
+            | ExprKind::Slash(a, b)
+            | ExprKind::Sum(a, _, b)
+            | ExprKind::Compare(a, _, b) => {
                 a.walk(visit);
                 b.walk(visit);
             }
-            Kind::List(items) | Kind::Set(items) | Kind::And(items) | Kind::Or(items) => {
+            ExprKind::List(items) | ExprKind::Set(items) | ExprKind::And(items) | ExprKind::Or(items) => {
                 items.iter().for_each(|item| item.walk(visit));
             }
-            Kind::Not(inner) => inner.walk(visit),
+            ExprKind::Not(inner) => inner.walk(visit),
         }
     }
 
     /// Whether it calculates with numbers alone, as `555-1234` seems to.
     pub fn is_sum_of_numbers(&self) -> bool {
         let mut numbers = true;
-        self.walk(&mut |e| numbers &= matches!(e.kind, Kind::Number(_) | Kind::Sum(..)));
-        numbers && matches!(self.kind, Kind::Sum(..))
+        self.walk(&mut |e| numbers &= matches!(e.kind, ExprKind::Number(_) | ExprKind::Sum(..)));
+        numbers && matches!(self.kind, ExprKind::Sum(..))
     }
 
     /// Whether it asks for the trace of a node.
     pub fn reads_trace(&self) -> bool {
         let mut reads = false;
-        self.walk(&mut |e| reads |= matches!(&e.kind, Kind::Call { function, .. } if function.reads_trace()));
+        self.walk(&mut |e| {
+            reads |= matches!(&e.kind, ExprKind::Call { function, .. } if function.reads_trace())
+        });
         reads
     }
 }

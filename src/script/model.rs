@@ -7,20 +7,20 @@
 use checker::params::Params;
 use cluster::edit::{DataEdit, FileEdit};
 use cluster::messages::{MessageAction, MessageKind};
-use cluster::order::{FailpointAction, Order, Part};
+use cluster::order::{FailpointAction, MemberRole, Order};
 use cluster::start::TwinData;
 use cluster::system::Bootstrap;
 use serde::{Deserialize, Serialize};
 
 use super::expr::Text;
-pub use super::operation::{Call, OpExpect, OpFunction, Operation, Retries, WriteUse};
+pub use super::operation::{OpExpect, OpFunction, Retries, ScriptCall, StepOperation, WriteUse};
 
 /// A choreography.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Script {
     /// The steps, procedures put in their places.
-    pub steps: Vec<Step>,
+    pub steps: Vec<ScriptStep>,
     /// How it ends.
     pub finish: Finish,
     /// How long a wait may take that says nothing else, in nanoseconds.
@@ -40,10 +40,9 @@ pub enum Finish {
     AsIs,
 }
 
-/// One step.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub struct Step {
+pub struct ScriptStep {
     /// The line of the suite file.
     pub line: usize,
     /// The step in short: `campaign: n1`.
@@ -54,7 +53,6 @@ pub struct Step {
     pub note: Option<String>,
     /// The longest that it may take, in nanoseconds, where it says so.
     pub within_ns: Option<u64>,
-    /// What it does.
     pub verb: Verb,
 }
 
@@ -68,17 +66,14 @@ pub type Nodes = Vec<Text>;
 pub enum Verb {
     /// Sends a signal to processes.
     Signal {
-        /// To whom.
         nodes: Nodes,
-        /// Which.
         signal: Signal,
     },
     /// Starts nodes.
     Start {
-        /// Which.
         nodes: Nodes,
         /// Kills them first where they run.
-        first: First,
+        first: BeforeStart,
         /// What is particular about it.
         how: StartUse,
         /// What has to come of it.
@@ -86,16 +81,12 @@ pub enum Verb {
     },
     /// Kills nodes, and everything that they had not synced is gone.
     PowerLoss {
-        /// Which.
         nodes: Nodes,
     },
     /// Arms a failpoint.
     Failpoint {
-        /// Where.
         node: Text,
-        /// Which.
         point: String,
-        /// What happens there.
         action: FailpointAction,
         /// So many hits pass.
         skip: u64,
@@ -108,7 +99,6 @@ pub enum Verb {
     },
     /// Disarms failpoints, and lets go on who stands there.
     Release {
-        /// Where.
         node: Text,
         /// Which; all of them if absent.
         point: Option<String>,
@@ -119,7 +109,6 @@ pub enum Verb {
     Isolate(Nodes),
     /// Cuts nodes that stand in no common group.
     Partition(Vec<Nodes>),
-    /// Heals.
     Heal(Heal),
     /// A fault of the registry.
     Fault {
@@ -130,13 +119,11 @@ pub enum Verb {
     },
     /// Does something to messages that arrive.
     Messages {
-        /// What.
         action: MessageAction,
         /// Of which types; of any if empty.
         kinds: Vec<MessageKind>,
         /// From whom; from anybody if absent.
         from: Option<Text>,
-        /// At whom.
         to: Text,
         /// Only of this term.
         term: Option<Text>,
@@ -151,36 +138,29 @@ pub enum Verb {
     Held {
         /// The label.
         held: String,
-        /// What.
         action: HeldAction,
         /// The first so many; all if absent.
         count: Option<u64>,
     },
     /// Asks nodes for something.
     Order {
-        /// Which nodes.
         nodes: Nodes,
-        /// For what.
         order: OrderUse,
         /// What has to come of it.
         expect: OrderExpect,
         /// Whether the step ends when the order does.
-        ground: Ground,
+        ground: RunMode,
         /// Its name in conditions, where it goes on in the background.
         name: Option<String>,
     },
     /// Edits what nodes that are down have stored.
     Edit {
-        /// Which nodes.
         nodes: Nodes,
-        /// How.
         edit: EditUse,
     },
-    /// An operation.
-    Operation(Operation),
+    Operation(StepOperation),
     /// An operation that has begun before is sent again.
     Retry {
-        /// Which.
         op: String,
         /// To whom; to any node if absent.
         at: Option<Text>,
@@ -189,14 +169,13 @@ pub enum Verb {
     },
     /// Waits for something.
     Wait {
-        /// For what.
         until: Text,
         /// For how long it has to hold, in nanoseconds.
         hold_ns: u64,
         /// What follows if it comes about.
-        then: Vec<Step>,
+        then: Vec<ScriptStep>,
         /// What follows if it does not; the run ends if absent.
-        otherwise: Option<Vec<Step>>,
+        otherwise: Option<Vec<ScriptStep>>,
     },
     /// Demands something.
     Assert(Text),
@@ -204,10 +183,9 @@ pub enum Verb {
     If {
         /// If this holds.
         condition: Text,
-        /// Then this.
-        then: Vec<Step>,
+        then: Vec<ScriptStep>,
         /// Else this.
-        otherwise: Vec<Step>,
+        otherwise: Vec<ScriptStep>,
     },
     /// Binds names, one after another; several of one set in the order of their numbers.
     Let(Vec<(Vec<String>, Text)>),
@@ -217,26 +195,22 @@ pub enum Verb {
         times: u64,
         /// Until this holds.
         until: Option<Text>,
-        /// What.
-        steps: Vec<Step>,
+        steps: Vec<ScriptStep>,
     },
     /// Does something for each node.
     ForEach {
         /// The name that it is bound to.
         name: String,
-        /// Of which.
         nodes: Nodes,
-        /// What.
-        steps: Vec<Step>,
+        steps: Vec<ScriptStep>,
     },
     /// Does lists of steps side by side.
-    Parallel(Vec<Vec<Step>>),
+    Parallel(Vec<Vec<ScriptStep>>),
     /// The steps of a procedure, with its arguments.
     Call {
         /// Its parameters and what they are bound to.
         with: Vec<(String, Text)>,
-        /// Its steps.
-        steps: Vec<Step>,
+        steps: Vec<ScriptStep>,
     },
 }
 
@@ -252,7 +226,6 @@ pub struct FaultUse {
     pub settings: Params,
 }
 
-/// A signal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Signal {
@@ -269,7 +242,7 @@ pub enum Signal {
 /// What happens before a start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum First {
+pub enum BeforeStart {
     /// Nothing: the node is down.
     Nothing,
     /// It is killed.
@@ -299,9 +272,7 @@ pub struct StartUse {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct TwinUse {
-    /// For which.
     pub of: Text,
-    /// On which data.
     pub data: TwinData,
 }
 
@@ -321,10 +292,9 @@ pub enum StartExpect {
 /// One end of a link.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum End {
+pub enum LinkEnd {
     /// The host of the clients.
     Clients,
-    /// Nodes.
     Nodes(Text),
 }
 
@@ -332,18 +302,15 @@ pub enum End {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Ends {
-    /// From these.
-    pub from: Vec<End>,
-    /// To those.
-    pub to: Vec<End>,
-    /// In which directions.
-    pub way: Way,
+    pub from: Vec<LinkEnd>,
+    pub to: Vec<LinkEnd>,
+    pub way: LinkDirection,
 }
 
 /// The directions of links.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Way {
+pub enum LinkDirection {
     /// `->`
     There,
     /// `<->`
@@ -356,7 +323,6 @@ pub enum Way {
 pub enum Heal {
     /// All links.
     All,
-    /// These links.
     Links(Vec<Ends>),
     /// All links of these nodes.
     Nodes(Nodes),
@@ -385,15 +351,13 @@ pub enum OrderUse {
     Transfer(Option<Text>),
     /// Believe something of a follower.
     Poke {
-        /// Of whom.
         of: Text,
         /// The next index, if that.
         next: Option<Text>,
         /// The index that matches, if that.
         matched: Option<Text>,
     },
-    /// Add a member.
-    Add(Text, Part),
+    Add(Text, MemberRole),
     /// Make a learner a voter.
     Promote(Text),
     /// Remove a member.
@@ -424,7 +388,6 @@ pub enum OrderExpect {
 pub enum EditUse {
     /// Set term and vote.
     HardState {
-        /// The term.
         term: Option<Text>,
         /// The vote: a node, or `none`.
         voted_for: Option<Text>,
@@ -441,7 +404,6 @@ pub enum EditUse {
     Save(String),
     /// Put a copy in its place.
     Restore {
-        /// Which.
         from: String,
         /// Of whom; its own if absent.
         of: Option<Text>,
@@ -449,12 +411,7 @@ pub enum EditUse {
     /// Exchange data with another node.
     Swap(Text),
     /// Flip bits of a file.
-    FlipBits {
-        /// Which file.
-        file: String,
-        /// How many bits.
-        bits: u32,
-    },
+    FlipBits { file: String, bits: u32 },
     /// Remove a file.
     DeleteFile(String),
     /// An edit without expressions, in the terms of the store. It goes from the reader to the cluster as it is.
@@ -468,16 +425,16 @@ pub enum EditUse {
 /// Whether steps go on beside an operation or an order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Ground {
+pub enum RunMode {
     /// The step ends when it does.
     Foreground,
     /// The step ends when it has begun.
     Background,
 }
 
-impl Step {
+impl ScriptStep {
     /// The steps inside of it.
-    pub fn inner(&self) -> Vec<&[Step]> {
+    pub fn inner(&self) -> Vec<&[ScriptStep]> {
         match &self.verb {
             Verb::Wait { then, otherwise, .. } => {
                 vec![then.as_slice(), otherwise.as_deref().unwrap_or_default()]
@@ -491,7 +448,7 @@ impl Step {
         }
     }
 
-    fn inner_mut(&mut self) -> Vec<&mut [Step]> {
+    fn inner_mut(&mut self) -> Vec<&mut [ScriptStep]> {
         match &mut self.verb {
             Verb::Wait { then, otherwise, .. } => {
                 vec![then.as_mut_slice(), otherwise.as_deref_mut().unwrap_or_default()]
@@ -519,8 +476,8 @@ impl Step {
 
 impl Script {
     /// Calls `visit` with every step, outer ones first.
-    pub fn walk<'s>(&'s self, visit: &mut dyn FnMut(&'s Step)) {
-        fn all<'s>(steps: &'s [Step], visit: &mut dyn FnMut(&'s Step)) {
+    pub fn walk<'s>(&'s self, visit: &mut dyn FnMut(&'s ScriptStep)) {
+        fn all<'s>(steps: &'s [ScriptStep], visit: &mut dyn FnMut(&'s ScriptStep)) {
             for step in steps {
                 visit(step);
                 step.inner().into_iter().for_each(|steps| all(steps, visit));
@@ -530,8 +487,8 @@ impl Script {
     }
 
     /// The same, to change them.
-    pub fn walk_mut(&mut self, visit: &mut dyn FnMut(&mut Step)) {
-        fn all(steps: &mut [Step], visit: &mut dyn FnMut(&mut Step)) {
+    pub fn walk_mut(&mut self, visit: &mut dyn FnMut(&mut ScriptStep)) {
+        fn all(steps: &mut [ScriptStep], visit: &mut dyn FnMut(&mut ScriptStep)) {
             for step in steps {
                 visit(step);
                 step.inner_mut().into_iter().for_each(|steps| all(steps, visit));
@@ -567,7 +524,7 @@ impl Script {
     }
 
     /// Whether there is such an operation.
-    fn calls(&self, such: impl Fn(&Operation) -> bool) -> bool {
+    fn calls(&self, such: impl Fn(&StepOperation) -> bool) -> bool {
         let mut found = false;
         self.walk(&mut |step| found |= matches!(&step.verb, Verb::Operation(one) if such(one)));
         found

@@ -1,19 +1,18 @@
 //! The operations of steps, as they were read: what is called, of whom, and what has to come of it.
 //!
 //! Invariant: values are still expressions, because a binding may stand there; the name that an operation goes by is one that
-//! steps behind it may use.
+//! steps after it may use.
 
 use serde::{Deserialize, Serialize};
 
 use super::expr::Text;
-use super::model::Ground;
+use super::model::RunMode;
 
 /// An operation of a step.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub struct Operation {
-    /// What it calls.
-    pub call: Call,
+pub struct StepOperation {
+    pub call: ScriptCall,
     /// This node alone is asked; any if absent.
     pub at: Option<Text>,
     /// Its name in conditions.
@@ -33,7 +32,7 @@ pub struct Operation {
     /// What happens to it when an attempt gets no definite answer.
     pub retries: Retries,
     /// Whether the step ends when it does.
-    pub ground: Ground,
+    pub ground: RunMode,
     /// How long `pending` has to last, in nanoseconds.
     pub pending_ns: u64,
 }
@@ -61,10 +60,8 @@ pub enum WriteUse {
 /// What is called. Values are expressions, because a binding may stand there.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub struct Call {
-    /// Which function.
+pub struct ScriptCall {
     pub function: OpFunction,
-    /// On which key.
     pub key: String,
     /// What is written, appended, added; what a compare-and-set writes.
     pub value: Option<Text>,

@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use cluster::system::NodeId;
 
-use super::expr::{Comparison, Expr, Filter, Function, Kind, Sign};
+use super::expr::{Comparison, EventFilter, Expr, ExprKind, Function, Sign};
 
 /// How deep brackets may lie in one another.
 const DEPTH_MAX: usize = 32;
@@ -16,10 +16,9 @@ const TOKENS_MAX: usize = 1000;
 
 /// What is wrong with a text, and where.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Trouble {
+pub struct ParseError {
     /// Which bytes of the text.
     pub range: Range<usize>,
-    /// What is wrong.
     pub message: String,
     /// What goes under the caret.
     pub label: String,
@@ -27,7 +26,7 @@ pub struct Trouble {
     pub help: String,
 }
 
-impl Trouble {
+impl ParseError {
     /// A problem at a place.
     pub fn new(range: Range<usize>, message: impl Into<String>) -> Self {
         Self { range, message: message.into(), label: String::new(), help: String::new() }
@@ -48,7 +47,7 @@ impl Trouble {
     }
 }
 
-type Parsed = Result<Expr, Trouble>;
+type Parsed = Result<Expr, ParseError>;
 
 /// Reads a whole text.
 pub fn parse(text: &str) -> Parsed {
@@ -78,7 +77,7 @@ const HYPHENED: &str = "pre-candidate";
 
 type Spanned = (Token, Range<usize>);
 
-fn tokens(text: &str) -> Result<Vec<Spanned>, Trouble> {
+fn tokens(text: &str) -> Result<Vec<Spanned>, ParseError> {
     let mut tokens = Vec::new();
     let mut at = 0;
     while let Some(first) = text[at..].chars().next() {
@@ -101,14 +100,14 @@ fn tokens(text: &str) -> Result<Vec<Spanned>, Trouble> {
             }
         } else if first == '\'' || first == '"' {
             let Some((text, length)) = quoted(rest, first) else {
-                return Err(Trouble::new(at..at + 1, "this quote is not closed"));
+                return Err(ParseError::new(at..at + 1, "this quote is not closed"));
             };
             (Token::Quoted(text), length)
         } else if let Some(sign) = SIGNS.iter().find(|sign| rest.starts_with(**sign)) {
             (Token::Sign(sign), sign.len())
         } else {
             let range = at..at + first.len_utf8();
-            let trouble = Trouble::new(range, format!("`{first}` has no meaning in a condition"));
+            let trouble = ParseError::new(range, format!("`{first}` has no meaning in a condition"));
             return Err(trouble.help(match first {
                 '$' => "a name that was bound stands alone: `L`",
                 '&' => "write `and`",
@@ -120,7 +119,10 @@ fn tokens(text: &str) -> Result<Vec<Spanned>, Trouble> {
         tokens.push((token, at..at + length));
         at += length;
         if tokens.len() > TOKENS_MAX {
-            return Err(Trouble::new(0..at, format!("the text has more than {TOKENS_MAX} words and signs")));
+            return Err(ParseError::new(
+                0..at,
+                format!("the text has more than {TOKENS_MAX} words and signs"),
+            ));
         }
     }
     Ok(tokens)
@@ -142,18 +144,18 @@ fn quoted(rest: &str, quote: char) -> Option<(String, usize)> {
     }
 }
 
-fn number(text: &str, at: usize) -> Result<Token, Trouble> {
+fn number(text: &str, at: usize) -> Result<Token, ParseError> {
     if text.bytes().all(|b| b.is_ascii_digit()) {
         let number = text.parse::<i128>();
         return number
             .map(Token::Number)
-            .map_err(|_| Trouble::new(at..at + text.len(), "too large a number"));
+            .map_err(|_| ParseError::new(at..at + text.len(), "too large a number"));
     }
     match units::duration(text) {
         Ok(ns) => Ok(Token::Duration(ns)),
         Err(why) => {
             let message = format!("`{text}` is neither a number nor a duration");
-            Err(Trouble::new(at..at + text.len(), message).label(why.to_string()))
+            Err(ParseError::new(at..at + text.len(), message).label(why.to_string()))
         }
     }
 }
@@ -176,8 +178,9 @@ fn show(token: &Token) -> String {
     }
 }
 
-fn unexpected((token, range): &Spanned, wanted: &str) -> Trouble {
-    let trouble = Trouble::new(range.clone(), format!("{} stands where {wanted} is expected", show(token)));
+fn unexpected((token, range): &Spanned, wanted: &str) -> ParseError {
+    let trouble =
+        ParseError::new(range.clone(), format!("{} stands where {wanted} is expected", show(token)));
     match token {
         Token::Word(word)
             if matches!(word.as_str(), "within" | "for" | "then" | "else" | "label" | "note") =>
@@ -215,18 +218,18 @@ impl Parser {
         found
     }
 
-    /// Where something is missing: at the next token, or behind the last one.
-    fn missing(&self, wanted: &str) -> Trouble {
+    /// Where something is missing: at the next token, or after the last one.
+    fn missing(&self, wanted: &str) -> ParseError {
         match self.peek() {
             Some(token) => unexpected(token, wanted),
             None => {
                 let start = self.tokens.last().map_or(0, |(_, range)| range.start);
-                Trouble::new(start..self.end, format!("the text ends where {wanted} is expected"))
+                ParseError::new(start..self.end, format!("the text ends where {wanted} is expected"))
             }
         }
     }
 
-    fn close(&mut self, sign: &'static str) -> Result<usize, Trouble> {
+    fn close(&mut self, sign: &'static str) -> Result<usize, ParseError> {
         if self.take_sign(sign) {
             return Ok(self.tokens[self.at - 1].1.end);
         }
@@ -238,16 +241,21 @@ impl Parser {
         if self.depth > DEPTH_MAX {
             return Err(self.missing("less nesting"));
         }
-        let parsed = self.chain("or", Self::all, Kind::Or);
+        let parsed = self.chain("or", Self::all, ExprKind::Or);
         self.depth -= 1;
         parsed
     }
 
     fn all(&mut self) -> Parsed {
-        self.chain("and", Self::negated, Kind::And)
+        self.chain("and", Self::negated, ExprKind::And)
     }
 
-    fn chain(&mut self, word: &str, part: fn(&mut Self) -> Parsed, make: fn(Vec<Expr>) -> Kind) -> Parsed {
+    fn chain(
+        &mut self,
+        word: &str,
+        part: fn(&mut Self) -> Parsed,
+        make: fn(Vec<Expr>) -> ExprKind,
+    ) -> Parsed {
         let mut parts = vec![part(self)?];
         while self.take_word(word) {
             parts.push(part(self)?);
@@ -269,7 +277,7 @@ impl Parser {
         // Two of them cancel each other, also for what is unknown.
         match start.filter(|_| nots % 2 == 1) {
             None => Ok(inner),
-            Some(start) => Ok(Expr { range: start..inner.range.end, kind: Kind::Not(Box::new(inner)) }),
+            Some(start) => Ok(Expr { range: start..inner.range.end, kind: ExprKind::Not(Box::new(inner)) }),
         }
     }
 
@@ -278,7 +286,7 @@ impl Parser {
         let Some(comparison) = self.take_comparison() else { return Ok(left) };
         let right = self.sum()?;
         let range = left.range.start..right.range.end;
-        Ok(Expr { range, kind: Kind::Compare(Box::new(left), comparison, Box::new(right)) })
+        Ok(Expr { range, kind: ExprKind::Compare(Box::new(left), comparison, Box::new(right)) })
     }
 
     fn take_comparison(&mut self) -> Option<Comparison> {
@@ -308,18 +316,18 @@ impl Parser {
             };
             let right = self.pair()?;
             let range = left.range.start..right.range.end;
-            left = Expr { range, kind: Kind::Sum(Box::new(left), sign, Box::new(right)) };
+            left = Expr { range, kind: ExprKind::Sum(Box::new(left), sign, Box::new(right)) };
         }
     }
 
     /// `leader@3`, `1/n2`
     fn pair(&mut self) -> Parsed {
         let left = self.atom()?;
-        type Make = fn(Box<Expr>, Box<Expr>) -> Kind;
+        type Make = fn(Box<Expr>, Box<Expr>) -> ExprKind;
         let make: Make = if self.take_sign("@") {
-            Kind::At
+            ExprKind::At
         } else if self.take_sign("/") {
-            Kind::Slash
+            ExprKind::Slash
         } else {
             return Ok(left);
         };
@@ -332,35 +340,35 @@ impl Parser {
         let Some((token, range)) = self.peek().cloned() else { return Err(self.missing("a value")) };
         self.at += 1;
         let kind = match token {
-            Token::Number(number) => Kind::Number(number),
-            Token::Duration(ns) => Kind::Duration(ns),
-            Token::Quoted(text) => Kind::Quoted(text),
+            Token::Number(number) => ExprKind::Number(number),
+            Token::Duration(ns) => ExprKind::Duration(ns),
+            Token::Quoted(text) => ExprKind::Quoted(text),
             Token::Word(word) if self.is_sign("(") => return self.call(&word, range),
             Token::Word(word) => match node_named(&word) {
-                Some(node) => Kind::Node(node),
+                Some(node) => ExprKind::Node(node),
                 None if matches!(word.as_str(), "and" | "or" | "not") => {
                     return Err(unexpected(&(Token::Word(word), range), "a value"));
                 }
-                None => Kind::Name(word),
+                None => ExprKind::Name(word),
             },
             Token::Sign("-") if matches!(self.peek(), Some((Token::Number(_), _))) => {
                 let number = self.atom()?;
-                let Kind::Number(value) = number.kind else { return Ok(number) };
-                return Ok(Expr { range: range.start..number.range.end, kind: Kind::Number(-value) });
+                let ExprKind::Number(value) = number.kind else { return Ok(number) };
+                return Ok(Expr { range: range.start..number.range.end, kind: ExprKind::Number(-value) });
             }
             Token::Sign("(") => {
                 let inner = self.either()?;
                 let end = self.close(")")?;
                 return Ok(Expr { range: range.start..end, kind: inner.kind });
             }
-            Token::Sign("[") => return self.items(range.start, "]", Kind::List),
-            Token::Sign("{") => return self.items(range.start, "}", Kind::Set),
+            Token::Sign("[") => return self.items(range.start, "]", ExprKind::List),
+            Token::Sign("{") => return self.items(range.start, "}", ExprKind::Set),
             Token::Sign(_) => return Err(unexpected(&(token, range), "a value")),
         };
         Ok(Expr { range, kind })
     }
 
-    fn items(&mut self, start: usize, closing: &'static str, make: fn(Vec<Expr>) -> Kind) -> Parsed {
+    fn items(&mut self, start: usize, closing: &'static str, make: fn(Vec<Expr>) -> ExprKind) -> Parsed {
         let mut items = Vec::new();
         while !self.is_sign(closing) {
             items.push(self.sum()?);
@@ -385,7 +393,9 @@ impl Parser {
                     "functions are listed in docs/questions.md: `role(n1)`, `term(n1)`, `commit(n1)`, `acked(w)`..."
                 }
             };
-            return Err(Trouble::new(at, format!("there is no function `{name}`")).label(label).help(help));
+            return Err(ParseError::new(at, format!("there is no function `{name}`"))
+                .label(label)
+                .help(help));
         };
         self.at += 1;
         let (mut args, mut filters) = (Vec::new(), Vec::new());
@@ -393,12 +403,14 @@ impl Parser {
             let value = self.sum()?;
             match (self.take_comparison(), value.kind) {
                 (None, kind) => args.push(Expr { range: value.range, kind }),
-                (Some(comparison), Kind::Name(field)) => {
-                    filters.push(Filter { field, range: value.range, comparison, value: self.sum()? });
+                (Some(comparison), ExprKind::Name(field)) => {
+                    filters.push(EventFilter { field, range: value.range, comparison, value: self.sum()? });
                 }
                 (Some(_), _) => {
                     let message = "only the name of a field can be compared here";
-                    return Err(Trouble::new(value.range, message).help("write `event(n1, vote, to = n2)`"));
+                    return Err(
+                        ParseError::new(value.range, message).help("write `event(n1, vote, to = n2)`")
+                    );
                 }
             }
             if !self.take_sign(",") {
@@ -406,7 +418,7 @@ impl Parser {
             }
         }
         let end = self.close(")")?;
-        Ok(Expr { range: at.start..end, kind: Kind::Call { function, args, filters } })
+        Ok(Expr { range: at.start..end, kind: ExprKind::Call { function, args, filters } })
     }
 }
 
@@ -438,12 +450,12 @@ mod tests {
             let parsed = parse(text).unwrap_or_else(|error| panic!("{text}: {error:?}"));
             assert_eq!(parsed.range, 0..text.len(), "{text}");
         }
-        assert_eq!(parse("'it''s'").unwrap().kind, Kind::Quoted("it's".to_owned()));
-        assert_eq!(parse("''").unwrap().kind, Kind::Quoted(String::new()));
-        assert_eq!(parse("pre-candidate").unwrap().kind, Kind::Name("pre_candidate".to_owned()));
-        assert!(matches!(parse("pre-candidates").unwrap().kind, Kind::Sum(..)));
+        assert_eq!(parse("'it''s'").unwrap().kind, ExprKind::Quoted("it's".to_owned()));
+        assert_eq!(parse("''").unwrap().kind, ExprKind::Quoted(String::new()));
+        assert_eq!(parse("pre-candidate").unwrap().kind, ExprKind::Name("pre_candidate".to_owned()));
+        assert!(matches!(parse("pre-candidates").unwrap().kind, ExprKind::Sum(..)));
         let parsed = parse("a = 1 or b = 2 and c = 3").unwrap();
-        assert!(matches!(parsed.kind, Kind::Or(parts) if matches!(parts[1].kind, Kind::And(_))));
+        assert!(matches!(parsed.kind, ExprKind::Or(parts) if matches!(parts[1].kind, ExprKind::And(_))));
     }
 
     #[test]

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use checker::history::{Outcome, Reply};
-use cluster::levers::ProcessState;
+use cluster::control::ProcessState;
 use cluster::messages::MessageFilter;
 use cluster::system::{NodeId, View};
 use serde_json::{Map, Value as Json};
@@ -17,11 +17,11 @@ use crate::records::Nanos;
 #[derive(Clone, Debug, Default)]
 pub struct Scene {
     /// Every node, spare ones included.
-    pub nodes: BTreeMap<NodeId, Seen>,
+    pub nodes: BTreeMap<NodeId, ObservedNode>,
     /// The nodes of the beginning.
     pub members: BTreeSet<NodeId>,
     /// Operations by name, the latest of each.
-    pub operations: BTreeMap<String, Operation>,
+    pub operations: BTreeMap<String, OperationState>,
     /// Moments by name.
     pub labels: BTreeMap<String, Nanos>,
     /// Messages that are held back by name: where, and which.
@@ -34,12 +34,11 @@ pub struct Scene {
 
 /// What is known of one node.
 #[derive(Clone, Debug)]
-pub struct Seen {
+pub struct ObservedNode {
     /// What it said; `None` if it did not answer.
     pub view: Option<View>,
     /// When it was asked for that; `None` if never.
     pub asked: Option<Nanos>,
-    /// Its process.
     pub process: ProcessState,
     /// When that was looked at.
     pub process_at: Nanos,
@@ -47,7 +46,7 @@ pub struct Seen {
     pub refused: bool,
 }
 
-impl Default for Seen {
+impl Default for ObservedNode {
     fn default() -> Self {
         let process = ProcessState::Running;
         Self { view: None, asked: None, process, process_at: 0, refused: false }
@@ -56,7 +55,7 @@ impl Default for Seen {
 
 /// What is known of an operation.
 #[derive(Clone, Debug, Default)]
-pub struct Operation {
+pub struct OperationState {
     /// How it ended; `None` while it has not.
     pub outcome: Option<Outcome>,
     /// Its last attempt ended without a definite answer, and it can be repeated.
@@ -74,7 +73,7 @@ pub struct TraceLine {
     pub fields: Map<String, Json>,
 }
 
-impl Operation {
+impl OperationState {
     /// What it returned, if it took effect and told.
     pub fn reply(&self) -> Option<&Reply> {
         match &self.outcome {

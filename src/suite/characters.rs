@@ -5,8 +5,8 @@
 //! texts for people (`note`, `question`) keep every character. Deliberately absent: look-alike letters of other
 //! alphabets, which no word of a suite accepts.
 
-use super::diagnostics::{Diagnostic, Diagnostics, Origin, Place};
-use super::tree::{Node, Scalar, Style, Value};
+use super::diagnostics::{Diagnostic, Diagnostics, SourceSpan, SourceText};
+use super::tree::{Quoting, YamlNode, YamlScalar, YamlValue};
 
 /// Keys whose values are read by people alone.
 const FREE_TEXT: [&str; 2] = ["note", "question"];
@@ -60,12 +60,12 @@ fn first(source: &str, range: std::ops::Range<usize>) -> Option<(usize, char)> {
 }
 
 /// Reads scalars without quotes as they look, and warns of each that had to be changed.
-pub(super) fn clean(node: &mut Node, source: &str, out: &mut Diagnostics) {
+pub(super) fn clean(node: &mut YamlNode, source: &str, out: &mut Diagnostics) {
     match &mut node.value {
-        Value::Null => {}
-        Value::Scalar(scalar) => clean_scalar(scalar, &node.place, source, out),
-        Value::List(items) => items.iter_mut().for_each(|item| clean(item, source, out)),
-        Value::Map(entries) => {
+        YamlValue::Null => {}
+        YamlValue::Scalar(scalar) => clean_scalar(scalar, &node.place, source, out),
+        YamlValue::List(items) => items.iter_mut().for_each(|item| clean(item, source, out)),
+        YamlValue::Map(entries) => {
             for entry in entries.iter_mut().filter(|entry| !FREE_TEXT.contains(&entry.key.as_str())) {
                 if let Some(clean) = as_it_looks(&entry.key) {
                     warn(&entry.key_place, source, out);
@@ -77,13 +77,13 @@ pub(super) fn clean(node: &mut Node, source: &str, out: &mut Diagnostics) {
     }
 }
 
-fn clean_scalar(scalar: &mut Scalar, place: &Place, source: &str, out: &mut Diagnostics) {
-    if scalar.style == Style::Quoted {
+fn clean_scalar(scalar: &mut YamlScalar, place: &SourceSpan, source: &str, out: &mut Diagnostics) {
+    if scalar.style == Quoting::Quoted {
         return;
     }
     if let Some(inner) = in_curly_quotes(&scalar.text) {
         warn(place, source, out);
-        *scalar = Scalar { text: inner.to_owned(), style: Style::Quoted };
+        *scalar = YamlScalar { text: inner.to_owned(), style: Quoting::Quoted };
     } else if let Some(clean) = as_it_looks(&scalar.text) {
         warn(place, source, out);
         scalar.text = clean;
@@ -108,11 +108,11 @@ fn in_curly_quotes(text: &str) -> Option<&str> {
     (!inner.contains(is_quote)).then_some(inner)
 }
 
-fn warn(place: &Place, source: &str, out: &mut Diagnostics) {
+fn warn(place: &SourceSpan, source: &str, out: &mut Diagnostics) {
     // A scalar of several lines is shown by its first.
     let Some((at, c)) = first(source, place.range.start..source.len()) else { return };
     if let Some((what, instead)) = described(c) {
-        let place = Place::file(at..at + c.len_utf8());
+        let place = SourceSpan::file(at..at + c.len_utf8());
         out.warn(
             Diagnostic::new(place, format!("{what} stands here, and is read as it looks")).label(instead),
         );
@@ -141,7 +141,7 @@ pub(super) fn culprit(
             [&source[..line.start], &straightened(&source[line.clone()]), &source[line.end..]].concat();
         let is_it = ends_at(&repaired).is_none_or(|end| end > here.end.max(line.end));
         if let Some((what, instead)) = described(c).filter(|_| is_it) {
-            let place = Place::file(at..at + c.len_utf8());
+            let place = SourceSpan::file(at..at + c.len_utf8());
             return Some(Diagnostic::new(place, format!("{what} stands here")).label(instead));
         }
     }
@@ -154,7 +154,8 @@ fn tab(source: &str, line: std::ops::Range<usize>) -> Option<Diagnostic> {
     let blanks = text.len() - text.trim_start_matches([' ', '\t']).len();
     let at = line.start + text[..blanks].find('\t')?;
     Some(
-        Diagnostic::new(Place::file(at..at + 1), "a tab indents this line").label("YAML indents with spaces"),
+        Diagnostic::new(SourceSpan::file(at..at + 1), "a tab indents this line")
+            .label("YAML indents with spaces"),
     )
 }
 
@@ -166,13 +167,13 @@ fn straightened(text: &str) -> String {
         Some((Twin::Sign(sign), _)) => Some(sign),
         None => Some(c),
     };
-    // A full-width comma or colon is as wide as one with the space behind it.
+    // A full-width comma or colon is as wide as one with the space after it.
     text.chars().filter_map(plain).collect::<String>().replace(",", ", ").replace(":", ": ")
 }
 
 /// Adds to a problem the character that probably causes it.
 pub(super) fn explain(found: &mut Diagnostic, source: &str) {
-    if found.place.origin != Origin::File {
+    if found.place.origin != SourceText::File {
         return;
     }
     if let Some((what, instead)) = first(source, found.place.range.clone()).and_then(|(_, c)| described(c)) {

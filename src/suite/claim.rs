@@ -25,18 +25,18 @@ pub enum Claim {
 #[serde(rename_all = "kebab-case")]
 pub struct Liveness {
     /// What counts as progress.
-    pub of: Progress,
+    pub of: ProgressKind,
     /// The bound, above 0.
     pub bound_ns: u64,
     /// The part of the run that is looked at.
     #[serde(flatten)]
-    pub part: Part,
+    pub part: RunSection,
 }
 
 /// What counts as progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Progress {
+pub enum ProgressKind {
     /// A write was acknowledged.
     Writes,
     /// A read was answered.
@@ -48,7 +48,7 @@ pub enum Progress {
 /// A part of a run, between two labelled steps. Without a label: from the first fault or step, and until healing begins.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub struct Part {
+pub struct RunSection {
     /// From the end of the step with this label.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after: Option<String>,
@@ -90,8 +90,7 @@ pub enum Factor {
 pub struct Behaviour {
     /// Whether it has to happen.
     pub when: When,
-    /// Which event.
-    pub event: NodeEvent,
+    pub event: ClaimedEvent,
     /// Of this node only.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub node: Option<String>,
@@ -100,7 +99,7 @@ pub struct Behaviour {
     pub term: Option<u64>,
     /// The part of the run that is looked at.
     #[serde(flatten)]
-    pub part: Part,
+    pub part: RunSection,
 }
 
 /// Whether an event has to happen.
@@ -116,7 +115,7 @@ pub enum When {
 /// The events that a claim can name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum NodeEvent {
+pub enum ClaimedEvent {
     /// A node becomes leader.
     Elected,
     /// A node asks for votes.
@@ -141,20 +140,20 @@ pub enum NodeEvent {
     Exits,
 }
 
-impl NodeEvent {
+impl ClaimedEvent {
     /// All of them, with their names in suite files.
-    pub const ALL: [(&'static str, NodeEvent); 11] = [
-        ("elected", NodeEvent::Elected),
-        ("campaigns", NodeEvent::Campaigns),
-        ("asks-pre-vote", NodeEvent::AsksPreVote),
-        ("follows", NodeEvent::Follows),
-        ("votes", NodeEvent::Votes),
-        ("truncates", NodeEvent::Truncates),
-        ("takes-snapshot", NodeEvent::TakesSnapshot),
-        ("installs-snapshot", NodeEvent::InstallsSnapshot),
-        ("restarts", NodeEvent::Restarts),
-        ("commits-old-term", NodeEvent::CommitsOldTerm),
-        ("exits", NodeEvent::Exits),
+    pub const ALL: [(&'static str, ClaimedEvent); 11] = [
+        ("elected", ClaimedEvent::Elected),
+        ("campaigns", ClaimedEvent::Campaigns),
+        ("asks-pre-vote", ClaimedEvent::AsksPreVote),
+        ("follows", ClaimedEvent::Follows),
+        ("votes", ClaimedEvent::Votes),
+        ("truncates", ClaimedEvent::Truncates),
+        ("takes-snapshot", ClaimedEvent::TakesSnapshot),
+        ("installs-snapshot", ClaimedEvent::InstallsSnapshot),
+        ("restarts", ClaimedEvent::Restarts),
+        ("commits-old-term", ClaimedEvent::CommitsOldTerm),
+        ("exits", ClaimedEvent::Exits),
     ];
 
     /// Its name in suite files.
@@ -163,10 +162,13 @@ impl NodeEvent {
     }
 }
 
-impl Progress {
+impl ProgressKind {
     /// All kinds, with their names in suite files.
-    pub const ALL: [(&'static str, Progress); 3] =
-        [("writes", Progress::Writes), ("reads", Progress::Reads), ("elections", Progress::Elections)];
+    pub const ALL: [(&'static str, ProgressKind); 3] = [
+        ("writes", ProgressKind::Writes),
+        ("reads", ProgressKind::Reads),
+        ("elections", ProgressKind::Elections),
+    ];
 
     /// Its name in suite files.
     pub fn name(self) -> &'static str {

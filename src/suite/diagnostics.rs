@@ -15,7 +15,7 @@ use super::characters;
 
 /// The text in which a place lies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Origin {
+pub enum SourceText {
     /// The suite file.
     File,
     /// The `--set` argument of this number, counted from 0.
@@ -24,43 +24,41 @@ pub enum Origin {
 
 /// A range of bytes in the suite file or in a `--set` argument.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Place {
-    /// Which text.
-    pub origin: Origin,
+pub struct SourceSpan {
+    pub origin: SourceText,
     /// Which bytes of it.
     pub range: Range<usize>,
 }
 
-impl Place {
+impl SourceSpan {
     /// A range of the suite file.
     pub(super) fn file(range: Range<usize>) -> Self {
-        Self { origin: Origin::File, range }
+        Self { origin: SourceText::File, range }
     }
 
     /// A range of a `--set` argument.
     pub(super) fn set(argument: usize, range: Range<usize>) -> Self {
-        Self { origin: Origin::Set(argument), range }
+        Self { origin: SourceText::Set(argument), range }
     }
 }
 
 /// One problem.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diagnostic {
-    /// Where.
-    pub place: Place,
+    pub place: SourceSpan,
     /// What is wrong, in one sentence.
     pub message: String,
     /// What stands under the caret; may be empty.
     pub label: String,
     /// Other places that have to do with it, each with what it has to do with it.
-    pub also: Vec<(Place, String)>,
+    pub also: Vec<(SourceSpan, String)>,
     /// How to put it right.
     pub help: Vec<String>,
 }
 
 impl Diagnostic {
     /// A problem at a place.
-    pub(super) fn new(place: Place, message: impl Into<String>) -> Self {
+    pub(super) fn new(place: SourceSpan, message: impl Into<String>) -> Self {
         Self { place, message: message.into(), label: String::new(), also: Vec::new(), help: Vec::new() }
     }
 
@@ -71,7 +69,7 @@ impl Diagnostic {
     }
 
     /// Points at another place, too.
-    pub(super) fn also(mut self, place: Place, label: impl Into<String>) -> Self {
+    pub(super) fn also(mut self, place: SourceSpan, label: impl Into<String>) -> Self {
         self.also.push((place, label.into()));
         self
     }
@@ -116,7 +114,7 @@ impl Diagnostics {
     }
 
     /// Moves everything found since there were `mark` problems to this place, for text that is not in any file.
-    pub(super) fn relocate(&mut self, mark: usize, place: &Place, note: &str) {
+    pub(super) fn relocate(&mut self, mark: usize, place: &SourceSpan, note: &str) {
         for diagnostic in &mut self.found[mark..] {
             diagnostic.place = place.clone();
             diagnostic.also.clear();
@@ -125,7 +123,7 @@ impl Diagnostics {
     }
 
     /// Adds what the templates stand for to everything found since there were `mark` problems at a template's place.
-    pub(super) fn annotate(&mut self, mark: usize, notes: &[(Place, String)]) {
+    pub(super) fn annotate(&mut self, mark: usize, notes: &[(SourceSpan, String)]) {
         for diagnostic in &mut self.found[mark..] {
             let notes = notes.iter().filter(|(place, _)| *place == diagnostic.place);
             diagnostic.help.extend(notes.map(|(_, note)| note.clone()));
@@ -184,11 +182,9 @@ pub enum Colour {
 pub struct Located {
     /// The file, or `--set`.
     pub file: String,
-    /// The line.
     pub line: usize,
     /// The column, in characters.
     pub column: usize,
-    /// What is wrong.
     pub message: String,
     /// What stands under the caret.
     pub label: String,
@@ -269,10 +265,10 @@ impl Problems {
         found.help.iter().fold(group, |group, help| group.element(Level::HELP.message(help)))
     }
 
-    fn text(&self, origin: Origin) -> (&str, &str) {
+    fn text(&self, origin: SourceText) -> (&str, &str) {
         match origin {
-            Origin::File => (&self.file, &self.source),
-            Origin::Set(argument) => ("--set", &self.sets[argument]),
+            SourceText::File => (&self.file, &self.source),
+            SourceText::Set(argument) => ("--set", &self.sets[argument]),
         }
     }
 }

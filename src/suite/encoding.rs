@@ -4,7 +4,7 @@
 //! what is not text is refused with its place, and never guessed. Deliberately absent: code pages, in which the same byte is
 //! another letter in every country.
 
-use super::diagnostics::{Diagnostic, Diagnostics, Place};
+use super::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 
 /// The longest suite file.
 const BYTES_MAX: usize = 1 << 20;
@@ -13,7 +13,7 @@ const BYTES_MAX: usize = 1 << 20;
 pub(super) fn text(bytes: &[u8], out: &mut Diagnostics) -> String {
     if bytes.len() > BYTES_MAX {
         let message = format!("the file has {} bytes, and a suite at most {BYTES_MAX}", bytes.len());
-        out.push(Diagnostic::new(Place::file(0..0), message));
+        out.push(Diagnostic::new(SourceSpan::file(0..0), message));
         return String::new();
     }
     if let Some((unit, bytes)) = utf16(bytes) {
@@ -31,7 +31,7 @@ pub(super) fn text(bytes: &[u8], out: &mut Diagnostics) -> String {
 /// Reads two bytes as a unit of UTF-16.
 type Unit = fn([u8; 2]) -> u16;
 
-/// The order of the bytes, and the bytes behind the mark that tells it.
+/// The order of the bytes, and the bytes after the mark that tells it.
 fn utf16(bytes: &[u8]) -> Option<(Unit, &[u8])> {
     match bytes {
         [0xff, 0xfe, rest @ ..] => Some((u16::from_le_bytes, rest)),
@@ -60,7 +60,7 @@ fn wide(unit: Unit, bytes: &[u8], out: &mut Diagnostics) -> String {
 }
 
 fn damaged(start: usize, message: &str, label: &str, out: &mut Diagnostics) {
-    let place = Place::file(start..start + char::REPLACEMENT_CHARACTER.len_utf8());
+    let place = SourceSpan::file(start..start + char::REPLACEMENT_CHARACTER.len_utf8());
     out.push(Diagnostic::new(place, message).label(label).help("save the file as UTF-8"));
 }
 

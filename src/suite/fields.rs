@@ -3,26 +3,26 @@
 //! Invariant: a key that is read is also in the list of what is allowed, because both are the same call. Deliberately
 //! absent: values of any type; see `settings.rs`.
 
-use super::diagnostics::{Diagnostic, Diagnostics, Place};
-use super::tree::{Entry, Node, Scalar, Value};
+use super::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
+use super::tree::{MapEntry, YamlNode, YamlScalar, YamlValue};
 use crate::suggest;
 
 /// The entries of one map while it is read.
 pub(super) struct Fields<'n> {
-    entries: &'n [Entry],
+    entries: &'n [MapEntry],
     /// What the map describes: "the suite", "`partition`".
     owner: String,
     /// Where to point when a key is missing.
-    place: Place,
+    place: SourceSpan,
     allowed: Vec<&'n str>,
 }
 
 impl<'n> Fields<'n> {
     /// The map at a node; another kind of node is reported and read as an empty map by the caller's choice.
-    pub(super) fn of(node: &'n Node, owner: impl Into<String>, out: &mut Diagnostics) -> Option<Self> {
+    pub(super) fn of(node: &'n YamlNode, owner: impl Into<String>, out: &mut Diagnostics) -> Option<Self> {
         let owner = owner.into();
         match &node.value {
-            Value::Map(entries) => {
+            YamlValue::Map(entries) => {
                 Some(Self { entries, owner, place: node.place.clone(), allowed: Vec::new() })
             }
             _ => {
@@ -34,7 +34,7 @@ impl<'n> Fields<'n> {
     }
 
     /// Fields of a map that was left out, so that every default applies.
-    pub(super) fn none(owner: impl Into<String>, place: Place) -> Self {
+    pub(super) fn none(owner: impl Into<String>, place: SourceSpan) -> Self {
         Self { entries: &[], owner: owner.into(), place, allowed: Vec::new() }
     }
 
@@ -44,24 +44,24 @@ impl<'n> Fields<'n> {
     }
 
     /// Points at another place when a key is missing.
-    pub(super) fn at(mut self, place: Place) -> Self {
+    pub(super) fn at(mut self, place: SourceSpan) -> Self {
         self.place = place;
         self
     }
 
     /// Where the map begins.
-    pub(super) fn place(&self) -> &Place {
+    pub(super) fn place(&self) -> &SourceSpan {
         &self.place
     }
 
     /// The entry of this key, where there is one.
-    pub(super) fn take(&mut self, name: &'static str) -> Option<&'n Entry> {
+    pub(super) fn take(&mut self, name: &'static str) -> Option<&'n MapEntry> {
         self.allowed.push(name);
         self.entries.iter().find(|entry| entry.key == name)
     }
 
     /// The same for a name that the file itself gives.
-    pub(super) fn take_any(&mut self, name: &'n str) -> Option<&'n Entry> {
+    pub(super) fn take_any(&mut self, name: &'n str) -> Option<&'n MapEntry> {
         self.allowed.push(name);
         self.entries.iter().find(|entry| entry.key == name)
     }
@@ -72,11 +72,11 @@ impl<'n> Fields<'n> {
         name: &'static str,
         example: &str,
         out: &mut Diagnostics,
-    ) -> Option<&'n Entry> {
+    ) -> Option<&'n MapEntry> {
         let found = self.take(name);
         if found.is_none() {
             // A misspelt key is reported once, as such, and not a second time as missing.
-            let misspelt = |entry: &&Entry| {
+            let misspelt = |entry: &&MapEntry| {
                 suggest::alike(&entry.key, &[name]).is_some() || (entry.key == "steps" && name == "do")
             };
             if !self.entries.iter().any(|entry| misspelt(&entry)) {
@@ -106,9 +106,13 @@ impl<'n> Fields<'n> {
 }
 
 /// The scalar at a node; anything else is reported.
-pub(super) fn scalar<'n>(node: &'n Node, expected: &str, out: &mut Diagnostics) -> Option<&'n Scalar> {
+pub(super) fn scalar<'n>(
+    node: &'n YamlNode,
+    expected: &str,
+    out: &mut Diagnostics,
+) -> Option<&'n YamlScalar> {
     match &node.value {
-        Value::Scalar(scalar) => Some(scalar),
+        YamlValue::Scalar(scalar) => Some(scalar),
         _ => {
             let message = format!("expected {expected}, not {}", node.kind());
             out.push(Diagnostic::new(node.place.clone(), message));
@@ -118,9 +122,9 @@ pub(super) fn scalar<'n>(node: &'n Node, expected: &str, out: &mut Diagnostics) 
 }
 
 /// The items of a list; a single value stands for a list of itself.
-pub(super) fn items(node: &Node) -> &[Node] {
+pub(super) fn items(node: &YamlNode) -> &[YamlNode] {
     match &node.value {
-        Value::List(items) => items,
+        YamlValue::List(items) => items,
         _ => std::slice::from_ref(node),
     }
 }

@@ -30,21 +30,21 @@ use std::path::Path;
 
 use checker::params::{Params, Setting};
 
-pub use claim::{Behaviour, Claim, Degrades, Factor, Liveness, NodeEvent, Part, Progress, When};
-pub use diagnostics::{Colour, Diagnostic, Located, Origin, Place, Problems, Severity};
+pub use claim::{Behaviour, Claim, ClaimedEvent, Degrades, Factor, Liveness, ProgressKind, RunSection, When};
+pub use diagnostics::{Colour, Diagnostic, Located, Problems, Severity, SourceSpan, SourceText};
 pub use model::{
-    CheckUse, Comparison, DataPlace, Expect, FaultPlan, FaultUse, RuleUse, SCRIPTED, Suite, SuiteFile,
+    BoundComparison, CheckUse, DataPlace, Expect, FaultPlan, FaultUse, RuleUse, SCRIPTED, Suite, SuiteFile,
     SystemUse, Threshold, WorkloadUse,
 };
 pub use programs::ProgramUse;
-pub use question::{Both, Language, Question};
+pub use question::{Bilingual, Language, Question};
 pub use registries::{measures, vocabulary};
 pub use schema::schema;
 pub use store::read_store;
 pub use units::duration_text;
 pub use vocabulary::{
-    BuildFault, BuildWorkload, Ceiling, CheckEntry, Direction, Entry, Evidence, FaultEntry, MeasureEntry,
-    RuleBook, RuleEntry, SystemEntry, Unit, Vocabulary, WorkloadEntry,
+    BuildFault, BuildWorkload, CheckEntry, CountCeiling, EvidenceSource, FaultEntry, MeasureEntry,
+    RegistryEntry, RuleBook, RuleEntry, SystemEntry, Unit, Vocabulary, WorkloadEntry, WorseDirection,
 };
 
 use diagnostics::Diagnostics;
@@ -83,7 +83,7 @@ pub fn read_file_for(
     vocabulary: &Vocabulary,
 ) -> Result<(SuiteFile, Vec<String>), Problems> {
     let mut notes = Vec::new();
-    let adapt = |root: &mut tree::Node| {
+    let adapt = |root: &mut tree::YamlNode| {
         notes =
             vocabulary.system(store).map(|store| store::adapt(root, store, vocabulary)).unwrap_or_default();
     };
@@ -96,12 +96,12 @@ pub fn store_file_of(bytes: &[u8]) -> Option<String> {
     let mut out = Diagnostics::default();
     let source = encoding::text(bytes, &mut out);
     let root = tree::parse(&source, &mut out)?;
-    let entry = |node: &tree::Node, name: &str| match &node.value {
-        tree::Value::Map(entries) => Some(entries.iter().find(|entry| entry.key == name)?.value.clone()),
+    let entry = |node: &tree::YamlNode, name: &str| match &node.value {
+        tree::YamlValue::Map(entries) => Some(entries.iter().find(|entry| entry.key == name)?.value.clone()),
         _ => None,
     };
     match entry(&entry(&root, "system")?, "use")?.value {
-        tree::Value::Scalar(scalar) if is_store_file(&scalar.text) => Some(scalar.text),
+        tree::YamlValue::Scalar(scalar) if is_store_file(&scalar.text) => Some(scalar.text),
         _ => None,
     }
 }
@@ -125,7 +125,7 @@ fn read_tree(
     bytes: &[u8],
     sets: &[String],
     vocabulary: &Vocabulary,
-    change: impl FnOnce(&mut tree::Node),
+    change: impl FnOnce(&mut tree::YamlNode),
 ) -> Result<SuiteFile, Problems> {
     let mut out = Diagnostics::default();
     let source = encoding::text(bytes, &mut out);
@@ -143,7 +143,7 @@ fn read_tree(
         }
         _ => {
             if out.is_empty() {
-                out.push(Diagnostic::new(Place::file(0..0), "the suite cannot be read"));
+                out.push(Diagnostic::new(SourceSpan::file(0..0), "the suite cannot be read"));
             }
             Err(out.into_problems(file, source, sets))
         }

@@ -1,7 +1,7 @@
 //! A suite as it was read: typed, complete, serialisable.
 //!
 //! Invariant: every default is filled in and every name is known to the vocabulary that the suite was read with, so that
-//! nothing behind this point asks what was meant. Durations are nanoseconds. Deliberately absent: positions (they end
+//! nothing after this point asks what was meant. Durations are nanoseconds. Deliberately absent: positions (they end
 //! with the reading) and anything random (the plan draws it).
 
 use std::collections::BTreeMap;
@@ -40,7 +40,6 @@ pub struct SuiteFile {
     pub source: String,
 }
 
-/// A suite.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Suite {
@@ -51,7 +50,6 @@ pub struct Suite {
     /// The cell of the matrix that this is; `None` for a suite without a matrix.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cell: Option<String>,
-    /// What is tested.
     pub system: SystemUse,
     /// What the clients do.
     pub workload: WorkloadUse,
@@ -81,7 +79,6 @@ pub struct SystemUse {
     /// Its name in the registry.
     #[serde(rename = "use")]
     pub system: String,
-    /// How many nodes.
     pub nodes: u16,
     /// How many hosts beside them, for nodes that come later.
     #[serde(default)]
@@ -122,7 +119,6 @@ pub enum DataPlace {
 pub struct WorkloadUse {
     /// The kind's name in the registry.
     pub kind: String,
-    /// How many clients.
     pub clients: usize,
     /// Operations per second over all clients; `None` for as many as they can.
     pub rate: Option<f64>,
@@ -142,7 +138,6 @@ pub struct FaultPlan {
     pub mix: Vec<FaultUse>,
 }
 
-/// One check.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct CheckUse {
@@ -153,7 +148,6 @@ pub struct CheckUse {
     pub named: bool,
     /// The most time that its judgement may take.
     pub timeout_ns: u64,
-    /// Its settings.
     pub settings: Params,
 }
 
@@ -161,12 +155,11 @@ pub struct CheckUse {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Threshold {
-    /// What is measured.
     pub measure: String,
     /// Which number of it: `count`, `max`...
     pub aggregate: String,
     /// How it compares.
-    pub comparison: Comparison,
+    pub comparison: BoundComparison,
     /// With what: nanoseconds for a time.
     pub value: f64,
     /// As it was written, for reports: `max<8s`.
@@ -175,7 +168,7 @@ pub struct Threshold {
 
 /// How a measured number compares with a bound.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Comparison {
+pub enum BoundComparison {
     /// `>=`
     #[serde(rename = ">=")]
     AtLeast,
@@ -228,7 +221,7 @@ impl Expect {
 }
 
 impl Suite {
-    /// The name, and that of the cell behind a `/`; also the directory of its runs.
+    /// The name, and that of the cell after a `/`; also the directory of its runs.
     pub fn title(&self) -> String {
         match &self.cell {
             Some(cell) => format!("{}/{cell}", self.name),
@@ -284,15 +277,15 @@ impl CheckUse {
     }
 }
 
-impl Comparison {
+impl BoundComparison {
     /// Whether a measured number passes.
     pub fn holds(self, measured: f64, bound: f64) -> bool {
         match self {
-            Comparison::AtLeast => measured >= bound,
-            Comparison::Above => measured > bound,
-            Comparison::AtMost => measured <= bound,
-            Comparison::Below => measured < bound,
-            Comparison::Exactly => measured == bound,
+            BoundComparison::AtLeast => measured >= bound,
+            BoundComparison::Above => measured > bound,
+            BoundComparison::AtMost => measured <= bound,
+            BoundComparison::Below => measured < bound,
+            BoundComparison::Exactly => measured == bound,
         }
     }
 }

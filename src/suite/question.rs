@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 /// A text in both languages.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Both {
+pub struct Bilingual {
     /// Chinese.
     pub zh: String,
     /// English.
@@ -31,16 +31,16 @@ pub struct Question {
     /// Where it was asked: numbers such as `S1-023`.
     pub asked: Vec<String>,
     /// The question.
-    pub question: Both,
+    pub question: Bilingual,
     /// The answer in one or two sentences.
-    pub answer: Both,
+    pub answer: Bilingual,
     /// Why it is so.
-    pub why: Both,
+    pub why: Bilingual,
     /// Where one can read about it.
     pub sources: Vec<String>,
 }
 
-impl Both {
+impl Bilingual {
     /// The text in a language.
     pub fn text(&self, language: Language) -> &str {
         match language {

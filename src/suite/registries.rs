@@ -13,8 +13,8 @@ use workloads::WorkloadKind;
 
 use super::bundled;
 use super::vocabulary::{
-    Ceiling, CheckEntry, Direction, Entry, Evidence, FaultEntry, MeasureEntry, SystemEntry, Unit, Vocabulary,
-    WorkloadEntry,
+    CheckEntry, CountCeiling, EvidenceSource, FaultEntry, MeasureEntry, RegistryEntry, SystemEntry, Unit,
+    Vocabulary, WorkloadEntry, WorseDirection,
 };
 use crate::script::expr::Function;
 
@@ -37,7 +37,7 @@ pub(super) fn vocabulary_of(systems: &[SystemKind]) -> Vocabulary {
 /// A system as it is with its defaults; one that does not even build from those can be in no suite.
 fn system(kind: &SystemKind) -> Option<SystemEntry> {
     let capabilities = (kind.build)(&SystemOptions::default()).ok()?.capabilities();
-    let entry = Entry {
+    let entry = RegistryEntry {
         name: kind.name,
         summary: kind.summary,
         example: Cow::Borrowed(kind.example),
@@ -71,7 +71,7 @@ pub(super) fn with_store(mut vocabulary: Vocabulary, file: &str, description: De
 }
 
 fn workload(kind: &WorkloadKind) -> WorkloadEntry {
-    let entry = Entry {
+    let entry = RegistryEntry {
         name: kind.name,
         summary: kind.summary,
         example: Cow::Borrowed(kind.example),
@@ -81,7 +81,7 @@ fn workload(kind: &WorkloadKind) -> WorkloadEntry {
 }
 
 fn fault(kind: &FaultKind) -> FaultEntry {
-    let entry = Entry {
+    let entry = RegistryEntry {
         name: kind.name,
         summary: kind.summary,
         example: Cow::Owned(kind.example()),
@@ -92,11 +92,11 @@ fn fault(kind: &FaultKind) -> FaultEntry {
 
 fn check(kind: &PropertyKind) -> CheckEntry {
     let evidence = match kind.needs {
-        properties::Needs::History => Evidence::Model,
-        properties::Needs::HistoryAndFinalReads => Evidence::FinalReads,
-        properties::Needs::Trace => Evidence::Trace,
+        properties::PropertyInput::History => EvidenceSource::Model,
+        properties::PropertyInput::HistoryAndFinalReads => EvidenceSource::FinalReads,
+        properties::PropertyInput::Trace => EvidenceSource::Trace,
     };
-    let entry = Entry {
+    let entry = RegistryEntry {
         name: kind.name,
         summary: kind.summary,
         example: Cow::Borrowed(kind.example),
@@ -107,20 +107,20 @@ fn check(kind: &PropertyKind) -> CheckEntry {
 
 /// What thresholds can bound, and what cells of a matrix can be compared in.
 pub fn measures() -> Vec<MeasureEntry> {
-    use Direction::{LessIsWorse, MoreIsWorse};
     use Unit::{Bytes, Number, Time};
+    use WorseDirection::{LessIsWorse, MoreIsWorse};
     let measure = |name, summary, aggregates, direction| MeasureEntry {
         name,
         summary,
         aggregates,
         direction,
         of_nodes: false,
-        ceiling: Ceiling::Open,
+        ceiling: CountCeiling::Open,
         default: None,
     };
     vec![
         MeasureEntry {
-            ceiling: Ceiling::Calls,
+            ceiling: CountCeiling::Calls,
             default: Some("count>=1"),
             ..measure(
                 "ops_ok",
@@ -130,7 +130,7 @@ pub fn measures() -> Vec<MeasureEntry> {
             )
         },
         MeasureEntry {
-            ceiling: Ceiling::Faults,
+            ceiling: CountCeiling::Faults,
             default: Some("count>=1"),
             ..measure(
                 "faults_installed",

@@ -4,11 +4,11 @@
 //! was meant; none panics or rounds silently. Deliberately absent: positions, which the caller adds, and the units of a
 //! calendar.
 
-use super::model::Comparison;
+use super::model::BoundComparison;
 
-pub(super) use units::Malformed;
+pub(super) use units::UnitError;
 
-type Read<T> = Result<T, Malformed>;
+type Read<T> = Result<T, UnitError>;
 
 /// The longest duration: 1000 days. Sums of some of them still fit into 64 bits.
 const DURATION_MAX_NS: u64 = 1000 * 24 * 3600 * 1_000_000_000;
@@ -17,7 +17,7 @@ const DURATION_MAX_NS: u64 = 1000 * 24 * 3600 * 1_000_000_000;
 pub(super) fn duration(text: &str) -> Read<u64> {
     match units::duration(text)? {
         0..=DURATION_MAX_NS => units::duration(text),
-        _ => Err(Malformed::because("longer than 1000 days")),
+        _ => Err(UnitError::because("longer than 1000 days")),
     }
 }
 
@@ -28,7 +28,7 @@ pub(super) fn duration_range(text: &str) -> Read<(u64, u64)> {
     };
     let (low, high) = (low.trim(), high.trim());
     if low.is_empty() || high.is_empty() {
-        return Err(Malformed::because("a range has two ends: `2s..8s`"));
+        return Err(UnitError::because("a range has two ends: `2s..8s`"));
     }
     let read = (duration(low), duration(high));
     let (low_ns, high_ns) = match read {
@@ -46,11 +46,11 @@ pub(super) fn duration_range(text: &str) -> Read<(u64, u64)> {
             };
             let meant = low_meant.zip(repaired(high, &high_read)).map(|(low, high)| format!("{low}..{high}"));
             let why = low_read.err().or(high_read.err()).map_or_else(String::new, |error| error.why);
-            return Err(Malformed { why, meant });
+            return Err(UnitError { why, meant });
         }
     };
     if low_ns > high_ns {
-        return Err(Malformed::because("the low end lies above the high end").meant(format!("{high}..{low}")));
+        return Err(UnitError::because("the low end lies above the high end").meant(format!("{high}..{low}")));
     }
     Ok((low_ns, high_ns))
 }
@@ -58,7 +58,7 @@ pub(super) fn duration_range(text: &str) -> Read<(u64, u64)> {
 /// `64MiB`.
 pub(super) fn bytes(text: &str) -> Read<u64> {
     match units::bytes(text)? {
-        u64::MAX => Err(Malformed::because("larger than any memory")),
+        u64::MAX => Err(UnitError::because("larger than any memory")),
         bytes => Ok(bytes),
     }
 }
@@ -70,7 +70,7 @@ pub(super) fn size(text: &str, min: u64, max: u64) -> Read<u64> {
     if (min..=max).contains(&bytes) {
         return Ok(bytes);
     }
-    Err(Malformed::because(format!(
+    Err(UnitError::because(format!(
         "expected a size from {} to {}",
         units::bytes_text(min),
         units::bytes_text(max)
@@ -86,11 +86,11 @@ pub(super) fn count(text: &str, min: u64, max: u64) -> Read<u64> {
     let compact = text.replace(['_', ',', ' '], "");
     match text.parse::<u64>() {
         Ok(number) if (min..=max).contains(&number) && !text.starts_with('+') => Ok(number),
-        Ok(_) => Err(Malformed::because(expected)),
+        Ok(_) => Err(UnitError::because(expected)),
         Err(_) if compact.parse::<u64>().is_ok_and(|number| (min..=max).contains(&number)) => {
-            Err(Malformed::because(expected).meant(compact))
+            Err(UnitError::because(expected).meant(compact))
         }
-        Err(_) => Err(Malformed::because(expected)),
+        Err(_) => Err(UnitError::because(expected)),
     }
 }
 
@@ -99,7 +99,7 @@ const PER: [(&str, f64); 3] = [("s", 1.0), ("m", 60.0), ("h", 3600.0)];
 
 /// `400/s` per second.
 pub(super) fn rate(text: &str) -> Read<f64> {
-    let expected = || Malformed::because("expected operations per time such as `400/s`");
+    let expected = || UnitError::because("expected operations per time such as `400/s`");
     let Some((number, unit)) = text.split_once('/') else {
         return Err(match text.parse::<f64>() {
             Ok(number) if number.is_finite() && number > 0.0 => expected().meant(format!("{text}/s")),
@@ -107,7 +107,7 @@ pub(super) fn rate(text: &str) -> Read<f64> {
         });
     };
     let Some((_, seconds)) = PER.iter().find(|(name, _)| *name == unit) else {
-        let error = Malformed::because(format!("a rate is per s, m or h, not per `{unit}`"));
+        let error = UnitError::because(format!("a rate is per s, m or h, not per `{unit}`"));
         // "400/sec"
         let meant = units::duration(&format!("1{unit}")).err().and_then(|error| error.meant);
         return Err(match meant.as_deref().and_then(|meant| meant.strip_prefix('1')) {
@@ -117,7 +117,7 @@ pub(super) fn rate(text: &str) -> Read<f64> {
     };
     match number.parse::<f64>() {
         Ok(number) if number.is_finite() && number > 0.0 && number <= 1e9 => Ok(number / seconds),
-        Ok(_) => Err(Malformed::because("a rate lies above 0 and below 1000000000")),
+        Ok(_) => Err(UnitError::because("a rate lies above 0 and below 1000000000")),
         Err(_) => Err(expected()),
     }
 }
@@ -128,23 +128,23 @@ pub(super) fn ratio(text: &str) -> Read<f64> {
     match number.parse::<f64>() {
         Ok(number) if number.is_finite() && (0.0..=scale).contains(&number) => Ok(number / scale),
         Ok(number) if scale == 1.0 && (1.0..=100.0).contains(&number) => {
-            Err(Malformed::because("a ratio lies between 0 and 1, or is a percentage")
+            Err(UnitError::because("a ratio lies between 0 and 1, or is a percentage")
                 .meant(format!("{text}%")))
         }
-        Ok(_) => Err(Malformed::because("a ratio lies between 0 and 1, or between 0% and 100%")),
-        Err(_) => Err(Malformed::because("expected a ratio such as `0.25` or `25%`")),
+        Ok(_) => Err(UnitError::because("a ratio lies between 0 and 1, or between 0% and 100%")),
+        Err(_) => Err(UnitError::because("expected a ratio such as `0.25` or `25%`")),
     }
 }
 
 /// `count>=5000` as its three parts.
-pub(super) fn bound(text: &str) -> Read<(&str, Comparison, &str)> {
+pub(super) fn bound(text: &str) -> Read<(&str, BoundComparison, &str)> {
     // Two characters before one, so that `>=` is not read as `>`.
-    const SIGNS: [(&str, Comparison); 5] = [
-        (">=", Comparison::AtLeast),
-        ("<=", Comparison::AtMost),
-        ("==", Comparison::Exactly),
-        (">", Comparison::Above),
-        ("<", Comparison::Below),
+    const SIGNS: [(&str, BoundComparison); 5] = [
+        (">=", BoundComparison::AtLeast),
+        ("<=", BoundComparison::AtMost),
+        ("==", BoundComparison::Exactly),
+        (">", BoundComparison::Above),
+        ("<", BoundComparison::Below),
     ];
     let position = text.find(['<', '>', '=']).unwrap_or(text.len());
     let (aggregate, rest) = text.split_at(position);
@@ -153,7 +153,7 @@ pub(super) fn bound(text: &str) -> Read<(&str, Comparison, &str)> {
             return Ok((aggregate.trim(), comparison, value.trim()));
         }
     }
-    let error = Malformed::because("expected a bound such as `count>=5000` or `max<8s`");
+    let error = UnitError::because("expected a bound such as `count>=5000` or `max<8s`");
     Err(match rest.strip_prefix('=') {
         Some(value) => error.meant(format!("{}=={}", aggregate.trim(), value.trim())),
         None => error,
@@ -226,8 +226,8 @@ mod tests {
 
     #[test]
     fn bounds() {
-        assert_eq!(bound("count>=5000"), Ok(("count", Comparison::AtLeast, "5000")));
-        assert_eq!(bound("max < 8s"), Ok(("max", Comparison::Below, "8s")));
+        assert_eq!(bound("count>=5000"), Ok(("count", BoundComparison::AtLeast, "5000")));
+        assert_eq!(bound("max < 8s"), Ok(("max", BoundComparison::Below, "8s")));
         assert_eq!(bound("count=5").unwrap_err().meant.as_deref(), Some("count==5"));
         assert!(bound("5000").is_err());
     }

@@ -8,12 +8,12 @@ mod expectation;
 mod matrix;
 mod question;
 
-use checker::params::{Kind, Setting};
+use checker::params::{Setting, SettingType};
 use serde_json::{Map, Value, json};
 
 use super::decode;
 use super::settings::{SELECTORS, describe};
-use super::vocabulary::{Entry, MeasureEntry, RuleBook, SystemEntry, Unit, Vocabulary};
+use super::vocabulary::{MeasureEntry, RegistryEntry, RuleBook, SystemEntry, Unit, Vocabulary};
 
 const DURATION: &str = r"^ *(([0-9]+\.?[0-9]*|\.[0-9]+) *(ns|us|ms|s|m|h) *)+$";
 const DURATION_RANGE: &str = r"^ *(([0-9]+\.?[0-9]*|\.[0-9]+) *(ns|us|ms|s|m|h) *)+(\.\. *(([0-9]+\.?[0-9]*|\.[0-9]+) *(ns|us|ms|s|m|h) *)+)?$";
@@ -69,7 +69,7 @@ fn suite(vocabulary: &Vocabulary) -> Value {
     })
 }
 
-/// Steps; what stands behind a verb is the reader's business.
+/// Steps; what stands after a verb is the reader's business.
 fn steps(description: &str) -> Value {
     let verbs = decode::VERBS.iter().map(|(verb, what)| ((*verb).to_owned(), json!({ "description": what })));
     let beside = decode::BESIDE.into_iter();
@@ -133,32 +133,32 @@ fn setting(setting: &Setting) -> Value {
     with_default(schema, setting.default)
 }
 
-fn kind(kind: Kind) -> Value {
+fn kind(kind: SettingType) -> Value {
     match kind {
-        Kind::Duration => json!({ "type": "string", "pattern": DURATION }),
-        Kind::DurationRange => json!({ "type": "string", "pattern": DURATION_RANGE }),
-        Kind::Count { min, max } => count(min, max),
-        Kind::Bytes { min, max } => {
+        SettingType::Duration => json!({ "type": "string", "pattern": DURATION }),
+        SettingType::DurationRange => json!({ "type": "string", "pattern": DURATION_RANGE }),
+        SettingType::Count { min, max } => count(min, max),
+        SettingType::Bytes { min, max } => {
             json!({ "anyOf": [count(min, max), { "type": "string", "pattern": SIZE }] })
         }
-        Kind::Rate => json!({ "type": "string", "pattern": RATE }),
-        Kind::Ratio => json!({ "anyOf": [
+        SettingType::Rate => json!({ "type": "string", "pattern": RATE }),
+        SettingType::Ratio => json!({ "anyOf": [
             { "type": "number", "minimum": 0, "maximum": 1 },
             { "type": "string", "pattern": PERCENTAGE },
         ] }),
-        Kind::Flag => words(["true", "false"].into_iter()),
-        Kind::Text => text(),
-        Kind::Word(allowed) => words(allowed.iter().copied()),
-        Kind::List(inner) => {
+        SettingType::Flag => words(["true", "false"].into_iter()),
+        SettingType::Text => text(),
+        SettingType::Word(allowed) => words(allowed.iter().copied()),
+        SettingType::List(inner) => {
             let inner = self::kind(*inner);
             json!({ "anyOf": [inner, { "type": "array", "items": inner, "minItems": 1 }] })
         }
-        Kind::Weights(allowed) => {
+        SettingType::Weights(allowed) => {
             let properties = allowed.iter().map(|word| ((*word).to_owned(), count(0, 1_000_000))).collect();
             object("Relative weights.", properties, &[])
         }
-        Kind::Target => json!({ "anyOf": [words(SELECTORS.into_iter()), node()] }),
-        Kind::Groups => json!({
+        SettingType::Target => json!({ "anyOf": [words(SELECTORS.into_iter()), node()] }),
+        SettingType::Groups => json!({
             "type": "array", "items": { "type": "array", "minItems": 1, "items": node() },
         }),
     }
@@ -250,7 +250,7 @@ fn rules(book: &RuleBook) -> Value {
     json!({ "description": "Protocol rules.", "type": ["object", "null"], "properties": properties, "additionalProperties": false })
 }
 
-fn workload(entry: &Entry) -> Value {
+fn workload(entry: &RegistryEntry) -> Value {
     let (mut properties, mut required) = settings_of(entry.settings);
     properties.insert("kind".to_owned(), json!({ "const": entry.name }));
     required.push("kind");
@@ -273,7 +273,7 @@ fn workload(entry: &Entry) -> Value {
 }
 
 /// The name alone, or a map from the name to settings.
-fn named(entry: &Entry, more: Option<(&str, Value)>) -> Vec<Value> {
+fn named(entry: &RegistryEntry, more: Option<(&str, Value)>) -> Vec<Value> {
     let (mut properties, required) = settings_of(entry.settings);
     if let Some((name, schema)) = more {
         properties.insert(name.to_owned(), schema);

@@ -1,17 +1,17 @@
 //! Settings as the registries describe them, read from a map: types, bounds, defaults.
 //!
 //! Invariant: the result holds every setting that has a default or must be given, of its described type. There is one
-//! branch per [`Kind`] and none per setting. Deliberately absent: what two settings mean together; the entries check
+//! branch per [`SettingType`] and none per setting. Deliberately absent: what two settings mean together; the entries check
 //! that themselves.
 
 use std::collections::BTreeMap;
 
-use checker::params::{Kind, Param, Params, Setting};
+use checker::params::{Param, Params, Setting, SettingType};
 
-use super::diagnostics::{Diagnostic, Diagnostics, Place};
+use super::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use super::fields::{Fields, items, scalar};
-use super::scalars::{self, Malformed};
-use super::tree::{self, Node, Value};
+use super::scalars::{self, UnitError};
+use super::tree::{self, YamlNode, YamlValue};
 use crate::suggest;
 
 /// What the settings of an entry are read against.
@@ -23,9 +23,9 @@ pub(super) struct Scope {
 
 /// Settings with the places of their values.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Read {
+pub(super) struct LocatedSettings {
     pub(super) params: Params,
-    pub(super) places: BTreeMap<&'static str, Place>,
+    pub(super) places: BTreeMap<&'static str, SourceSpan>,
 }
 
 /// All selectors apart from nodes' names.
@@ -38,9 +38,9 @@ pub(super) fn read(
     fields: &mut Fields<'_>,
     scope: &Scope,
     out: &mut Diagnostics,
-) -> Option<Read> {
+) -> Option<LocatedSettings> {
     let before = out.len();
-    let mut read = Read::default();
+    let mut read = LocatedSettings::default();
     for setting in settings {
         let param = match (fields.take(setting.name), setting.default) {
             (Some(entry), _) => {
@@ -90,14 +90,14 @@ fn default_param(
 
 /// Reads one value.
 pub(super) fn param(
-    node: &Node,
-    kind: Kind,
+    node: &YamlNode,
+    kind: SettingType,
     name: &str,
     scope: &Scope,
     out: &mut Diagnostics,
 ) -> Option<Param> {
     match kind {
-        Kind::List(inner) => {
+        SettingType::List(inner) => {
             let items: Vec<Option<Param>> =
                 items(node).iter().map(|item| param(item, *inner, name, scope, out)).collect();
             let items: Vec<Param> = items.into_iter().collect::<Option<_>>()?;
@@ -107,35 +107,43 @@ pub(super) fn param(
             }
             Some(Param::List(items))
         }
-        Kind::Weights(words) => weights(node, words, name, out),
-        Kind::Groups => groups(node, name, scope, out),
+        SettingType::Weights(words) => weights(node, words, name, out),
+        SettingType::Groups => groups(node, name, scope, out),
         _ => single(node, kind, name, scope, out),
     }
 }
 
-fn single(node: &Node, kind: Kind, name: &str, scope: &Scope, out: &mut Diagnostics) -> Option<Param> {
+fn single(
+    node: &YamlNode,
+    kind: SettingType,
+    name: &str,
+    scope: &Scope,
+    out: &mut Diagnostics,
+) -> Option<Param> {
     let text = &scalar(node, &describe(kind), out)?.text;
     let read = match kind {
-        Kind::Duration => scalars::duration(text).map(Param::Duration),
-        Kind::DurationRange => scalars::duration_range(text).map(|(low, high)| Param::Range(low, high)),
-        Kind::Count { min, max } => scalars::count(text, min, max).map(Param::Count),
-        Kind::Bytes { min, max } => scalars::size(text, min, max).map(Param::Count),
-        Kind::Rate => scalars::rate(text).map(Param::Number),
-        Kind::Ratio => scalars::ratio(text).map(Param::Number),
-        Kind::Flag => {
+        SettingType::Duration => scalars::duration(text).map(Param::Duration),
+        SettingType::DurationRange => {
+            scalars::duration_range(text).map(|(low, high)| Param::Range(low, high))
+        }
+        SettingType::Count { min, max } => scalars::count(text, min, max).map(Param::Count),
+        SettingType::Bytes { min, max } => scalars::size(text, min, max).map(Param::Count),
+        SettingType::Rate => scalars::rate(text).map(Param::Number),
+        SettingType::Ratio => scalars::ratio(text).map(Param::Number),
+        SettingType::Flag => {
             return word(node, text, &["true", "false"], name, out).map(|word| Param::Flag(word == "true"));
         }
-        Kind::Word(words) => {
+        SettingType::Word(words) => {
             return word(node, text, words, name, out).map(|word| Param::Text(word.to_owned()));
         }
-        Kind::Target => return target(node, text, scope, out).then(|| Param::Text(text.clone())),
+        SettingType::Target => return target(node, text, scope, out).then(|| Param::Text(text.clone())),
         _ => Ok(Param::Text(text.clone())),
     };
     read.map_err(|error| out.push(malformed(node.place.clone(), name, text, error))).ok()
 }
 
 /// A value of the wrong form.
-pub(super) fn malformed(place: Place, name: &str, text: &str, error: Malformed) -> Diagnostic {
+pub(super) fn malformed(place: SourceSpan, name: &str, text: &str, error: UnitError) -> Diagnostic {
     let diagnostic = Diagnostic::new(place, format!("`{name}` cannot be `{text}`")).label(error.why);
     match error.meant {
         Some(meant) => diagnostic.help(format!("did you mean `{meant}`?")),
@@ -145,7 +153,7 @@ pub(super) fn malformed(place: Place, name: &str, text: &str, error: Malformed) 
 
 /// One of some words.
 pub(super) fn word(
-    node: &Node,
+    node: &YamlNode,
     text: &str,
     words: &[&'static str],
     name: &str,
@@ -162,9 +170,9 @@ pub(super) fn word(
 }
 
 /// A map from words to weights.
-fn weights(node: &Node, words: &[&'static str], name: &str, out: &mut Diagnostics) -> Option<Param> {
+fn weights(node: &YamlNode, words: &[&'static str], name: &str, out: &mut Diagnostics) -> Option<Param> {
     let before = out.len();
-    let Value::Map(entries) = &node.value else {
+    let YamlValue::Map(entries) = &node.value else {
         let message = format!("`{name}` is a map of weights, not {}", node.kind());
         let example = words.iter().take(2).map(|word| format!("{word}: 1")).collect::<Vec<_>>().join(", ");
         out.push(
@@ -181,7 +189,7 @@ fn weights(node: &Node, words: &[&'static str], name: &str, out: &mut Diagnostic
             let help = format!("it takes {}", suggest::one_of(words));
             out.push(Diagnostic::new(entry.key_place.clone(), message).label(label).help(help));
         }
-        let kind = Kind::Count { min: 0, max: 1_000_000 };
+        let kind = SettingType::Count { min: 0, max: 1_000_000 };
         if let Some(Param::Count(weight)) = single(&entry.value, kind, &entry.key, &Scope::default(), out) {
             read.insert(entry.key.clone(), weight);
         }
@@ -194,17 +202,17 @@ fn weights(node: &Node, words: &[&'static str], name: &str, out: &mut Diagnostic
 }
 
 /// Whether the text selects nodes of this cluster.
-fn target(node: &Node, text: &str, scope: &Scope, out: &mut Diagnostics) -> bool {
+fn target(node: &YamlNode, text: &str, scope: &Scope, out: &mut Diagnostics) -> bool {
     SELECTORS.contains(&text) || node_name(node, text, scope, &SELECTORS, out)
 }
 
 /// Whether the text is the name of a node of this cluster.
-pub(super) fn is_node(node: &Node, text: &str, scope: &Scope, out: &mut Diagnostics) -> bool {
+pub(super) fn is_node(node: &YamlNode, text: &str, scope: &Scope, out: &mut Diagnostics) -> bool {
     node_name(node, text, scope, &[], out)
 }
 
 /// Whether the text is the name of a node of this cluster; `others` are what else it could be.
-fn node_name(node: &Node, text: &str, scope: &Scope, others: &[&str], out: &mut Diagnostics) -> bool {
+fn node_name(node: &YamlNode, text: &str, scope: &Scope, others: &[&str], out: &mut Diagnostics) -> bool {
     let last = scope.nodes.unwrap_or(9);
     let names: Vec<String> = (1..=last).map(|id| format!("n{id}")).collect();
     if names.iter().any(|name| name == text) {
@@ -231,9 +239,9 @@ fn is_node_like(text: &str) -> bool {
 }
 
 /// Groups of nodes. A node may stand in several groups, but not twice in one; no group at all is for the entry to judge.
-fn groups(node: &Node, name: &str, scope: &Scope, out: &mut Diagnostics) -> Option<Param> {
+fn groups(node: &YamlNode, name: &str, scope: &Scope, out: &mut Diagnostics) -> Option<Param> {
     let before = out.len();
-    let Value::List(lists) = &node.value else {
+    let YamlValue::List(lists) = &node.value else {
         let message = format!("`{name}` is a list of lists of nodes, not {}", node.kind());
         out.push(
             Diagnostic::new(node.place.clone(), message).help("write for example `[[n1, n2], [n3, n4, n5]]`"),
@@ -242,8 +250,8 @@ fn groups(node: &Node, name: &str, scope: &Scope, out: &mut Diagnostics) -> Opti
     };
     let mut read = Vec::new();
     for list in lists {
-        let mut seen: BTreeMap<&str, &Place> = BTreeMap::new();
-        let Value::List(members) = &list.value else {
+        let mut seen: BTreeMap<&str, &SourceSpan> = BTreeMap::new();
+        let YamlValue::List(members) = &list.value else {
             let message = format!("a group is a list of nodes, not {}", list.kind());
             out.push(Diagnostic::new(list.place.clone(), message).help("write for example `[n1, n2]`"));
             continue;
@@ -279,23 +287,23 @@ fn groups(node: &Node, name: &str, scope: &Scope, out: &mut Diagnostics) -> Opti
 }
 
 /// What may stand there, as a noun.
-pub(super) fn describe(kind: Kind) -> String {
+pub(super) fn describe(kind: SettingType) -> String {
     match kind {
-        Kind::Duration => "a duration such as `250ms`".to_owned(),
-        Kind::DurationRange => "a duration or a range such as `2s..8s`".to_owned(),
-        Kind::Count { min, max: u64::MAX } => format!("a whole number from {min}"),
-        Kind::Count { min, max } => format!("a whole number from {min} to {max}"),
-        Kind::Bytes { min, max } => {
+        SettingType::Duration => "a duration such as `250ms`".to_owned(),
+        SettingType::DurationRange => "a duration or a range such as `2s..8s`".to_owned(),
+        SettingType::Count { min, max: u64::MAX } => format!("a whole number from {min}"),
+        SettingType::Count { min, max } => format!("a whole number from {min} to {max}"),
+        SettingType::Bytes { min, max } => {
             format!("a size from {} to {}, such as `64MiB`", units::bytes_text(min), units::bytes_text(max))
         }
-        Kind::Rate => "a rate such as `400/s`".to_owned(),
-        Kind::Ratio => "a ratio such as `0.25` or `25%`".to_owned(),
-        Kind::Flag => "`true` or `false`".to_owned(),
-        Kind::Text => "text".to_owned(),
-        Kind::Word(words) => suggest::one_of(words),
-        Kind::List(inner) => format!("a list of these, or one alone: {}", describe(*inner)),
-        Kind::Weights(words) => format!("a map of weights for {}", suggest::one_of(words)),
-        Kind::Target => format!("a node such as `n1`, or {}", suggest::one_of(&SELECTORS)),
-        Kind::Groups => "a list of lists of nodes".to_owned(),
+        SettingType::Rate => "a rate such as `400/s`".to_owned(),
+        SettingType::Ratio => "a ratio such as `0.25` or `25%`".to_owned(),
+        SettingType::Flag => "`true` or `false`".to_owned(),
+        SettingType::Text => "text".to_owned(),
+        SettingType::Word(words) => suggest::one_of(words),
+        SettingType::List(inner) => format!("a list of these, or one alone: {}", describe(*inner)),
+        SettingType::Weights(words) => format!("a map of weights for {}", suggest::one_of(words)),
+        SettingType::Target => format!("a node such as `n1`, or {}", suggest::one_of(&SELECTORS)),
+        SettingType::Groups => "a list of lists of nodes".to_owned(),
     }
 }

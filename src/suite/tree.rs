@@ -11,7 +11,7 @@ use std::ops::Range;
 use granit_parser::{Event, Parser, ScalarStyle, ScanError, Span, StrInput};
 
 use super::characters;
-use super::diagnostics::{Diagnostic, Diagnostics, Place};
+use super::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 
 /// The most nodes of one tree, aliases expanded.
 const NODES_MAX: usize = 20_000;
@@ -20,56 +20,56 @@ const DEPTH_MAX: usize = 32;
 
 /// A value and where it stands.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct Node {
-    pub(super) place: Place,
-    pub(super) value: Value,
+pub(super) struct YamlNode {
+    pub(super) place: SourceSpan,
+    pub(super) value: YamlValue,
 }
 
 #[derive(Clone, Debug, PartialEq)]
-pub(super) enum Value {
+pub(super) enum YamlValue {
     /// Nothing, `~` or `null`.
     Null,
     /// Any other scalar, as text.
-    Scalar(Scalar),
-    List(Vec<Node>),
-    Map(Vec<Entry>),
+    Scalar(YamlScalar),
+    List(Vec<YamlNode>),
+    Map(Vec<MapEntry>),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Scalar {
+pub(super) struct YamlScalar {
     pub(super) text: String,
     /// Whether it stands there without quotes, so that `5` would be a number.
-    pub(super) style: Style,
+    pub(super) style: Quoting,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Style {
+pub(super) enum Quoting {
     Plain,
     Quoted,
 }
 
 /// A key with its value.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct Entry {
+pub(super) struct MapEntry {
     pub(super) key: String,
-    pub(super) key_place: Place,
-    pub(super) value: Node,
+    pub(super) key_place: SourceSpan,
+    pub(super) value: YamlNode,
 }
 
-impl Node {
+impl YamlNode {
     /// What stands here, for "expected a duration, not a list".
     pub(super) fn kind(&self) -> &'static str {
         match self.value {
-            Value::Null => "nothing",
-            Value::Scalar(_) => "a single value",
-            Value::List(_) => "a list",
-            Value::Map(_) => "a map",
+            YamlValue::Null => "nothing",
+            YamlValue::Scalar(_) => "a single value",
+            YamlValue::List(_) => "a list",
+            YamlValue::Map(_) => "a map",
         }
     }
 }
 
 /// Reads a file; `None` if it is no tree at all, with the reason in `out`.
-pub(super) fn parse(source: &str, out: &mut Diagnostics) -> Option<Node> {
+pub(super) fn parse(source: &str, out: &mut Diagnostics) -> Option<YamlNode> {
     let mut builder =
         Builder { source, parser: Parser::new_from_str(source), anchors: BTreeMap::new(), nodes: 0, out };
     match builder.document() {
@@ -94,7 +94,7 @@ struct Builder<'s, 'o> {
     source: &'s str,
     parser: Parser<'s, StrInput<'s>>,
     /// The finished nodes that an alias can repeat.
-    anchors: BTreeMap<usize, Node>,
+    anchors: BTreeMap<usize, YamlNode>,
     nodes: usize,
     out: &'o mut Diagnostics,
 }
@@ -125,7 +125,7 @@ impl<'s> Builder<'s, '_> {
     }
 
     /// A range of at least one character at this offset; at the end of the file that is its last visible character.
-    fn visible(&self, offset: usize) -> Place {
+    fn visible(&self, offset: usize) -> SourceSpan {
         let mut start = offset.min(self.source.len());
         while !self.source.is_char_boundary(start) {
             start -= 1;
@@ -134,14 +134,14 @@ impl<'s> Builder<'s, '_> {
             start = self.source.trim_end().char_indices().next_back().map_or(0, |(index, _)| index);
         }
         let width = self.source[start..].chars().next().map_or(0, char::len_utf8);
-        Place::file(start..start + width)
+        SourceSpan::file(start..start + width)
     }
 
-    fn document(&mut self) -> Result<Option<Node>, Stop> {
+    fn document(&mut self) -> Result<Option<YamlNode>, Stop> {
         match self.event()?.0 {
             Event::StreamEnd => {
                 return Err(Box::new(
-                    Diagnostic::new(Place::file(0..0), "the suite file is empty")
+                    Diagnostic::new(SourceSpan::file(0..0), "the suite file is empty")
                         .help("a suite begins with `version: 1` and `name:`"),
                 ));
             }
@@ -160,7 +160,7 @@ impl<'s> Builder<'s, '_> {
         Ok(Some(node))
     }
 
-    fn node(&mut self, (event, span): (Event<'s>, Span), depth: usize) -> Result<Node, Stop> {
+    fn node(&mut self, (event, span): (Event<'s>, Span), depth: usize) -> Result<YamlNode, Stop> {
         let place = self.place(&span);
         self.count(1, &place)?;
         if depth > DEPTH_MAX {
@@ -196,20 +196,20 @@ impl<'s> Builder<'s, '_> {
         Ok(node)
     }
 
-    fn list(&mut self, mut place: Place, depth: usize) -> Result<Node, Stop> {
+    fn list(&mut self, mut place: SourceSpan, depth: usize) -> Result<YamlNode, Stop> {
         let mut items = Vec::new();
         loop {
             let (event, span) = self.event()?;
             if matches!(event, Event::SequenceEnd) {
-                place = self.first_line(place, &span, items.first().map(|node: &Node| &node.place));
-                return Ok(Node { place, value: Value::List(items) });
+                place = self.first_line(place, &span, items.first().map(|node: &YamlNode| &node.place));
+                return Ok(YamlNode { place, value: YamlValue::List(items) });
             }
             items.push(self.node((event, span), depth + 1)?);
         }
     }
 
-    fn map(&mut self, mut place: Place, depth: usize) -> Result<Node, Stop> {
-        let mut entries: Vec<Entry> = Vec::new();
+    fn map(&mut self, mut place: SourceSpan, depth: usize) -> Result<YamlNode, Stop> {
+        let mut entries: Vec<MapEntry> = Vec::new();
         let mut merges = Vec::new();
         loop {
             let (event, span) = self.event()?;
@@ -221,16 +221,16 @@ impl<'s> Builder<'s, '_> {
             let key = self.node((event, span), depth + 1)?;
             let next = self.event()?;
             let mut value = self.node(next, depth + 1)?;
-            if value.value == Value::Null && value.place.range.is_empty() {
+            if value.value == YamlValue::Null && value.place.range.is_empty() {
                 value.place = key.place.clone();
             }
-            let Value::Scalar(name) = key.value else {
+            let YamlValue::Scalar(name) = key.value else {
                 self.out.push(Diagnostic::new(key.place.clone(), format!("a key cannot be {}", key.kind())));
                 continue;
             };
             match entries.iter().find(|entry| entry.key == name.text) {
                 _ if merge => merges.push(value),
-                None => entries.push(Entry { key: name.text, key_place: key.place, value }),
+                None => entries.push(MapEntry { key: name.text, key_place: key.place, value }),
                 Some(first) => {
                     let message = format!("`{}` stands here twice", name.text);
                     let first = first.key_place.clone();
@@ -243,20 +243,20 @@ impl<'s> Builder<'s, '_> {
         for merge in merges {
             self.merge(&mut entries, merge);
         }
-        Ok(Node { place, value: Value::Map(entries) })
+        Ok(YamlNode { place, value: YamlValue::Map(entries) })
     }
 
     /// `<<: *base` or `<<: [*base, *more]`: keys that are there already win, then those of earlier maps.
-    fn merge(&mut self, entries: &mut Vec<Entry>, from: Node) {
+    fn merge(&mut self, entries: &mut Vec<MapEntry>, from: YamlNode) {
         match from.value {
-            Value::Map(more) => {
+            YamlValue::Map(more) => {
                 for entry in more {
                     if !entries.iter().any(|known| known.key == entry.key) {
                         entries.push(entry);
                     }
                 }
             }
-            Value::List(maps) if maps.iter().all(|node| matches!(node.value, Value::Map(_))) => {
+            YamlValue::List(maps) if maps.iter().all(|node| matches!(node.value, YamlValue::Map(_))) => {
                 for map in maps {
                     self.merge(entries, map);
                 }
@@ -268,7 +268,7 @@ impl<'s> Builder<'s, '_> {
         }
     }
 
-    fn alias(&mut self, anchor: usize, place: Place) -> Result<Node, Stop> {
+    fn alias(&mut self, anchor: usize, place: SourceSpan) -> Result<YamlNode, Stop> {
         let Some(node) = self.anchors.get(&anchor).cloned() else {
             return Err(Box::new(Diagnostic::new(place, "this alias stands inside of what it repeats")));
         };
@@ -276,7 +276,7 @@ impl<'s> Builder<'s, '_> {
         Ok(node)
     }
 
-    fn count(&mut self, nodes: usize, place: &Place) -> Result<(), Stop> {
+    fn count(&mut self, nodes: usize, place: &SourceSpan) -> Result<(), Stop> {
         self.nodes += nodes;
         if self.nodes > NODES_MAX {
             let message = format!("the suite has more than {NODES_MAX} values, aliases repeated");
@@ -299,19 +299,19 @@ impl<'s> Builder<'s, '_> {
     }
 
     /// The span without trailing white space, cut at the end of its first line.
-    fn place(&self, span: &Span) -> Place {
+    fn place(&self, span: &Span) -> SourceSpan {
         let range = self.bytes(span);
         let line = self.source[range.clone()].lines().next().unwrap_or("").trim_end();
-        Place::file(range.start..range.start + line.len())
+        SourceSpan::file(range.start..range.start + line.len())
     }
 
     /// A collection is shown as a whole if it stands on one line, and else by its beginning.
-    fn first_line(&self, opening: Place, closing: &Span, first: Option<&Place>) -> Place {
+    fn first_line(&self, opening: SourceSpan, closing: &Span, first: Option<&SourceSpan>) -> SourceSpan {
         let start = opening.range.start;
         let end = self.bytes(closing).end.max(start);
         let text = self.source[start..end].trim_end();
         if text.starts_with(['{', '[']) && !text.contains('\n') {
-            return Place::file(start..start + text.len());
+            return SourceSpan::file(start..start + text.len());
         }
         match first {
             Some(first) if opening.range.is_empty() || !text.starts_with(['{', '[']) => first.clone(),
@@ -320,19 +320,19 @@ impl<'s> Builder<'s, '_> {
     }
 }
 
-fn scalar(place: Place, text: &str, style: ScalarStyle) -> Node {
+fn scalar(place: SourceSpan, text: &str, style: ScalarStyle) -> YamlNode {
     let value = match style {
-        ScalarStyle::Plain if matches!(text, "" | "~" | "null") => Value::Null,
-        ScalarStyle::Plain => Value::Scalar(Scalar { text: text.to_owned(), style: Style::Plain }),
-        _ => Value::Scalar(Scalar { text: text.to_owned(), style: Style::Quoted }),
+        ScalarStyle::Plain if matches!(text, "" | "~" | "null") => YamlValue::Null,
+        ScalarStyle::Plain => YamlValue::Scalar(YamlScalar { text: text.to_owned(), style: Quoting::Plain }),
+        _ => YamlValue::Scalar(YamlScalar { text: text.to_owned(), style: Quoting::Quoted }),
     };
-    Node { place, value }
+    YamlNode { place, value }
 }
 
-fn size(node: &Node) -> usize {
+fn size(node: &YamlNode) -> usize {
     1 + match &node.value {
-        Value::Null | Value::Scalar(_) => 0,
-        Value::List(items) => items.iter().map(size).sum(),
-        Value::Map(entries) => entries.iter().map(|entry| 1 + size(&entry.value)).sum(),
+        YamlValue::Null | YamlValue::Scalar(_) => 0,
+        YamlValue::List(items) => items.iter().map(size).sum(),
+        YamlValue::Map(entries) => entries.iter().map(|entry| 1 + size(&entry.value)).sum(),
     }
 }

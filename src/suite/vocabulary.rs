@@ -8,8 +8,8 @@ use std::borrow::Cow;
 
 use checker::params::{Params, Setting};
 use cluster::system::Capabilities;
-use cluster::systems::Build;
-use nemesis::fault::{Fault, Needs};
+use cluster::systems::SystemBuilder;
+use nemesis::fault::{Fault, Requirements};
 use workloads::Workload;
 
 use crate::script::expr::Function;
@@ -20,11 +20,10 @@ pub use stores::rules::{RuleBook, RuleEntry};
 /// All the words.
 #[derive(Clone)]
 pub struct Vocabulary {
-    /// Systems, by the name behind `use:`.
+    /// Systems, by the name after `use:`.
     pub systems: Vec<SystemEntry>,
     /// Kinds of workload.
     pub workloads: Vec<WorkloadEntry>,
-    /// Faults.
     pub faults: Vec<FaultEntry>,
     /// Checks: properties of the history and of the traces.
     pub checks: Vec<CheckEntry>,
@@ -34,14 +33,13 @@ pub struct Vocabulary {
 
 /// What every entry says of itself.
 #[derive(Clone, Debug)]
-pub struct Entry {
+pub struct RegistryEntry {
     /// The name in suite files.
     pub name: &'static str,
     /// One sentence.
     pub summary: &'static str,
     /// A piece of a suite file that uses it.
     pub example: Cow<'static, str>,
-    /// Its settings.
     pub settings: &'static [Setting],
 }
 
@@ -50,11 +48,10 @@ pub type BuildWorkload = fn(&Params, usize, u64) -> Result<Box<dyn Workload>, St
 /// Makes a fault for a cluster of so many nodes.
 pub type BuildFault = fn(&Params, usize) -> Result<Box<dyn Fault>, String>;
 
-/// A system.
 #[derive(Clone)]
 pub struct SystemEntry {
     /// Name, summary, example and settings.
-    pub entry: Entry,
+    pub entry: RegistryEntry,
     /// What it can be asked for.
     pub capabilities: Capabilities,
     /// The failpoints of its nodes; empty where they have none.
@@ -66,7 +63,7 @@ pub struct SystemEntry {
     /// What `quiesce` is where the suite says nothing, if not the usual.
     pub quiesce: Option<&'static str>,
     /// Makes it from its settings and rules.
-    pub build: Build,
+    pub build: SystemBuilder,
     /// The store file that describes it, and its name as suites write it; `None` for a built-in one.
     pub description: Option<&'static Description>,
     /// The name of that file, as suites write it.
@@ -77,29 +74,28 @@ pub struct SystemEntry {
 #[derive(Clone)]
 pub struct WorkloadEntry {
     /// Name, summary, example and settings.
-    pub entry: Entry,
+    pub entry: RegistryEntry,
     /// The functions, by name, that it calls with these settings.
     pub functions: fn(&Params) -> Vec<&'static str>,
-    /// The checks of evidence [`Evidence::Model`] that fit it.
+    /// The checks of evidence [`EvidenceSource::Model`] that fit it.
     pub checks: &'static [&'static str],
     /// Makes it for so many clients and a seed.
     pub build: BuildWorkload,
 }
 
-/// A fault.
 #[derive(Clone)]
 pub struct FaultEntry {
     /// Name, summary, example and settings.
-    pub entry: Entry,
+    pub entry: RegistryEntry,
     /// What a system must be able to do for it, with these settings.
-    pub needs: fn(&Params) -> Needs,
+    pub needs: fn(&Params) -> Requirements,
     /// Makes it for a cluster of so many nodes.
     pub build: BuildFault,
 }
 
 /// What a check is judged from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Evidence {
+pub enum EvidenceSource {
     /// The client history, with a model that the workload has to have.
     Model,
     /// The same, and what clients read of the healed cluster in the end.
@@ -110,16 +106,14 @@ pub enum Evidence {
     Trace,
 }
 
-/// A check.
 #[derive(Clone, Debug)]
 pub struct CheckEntry {
     /// Name, summary, example and settings.
-    pub entry: Entry,
+    pub entry: RegistryEntry,
     /// What it is judged from.
-    pub evidence: Evidence,
+    pub evidence: EvidenceSource,
 }
 
-/// A measure.
 #[derive(Clone, Copy, Debug)]
 pub struct MeasureEntry {
     /// The name in suite files.
@@ -129,11 +123,11 @@ pub struct MeasureEntry {
     /// The numbers that can be had of it, each with its unit.
     pub aggregates: &'static [(&'static str, Unit)],
     /// Which way a number of it is worse.
-    pub direction: Direction,
+    pub direction: WorseDirection,
     /// Whether it is had of single nodes.
     pub of_nodes: bool,
     /// What bounds its `count` from above in any run of a suite.
-    pub ceiling: Ceiling,
+    pub ceiling: CountCeiling,
     /// The threshold of a suite that sets none for this measure.
     pub default: Option<&'static str>,
 }
@@ -143,7 +137,6 @@ pub struct MeasureEntry {
 pub enum Unit {
     /// A plain number.
     Number,
-    /// A time.
     Time,
     /// A part of the whole, from 0 to 1.
     Ratio,
@@ -153,7 +146,7 @@ pub enum Unit {
 
 /// Which way a measure is worse.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Direction {
+pub enum WorseDirection {
     /// A higher number is worse: times, elections.
     MoreIsWorse,
     /// A lower number is worse: acknowledged calls.
@@ -162,7 +155,7 @@ pub enum Direction {
 
 /// What bounds a count from above.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Ceiling {
+pub enum CountCeiling {
     /// Nothing that the suite says.
     Open,
     /// The calls that the clients can make at their rate.
@@ -197,6 +190,6 @@ impl Vocabulary {
 impl CheckEntry {
     /// Whether it is judged from what clients saw.
     pub(super) fn is_of_history(&self) -> bool {
-        matches!(self.evidence, Evidence::Model | Evidence::FinalReads)
+        matches!(self.evidence, EvidenceSource::Model | EvidenceSource::FinalReads)
     }
 }

@@ -4,7 +4,7 @@ use checker::history::{Key, Op, Outcome, Reply, Value};
 use cluster::system::NodeId;
 
 /// What a call came to, for the advice at the end.
-pub(super) struct Told {
+pub(super) struct TrialCall {
     pub(super) op: &'static str,
     pub(super) succeeded: bool,
     node: NodeId,
@@ -12,7 +12,7 @@ pub(super) struct Told {
     unknown: Option<String>,
 }
 
-impl Told {
+impl TrialCall {
     pub(super) fn new(node: NodeId, op: &Op, outcome: &Outcome) -> Self {
         let name = ["read", "write", "cas", "delete", "append", "add", "members"];
         let op = name.into_iter().find(|name| *name == op.name()).unwrap_or("other");
@@ -67,8 +67,8 @@ pub(super) fn meant(outcome: &Outcome) -> String {
 }
 
 /// Says what would make the description better.
-pub(super) fn advise(told: &[Told]) {
-    let mut unknown: Vec<&Told> = told.iter().filter(|told| told.unknown.is_some()).collect();
+pub(super) fn advise(told: &[TrialCall]) {
+    let mut unknown: Vec<&TrialCall> = told.iter().filter(|told| told.unknown.is_some()).collect();
     unknown.dedup_by(|one, other| one.unknown == other.unknown);
     for told in unknown {
         let (words, op, node) = (told.unknown.as_deref().unwrap_or_default(), told.op, told.node);

@@ -10,8 +10,8 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
-use cluster::cluster::{Clocks, Cluster, ClusterOptions, Medium};
-use cluster::levers::{Levers, NodeSignal, ProcessState};
+use cluster::cluster::{ClockSource, Cluster, ClusterOptions, Medium};
+use cluster::control::{ClusterControl, NodeSignal, ProcessState};
 use cluster::network::NetworkKind;
 use cluster::sandbox::{self, Entered};
 use cluster::system::{NodeId, Role, System};
@@ -19,7 +19,7 @@ use cluster::system::{NodeId, Role, System};
 use crate::exit::Exit;
 use crate::stdout;
 use crate::suite::SystemUse;
-use calls::Told;
+use calls::TrialCall;
 
 /// The file in the directory of a trial that says what is tried.
 pub const SYSTEM: &str = "system.json";
@@ -46,7 +46,7 @@ pub struct Args {
 
 /// Carries a trial out.
 pub fn main(args: &Args) -> Exit {
-    crate::inside::die_with_parent(args.parent);
+    crate::recording::die_with_parent(args.parent);
     match sandbox::enter() {
         Ok(Entered::Inside) => {}
         Ok(Entered::Outer(ended)) => std::process::exit(ended.code().into()),
@@ -70,7 +70,7 @@ pub fn main(args: &Args) -> Exit {
 async fn run(directory: &Path) -> Result<Exit, String> {
     let text = std::fs::read(directory.join(SYSTEM)).map_err(|error| error.to_string())?;
     let using: SystemUse = serde_json::from_slice(&text).map_err(|error| error.to_string())?;
-    let system = crate::inside::system_of(&using)?;
+    let system = crate::recording::system_of(&using)?;
     let begun = Instant::now();
     let options = ClusterOptions {
         system: Arc::clone(&system),
@@ -81,9 +81,9 @@ async fn run(directory: &Path) -> Result<Exit, String> {
         programs: Default::default(),
         run_dir: directory.to_owned(),
         medium: Medium::Disk,
-        clocks: Clocks::Host,
+        clocks: ClockSource::Host,
         seed: 1,
-        ready_timeout: system.startup().unwrap_or(crate::inside::READY_TIMEOUT),
+        ready_timeout: system.startup().unwrap_or(crate::recording::READY_TIMEOUT),
     };
     let (cluster, _exits) = Cluster::start(options).await.map_err(|error| error.to_string())?;
     say("start", &format!("{} nodes answer after {}", using.nodes, took(begun)));
@@ -170,7 +170,7 @@ impl Trial {
     }
 
     /// Makes each call once at each node.
-    async fn calls(&self) -> Vec<Told> {
+    async fn calls(&self) -> Vec<TrialCall> {
         let mut told = Vec::new();
         for node in self.cluster.nodes() {
             let direct = cluster::system::Direct {
@@ -188,7 +188,7 @@ impl Trial {
             for op in calls::of(node, self.system.capabilities().ops) {
                 let begun = Instant::now();
                 let outcome = client.call(ProcessId(u64::from(node.0)), &op).await.outcome;
-                told.push(Told::new(node, &op, &outcome));
+                told.push(TrialCall::new(node, &op, &outcome));
                 say(
                     &format!("at {node}"),
                     &format!("{} {}, {}", calls::name(&op), calls::meant(&outcome), took(begun)),

@@ -19,8 +19,8 @@ pub struct Completion {
 
 /// Under which number a write is sent, so that a store can tell a repetition from a new write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Place {
-    /// The session. Clients number theirs from 1 on; whoever chooses one takes it far from there.
+pub struct RequestNumber {
+    /// The session. Clients number theirs from 1 on; a caller that chooses one takes it far from there.
     pub session: u64,
     /// The number in the session: from 1 on, never falling.
     pub sequence: u64,
@@ -40,7 +40,12 @@ pub trait Client: Send + Sync {
 
     /// The same under this place, which is how a call is repeated, here or through another client. A store that has no
     /// sessions cannot tell the difference.
-    fn call_as<'a>(&'a self, process: ProcessId, op: &'a Op, place: Place) -> BoxFuture<'a, Completion> {
+    fn call_as<'a>(
+        &'a self,
+        process: ProcessId,
+        op: &'a Op,
+        place: RequestNumber,
+    ) -> BoxFuture<'a, Completion> {
         let _ = place;
         self.call(process, op)
     }
@@ -56,3 +61,7 @@ pub trait Client: Send + Sync {
         let _ = index;
     }
 }
+
+#[deprecated(note = "renamed to `RequestNumber`")]
+#[doc(hidden)]
+pub type Place = RequestNumber;

@@ -1,6 +1,6 @@
 //! Changes to what a node that is down has stored.
 //!
-//! Invariant: no honest node ever takes these code paths. A [`FileEdit`] knows the system's own formats and is carried out
+//! Invariant: no correct node ever takes these code paths. A [`FileEdit`] knows the system's own formats and is carried out
 //! by the system's own program; a [`DataEdit`] knows only files, so it is there for every system. Both name in one line what
 //! they changed, and fail where there was nothing to change.
 //! Deliberately lacks what a disk does by itself (power failures, rollbacks), which are edits of the disk that it lies on.
@@ -17,10 +17,7 @@ use crate::view::Vote;
 #[serde(rename_all = "kebab-case")]
 pub enum FileEdit {
     /// Remove the last `entries` entries of the log.
-    TruncateLog {
-        /// How many.
-        entries: u64,
-    },
+    TruncateLog { entries: u64 },
     /// Forget whom the node voted for; the term stays.
     LoseVote,
     /// Forget the term, and the vote with it; the log stays.
@@ -34,7 +31,6 @@ pub enum FileEdit {
     },
     /// Make the term so many later. The new one has no vote unless one is given.
     RaiseTerm {
-        /// How many.
         by: u64,
         /// Whom the node voted for in it.
         vote: Option<NodeId>,
@@ -59,7 +55,6 @@ pub enum FileEdit {
 /// An entry of a log that is made up.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SeedEntry {
-    /// Its term.
     pub term: u64,
     /// The key that it binds, and to what; empty without.
     #[serde(default)]
@@ -100,7 +95,6 @@ pub enum DataEdit {
     FlipBits {
         /// The file, relative to the data directory; `*` stands for any characters. The first of several by name.
         file: String,
-        /// How many.
         bits: u32,
         /// Which are drawn from this.
         seed: u64,
@@ -109,7 +103,6 @@ pub enum DataEdit {
     Truncate {
         /// As in `FlipBits`.
         file: String,
-        /// How many.
         bytes: u64,
     },
     /// Remove one file.

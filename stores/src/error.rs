@@ -1,8 +1,8 @@
 //! Why something that a cluster or a node was asked for was not done.
 
-/// Why a lever did not move.
+/// Why a request to the cluster or to a node was not carried out.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum LeverError {
+pub enum ControlError {
     /// The cluster is not in the state that this needs (a file edit of a running node, a signal to one that is down).
     #[error("{0}")]
     WrongState(String),
@@ -17,9 +17,9 @@ pub enum LeverError {
     Failed(String),
 }
 
-impl LeverError {
+impl ControlError {
     /// Whether everything is certain to be as it was before.
     pub fn did_nothing(&self) -> bool {
-        !matches!(self, LeverError::Failed(_))
+        !matches!(self, ControlError::Failed(_))
     }
 }

@@ -35,12 +35,11 @@ pub enum Order {
     Poke {
         /// The follower.
         of: NodeId,
-        /// What to believe.
         belief: Belief,
     },
     /// Arm a failpoint.
     Failpoint(Failpoint),
-    /// Disarm failpoints, and let go on whoever is held there.
+    /// Disarm failpoints, and release the threads that are held there.
     ReleaseFailpoint {
         /// Its name; all of them if absent.
         point: Option<String>,
@@ -78,18 +77,12 @@ pub enum MemberChange {
         /// Which. The cluster knows its address.
         node: NodeId,
         /// What it is to be.
-        part: Part,
+        part: MemberRole,
     },
     /// Make a learner a voter.
-    Promote {
-        /// Which.
-        node: NodeId,
-    },
+    Promote { node: NodeId },
     /// Remove a member.
-    Remove {
-        /// Which.
-        node: NodeId,
-    },
+    Remove { node: NodeId },
     /// Make exactly these nodes the voters, in one change.
     Replace {
         /// All voters afterwards.
@@ -100,7 +93,7 @@ pub enum MemberChange {
 /// What a member is to be.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Part {
+pub enum MemberRole {
     /// It counts.
     #[default]
     Voter,
@@ -126,7 +119,6 @@ pub enum Belief {
 pub struct Failpoint {
     /// The name of the point, as the system lists them.
     pub point: String,
-    /// What happens.
     pub action: FailpointAction,
     /// So many matching hits pass first.
     #[serde(default)]
@@ -177,7 +169,6 @@ pub enum OrderKind {
 }
 
 impl Order {
-    /// Its kind.
     pub fn kind(&self) -> OrderKind {
         match self {
             Order::Campaign => OrderKind::Campaign,
@@ -231,9 +222,9 @@ impl fmt::Display for MemberChange {
         match self {
             MemberChange::Add { node, part } => {
                 let part = match part {
-                    Part::Voter => "voter",
-                    Part::Learner => "learner",
-                    Part::Witness => "witness",
+                    MemberRole::Voter => "voter",
+                    MemberRole::Learner => "learner",
+                    MemberRole::Witness => "witness",
                 };
                 write!(f, "add {node} as a {part}")
             }
@@ -280,6 +271,10 @@ impl fmt::Display for OrderKind {
     }
 }
 
+#[deprecated(note = "renamed to `MemberRole`")]
+#[doc(hidden)]
+pub use self::MemberRole as Part;
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -289,7 +284,7 @@ mod tests {
         let orders = [
             Order::Campaign,
             Order::Transfer { to: Some(NodeId(2)) },
-            Order::Members(MemberChange::Add { node: NodeId(4), part: Part::Learner }),
+            Order::Members(MemberChange::Add { node: NodeId(4), part: MemberRole::Learner }),
             Order::Poke { of: NodeId(2), belief: Belief::MatchIndex(9) },
             Order::Failpoint(Failpoint::new("mid_apply", FailpointAction::Hold)),
             Order::ReleaseFailpoint { point: None },

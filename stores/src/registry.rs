@@ -16,12 +16,11 @@ use crate::view::ViewField;
 use crate::{etcd, raftkv};
 
 /// Makes a system, or says what is wrong with the options.
-pub type Build = &'static (dyn Fn(&SystemOptions) -> Result<Arc<dyn System>, String> + Send + Sync);
+pub type SystemBuilder = &'static (dyn Fn(&SystemOptions) -> Result<Arc<dyn System>, String> + Send + Sync);
 
 /// A store that a suite file can name under `system: { use: ... }`.
 #[derive(Clone, Copy)]
 pub struct SystemKind {
-    /// Its name.
     pub name: &'static str,
     /// What it is, in one sentence.
     pub summary: &'static str,
@@ -38,7 +37,7 @@ pub struct SystemKind {
     /// What its nodes tell of themselves, so that a condition can ask for it.
     pub tells: &'static [ViewField],
     /// Makes it. Called before the sandbox is entered.
-    pub build: Build,
+    pub build: SystemBuilder,
 }
 
 /// What a suite file says of the system.

@@ -17,7 +17,6 @@ pub struct RuleBook {
     pub presets: Vec<(String, String)>,
     /// The preset of a suite that names none.
     pub default_preset: String,
-    /// The rules.
     pub rules: Vec<RuleEntry>,
     /// Decides whether a rule takes a value; [`RuleEntry::values`] is for readers.
     pub check: CheckRule,
@@ -25,7 +24,6 @@ pub struct RuleBook {
     pub validate: CheckRules,
 }
 
-/// One rule.
 #[derive(Clone, Debug)]
 pub struct RuleEntry {
     /// The name, as in the store's own documentation.
@@ -44,7 +42,6 @@ pub struct RuleEntry {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct RuleUse {
-    /// The preset.
     pub preset: String,
     /// The rules that are set on top of it, as text, `--set` included.
     pub set: BTreeMap<String, String>,

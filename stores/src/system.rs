@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use serde::{Deserialize, Serialize};
 
 use crate::client::Client;
-use crate::error::LeverError;
+use crate::error::ControlError;
 use crate::order::{Failpoint, Order, OrderKind};
 
 pub use crate::edit::FileEdit;
@@ -25,7 +25,7 @@ pub struct NodeSpec {
     pub address: IpAddr,
     /// All members of the initial cluster with their addresses, in the order of their ids.
     pub members: Vec<(NodeId, IpAddr)>,
-    /// All hosts with their addresses: those of the members, and the spare ones behind them.
+    /// All hosts with their addresses: those of the members, and the spare ones after them.
     pub hosts: Vec<(NodeId, IpAddr)>,
     /// The directory that survives a restart of the node. Exists.
     pub data_dir: PathBuf,
@@ -34,12 +34,12 @@ pub struct NodeSpec {
     /// A number that differs between runs and nodes, for the node's own randomness.
     pub seed: u64,
     /// What is particular about its start.
-    pub start: Start,
+    pub start: StartOptions,
 }
 
 /// What is particular about one start of one node.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Start {
+pub struct StartOptions {
     /// Rules of this node alone. They come after those of the suite, and the last of a name counts.
     pub rules: Vec<(String, String)>,
     /// Failpoints that are armed before the node serves anybody.
@@ -47,12 +47,12 @@ pub struct Start {
     /// Whether an empty data directory is no loss.
     pub bootstrap: Bootstrap,
     /// How it comes to be a member.
-    pub entry: Entry,
+    pub entry: JoinMode,
     /// The name of its cluster, where it is not the one of all.
     pub cluster: Option<String>,
 }
 
-impl Start {
+impl StartOptions {
     /// Whether every system can do this.
     pub fn is_plain(&self) -> bool {
         let otherwise = self.bootstrap != Bootstrap::AtFirstStart || self.cluster.is_some();
@@ -76,7 +76,7 @@ pub enum Bootstrap {
 /// How a node comes to be a member.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Entry {
+pub enum JoinMode {
     /// It is one of the initial members.
     #[default]
     Initial,
@@ -160,7 +160,6 @@ pub enum WriteMode {
     Fenced {
         /// The key of the lock.
         lock: String,
-        /// The token.
         token: u64,
     },
     /// To apply it panics: an experiment.
@@ -173,7 +172,6 @@ pub enum WriteMode {
 /// What the process of a member does once the cluster has removed it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum AfterRemoval {
-    /// It stays.
     #[default]
     Stays,
     /// It ends by itself, which is no fault.
@@ -184,7 +182,6 @@ pub enum AfterRemoval {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{what}\n  to fix it: {fix}")]
 pub struct Unavailable {
-    /// What is missing.
     pub what: String,
     /// The one command or change that supplies it.
     pub fix: String,
@@ -249,10 +246,10 @@ pub trait System: Send + Sync {
 
     /// A client that turns to this node alone and follows no redirect. An answer that it does not lead is a failure where
     /// that proves that nothing was done. `Err` if the system has no such client, or no such reads or writes.
-    fn connect_to(&self, node: &NodeSpec, direct: Direct) -> Result<Arc<dyn Client>, LeverError> {
+    fn connect_to(&self, node: &NodeSpec, direct: Direct) -> Result<Arc<dyn Client>, ControlError> {
         let _ = (node, direct);
         let why = format!("{} has no clients that turn to one node alone", self.name());
-        Err(LeverError::Unsupported(why))
+        Err(ControlError::Unsupported(why))
     }
 
     /// Asks one node about itself, over the control link that no fault ever cuts. `None` if it does not answer within
@@ -260,15 +257,23 @@ pub trait System: Send + Sync {
     fn observe<'a>(&'a self, node: &'a NodeSpec, timeout: Duration) -> BoxFuture<'a, Option<View>>;
 
     /// Asks a running node for something, over the control link that no fault ever cuts. `Ok` is what it answered, in
-    /// words, once it has begun; [`LeverError::Refused`] means that it did not want to.
+    /// words, once it has begun; [`ControlError::Refused`] means that it did not want to.
     fn order<'a>(
         &'a self,
         node: &'a NodeSpec,
         order: Order,
         timeout: Duration,
-    ) -> BoxFuture<'a, Result<String, LeverError>> {
+    ) -> BoxFuture<'a, Result<String, ControlError>> {
         let _ = (node, timeout);
         let why = format!("{} cannot be told to {order}", self.name());
-        Box::pin(async move { Err(LeverError::Unsupported(why)) })
+        Box::pin(async move { Err(ControlError::Unsupported(why)) })
     }
 }
+
+#[deprecated(note = "renamed to `JoinMode`")]
+#[doc(hidden)]
+pub use self::JoinMode as Entry;
+
+#[deprecated(note = "renamed to `StartOptions`")]
+#[doc(hidden)]
+pub type Start = StartOptions;

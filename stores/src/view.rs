@@ -18,7 +18,6 @@ pub enum Role {
     PreCandidate,
     /// It stands for election.
     Candidate,
-    /// Leader.
     Leader,
 }
 
@@ -26,7 +25,6 @@ pub enum Role {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct View {
-    /// Its role.
     pub role: Option<Role>,
     /// Its current term.
     pub term: Option<u64>,
@@ -49,7 +47,7 @@ pub struct View {
     /// The end of its log, up to [`LOG_TAIL_MAX`] entries, oldest first.
     pub log: Option<Vec<LogEntry>>,
     /// At a leader: how far each other member is.
-    pub progress: Option<Vec<Progress>>,
+    pub progress: Option<Vec<PeerProgress>>,
     /// The configuration in force, committed or not.
     pub config: Option<Membership>,
     /// To whom it is handing leadership over.
@@ -127,11 +125,8 @@ pub enum Vote {
 /// One entry of a log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LogEntry {
-    /// Its index.
     pub index: u64,
-    /// Its term.
     pub term: u64,
-    /// What it is.
     pub kind: EntryKind,
 }
 
@@ -151,7 +146,7 @@ pub enum EntryKind {
 
 /// How far a leader knows a member to be.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Progress {
+pub struct PeerProgress {
     /// The member.
     pub node: NodeId,
     /// The last entry that it is known to have.
@@ -184,10 +179,7 @@ pub enum Lease {
     /// It has none, or it has run out.
     Absent,
     /// It has one for so many microseconds more, by its own clock.
-    Lasts {
-        /// How many.
-        us: u64,
-    },
+    Lasts { us: u64 },
 }
 
 /// A thread that stands at a failpoint.
@@ -211,3 +203,7 @@ impl View {
         self.held.as_ref().map(|held| held.iter().any(|thread| thread.point == point))
     }
 }
+
+#[deprecated(note = "renamed to `PeerProgress`")]
+#[doc(hidden)]
+pub type Progress = PeerProgress;

@@ -123,7 +123,7 @@ fn the_core_of_the_node_does_no_io_and_reads_no_clock() {
 #[test]
 fn the_judge_and_the_reports_know_a_run_only_by_its_files() {
     for folder in ["src/judge", "src/report"] {
-        refuse(folder, &["crate::inside", "crate::recorder", "crate::director", "crate::cli"]);
+        refuse(folder, &["crate::recording", "crate::recorder", "crate::director", "crate::cli"]);
     }
 }
 

@@ -7,18 +7,18 @@
 
 mod parts;
 
-use parts::Fault;
+use parts::PartsError;
 
 /// Why a text is not a duration or a size.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Malformed {
+pub struct UnitError {
     /// What is wrong, in one sentence without a full stop.
     pub why: String,
     /// What was probably meant, where that is clear.
     pub meant: Option<String>,
 }
 
-impl Malformed {
+impl UnitError {
     /// An error without a suggestion.
     pub fn because(why: impl Into<String>) -> Self {
         Self { why: why.into(), meant: None }
@@ -32,7 +32,7 @@ impl Malformed {
     }
 }
 
-impl std::fmt::Display for Malformed {
+impl std::fmt::Display for UnitError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(&self.why)?;
         match &self.meant {
@@ -42,7 +42,7 @@ impl std::fmt::Display for Malformed {
     }
 }
 
-impl std::error::Error for Malformed {}
+impl std::error::Error for UnitError {}
 
 /// The units of time in nanoseconds, the smallest first.
 const TIME: [(&str, u64); 6] = [
@@ -90,28 +90,28 @@ const SIZE: [(&str, u64); 7] = [
 const BINARY: usize = 4;
 
 /// A duration such as `250ms`, `1.5s` or `1h30m` in nanoseconds. One of more than 584 years has [`u64::MAX`].
-pub fn duration(text: &str) -> Result<u64, Malformed> {
+pub fn duration(text: &str) -> Result<u64, UnitError> {
     parts::sum(text, &TIME).map_err(|fault| match fault {
-        Fault::NoUnit => Malformed::because("a duration needs a unit: ns, us, ms, s, m or h")
+        PartsError::NoUnit => UnitError::because("a duration needs a unit: ns, us, ms, s, m or h")
             .meant(format!("{}s", text.trim())),
-        Fault::Unit(unit) => {
+        PartsError::Unit(unit) => {
             let why = format!("`{unit}` is not a unit of time; there are ns, us, ms, s, m or h");
-            Malformed { why, meant: with_unit(text, unit, time_unit(unit), |meant| duration(meant).is_ok()) }
+            UnitError { why, meant: with_unit(text, unit, time_unit(unit), |meant| duration(meant).is_ok()) }
         }
-        Fault::Form => Malformed::because("expected a duration such as `250ms`, `2s` or `1m30s`"),
+        PartsError::Form => UnitError::because("expected a duration such as `250ms`, `2s` or `1m30s`"),
     })
 }
 
 /// A size such as `64MiB`, `1.5GiB` or `2GB` in bytes. One of more than 16 EiB has [`u64::MAX`].
-pub fn bytes(text: &str) -> Result<u64, Malformed> {
+pub fn bytes(text: &str) -> Result<u64, UnitError> {
     let why = "expected a number of bytes with its unit: B, KiB, MiB or GiB";
     parts::sum(text, &SIZE).map_err(|fault| match fault {
-        Fault::Unit(unit) => Malformed {
+        PartsError::Unit(unit) => UnitError {
             why: why.to_owned(),
             meant: with_unit(text, unit, size_unit(unit), |meant| bytes(meant).is_ok()),
         },
         // A bare number does not say which unit was meant.
-        Fault::NoUnit | Fault::Form => Malformed::because(why),
+        PartsError::NoUnit | PartsError::Form => UnitError::because(why),
     })
 }
 

@@ -1,7 +1,7 @@
 //! Numbers with their units, added up.
 
 /// Why a text has no value.
-pub(crate) enum Fault<'t> {
+pub(crate) enum PartsError<'t> {
     /// It is a number alone.
     NoUnit,
     /// This is none of the units.
@@ -10,30 +10,30 @@ pub(crate) enum Fault<'t> {
     Form,
 }
 
-/// How many digits behind a point count: more than any unit can be divided into.
+/// How many digits after a point count: more than any unit can be divided into.
 const FRACTION_DIGITS: usize = 15;
 
 /// The sum of all parts in the smallest unit, rounded, and at most [`u64::MAX`].
-pub(crate) fn sum<'t>(text: &'t str, units: &[(&str, u64)]) -> Result<u64, Fault<'t>> {
+pub(crate) fn sum<'t>(text: &'t str, units: &[(&str, u64)]) -> Result<u64, PartsError<'t>> {
     let mut rest = text.trim();
     if rest.is_empty() {
-        return Err(Fault::Form);
+        return Err(PartsError::Form);
     }
     let mut total: u128 = 0;
     while !rest.is_empty() {
         let digits = rest.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(rest.len());
         let (number, tail) = rest.split_at(digits);
-        let number = Number::read(number).ok_or(Fault::Form)?;
+        let number = Number::read(number).ok_or(PartsError::Form)?;
         let tail = tail.trim_start();
         let letters =
             tail.find(|c: char| c.is_ascii_digit() || c == '.' || c.is_whitespace()).unwrap_or(tail.len());
         let (unit, tail) = tail.split_at(letters);
         if unit.is_empty() {
             let alone = digits == text.trim().len();
-            return Err(if alone { Fault::NoUnit } else { Fault::Form });
+            return Err(if alone { PartsError::NoUnit } else { PartsError::Form });
         }
         let Some((_, factor)) = units.iter().find(|(name, _)| *name == unit) else {
-            return Err(Fault::Unit(unit));
+            return Err(PartsError::Unit(unit));
         };
         total = total.saturating_add(number.times(*factor));
         rest = tail.trim_start();
@@ -44,7 +44,7 @@ pub(crate) fn sum<'t>(text: &'t str, units: &[(&str, u64)]) -> Result<u64, Fault
 /// A number without a sign.
 struct Number {
     whole: u128,
-    /// What stands behind the point, in units of 10^-[`FRACTION_DIGITS`].
+    /// What stands after the point, in units of 10^-[`FRACTION_DIGITS`].
     fraction: u128,
 }
 

@@ -13,7 +13,7 @@ use rand_chacha::ChaCha8Rng;
 /// What one operation draws.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Draw {
-    /// Which function, as an index into the words of the [`Mix`].
+    /// Which function, as an index into the words of the [`FunctionMix`].
     pub(crate) function: usize,
     /// Which of the keys in use.
     pub(crate) slot: usize,
@@ -26,12 +26,12 @@ pub(crate) struct Draw {
 pub(crate) struct Draws {
     streams: Vec<ChaCha8Rng>,
     slots: usize,
-    mix: Mix,
+    mix: FunctionMix,
 }
 
 impl Draws {
     /// Streams for so many clients that choose among `slots` keys.
-    pub(crate) fn new(seed: u64, clients: usize, slots: usize, mix: Mix) -> Self {
+    pub(crate) fn new(seed: u64, clients: usize, slots: usize, mix: FunctionMix) -> Self {
         let streams = (0..clients as u64)
             .map(|client| {
                 let mut stream = ChaCha8Rng::seed_from_u64(seed);
@@ -61,11 +61,11 @@ fn scale(draw: u32, bound: u64) -> u64 {
 
 /// Functions with their relative weights.
 #[derive(Clone, Debug)]
-pub(crate) struct Mix {
+pub(crate) struct FunctionMix {
     weights: Vec<u64>,
 }
 
-impl Mix {
+impl FunctionMix {
     /// The weights of these words; a word that the map does not list weighs nothing.
     pub(crate) fn new(words: &[&str], weights: &BTreeMap<String, u64>) -> Result<Self, String> {
         let weights: Vec<u64> = words.iter().map(|word| weights.get(*word).copied().unwrap_or(0)).collect();
@@ -93,9 +93,9 @@ impl Mix {
 mod tests {
     use super::*;
 
-    fn mix(read: u64, write: u64) -> Mix {
+    fn mix(read: u64, write: u64) -> FunctionMix {
         let weights = BTreeMap::from([("read".to_owned(), read), ("write".to_owned(), write)]);
-        Mix::new(&["read", "write"], &weights).unwrap()
+        FunctionMix::new(&["read", "write"], &weights).unwrap()
     }
 
     #[test]
@@ -138,9 +138,9 @@ mod tests {
     #[test]
     fn weights_that_mean_nothing_are_refused() {
         let none = BTreeMap::from([("read".to_owned(), 0)]);
-        assert!(Mix::new(&["read"], &none).unwrap_err().contains("above 0"));
+        assert!(FunctionMix::new(&["read"], &none).unwrap_err().contains("above 0"));
         let huge = BTreeMap::from([("read".to_owned(), u64::MAX), ("write".to_owned(), 1)]);
-        assert!(Mix::new(&["read", "write"], &huge).unwrap_err().contains("too large"));
+        assert!(FunctionMix::new(&["read", "write"], &huge).unwrap_err().contains("too large"));
     }
 
     /// What a seed means must not change between releases: a recorded plan is run again by its seed.

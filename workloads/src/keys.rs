@@ -2,14 +2,14 @@
 //!
 //! The cost of judging a key grows with the length of its history, so every key gets a bounded number of operations.
 //! There are always `slots` keys in use; the key of slot 2 is `r2-0`, then `r2-1`, and so on. Invariant: no key gets
-//! more than `ops_per_key` operations, and every key that was ever handed out is in [`Keys::touched`]. Deliberately
+//! more than `ops_per_key` operations, and every key that was ever handed out is in [`KeyPool::touched`]. Deliberately
 //! absent: a draw; which slot is the business of [`crate::draw`].
 
 use checker::history::Key;
 
 /// The keys in use.
 #[derive(Debug)]
-pub(crate) struct Keys {
+pub(crate) struct KeyPool {
     prefix: char,
     ops_per_key: u64,
     slots: Vec<Slot>,
@@ -23,7 +23,7 @@ struct Slot {
     used: u64,
 }
 
-impl Keys {
+impl KeyPool {
     /// So many keys at a time, whose names begin with `prefix`.
     pub(crate) fn new(prefix: char, slots: usize, ops_per_key: u64) -> Self {
         let slot = Slot { key: None, generation: 0, used: 0 };
@@ -69,7 +69,7 @@ mod tests {
 
     #[test]
     fn a_key_is_replaced_after_its_share() {
-        let mut keys = Keys::new('r', 2, 3);
+        let mut keys = KeyPool::new('r', 2, 3);
         let names: Vec<String> = (0..7).map(|_| keys.take(1).to_string()).collect();
         assert_eq!(names, ["r1-0", "r1-0", "r1-0", "r1-1", "r1-1", "r1-1", "r1-2"]);
         assert!(keys.is_current(&Key::new("r1-2")));
@@ -78,7 +78,7 @@ mod tests {
 
     #[test]
     fn everything_handed_out_is_touched_once_and_bounded() {
-        let mut keys = Keys::new('r', 5, 10);
+        let mut keys = KeyPool::new('r', 5, 10);
         let mut used: BTreeMap<Key, u64> = BTreeMap::new();
         for n in 0..1000 {
             *used.entry(keys.take((n * 7) % 5)).or_default() += 1;

@@ -5,13 +5,13 @@
 
 use std::collections::BTreeMap;
 
-use checker::params::{Kind, Param, Params, Setting};
+use checker::params::{Param, Params, Setting, SettingType};
 
 /// How many keys are in use at a time.
 pub(crate) const fn keys(default: &'static str) -> Setting {
     Setting {
         name: "keys",
-        kind: Kind::Count { min: 1, max: 10_000 },
+        kind: SettingType::Count { min: 1, max: 10_000 },
         default: Some(default),
         doc: "How many keys are in use at a time. Fewer keys mean more concurrency on each.",
     }
@@ -21,7 +21,7 @@ pub(crate) const fn keys(default: &'static str) -> Setting {
 pub(crate) const fn ops_per_key(default: &'static str) -> Setting {
     Setting {
         name: "ops-per-key",
-        kind: Kind::Count { min: 1, max: 100_000 },
+        kind: SettingType::Count { min: 1, max: 100_000 },
         default: Some(default),
         doc: "How many operations a key gets before a fresh one takes its place; bounds the cost of judging it.",
     }

@@ -1,4 +1,4 @@
-//! The seam between a workload and whoever drives its clients.
+//! The seam between a workload and the code that drives its clients.
 //!
 //! Invariant of the caller: one client has at most one call open, and every call that [`Workload::next`] returned is
 //! reported to [`Workload::completed`] before the same client asks again. Deliberately absent: time as anything but a

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
-use checker::params::{Kind, Param, Params};
+use checker::params::{Param, Params, SettingType};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
@@ -30,9 +30,9 @@ pub(crate) struct Run {
 
 /// The defaults of a kind, for the types that the workloads of this crate use.
 pub(crate) fn defaults(kind: &WorkloadKind) -> Params {
-    let read = |kind: Kind, text: &str| match kind {
-        Kind::Count { .. } => Param::Count(text.parse().expect("a default is well formed")),
-        Kind::Weights(_) => Param::Weights(
+    let read = |kind: SettingType, text: &str| match kind {
+        SettingType::Count { .. } => Param::Count(text.parse().expect("a default is well formed")),
+        SettingType::Weights(_) => Param::Weights(
             text.trim_matches(['{', '}', ' '])
                 .split(',')
                 .map(|pair| {

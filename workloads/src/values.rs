@@ -12,11 +12,11 @@ pub const CLIENTS_MAX: usize = 1000;
 
 /// The values of every client.
 #[derive(Debug)]
-pub(crate) struct Values {
+pub(crate) struct UniqueValues {
     drawn: Vec<i64>,
 }
 
-impl Values {
+impl UniqueValues {
     /// The values for so many clients.
     pub(crate) fn new(clients: usize) -> Result<Self, String> {
         if clients > CLIENTS_MAX {
@@ -39,7 +39,7 @@ mod tests {
 
     #[test]
     fn no_two_values_are_equal_and_none_is_zero() {
-        let mut values = Values::new(CLIENTS_MAX).unwrap();
+        let mut values = UniqueValues::new(CLIENTS_MAX).unwrap();
         let mut seen = BTreeSet::new();
         for round in 0..50 {
             for client in 0..CLIENTS_MAX {
@@ -52,13 +52,13 @@ mod tests {
 
     #[test]
     fn a_value_names_its_writer() {
-        let mut values = Values::new(10).unwrap();
+        let mut values = UniqueValues::new(10).unwrap();
         let last = (0..17).map(|_| values.fresh(3)).last();
         assert_eq!(last, Some(Value::Int(17003)));
     }
 
     #[test]
     fn more_clients_than_values_can_tell_apart_are_refused() {
-        assert!(Values::new(CLIENTS_MAX + 1).unwrap_err().contains("1001"));
+        assert!(UniqueValues::new(CLIENTS_MAX + 1).unwrap_err().contains("1001"));
     }
 }

@@ -8,17 +8,14 @@ use super::{Random, Settings, Values, Violation, generate};
 use crate::history::formats::Specification;
 use crate::history::{Event, EventBody, History, Key, Op, Outcome, ProcessId, Reply, Value};
 
-/// One case.
-pub struct Bar {
-    /// What it is.
+pub struct BenchCase {
     pub name: &'static str,
     /// The most milliseconds that its judgement should take on a machine of 2020 or so; infinite where nothing is asked.
     pub most_ms: f64,
     make: fn() -> History,
 }
 
-impl Bar {
-    /// The history.
+impl BenchCase {
     pub fn history(&self) -> History {
         (self.make)()
     }
@@ -34,46 +31,53 @@ impl Bar {
 
 const SEED: u64 = 7;
 
-/// The cases.
-pub const BARS: [Bar; 16] = [
-    Bar {
+pub const BARS: [BenchCase; 16] = [
+    BenchCase {
         name: "register, 300 ops, 20 unknown, one stale read",
         most_ms: 1.0,
         make: || unique(300, 10, 20.0 / 300.0, Some(Violation::Stale)),
     },
-    Bar { name: "register, 1,000 ops, 25 clients", most_ms: 0.2, make: || unique(1_000, 25, 0.0, None) },
-    Bar {
+    BenchCase {
+        name: "register, 1,000 ops, 25 clients",
+        most_ms: 0.2,
+        make: || unique(1_000, 25, 0.0, None),
+    },
+    BenchCase {
         name: "CAS, 5 values, 1,000 ops, 25 clients",
         most_ms: 15.0,
         make: || few(Specification::CasRegister, 1_000, 25, 0.0),
     },
-    Bar {
+    BenchCase {
         name: "CAS, 5 values, 10,000 ops, 10 clients, 5 % unknown",
         most_ms: 200.0,
         make: || few(Specification::CasRegister, 10_000, 10, 0.05),
     },
-    Bar {
+    BenchCase {
         name: "CAS, 5 values, 10,000 ops, 5 clients",
         most_ms: f64::INFINITY,
         make: || few(Specification::CasRegister, 10_000, 5, 0.0),
     },
-    Bar {
+    BenchCase {
         name: "register, 5 values, 10,000 ops, 5 clients",
         most_ms: f64::INFINITY,
         make: || few(Specification::Register, 10_000, 5, 0.0),
     },
-    Bar { name: "KV, 10 keys, deletes, 10,000 ops, 50 clients, 5 % unknown", most_ms: 50.0, make: key_value },
-    Bar {
+    BenchCase {
+        name: "KV, 10 keys, deletes, 10,000 ops, 50 clients, 5 % unknown",
+        most_ms: 50.0,
+        make: key_value,
+    },
+    BenchCase {
         name: "put, append, get and more of texts, 10,000 ops, 25 clients, 5 % unknown",
         most_ms: 200.0,
         make: texts,
     },
-    Bar {
+    BenchCase {
         name: "KV, deletes, unique values, 100,000 ops, 10 clients, 1 % unknown",
         most_ms: 2_000.0,
         make: || made(&Settings { model: Specification::Kv, values: Values::Unique, ..LARGE }),
     },
-    Bar {
+    BenchCase {
         name: "two registers together, 10,000 ops, 25 clients, 5 % unknown",
         most_ms: 200.0,
         make: || {
@@ -86,16 +90,16 @@ pub const BARS: [Bar; 16] = [
             })
         },
     },
-    Bar { name: "CAS, 5 values, 100,000 ops, 50 clients", most_ms: 60e3, make: || hard(0.0, None) },
-    Bar { name: "  and 1 % unknown", most_ms: 60e3, make: || hard(0.01, None) },
-    Bar { name: "  and 5 % unknown", most_ms: 60e3, make: || hard(0.05, None) },
-    Bar { name: "  and one stale read", most_ms: 60e3, make: || hard(0.0, Some(Violation::Stale)) },
-    Bar {
+    BenchCase { name: "CAS, 5 values, 100,000 ops, 50 clients", most_ms: 60e3, make: || hard(0.0, None) },
+    BenchCase { name: "  and 1 % unknown", most_ms: 60e3, make: || hard(0.01, None) },
+    BenchCase { name: "  and 5 % unknown", most_ms: 60e3, make: || hard(0.05, None) },
+    BenchCase { name: "  and one stale read", most_ms: 60e3, make: || hard(0.0, Some(Violation::Stale)) },
+    BenchCase {
         name: "  and 5 % unknown, one stale read",
         most_ms: 60e3,
         make: || hard(0.05, Some(Violation::Stale)),
     },
-    Bar {
+    BenchCase {
         name: "  and 5 % unknown, one lost write",
         most_ms: 60e3,
         make: || hard(0.05, Some(Violation::Lost)),

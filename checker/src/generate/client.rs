@@ -3,7 +3,7 @@
 use crate::history::{Key, Op, ProcessId, Reply, Value};
 
 /// A call that was invoked.
-pub(super) struct Open {
+pub(super) struct InvokedCall {
     pub(super) op: Op,
     /// What it answered, once it took effect.
     pub(super) reply: Option<Reply>,
@@ -11,23 +11,22 @@ pub(super) struct Open {
     pub(super) doomed: bool,
 }
 
-/// See the module.
-pub(super) struct Client {
+pub(super) struct GeneratedClient {
     pub(super) process: ProcessId,
-    pub(super) open: Option<Open>,
+    pub(super) open: Option<InvokedCall>,
     /// The value that it saw last, and where.
     pub(super) seen: Option<(Key, Value)>,
     /// The lock that it holds.
     pub(super) holds: Option<Key>,
 }
 
-impl Client {
+impl GeneratedClient {
     pub(super) fn new(process: ProcessId) -> Self {
-        Client { process, open: None, seen: None, holds: None }
+        GeneratedClient { process, open: None, seen: None, holds: None }
     }
 
     pub(super) fn invoke(&mut self, op: Op) {
-        self.open = Some(Open { op, reply: None, doomed: false });
+        self.open = Some(InvokedCall { op, reply: None, doomed: false });
     }
 
     /// Remembers what its open call answered, where a CAS could use it.

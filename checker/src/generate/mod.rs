@@ -40,11 +40,11 @@ mod violation;
 
 use crate::history::formats::Specification;
 use crate::history::{Event, EventBody, Key, Op, Outcome, ProcessId, Reply, Value};
-pub use bars::{BARS, Bar};
-use client::Client;
+pub use bars::{BARS, BenchCase};
+use client::GeneratedClient;
 pub use edn::EdnWriter;
 pub(crate) use random::Random;
-use store::Store;
+use store::ModelStore;
 pub use transactions::transactions;
 
 /// Whether it is a lock.
@@ -108,11 +108,8 @@ pub struct Settings {
     pub clients: u32,
     /// The share of calls whose outcome is unknown, from 0 to 1.
     pub unknown: f64,
-    /// How many keys.
     pub keys: u32,
-    /// Which values.
     pub values: Values,
-    /// What is wrong.
     pub violation: Option<Violation>,
     /// Where the choices come from.
     pub seed: u64,
@@ -191,8 +188,8 @@ struct Simulation<'s> {
     sink: &'s mut dyn FnMut(&Event),
     random: Random,
     keys: Vec<Key>,
-    store: Store,
-    clients: Vec<Client>,
+    store: ModelStore,
+    clients: Vec<GeneratedClient>,
     /// Calls of unknown outcome that may yet take effect.
     late: Vec<Op>,
     /// The values that no call of unknown outcome puts.
@@ -237,8 +234,8 @@ impl<'s> Simulation<'s> {
             sink,
             random,
             keys,
-            store: Store::new(settings.model, settings.keys),
-            clients: (0..clients).map(|process| Client::new(ProcessId(process))).collect(),
+            store: ModelStore::new(settings.model, settings.keys),
+            clients: (0..clients).map(|process| GeneratedClient::new(ProcessId(process))).collect(),
             late: Vec::new(),
             marked: [marked, other].map(Value::Int).into_iter().take(count).collect(),
             pair: [marked, other].map(Value::Int),
@@ -423,3 +420,7 @@ impl<'s> Simulation<'s> {
         }
     }
 }
+
+#[deprecated(note = "renamed to `BenchCase`")]
+#[doc(hidden)]
+pub type Bar = BenchCase;

@@ -1,6 +1,5 @@
 //! A seeded sequence of numbers: SplitMix64 (Steele, Lea & Flood 2014). Not for secrets.
 
-/// See the module.
 pub(crate) struct Random(u64);
 
 impl Random {

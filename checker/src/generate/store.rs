@@ -14,8 +14,7 @@ pub(super) fn puts(op: &Op) -> Option<&Value> {
     }
 }
 
-/// See the module.
-pub(super) struct Store {
+pub(super) struct ModelStore {
     cells: Vec<Cell>,
 }
 
@@ -48,7 +47,7 @@ pub(super) fn pair_seen(x: &Value, y: &Value) -> Value {
     Value::List(vec![step("x", x), step("y", y)])
 }
 
-impl Store {
+impl ModelStore {
     pub(super) fn new(model: Specification, keys: u32) -> Self {
         let cell = || match model {
             Specification::Register | Specification::CasRegister | Specification::Kv => {
@@ -62,7 +61,7 @@ impl Store {
             Specification::FencedLock => Cell::Lock(None, Some(0)),
             Specification::MultiRegister => Cell::Pair(Value::Nil, Value::Nil),
         };
-        Store { cells: (0..keys).map(|_| cell()).collect() }
+        ModelStore { cells: (0..keys).map(|_| cell()).collect() }
     }
 
     fn cell(&mut self, key: &Key) -> &mut Cell {

@@ -98,7 +98,7 @@ impl Simulation<'_> {
     }
 
     fn lock(&mut self, violation: Violation, key: Key, writer: usize, reader: usize) -> String {
-        // Whoever holds it gives it back first, in the right way.
+        // The holder gives it back first, in the right way.
         let holder = (0..self.clients.len()).find(|&at| self.clients[at].holds.as_ref() == Some(&key));
         if self.store.is_held(&key) {
             let by = holder.unwrap_or(writer);

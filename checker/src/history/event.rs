@@ -32,11 +32,9 @@ pub enum EventBody {
 pub struct Event {
     /// Nanoseconds since the start of the run, of a monotonic clock. Never decreases along a history.
     pub time: u64,
-    /// Who.
     pub process: ProcessId,
     /// The node that the call went to, where one is known.
     pub node: Option<String>,
-    /// What.
     pub body: EventBody,
 }
 

@@ -25,7 +25,7 @@ use super::{Event, EventBody, Op, Outcome, ProcessId, Reply, Value};
 mod read;
 mod scalar;
 
-pub use read::{Ending, ReadError, Reader, read};
+pub use read::{Ending, JsonlError, JsonlReader, read};
 
 /// The name in the header line.
 pub const FORMAT: &str = "raftcheck-history";
@@ -202,3 +202,11 @@ fn put_text(line: &mut String, text: &str) {
 
 #[cfg(test)]
 mod tests;
+
+#[deprecated(note = "renamed to `JsonlError`")]
+#[doc(hidden)]
+pub use self::JsonlError as ReadError;
+
+#[deprecated(note = "renamed to `JsonlReader`")]
+#[doc(hidden)]
+pub type Reader = JsonlReader;

@@ -11,7 +11,6 @@ use super::{Operation, Recording};
 /// One event: an operation, and which end of it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Moment<'r> {
-    /// It is invoked.
     Invoked(Operation<'r>),
     /// It is completed, also if its outcome is unknown.
     Completed(Operation<'r>),

@@ -14,20 +14,15 @@ pub struct Key(pub Arc<str>);
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
     /// Read one register.
-    Read {
-        /// Which.
-        key: Key,
-    },
+    Read { key: Key },
     /// Write one register blindly.
     Write {
-        /// Which.
         key: Key,
         /// What it holds afterwards.
         value: Value,
     },
     /// Write `new` if the register holds `expected`.
     Cas {
-        /// Which.
         key: Key,
         /// What it must hold before.
         expected: Value,
@@ -35,29 +30,21 @@ pub enum Op {
         new: Value,
     },
     /// Remove the key.
-    Delete {
-        /// Which.
-        key: Key,
-    },
+    Delete { key: Key },
     /// Append one element to the list at `key`. The result of a read of that key is a [`Value::List`].
     Append {
-        /// Which list.
         key: Key,
         /// The new last element.
         value: Value,
     },
     /// Add one element to the grow-only set `key`.
     Add {
-        /// Which set.
         key: Key,
         /// The element.
         value: Value,
     },
     /// Read the whole set `key`. The reply is a [`Value::List`] in no particular order.
-    Members {
-        /// Which set.
-        key: Key,
-    },
+    Members { key: Key },
     /// Any other function, which a model knows by its name: `enqueue`, `acquire`, one of a model of your own. The reply is
     /// [`Reply::Value`] where there is something to tell, and [`Reply::Done`] otherwise.
     Other {
@@ -144,7 +131,7 @@ impl Op {
         }
     }
 
-    /// Whether the call can only observe. A read whose outcome is unknown had no effect all the same.
+    /// Whether the call can only observe. A read whose outcome is unknown had no effect anyway.
     pub fn is_read(&self) -> bool {
         matches!(self, Op::Read { .. } | Op::Members { .. })
     }

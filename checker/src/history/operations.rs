@@ -26,7 +26,6 @@ pub struct Operation<'h> {
     pub process: ProcessId,
     /// The node that it went to, or that answered it.
     pub node: Option<&'h str>,
-    /// What was asked.
     pub op: &'h Op,
     /// How it ended; `None` if the history ends first, which means the same as [`Outcome::Unknown`].
     pub outcome: Option<&'h Outcome>,

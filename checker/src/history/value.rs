@@ -14,7 +14,6 @@ pub enum Value {
     Nil,
     /// An integer.
     Int(i64),
-    /// A text.
     Text(Arc<str>),
     /// The content of a list or of a set, in the order in which the store returned it.
     List(Vec<Value>),

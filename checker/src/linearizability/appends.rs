@@ -13,46 +13,52 @@ mod spelling;
 mod tests;
 
 use super::kinds::Kind;
-use super::search::{self, Found};
-use super::{Call, Contradiction, Ruling, register, shrink, unique, witness};
+use super::search::{self, SearchResult};
+use super::{Call, Contradiction, KeyResult, register, shrink, unique, witness};
 use crate::model::List;
 use crate::verdict::Budget;
-use spelling::{Spelling, Told, Unclear};
+use spelling::{Spelling, ToldStates, Unclear};
 
 /// The exact rule.
-pub(super) fn judge(calls: &[Call<'_>], budget: &Budget<'_>) -> Ruling {
+pub(super) fn judge(calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
     let mut spelling = match Spelling::of(calls) {
         Ok(spelling) => spelling,
-        Err(Unclear::Contradiction(found)) => return Ruling::Violated(found),
-        Err(Unclear::NotCovered) => return Ruling::NotCovered,
+        Err(Unclear::Contradiction(found)) => return KeyResult::Violated(found),
+        Err(Unclear::NotCovered) => return KeyResult::NotCovered,
     };
-    for told in [Told::Guesses, Told::Certain] {
+    for told in [ToldStates::Guesses, ToldStates::Certain] {
         let words = spelling.words(calls, told);
         match unique::judge(&words.calls(calls), budget) {
-            Ruling::Holds(order) if witness::replay(calls, &List, &order) => return Ruling::Holds(order),
-            Ruling::Violated(found) if told == Told::Certain || !words.guesses => {
-                return Ruling::Violated(words.of_the_key(calls, found));
+            KeyResult::Holds(order) if witness::replay(calls, &List, &order) => {
+                return KeyResult::Holds(order);
+            }
+            KeyResult::Violated(found) if told == ToldStates::Certain || !words.guesses => {
+                return KeyResult::Violated(words.of_the_key(calls, found));
             }
             _ if !words.guesses => break,
             _ => {}
         }
     }
-    Ruling::NotCovered
+    KeyResult::NotCovered
 }
 
 /// Decides what the rule does not cover.
-pub(super) fn decide(calls: &[Call<'_>], budget: &Budget<'_>) -> Found {
+pub(super) fn decide(calls: &[Call<'_>], budget: &Budget<'_>) -> SearchResult {
     let mut spelling = match Spelling::of(calls) {
         Ok(spelling) => spelling,
-        Err(Unclear::Contradiction(_)) => return Found::Violated,
+        Err(Unclear::Contradiction(_)) => return SearchResult::Violated,
         Err(Unclear::NotCovered) => return search::search(calls, &List, budget),
     };
-    for told in [Told::Guesses, Told::Certain] {
+    for told in [ToldStates::Guesses, ToldStates::Certain] {
         let words = spelling.words(calls, told);
         match register::decide(&words.calls(calls), budget) {
-            Found::Holds(order) if witness::replay(calls, &List, &order) => return Found::Holds(order),
-            Found::Violated if told == Told::Certain || !words.guesses => return Found::Violated,
-            undecided @ Found::Undecided(_) if (budget.expired)() => return undecided,
+            SearchResult::Holds(order) if witness::replay(calls, &List, &order) => {
+                return SearchResult::Holds(order);
+            }
+            SearchResult::Violated if told == ToldStates::Certain || !words.guesses => {
+                return SearchResult::Violated;
+            }
+            undecided @ SearchResult::Undecided(_) if (budget.expired)() => return undecided,
             _ if !words.guesses => break,
             _ => {}
         }
@@ -62,7 +68,7 @@ pub(super) fn decide(calls: &[Call<'_>], budget: &Budget<'_>) -> Found {
 
 /// The few calls of a violation that contradict each other.
 pub(super) fn explain(calls: &[Call<'_>], budget: &Budget<'_>) -> Option<Contradiction> {
-    let words = Spelling::of(calls).ok()?.words(calls, Told::Certain);
+    let words = Spelling::of(calls).ok()?.words(calls, ToldStates::Certain);
     let found = register::explain(&words.calls(calls), budget)?;
     // What is left of the register may rest on what others saw of the key.
     Some(shrink::sharpen(calls, words.of_the_key(calls, found), &Kind::List, budget))

@@ -12,7 +12,7 @@ use std::collections::BinaryHeap;
 
 use rustc_hash::FxHashMap;
 
-use super::{Call, Contradiction, OPEN, Ruling};
+use super::{Call, Contradiction, KeyResult, OPEN};
 use crate::history::{Op, Reply, Value};
 use crate::model::change;
 
@@ -26,15 +26,15 @@ struct Counter<'c, 'h> {
 }
 
 /// Judges the calls of one counter.
-pub(super) fn judge(calls: &[Call<'_>]) -> Ruling {
-    let Some(counter) = Counter::new(calls) else { return Ruling::NotCovered };
+pub(super) fn judge(calls: &[Call<'_>]) -> KeyResult {
+    let Some(counter) = Counter::new(calls) else { return KeyResult::NotCovered };
     if let Some(found) = counter.out_of_bounds().or_else(|| counter.going_back()) {
-        return Ruling::Violated(found);
+        return KeyResult::Violated(found);
     }
     match counter.adds.first() {
         Some(&(_, by)) if by != 0 && counter.adds.iter().all(|add| add.1 == by) => counter.equal(by),
-        None => Ruling::Holds(counter.reads.iter().map(|read| read.0).collect()),
-        _ => Ruling::NotCovered,
+        None => KeyResult::Holds(counter.reads.iter().map(|read| read.0).collect()),
+        _ => KeyResult::NotCovered,
     }
 }
 
@@ -133,13 +133,13 @@ impl<'c, 'h> Counter<'c, 'h> {
     }
 
     /// All adds change the counter by the same.
-    fn equal(&self, by: i128) -> Ruling {
+    fn equal(&self, by: i128) -> KeyResult {
         if let Some(&(at, seen)) = self.reads.iter().find(|read| read.1 % by != 0) {
             let why = format!(
                 "{} is impossible: every change is by {by}, which never makes {seen}",
                 self.calls[at]
             );
-            return Ruling::Violated(Contradiction { calls: vec![at], why });
+            return KeyResult::Violated(Contradiction { calls: vec![at], why });
         }
         // At equal instants calls stand before returns: intervals that touch are concurrent.
         let mut events: Vec<(u32, bool, usize)> = Vec::with_capacity(self.calls.len() * 2);
@@ -178,10 +178,10 @@ impl<'c, 'h> Counter<'c, 'h> {
                 (true, Some(&wanted)) => lazy.done[at] || lazy.raise_to(wanted, at),
             };
             if !possible {
-                return Ruling::Violated(self.impossible(at, instant));
+                return KeyResult::Violated(self.impossible(at, instant));
             }
         }
-        Ruling::Holds(lazy.order)
+        KeyResult::Holds(lazy.order)
     }
 
     /// Everything that can have happened when a read completed that nothing explains.

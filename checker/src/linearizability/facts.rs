@@ -23,7 +23,6 @@ const SEVERAL: u32 = u32::MAX - 1;
 /// The number of a value of one register. The initial nil of a register has one as well.
 pub(super) type Version = u32;
 
-/// See the module.
 pub(super) struct Facts {
     /// By position of the call: what it saw. For one of unknown outcome: what it needs, if it happened.
     saw: Lists,
@@ -56,7 +55,7 @@ impl Lists {
 }
 
 /// The calls with the shortest intervals that are known.
-pub(super) struct Tight<'h> {
+pub(super) struct ShortestCalls<'h> {
     /// In their places.
     pub(super) calls: Vec<Call<'h>>,
     /// By position: which of several open calls should better take effect first.
@@ -65,11 +64,11 @@ pub(super) struct Tight<'h> {
     because: Vec<u32>,
 }
 
-impl<'h> Tight<'h> {
+impl<'h> ShortestCalls<'h> {
     /// The calls as they are.
     pub(super) fn loose(calls: &[Call<'h>]) -> Self {
         let rank = calls.iter().map(|call| call.ret).collect();
-        Tight { calls: calls.to_vec(), rank, because: vec![NOBODY; calls.len()] }
+        ShortestCalls { calls: calls.to_vec(), rank, because: vec![NOBODY; calls.len()] }
     }
 
     /// Adds to some calls those from which their intervals follow.
@@ -186,8 +185,8 @@ impl Facts {
 
     /// The calls of these facts with the shortest intervals that follow from them. `None` if they contradict each other: then
     /// there is no order.
-    pub(super) fn tightened<'h>(&self, calls: &[Call<'h>]) -> Option<Tight<'h>> {
-        let Tight { calls: mut tight, mut because, .. } = Tight::loose(calls);
+    pub(super) fn tightened<'h>(&self, calls: &[Call<'h>]) -> Option<ShortestCalls<'h>> {
+        let ShortestCalls { calls: mut tight, mut because, .. } = ShortestCalls::loose(calls);
         let mut done: Vec<usize> = (0..calls.len()).filter(|&at| calls[at].ret != OPEN).collect();
         // The earliest return first, so that what a call hears first is what counts.
         done.sort_unstable_by_key(|&at| std::cmp::Reverse(calls[at].ret));
@@ -205,7 +204,7 @@ impl Facts {
             return None;
         }
         let rank = self.ranks(&tight);
-        Some(Tight { calls: tight, rank, because })
+        Some(ShortestCalls { calls: tight, rank, because })
     }
 
     /// What is seen for a short time only can come and go at once, as soon as all who see it have begun; what is seen for long

@@ -1,4 +1,4 @@
-//! Calls that were reported as failed, and whose effect was seen all the same.
+//! Calls that were reported as failed, and whose effect was seen anyway.
 //!
 //! A failed call had no effect, so it does not count. The most common mistake of a test is to report a timeout as a
 //! failure, and then the effect comes from nowhere. Where a failed call explains a contradiction, the
@@ -7,7 +7,7 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::kinds::{Against, Ties};
+use super::kinds::{CallTies, JudgedAgainst};
 use super::ration::with_ration;
 use super::shrink::observed;
 use super::{Call, Contradiction, Decision, OPEN, decide};
@@ -34,7 +34,7 @@ pub(super) fn suspects<'h>(
     (key, calls): (&Key, &[Call<'h>]),
     found: &Contradiction,
     operations: impl Iterator<Item = Operation<'h>>,
-    against: Against<'_>,
+    against: JudgedAgainst<'_>,
     budget: &Budget<'_>,
 ) -> Option<Suspects> {
     let failed: Vec<Failed<'h>> = operations
@@ -101,12 +101,12 @@ fn needed<'h>(
     calls: &[Call<'h>],
     found: &Contradiction,
     mut failed: Vec<Failed<'h>>,
-    against: Against<'_>,
+    against: JudgedAgainst<'_>,
     budget: &Budget<'_>,
 ) -> Option<Suspects> {
     let core: Vec<Call<'h>> = found.calls.iter().map(|&at| calls[at]).collect();
     // What values tell was looked at already; among values that repeat almost any failed call could explain something.
-    if against.judge(&core).ok()?.ties() == Ties::Values {
+    if against.judge(&core).ok()?.ties() == CallTies::Values {
         return None;
     }
     let end = core.iter().map(|call| call.ret).max()?;

@@ -8,7 +8,6 @@
 use super::facts::{Facts, Version};
 use super::{Call, OPEN};
 
-/// See the module.
 pub(super) struct Foresight<'f> {
     facts: &'f Facts,
     /// By position of the call: whether it has an end.

@@ -10,9 +10,9 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread::ScopedJoinHandle;
 
-use super::kinds::Against;
+use super::kinds::JudgedAgainst;
 use super::ration::with_ration;
-use super::{Call, Decision, Ruling, decide, explained, power};
+use super::{Call, Decision, KeyResult, decide, explained, power};
 use crate::history::Key;
 use crate::verdict::{Budget, Cause, Power};
 
@@ -23,27 +23,27 @@ const WORTH_A_THREAD: usize = 20_000;
 const ROUNDS: [u64; 3] = [64, 64 * 16, 64 * 256];
 
 /// What is to be done.
-pub(super) struct Work<'w, 'h> {
+pub(super) struct KeyWork<'w, 'h> {
     keys: &'w [(&'h Key, Vec<Call<'h>>)],
-    against: Against<'w>,
+    against: JudgedAgainst<'w>,
     budget: &'w Budget<'w>,
     /// Of each key, once it was measured; nothing if that was given up.
     powers: Vec<OnceLock<Option<Power>>>,
 }
 
-impl<'w, 'h> Work<'w, 'h> {
+impl<'w, 'h> KeyWork<'w, 'h> {
     /// Nothing was done so far.
     pub(super) fn new(
         keys: &'w [(&'h Key, Vec<Call<'h>>)],
-        against: Against<'w>,
+        against: JudgedAgainst<'w>,
         budget: &'w Budget<'w>,
     ) -> Self {
-        Work { keys, against, budget, powers: keys.iter().map(|_| OnceLock::new()).collect() }
+        KeyWork { keys, against, budget, powers: keys.iter().map(|_| OnceLock::new()).collect() }
     }
 
     /// The rulings on the keys, in their order; only those up to the first violation, if there is one.
-    pub(super) fn rulings(&self) -> Vec<Ruling> {
-        let mut rulings: Vec<Ruling> = self.keys.iter().map(|_| Ruling::NotCovered).collect();
+    pub(super) fn rulings(&self) -> Vec<KeyResult> {
+        let mut rulings: Vec<KeyResult> = self.keys.iter().map(|_| KeyResult::NotCovered).collect();
         let mut left: Vec<usize> = (0..self.keys.len()).collect();
         for round in 0..=ROUNDS.len() {
             let ration = match ROUNDS.get(round) {
@@ -53,8 +53,8 @@ impl<'w, 'h> Work<'w, 'h> {
             };
             for (at, decision) in self.decide_all(&left, ration) {
                 rulings[at] = match decision {
-                    Decision::Undecided(cause) => Ruling::Undecided(cause),
-                    Decision::Holds(order) => Ruling::Holds(order),
+                    Decision::Undecided(cause) => KeyResult::Undecided(cause),
+                    Decision::Holds(order) => KeyResult::Holds(order),
                     violated => {
                         rulings[at] = explained(&self.keys[at].1, violated, self.against, self.budget);
                         rulings.truncate(at + 1);
@@ -63,7 +63,7 @@ impl<'w, 'h> Work<'w, 'h> {
                 };
             }
             let open = |at: &usize| {
-                matches!(rulings[*at], Ruling::Undecided(Cause::Time { .. } | Cause::Memory { .. }))
+                matches!(rulings[*at], KeyResult::Undecided(Cause::Time { .. } | Cause::Memory { .. }))
             };
             left.retain(open);
             if left.is_empty() || ration.is_none() || (self.budget.expired)() {
@@ -127,14 +127,14 @@ impl<'w, 'h> Work<'w, 'h> {
 
     /// Measures the power of a key unless somebody did, or does, or all of it is in vain.
     fn measure(&self, at: usize, in_vain: &AtomicBool) {
-        if matches!(self.against, Against::Store) && !in_vain.load(Ordering::Relaxed) {
+        if matches!(self.against, JudgedAgainst::Store) && !in_vain.load(Ordering::Relaxed) {
             self.powers[at].get_or_init(|| power::of(&self.keys[at].1, in_vain));
         }
     }
 
     /// The power of all keys that are registers.
     pub(super) fn power(&self) -> Option<Power> {
-        if !matches!(self.against, Against::Store) {
+        if !matches!(self.against, JudgedAgainst::Store) {
             return None;
         }
         let measured = |(power, (_, calls)): (&OnceLock<Option<Power>>, &(&Key, Vec<Call<'_>>))| {

@@ -3,9 +3,9 @@
 //! Invariant: every judge answers for one sequential specification only, and `replays` asks its model and nothing else.
 //! Of a key-value store the operations tell what a key is; of everything else the model was named.
 
-use super::search::{self, Found};
+use super::search::{self, SearchResult};
 use super::{
-    Call, Contradiction, Ruling, appends, counters, lists, locks, queues, register, sets, together, turns,
+    Call, Contradiction, KeyResult, appends, counters, lists, locks, queues, register, sets, together, turns,
     unique, witness,
 };
 use crate::history::formats::Specification;
@@ -19,10 +19,10 @@ use crate::verdict::Budget;
 /// How the calls of one key are decided.
 pub(super) trait Judge: Sync {
     /// The exact rule.
-    fn rule(&self, calls: &[Call<'_>], budget: &Budget<'_>) -> Ruling;
+    fn rule(&self, calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult;
 
     /// The search, for what the rule does not cover.
-    fn search(&self, calls: &[Call<'_>], budget: &Budget<'_>) -> Found;
+    fn search(&self, calls: &[Call<'_>], budget: &Budget<'_>) -> SearchResult;
 
     /// Whether this order is one that the model allows.
     fn replays(&self, calls: &[Call<'_>], order: &[usize]) -> bool;
@@ -37,12 +37,12 @@ pub(super) trait Judge: Sync {
     fn explain(&self, calls: &[Call<'_>], budget: &Budget<'_>) -> Option<Contradiction>;
 
     /// What tells which calls may be left out of a violation.
-    fn ties(&self) -> Ties;
+    fn ties(&self) -> CallTies;
 }
 
 /// What ties calls to each other, so that none of them may be left out of a violation alone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Ties {
+pub(super) enum CallTies {
     /// The values that they put and saw, as in registers, lists and sets: what was put is there until it is replaced.
     Values,
     /// The same in several registers.
@@ -69,14 +69,14 @@ macro_rules! kinds {
         }
 
         impl Judge for Kind {
-            fn rule(&self, calls: &[Call<'_>], budget: &Budget<'_>) -> Ruling {
-                let rule: fn(&[Call<'_>], &Budget<'_>) -> Ruling = match self {
+            fn rule(&self, calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
+                let rule: fn(&[Call<'_>], &Budget<'_>) -> KeyResult = match self {
                     $(Kind::$kind => $rule,)*
                 };
                 rule(calls, budget)
             }
 
-            fn search(&self, calls: &[Call<'_>], budget: &Budget<'_>) -> Found {
+            fn search(&self, calls: &[Call<'_>], budget: &Budget<'_>) -> SearchResult {
                 match self {
                     Kind::Register => return register::decide(calls, budget),
                     Kind::List => return appends::decide(calls, budget),
@@ -115,11 +115,11 @@ macro_rules! kinds {
                 }
             }
 
-            fn ties(&self) -> Ties {
+            fn ties(&self) -> CallTies {
                 match self {
-                    Kind::Register | Kind::List | Kind::Set => Ties::Values,
-                    Kind::MultiRegister => Ties::Registers,
-                    _ => Ties::Parts,
+                    Kind::Register | Kind::List | Kind::Set => CallTies::Values,
+                    Kind::MultiRegister => CallTies::Registers,
+                    _ => CallTies::Parts,
                 }
             }
         }
@@ -140,9 +140,9 @@ kinds! {
 }
 
 /// Where nothing but appends changes a key there is more to say of a contradiction.
-fn lists_or_appends(calls: &[Call<'_>], budget: &Budget<'_>) -> Ruling {
+fn lists_or_appends(calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
     match lists::judge(calls) {
-        Ruling::NotCovered => appends::judge(calls, budget),
+        KeyResult::NotCovered => appends::judge(calls, budget),
         ruling => ruling,
     }
 }
@@ -182,11 +182,11 @@ impl<M: Model> OfModel<'_, M> {
 }
 
 impl<M: Model> Judge for OfModel<'_, M> {
-    fn rule(&self, calls: &[Call<'_>], budget: &Budget<'_>) -> Ruling {
-        self.kind().map_or(Ruling::NotCovered, |kind| kind.rule(calls, budget))
+    fn rule(&self, calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
+        self.kind().map_or(KeyResult::NotCovered, |kind| kind.rule(calls, budget))
     }
 
-    fn search(&self, calls: &[Call<'_>], budget: &Budget<'_>) -> Found {
+    fn search(&self, calls: &[Call<'_>], budget: &Budget<'_>) -> SearchResult {
         match self.kind() {
             Some(kind) => kind.search(calls, budget),
             None => search::search(calls, self.0, budget),
@@ -209,14 +209,14 @@ impl<M: Model> Judge for OfModel<'_, M> {
         self.kind()?.explain(calls, budget)
     }
 
-    fn ties(&self) -> Ties {
-        self.kind().map_or(Ties::Parts, |kind| kind.ties())
+    fn ties(&self) -> CallTies {
+        self.kind().map_or(CallTies::Parts, |kind| kind.ties())
     }
 }
 
 /// What the keys of a history are judged against.
 #[derive(Clone, Copy)]
-pub(super) enum Against<'m> {
+pub(super) enum JudgedAgainst<'m> {
     /// Each against what its operations call for.
     Store,
     /// All against the same of ours.
@@ -225,18 +225,18 @@ pub(super) enum Against<'m> {
     Model(&'m dyn Judge),
 }
 
-impl<'m> Against<'m> {
+impl<'m> JudgedAgainst<'m> {
     /// What keys of this specification are judged against.
     pub(super) fn of(specification: Specification) -> Self {
-        Kind::of(specification).map_or(Against::Store, Against::Kind)
+        Kind::of(specification).map_or(JudgedAgainst::Store, JudgedAgainst::Kind)
     }
 
     /// The judge of these calls, or why there is none.
     pub(super) fn judge(self, calls: &[Call<'_>]) -> Result<&'m dyn Judge, String> {
         match self {
-            Against::Store => kind_of(calls).map(Kind::as_judge),
-            Against::Kind(kind) => Ok(kind.as_judge()),
-            Against::Model(judge) => Ok(judge),
+            JudgedAgainst::Store => kind_of(calls).map(Kind::as_judge),
+            JudgedAgainst::Kind(kind) => Ok(kind.as_judge()),
+            JudgedAgainst::Model(judge) => Ok(judge),
         }
     }
 }

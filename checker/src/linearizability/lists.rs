@@ -7,28 +7,28 @@
 
 use rustc_hash::FxHashMap;
 
-use super::{Call, Contradiction, OPEN, Ruling};
+use super::{Call, Contradiction, KeyResult, OPEN};
 use crate::history::{Op, Reply, Value};
 
 /// Judges the calls of one key.
-pub(super) fn judge(calls: &[Call<'_>]) -> Ruling {
+pub(super) fn judge(calls: &[Call<'_>]) -> KeyResult {
     let mut appends: FxHashMap<&Value, usize> = FxHashMap::default();
     let mut reads: Vec<(usize, &[Value])> = Vec::new();
     for (at, call) in calls.iter().enumerate() {
         match (call.op, call.reply) {
             (Op::Append { value, .. }, None | Some(Reply::Done)) => {
                 if appends.insert(value, at).is_some() {
-                    return Ruling::NotCovered;
+                    return KeyResult::NotCovered;
                 }
             }
             (Op::Read { .. }, Some(Reply::Value(Value::List(items)))) => reads.push((at, items)),
             (Op::Read { .. }, Some(Reply::Value(Value::Nil))) => reads.push((at, &[])),
-            _ => return Ruling::NotCovered,
+            _ => return KeyResult::NotCovered,
         }
     }
     reads.sort_by_key(|&(at, items)| (items.len(), calls[at].call));
     match contradiction(calls, &appends, &reads) {
-        Some(found) => Ruling::Violated(found),
+        Some(found) => KeyResult::Violated(found),
         None => layered(calls, &appends, &reads),
     }
 }
@@ -73,7 +73,7 @@ fn contradiction(
     None
 }
 
-fn layered(calls: &[Call<'_>], appends: &FxHashMap<&Value, usize>, reads: &[(usize, &[Value])]) -> Ruling {
+fn layered(calls: &[Call<'_>], appends: &FxHashMap<&Value, usize>, reads: &[(usize, &[Value])]) -> KeyResult {
     let longest: &[Value] = reads.last().map_or(&[], |read| read.1);
     let mut order: Vec<usize> = Vec::with_capacity(calls.len());
     let mut layers = Layers { calls, latest: (0, 0), order: &mut order };
@@ -84,11 +84,11 @@ fn layered(calls: &[Call<'_>], appends: &FxHashMap<&Value, usize>, reads: &[(usi
             layer.push(read.0);
         }
         if let Err((early, late)) = layers.push(layer) {
-            return Ruling::Violated(inverted(calls, appends, longest, early, late));
+            return KeyResult::Violated(inverted(calls, appends, longest, early, late));
         }
         let Some(item) = longest.get(length) else { break };
         if let Err((early, late)) = layers.push(vec![appends[item]]) {
-            return Ruling::Violated(inverted(calls, appends, longest, early, late));
+            return KeyResult::Violated(inverted(calls, appends, longest, early, late));
         }
     }
     let seen: rustc_hash::FxHashSet<&Value> = longest.iter().collect();
@@ -99,8 +99,8 @@ fn layered(calls: &[Call<'_>], appends: &FxHashMap<&Value, usize>, reads: &[(usi
         .collect();
     unseen.sort_by_key(|&at| calls[at].call);
     match layers.push(unseen) {
-        Ok(()) => Ruling::Holds(order),
-        Err((early, late)) => Ruling::Violated(inverted(calls, appends, longest, early, late)),
+        Ok(()) => KeyResult::Holds(order),
+        Err((early, late)) => KeyResult::Violated(inverted(calls, appends, longest, early, late)),
     }
 }
 

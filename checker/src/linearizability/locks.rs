@@ -1,7 +1,7 @@
 //! Locks that know their holder, fenced or not: exact, in O(n log n), with any number of unknown operations.
 //!
 //! One owner calls one thing after the other, so its acquires and releases alternate, and each acquire with the release
-//! behind it is a block that nothing of another owner can interrupt. A lock that is never released is a block that ends
+//! after it is a block that nothing of another owner can interrupt. A lock that is never released is a block that ends
 //! after everything. The zone theorem arranges the blocks; where every acquire told a token, the tokens are the order.
 //! The last operation of an owner may be unknown: an acquire of which nothing more is known helps nobody and is left out; a
 //! release may happen as late as it likes.
@@ -11,13 +11,13 @@
 use std::collections::BTreeMap;
 
 use super::lists::Layers;
-use super::placement::Blocks;
+use super::placement::CallBlocks;
 use super::zones::{self, Zone};
-use super::{Call, Contradiction, OPEN, Ruling};
+use super::{Call, Contradiction, KeyResult, OPEN};
 use crate::history::{Reply, Value};
 use crate::model::{Turn, owner, token};
 
-/// An acquire, and the release behind it.
+/// An acquire, and the release after it.
 #[derive(Clone, Copy)]
 struct Hold {
     acquire: usize,
@@ -40,25 +40,25 @@ impl Hold {
 }
 
 /// Judges a lock with owners.
-pub(super) fn owned(calls: &[Call<'_>]) -> Ruling {
+pub(super) fn owned(calls: &[Call<'_>]) -> KeyResult {
     let holds = match holds(calls) {
         Ok(holds) => holds,
         Err(ruling) => return ruling,
     };
     let zones: Vec<Zone> = holds.iter().map(|hold| hold.zone(calls)).collect();
     if let Some((a, b)) = zones::conflict(&zones) {
-        return Ruling::Violated(both_hold(calls, holds[a], holds[b]));
+        return KeyResult::Violated(both_hold(calls, holds[a], holds[b]));
     }
-    let mut blocks = Blocks::with_capacity(calls.len());
+    let mut blocks = CallBlocks::with_capacity(calls.len());
     for (hold, zone) in holds.iter().zip(zones) {
         hold.calls().for_each(|at| blocks.extend(&[at]));
         blocks.close(zone);
     }
-    Ruling::Holds(blocks.arrange())
+    KeyResult::Holds(blocks.arrange())
 }
 
 /// Judges a lock with owners and tokens.
-pub(super) fn fenced(calls: &[Call<'_>]) -> Ruling {
+pub(super) fn fenced(calls: &[Call<'_>]) -> KeyResult {
     let mut holds = match holds(calls) {
         Ok(holds) => holds,
         Err(ruling) => return ruling,
@@ -70,7 +70,7 @@ pub(super) fn fenced(calls: &[Call<'_>]) -> Ruling {
     if holds.iter().any(|hold| told(hold).is_none()) {
         // Without some of the tokens the blocks still exclude each other.
         return match owned(calls) {
-            Ruling::Holds(_) => Ruling::NotCovered,
+            KeyResult::Holds(_) => KeyResult::NotCovered,
             other => other,
         };
     }
@@ -78,28 +78,28 @@ pub(super) fn fenced(calls: &[Call<'_>]) -> Ruling {
     if let Some(pair) = holds.windows(2).find(|pair| told(&pair[0]) == told(&pair[1])) {
         let (a, b) = (pair[0].acquire, pair[1].acquire);
         let why = format!("{} and {} got the same token", calls[a], calls[b]);
-        return Ruling::Violated(Contradiction { calls: vec![a, b], why });
+        return KeyResult::Violated(Contradiction { calls: vec![a, b], why });
     }
     in_order(calls, &holds)
 }
 
 /// The holds in the order of their tokens.
-fn in_order(calls: &[Call<'_>], holds: &[Hold]) -> Ruling {
+fn in_order(calls: &[Call<'_>], holds: &[Hold]) -> KeyResult {
     let mut order = Vec::with_capacity(calls.len());
     let mut layers = Layers { calls, latest: (0, 0), order: &mut order };
     for (at, hold) in holds.iter().enumerate() {
         for call in hold.calls() {
             if let Err((early, late)) = layers.push(vec![call]) {
-                return Ruling::Violated(backward(calls, holds, early, late));
+                return KeyResult::Violated(backward(calls, holds, early, late));
             }
         }
         if let (None, Some(next)) = (hold.release, holds.get(at + 1)) {
             let (kept, larger) = (&calls[hold.acquire], &calls[next.acquire]);
             let why = format!("{larger} got the lock after {kept}, but that was never released");
-            return Ruling::Violated(Contradiction { calls: vec![hold.acquire, next.acquire], why });
+            return KeyResult::Violated(Contradiction { calls: vec![hold.acquire, next.acquire], why });
         }
     }
-    Ruling::Holds(order)
+    KeyResult::Holds(order)
 }
 
 /// `early` belongs to a hold with a larger token than that of `late`, yet returned before `late` began.
@@ -117,12 +117,12 @@ fn backward(calls: &[Call<'_>], holds: &[Hold], early: usize, late: usize) -> Co
 }
 
 /// What each owner held; or that its own calls contradict each other; or that they are not covered.
-fn holds(calls: &[Call<'_>]) -> Result<Vec<Hold>, Ruling> {
+fn holds(calls: &[Call<'_>]) -> Result<Vec<Hold>, KeyResult> {
     let mut owners: BTreeMap<&Value, Vec<usize>> = BTreeMap::new();
     for (at, call) in calls.iter().enumerate() {
         match (Turn::of(call.op), call.reply, owner(call.op)) {
             (Some(_), Some(Reply::Mismatch(_)), _) | (None, ..) | (_, _, None) => {
-                return Err(Ruling::NotCovered);
+                return Err(KeyResult::NotCovered);
             }
             (Some(_), _, Some(owner)) => owners.entry(owner).or_default().push(at),
         }
@@ -131,9 +131,9 @@ fn holds(calls: &[Call<'_>]) -> Result<Vec<Hold>, Ruling> {
     for (_, mut own) in owners {
         own.sort_by_key(|&at| calls[at].call);
         if own.windows(2).any(|pair| calls[pair[0]].ret >= calls[pair[1]].call) {
-            return Err(Ruling::NotCovered);
+            return Err(KeyResult::NotCovered);
         }
-        of_owner(calls, &own, &mut holds).map_err(Ruling::Violated)?;
+        of_owner(calls, &own, &mut holds).map_err(KeyResult::Violated)?;
     }
     Ok(holds)
 }

@@ -52,12 +52,12 @@ mod tests;
 
 use rustc_hash::FxHashMap;
 
-use keys::Work;
-use kinds::{Against, OfModel};
+use keys::KeyWork;
+use kinds::{JudgedAgainst, OfModel};
 
 pub use calls::describe;
 pub(crate) use calls::{Call, OPEN};
-pub use orders::{Break, Order, order};
+pub use orders::{Break, KeyOrder, order};
 
 use crate::history::formats::Specification;
 use crate::history::{History, Key, Operation, Recording, Reply, visible};
@@ -76,14 +76,13 @@ pub enum FailedCas {
 
 /// What one key turned out to be.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Ruling {
+pub(crate) enum KeyResult {
     /// Linearizable, in this order (positions in the slice of calls; unknown calls that are left out had no effect).
     Holds(Vec<usize>),
     /// Not linearizable.
     Violated(Contradiction),
     /// The rule does not cover these calls.
     NotCovered,
-    /// Undecided.
     Undecided(Cause),
 }
 
@@ -98,7 +97,7 @@ pub(crate) struct Contradiction {
 
 /// Judges a whole history of a key-value store: what each key is (a register, a list, a set) is told by its operations.
 pub fn check(history: &History, failed_cas: FailedCas, budget: &Budget<'_>) -> Verdict {
-    judge_history(history, Against::Store, failed_cas, budget)
+    judge_history(history, JudgedAgainst::Store, failed_cas, budget)
 }
 
 /// Judges a history against a specification that was named, or found in it.
@@ -108,7 +107,7 @@ pub fn check_specification(
     failed_cas: FailedCas,
     budget: &Budget<'_>,
 ) -> Verdict {
-    judge_history(history, Against::of(specification), failed_cas, budget)
+    judge_history(history, JudgedAgainst::of(specification), failed_cas, budget)
 }
 
 /// Judges a history against a model, also one of your own, key by key. See the [crate](crate) for an example.
@@ -117,12 +116,12 @@ pub fn check_specification(
 /// models of this crate. A CAS that found another value is an observation. The verdict is inconclusive where the budget ends
 /// first, or where the model does not know an operation.
 pub fn check_against<M: Model>(history: &History, model: &M, budget: &Budget<'_>) -> Verdict {
-    judge_history(history, Against::Model(&OfModel(model)), FailedCas::Observe, budget)
+    judge_history(history, JudgedAgainst::Model(&OfModel(model)), FailedCas::Observe, budget)
 }
 
 fn judge_history(
     history: &History,
-    against: Against<'_>,
+    against: JudgedAgainst<'_>,
     failed_cas: FailedCas,
     budget: &Budget<'_>,
 ) -> Verdict {
@@ -151,7 +150,7 @@ pub fn check_recording(
     failed_cas: FailedCas,
     budget: &Budget<'_>,
 ) -> Verdict {
-    let against = Against::of(specification);
+    let against = JudgedAgainst::of(specification);
     let keys = split_all(recording.operations(), failed_cas);
     check_keys(keys, &|at| recording.operation(at), (recording.len(), against), budget).0
 }
@@ -171,12 +170,12 @@ pub fn check_with_witness<'h>(
     failed_cas: FailedCas,
     budget: &Budget<'_>,
 ) -> (Verdict, Option<Witness<'h>>) {
-    judge_operations(operations, Against::Store, failed_cas, budget)
+    judge_operations(operations, JudgedAgainst::Store, failed_cas, budget)
 }
 
 fn judge_operations<'h>(
     operations: &[Operation<'h>],
-    against: Against<'_>,
+    against: JudgedAgainst<'_>,
     failed_cas: FailedCas,
     budget: &Budget<'_>,
 ) -> (Verdict, Option<Witness<'h>>) {
@@ -188,20 +187,20 @@ fn judge_operations<'h>(
 fn check_keys<'h>(
     mut keys: Vec<(&'h Key, Vec<Call<'h>>)>,
     operation: &dyn Fn(usize) -> Operation<'h>,
-    (operations, against): (usize, Against<'_>),
+    (operations, against): (usize, JudgedAgainst<'_>),
     budget: &Budget<'_>,
 ) -> (Verdict, Option<Witness<'h>>) {
     // The largest first: it is the one that a budget would hit.
     keys.sort_by_key(|(key, calls)| (std::cmp::Reverse(calls.len()), (*key).clone()));
     let (mut undecided, mut witness) = (None, Witness::default());
-    let work = Work::new(&keys, against, budget);
+    let work = KeyWork::new(&keys, against, budget);
     for ((key, calls), ruling) in keys.iter().zip(work.rulings()) {
         match ruling {
-            Ruling::Holds(order) => {
+            KeyResult::Holds(order) => {
                 let origins = order.into_iter().map(|at| calls[at].origin as usize).collect();
                 witness.keys.push((*key, origins));
             }
-            Ruling::Violated(contradiction) => {
+            KeyResult::Violated(contradiction) => {
                 let all = (0..operations).map(operation);
                 let found = match failed::suspects((key, calls), &contradiction, all, against, budget) {
                     Some(suspects) => told(operation, suspects.origins, suspects.why),
@@ -209,11 +208,11 @@ fn check_keys<'h>(
                 };
                 return (Verdict::Violated(found), None);
             }
-            Ruling::NotCovered => {
+            KeyResult::NotCovered => {
                 let reason = format!("no model covers the operations on {key}");
                 undecided = undecided.or(Some(Cause::Model { reason }));
             }
-            Ruling::Undecided(cause) => undecided = undecided.or(Some(at_key(key, cause))),
+            KeyResult::Undecided(cause) => undecided = undecided.or(Some(at_key(key, cause))),
         }
     }
     match undecided {
@@ -237,43 +236,48 @@ enum Decision {
 }
 
 /// Decides one key: the exact rule first, the search where it does not apply.
-pub(crate) fn judge_key(calls: &[Call<'_>], budget: &Budget<'_>) -> Ruling {
-    explained(calls, decide(calls, Against::Store, budget), Against::Store, budget)
+pub(crate) fn judge_key(calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
+    explained(calls, decide(calls, JudgedAgainst::Store, budget), JudgedAgainst::Store, budget)
 }
 
-fn decide(calls: &[Call<'_>], against: Against<'_>, budget: &Budget<'_>) -> Decision {
+fn decide(calls: &[Call<'_>], against: JudgedAgainst<'_>, budget: &Budget<'_>) -> Decision {
     let judge = match against.judge(calls) {
         Ok(judge) => judge,
         Err(reason) => return Decision::Undecided(Cause::Model { reason }),
     };
     match judge.rule(calls, budget) {
-        Ruling::Holds(order) if judge.replays(calls, &order) => Decision::Holds(order),
-        Ruling::Violated(found) => Decision::Contradicted(found),
+        KeyResult::Holds(order) if judge.replays(calls, &order) => Decision::Holds(order),
+        KeyResult::Violated(found) => Decision::Contradicted(found),
         _ => match judge.search(calls, budget) {
-            search::Found::Holds(order) if judge.replays(calls, &order) => Decision::Holds(order),
-            search::Found::Holds(_) => {
+            search::SearchResult::Holds(order) if judge.replays(calls, &order) => Decision::Holds(order),
+            search::SearchResult::Holds(_) => {
                 let reason = "the order that a search found does not replay; please report this".to_owned();
                 Decision::Undecided(Cause::Evidence { reason })
             }
-            search::Found::Violated => Decision::Unexplained,
-            search::Found::Undecided(cause) => Decision::Undecided(cause),
+            search::SearchResult::Violated => Decision::Unexplained,
+            search::SearchResult::Undecided(cause) => Decision::Undecided(cause),
         },
     }
 }
 
 /// Makes a violation small and says what it is.
-fn explained(calls: &[Call<'_>], decision: Decision, against: Against<'_>, budget: &Budget<'_>) -> Ruling {
+fn explained(
+    calls: &[Call<'_>],
+    decision: Decision,
+    against: JudgedAgainst<'_>,
+    budget: &Budget<'_>,
+) -> KeyResult {
     let judge = match against.judge(calls) {
         Ok(judge) => judge,
-        Err(reason) => return Ruling::Undecided(Cause::Model { reason }),
+        Err(reason) => return KeyResult::Undecided(Cause::Model { reason }),
     };
     match decision {
-        Decision::Holds(order) => Ruling::Holds(order),
-        Decision::Undecided(cause) => Ruling::Undecided(cause),
-        Decision::Contradicted(found) => Ruling::Violated(shrink::sharpen(calls, found, judge, budget)),
+        Decision::Holds(order) => KeyResult::Holds(order),
+        Decision::Undecided(cause) => KeyResult::Undecided(cause),
+        Decision::Contradicted(found) => KeyResult::Violated(shrink::sharpen(calls, found, judge, budget)),
         Decision::Unexplained => {
             if let Some(found) = judge.explain(calls, budget) {
-                return Ruling::Violated(found);
+                return KeyResult::Violated(found);
             }
             let core = shrink::shrink(calls, judge, budget);
             let small = shrink::calls_of(&core);
@@ -282,14 +286,14 @@ fn explained(calls: &[Call<'_>], decision: Decision, against: Against<'_>, budge
                 Some(why) => why,
                 None => shrink::unordered(small.len()),
             };
-            Ruling::Violated(Contradiction { calls: core.iter().map(|s| s.position).collect(), why })
+            KeyResult::Violated(Contradiction { calls: core.iter().map(|s| s.position).collect(), why })
         }
     }
 }
 
-fn explain(calls: &[Call<'_>], against: Against<'_>, budget: &Budget<'_>) -> Option<String> {
+fn explain(calls: &[Call<'_>], against: JudgedAgainst<'_>, budget: &Budget<'_>) -> Option<String> {
     match against.judge(calls).ok()?.rule(calls, budget) {
-        Ruling::Violated(contradiction) => Some(contradiction.why),
+        KeyResult::Violated(contradiction) => Some(contradiction.why),
         _ => None,
     }
 }
@@ -385,3 +389,7 @@ fn at_key(key: &Key, cause: Cause) -> Cause {
         Cause::Model { reason } => Cause::Model { reason: format!("key {key}: {reason}") },
     }
 }
+
+#[deprecated(note = "renamed to `KeyOrder`")]
+#[doc(hidden)]
+pub type Order = KeyOrder;

@@ -4,7 +4,7 @@
 //! the history was judged by. Linearizability is closed under prefixes (Herlihy & Wing 1990), so the longest beginning of a
 //! history that has an order is found by halving. Lacks histories of transactions.
 
-use super::kinds::Against;
+use super::kinds::JudgedAgainst;
 use super::{Call, Decision, FailedCas, OPEN, decide, shrink, split};
 use crate::history::formats::Specification;
 use crate::history::{Key, Operation};
@@ -12,11 +12,11 @@ use crate::verdict::Budget;
 
 /// An order of operations on one key.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Order {
+pub struct KeyOrder {
     /// Positions of operations, in an order that explains what they answered. An unknown one that is not among them has
     /// no effect in it.
     pub operations: Vec<usize>,
-    /// The completion behind which no order exists any more; `None` if the order explains the whole key.
+    /// The completion after which no order exists any more; `None` if the order explains the whole key.
     pub breaks_at: Option<Break>,
 }
 
@@ -36,7 +36,7 @@ pub fn order(
     key: &Key,
     (specification, failed_cas): (Specification, FailedCas),
     budget: &Budget<'_>,
-) -> Option<Order> {
+) -> Option<KeyOrder> {
     if (budget.expired)() {
         return None;
     }
@@ -44,31 +44,35 @@ pub fn order(
     let copies: Vec<Operation<'_>> = own.iter().map(|&at| operations[at]).collect();
     let (_, calls) = split(&copies, failed_cas).pop()?;
     let origin = |at: usize| own[calls[at].origin as usize];
-    let Found { order, breaks_at } = of_calls(&calls, Against::of(specification), budget)?;
+    let FoundOrder { order, breaks_at } = of_calls(&calls, JudgedAgainst::of(specification), budget)?;
     let at_event = |at: usize| Break { operation: origin(at), event: calls[at].ret as usize - 1 };
-    Some(Order {
+    Some(KeyOrder {
         operations: order.into_iter().map(origin).collect(),
         // Instants count from 1.
         breaks_at: breaks_at.map(at_event),
     })
 }
 
-/// An order of calls, by their positions, and the one behind whose return there is none.
-pub(super) struct Found {
+/// An order of calls, by their positions, and the one after whose return there is none.
+pub(super) struct FoundOrder {
     pub(super) order: Vec<usize>,
     pub(super) breaks_at: Option<usize>,
 }
 
 /// The order of these calls, or of their longest beginning that has one.
-pub(super) fn of_calls(calls: &[Call<'_>], against: Against<'_>, budget: &Budget<'_>) -> Option<Found> {
+pub(super) fn of_calls(
+    calls: &[Call<'_>],
+    against: JudgedAgainst<'_>,
+    budget: &Budget<'_>,
+) -> Option<FoundOrder> {
     match decide(calls, against, budget) {
-        Decision::Holds(order) => Some(Found { order, breaks_at: None }),
+        Decision::Holds(order) => Some(FoundOrder { order, breaks_at: None }),
         Decision::Undecided(_) => None,
         Decision::Contradicted(..) | Decision::Unexplained => longest(calls, against, budget),
     }
 }
 
-fn longest(calls: &[Call<'_>], against: Against<'_>, budget: &Budget<'_>) -> Option<Found> {
+fn longest(calls: &[Call<'_>], against: JudgedAgainst<'_>, budget: &Budget<'_>) -> Option<FoundOrder> {
     let judge = against.judge(calls).ok()?;
     let mut returns: Vec<(u32, usize)> =
         (0..calls.len()).map(|at| (calls[at].ret, at)).filter(|&(ret, _)| ret != OPEN).collect();
@@ -88,7 +92,7 @@ fn longest(calls: &[Call<'_>], against: Against<'_>, budget: &Budget<'_>) -> Opt
             Decision::Contradicted(..) | Decision::Unexplained => bad = middle,
         }
     }
-    Some(Found { order: best, breaks_at: Some(returns.get(bad.checked_sub(1)?)?.1) })
+    Some(FoundOrder { order: best, breaks_at: Some(returns.get(bad.checked_sub(1)?)?.1) })
 }
 
 #[cfg(test)]
@@ -122,7 +126,7 @@ mod tests {
         EventBody::Complete(Outcome::Ok(Reply::Value(Value::Int(value))))
     }
 
-    fn ordered(history: &History) -> Order {
+    fn ordered(history: &History) -> KeyOrder {
         let operations = history.operations().unwrap();
         let budget = Budget { expired: &|| false, memory_bytes: 1 << 24 };
         order(&operations, &Key::new("x"), (Specification::Register, FailedCas::Observe), &budget).unwrap()
@@ -133,7 +137,7 @@ mod tests {
         // The read runs beside both writes and saw the first one.
         let history =
             history(vec![(0, write(1)), (1, read()), (0, done()), (0, write(2)), (0, done()), (1, saw(1))]);
-        assert_eq!(ordered(&history), Order { operations: vec![0, 1, 2], breaks_at: None });
+        assert_eq!(ordered(&history), KeyOrder { operations: vec![0, 1, 2], breaks_at: None });
     }
 
     #[test]

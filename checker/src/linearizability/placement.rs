@@ -16,7 +16,7 @@ use crate::verdict::Budget;
 
 /// Groups of calls, each of which stands together, in its order, at a point in time.
 #[derive(Default)]
-pub(super) struct Blocks {
+pub(super) struct CallBlocks {
     /// The calls of all blocks, one block after the other.
     calls: Vec<usize>,
     items: Vec<Block>,
@@ -30,10 +30,10 @@ struct Block {
     point: (u32, bool),
 }
 
-impl Blocks {
+impl CallBlocks {
     /// None so far, with room for so many calls.
     pub(super) fn with_capacity(calls: usize) -> Self {
-        Blocks { calls: Vec::with_capacity(calls), items: Vec::new() }
+        CallBlocks { calls: Vec::with_capacity(calls), items: Vec::new() }
     }
 
     /// Adds calls to the block that is not closed yet.
@@ -85,7 +85,7 @@ const STRIDE: usize = 50_000;
 /// where the budget ends first.
 pub(super) fn place(
     calls: &[Call<'_>],
-    mut blocks: Blocks,
+    mut blocks: CallBlocks,
     spare: &[usize],
     differs: &[usize],
     budget: &Budget<'_>,

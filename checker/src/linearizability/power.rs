@@ -11,7 +11,7 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::numbers::Numbers;
-use super::sources::{Latest, Makers, by_return};
+use super::sources::{LatestCall, ValueWriters, by_return};
 use super::{Call, OPEN, instants};
 use crate::history::{Op, Value};
 use crate::verdict::Power;
@@ -34,7 +34,7 @@ pub(super) fn of(calls: &[Call<'_>], in_vain: &AtomicBool) -> Option<Power> {
     instants::sort(&mut by_call, |&at| u64::from(calls[at].call));
     let values = Values::of(calls, &by_call);
     let changes = by_return(calls);
-    let (mut latest, mut next) = (Latest::default(), 0);
+    let (mut latest, mut next) = (LatestCall::default(), 0);
     let mut recent = Recent { values: vec![NIL] };
     for at in by_call {
         if in_vain.load(Ordering::Relaxed) {
@@ -76,7 +76,7 @@ struct Values {
     /// What each call saw, and what it put.
     of_calls: Vec<(u32, u32)>,
     /// Who put each value.
-    makers: Vec<Makers>,
+    makers: Vec<ValueWriters>,
 }
 
 impl Values {
@@ -85,12 +85,12 @@ impl Values {
         // It gets the number NIL.
         numbers.of(&Value::Nil);
         let mut values =
-            Values { of_calls: vec![(NONE, NONE); calls.len()], makers: vec![Makers::default()] };
+            Values { of_calls: vec![(NONE, NONE); calls.len()], makers: vec![ValueWriters::default()] };
         for &at in by_call {
             let mut number = |value| {
                 let number = numbers.of(value);
                 if number as usize == values.makers.len() {
-                    values.makers.push(Makers::default());
+                    values.makers.push(ValueWriters::default());
                 }
                 number
             };

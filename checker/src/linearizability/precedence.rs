@@ -52,7 +52,7 @@ struct Order<'a> {
 }
 
 impl<'a> Order<'a> {
-    /// The order of time, and that of reads behind what they saw.
+    /// The order of time, and that of reads after what they saw.
     fn of(calls: &[Call<'_>], facts: &'a Facts, members: &'a [usize]) -> Self {
         let words = members.len().div_ceil(64);
         let mut order = Order { facts, members, after: vec![0; words * members.len()], words };

@@ -8,10 +8,10 @@ use std::collections::BTreeMap;
 
 use super::kinds::{Judge, Kind};
 use super::ration::with_ration;
-use super::search::Found;
-use super::{Call, Contradiction, Ruling, shrink};
+use super::search::SearchResult;
+use super::{Call, Contradiction, KeyResult, shrink};
 use crate::history::{Key, Op, Reply, Value};
-use crate::model::{Step, steps};
+use crate::model::{RegisterStep, steps};
 use crate::verdict::Budget;
 
 /// What the transactions do to one register.
@@ -23,7 +23,7 @@ struct Projection {
 }
 
 /// Judges transactions on registers.
-pub(super) fn judge(calls: &[Call<'_>], budget: &Budget<'_>) -> Ruling {
+pub(super) fn judge(calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
     let projections = match project(calls) {
         Ok(projections) => projections,
         Err(ruling) => return ruling,
@@ -37,43 +37,43 @@ pub(super) fn judge(calls: &[Call<'_>], budget: &Budget<'_>) -> Ruling {
             .map(|(&at, (op, reply))| Call { op, reply: reply.as_ref(), ..calls[at] })
             .collect();
         match of_one(&view, budget) {
-            Ruling::Violated(found) => {
+            KeyResult::Violated(found) => {
                 let picked = found.calls.iter().map(|&at| projection.origins[at]).collect();
-                return Ruling::Violated(Contradiction { calls: picked, why: found.why });
+                return KeyResult::Violated(Contradiction { calls: picked, why: found.why });
             }
-            Ruling::Holds(order) if only && view.len() == calls.len() => return Ruling::Holds(order),
+            KeyResult::Holds(order) if only && view.len() == calls.len() => return KeyResult::Holds(order),
             _ => {}
         }
     }
-    Ruling::NotCovered
+    KeyResult::NotCovered
 }
 
 /// Judges one register, with a small part of the budget.
-fn of_one(calls: &[Call<'_>], budget: &Budget<'_>) -> Ruling {
+fn of_one(calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
     match Kind::Register.rule(calls, budget) {
-        Ruling::Violated(found) => {
-            return Ruling::Violated(shrink::sharpen(calls, found, &Kind::Register, budget));
+        KeyResult::Violated(found) => {
+            return KeyResult::Violated(shrink::sharpen(calls, found, &Kind::Register, budget));
         }
-        Ruling::Holds(order) => return Ruling::Holds(order),
+        KeyResult::Holds(order) => return KeyResult::Holds(order),
         _ => {}
     }
     let looks = 64 + calls.len() as u64 / 16;
     match with_ration(budget, looks, |budget| Kind::Register.search(calls, budget)) {
-        Found::Violated => {
+        SearchResult::Violated => {
             let core = shrink::shrink(calls, &Kind::Register, budget);
             let why = format!(
                 "no possible order of these {} transactions explains what they saw of one register",
                 core.len()
             );
-            Ruling::Violated(Contradiction { calls: core.iter().map(|kept| kept.position).collect(), why })
+            KeyResult::Violated(Contradiction { calls: core.iter().map(|kept| kept.position).collect(), why })
         }
-        _ => Ruling::NotCovered,
+        _ => KeyResult::NotCovered,
     }
 }
 
 /// What a transaction does to one register.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Effect<'h> {
+pub(super) struct ProjectedEffect<'h> {
     /// What it found there.
     pub(super) found: Option<&'h Value>,
     /// What it left there.
@@ -81,23 +81,25 @@ pub(super) struct Effect<'h> {
 }
 
 /// What a call does to each register that it names. Or what there is to say of one that has no such meaning.
-pub(super) fn effects<'h>(call: &Call<'h>) -> Result<BTreeMap<&'h Value, Effect<'h>>, Odd> {
-    let mut effects: BTreeMap<&Value, Effect<'_>> = BTreeMap::new();
-    for step in steps(call.op, call.reply).ok_or(Odd::Unknown)? {
+pub(super) fn effects<'h>(
+    call: &Call<'h>,
+) -> Result<BTreeMap<&'h Value, ProjectedEffect<'h>>, NotProjectable> {
+    let mut effects: BTreeMap<&Value, ProjectedEffect<'_>> = BTreeMap::new();
+    for step in steps(call.op, call.reply).ok_or(NotProjectable::Unknown)? {
         let (register, seen) = match step {
-            Step::Read(register, None) => {
+            RegisterStep::Read(register, None) => {
                 effects.entry(register).or_default();
                 continue;
             }
-            Step::Read(register, Some(seen)) | Step::Is(register, seen) => (register, seen),
-            Step::Write(register, value) => {
+            RegisterStep::Read(register, Some(seen)) | RegisterStep::Is(register, seen) => (register, seen),
+            RegisterStep::Write(register, value) => {
                 effects.entry(register).or_default().put = Some(value);
                 continue;
             }
         };
         let effect = effects.entry(register).or_default();
         if effect.put.or(effect.found).is_some_and(|held| held != seen) {
-            return Err(Odd::Contradicts(seen.clone()));
+            return Err(NotProjectable::Contradicts(seen.clone()));
         }
         if effect.put.is_none() {
             effect.found = Some(seen);
@@ -107,27 +109,27 @@ pub(super) fn effects<'h>(call: &Call<'h>) -> Result<BTreeMap<&'h Value, Effect<
 }
 
 /// A call that has no effects to speak of.
-pub(super) enum Odd {
+pub(super) enum NotProjectable {
     /// It is no transaction.
     Unknown,
     /// It saw this value where it had seen or put another one.
     Contradicts(Value),
 }
 
-fn project(calls: &[Call<'_>]) -> Result<BTreeMap<Value, Projection>, Ruling> {
+fn project(calls: &[Call<'_>]) -> Result<BTreeMap<Value, Projection>, KeyResult> {
     let mut projections: BTreeMap<Value, Projection> = BTreeMap::new();
     for (at, call) in calls.iter().enumerate() {
         let effects = match effects(call) {
             Ok(effects) => effects,
-            Err(Odd::Contradicts(seen)) if call.reply.is_some() => {
+            Err(NotProjectable::Contradicts(seen)) if call.reply.is_some() => {
                 let why = format!(
                     "{call} contradicts itself: it saw {seen} after it had seen or written another value"
                 );
-                return Err(Ruling::Violated(Contradiction { calls: vec![at], why }));
+                return Err(KeyResult::Violated(Contradiction { calls: vec![at], why }));
             }
-            Err(_) => return Err(Ruling::NotCovered),
+            Err(_) => return Err(KeyResult::NotCovered),
         };
-        for (register, Effect { found, put }) in effects {
+        for (register, ProjectedEffect { found, put }) in effects {
             // Also one of which nothing is known here counts as a register of this history.
             let projection = projections.entry(register.clone()).or_default();
             let key = Key::new(match register {

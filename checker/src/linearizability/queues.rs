@@ -14,50 +14,50 @@
 mod elements;
 mod merge;
 
-use super::{Call, Contradiction, Ruling};
+use super::{Call, Contradiction, KeyResult};
 use crate::history::Value;
 use crate::model::Passing;
-use elements::{Discipline, Element, Elements, Side};
+use elements::{Discipline, ElementSide, Elements, QueueElement};
 
 /// Judges a queue that is first in, first out.
-pub(super) fn fifo(calls: &[Call<'_>]) -> Ruling {
+pub(super) fn fifo(calls: &[Call<'_>]) -> KeyResult {
     let mut elements = match Elements::collect(calls) {
         Ok(elements) => elements,
         Err(ruling) => return ruling,
     };
     if let Some(found) = elements.overtaken().or_else(|| elements.assign(Discipline::FirstInFirstOut)) {
-        return Ruling::Violated(found);
+        return KeyResult::Violated(found);
     }
     if let Some(found) = elements.never_empty() {
-        return Ruling::Violated(found);
+        return KeyResult::Violated(found);
     }
     let known = elements.settled();
     match merge::order(&known).and_then(|order| merge::merge(&known, &order)) {
-        Some(order) => Ruling::Holds(order),
-        None => Ruling::NotCovered,
+        Some(order) => KeyResult::Holds(order),
+        None => KeyResult::NotCovered,
     }
 }
 
 /// Judges a queue without an order.
-pub(super) fn unordered(calls: &[Call<'_>]) -> Ruling {
+pub(super) fn unordered(calls: &[Call<'_>]) -> KeyResult {
     let Some(passing) = calls.iter().map(|call| Passing::of(call.op, call.reply)).collect::<Option<Vec<_>>>()
     else {
-        return Ruling::NotCovered;
+        return KeyResult::NotCovered;
     };
     if let Some(found) = too_many_taken(calls, &passing) {
-        return Ruling::Violated(found);
+        return KeyResult::Violated(found);
     }
     if !passing.contains(&Passing::Empty) {
-        return Ruling::Holds(extremes(calls, &passing));
+        return KeyResult::Holds(extremes(calls, &passing));
     }
     let mut elements = match Elements::collect(calls) {
         Ok(elements) => elements,
         Err(ruling) => return ruling,
     };
     if let Some(found) = elements.assign(Discipline::AnyOrder).or_else(|| elements.never_empty()) {
-        return Ruling::Violated(found);
+        return KeyResult::Violated(found);
     }
-    elements.around_the_empty().map_or(Ruling::NotCovered, Ruling::Holds)
+    elements.around_the_empty().map_or(KeyResult::NotCovered, KeyResult::Holds)
 }
 
 /// More takes of one value than it was put for: everything is put at its call and taken at its return.

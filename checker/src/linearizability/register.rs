@@ -14,12 +14,12 @@
 #[cfg(test)]
 mod tests;
 
-use super::frontier::{self, Decided, Start};
+use super::frontier::{self, Decided, InitialValue};
 use super::kinds::{Judge, Kind};
 use super::ration::with_ration;
-use super::search::{self, Found};
-use super::shrink::{self, Kept};
-use super::{Call, Contradiction, Ruling, sources};
+use super::search::{self, SearchResult};
+use super::shrink::{self, KeptCall};
+use super::{Call, Contradiction, KeyResult, sources};
 use crate::history::{Op, Reply, Value};
 use crate::model::Register;
 use crate::verdict::{Budget, Cause};
@@ -32,40 +32,40 @@ const SECOND_OPINION: u64 = 32;
 const SECOND_STARTS: usize = 8;
 
 /// Decides the calls of one register.
-pub(super) fn decide(calls: &[Call<'_>], budget: &Budget<'_>) -> Found {
+pub(super) fn decide(calls: &[Call<'_>], budget: &Budget<'_>) -> SearchResult {
     if sources::find(calls).is_some() {
-        return Found::Violated;
+        return SearchResult::Violated;
     }
     let wrong = WRONG + calls.len() as u64 / 2;
     let first = search::search_hastily(calls, &Register, wrong, budget);
-    if !matches!(first, Found::Undecided(Cause::Time { .. } | Cause::Memory { .. })) {
+    if !matches!(first, SearchResult::Undecided(Cause::Time { .. } | Cause::Memory { .. })) {
         return first;
     }
     match frontier::decide(calls, budget) {
-        Some(Decided::Holds(order)) => Found::Holds(order),
+        Some(Decided::Holds(order)) => SearchResult::Holds(order),
         Some(Decided::Violated(kept, start)) if refuted(&kept, start, budget) => {
             let reason = "two stages of the checker disagree; please report this history".to_owned();
-            Found::Undecided(Cause::Evidence { reason })
+            SearchResult::Undecided(Cause::Evidence { reason })
         }
-        Some(Decided::Violated(..)) => Found::Violated,
+        Some(Decided::Violated(..)) => SearchResult::Violated,
         None | Some(Decided::Undecided(Cause::Memory { .. })) => search::search(calls, &Register, budget),
-        Some(Decided::Undecided(cause)) => Found::Undecided(cause),
+        Some(Decided::Undecided(cause)) => SearchResult::Undecided(cause),
     }
 }
 
 /// Whether the plain search finds an order after all.
-fn refuted(kept: &[Kept<'_>], start: Start, budget: &Budget<'_>) -> bool {
+fn refuted(kept: &[KeptCall<'_>], start: InitialValue, budget: &Budget<'_>) -> bool {
     let calls = shrink::calls_of(kept);
     let holds = |calls: &[Call<'_>]| {
         let again = with_ration(budget, SECOND_OPINION, |budget| search::blind(calls, &Register, budget));
-        matches!(again, Found::Holds(_))
+        matches!(again, SearchResult::Holds(_))
     };
     if holds(&calls) {
         return true;
     }
     let mut values: Vec<&Value> = match start {
-        Start::Whatever => calls.iter().filter_map(Call::observes).collect(),
-        Start::Initially => Vec::new(),
+        InitialValue::Whatever => calls.iter().filter_map(Call::observes).collect(),
+        InitialValue::Initially => Vec::new(),
     };
     values.sort_unstable();
     values.dedup();
@@ -82,15 +82,17 @@ fn refuted(kept: &[Kept<'_>], start: Start, budget: &Budget<'_>) -> bool {
 /// The few calls of a violated register that contradict each other, and why.
 pub(super) fn explain(calls: &[Call<'_>], budget: &Budget<'_>) -> Option<Contradiction> {
     let (kept, start) = match sources::find(calls) {
-        Some(found) => (shrink::chosen(calls, found.calls(calls).into_iter().collect()), Start::Initially),
+        Some(found) => {
+            (shrink::chosen(calls, found.calls(calls).into_iter().collect()), InitialValue::Initially)
+        }
         None => match frontier::decide(calls, budget)? {
             Decided::Violated(kept, start) => (kept, start),
             _ => return None,
         },
     };
-    let violated = |kept: &[Kept<'_>], budget: &Budget<'_>| match start {
-        Start::Whatever => frontier::is_contradiction(kept, budget),
-        Start::Initially => decide(&shrink::calls_of(kept), budget) == Found::Violated,
+    let violated = |kept: &[KeptCall<'_>], budget: &Budget<'_>| match start {
+        InitialValue::Whatever => frontier::is_contradiction(kept, budget),
+        InitialValue::Initially => decide(&shrink::calls_of(kept), budget) == SearchResult::Violated,
     };
     let core = shrink::shrink_from(kept, calls, &Kind::Register, &violated, budget);
     let picked = core.iter().map(|kept| kept.position).collect();
@@ -98,20 +100,20 @@ pub(super) fn explain(calls: &[Call<'_>], budget: &Budget<'_>) -> Option<Contrad
 }
 
 /// Why the calls of a core are a contradiction, in one sentence.
-fn reason(calls: &[Call<'_>], core: &[Kept<'_>], start: Start, budget: &Budget<'_>) -> String {
+fn reason(calls: &[Call<'_>], core: &[KeptCall<'_>], start: InitialValue, budget: &Budget<'_>) -> String {
     let small = shrink::calls_of(core);
-    if start == Start::Initially {
+    if start == InitialValue::Initially {
         if let Some(found) = sources::find(&small) {
-            // Whoever else put the value there is counted, too.
+            // Every other call that put the value there is counted, too.
             return found.moved(|at| core[at].position).why(calls);
         }
-        if let Ruling::Violated(found) = Kind::Register.rule(&small, budget) {
+        if let KeyResult::Violated(found) = Kind::Register.rule(&small, budget) {
             return found.why;
         }
     }
     let whatever = match start {
-        Start::Whatever => ", whatever was there before",
-        Start::Initially => "",
+        InitialValue::Whatever => ", whatever was there before",
+        InitialValue::Initially => "",
     };
     format!("{}{whatever}", shrink::unordered(core.len()))
 }

@@ -14,7 +14,7 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::facts::{Facts, Tight};
+use super::facts::{Facts, ShortestCalls};
 use super::foresight::Foresight;
 use super::states::States;
 use super::{Call, OPEN, witness};
@@ -23,7 +23,7 @@ use crate::verdict::{Budget, Cause};
 
 /// What the search came to.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Found {
+pub(super) enum SearchResult {
     /// An order.
     Holds(Vec<usize>),
     /// There is none.
@@ -33,8 +33,8 @@ pub(super) enum Found {
 }
 
 /// Decides the calls of one key.
-pub(super) fn search<M: Model>(calls: &[Call<'_>], model: &M, budget: &Budget<'_>) -> Found {
-    search_with(calls, model, Patience::Endless, budget)
+pub(super) fn search<M: Model>(calls: &[Call<'_>], model: &M, budget: &Budget<'_>) -> SearchResult {
+    search_with(calls, model, SearchLimit::Endless, budget)
 }
 
 /// The same as long as it goes well: it gives up, undecided, once so many choices turned out to be wrong.
@@ -43,35 +43,42 @@ pub(super) fn search_hastily<M: Model>(
     model: &M,
     wrong: u64,
     budget: &Budget<'_>,
-) -> Found {
-    search_with(calls, model, Patience::Wrong(wrong), budget)
+) -> SearchResult {
+    search_with(calls, model, SearchLimit::Wrong(wrong), budget)
 }
 
 /// How many wrong choices a search may make.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Patience {
+enum SearchLimit {
     Endless,
     Wrong(u64),
 }
 
-fn search_with<M: Model>(calls: &[Call<'_>], model: &M, patience: Patience, budget: &Budget<'_>) -> Found {
+fn search_with<M: Model>(
+    calls: &[Call<'_>],
+    model: &M,
+    patience: SearchLimit,
+    budget: &Budget<'_>,
+) -> SearchResult {
     if let Some(unknown) = calls.iter().find(|call| model.class(call.op).is_none()) {
-        return Found::Undecided(Cause::Model { reason: format!("the model does not know {unknown}") });
+        return SearchResult::Undecided(Cause::Model {
+            reason: format!("the model does not know {unknown}"),
+        });
     }
-    let Some(plan) = Plan::new(calls, model) else { return Found::Violated };
+    let Some(plan) = Plan::new(calls, model) else { return SearchResult::Violated };
     if plan.can_relax(model) {
         match explore(&plan, model, (Unknowns::Unlimited, patience), budget) {
-            Found::Holds(order) => {
+            SearchResult::Holds(order) => {
                 if let Some(order) = within_limits(&plan, order)
                     && witness::replay(calls, model, &order)
                 {
-                    return Found::Holds(order);
+                    return SearchResult::Holds(order);
                 }
             }
-            Found::Violated => return Found::Violated,
+            SearchResult::Violated => return SearchResult::Violated,
             // The other question is no easier.
-            undecided if patience != Patience::Endless => return undecided,
-            Found::Undecided(_) => {}
+            undecided if patience != SearchLimit::Endless => return undecided,
+            SearchResult::Undecided(_) => {}
         }
     }
     explore(&plan, model, (Unknowns::Counted, patience), budget)
@@ -87,15 +94,15 @@ pub(super) enum Unknowns {
 }
 
 /// The search without a limit on unknown calls, by itself.
-pub(super) fn relaxed<M: Model>(calls: &[Call<'_>], model: &M, budget: &Budget<'_>) -> Found {
-    let Some(plan) = Plan::new(calls, model) else { return Found::Violated };
+pub(super) fn relaxed<M: Model>(calls: &[Call<'_>], model: &M, budget: &Budget<'_>) -> SearchResult {
+    let Some(plan) = Plan::new(calls, model) else { return SearchResult::Violated };
     let unknowns = if plan.can_relax(model) { Unknowns::Unlimited } else { Unknowns::Counted };
-    explore(&plan, model, (unknowns, Patience::Endless), budget)
+    explore(&plan, model, (unknowns, SearchLimit::Endless), budget)
 }
 
 /// The exact search without a look at values: a second opinion on all that relies on them.
-pub(super) fn blind<M: Model>(calls: &[Call<'_>], model: &M, budget: &Budget<'_>) -> Found {
-    explore(&Plan::blind(calls, model), model, (Unknowns::Counted, Patience::Endless), budget)
+pub(super) fn blind<M: Model>(calls: &[Call<'_>], model: &M, budget: &Budget<'_>) -> SearchResult {
+    explore(&Plan::blind(calls, model), model, (Unknowns::Counted, SearchLimit::Endless), budget)
 }
 
 /// Gives every use of a class a member of its own, if there are as many.
@@ -115,14 +122,14 @@ fn within_limits(plan: &Plan<'_>, mut order: Vec<usize>) -> Option<Vec<usize>> {
 fn explore<M: Model>(
     plan: &Plan<'_>,
     model: &M,
-    (unknowns, patience): (Unknowns, Patience),
+    (unknowns, patience): (Unknowns, SearchLimit),
     budget: &Budget<'_>,
-) -> Found {
+) -> SearchResult {
     Search {
         unknowns,
         wrong: match patience {
-            Patience::Endless => u64::MAX,
-            Patience::Wrong(wrong) => wrong,
+            SearchLimit::Endless => u64::MAX,
+            SearchLimit::Wrong(wrong) => wrong,
         },
         plan,
         states: States::new(model),
@@ -160,7 +167,7 @@ impl<'h> Plan<'h> {
         match Facts::of(calls, model.specification()) {
             None => Some(Self::blind(calls, model)),
             Some(facts) => {
-                let Tight { calls, rank, .. } = facts.tightened(calls)?;
+                let ShortestCalls { calls, rank, .. } = facts.tightened(calls)?;
                 let unknown = useful_unknowns(&calls, &facts);
                 Some(Self::of(calls, model, rank, unknown, Some(facts)))
             }
@@ -344,13 +351,13 @@ struct Search<'a, 'h, 'm, 'b, M: Model> {
 }
 
 impl<M: Model> Search<'_, '_, '_, '_, M> {
-    fn run(mut self) -> Found {
+    fn run(mut self) -> SearchResult {
         let start = Configuration { state: 0, base: 0, window: Vec::new(), used: Vec::new() };
         let mut stack = vec![self.enter(start)];
         loop {
-            let Some(frame) = stack.last_mut() else { return Found::Violated };
+            let Some(frame) = stack.last_mut() else { return SearchResult::Violated };
             if frame.at.base as usize == self.plan.done.len() {
-                return Found::Holds(self.order);
+                return SearchResult::Holds(self.order);
             }
             let Some(choice) = frame.moves.pop() else {
                 let placed = frame.placed;
@@ -359,7 +366,7 @@ impl<M: Model> Search<'_, '_, '_, '_, M> {
                 continue;
             };
             if let Some(cause) = self.spent(stack.len()) {
-                return Found::Undecided(cause);
+                return SearchResult::Undecided(cause);
             }
             let frame = &stack[stack.len() - 1];
             let mut next = frame.at.clone();

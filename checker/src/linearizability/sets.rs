@@ -6,12 +6,12 @@
 //! seen.
 //!
 //! Several adds of one element count as one, from the first of their calls to the first of their returns: some add made it a
-//! member within that time, and the others can stand behind that one, where they change nothing.
+//! member within that time, and the others can stand after that one, where they change nothing.
 
 use rustc_hash::FxHashMap;
 
 use super::lists::Layers;
-use super::{Call, Contradiction, OPEN, Ruling};
+use super::{Call, Contradiction, KeyResult, OPEN};
 use crate::history::{Op, Reply, Value};
 
 /// The first add of an element, and the ranks of the first and the last read (by size) that show it.
@@ -22,7 +22,7 @@ struct Added {
 }
 
 /// Judges the calls of one key, which stand in the order of their invocations.
-pub(super) fn judge(calls: &[Call<'_>]) -> Ruling {
+pub(super) fn judge(calls: &[Call<'_>]) -> KeyResult {
     // The calls, where the first add of an element returns with the one of them that returned first.
     let mut spans = calls.to_vec();
     let mut adds: FxHashMap<&Value, Added> = FxHashMap::default();
@@ -35,7 +35,7 @@ pub(super) fn judge(calls: &[Call<'_>]) -> Ruling {
             }
             (Op::Members { .. }, Some(Reply::Value(Value::List(items)))) => reads.push((at, items)),
             (Op::Members { .. }, Some(Reply::Value(Value::Nil))) => reads.push((at, &[])),
-            _ => return Ruling::NotCovered,
+            _ => return KeyResult::NotCovered,
         }
     }
     reads.sort_by_key(|&(at, items)| (items.len(), calls[at].call));
@@ -46,8 +46,8 @@ pub(super) fn judge(calls: &[Call<'_>]) -> Ruling {
         push(calls, &mut layers, rest.map(|added| added.at).collect())
     });
     match done {
-        Ok(()) => Ruling::Holds(with_repeated(calls, order)),
-        Err(found) => Ruling::Violated(found),
+        Ok(()) => KeyResult::Holds(with_repeated(calls, order)),
+        Err(found) => KeyResult::Violated(found),
     }
 }
 

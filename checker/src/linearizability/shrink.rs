@@ -15,17 +15,17 @@ pub(super) mod values;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::kinds::{Judge, Ties};
+use super::kinds::{CallTies, Judge};
 use super::ration::with_ration;
-use super::search::Found;
-use super::{Call, Contradiction, OPEN, Ruling};
+use super::search::SearchResult;
+use super::{Call, Contradiction, KeyResult, OPEN};
 use crate::history::{Op, Value};
 use crate::verdict::Budget;
-use texts::Sight;
+use texts::TextPieces;
 
 /// A call that is kept, with its place among the calls of its key. Its return may have been forgotten.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Kept<'h> {
+pub(super) struct KeptCall<'h> {
     pub(super) call: Call<'h>,
     pub(super) position: usize,
 }
@@ -35,36 +35,38 @@ pub(super) struct Kept<'h> {
 const LOOKS_PER_ATTEMPT: u64 = 128;
 
 /// Shrinks calls that this judge found violated.
-pub(super) fn shrink<'h>(calls: &[Call<'h>], judge: &dyn Judge, budget: &Budget<'_>) -> Vec<Kept<'h>> {
-    let violated = |kept: &[Kept<'h>], budget: &Budget<'_>| is_violated(kept, judge, budget);
-    let in_time = |kept: &[Kept<'h>]| with_ration(budget, LOOKS_PER_ATTEMPT, |budget| violated(kept, budget));
+pub(super) fn shrink<'h>(calls: &[Call<'h>], judge: &dyn Judge, budget: &Budget<'_>) -> Vec<KeptCall<'h>> {
+    let violated = |kept: &[KeptCall<'h>], budget: &Budget<'_>| is_violated(kept, judge, budget);
+    let in_time =
+        |kept: &[KeptCall<'h>]| with_ration(budget, LOOKS_PER_ATTEMPT, |budget| violated(kept, budget));
     let kept = shortest_prefix(keep_all(calls), judge, &in_time, budget);
     shrink_from(kept, calls, judge, &violated, budget)
 }
 
 /// By the rule, or else by the search.
-fn is_violated(kept: &[Kept<'_>], judge: &dyn Judge, budget: &Budget<'_>) -> bool {
+fn is_violated(kept: &[KeptCall<'_>], judge: &dyn Judge, budget: &Budget<'_>) -> bool {
     let calls = calls_of(kept);
     match judge.rule(&calls, budget) {
-        Ruling::Violated(_) => true,
-        Ruling::Holds(order) if judge.replays(&calls, &order) => false,
-        _ => judge.search(&calls, budget) == Found::Violated,
+        KeyResult::Violated(_) => true,
+        KeyResult::Holds(order) if judge.replays(&calls, &order) => false,
+        _ => judge.search(&calls, budget) == SearchResult::Violated,
     }
 }
 
 /// Shrinks these of the calls, which `violated` says are a contradiction.
 pub(super) fn shrink_from<'h>(
-    kept: Vec<Kept<'h>>,
+    kept: Vec<KeptCall<'h>>,
     calls: &[Call<'h>],
     judge: &dyn Judge,
-    violated: &dyn Fn(&[Kept<'h>], &Budget<'_>) -> bool,
+    violated: &dyn Fn(&[KeptCall<'h>], &Budget<'_>) -> bool,
     budget: &Budget<'_>,
-) -> Vec<Kept<'h>> {
+) -> Vec<KeptCall<'h>> {
     let violated =
-        |kept: &[Kept<'h>]| with_ration(budget, LOOKS_PER_ATTEMPT, |budget| violated(kept, budget));
+        |kept: &[KeptCall<'h>]| with_ration(budget, LOOKS_PER_ATTEMPT, |budget| violated(kept, budget));
     let core = reduce(kept, judge, &violated, &budget.expired);
     // A call that has returned allows less than one that is open, so this is a contradiction as well.
-    let whole: Vec<Kept<'h>> = core.iter().map(|kept| Kept { call: calls[kept.position], ..*kept }).collect();
+    let whole: Vec<KeptCall<'h>> =
+        core.iter().map(|kept| KeptCall { call: calls[kept.position], ..*kept }).collect();
     match whole.iter().zip(&core).any(|(whole, kept)| whole.call != kept.call) {
         true => reduce(whole, judge, &violated, &budget.expired),
         false => core,
@@ -78,12 +80,15 @@ pub(super) fn sharpen<'h>(
     judge: &dyn Judge,
     budget: &Budget<'_>,
 ) -> Contradiction {
-    let violated =
-        |kept: &[Kept<'h>]| with_ration(budget, LOOKS_PER_ATTEMPT, |budget| is_violated(kept, judge, budget));
-    let near: Vec<Kept<'h>> = match judge.ties() {
-        Ties::Values => closure(calls, &found.calls),
-        Ties::Registers => chosen(calls, registers::makers(calls, found.calls.clone()).into_iter().collect()),
-        Ties::Parts => chosen(calls, found.calls.iter().copied().collect()),
+    let violated = |kept: &[KeptCall<'h>]| {
+        with_ration(budget, LOOKS_PER_ATTEMPT, |budget| is_violated(kept, judge, budget))
+    };
+    let near: Vec<KeptCall<'h>> = match judge.ties() {
+        CallTies::Values => closure(calls, &found.calls),
+        CallTies::Registers => {
+            chosen(calls, registers::makers(calls, found.calls.clone()).into_iter().collect())
+        }
+        CallTies::Parts => chosen(calls, found.calls.iter().copied().collect()),
     };
     let kept = match violated(&near) {
         true => near,
@@ -95,8 +100,8 @@ pub(super) fn sharpen<'h>(
         return found;
     }
     let why = match judge.rule(&calls_of(&core), budget) {
-        Ruling::Violated(Contradiction { why, .. }) => why,
-        // What is left is beyond the rule, and a contradiction all the same.
+        KeyResult::Violated(Contradiction { why, .. }) => why,
+        // What is left is beyond the rule, and a contradiction anyway.
         _ => unordered(core.len()),
     };
     Contradiction { calls: core.iter().map(|k| k.position).collect(), why }
@@ -108,31 +113,31 @@ pub(super) fn unordered(operations: usize) -> String {
 }
 
 /// The calls that are kept.
-pub(super) fn calls_of<'h>(kept: &[Kept<'h>]) -> Vec<Call<'h>> {
+pub(super) fn calls_of<'h>(kept: &[KeptCall<'h>]) -> Vec<Call<'h>> {
     kept.iter().map(|kept| kept.call).collect()
 }
 
 /// What may be left out of this range, and what goes with it, left out.
 pub(super) fn without<'h>(
-    kept: &[Kept<'h>],
+    kept: &[KeptCall<'h>],
     judge: &dyn Judge,
     range: std::ops::Range<usize>,
-) -> Vec<Kept<'h>> {
+) -> Vec<KeptCall<'h>> {
     match judge.ties() {
-        Ties::Values => values::without(kept, range),
-        Ties::Registers => registers::without(kept, range),
-        Ties::Parts => parts::without(kept, judge, range),
+        CallTies::Values => values::without(kept, range),
+        CallTies::Registers => registers::without(kept, range),
+        CallTies::Parts => parts::without(kept, judge, range),
     }
 }
 
-fn keep_all<'h>(calls: &[Call<'h>]) -> Vec<Kept<'h>> {
-    calls.iter().enumerate().map(|(position, &call)| Kept { call, position }).collect()
+fn keep_all<'h>(calls: &[Call<'h>]) -> Vec<KeptCall<'h>> {
+    calls.iter().enumerate().map(|(position, &call)| KeptCall { call, position }).collect()
 }
 
-/// The chosen calls, and what they rest on: whoever made what they saw, and whoever saw what was made by one that is known to
+/// The chosen calls and their support: the calls that wrote their values, and the calls that saw the value of one that is known to
 /// have happened only because of that, or to have changed this only because of that.
-fn closure<'h>(calls: &[Call<'h>], named: &[usize]) -> Vec<Kept<'h>> {
-    let sight = Sight::new(calls.iter());
+fn closure<'h>(calls: &[Call<'h>], named: &[usize]) -> Vec<KeptCall<'h>> {
+    let sight = TextPieces::new(calls.iter());
     let mut makers: FxHashMap<&Value, Vec<usize>> = FxHashMap::default();
     let mut seers: FxHashMap<&Value, usize> = FxHashMap::default();
     for (at, call) in calls.iter().enumerate() {
@@ -160,19 +165,19 @@ fn closure<'h>(calls: &[Call<'h>], named: &[usize]) -> Vec<Kept<'h>> {
 }
 
 /// These calls, in their order.
-pub(super) fn chosen<'h>(calls: &[Call<'h>], picked: FxHashSet<usize>) -> Vec<Kept<'h>> {
+pub(super) fn chosen<'h>(calls: &[Call<'h>], picked: FxHashSet<usize>) -> Vec<KeptCall<'h>> {
     let mut picked: Vec<usize> = picked.into_iter().collect();
     picked.sort_unstable();
-    picked.into_iter().map(|position| Kept { call: calls[position], position }).collect()
+    picked.into_iter().map(|position| KeptCall { call: calls[position], position }).collect()
 }
 
 /// Leaves out as much as it can: halves first, single calls at last, until no single one can go.
 fn reduce<'h>(
-    mut kept: Vec<Kept<'h>>,
+    mut kept: Vec<KeptCall<'h>>,
     judge: &dyn Judge,
-    violated: &impl Fn(&[Kept<'h>]) -> bool,
+    violated: &impl Fn(&[KeptCall<'h>]) -> bool,
     expired: &dyn Fn() -> bool,
-) -> Vec<Kept<'h>> {
+) -> Vec<KeptCall<'h>> {
     let mut chunk = (kept.len() / 2).max(1);
     loop {
         let before = kept.len();
@@ -186,11 +191,11 @@ fn reduce<'h>(
 
 /// Forgets everything from the first instant on at which the violation is complete.
 fn shortest_prefix<'h>(
-    all: Vec<Kept<'h>>,
+    all: Vec<KeptCall<'h>>,
     judge: &dyn Judge,
-    violated: &impl Fn(&[Kept<'h>]) -> bool,
+    violated: &impl Fn(&[KeptCall<'h>]) -> bool,
     budget: &Budget<'_>,
-) -> Vec<Kept<'h>> {
+) -> Vec<KeptCall<'h>> {
     let mut returns: Vec<u32> = all.iter().map(|k| k.call.ret).filter(|&ret| ret != OPEN).collect();
     returns.sort_unstable();
     let (mut low, mut high) = (0, returns.len().saturating_sub(1));
@@ -209,29 +214,29 @@ fn shortest_prefix<'h>(
 }
 
 /// What is known of the calls at this instant: those that begin later do not exist, those that return later are open.
-pub(super) fn prefix<'h>(calls: &[Call<'h>], judge: &dyn Judge, until: u32) -> Vec<Kept<'h>> {
+pub(super) fn prefix<'h>(calls: &[Call<'h>], judge: &dyn Judge, until: u32) -> Vec<KeptCall<'h>> {
     cut_off(&keep_all(calls), judge, until)
 }
 
-fn cut_off<'h>(all: &[Kept<'h>], judge: &dyn Judge, until: u32) -> Vec<Kept<'h>> {
+fn cut_off<'h>(all: &[KeptCall<'h>], judge: &dyn Judge, until: u32) -> Vec<KeptCall<'h>> {
     all.iter()
         .filter(|k| k.call.call <= until)
         .filter(|k| k.call.ret <= until || !judge.is_read_only(&k.call))
         .map(|k| match k.call.ret <= until {
             true => *k,
-            false => Kept { call: Call { ret: OPEN, reply: None, ..k.call }, position: k.position },
+            false => KeptCall { call: Call { ret: OPEN, reply: None, ..k.call }, position: k.position },
         })
         .collect()
 }
 
 /// Leaves out chunk after chunk, where the rest still is a violation.
 fn without_chunks<'h>(
-    mut kept: Vec<Kept<'h>>,
+    mut kept: Vec<KeptCall<'h>>,
     chunk: usize,
     judge: &dyn Judge,
-    violated: &impl Fn(&[Kept<'h>]) -> bool,
+    violated: &impl Fn(&[KeptCall<'h>]) -> bool,
     expired: &dyn Fn() -> bool,
-) -> Vec<Kept<'h>> {
+) -> Vec<KeptCall<'h>> {
     let mut end = kept.len();
     while end > 0 && !expired() {
         let start = end.saturating_sub(chunk);

@@ -15,7 +15,7 @@ use crate::history::{Op, Value};
 
 /// Who put a value, by the instant of the call.
 #[derive(Default)]
-pub(super) struct Makers {
+pub(super) struct ValueWriters {
     /// Instant of the call; position of the one that returns last among those up to here. Most values of a history of unique
     /// ones have one maker, which needs no allocation.
     first: Option<(u32, usize)>,
@@ -25,18 +25,18 @@ pub(super) struct Makers {
 /// The latest instant at which a call was made that left a value, and the latest among those that left another one. Values
 /// are told from each other by `V`.
 #[derive(Clone, Copy)]
-pub(super) struct Latest<V> {
+pub(super) struct LatestCall<V> {
     first: Option<(u32, usize, V)>,
     other: Option<(u32, usize, V)>,
 }
 
-impl<V> Default for Latest<V> {
+impl<V> Default for LatestCall<V> {
     fn default() -> Self {
-        Latest { first: None, other: None }
+        LatestCall { first: None, other: None }
     }
 }
 
-impl<V: Copy + PartialEq> Latest<V> {
+impl<V: Copy + PartialEq> LatestCall<V> {
     pub(super) fn add(&mut self, call: u32, at: usize, value: V) {
         let new = Some((call, at, value));
         match self.first {
@@ -80,7 +80,7 @@ pub(super) fn find(calls: &[Call<'_>]) -> Option<Stale> {
     let mut observers: Vec<usize> =
         (0..calls.len()).filter(|&at| calls[at].ret != OPEN && calls[at].observes().is_some()).collect();
     observers.sort_by_key(|&at| calls[at].call);
-    let (mut latest, mut next) = (Latest::default(), 0);
+    let (mut latest, mut next) = (LatestCall::default(), 0);
     for reader in observers {
         while let Some(&at) = changes.get(next).filter(|&&at| calls[at].ret < calls[reader].call) {
             if let Some(value) = leaves(&calls[at]) {
@@ -142,7 +142,7 @@ impl Stale {
     }
 }
 
-impl Makers {
+impl ValueWriters {
     /// Of those that were called by this instant, the one that returns last.
     pub(super) fn until(&self, instant: u32) -> Option<usize> {
         let count = self.more.partition_point(|&(call, _)| call <= instant);
@@ -177,10 +177,10 @@ pub(super) fn by_return(calls: &[Call<'_>]) -> Vec<usize> {
 }
 
 /// Who put each value.
-fn makers<'h>(calls: &[Call<'h>]) -> FxHashMap<&'h Value, Makers> {
+fn makers<'h>(calls: &[Call<'h>]) -> FxHashMap<&'h Value, ValueWriters> {
     let mut by_call: Vec<usize> = (0..calls.len()).collect();
     by_call.sort_by_key(|&at| calls[at].call);
-    let mut makers: FxHashMap<&Value, Makers> = FxHashMap::default();
+    let mut makers: FxHashMap<&Value, ValueWriters> = FxHashMap::default();
     for at in by_call {
         let Some(value) = calls[at].puts() else { continue };
         makers.entry(value).or_default().add(calls, at);

@@ -6,8 +6,8 @@ use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
 use super::kinds::{Judge, Kind};
-use super::search::Found;
-use super::shrink::Kept;
+use super::search::SearchResult;
+use super::shrink::KeptCall;
 use super::*;
 use crate::history::{Event, EventBody, Op, Outcome, ProcessId, Value};
 use crate::model::{GrowSet, List, Model, Register};
@@ -155,33 +155,38 @@ fn compare<M: Model>(flavour: Flavour, model: &M, kind: Kind) {
         let truth = brute::linearizable(&calls, model);
         let context = || format!("round {round}: {owned:#?}");
         match kind.rule(&calls, &unlimited()) {
-            Ruling::Holds(order) => {
+            KeyResult::Holds(order) => {
                 covered += 1;
                 assert!(truth, "the rule says holds, {}", context());
                 assert!(witness::replay(&calls, model, &order), "bad witness {order:?}, {}", context());
             }
-            Ruling::Violated(found) => {
+            KeyResult::Violated(found) => {
                 covered += 1;
                 assert!(!truth, "the rule says {found:?}, {}", context());
                 let sharp = shrink::sharpen(&calls, found, &kind, &unlimited());
                 assert_proof(&calls, model, &sharp, &context);
             }
-            Ruling::NotCovered => {}
-            Ruling::Undecided(cause) => panic!("{cause:?}, {}", context()),
+            KeyResult::NotCovered => {}
+            KeyResult::Undecided(cause) => panic!("{cause:?}, {}", context()),
         }
         let relaxed = search::relaxed(&calls, model, &unlimited());
-        assert!(!truth || relaxed != Found::Violated, "the relaxation says violated, {}", context());
+        assert!(!truth || relaxed != SearchResult::Violated, "the relaxation says violated, {}", context());
         let exact = search::blind(&calls, model, &unlimited());
-        assert_eq!(matches!(exact, Found::Holds(_)), truth, "the blind search says {exact:?}, {}", context());
+        assert_eq!(
+            matches!(exact, SearchResult::Holds(_)),
+            truth,
+            "the blind search says {exact:?}, {}",
+            context()
+        );
         match search::search(&calls, model, &unlimited()) {
-            Found::Holds(order) => {
+            SearchResult::Holds(order) => {
                 assert!(truth, "the search says holds, {}", context());
                 assert!(witness::replay(&calls, model, &order), "bad witness {order:?}, {}", context());
             }
-            Found::Violated => {
+            SearchResult::Violated => {
                 assert!(!truth, "the search says violated, {}", context());
-                let violated = |kept: &[Kept<'_>], budget: &Budget<'_>| {
-                    search::search(&shrink::calls_of(kept), model, budget) == Found::Violated
+                let violated = |kept: &[KeptCall<'_>], budget: &Budget<'_>| {
+                    search::search(&shrink::calls_of(kept), model, budget) == SearchResult::Violated
                 };
                 let all = shrink::prefix(&calls, &kind, OPEN - 1);
                 let small =
@@ -192,9 +197,9 @@ fn compare<M: Model>(flavour: Flavour, model: &M, kind: Kind) {
                     context()
                 );
             }
-            Found::Undecided(cause) => panic!("{cause:?}, {}", context()),
+            SearchResult::Undecided(cause) => panic!("{cause:?}, {}", context()),
         }
-        let whole = matches!(decide(&calls, Against::Store, &unlimited()), Decision::Holds(_));
+        let whole = matches!(decide(&calls, JudgedAgainst::Store, &unlimited()), Decision::Holds(_));
         assert_eq!(whole, truth, "the whole is wrong, {}", context());
         match truth {
             true => held += 1,
@@ -311,12 +316,12 @@ fn many_unknown_outcomes_and_refused_cas_are_decided_without_a_search() {
         let owned = honest_run(seed, 300);
         let calls = view(&owned);
         match unique::judge(&calls, &unlimited()) {
-            Ruling::Holds(order) => {
+            KeyResult::Holds(order) => {
                 without_search += 1;
                 assert!(witness::replay(&calls, &Register, &order), "seed {seed}");
             }
-            Ruling::NotCovered => {}
-            other => panic!("seed {seed}: an honest run is {other:?}"),
+            KeyResult::NotCovered => {}
+            other => panic!("seed {seed}: a correct run is {other:?}"),
         }
     }
     assert!(without_search >= 45, "only {without_search} of 50 runs were decided");

@@ -8,10 +8,10 @@
 #[cfg(test)]
 mod tests;
 
-use super::facts::{Facts, Tight};
+use super::facts::{Facts, ShortestCalls};
 use super::kinds::Kind;
-use super::search::{self, Found};
-use super::{Call, Contradiction, Ruling, precedence, projections, shrink};
+use super::search::{self, SearchResult};
+use super::{Call, Contradiction, KeyResult, precedence, projections, shrink};
 use crate::history::formats::Specification;
 use crate::model::MultiRegister;
 use crate::verdict::{Budget, Cause};
@@ -22,24 +22,24 @@ const WRONG: u64 = 1024;
 const SMALL: usize = 64;
 
 /// The exact rule.
-pub(super) fn judge(calls: &[Call<'_>], budget: &Budget<'_>) -> Ruling {
+pub(super) fn judge(calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
     match projections::judge(calls, budget) {
-        Ruling::NotCovered if calls.len() <= SMALL => {
-            circle(calls, budget).map_or(Ruling::NotCovered, Ruling::Violated)
+        KeyResult::NotCovered if calls.len() <= SMALL => {
+            circle(calls, budget).map_or(KeyResult::NotCovered, KeyResult::Violated)
         }
         ruling => ruling,
     }
 }
 
 /// Decides what the rule does not cover.
-pub(super) fn decide(calls: &[Call<'_>], budget: &Budget<'_>) -> Found {
+pub(super) fn decide(calls: &[Call<'_>], budget: &Budget<'_>) -> SearchResult {
     let wrong = WRONG + calls.len() as u64;
     let first = search::search_hastily(calls, &MultiRegister, wrong, budget);
-    if !matches!(first, Found::Undecided(Cause::Time { .. } | Cause::Memory { .. })) {
+    if !matches!(first, SearchResult::Undecided(Cause::Time { .. } | Cause::Memory { .. })) {
         return first;
     }
     match circle(calls, budget) {
-        Some(_) => Found::Violated,
+        Some(_) => SearchResult::Violated,
         None => search::search(calls, &MultiRegister, budget),
     }
 }
@@ -51,7 +51,7 @@ pub(super) fn explain(calls: &[Call<'_>], budget: &Budget<'_>) -> Option<Contrad
 
 fn circle(calls: &[Call<'_>], budget: &Budget<'_>) -> Option<Contradiction> {
     let facts = Facts::of(calls, Some(Specification::MultiRegister))?;
-    let tight = facts.tightened(calls).unwrap_or_else(|| Tight::loose(calls));
+    let tight = facts.tightened(calls).unwrap_or_else(|| ShortestCalls::loose(calls));
     let found = precedence::find(&tight.calls, &facts, budget.expired)?;
     let why = match found.pair {
         Some((a, b)) => format!("{} must have come before {}, and after it", calls[a], calls[b]),

@@ -11,13 +11,13 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use super::{Call, Contradiction, OPEN, Ruling};
+use super::{Call, Contradiction, KeyResult, OPEN};
 use crate::model::Turn;
 
 /// Judges the calls of one mutex.
-pub(super) fn judge(calls: &[Call<'_>]) -> Ruling {
+pub(super) fn judge(calls: &[Call<'_>]) -> KeyResult {
     let Some(turns) = calls.iter().map(|call| Turn::of(call.op)).collect::<Option<Vec<Turn>>>() else {
-        return Ruling::NotCovered;
+        return KeyResult::NotCovered;
     };
     // Calls stand before returns of the same instant: intervals that touch are concurrent.
     let mut events: Vec<(u32, bool, usize)> = Vec::with_capacity(calls.len() * 2);
@@ -42,13 +42,13 @@ pub(super) fn judge(calls: &[Call<'_>]) -> Ruling {
         if mutex.held == (turns[at] == Turn::Acquire) {
             match mutex.take(1 - own, &done) {
                 Some(helper) => done[helper] = true,
-                None => return Ruling::Violated(contradiction(calls, &turns, at)),
+                None => return KeyResult::Violated(contradiction(calls, &turns, at)),
             }
         }
         done[at] = true;
         mutex.happens(at);
     }
-    Ruling::Holds(mutex.order)
+    KeyResult::Holds(mutex.order)
 }
 
 /// What has happened so far, and what may.

@@ -10,10 +10,10 @@
 //! References: Gibbons & Korach 1997 for reads and writes; Lee & Mathur, arXiv 2410.04581.
 
 use super::numbers::Numbers;
-use super::placement::Blocks;
+use super::placement::CallBlocks;
 use super::sources::{old_value, unwritten};
 use super::zones::{self, Zone};
-use super::{Call, Contradiction, OPEN, Ruling, placement};
+use super::{Call, Contradiction, KeyResult, OPEN, placement};
 use crate::history::{Op, Reply, Value};
 use crate::verdict::Budget;
 
@@ -43,35 +43,35 @@ struct Values<'c, 'h> {
 }
 
 /// Judges the calls of one key. Only the placing of refused CAS can be cut short by the budget.
-pub(super) fn judge(calls: &[Call<'_>], budget: &Budget<'_>) -> Ruling {
+pub(super) fn judge(calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
     let mut values = match Values::collect(calls) {
         Ok(values) => values,
         Err(ruling) => return ruling,
     };
     if let Err(found) = values.observe() {
-        return Ruling::Violated(found);
+        return KeyResult::Violated(found);
     }
     let chains = match values.chains() {
         Ok(chains) => chains,
-        Err(found) => return Ruling::Violated(found),
+        Err(found) => return KeyResult::Violated(found),
     };
     let zones = chains.zones();
     if let Some((a, b)) = zones::conflict(&zones) {
-        return Ruling::Violated(values.crossed(&zones[a], &zones[b]));
+        return KeyResult::Violated(values.crossed(&zones[a], &zones[b]));
     }
     match values.differs.is_empty() {
-        true => Ruling::Holds(chains.arrange()),
+        true => KeyResult::Holds(chains.arrange()),
         false => {
             let spare = values.unused();
             placement::place(calls, chains, &spare, &values.differs, budget)
-                .map_or(Ruling::NotCovered, Ruling::Holds)
+                .map_or(KeyResult::NotCovered, KeyResult::Holds)
         }
     }
 }
 
 impl<'c, 'h> Values<'c, 'h> {
     /// Sorts the calls; refuses what the rule does not cover.
-    fn collect(calls: &'c [Call<'h>]) -> Result<Self, Ruling> {
+    fn collect(calls: &'c [Call<'h>]) -> Result<Self, KeyResult> {
         let mut values = Values {
             calls,
             known: Vec::with_capacity(calls.len()),
@@ -88,7 +88,7 @@ impl<'c, 'h> Values<'c, 'h> {
                     if told == expected {
                         let why =
                             format!("{call} contradicts itself: it found what it expected, and was refused");
-                        return Err(Ruling::Violated(Contradiction { calls: vec![at], why }));
+                        return Err(KeyResult::Violated(Contradiction { calls: vec![at], why }));
                     }
                     reads.push((values.observed(told, at), at));
                 }
@@ -96,11 +96,11 @@ impl<'c, 'h> Values<'c, 'h> {
                 (Op::Write { value, .. } | Op::Cas { new: value, .. }, None | Some(Reply::Done)) => {
                     let id = values.id(value);
                     if id == INITIAL || values.known[id].producer != NONE {
-                        return Err(Ruling::NotCovered);
+                        return Err(KeyResult::NotCovered);
                     }
                     values.known[id].producer = at;
                 }
-                _ => return Err(Ruling::NotCovered),
+                _ => return Err(KeyResult::NotCovered),
             }
         }
         values.sort_reads(&reads);
@@ -209,9 +209,9 @@ impl<'c, 'h> Values<'c, 'h> {
         (0..self.calls.len()).filter(unused).collect()
     }
 
-    fn chains(&self) -> Result<Blocks, Contradiction> {
+    fn chains(&self) -> Result<CallBlocks, Contradiction> {
         let mut chained = vec![false; self.calls.len()];
-        let mut chains = Blocks::with_capacity(self.calls.len());
+        let mut chains = CallBlocks::with_capacity(self.calls.len());
         self.walk(INITIAL, NONE, &mut chained, &mut chains)?;
         for (at, call) in self.calls.iter().enumerate() {
             let Op::Write { value, .. } = call.op else { continue };
@@ -260,7 +260,7 @@ impl<'c, 'h> Values<'c, 'h> {
         mut id: usize,
         head: usize,
         chained: &mut [bool],
-        chains: &mut Blocks,
+        chains: &mut CallBlocks,
     ) -> Result<(), Contradiction> {
         let mut zone = match head {
             NONE => Zone { last_call: (0, NONE), first_return: (0, NONE) },
@@ -285,7 +285,7 @@ impl<'c, 'h> Values<'c, 'h> {
     }
 
     /// Adds a layer: none of its calls may return before a call of an earlier layer begins.
-    fn layer(&self, zone: &mut Zone, layer: &[usize], chains: &mut Blocks) -> Result<(), Contradiction> {
+    fn layer(&self, zone: &mut Zone, layer: &[usize], chains: &mut CallBlocks) -> Result<(), Contradiction> {
         let (bound, late) = zone.last_call;
         if let Some(&early) = layer.iter().find(|&&at| self.calls[at].ret < bound) {
             return Err(self.inverted(early, late));

@@ -17,14 +17,12 @@ use super::{Class, Model};
 use crate::history::formats::Specification;
 use crate::history::{Op, Reply, Value};
 
-/// See the module.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct FencedLock;
 
 /// Who holds the lock, and what was handed out.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Holding {
-    /// Who holds it.
     pub holder: Option<Value>,
     /// The largest token so far.
     pub last: Option<i64>,

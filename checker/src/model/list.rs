@@ -17,7 +17,6 @@ use super::{Class, Model, Register};
 use crate::history::formats::Specification;
 use crate::history::{Op, Reply, Value};
 
-/// See the module.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct List;
 

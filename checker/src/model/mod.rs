@@ -29,7 +29,7 @@ pub(crate) use fifo_queue::Passing;
 pub use list::List;
 pub(crate) use list::pieces;
 pub use multi_register::MultiRegister;
-pub(crate) use multi_register::{Step, steps};
+pub(crate) use multi_register::{RegisterStep, steps};
 pub use mutex::Mutex;
 pub(crate) use mutex::Turn;
 pub use owner_mutex::OwnerMutex;

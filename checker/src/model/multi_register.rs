@@ -20,23 +20,21 @@ use super::{Class, Model};
 use crate::history::formats::Specification;
 use crate::history::{Op, Reply, Value};
 
-/// See the module.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct MultiRegister;
 
 /// One step of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Step<'o> {
+pub(crate) enum RegisterStep<'o> {
     /// It sees this value of this register; before the answer is known, `None`.
     Read(&'o Value, Option<&'o Value>),
     /// It goes on only if the register holds the value.
     Is(&'o Value, &'o Value),
-    /// It writes.
     Write(&'o Value, &'o Value),
 }
 
 /// The steps of an operation with as much of their answers as there is; `None` if it is no transaction.
-pub(crate) fn steps<'o>(op: &'o Op, reply: Option<&'o Reply>) -> Option<Vec<Step<'o>>> {
+pub(crate) fn steps<'o>(op: &'o Op, reply: Option<&'o Reply>) -> Option<Vec<RegisterStep<'o>>> {
     let Op::Other { function, argument, .. } = op else { return None };
     if &**function != "txn" {
         return None;
@@ -50,13 +48,13 @@ pub(crate) fn steps<'o>(op: &'o Op, reply: Option<&'o Reply>) -> Option<Vec<Step
     steps.iter().map(|step| self::step(step, answered)).collect()
 }
 
-fn step(step: &Value, answered: bool) -> Option<Step<'_>> {
+fn step(step: &Value, answered: bool) -> Option<RegisterStep<'_>> {
     let Value::List(parts) = step else { return None };
     let [Value::Text(function), register, value] = parts.as_slice() else { return None };
     match &**function {
-        "r" => Some(Step::Read(register, answered.then_some(value))),
-        "is" => Some(Step::Is(register, value)),
-        "w" => Some(Step::Write(register, value)),
+        "r" => Some(RegisterStep::Read(register, answered.then_some(value))),
+        "is" => Some(RegisterStep::Is(register, value)),
+        "w" => Some(RegisterStep::Write(register, value)),
         _ => None,
     }
 }
@@ -71,7 +69,7 @@ impl Model for MultiRegister {
 
     fn class(&self, op: &Op) -> Option<Class> {
         let steps = steps(op, None)?;
-        match steps.iter().any(|step| matches!(step, Step::Write(..))) {
+        match steps.iter().any(|step| matches!(step, RegisterStep::Write(..))) {
             true => Some(Class::Conditional),
             false => Some(Class::ReadOnly),
         }
@@ -86,14 +84,14 @@ impl Model for MultiRegister {
         let mut next = state.clone();
         for step in steps(op, reply)? {
             match step {
-                Step::Read(_, None) => {}
-                Step::Read(register, Some(seen)) | Step::Is(register, seen) => {
+                RegisterStep::Read(_, None) => {}
+                RegisterStep::Read(register, Some(seen)) | RegisterStep::Is(register, seen) => {
                     if next.get(register).unwrap_or(&Value::Nil) != seen {
                         return None;
                     }
                 }
-                Step::Write(register, Value::Nil) => drop(next.remove(register)),
-                Step::Write(register, value) => drop(next.insert(register.clone(), value.clone())),
+                RegisterStep::Write(register, Value::Nil) => drop(next.remove(register)),
+                RegisterStep::Write(register, value) => drop(next.insert(register.clone(), value.clone())),
             }
         }
         Some(next)

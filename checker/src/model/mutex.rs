@@ -13,7 +13,6 @@ use super::{Class, Model};
 use crate::history::formats::Specification;
 use crate::history::{Op, Reply};
 
-/// See the module.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Mutex;
 

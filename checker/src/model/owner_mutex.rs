@@ -5,7 +5,7 @@
 //! | `acquire` by `p` | while it is free | `p` holds it |
 //! | `release` by `p` | while `p` holds it | it is free |
 //!
-//! It is not reentrant, and no lease runs out: whoever acquires for ever blocks all others for ever. In recorded histories
+//! It is not reentrant, and no lease runs out: a client that acquires for ever blocks all others for ever. In recorded histories
 //! the owner is the process. Answers mean nothing; a `:fail` had no effect and says nothing. An acquire of unknown outcome
 //! may be why nobody else gets the lock.
 //! Reference: the owner-aware mutex of Jepsen's Hazelcast CP tests.
@@ -15,7 +15,6 @@ use super::{Class, Model};
 use crate::history::formats::Specification;
 use crate::history::{Op, Reply, Value};
 
-/// See the module.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct OwnerMutex;
 

@@ -16,7 +16,6 @@ use super::{Class, Model};
 use crate::history::formats::Specification;
 use crate::history::{Op, Reply, Value};
 
-/// See the module.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Register;
 

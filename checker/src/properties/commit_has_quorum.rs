@@ -14,11 +14,11 @@
 
 use rustc_hash::FxHashMap;
 
-use super::configurations::{Configuration, Configurations};
+use super::configurations::{TracedConfigurations, VoterSets};
 use super::walk::Walk;
-use super::{Needs, PackedRun, PropertyKind, evidence};
+use super::{PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
-use crate::trace::{Commit, Event, Node, PackedTrace, Role, What};
+use crate::trace::{Commit, PackedTrace, TraceEvent, TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Cause, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
@@ -26,7 +26,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "Whatever a leader commits, a majority of its configuration had acknowledged to it in that term.",
     example: "checks: [commit-has-quorum]",
     settings: &[],
-    needs: Needs::Trace,
+    needs: PropertyInput::Trace,
     judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
     judge_packed: judge,
 };
@@ -34,7 +34,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
 /// What all nodes together say of acknowledgements.
 struct Acks {
     /// The furthest of a follower to a leader in a term, with its event.
-    furthest: FxHashMap<(Node, u64, Node), (u64, usize)>,
+    furthest: FxHashMap<(TracedNode, u64, TracedNode), (u64, usize)>,
     /// Whether each node told anything at all.
     told: Vec<bool>,
 }
@@ -47,7 +47,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     };
     let mut examined = 0;
     let mut undecided = None;
-    let mut configurations = vec![Configurations::default(); trace.nodes.len()];
+    let mut configurations = vec![TracedConfigurations::default(); trace.nodes.len()];
     // The term that each node leads.
     let mut leads = vec![None; trace.nodes.len()];
     let mut walk = Walk::new(trace, budget);
@@ -55,9 +55,9 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
         let node = event.node.0 as usize;
         configurations[node].observe(trace, position, &event);
         match event.what {
-            What::Boot(_) => leads[node] = None,
-            What::Role(role, _) => leads[node] = (role == Role::Leader).then_some(event.term),
-            What::Commit(commit) if leads[node] == Some(event.term) => {
+            TraceEventKind::Boot(_) => leads[node] = None,
+            TraceEventKind::Role(role, _) => leads[node] = (role == TracedRole::Leader).then_some(event.term),
+            TraceEventKind::Commit(commit) if leads[node] == Some(event.term) => {
                 examined += 1;
                 match missing(trace, &acks, &configurations[node], (position, &event), commit) {
                     Some(Verdict::Violated(found)) => return Verdict::Violated(found),
@@ -75,7 +75,7 @@ fn acks(trace: &PackedTrace, budget: &Budget<'_>) -> Result<Acks, Cause> {
     let mut walk = Walk::new(trace, budget);
     while let Some((position, event)) = walk.step() {
         acks.told[event.node.0 as usize] = true;
-        if let What::Ack(to, index) = event.what {
+        if let TraceEventKind::Ack(to, index) = event.what {
             let furthest = acks.furthest.entry((to, event.term, event.node)).or_insert((index, position));
             if index > furthest.0 {
                 *furthest = (index, position);
@@ -89,15 +89,16 @@ fn acks(trace: &PackedTrace, budget: &Budget<'_>) -> Result<Acks, Cause> {
 fn missing(
     trace: &PackedTrace,
     acks: &Acks,
-    configurations: &Configurations,
-    (position, event): (usize, &Event),
+    configurations: &TracedConfigurations,
+    (position, event): (usize, &TraceEvent),
     commit: Commit,
 ) -> Option<Verdict> {
     let (latest, _) = configurations.latest.as_ref()?;
-    let of = |follower: Node| acks.furthest.get(&(event.node, event.term, follower)).copied();
-    let has = |node: Node| node == event.node || of(node).is_some_and(|(index, _)| index >= commit.index);
-    let enough = |configuration: &Configuration| {
-        let have: Vec<Node> = configuration.everybody().into_iter().filter(|node| has(*node)).collect();
+    let of = |follower: TracedNode| acks.furthest.get(&(event.node, event.term, follower)).copied();
+    let has =
+        |node: TracedNode| node == event.node || of(node).is_some_and(|(index, _)| index >= commit.index);
+    let enough = |configuration: &VoterSets| {
+        let have: Vec<TracedNode> = configuration.everybody().into_iter().filter(|node| has(*node)).collect();
         configuration.is_quorum(&have)
     };
     if enough(latest) || configurations.committed.as_ref().is_some_and(enough) {

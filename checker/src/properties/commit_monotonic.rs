@@ -13,10 +13,10 @@ use rustc_hash::FxHashMap;
 
 use super::by_index::ByIndex;
 use super::walk::Walk;
-use super::{Needs, PackedRun, PropertyKind, evidence};
+use super::{PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
 use crate::trace::logs::Row;
-use crate::trace::{Commit, Entry, Node, PackedTrace, SnapshotState, What};
+use crate::trace::{Commit, PackedTrace, SnapshotState, TraceEventKind, TracedEntry, TracedNode};
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
@@ -24,7 +24,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "A node's commit index never falls while it runs, and what it applied at an index stays the same.",
     example: "checks: [commit-monotonic]",
     settings: &[],
-    needs: Needs::Trace,
+    needs: PropertyInput::Trace,
     judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
     judge_packed: judge,
 };
@@ -32,7 +32,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     // The highest commit since the node's start.
-    let mut highest: FxHashMap<Node, (u64, usize)> = FxHashMap::default();
+    let mut highest: FxHashMap<TracedNode, (u64, usize)> = FxHashMap::default();
     // What each node applied first at each index.
     let mut applied: Vec<ByIndex<Row>> = vec![ByIndex::default(); trace.nodes.len()];
     let mut examined = 0;
@@ -40,11 +40,12 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     while let Some((position, event)) = walk.step() {
         let who = trace.name(event.node);
         match event.what {
-            What::Boot(_) => {
+            TraceEventKind::Boot(_) => {
                 highest.remove(&event.node);
             }
             // A snapshot from the leader raises the commit index to its end.
-            What::Commit(Commit { index, .. }) | What::Snapshot(SnapshotState::Installed, index, _) => {
+            TraceEventKind::Commit(Commit { index, .. })
+            | TraceEventKind::Snapshot(SnapshotState::Installed, index, _) => {
                 examined += 1;
                 let top = highest.entry(event.node).or_insert((index, position));
                 if index < top.0 {
@@ -54,7 +55,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
                 }
                 *top = (index, position);
             }
-            What::Apply(span) => {
+            TraceEventKind::Apply(span) => {
                 for (entry, row) in trace.rows(span) {
                     let first = applied[event.node.0 as usize].get_or_set(entry.index, row);
                     let first = if first == row { entry } else { trace.entry(first) };
@@ -76,8 +77,8 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
 }
 
 /// The position of the event at which a node applied an entry first.
-fn applies(trace: &PackedTrace, node: Node, entry: Entry) -> usize {
-    let applies = |what| matches!(what, What::Apply(span) if trace.entries(span).contains(&entry));
+fn applies(trace: &PackedTrace, node: TracedNode, entry: TracedEntry) -> usize {
+    let applies = |what| matches!(what, TraceEventKind::Apply(span) if trace.entries(span).contains(&entry));
     let found = trace.events().find(|(_, event)| event.node == node && applies(event.what));
     found.map_or(0, |(position, _)| position)
 }

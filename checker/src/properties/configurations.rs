@@ -3,21 +3,21 @@
 //! Invariant: a node starts again with the latest configuration of what its disk kept, which may be an older one than it had
 //! before. Where in the log that stands is known only if it is the one that it had.
 
-use crate::trace::{ConfigState, Event, Node, PackedTrace, What};
+use crate::trace::{ConfigState, PackedTrace, TraceEvent, TraceEventKind, TracedNode};
 
 /// Who counts: one set, or two of which both need a majority.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Configuration {
+pub(super) struct VoterSets {
     /// Its place in the log; 0 for the one that the node started with.
     pub(super) index: u64,
-    members: Vec<Node>,
-    outgoing: Vec<Node>,
+    members: Vec<TracedNode>,
+    outgoing: Vec<TracedNode>,
 }
 
-impl Configuration {
+impl VoterSets {
     /// Whether these nodes are a majority of each part.
-    pub(super) fn is_quorum(&self, nodes: &[Node]) -> bool {
-        let majority = |members: &[Node]| {
+    pub(super) fn is_quorum(&self, nodes: &[TracedNode]) -> bool {
+        let majority = |members: &[TracedNode]| {
             let have = members.iter().filter(|member| nodes.contains(member)).count();
             members.is_empty() || 2 * have > members.len()
         };
@@ -25,16 +25,16 @@ impl Configuration {
     }
 
     /// Everybody who counts, sorted.
-    pub(super) fn everybody(&self) -> Vec<Node> {
-        let mut all: Vec<Node> = self.members.iter().chain(&self.outgoing).copied().collect();
+    pub(super) fn everybody(&self) -> Vec<TracedNode> {
+        let mut all: Vec<TracedNode> = self.members.iter().chain(&self.outgoing).copied().collect();
         all.sort_unstable();
         all.dedup();
         all
     }
 
     /// Whether the same nodes count in each part, wherever in the log they are written.
-    fn same_sets(&self, other: &Configuration) -> bool {
-        let set = |nodes: &[Node]| {
+    fn same_sets(&self, other: &VoterSets) -> bool {
+        let set = |nodes: &[TracedNode]| {
             let mut nodes = nodes.to_vec();
             nodes.sort_unstable();
             nodes
@@ -45,7 +45,7 @@ impl Configuration {
     /// "n1, n2, n3", "n1, n2 and before n3, n4".
     pub(super) fn words(&self, trace: &PackedTrace) -> String {
         let names =
-            |nodes: &[Node]| nodes.iter().map(|node| trace.name(*node)).collect::<Vec<_>>().join(", ");
+            |nodes: &[TracedNode]| nodes.iter().map(|node| trace.name(*node)).collect::<Vec<_>>().join(", ");
         match self.outgoing.is_empty() {
             true => names(&self.members),
             false => format!("{} and before {}", names(&self.members), names(&self.outgoing)),
@@ -55,31 +55,31 @@ impl Configuration {
 
 /// The configurations of one node while its trace is read.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Configurations {
+pub(super) struct TracedConfigurations {
     /// The latest of its log, with the event that says so.
-    pub(super) latest: Option<(Configuration, usize)>,
+    pub(super) latest: Option<(VoterSets, usize)>,
     /// The latest that it knows to be committed.
-    pub(super) committed: Option<Configuration>,
+    pub(super) committed: Option<VoterSets>,
 }
 
-impl Configurations {
+impl TracedConfigurations {
     /// Takes in the event of the node at this position.
-    pub(super) fn observe(&mut self, trace: &PackedTrace, position: usize, event: &Event) {
+    pub(super) fn observe(&mut self, trace: &PackedTrace, position: usize, event: &TraceEvent) {
         match event.what {
-            What::Boot(boot) => {
+            TraceEventKind::Boot(boot) => {
                 let members = trace.list(boot.members).to_vec();
                 if members.is_empty() {
                     return;
                 }
                 let outgoing = trace.list(boot.outgoing).to_vec();
-                let found = Configuration { index: 0, members, outgoing };
+                let found = VoterSets { index: 0, members, outgoing };
                 if !self.latest.as_ref().is_some_and(|(known, _)| known.same_sets(&found)) {
                     self.latest = Some((found, position));
                     self.committed = None;
                 }
             }
-            What::Config(config) => {
-                let found = Configuration {
+            TraceEventKind::Config(config) => {
+                let found = VoterSets {
                     index: config.index,
                     members: trace.list(config.members).to_vec(),
                     outgoing: trace.list(config.outgoing).to_vec(),

@@ -10,9 +10,9 @@
 //! figure 2 (persistent state is updated on stable storage before responding to RPCs).
 
 use super::walk::Walk;
-use super::{Needs, PackedRun, PropertyKind, evidence};
+use super::{PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
-use crate::trace::{Event, PackedTrace, SnapshotState, What};
+use crate::trace::{PackedTrace, SnapshotState, TraceEvent, TraceEventKind};
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
@@ -20,7 +20,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "What a node acknowledges, and what a leader counts of itself, is durable on that node.",
     example: "checks: [durable-before-ack]",
     settings: &[],
-    needs: Needs::Trace,
+    needs: PropertyInput::Trace,
     judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
     judge_packed: judge,
 };
@@ -34,7 +34,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
         let disk = &mut disks[event.node.0 as usize];
         let claimed = claimed(trace, &event);
         examined += u64::from(claimed.is_some());
-        // What was acknowledged in an earlier term than that of a removal may be told behind it.
+        // What was acknowledged in an earlier term than that of a removal may be told after it.
         let judged = disk.known && event.term >= disk.removed_in;
         if let Some(index) = claimed.filter(|index| judged && *index > disk.durable) {
             let who = trace.name(event.node);
@@ -52,7 +52,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
             }
             return evidence::violated(summary, items);
         }
-        if matches!(event.what, What::Truncate(_)) {
+        if matches!(event.what, TraceEventKind::Truncate(_)) {
             disk.removed_in = event.term;
         }
         disk.observe(event.what, position);
@@ -61,10 +61,10 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
 }
 
 /// The index up to which the node vouches for its own log at this event.
-fn claimed(trace: &PackedTrace, event: &Event) -> Option<u64> {
+fn claimed(trace: &PackedTrace, event: &TraceEvent) -> Option<u64> {
     match event.what {
-        What::Ack(_, index) => Some(index),
-        What::Commit(commit) if trace.list(commit.acks).contains(&event.node) => Some(commit.index),
+        TraceEventKind::Ack(_, index) => Some(index),
+        TraceEventKind::Commit(commit) if trace.list(commit.acks).contains(&event.node) => Some(commit.index),
         _ => None,
     }
 }
@@ -82,15 +82,15 @@ struct Disk {
 }
 
 impl Disk {
-    fn observe(&mut self, what: What, position: usize) {
+    fn observe(&mut self, what: TraceEventKind, position: usize) {
         let durable = match what {
-            What::Boot(boot) => {
+            TraceEventKind::Boot(boot) => {
                 self.known = true;
                 boot.last_index.max(boot.snapshot_index)
             }
-            What::Fsync(index, _) => self.durable.max(index),
-            What::Snapshot(SnapshotState::Installed, index, _) => self.durable.max(index),
-            What::Truncate(from) => self.durable.min(from.saturating_sub(1)),
+            TraceEventKind::Fsync(index, _) => self.durable.max(index),
+            TraceEventKind::Snapshot(SnapshotState::Installed, index, _) => self.durable.max(index),
+            TraceEventKind::Truncate(from) => self.durable.min(from.saturating_sub(1)),
             _ => return,
         };
         self.durable = durable;

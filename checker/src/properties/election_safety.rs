@@ -10,9 +10,9 @@
 use rustc_hash::FxHashMap;
 
 use super::walk::Walk;
-use super::{Needs, PackedRun, PropertyKind, evidence};
+use super::{PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
-use crate::trace::{Node, Role, What};
+use crate::trace::{TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
@@ -20,17 +20,17 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "At most one node leads in any term.",
     example: "checks: [election-safety]",
     settings: &[],
-    needs: Needs::Trace,
+    needs: PropertyInput::Trace,
     judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
     judge_packed: judge,
 };
 
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
-    let mut leaders: FxHashMap<u64, (Node, usize)> = FxHashMap::default();
+    let mut leaders: FxHashMap<u64, (TracedNode, usize)> = FxHashMap::default();
     let mut walk = Walk::new(trace, budget);
     while let Some((position, event)) = walk.step() {
-        if !matches!(event.what, What::Role(Role::Leader, _)) {
+        if !matches!(event.what, TraceEventKind::Role(TracedRole::Leader, _)) {
             continue;
         }
         let (other, first) = *leaders.entry(event.term).or_insert((event.node, position));

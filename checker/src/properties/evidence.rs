@@ -1,6 +1,8 @@
 //! Trace events as evidence: who, when, and what in words.
 
-use crate::trace::{ConfigState, Entry, PackedTrace, ReadMode, Role, SnapshotState, Span, What};
+use crate::trace::{
+    ConfigState, PackedTrace, SnapshotState, Span, TraceEventKind, TracedEntry, TracedReadMode, TracedRole,
+};
 use crate::verdict::{Counterexample, Evidence, Verdict};
 
 /// A violation that these events prove. Put in the order of time.
@@ -16,42 +18,46 @@ pub(super) fn violated(summary: String, items: Vec<Evidence>) -> Verdict {
 pub(super) fn event(trace: &PackedTrace, position: usize) -> Evidence {
     let event = trace.event(position);
     let what = match event.what {
-        What::Boot(boot) => {
+        TraceEventKind::Boot(boot) => {
             format!("starts (start {}), log ends at {}/{}", boot.count, boot.last_index, boot.last_term)
         }
-        What::Role(Role::Leader, votes) => {
+        TraceEventKind::Role(TracedRole::Leader, votes) => {
             format!("leads term {}{}", event.term, list(trace, ", voted for by", votes))
         }
-        What::Role(role, _) => format!("is {role:?} in term {}", event.term).to_lowercase(),
-        What::Vote(to) => format!("votes for {} in term {}", trace.name(to), event.term),
-        What::Truncate(from) => format!("removes its log from index {from} on"),
-        What::Append(span) => batch(trace, "appends", span),
-        What::Apply(span) => batch(trace, "applies", span),
-        What::Commit(commit) => format!(
+        TraceEventKind::Role(role, _) => format!("is {role:?} in term {}", event.term).to_lowercase(),
+        TraceEventKind::Vote(to) => format!("votes for {} in term {}", trace.name(to), event.term),
+        TraceEventKind::Truncate(from) => format!("removes its log from index {from} on"),
+        TraceEventKind::Append(span) => batch(trace, "appends", span),
+        TraceEventKind::Apply(span) => batch(trace, "applies", span),
+        TraceEventKind::Commit(commit) => format!(
             "commits up to index {} (term {}){}",
             commit.index,
             commit.entry_term,
             list(trace, ", counting", commit.acks)
         ),
-        What::Snapshot(SnapshotState::Installed, index, term) => {
+        TraceEventKind::Snapshot(SnapshotState::Installed, index, term) => {
             format!("installs a snapshot up to entry {index} of term {term}")
         }
-        What::Snapshot(SnapshotState::Taken, index, term) => {
+        TraceEventKind::Snapshot(SnapshotState::Taken, index, term) => {
             format!("takes a snapshot up to entry {index} of term {term}")
         }
-        What::Snapshot(SnapshotState::Compacted, index, term) => {
+        TraceEventKind::Snapshot(SnapshotState::Compacted, index, term) => {
             format!("removes its log up to entry {index} of term {term}, which a snapshot covers")
         }
-        What::Term => format!("comes into term {}", event.term),
-        What::Fsync(index, state) => {
+        TraceEventKind::Term => format!("comes into term {}", event.term),
+        TraceEventKind::Fsync(index, state) => {
             let also = if state { ", and its term and vote" } else { "" };
             format!("has its log on disk up to index {index}{also}")
         }
-        What::Ack(to, index) => format!("tells {} that its log matches up to index {index}", trace.name(to)),
-        What::Read(ReadMode::Lease, index) => format!("answers a read by its lease, at index {index}"),
-        What::Read(ReadMode::Other, index) => format!("answers a read at index {index}"),
-        What::State(index, hash) => format!("has a state with hash {hash:016x} at index {index}"),
-        What::Config(config) => {
+        TraceEventKind::Ack(to, index) => {
+            format!("tells {} that its log matches up to index {index}", trace.name(to))
+        }
+        TraceEventKind::Read(TracedReadMode::Lease, index) => {
+            format!("answers a read by its lease, at index {index}")
+        }
+        TraceEventKind::Read(TracedReadMode::Other, index) => format!("answers a read at index {index}"),
+        TraceEventKind::State(index, hash) => format!("has a state with hash {hash:016x} at index {index}"),
+        TraceEventKind::Config(config) => {
             let verb = match config.state {
                 ConfigState::Append => "adds",
                 ConfigState::Commit => "commits",
@@ -59,18 +65,18 @@ pub(super) fn event(trace: &PackedTrace, position: usize) -> Evidence {
             };
             format!("{verb} the configuration of index {}", config.index)
         }
-        What::Other => "does something that this version does not know".to_owned(),
+        TraceEventKind::Other => "does something that this version does not know".to_owned(),
     };
     instant(trace, position, what)
 }
 
 /// The event at this position, of whose entries only this one matters.
-pub(super) fn entry(trace: &PackedTrace, position: usize, verb: &str, entry: Entry) -> Evidence {
+pub(super) fn entry(trace: &PackedTrace, position: usize, verb: &str, entry: TracedEntry) -> Evidence {
     instant(trace, position, format!("{verb} {}", name(entry)))
 }
 
 /// An entry in words.
-pub(super) fn name(entry: Entry) -> String {
+pub(super) fn name(entry: TracedEntry) -> String {
     format!("entry {} of term {} (hash {:016x})", entry.index, entry.term, entry.hash)
 }
 

@@ -12,8 +12,8 @@
 
 use rustc_hash::FxHashMap;
 
-use super::sessions::{Sessions, saw};
-use super::{Needs, PackedRun, PropertyKind};
+use super::sessions::{SessionIndex, saw};
+use super::{PackedRun, PropertyInput, PropertyKind};
 use crate::history::{Key, Op, Operation, Value};
 use crate::linearizability::describe;
 use crate::model::change;
@@ -25,13 +25,13 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "No update takes effect twice.",
     example: "checks: [exactly-once]",
     settings: &[],
-    needs: Needs::History,
+    needs: PropertyInput::History,
     judge: |run, params, budget| super::judge_history(run, params, budget, judge),
     judge_packed: judge,
 };
 
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
-    let sessions = match Sessions::of(run.history, budget) {
+    let sessions = match SessionIndex::of(run.history, budget) {
         Ok(sessions) => sessions,
         Err(cause) => return Verdict::Inconclusive(cause),
     };
@@ -63,7 +63,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
 type Appends<'h> = FxHashMap<(&'h Key, &'h Value), Vec<usize>>;
 
 /// The calls that can have appended an element.
-fn appends<'h>(sessions: &Sessions<'h>) -> Appends<'h> {
+fn appends<'h>(sessions: &SessionIndex<'h>) -> Appends<'h> {
     let mut appends = Appends::default();
     for (at, operation) in sessions.operations().filter(|(_, operation)| !operation.failed()) {
         if let Op::Append { key, value } = operation.op {
@@ -73,7 +73,12 @@ fn appends<'h>(sessions: &Sessions<'h>) -> Appends<'h> {
     appends
 }
 
-fn repeated(sessions: &Sessions<'_>, appends: &Appends<'_>, read: usize, items: &[Value]) -> Option<Verdict> {
+fn repeated(
+    sessions: &SessionIndex<'_>,
+    appends: &Appends<'_>,
+    read: usize,
+    items: &[Value],
+) -> Option<Verdict> {
     let key = sessions.operation(read).op.key();
     let mut times: FxHashMap<&Value, usize> = FxHashMap::default();
     for item in items {
@@ -94,7 +99,7 @@ fn repeated(sessions: &Sessions<'_>, appends: &Appends<'_>, read: usize, items: 
 type Changes<'h> = FxHashMap<&'h Key, Vec<(usize, i64)>>;
 
 /// The calls that can have changed a counter, in the order of their invocations.
-fn changes<'h>(sessions: &Sessions<'h>) -> Changes<'h> {
+fn changes<'h>(sessions: &SessionIndex<'h>) -> Changes<'h> {
     let mut changes = Changes::default();
     for (at, operation) in sessions.operations().filter(|(_, operation)| !operation.failed()) {
         if let Some(amount) = change(operation.op) {
@@ -105,7 +110,7 @@ fn changes<'h>(sessions: &Sessions<'h>) -> Changes<'h> {
 }
 
 /// Whether the counter is above everything that can have been added, once each.
-fn exceeded(sessions: &Sessions<'_>, changes: &[(usize, i64)], read: usize, sum: i64) -> Option<Verdict> {
+fn exceeded(sessions: &SessionIndex<'_>, changes: &[(usize, i64)], read: usize, sum: i64) -> Option<Verdict> {
     let operation = sessions.operation(read);
     let end = operation.completed.map_or(usize::MAX, |point| point.index);
     let begin = operation.invoked.index;

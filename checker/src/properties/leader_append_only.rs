@@ -10,9 +10,9 @@
 use rustc_hash::FxHashMap;
 
 use super::walk::Walk;
-use super::{Needs, PackedRun, PropertyKind, evidence};
+use super::{PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
-use crate::trace::{Node, Role, What};
+use crate::trace::{TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
@@ -20,7 +20,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "A leader never removes entries of its own log.",
     example: "checks: [leader-append-only]",
     settings: &[],
-    needs: Needs::Trace,
+    needs: PropertyInput::Trace,
     judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
     judge_packed: judge,
 };
@@ -28,17 +28,17 @@ pub(super) const KIND: PropertyKind = PropertyKind {
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     // The election of each leader, and its term.
-    let mut leads: FxHashMap<Node, (usize, u64)> = FxHashMap::default();
+    let mut leads: FxHashMap<TracedNode, (usize, u64)> = FxHashMap::default();
     let mut elections = 0;
     let mut walk = Walk::new(trace, budget);
     while let Some((position, event)) = walk.step() {
         match event.what {
-            What::Role(Role::Leader, _) => {
+            TraceEventKind::Role(TracedRole::Leader, _) => {
                 elections += 1;
                 leads.insert(event.node, (position, event.term));
             }
-            What::Role(..) | What::Boot(_) => drop(leads.remove(&event.node)),
-            What::Truncate(from) => {
+            TraceEventKind::Role(..) | TraceEventKind::Boot(_) => drop(leads.remove(&event.node)),
+            TraceEventKind::Truncate(from) => {
                 // A higher term ends the leadership, whenever the node says so.
                 let elected = leads.get(&event.node).filter(|(_, term)| *term == event.term);
                 let Some(&(elected, _)) = elected else { continue };

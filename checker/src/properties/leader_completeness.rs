@@ -15,10 +15,10 @@ use std::collections::BTreeMap;
 
 use super::by_index::ByIndex;
 use super::walk::Walk;
-use super::{Needs, PackedRun, PropertyKind, evidence};
+use super::{PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
-use crate::trace::logs::{PackedLog, Row, Spot};
-use crate::trace::{Entry, Event, Node, PackedTrace, Role, What};
+use crate::trace::logs::{PackedLog, PackedSlot, Row};
+use crate::trace::{PackedTrace, TraceEvent, TraceEventKind, TracedEntry, TracedNode, TracedRole};
 use crate::verdict::{Budget, Cause, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
@@ -26,7 +26,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "An entry that was committed in a term is in the log of every leader of a later term.",
     example: "checks: [leader-completeness]",
     settings: &[],
-    needs: Needs::Trace,
+    needs: PropertyInput::Trace,
     judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
     judge_packed: judge,
 };
@@ -42,14 +42,14 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let mut walk = Walk::new(trace, budget);
     while let Some((position, event)) = walk.step() {
         let log = &mut logs[event.node.0 as usize];
-        if matches!(event.what, What::Role(Role::Leader, _)) {
+        if matches!(event.what, TraceEventKind::Role(TracedRole::Leader, _)) {
             elections += 1;
             if let Some(lack) = committed.lacking(trace, log, event.term) {
                 return violated(trace, &log.log, (position, &event), lack);
             }
         }
         log.log.observe(trace, &event);
-        if matches!(event.what, What::Append(_)) {
+        if matches!(event.what, TraceEventKind::Append(_)) {
             walk.hold(committed.bytes() + bytes(&logs));
         }
     }
@@ -65,7 +65,7 @@ struct Followed {
 }
 
 impl Followed {
-    /// The index behind which the log has to be compared, since it may have changed there.
+    /// The index after which the log has to be compared, since it may have changed there.
     fn done(&mut self) -> u64 {
         self.done = self.done.min(self.log.unchanged());
         self.done
@@ -103,19 +103,19 @@ impl Committed {
             let (log, leads) = (&mut logs[event.node.0 as usize], &mut leads[event.node.0 as usize]);
             log.log.observe(trace, &event);
             match event.what {
-                What::Boot(_) => leads.0 = None,
-                What::Role(Role::Leader, _) => {
+                TraceEventKind::Boot(_) => leads.0 = None,
+                TraceEventKind::Role(TracedRole::Leader, _) => {
                     // What it noted in a lower term stays as it is; in a higher one it was too high.
                     log.done = if event.term < leads.1 { 0 } else { log.done };
                     *leads = (Some(event.term), event.term);
                 }
-                What::Role(..) => leads.0 = None,
-                What::Commit(commit) if leads.0 == Some(event.term) => {
+                TraceEventKind::Role(..) => leads.0 = None,
+                TraceEventKind::Commit(commit) if leads.0 == Some(event.term) => {
                     committed.note(log, commit.index, (position, event.term));
                 }
                 _ => {}
             }
-            if matches!(event.what, What::Append(_)) {
+            if matches!(event.what, TraceEventKind::Append(_)) {
                 walk.hold(committed.bytes() + bytes(&logs));
             }
         }
@@ -131,7 +131,7 @@ impl Committed {
     fn note(&mut self, log: &mut Followed, index: u64, (position, term): (usize, u64)) {
         let end = index.min(log.log.last_index());
         for index in log.done() + 1..=end {
-            let Spot::Holds(row) = log.log.at(index) else { continue };
+            let PackedSlot::Holds(row) = log.log.at(index) else { continue };
             if self.commits.get(index).is_none_or(|known| term < known.term) {
                 self.commits.set(index, Commit { row, term, position });
                 let highest = self.highest.entry(term).or_default();
@@ -142,7 +142,12 @@ impl Committed {
     }
 
     /// The first commit of a lower term that contradicts this log, and what the log has in its place.
-    fn lacking(&self, trace: &PackedTrace, log: &mut Followed, term: u64) -> Option<(Commit, Spot<Row>)> {
+    fn lacking(
+        &self,
+        trace: &PackedTrace,
+        log: &mut Followed,
+        term: u64,
+    ) -> Option<(Commit, PackedSlot<Row>)> {
         let (_, &end) = self.highest.range(..term).next_back()?;
         let mut agrees = true;
         for index in log.done() + 1..=end {
@@ -165,20 +170,20 @@ impl Committed {
 }
 
 /// Whether a log that has this at an index lacks the entry that was committed there.
-fn contradicts(trace: &PackedTrace, found: Spot<Row>, committed: Row) -> bool {
+fn contradicts(trace: &PackedTrace, found: PackedSlot<Row>, committed: Row) -> bool {
     match found {
-        Spot::Holds(row) => row != committed && trace.entry(row) != trace.entry(committed),
-        Spot::Covered(term) => trace.entry(committed).term != term,
-        Spot::Unknown => false,
-        Spot::Beyond => true,
+        PackedSlot::Holds(row) => row != committed && trace.entry(row) != trace.entry(committed),
+        PackedSlot::Covered(term) => trace.entry(committed).term != term,
+        PackedSlot::Unknown => false,
+        PackedSlot::Beyond => true,
     }
 }
 
 fn violated(
     trace: &PackedTrace,
     log: &PackedLog,
-    (position, event): (usize, &Event),
-    (commit, found): (Commit, Spot<Row>),
+    (position, event): (usize, &TraceEvent),
+    (commit, found): (Commit, PackedSlot<Row>),
 ) -> Verdict {
     let (who, term) = (trace.name(event.node), event.term);
     let entry = trace.entry(commit.row);
@@ -186,7 +191,7 @@ fn violated(
     let what = format!("as leader of term {} commits {}", commit.term, evidence::name(entry));
     let mut items = vec![evidence::instant(trace, commit.position, what), evidence::event(trace, position)];
     let summary = match found {
-        Spot::Holds(row) => {
+        PackedSlot::Holds(row) => {
             let entry = trace.entry(row);
             let appended = appends(trace, (event.node, position), entry);
             items.extend(appended.map(|at| evidence::entry(trace, at, "appends", entry)));
@@ -195,12 +200,12 @@ fn violated(
                 commit.term
             )
         }
-        Spot::Covered(covered) => format!(
+        PackedSlot::Covered(covered) => format!(
             "{who} leads term {term} with a snapshot that ends in entry {index} of term {covered}, another one than \
              the one committed in term {}",
             commit.term
         ),
-        Spot::Unknown | Spot::Beyond => format!(
+        PackedSlot::Unknown | PackedSlot::Beyond => format!(
             "{who} leads term {term} with a log that ends at index {}, and lacks entry {index}, committed in term {}",
             log.last_index(),
             commit.term
@@ -210,8 +215,8 @@ fn violated(
 }
 
 /// The last event before this position at which the node appended an entry.
-fn appends(trace: &PackedTrace, (node, before): (Node, usize), entry: Entry) -> Option<usize> {
-    let appends = |what| matches!(what, What::Append(span) if trace.entries(span).contains(&entry));
+fn appends(trace: &PackedTrace, (node, before): (TracedNode, usize), entry: TracedEntry) -> Option<usize> {
+    let appends = |what| matches!(what, TraceEventKind::Append(span) if trace.entries(span).contains(&entry));
     let events = trace.events().take(before);
     events.filter(|(_, event)| event.node == node && appends(event.what)).last().map(|(position, _)| position)
 }

@@ -8,15 +8,15 @@
 //! The times of the traces are those of one clock of the host. A line may be written later than what it tells was decided,
 //! because its process stood still in between; so one late line proves nothing. A violation are two answers by lease of one term,
 //! both after the election of another node in a later term, and further apart than the slack: what the second one
-//! tells was decided behind the first. The reader of a violation sees the election and the two answers. Reference: Ongaro's thesis,
+//! tells was decided after the first. The reader of a violation sees the election and the two answers. Reference: Ongaro's thesis,
 //! section 6.4.1.
 
 use rustc_hash::FxHashMap;
 
 use super::walk::Walk;
-use super::{Needs, PackedRun, PropertyKind, evidence};
-use crate::params::{Kind, Param, Params, Setting};
-use crate::trace::{Event, Node, ReadMode, Role, What};
+use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use crate::params::{Param, Params, Setting, SettingType};
+use crate::trace::{TraceEvent, TraceEventKind, TracedNode, TracedReadMode, TracedRole};
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
@@ -25,18 +25,18 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [lease-overlap]",
     settings: &[Setting {
         name: "slack",
-        kind: Kind::Duration,
+        kind: SettingType::Duration,
         default: Some("100ms"),
         doc: "How far apart the two answers have to lie.",
     }],
-    needs: Needs::Trace,
+    needs: PropertyInput::Trace,
     judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
     judge_packed: judge,
 };
 
 const SLACK_NS: u64 = 100_000_000;
 
-/// The first answer of a node by its lease behind the election of another one.
+/// The first answer of a node by its lease after the election of another one.
 #[derive(Clone, Copy)]
 struct Answer {
     position: usize,
@@ -50,19 +50,22 @@ fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
         Some(Param::Duration(ns)) => *ns,
         _ => SLACK_NS,
     };
-    // The election of the highest term so far, and the first answer of each node in each term behind a later election.
-    let mut elected: Option<(Event, usize)> = None;
-    let mut first: FxHashMap<(Node, u64), Answer> = FxHashMap::default();
+    // The election of the highest term so far, and the first answer of each node in each term after a later election.
+    let mut elected: Option<(TraceEvent, usize)> = None;
+    let mut first: FxHashMap<(TracedNode, u64), Answer> = FxHashMap::default();
     let mut examined = 0;
     let mut walk = Walk::new(trace, budget);
     while let Some((position, event)) = walk.step() {
         match event.what {
-            What::Role(Role::Leader, _) if elected.is_none_or(|(last, _)| last.term < event.term) => {
+            TraceEventKind::Role(TracedRole::Leader, _)
+                if elected.is_none_or(|(last, _)| last.term < event.term) =>
+            {
                 elected = Some((event, position));
             }
-            What::Read(ReadMode::Lease, _) => {
+            TraceEventKind::Read(TracedReadMode::Lease, _) => {
                 examined += 1;
-                let other = |(last, _): &(Event, usize)| last.term > event.term && last.node != event.node;
+                let other =
+                    |(last, _): &(TraceEvent, usize)| last.term > event.term && last.node != event.node;
                 let Some((_, election)) = elected.filter(other) else { continue };
                 let answer = Answer { position, time: event.time, election };
                 let Answer { position: answer, time, election } =

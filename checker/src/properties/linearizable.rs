@@ -8,9 +8,9 @@
 //! The reader of a violation sees the few operations of one key that no order explains. Operations of unknown outcome
 //! may take effect at any later time or never. Reference: Herlihy & Wing 1990.
 
-use super::{Needs, PackedRun, PropertyKind};
+use super::{PackedRun, PropertyInput, PropertyKind};
 use crate::linearizability::{self, FailedCas};
-use crate::params::{Kind, Param, Params, Setting};
+use crate::params::{Param, Params, Setting, SettingType};
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
@@ -19,11 +19,11 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [linearizable]",
     settings: &[Setting {
         name: "failed-cas",
-        kind: Kind::Word(&["observe", "drop"]),
+        kind: SettingType::Word(&["observe", "drop"]),
         default: Some("observe"),
         doc: "Whether a CAS that found another value proves that the key did not hold the expected one.",
     }],
-    needs: Needs::History,
+    needs: PropertyInput::History,
     judge: |run, params, budget| super::judge_history(run, params, budget, judge),
     judge_packed: judge,
 };

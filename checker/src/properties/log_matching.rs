@@ -13,10 +13,10 @@ use rustc_hash::FxHashMap;
 
 use super::by_index::ByIndex;
 use super::walk::Walk;
-use super::{Needs, PackedRun, PropertyKind, evidence};
+use super::{PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
 use crate::trace::logs::{PackedLog, Row};
-use crate::trace::{Entry, PackedTrace, Span, What};
+use crate::trace::{PackedTrace, Span, TraceEventKind, TracedEntry};
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
@@ -24,7 +24,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "Two entries with the same index and term are the same on all nodes, and so is all before them.",
     example: "checks: [log-matching]",
     settings: &[],
-    needs: Needs::Trace,
+    needs: PropertyInput::Trace,
     judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
     judge_packed: judge,
 };
@@ -46,7 +46,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let mut walk = Walk::new(trace, budget);
     while let Some((position, event)) = walk.step() {
         let log = &logs[event.node.0 as usize];
-        if let What::Append(span) = event.what {
+        if let TraceEventKind::Append(span) = event.what {
             examined += trace.entries(span).len() as u64;
             if let Some(verdict) = appended(trace, &mut known, log, position, span) {
                 return verdict;
@@ -69,7 +69,7 @@ struct Known {
 
 impl Known {
     /// What is known of an entry, which is `new` if that is nothing.
-    fn first(&mut self, trace: &PackedTrace, entry: Entry, new: First) -> First {
+    fn first(&mut self, trace: &PackedTrace, entry: TracedEntry, new: First) -> First {
         let usual = self.usual.get_or_set(entry.index, new);
         if trace.entry(usual.row).term == entry.term {
             return usual;
@@ -77,7 +77,7 @@ impl Known {
         *self.others.entry((entry.index, entry.term)).or_insert(new)
     }
 
-    fn learn(&mut self, trace: &PackedTrace, entry: Entry, first: First) {
+    fn learn(&mut self, trace: &PackedTrace, entry: TracedEntry, first: First) {
         match self.usual.get(entry.index) {
             Some(usual) if trace.entry(usual.row).term == entry.term => self.usual.set(entry.index, first),
             _ => drop(self.others.insert((entry.index, entry.term), first)),
@@ -96,7 +96,7 @@ fn appended(
     position: usize,
     span: Span,
 ) -> Option<Verdict> {
-    let mut previous: Option<Entry> = None;
+    let mut previous: Option<TracedEntry> = None;
     for (entry, row) in trace.rows(span) {
         let before = term_before(trace, log, previous, entry);
         previous = Some(entry);
@@ -133,7 +133,12 @@ fn appended(
 }
 
 /// The term of the entry before this one; 0 before the first.
-fn term_before(trace: &PackedTrace, log: &PackedLog, previous: Option<Entry>, entry: Entry) -> Option<u64> {
+fn term_before(
+    trace: &PackedTrace,
+    log: &PackedLog,
+    previous: Option<TracedEntry>,
+    entry: TracedEntry,
+) -> Option<u64> {
     match (entry.index, previous) {
         (0, _) => None,
         (1, _) => Some(0),
@@ -142,7 +147,7 @@ fn term_before(trace: &PackedTrace, log: &PackedLog, previous: Option<Entry>, en
     }
 }
 
-fn differs(trace: &PackedTrace, first: First, position: usize, entry: Entry) -> Verdict {
+fn differs(trace: &PackedTrace, first: First, position: usize, entry: TracedEntry) -> Verdict {
     let summary = format!(
         "entry {} of term {} is not the same on {} and on {}",
         entry.index,

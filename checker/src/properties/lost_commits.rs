@@ -12,9 +12,9 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::{Needs, PackedRun, PropertyKind};
+use super::{PackedRun, PropertyInput, PropertyKind};
 use crate::history::{Key, Op, Recording, Value};
-use crate::linearizability::{self, Call, Contradiction, FailedCas, OPEN, Ruling};
+use crate::linearizability::{self, Call, Contradiction, FailedCas, KeyResult, OPEN};
 use crate::model::Turn;
 use crate::params::Params;
 use crate::verdict::{Budget, Cause, Coverage, Verdict};
@@ -24,7 +24,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "What was acknowledged or read is in the final reads, unless a later or concurrent update replaced it.",
     example: "checks: [lost-commits]",
     settings: &[],
-    needs: Needs::HistoryAndFinalReads,
+    needs: PropertyInput::HistoryAndFinalReads,
     judge: |run, params, budget| super::judge_history(run, params, budget, judge),
     judge_packed: judge,
 };
@@ -149,20 +149,20 @@ fn replaced_by_nothing<'h>(
     judged.push(read);
     judged.sort_by_key(|call| call.call);
     match linearizability::judge_key(&judged, budget) {
-        Ruling::Holds(_) => Ok(None),
-        Ruling::Undecided(cause) => Err(cause),
-        Ruling::NotCovered => evidence("no model covers its operations".to_owned()),
-        Ruling::Violated(mut found) => match linearizability::judge_key(updates, budget) {
+        KeyResult::Holds(_) => Ok(None),
+        KeyResult::Undecided(cause) => Err(cause),
+        KeyResult::NotCovered => evidence("no model covers its operations".to_owned()),
+        KeyResult::Violated(mut found) => match linearizability::judge_key(updates, budget) {
             // The updates are possible, and the read is not: something that it should show is gone.
-            Ruling::Holds(_) => {
+            KeyResult::Holds(_) => {
                 found.why = format!("an update of {} is gone: {}", read.op.key(), found.why);
                 Ok(Some((judged, found)))
             }
-            Ruling::Violated(found) => {
+            KeyResult::Violated(found) => {
                 evidence(format!("the updates contradict each other without any read: {}", found.why))
             }
-            Ruling::Undecided(cause) => Err(cause),
-            Ruling::NotCovered => evidence("no model covers its operations".to_owned()),
+            KeyResult::Undecided(cause) => Err(cause),
+            KeyResult::NotCovered => evidence("no model covers its operations".to_owned()),
         },
     }
 }

@@ -41,7 +41,7 @@ use crate::verdict::{Budget, Cause, Verdict};
 
 /// What a property judges.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Needs {
+pub enum PropertyInput {
     /// What the clients saw.
     History,
     /// That, and reads of every key after all faults were healed.
@@ -83,9 +83,7 @@ pub struct PropertyKind {
     pub example: &'static str,
     /// What can be set.
     pub settings: &'static [Setting],
-    /// What it judges.
-    pub needs: Needs,
-    /// Judges a run.
+    pub needs: PropertyInput,
     pub judge: fn(&Run<'_>, &Params, &Budget<'_>) -> Verdict,
     /// Judges a run that is packed. This is how a long one is judged.
     pub judge_packed: JudgePacked,
@@ -148,3 +146,7 @@ pub fn registry() -> &'static [PropertyKind] {
 pub fn find(name: &str) -> Option<&'static PropertyKind> {
     REGISTRY.iter().find(|kind| kind.name == name)
 }
+
+#[deprecated(note = "renamed to `PropertyInput`")]
+#[doc(hidden)]
+pub use self::PropertyInput as Needs;

@@ -10,8 +10,8 @@
 
 use rustc_hash::FxHashMap;
 
-use super::sessions::{Sessions, saw};
-use super::{Needs, PackedRun, PropertyKind};
+use super::sessions::{SessionIndex, saw};
+use super::{PackedRun, PropertyInput, PropertyKind};
 use crate::history::{Key, ProcessId, Value};
 use crate::linearizability::describe;
 use crate::params::Params;
@@ -22,13 +22,13 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "Once a client saw a value, its later reads of that key never show an older one.",
     example: "checks: [monotonic-reads]",
     settings: &[],
-    needs: Needs::History,
+    needs: PropertyInput::History,
     judge: |run, params, budget| super::judge_history(run, params, budget, judge),
     judge_packed: judge,
 };
 
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
-    let sessions = match Sessions::of(run.history, budget) {
+    let sessions = match SessionIndex::of(run.history, budget) {
         Ok(sessions) => sessions,
         Err(cause) => return Verdict::Inconclusive(cause),
     };
@@ -73,7 +73,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
 }
 
 /// Whether an element that the earlier read showed is gone.
-fn shrunk(sessions: &Sessions<'_>, before: usize, later: &Value) -> bool {
+fn shrunk(sessions: &SessionIndex<'_>, before: usize, later: &Value) -> bool {
     let items = |value: &Value| match value {
         Value::List(items) => items.len(),
         _ => 0,
@@ -91,7 +91,7 @@ fn shrunk(sessions: &Sessions<'_>, before: usize, later: &Value) -> bool {
 }
 
 /// Whether the later read is a better one to compare with: its update was made later.
-fn moves_on(sessions: &Sessions<'_>, before: usize, read: usize) -> bool {
+fn moves_on(sessions: &SessionIndex<'_>, before: usize, read: usize) -> bool {
     match (sessions.writer(before), sessions.writer(read)) {
         (Some(old), Some(new)) => {
             sessions.operation(new).invoked.index >= sessions.operation(old).invoked.index

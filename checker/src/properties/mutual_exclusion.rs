@@ -1,4 +1,4 @@
-//! `mutual-exclusion`: whoever had a lock before changes nothing any more once a later holder has been at work.
+//! `mutual-exclusion`: an earlier holder of a lock changes nothing after a later holder has begun to work.
 //!
 //! ```yaml
 //! checks: [mutual-exclusion]
@@ -16,8 +16,8 @@
 
 use rustc_hash::FxHashMap;
 
-use super::sessions::Sessions;
-use super::{Needs, PackedRun, PropertyKind};
+use super::sessions::SessionIndex;
+use super::{PackedRun, PropertyInput, PropertyKind};
 use crate::history::{Key, Operation, ProcessId, Reply, Value};
 use crate::linearizability::describe;
 use crate::model::{Turn, owner, token};
@@ -29,7 +29,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "Tokens of locks grow, and no update of an earlier holder takes effect after an operation of a later one.",
     example: "checks: [mutual-exclusion]",
     settings: &[],
-    needs: Needs::History,
+    needs: PropertyInput::History,
     judge: |run, params, budget| super::judge_history(run, params, budget, judge),
     judge_packed: judge,
 };
@@ -51,7 +51,7 @@ struct Deed {
 }
 
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
-    let sessions = match Sessions::of(run.history, budget) {
+    let sessions = match SessionIndex::of(run.history, budget) {
         Ok(sessions) => sessions,
         Err(cause) => return Verdict::Inconclusive(cause),
     };
@@ -89,7 +89,7 @@ fn updates(operation: &Operation<'_>) -> bool {
 }
 
 /// A token that is not larger than those before.
-fn tokens(sessions: &Sessions<'_>) -> Option<Verdict> {
+fn tokens(sessions: &SessionIndex<'_>) -> Option<Verdict> {
     let mut locks: FxHashMap<&Key, Vec<Grant>> = FxHashMap::default();
     for (at, operation) in sessions.operations() {
         if let Some(token) = acquired(&operation).flatten() {
@@ -120,7 +120,7 @@ fn same_owner(a: &Operation<'_>, b: &Operation<'_>) -> bool {
         || (owner(a.op) == owner(b.op) && owner(a.op).is_some_and(|name| *name != Value::Nil))
 }
 
-fn not_grown(sessions: &Sessions<'_>, before: Grant, grant: Grant) -> Verdict {
+fn not_grown(sessions: &SessionIndex<'_>, before: Grant, grant: Grant) -> Verdict {
     let (first, second) = (sessions.operation(before.at), sessions.operation(grant.at));
     let summary = format!(
         "process {} got {} and process {} got {}, and the token has not grown",
@@ -133,14 +133,14 @@ fn not_grown(sessions: &Sessions<'_>, before: Grant, grant: Grant) -> Verdict {
 }
 
 /// What holders did, by lock and key, in the order of the invocations.
-fn deeds<'h>(sessions: &Sessions<'h>) -> FxHashMap<(&'h Key, &'h Key), Vec<Deed>> {
+fn deeds<'h>(sessions: &SessionIndex<'h>) -> FxHashMap<(&'h Key, &'h Key), Vec<Deed>> {
     let mut held: FxHashMap<ProcessId, Vec<(&'h Key, Grant)>> = FxHashMap::default();
     let mut deeds: FxHashMap<(&'h Key, &'h Key), Vec<Deed>> = FxHashMap::default();
     for (at, operation) in sessions.operations() {
         let held = held.entry(operation.process).or_default();
         let key = operation.op.key();
         if Turn::of(operation.op).is_some() {
-            // Whoever gives a lock back, or hears that another one has it, does not rely on it any more.
+            // A client that gives a lock back, or hears that another one has it, does not rely on it any more.
             held.retain(|(lock, _)| *lock != key);
             held.extend(acquired(&operation).flatten().map(|token| (key, Grant { token, at })));
         } else if operation.acknowledged().is_some() {
@@ -153,7 +153,7 @@ fn deeds<'h>(sessions: &Sessions<'h>) -> FxHashMap<(&'h Key, &'h Key), Vec<Deed>
 }
 
 /// An update that came after the deed of a later holder.
-fn late(sessions: &Sessions<'_>, deeds: &[Deed]) -> Option<Verdict> {
+fn late(sessions: &SessionIndex<'_>, deeds: &[Deed]) -> Option<Verdict> {
     let mut before = Before::new(sessions, deeds);
     for deed in deeds {
         let Some(later) = before.largest(deed.at).filter(|later| later.grant.token > deed.grant.token) else {
@@ -181,14 +181,14 @@ fn late(sessions: &Sessions<'_>, deeds: &[Deed]) -> Option<Verdict> {
 /// The deed with the largest token of those that had returned before some operation was invoked. Asked in the order
 /// of the invocations.
 struct Before<'s, 'h> {
-    sessions: &'s Sessions<'h>,
+    sessions: &'s SessionIndex<'h>,
     /// By their return, the last first.
     left: Vec<(usize, Deed)>,
     largest: Option<Deed>,
 }
 
 impl<'s, 'h> Before<'s, 'h> {
-    fn new(sessions: &'s Sessions<'h>, deeds: &[Deed]) -> Self {
+    fn new(sessions: &'s SessionIndex<'h>, deeds: &[Deed]) -> Self {
         let returned = |deed: &Deed| Some((sessions.operation(deed.at).acknowledged()?.index, *deed));
         let mut left: Vec<(usize, Deed)> = deeds.iter().filter_map(returned).collect();
         left.sort_by_key(|(returned, _)| std::cmp::Reverse(*returned));

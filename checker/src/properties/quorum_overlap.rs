@@ -4,16 +4,16 @@
 //! checks: [quorum-overlap]
 //! ```
 //!
-//! Judged for every two configurations that follow each other in the log of one node, whoever wrote them. A joint
+//! Judged for every two configurations that follow each other in the log of one node, no matter which leader wrote them. A joint
 //! configuration needs majorities of both its parts, so it overlaps with each of them. The reader of a violation sees the two
 //! configurations and two majorities that could decide differently. Reference: Ongaro's thesis, section 4.1; Ongaro &
 //! Ousterhout, section 6.
 
-use super::configurations::{Configuration, Configurations};
+use super::configurations::{TracedConfigurations, VoterSets};
 use super::walk::Walk;
-use super::{Needs, PackedRun, PropertyKind, evidence};
+use super::{PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
-use crate::trace::{ConfigState, Node, PackedTrace, What};
+use crate::trace::{ConfigState, PackedTrace, TraceEventKind, TracedNode};
 use crate::verdict::{Budget, Cause, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
@@ -21,7 +21,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "Any majority of a configuration shares a node with any majority of the one before it.",
     example: "checks: [quorum-overlap]",
     settings: &[],
-    needs: Needs::Trace,
+    needs: PropertyInput::Trace,
     judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
     judge_packed: judge,
 };
@@ -32,11 +32,11 @@ const NODES_MAX: usize = 16;
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let mut examined = 0;
-    let mut nodes = vec![Configurations::default(); trace.nodes.len()];
+    let mut nodes = vec![TracedConfigurations::default(); trace.nodes.len()];
     let mut walk = Walk::new(trace, budget);
     while let Some((position, event)) = walk.step() {
         let configurations = &mut nodes[event.node.0 as usize];
-        let What::Config(config) = event.what else {
+        let TraceEventKind::Config(config) = event.what else {
             configurations.observe(trace, position, &event);
             continue;
         };
@@ -57,7 +57,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
 }
 
 /// A majority of each that share no node.
-fn apart(old: &Configuration, new: &Configuration) -> Result<Option<[Vec<Node>; 2]>, String> {
+fn apart(old: &VoterSets, new: &VoterSets) -> Result<Option<[Vec<TracedNode>; 2]>, String> {
     let mut all = old.everybody();
     all.extend(new.everybody());
     all.sort_unstable();
@@ -78,11 +78,12 @@ fn apart(old: &Configuration, new: &Configuration) -> Result<Option<[Vec<Node>; 
 
 fn violated(
     trace: &PackedTrace,
-    (old, at): (&Configuration, usize),
-    (new, position): (&Configuration, usize),
-    [one, other]: &[Vec<Node>; 2],
+    (old, at): (&VoterSets, usize),
+    (new, position): (&VoterSets, usize),
+    [one, other]: &[Vec<TracedNode>; 2],
 ) -> Verdict {
-    let names = |nodes: &[Node]| nodes.iter().map(|node| trace.name(*node)).collect::<Vec<_>>().join(", ");
+    let names =
+        |nodes: &[TracedNode]| nodes.iter().map(|node| trace.name(*node)).collect::<Vec<_>>().join(", ");
     let summary = format!(
         "from {} to {} at index {}: {} decide for the old configuration, and {} for the new one",
         old.words(trace),
@@ -91,7 +92,7 @@ fn violated(
         names(one),
         names(other)
     );
-    let shown = |at, configuration: &Configuration| {
+    let shown = |at, configuration: &VoterSets| {
         evidence::instant(trace, at, format!("counts {}", configuration.words(trace)))
     };
     evidence::violated(summary, vec![shown(at, old), shown(position, new)])

@@ -10,8 +10,8 @@
 
 use rustc_hash::FxHashMap;
 
-use super::sessions::{Sessions, changes, saw};
-use super::{Needs, PackedRun, PropertyKind};
+use super::sessions::{SessionIndex, changes, saw};
+use super::{PackedRun, PropertyInput, PropertyKind};
 use crate::history::{Key, ProcessId};
 use crate::linearizability::describe;
 use crate::params::Params;
@@ -22,13 +22,13 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "A client never reads a value that is older than its own last acknowledged write of that key.",
     example: "checks: [read-your-writes]",
     settings: &[],
-    needs: Needs::History,
+    needs: PropertyInput::History,
     judge: |run, params, budget| super::judge_history(run, params, budget, judge),
     judge_packed: judge,
 };
 
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
-    let sessions = match Sessions::of(run.history, budget) {
+    let sessions = match SessionIndex::of(run.history, budget) {
         Ok(sessions) => sessions,
         Err(cause) => return Verdict::Inconclusive(cause),
     };

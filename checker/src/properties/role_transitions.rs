@@ -11,9 +11,9 @@
 use rustc_hash::FxHashMap;
 
 use super::walk::Walk;
-use super::{Needs, PackedRun, PropertyKind, evidence};
+use super::{PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
-use crate::trace::{Node, Role, What};
+use crate::trace::{TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
@@ -21,7 +21,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "A node changes its role only as Raft allows.",
     example: "checks: [role-transitions]",
     settings: &[],
-    needs: Needs::Trace,
+    needs: PropertyInput::Trace,
     judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
     judge_packed: judge,
 };
@@ -29,16 +29,16 @@ pub(super) const KIND: PropertyKind = PropertyKind {
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     // The role of each node, the term in which it took it, and the event.
-    let mut roles: FxHashMap<Node, (Role, u64, usize)> = FxHashMap::default();
+    let mut roles: FxHashMap<TracedNode, (TracedRole, u64, usize)> = FxHashMap::default();
     let mut changes = 0;
     let mut walk = Walk::new(trace, budget);
     while let Some((position, event)) = walk.step() {
         let next = match event.what {
-            What::Boot(_) => {
-                roles.insert(event.node, (Role::Follower, event.term, position));
+            TraceEventKind::Boot(_) => {
+                roles.insert(event.node, (TracedRole::Follower, event.term, position));
                 continue;
             }
-            What::Role(role, _) => role,
+            TraceEventKind::Role(role, _) => role,
             _ => continue,
         };
         let known = roles.insert(event.node, (next, event.term, position));
@@ -54,14 +54,14 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
 }
 
 /// Why this change is none that Raft allows.
-fn refused(role: Role, before: u64, next: Role, term: u64) -> Option<String> {
+fn refused(role: TracedRole, before: u64, next: TracedRole, term: u64) -> Option<String> {
     match (role, next) {
-        (Role::Candidate, Role::Leader) if before == term => None,
-        (Role::Candidate, Role::Leader) => {
+        (TracedRole::Candidate, TracedRole::Leader) if before == term => None,
+        (TracedRole::Candidate, TracedRole::Leader) => {
             Some(format!("leads term {term}, and stood for election in term {before}"))
         }
-        (_, Role::Leader) => Some(format!("leads term {term} without having stood for election in it")),
-        (Role::Leader, Role::Candidate | Role::PreCandidate) => {
+        (_, TracedRole::Leader) => Some(format!("leads term {term} without having stood for election in it")),
+        (TracedRole::Leader, TracedRole::Candidate | TracedRole::PreCandidate) => {
             Some(format!("stands for election in term {term} without having stopped to lead term {before}"))
         }
         _ => None,

@@ -12,7 +12,7 @@ use crate::linearizability;
 use crate::verdict::{Budget, Cause, Counterexample, Evidence, Verdict};
 
 /// The operations of a history, and the updates of each key.
-pub(super) struct Sessions<'h> {
+pub(super) struct SessionIndex<'h> {
     recording: &'h Recording,
     keys: FxHashMap<&'h Key, Updates<'h>>,
     budget: &'h Budget<'h>,
@@ -56,7 +56,7 @@ const UPDATE: usize = 2 * size_of::<(&Value, u32)>() + size_of::<(u32, u32)>();
 /// Operations between two looks at the budget.
 const LOOK: usize = 1024;
 
-impl<'h> Sessions<'h> {
+impl<'h> SessionIndex<'h> {
     /// Fails where the budget is over first.
     pub(super) fn of(recording: &'h Recording, budget: &'h Budget<'h>) -> Result<Self, Cause> {
         let mut sessions = Self { recording, keys: FxHashMap::default(), budget, held: 0 };

@@ -11,10 +11,10 @@
 //! read, the update that it missed, and the one whose value it shows. Reference: Bailis et al., Probabilistically Bounded Staleness,
 //! VLDB 2012.
 
-use super::sessions::Sessions;
-use super::{Needs, PackedRun, PropertyKind};
+use super::sessions::SessionIndex;
+use super::{PackedRun, PropertyInput, PropertyKind};
 use crate::linearizability::describe;
-use crate::params::{Kind, Param, Params, Setting};
+use crate::params::{Param, Params, Setting, SettingType};
 use crate::verdict::{Budget, Coverage, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
@@ -23,11 +23,11 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [stale-read]",
     settings: &[Setting {
         name: "max-age",
-        kind: Kind::Duration,
+        kind: SettingType::Duration,
         default: Some("0s"),
         doc: "How long a value may have been replaced when it is still read.",
     }],
-    needs: Needs::History,
+    needs: PropertyInput::History,
     judge: |run, params, budget| super::judge_history(run, params, budget, judge),
     judge_packed: judge,
 };
@@ -37,7 +37,7 @@ fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
         Some(Param::Duration(ns)) => *ns,
         _ => 0,
     };
-    let sessions = match Sessions::of(run.history, budget) {
+    let sessions = match SessionIndex::of(run.history, budget) {
         Ok(sessions) => sessions,
         Err(cause) => return Verdict::Inconclusive(cause),
     };

@@ -12,9 +12,9 @@
 use rustc_hash::FxHashMap;
 
 use super::walk::Walk;
-use super::{Needs, PackedRun, PropertyKind, evidence};
+use super::{PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
-use crate::trace::What;
+use crate::trace::TraceEventKind;
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
@@ -22,7 +22,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "Replicas that applied entries up to the same index have the same state.",
     example: "checks: [state-hash-equal]",
     settings: &[],
-    needs: Needs::Trace,
+    needs: PropertyInput::Trace,
     judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
     judge_packed: judge,
 };
@@ -34,7 +34,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let mut walk = Walk::new(trace, budget);
     while let Some((position, event)) = walk.step() {
         walk.hold(states.capacity() * size_of::<(u64, (u64, usize))>());
-        let What::State(index, hash) = event.what else { continue };
+        let TraceEventKind::State(index, hash) = event.what else { continue };
         let (first, at) = *states.entry(index).or_insert((hash, position));
         compared += u64::from(at != position);
         if first != hash {

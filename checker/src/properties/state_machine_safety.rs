@@ -12,9 +12,9 @@ use rustc_hash::FxHashMap;
 
 use super::by_index::ByIndex;
 use super::walk::Walk;
-use super::{Needs, PackedRun, PropertyKind, evidence};
+use super::{PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
-use crate::trace::{Entry, Node, PackedTrace, SnapshotState, What};
+use crate::trace::{PackedTrace, SnapshotState, TraceEventKind, TracedEntry, TracedNode};
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
@@ -22,7 +22,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "No two nodes ever apply different entries at one index.",
     example: "checks: [state-machine-safety]",
     settings: &[],
-    needs: Needs::Trace,
+    needs: PropertyInput::Trace,
     judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
     judge_packed: judge,
 };
@@ -40,13 +40,13 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let mut applied: ByIndex<Applied> = ByIndex::default();
     // The term of the last entry of each node's snapshots. Those of uncommitted entries do no harm until they are used.
-    let mut snapshots: FxHashMap<(Node, u64), u64> = FxHashMap::default();
+    let mut snapshots: FxHashMap<(TracedNode, u64), u64> = FxHashMap::default();
     let mut examined = 0;
     let mut walk = Walk::new(trace, budget);
     while let Some((position, event)) = walk.step() {
         walk.hold(applied.bytes());
         let known = match event.what {
-            What::Apply(span) => {
+            TraceEventKind::Apply(span) => {
                 for &entry in trace.entries(span) {
                     examined += 1;
                     let new = Applied { term: entry.term, hash: Some(entry.hash), position };
@@ -56,13 +56,13 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
                 }
                 continue;
             }
-            What::Snapshot(state, index, term) => {
+            TraceEventKind::Snapshot(state, index, term) => {
                 if state != SnapshotState::Compacted {
                     snapshots.insert((event.node, index), term);
                 }
                 (state == SnapshotState::Installed).then_some((index, term))
             }
-            What::Boot(boot) => {
+            TraceEventKind::Boot(boot) => {
                 let index = boot.snapshot_index;
                 snapshots.get(&(event.node, index)).map(|&term| (index, term))
             }
@@ -90,7 +90,7 @@ fn compare(trace: &PackedTrace, applied: &mut ByIndex<Applied>, index: u64, new:
     let name = |applied: &Applied| trace.name(trace.event(applied.position).node);
     let summary = format!("{} and {} applied different entries at index {index}", name(&first), name(&new));
     let items = [first, new].map(|Applied { term, hash, position }| match hash {
-        Some(hash) => evidence::entry(trace, position, "applies", Entry { index, term, hash }),
+        Some(hash) => evidence::entry(trace, position, "applies", TracedEntry { index, term, hash }),
         None => {
             let what = format!("takes over a snapshot that ends in entry {index} of term {term}");
             evidence::instant(trace, position, what)

@@ -13,9 +13,9 @@
 use rustc_hash::FxHashMap;
 
 use super::walk::Walk;
-use super::{Needs, PackedRun, PropertyKind, evidence};
+use super::{PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
-use crate::trace::{Node, Role, What};
+use crate::trace::{TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
@@ -23,7 +23,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "A node's current term never falls, also across restarts.",
     example: "checks: [term-monotonic]",
     settings: &[],
-    needs: Needs::Trace,
+    needs: PropertyInput::Trace,
     judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
     judge_packed: judge,
 };
@@ -40,16 +40,19 @@ struct Seen {
 
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
-    let mut nodes: FxHashMap<Node, Seen> = FxHashMap::default();
+    let mut nodes: FxHashMap<TracedNode, Seen> = FxHashMap::default();
     let mut walk = Walk::new(trace, budget);
     while let Some((position, event)) = walk.step() {
         let seen = nodes.entry(event.node).or_default();
-        let booted = matches!(event.what, What::Boot(_));
+        let booted = matches!(event.what, TraceEventKind::Boot(_));
         if booted {
             seen.running = None;
             seen.boot = Some(position);
         }
-        let late = matches!(event.what, What::Vote(_) | What::Ack(..) | What::Fsync(..));
+        let late = matches!(
+            event.what,
+            TraceEventKind::Vote(_) | TraceEventKind::Ack(..) | TraceEventKind::Fsync(..)
+        );
         let bound = if booted { seen.told } else { seen.running.filter(|_| !late) };
         if let Some((term, at)) = bound.filter(|(term, _)| event.term < *term) {
             let who = trace.name(event.node);
@@ -60,7 +63,12 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
                 let event = trace.event(at);
                 let what = format!("is in term {}", event.term);
                 let own = at == position || at == bound.map_or(at, |(_, at)| at);
-                if own && !matches!(event.what, What::Boot(_) | What::Vote(_) | What::Role(..)) {
+                if own
+                    && !matches!(
+                        event.what,
+                        TraceEventKind::Boot(_) | TraceEventKind::Vote(_) | TraceEventKind::Role(..)
+                    )
+                {
                     evidence::instant(trace, at, what)
                 } else {
                     evidence::event(trace, at)
@@ -70,9 +78,11 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
         }
         raise(&mut seen.running, event.term, position);
         let told = match event.what {
-            What::Vote(_) | What::Ack(..) | What::Role(Role::Leader, _) => true,
-            What::Fsync(_, hard_state) => hard_state,
-            What::Boot(_) => true,
+            TraceEventKind::Vote(_)
+            | TraceEventKind::Ack(..)
+            | TraceEventKind::Role(TracedRole::Leader, _) => true,
+            TraceEventKind::Fsync(_, hard_state) => hard_state,
+            TraceEventKind::Boot(_) => true,
             _ => false,
         };
         if told {

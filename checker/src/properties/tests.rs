@@ -97,7 +97,7 @@ fn the_registry_is_well_formed() {
 
 #[test]
 fn a_missing_trace_decides_nothing() {
-    for kind in registry().iter().filter(|kind| kind.needs == Needs::Trace) {
+    for kind in registry().iter().filter(|kind| kind.needs == PropertyInput::Trace) {
         assert!(
             matches!(on_trace(kind.name, ""), Verdict::Inconclusive(Cause::Evidence { .. })),
             "{}",
@@ -288,7 +288,7 @@ fn what_stands_behind_a_snapshot_stays_unless_it_is_removed() {
     let removed = kept.replace("n2 2 snapshot", "n2 2 truncate from=3\nn2 2 snapshot");
     let removed = format!("{committed}\n{removed}\nn2 3 role role=leader");
     assert_violated(&on_trace("leader-completeness", &removed), "ends at index 2, and lacks entry 3");
-    // The log may be lost behind a snapshot, and does not end before it.
+    // The log may be lost after a snapshot, and does not end before it.
     let lost = format!(
         "{committed}\nn2 2 boot boot=2 last_index=0 last_term=0 snapshot_index=4\nn2 3 role role=leader"
     );

@@ -10,9 +10,9 @@
 use rustc_hash::FxHashMap;
 
 use super::walk::Walk;
-use super::{Needs, PackedRun, PropertyKind, evidence};
+use super::{PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
-use crate::trace::{Node, What};
+use crate::trace::{TraceEventKind, TracedNode};
 use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
@@ -20,20 +20,20 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "A node votes for at most one candidate in a term, also across restarts.",
     example: "checks: [vote-once]",
     settings: &[],
-    needs: Needs::Trace,
+    needs: PropertyInput::Trace,
     judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
     judge_packed: judge,
 };
 
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
-    let mut votes: FxHashMap<(Node, u64), (Node, usize)> = FxHashMap::default();
-    let mut boots: FxHashMap<Node, usize> = FxHashMap::default();
+    let mut votes: FxHashMap<(TracedNode, u64), (TracedNode, usize)> = FxHashMap::default();
+    let mut boots: FxHashMap<TracedNode, usize> = FxHashMap::default();
     let mut walk = Walk::new(trace, budget);
     while let Some((position, event)) = walk.step() {
         let to = match event.what {
-            What::Vote(to) => to,
-            What::Boot(_) => {
+            TraceEventKind::Vote(to) => to,
+            TraceEventKind::Boot(_) => {
                 boots.insert(event.node, position);
                 continue;
             }

@@ -3,7 +3,7 @@
 //! Invariant: a property that says "holds" at the end of its way has seen all events; whatever it forgets to ask, the walk
 //! asks the budget for it.
 
-use crate::trace::{Event, Events, PackedTrace};
+use crate::trace::{Events, PackedTrace, TraceEvent};
 use crate::verdict::{Budget, Cause, Coverage, Verdict};
 
 /// Events between two looks at the budget.
@@ -24,8 +24,8 @@ impl<'t> Walk<'t> {
         Self { trace, events: trace.events(), budget, held: 0, spent: None }
     }
 
-    /// The next event with its position; `None` behind the last, and when the budget is over.
-    pub(super) fn step(&mut self) -> Option<(usize, Event)> {
+    /// The next event with its position; `None` after the last, and when the budget is over.
+    pub(super) fn step(&mut self) -> Option<(usize, TraceEvent)> {
         let next = self.events.next()?;
         if next.0.is_multiple_of(LOOK) {
             self.spent = self.look(next.0);

@@ -4,13 +4,13 @@
 //! last that each process told. What is left out moves entries: appends, syncs, acknowledgements, applications, reads, and
 //! commits that say nothing about terms.
 
-use super::{Boot, Commit, Config, Event, PackedTrace, Span, Trace, What};
+use super::{Boot, Commit, PackedTrace, Span, Trace, TraceEvent, TraceEventKind, TracedConfig};
 
 /// What a node told last.
 #[derive(Clone, Copy)]
 struct Last {
     position: usize,
-    event: Event,
+    event: TraceEvent,
     is_kept: bool,
 }
 
@@ -18,11 +18,11 @@ impl PackedTrace {
     /// These events, with the names of all nodes.
     pub fn landmarks(&self) -> Trace {
         let mut last: Vec<Option<Last>> = vec![None; self.nodes.len()];
-        let mut kept: Vec<(usize, Event)> = Vec::new();
+        let mut kept: Vec<(usize, TraceEvent)> = Vec::new();
         for (position, event) in self.events() {
             let last = &mut last[event.node.0 as usize];
             let is_first = last.is_none_or(|last| last.event.term != event.term);
-            if matches!(event.what, What::Boot(_)) {
+            if matches!(event.what, TraceEventKind::Boot(_)) {
                 kept.extend(last.filter(|last| !last.is_kept).map(|last| (last.position, last.event)));
             }
             let is_kept = is_first || self.is_landmark(event);
@@ -37,54 +37,64 @@ impl PackedTrace {
         let mut trace = Trace { nodes: self.nodes.clone(), torn: self.torn.clone(), ..Trace::default() };
         for (_, event) in kept {
             let what = self.copy(event.what, &mut trace);
-            trace.events.push(Event { what, ..event });
+            trace.events.push(TraceEvent { what, ..event });
         }
         trace
     }
 
-    fn is_landmark(&self, event: Event) -> bool {
+    fn is_landmark(&self, event: TraceEvent) -> bool {
         match event.what {
-            What::Boot(_)
-            | What::Role(..)
-            | What::Term
-            | What::Vote(_)
-            | What::Truncate(_)
-            | What::Config(_)
-            | What::Snapshot(..) => true,
-            What::Commit(commit) => !self.list(commit.acks).is_empty() && commit.entry_term != event.term,
-            What::Append(_)
-            | What::Fsync(..)
-            | What::Ack(..)
-            | What::Apply(_)
-            | What::Read(..)
-            | What::State(..)
-            | What::Other => false,
+            TraceEventKind::Boot(_)
+            | TraceEventKind::Role(..)
+            | TraceEventKind::Term
+            | TraceEventKind::Vote(_)
+            | TraceEventKind::Truncate(_)
+            | TraceEventKind::Config(_)
+            | TraceEventKind::Snapshot(..) => true,
+            TraceEventKind::Commit(commit) => {
+                !self.list(commit.acks).is_empty() && commit.entry_term != event.term
+            }
+            TraceEventKind::Append(_)
+            | TraceEventKind::Fsync(..)
+            | TraceEventKind::Ack(..)
+            | TraceEventKind::Apply(_)
+            | TraceEventKind::Read(..)
+            | TraceEventKind::State(..)
+            | TraceEventKind::Other => false,
         }
     }
 
     /// The same with what it stands for in the tables of that trace.
-    fn copy(&self, what: What, to: &mut Trace) -> What {
+    fn copy(&self, what: TraceEventKind, to: &mut Trace) -> TraceEventKind {
         let mut list = |span: Span| {
             let start = to.lists.len() as u32;
             to.lists.extend_from_slice(self.list(span));
             Span { start, end: to.lists.len() as u32 }
         };
         match what {
-            What::Boot(boot) => {
-                What::Boot(Boot { members: list(boot.members), outgoing: list(boot.outgoing), ..boot })
+            TraceEventKind::Boot(boot) => TraceEventKind::Boot(Boot {
+                members: list(boot.members),
+                outgoing: list(boot.outgoing),
+                ..boot
+            }),
+            TraceEventKind::Role(role, votes) => TraceEventKind::Role(role, list(votes)),
+            TraceEventKind::Commit(commit) => {
+                TraceEventKind::Commit(Commit { acks: list(commit.acks), ..commit })
             }
-            What::Role(role, votes) => What::Role(role, list(votes)),
-            What::Commit(commit) => What::Commit(Commit { acks: list(commit.acks), ..commit }),
-            What::Config(config) => What::Config(Config {
+            TraceEventKind::Config(config) => TraceEventKind::Config(TracedConfig {
                 members: list(config.members),
                 outgoing: list(config.outgoing),
                 ..config
             }),
-            What::Append(span) | What::Apply(span) => {
+            TraceEventKind::Append(span) | TraceEventKind::Apply(span) => {
                 let start = to.entries.len() as u32;
                 to.entries.extend_from_slice(self.entries(span));
                 let span = Span { start, end: to.entries.len() as u32 };
-                if matches!(what, What::Append(_)) { What::Append(span) } else { What::Apply(span) }
+                if matches!(what, TraceEventKind::Append(_)) {
+                    TraceEventKind::Append(span)
+                } else {
+                    TraceEventKind::Apply(span)
+                }
             }
             other => other,
         }
@@ -120,9 +130,9 @@ mod tests {
         let landmarks = PackedTrace::of(&builder.finish()).landmarks();
         let times: Vec<u64> = landmarks.events.iter().map(|event| event.time).collect();
         assert_eq!(times, [1, 2, 6, 7, 8, 9, 11]);
-        let What::Role(_, votes) = landmarks.events[1].what else { panic!() };
+        let TraceEventKind::Role(_, votes) = landmarks.events[1].what else { panic!() };
         assert_eq!(landmarks.list(votes).len(), 2);
-        let What::Append(span) = landmarks.events[2].what else { panic!() };
+        let TraceEventKind::Append(span) = landmarks.events[2].what else { panic!() };
         assert_eq!(landmarks.entries(span)[0].hash, 10);
     }
 }

@@ -3,18 +3,18 @@
 //! Invariant: an entry is claimed only where the trace proves it. What was appended in memory may be gone after a
 //! crash, what was truncated may be back, and a fault may have cut or replaced the files of a stopped node: the `boot`
 //! line says where the log ends, and entries survive it only if they agree with that. Places of which nothing is known
-//! are [`Place::Unknown`], and no property may conclude anything from them.
+//! are [`LogSlot::Unknown`], and no property may conclude anything from them.
 
 use std::num::NonZeroU32;
 
-use super::{Boot, Entry, Event, PackedTrace, SnapshotState, Span, Trace, What};
+use super::{Boot, PackedTrace, SnapshotState, Span, Trace, TraceEvent, TraceEventKind, TracedEntry};
 
 /// What is known of one index of a node's log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Place {
+pub enum LogSlot {
     /// This entry is there, appended by the event at this position.
-    Holds(Entry, usize),
-    /// The last entry that a snapshot covers, which the log begins behind: its term, but not what it is.
+    Holds(TracedEntry, usize),
+    /// The last entry that a snapshot covers. The log begins after it. Only its term is known.
     Covered(u64),
     /// Something may be there; the trace does not tell what.
     Unknown,
@@ -25,7 +25,7 @@ pub enum Place {
 /// One place of the log: the entry, and the event that appended it.
 #[derive(Clone, Copy, Debug)]
 struct Slot {
-    entry: Entry,
+    entry: TracedEntry,
     appended: usize,
 }
 
@@ -37,19 +37,19 @@ pub struct NodeLog {
 
 impl NodeLog {
     /// Takes the event at this position of the trace into account. It must be one of this node.
-    pub fn observe(&mut self, trace: &Trace, position: usize, event: &Event) {
+    pub fn observe(&mut self, trace: &Trace, position: usize, event: &TraceEvent) {
         let slot = |entry| (entry, Slot { entry, appended: position });
         let appended = |span| trace.entries(span).iter().copied().map(slot);
         self.slots.observe(event.what, appended, |slot| slot.entry.term);
     }
 
     /// What is at this index.
-    pub fn at(&self, index: u64) -> Place {
+    pub fn at(&self, index: u64) -> LogSlot {
         match self.slots.at(index) {
-            Spot::Holds(slot) => Place::Holds(slot.entry, slot.appended),
-            Spot::Covered(term) => Place::Covered(term),
-            Spot::Unknown => Place::Unknown,
-            Spot::Beyond => Place::Beyond,
+            PackedSlot::Holds(slot) => LogSlot::Holds(slot.entry, slot.appended),
+            PackedSlot::Covered(term) => LogSlot::Covered(term),
+            PackedSlot::Unknown => LogSlot::Unknown,
+            PackedSlot::Beyond => LogSlot::Beyond,
         }
     }
 
@@ -70,13 +70,13 @@ pub(crate) struct Row(NonZeroU32);
 
 impl PackedTrace {
     /// The entries of an append or apply, with their places.
-    pub(crate) fn rows(&self, span: Span) -> impl Iterator<Item = (Entry, Row)> {
+    pub(crate) fn rows(&self, span: Span) -> impl Iterator<Item = (TracedEntry, Row)> {
         let number = |at: u32| NonZeroU32::MIN.saturating_add(at);
         self.entries(span).iter().zip(span.start..).map(move |(entry, at)| (*entry, Row(number(at))))
     }
 
     /// The entry at this place.
-    pub(crate) fn entry(&self, row: Row) -> Entry {
+    pub(crate) fn entry(&self, row: Row) -> TracedEntry {
         self.entries(Span { start: row.0.get() - 1, end: row.0.get() })[0]
     }
 }
@@ -89,12 +89,12 @@ pub(crate) struct PackedLog {
 
 impl PackedLog {
     /// Takes an event of this node into account.
-    pub(crate) fn observe(&mut self, trace: &PackedTrace, event: &Event) {
+    pub(crate) fn observe(&mut self, trace: &PackedTrace, event: &TraceEvent) {
         self.slots.observe(event.what, |span| trace.rows(span), |row| trace.entry(row).term);
     }
 
     /// What is at this index.
-    pub(crate) fn at(&self, index: u64) -> Spot<Row> {
+    pub(crate) fn at(&self, index: u64) -> PackedSlot<Row> {
         self.slots.at(index)
     }
 
@@ -119,9 +119,9 @@ impl PackedLog {
     }
 }
 
-/// What is known of one index, as [`Place`] for entries of any form.
+/// What is known of one index, as [`LogSlot`] for entries of any form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Spot<S> {
+pub(crate) enum PackedSlot<S> {
     Holds(S),
     Covered(u64),
     Unknown,
@@ -151,38 +151,38 @@ impl<S> Default for Slots<S> {
 }
 
 impl<S: Copy> Slots<S> {
-    fn observe<I: Iterator<Item = (Entry, S)>>(
+    fn observe<I: Iterator<Item = (TracedEntry, S)>>(
         &mut self,
-        what: What,
+        what: TraceEventKind,
         appended: impl FnOnce(Span) -> I,
         term: impl Fn(S) -> u64,
     ) {
         match what {
-            What::Boot(boot) => self.boot(boot, term),
-            What::Append(span) => appended(span).for_each(|(entry, slot)| self.append(entry, slot)),
-            What::Truncate(from) => self.cut(from),
-            What::Fsync(index, _) => self.settle(index),
-            What::Snapshot(SnapshotState::Installed, index, term) => self.install(index, term),
+            TraceEventKind::Boot(boot) => self.boot(boot, term),
+            TraceEventKind::Append(span) => appended(span).for_each(|(entry, slot)| self.append(entry, slot)),
+            TraceEventKind::Truncate(from) => self.cut(from),
+            TraceEventKind::Fsync(index, _) => self.settle(index),
+            TraceEventKind::Snapshot(SnapshotState::Installed, index, term) => self.install(index, term),
             _ => {}
         }
     }
 
-    fn at(&self, index: u64) -> Spot<S> {
+    fn at(&self, index: u64) -> PackedSlot<S> {
         match index.checked_sub(1).map(|at| self.slots.get(at as usize)) {
-            Some(Some(Some(slot))) => Spot::Holds(*slot),
-            Some(None) => Spot::Beyond,
+            Some(Some(Some(slot))) => PackedSlot::Holds(*slot),
+            Some(None) => PackedSlot::Beyond,
             _ => match self.covered {
-                Some((covered, term)) if covered == index => Spot::Covered(term),
-                _ => Spot::Unknown,
+                Some((covered, term)) if covered == index => PackedSlot::Covered(term),
+                _ => PackedSlot::Unknown,
             },
         }
     }
 
     fn term_at(&self, index: u64, term: impl Fn(S) -> u64) -> Option<u64> {
         match self.at(index) {
-            Spot::Holds(slot) => Some(term(slot)),
-            Spot::Covered(term) => Some(term),
-            Spot::Unknown | Spot::Beyond => None,
+            PackedSlot::Holds(slot) => Some(term(slot)),
+            PackedSlot::Covered(term) => Some(term),
+            PackedSlot::Unknown | PackedSlot::Beyond => None,
         }
     }
 
@@ -195,7 +195,7 @@ impl<S: Copy> Slots<S> {
         self.unchanged = self.unchanged.min(from.saturating_sub(1));
     }
 
-    fn append(&mut self, entry: Entry, slot: S) {
+    fn append(&mut self, entry: TracedEntry, slot: S) {
         let Some(at) = entry.index.checked_sub(1).filter(|&at| at < PLACES).map(|at| at as usize) else {
             return;
         };
@@ -226,7 +226,7 @@ impl<S: Copy> Slots<S> {
     }
 
     fn boot(&mut self, boot: Boot, term: impl Fn(S) -> u64) {
-        // What a snapshot covers is there, also where the log behind it is lost.
+        // What a snapshot covers is there, also where the log after it is lost.
         let last = boot.last_index.max(boot.snapshot_index).min(PLACES);
         let agrees =
             last == 0 || (last == boot.last_index && self.term_at(last, term) == Some(boot.last_term));
@@ -243,7 +243,7 @@ impl<S: Copy> Slots<S> {
         self.unsettled = None;
     }
 
-    /// The log begins behind the snapshot from now on, and what stood before says nothing about the state. Entries behind
+    /// The log begins after the snapshot from now on, and what stood before says nothing about the state. Entries after
     /// it stay: the node says with a truncation if they do not.
     fn install(&mut self, index: u64, term: u64) {
         let at = index.min(PLACES) as usize;
@@ -257,3 +257,7 @@ impl<S: Copy> Slots<S> {
         self.covered = (term > 0).then_some((index, term));
     }
 }
+
+#[deprecated(note = "renamed to `LogSlot`")]
+#[doc(hidden)]
+pub use self::LogSlot as Place;

@@ -17,7 +17,7 @@ pub use read::{ReadTraces, TraceReadError, TraceSource, read};
 
 /// One log entry as a node names it: two entries are the same if and only if all three fields are equal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Entry {
+pub struct TracedEntry {
     /// Its place in the log, from 1.
     pub index: u64,
     /// The term in which a leader created it.
@@ -28,7 +28,7 @@ pub struct Entry {
 
 /// A node, as its position in [`Trace::nodes`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub struct Node(pub u16);
+pub struct TracedNode(pub u16);
 
 /// A part of [`Trace::entries`] or [`Trace::lists`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -45,14 +45,13 @@ impl Span {
 
 /// What a node is in its term.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Role {
+pub enum TracedRole {
     /// Follows a leader, or waits for one.
     Follower,
     /// Asks whether it could win an election.
     PreCandidate,
     /// Asks for votes.
     Candidate,
-    /// Leads.
     Leader,
 }
 
@@ -69,15 +68,15 @@ pub enum SnapshotState {
 
 /// What happened.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum What {
+pub enum TraceEventKind {
     /// The node recovered its state.
     Boot(Boot),
     /// The role changed; for a leader with the nodes that voted for it.
-    Role(Role, Span),
+    Role(TracedRole, Span),
     /// The current term rose.
     Term,
     /// A vote was given to this node.
-    Vote(Node),
+    Vote(TracedNode),
     /// Entries were added to the log, in memory.
     Append(Span),
     /// All entries from this index on were removed.
@@ -85,17 +84,17 @@ pub enum What {
     /// The log up to this index is durable; term and vote too where the flag is set.
     Fsync(u64, bool),
     /// The node told this one that its log matches up to this index.
-    Ack(Node, u64),
+    Ack(TracedNode, u64),
     /// The commit index rose.
     Commit(Commit),
     /// Entries were applied.
     Apply(Span),
     /// A read was answered in this way, at this applied index.
-    Read(ReadMode, u64),
-    /// The hash of the node's state behind this index.
+    Read(TracedReadMode, u64),
+    /// The hash of the node's state after this index.
     State(u64, u64),
     /// A configuration came into the log, was committed, or is the latest again.
-    Config(Config),
+    Config(TracedConfig),
     /// A snapshot up to this index, whose last entry has this term.
     Snapshot(SnapshotState, u64, u64),
     /// An event that this reader does not know.
@@ -104,7 +103,7 @@ pub enum What {
 
 /// How a read came about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ReadMode {
+pub enum TracedReadMode {
     /// By the leader's lease alone.
     Lease,
     /// In any other way.
@@ -124,7 +123,7 @@ pub enum ConfigState {
 
 /// A configuration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Config {
+pub struct TracedConfig {
     /// Its place in the log; 0 for the initial one.
     pub index: u64,
     /// What became of it.
@@ -141,7 +140,7 @@ pub struct Boot {
     /// How often this data directory was started, from 1.
     pub count: u64,
     /// Its vote in its term.
-    pub voted_for: Option<Node>,
+    pub voted_for: Option<TracedNode>,
     /// The last entry of its log.
     pub last_index: u64,
     /// The term of that entry.
@@ -167,15 +166,13 @@ pub struct Commit {
 
 /// One line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Event {
+pub struct TraceEvent {
     /// Nanoseconds since the start of the run.
     pub time: u64,
-    /// Who.
-    pub node: Node,
+    pub node: TracedNode,
     /// Its term after the event.
     pub term: u64,
-    /// What.
-    pub what: What,
+    pub what: TraceEventKind,
 }
 
 /// A line that was lost because its node was killed while writing it.
@@ -193,36 +190,63 @@ pub struct Trace {
     /// The names of the nodes.
     pub nodes: Vec<String>,
     /// All events.
-    pub events: Vec<Event>,
+    pub events: Vec<TraceEvent>,
     /// Lines that were cut off.
     pub torn: Vec<Torn>,
-    entries: Vec<Entry>,
-    lists: Vec<Node>,
+    entries: Vec<TracedEntry>,
+    lists: Vec<TracedNode>,
 }
 
 impl Trace {
     /// The entries of an append or apply.
-    pub fn entries(&self, span: Span) -> &[Entry] {
+    pub fn entries(&self, span: Span) -> &[TracedEntry] {
         &self.entries[span.start as usize..span.end as usize]
     }
 
     /// The nodes of a list: votes, acks.
-    pub fn list(&self, span: Span) -> &[Node] {
+    pub fn list(&self, span: Span) -> &[TracedNode] {
         &self.lists[span.start as usize..span.end as usize]
     }
 
     /// The name of a node.
-    pub fn name(&self, node: Node) -> &str {
+    pub fn name(&self, node: TracedNode) -> &str {
         self.nodes.get(node.0 as usize).map_or("?", String::as_str)
     }
 
     /// The positions of one node's events.
-    pub fn of(&self, node: Node) -> impl Iterator<Item = usize> {
+    pub fn of(&self, node: TracedNode) -> impl Iterator<Item = usize> {
         (0..self.events.len()).filter(move |&at| self.events[at].node == node)
     }
 
-    /// All nodes.
-    pub fn all_nodes(&self) -> impl Iterator<Item = Node> + use<> {
-        (0..self.nodes.len() as u16).map(Node)
+    pub fn all_nodes(&self) -> impl Iterator<Item = TracedNode> + use<> {
+        (0..self.nodes.len() as u16).map(TracedNode)
     }
 }
+
+#[deprecated(note = "renamed to `TracedConfig`")]
+#[doc(hidden)]
+pub type Config = TracedConfig;
+
+#[deprecated(note = "renamed to `TracedEntry`")]
+#[doc(hidden)]
+pub type Entry = TracedEntry;
+
+#[deprecated(note = "renamed to `TraceEvent`")]
+#[doc(hidden)]
+pub type Event = TraceEvent;
+
+#[deprecated(note = "renamed to `TracedNode`")]
+#[doc(hidden)]
+pub use self::TracedNode as Node;
+
+#[deprecated(note = "renamed to `TracedReadMode`")]
+#[doc(hidden)]
+pub use self::TracedReadMode as ReadMode;
+
+#[deprecated(note = "renamed to `TracedRole`")]
+#[doc(hidden)]
+pub use self::TracedRole as Role;
+
+#[deprecated(note = "renamed to `TraceEventKind`")]
+#[doc(hidden)]
+pub use self::TraceEventKind as What;

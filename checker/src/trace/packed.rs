@@ -7,7 +7,10 @@
 
 use rustc_hash::FxHashMap;
 
-use super::{Boot, Commit, Config, Entry, Event, Node, ReadMode, Span, Torn, Trace, What};
+use super::{
+    Boot, Commit, Span, Torn, Trace, TraceEvent, TraceEventKind, TracedConfig, TracedEntry, TracedNode,
+    TracedReadMode,
+};
 
 /// Events that are packed one after the other.
 const BLOCK: usize = 4096;
@@ -21,12 +24,12 @@ pub struct PackedTrace {
     pub torn: Vec<Torn>,
     /// Whether there are lines that were not read.
     pub(super) is_cut: bool,
-    numbers: FxHashMap<String, Node>,
-    entries: Vec<Entry>,
-    lists: Vec<Node>,
-    known_lists: FxHashMap<Vec<Node>, Span>,
+    numbers: FxHashMap<String, TracedNode>,
+    entries: Vec<TracedEntry>,
+    lists: Vec<TracedNode>,
+    known_lists: FxHashMap<Vec<TracedNode>, Span>,
     /// What is told too seldom to be worth packing.
-    rare: Vec<What>,
+    rare: Vec<TraceEventKind>,
     blocks: Vec<Block>,
     /// The bytes of all blocks but the last.
     closed: usize,
@@ -56,7 +59,7 @@ struct State {
 #[derive(Clone, Copy, Debug, Default)]
 struct Cursor {
     term: u64,
-    /// The position in the table of entries behind the last one that it appended.
+    /// The position in the table of entries after the last one that it appended.
     appended: u32,
     /// ... and applied.
     applied: u32,
@@ -116,36 +119,38 @@ impl PackedTrace {
     /// # Panics
     ///
     /// If the position is not less than [`PackedTrace::len`].
-    pub fn event(&self, position: usize) -> Event {
+    pub fn event(&self, position: usize) -> TraceEvent {
         let start = position - position % BLOCK;
         let mut events = Events { block: position / BLOCK, position: start, ..self.events() };
         events.nth(position - start).expect("the position is one of the trace").1
     }
 
     /// The entries of an append or apply.
-    pub fn entries(&self, span: Span) -> &[Entry] {
+    pub fn entries(&self, span: Span) -> &[TracedEntry] {
         &self.entries[span.start as usize..span.end as usize]
     }
 
     /// The nodes of a list: votes, acks.
-    pub fn list(&self, span: Span) -> &[Node] {
+    pub fn list(&self, span: Span) -> &[TracedNode] {
         &self.lists[span.start as usize..span.end as usize]
     }
 
     /// The name of a node.
-    pub fn name(&self, node: Node) -> &str {
+    pub fn name(&self, node: TracedNode) -> &str {
         self.nodes.get(node.0 as usize).map_or("?", String::as_str)
     }
 
     /// About how many bytes it holds.
     pub fn bytes(&self) -> usize {
-        self.closed + self.entries.len() * size_of::<Entry>() + self.rare.len() * size_of::<What>()
+        self.closed
+            + self.entries.len() * size_of::<TracedEntry>()
+            + self.rare.len() * size_of::<TraceEventKind>()
     }
 
     /// The numbers of nodes of these names.
-    pub(super) fn numbers(&mut self, names: &[String]) -> Vec<Node> {
+    pub(super) fn numbers(&mut self, names: &[String]) -> Vec<TracedNode> {
         let number = |name: &String| {
-            let next = Node(self.nodes.len() as u16);
+            let next = TracedNode(self.nodes.len() as u16);
             *self.numbers.entry(name.clone()).or_insert_with(|| {
                 self.nodes.push(name.clone());
                 next
@@ -155,45 +160,52 @@ impl PackedTrace {
     }
 
     /// Appends an event of another trace, whose nodes have these numbers here.
-    pub(super) fn push(&mut self, from: &Trace, nodes: &[Node], event: &Event) {
+    pub(super) fn push(&mut self, from: &Trace, nodes: &[TracedNode], event: &TraceEvent) {
         let node = nodes[event.node.0 as usize];
         let cursor = self.state.cursor(node);
         let what = match event.what {
-            What::Boot(boot) => What::Boot(Boot {
+            TraceEventKind::Boot(boot) => TraceEventKind::Boot(Boot {
                 voted_for: boot.voted_for.map(|node| nodes[node.0 as usize]),
                 members: self.adopt_list(from.list(boot.members), nodes),
                 outgoing: self.adopt_list(from.list(boot.outgoing), nodes),
                 ..boot
             }),
-            What::Role(role, votes) => What::Role(role, self.adopt_list(from.list(votes), nodes)),
-            What::Vote(to) => What::Vote(nodes[to.0 as usize]),
-            What::Ack(to, index) => What::Ack(nodes[to.0 as usize], index),
-            What::Append(span) => What::Append(self.adopt_entries(from.entries(span), cursor.appended)),
-            What::Apply(span) => What::Apply(self.adopt_entries(from.entries(span), cursor.applied)),
-            What::Commit(commit) => {
-                What::Commit(Commit { acks: self.adopt_list(from.list(commit.acks), nodes), ..commit })
+            TraceEventKind::Role(role, votes) => {
+                TraceEventKind::Role(role, self.adopt_list(from.list(votes), nodes))
             }
-            What::Config(config) => What::Config(Config {
+            TraceEventKind::Vote(to) => TraceEventKind::Vote(nodes[to.0 as usize]),
+            TraceEventKind::Ack(to, index) => TraceEventKind::Ack(nodes[to.0 as usize], index),
+            TraceEventKind::Append(span) => {
+                TraceEventKind::Append(self.adopt_entries(from.entries(span), cursor.appended))
+            }
+            TraceEventKind::Apply(span) => {
+                TraceEventKind::Apply(self.adopt_entries(from.entries(span), cursor.applied))
+            }
+            TraceEventKind::Commit(commit) => TraceEventKind::Commit(Commit {
+                acks: self.adopt_list(from.list(commit.acks), nodes),
+                ..commit
+            }),
+            TraceEventKind::Config(config) => TraceEventKind::Config(TracedConfig {
                 members: self.adopt_list(from.list(config.members), nodes),
                 outgoing: self.adopt_list(from.list(config.outgoing), nodes),
                 ..config
             }),
-            What::Term
-            | What::Truncate(_)
-            | What::Fsync(..)
-            | What::Read(..)
-            | What::State(..)
-            | What::Snapshot(..)
-            | What::Other => event.what,
+            TraceEventKind::Term
+            | TraceEventKind::Truncate(_)
+            | TraceEventKind::Fsync(..)
+            | TraceEventKind::Read(..)
+            | TraceEventKind::State(..)
+            | TraceEventKind::Snapshot(..)
+            | TraceEventKind::Other => event.what,
         };
-        self.pack(Event { node, what, ..*event });
+        self.pack(TraceEvent { node, what, ..*event });
     }
 
-    fn adopt_list(&mut self, list: &[Node], nodes: &[Node]) -> Span {
+    fn adopt_list(&mut self, list: &[TracedNode], nodes: &[TracedNode]) -> Span {
         if list.is_empty() {
             return Span::default();
         }
-        let list: Vec<Node> = list.iter().map(|node| nodes[node.0 as usize]).collect();
+        let list: Vec<TracedNode> = list.iter().map(|node| nodes[node.0 as usize]).collect();
         if let Some(&known) = self.known_lists.get(&list) {
             return known;
         }
@@ -206,7 +218,7 @@ impl PackedTrace {
 
     /// Finds these entries where another node has put them, or puts them there. `expected` is the position at which they
     /// stand if the node goes on as before.
-    fn adopt_entries(&mut self, batch: &[Entry], expected: u32) -> Span {
+    fn adopt_entries(&mut self, batch: &[TracedEntry], expected: u32) -> Span {
         let Some(first) = batch.first() else { return Span::default() };
         let is_there = |row: &u32| {
             let row = *row as usize;
@@ -226,7 +238,7 @@ impl PackedTrace {
         Span { start, end: start + batch.len() as u32 }
     }
 
-    fn pack(&mut self, event: Event) {
+    fn pack(&mut self, event: TraceEvent) {
         if self.len.is_multiple_of(BLOCK) {
             if let Some(last) = self.blocks.last_mut() {
                 last.bytes.shrink_to_fit();
@@ -269,7 +281,7 @@ fn width(kind: u8) -> usize {
 
 impl State {
     /// How far this node is.
-    fn cursor(&mut self, node: Node) -> Cursor {
+    fn cursor(&mut self, node: TracedNode) -> Cursor {
         let node = node.0 as usize;
         if node >= self.nodes.len() {
             self.nodes.resize(node + 1, Cursor::default());
@@ -278,20 +290,20 @@ impl State {
     }
 
     /// Takes an event into account, after it was packed and after it was unpacked.
-    fn pass(&mut self, event: &Event, kind: u8) {
+    fn pass(&mut self, event: &TraceEvent, kind: u8) {
         self.time = event.time;
         self.rare += usize::from(kind == kind::RARE);
         let cursor = &mut self.nodes[event.node.0 as usize];
         cursor.term = event.term;
         match event.what {
-            What::Append(span) if span != Span::default() => {
+            TraceEventKind::Append(span) if span != Span::default() => {
                 cursor.index = cursor.index.wrapping_add(u64::from(span.end - span.start));
                 cursor.appended = span.end;
             }
-            What::Apply(span) if span != Span::default() => cursor.applied = span.end,
-            What::Fsync(index, _) => cursor.index = index,
-            What::Ack(to, index) => (cursor.index, cursor.acknowledged_to) = (index, to.0),
-            What::Commit(commit) => cursor.committed = commit.index,
+            TraceEventKind::Apply(span) if span != Span::default() => cursor.applied = span.end,
+            TraceEventKind::Fsync(index, _) => cursor.index = index,
+            TraceEventKind::Ack(to, index) => (cursor.index, cursor.acknowledged_to) = (index, to.0),
+            TraceEventKind::Commit(commit) => cursor.committed = commit.index,
             _ => {}
         }
     }
@@ -299,49 +311,59 @@ impl State {
 
 impl Cursor {
     /// The kind of an event, and its fields as differences to what could be expected.
-    fn differences(&self, event: Event) -> (u8, [u64; 4]) {
+    fn differences(&self, event: TraceEvent) -> (u8, [u64; 4]) {
         let span =
             |span: Span, expected: u32| [difference(span.start.into(), expected.into()), span.length(), 0, 0];
         match event.what {
-            What::Append(entries) => (kind::APPEND, span(entries, self.appended)),
-            What::Apply(entries) => (kind::APPLY, span(entries, self.applied)),
-            What::Fsync(index, false) => (kind::FSYNC, [difference(index, self.index), 0, 0, 0]),
-            What::Ack(to, index) => {
+            TraceEventKind::Append(entries) => (kind::APPEND, span(entries, self.appended)),
+            TraceEventKind::Apply(entries) => (kind::APPLY, span(entries, self.applied)),
+            TraceEventKind::Fsync(index, false) => (kind::FSYNC, [difference(index, self.index), 0, 0, 0]),
+            TraceEventKind::Ack(to, index) => {
                 let to = difference(to.0.into(), self.acknowledged_to.into());
                 (kind::ACK, [difference(index, self.index), to, 0, 0])
             }
-            What::Commit(Commit { index, entry_term, acks }) => {
+            TraceEventKind::Commit(Commit { index, entry_term, acks }) => {
                 let (index, term) = (difference(index, self.committed), difference(entry_term, event.term));
                 (kind::COMMIT, [index, term, acks.start.into(), acks.length()])
             }
-            What::Read(ReadMode::Other, index) => (kind::READ, [difference(index, self.committed), 0, 0, 0]),
-            What::Read(ReadMode::Lease, index) => (kind::LEASE, [difference(index, self.committed), 0, 0, 0]),
+            TraceEventKind::Read(TracedReadMode::Other, index) => {
+                (kind::READ, [difference(index, self.committed), 0, 0, 0])
+            }
+            TraceEventKind::Read(TracedReadMode::Lease, index) => {
+                (kind::LEASE, [difference(index, self.committed), 0, 0, 0])
+            }
             _ => (kind::RARE, [0; 4]),
         }
     }
 
     /// The event that has these differences.
-    fn expect(&self, kind: u8, term: u64, fields: [u64; 4], rare: impl FnOnce() -> What) -> What {
+    fn expect(
+        &self,
+        kind: u8,
+        term: u64,
+        fields: [u64; 4],
+        rare: impl FnOnce() -> TraceEventKind,
+    ) -> TraceEventKind {
         let [first, second, third, fourth] = fields;
         let span = |expected: u32| {
             let start = apply(expected.into(), first) as u32;
             Span { start, end: start + second as u32 }
         };
         match kind {
-            kind::APPEND => What::Append(span(self.appended)),
-            kind::APPLY => What::Apply(span(self.applied)),
-            kind::FSYNC => What::Fsync(apply(self.index, first), false),
+            kind::APPEND => TraceEventKind::Append(span(self.appended)),
+            kind::APPLY => TraceEventKind::Apply(span(self.applied)),
+            kind::FSYNC => TraceEventKind::Fsync(apply(self.index, first), false),
             kind::ACK => {
-                let to = Node(apply(self.acknowledged_to.into(), second) as u16);
-                What::Ack(to, apply(self.index, first))
+                let to = TracedNode(apply(self.acknowledged_to.into(), second) as u16);
+                TraceEventKind::Ack(to, apply(self.index, first))
             }
-            kind::COMMIT => What::Commit(Commit {
+            kind::COMMIT => TraceEventKind::Commit(Commit {
                 index: apply(self.committed, first),
                 entry_term: apply(term, second),
                 acks: Span { start: third as u32, end: (third + fourth) as u32 },
             }),
-            kind::READ => What::Read(ReadMode::Other, apply(self.committed, first)),
-            kind::LEASE => What::Read(ReadMode::Lease, apply(self.committed, first)),
+            kind::READ => TraceEventKind::Read(TracedReadMode::Other, apply(self.committed, first)),
+            kind::LEASE => TraceEventKind::Read(TracedReadMode::Lease, apply(self.committed, first)),
             _ => rare(),
         }
     }
@@ -360,9 +382,9 @@ pub struct Events<'t> {
 }
 
 impl Iterator for Events<'_> {
-    type Item = (usize, Event);
+    type Item = (usize, TraceEvent);
 
-    fn next(&mut self) -> Option<(usize, Event)> {
+    fn next(&mut self) -> Option<(usize, TraceEvent)> {
         if self.bytes.is_empty() {
             let block = self.trace.blocks.get(self.block)?;
             self.block += 1;
@@ -374,8 +396,8 @@ impl Iterator for Events<'_> {
         let mut field = || take(&mut self.bytes);
         let kind = head & kind::MASK;
         let node = match head >> 4 {
-            FAR_NODE => Node(field() as u16),
-            near => Node(near.into()),
+            FAR_NODE => TracedNode(field() as u16),
+            near => TracedNode(near.into()),
         };
         let cursor = self.state.cursor(node);
         let time = self.state.time.wrapping_add(field());
@@ -383,7 +405,7 @@ impl Iterator for Events<'_> {
         let mut fields = [0; 4];
         fields.iter_mut().take(width(kind)).for_each(|one| *one = field());
         let what = cursor.expect(kind, term, fields, || self.trace.rare[self.state.rare]);
-        let event = Event { time, node, term, what };
+        let event = TraceEvent { time, node, term, what };
         self.state.pass(&event, kind);
         self.position += 1;
         Some((self.position - 1, event))
@@ -425,7 +447,7 @@ fn take(bytes: &mut &[u8]) -> u64 {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{ConfigState, Role, SnapshotState};
+    use super::super::{ConfigState, SnapshotState, TracedRole};
     use super::*;
 
     #[test]
@@ -442,17 +464,19 @@ mod tests {
     /// Of every kind of event, with small steps and with wild ones, on more nodes than have room in the first byte.
     fn trace() -> Trace {
         let nodes: Vec<String> = (1..=20).map(|number| format!("n{number}")).collect();
-        let entries: Vec<Entry> =
-            (0..40).map(|at| Entry { index: at % 30 + 1, term: at / 30 + 1, hash: at * 7919 }).collect();
-        let lists = (0..20).map(Node).collect();
+        let entries: Vec<TracedEntry> = (0..40)
+            .map(|at| TracedEntry { index: at % 30 + 1, term: at / 30 + 1, hash: at * 7919 })
+            .collect();
+        let lists = (0..20).map(TracedNode).collect();
         let mut trace = Trace { nodes, entries, lists, ..Trace::default() };
         let wild = [0, 1, 2, 3, u64::MAX, 40, 41, 1 << 35];
         for step in 0..3 * BLOCK as u64 {
             let number = wild[step as usize % 8].wrapping_add(step / 8);
             let span = Span { start: (step % 30) as u32, end: (step % 30 + step % 5) as u32 };
             let list = Span { start: (step % 7) as u32, end: (step % 7 + step % 4) as u32 };
-            let node = Node((step % 20) as u16);
-            let config = Config { index: number, state: ConfigState::Commit, members: list, outgoing: list };
+            let node = TracedNode((step % 20) as u16);
+            let config =
+                TracedConfig { index: number, state: ConfigState::Commit, members: list, outgoing: list };
             let boot = Boot {
                 count: number,
                 voted_for: Some(node),
@@ -463,50 +487,55 @@ mod tests {
                 outgoing: Span::default(),
             };
             let what = match step % 16 {
-                0 => What::Boot(boot),
-                1 => What::Role(Role::Leader, list),
-                2 => What::Term,
-                3 => What::Vote(node),
-                4 | 5 => What::Append(span),
-                6 => What::Truncate(number),
-                7 => What::Fsync(number, step % 3 == 0),
-                8 => What::Ack(node, number),
-                9 => What::Commit(Commit { index: number, entry_term: step, acks: list }),
-                10 => What::Apply(span),
-                11 => What::Read(if step % 3 == 0 { ReadMode::Lease } else { ReadMode::Other }, number),
-                12 => What::State(number, step),
-                13 => What::Config(config),
-                14 => What::Snapshot(SnapshotState::Installed, number, step),
-                _ => What::Other,
+                0 => TraceEventKind::Boot(boot),
+                1 => TraceEventKind::Role(TracedRole::Leader, list),
+                2 => TraceEventKind::Term,
+                3 => TraceEventKind::Vote(node),
+                4 | 5 => TraceEventKind::Append(span),
+                6 => TraceEventKind::Truncate(number),
+                7 => TraceEventKind::Fsync(number, step % 3 == 0),
+                8 => TraceEventKind::Ack(node, number),
+                9 => TraceEventKind::Commit(Commit { index: number, entry_term: step, acks: list }),
+                10 => TraceEventKind::Apply(span),
+                11 => TraceEventKind::Read(
+                    if step % 3 == 0 { TracedReadMode::Lease } else { TracedReadMode::Other },
+                    number,
+                ),
+                12 => TraceEventKind::State(number, step),
+                13 => TraceEventKind::Config(config),
+                14 => TraceEventKind::Snapshot(SnapshotState::Installed, number, step),
+                _ => TraceEventKind::Other,
             };
-            trace.events.push(Event { time: step * step, node, term: number, what });
+            trace.events.push(TraceEvent { time: step * step, node, term: number, what });
         }
         trace
     }
 
     /// An event with what its spans stand for.
     fn in_full(
-        event: Event,
-        entries: impl Fn(Span) -> Vec<Entry>,
-        list: impl Fn(Span) -> Vec<Node>,
+        event: TraceEvent,
+        entries: impl Fn(Span) -> Vec<TracedEntry>,
+        list: impl Fn(Span) -> Vec<TracedNode>,
     ) -> String {
         let none = Span::default();
         let (what, spans) = match event.what {
-            What::Boot(boot) => (
-                What::Boot(Boot { members: none, outgoing: none, ..boot }),
+            TraceEventKind::Boot(boot) => (
+                TraceEventKind::Boot(Boot { members: none, outgoing: none, ..boot }),
                 vec![list(boot.members), list(boot.outgoing)],
             ),
-            What::Role(role, votes) => (What::Role(role, none), vec![list(votes)]),
-            What::Commit(commit) => (What::Commit(Commit { acks: none, ..commit }), vec![list(commit.acks)]),
-            What::Config(config) => (
-                What::Config(Config { members: none, outgoing: none, ..config }),
+            TraceEventKind::Role(role, votes) => (TraceEventKind::Role(role, none), vec![list(votes)]),
+            TraceEventKind::Commit(commit) => {
+                (TraceEventKind::Commit(Commit { acks: none, ..commit }), vec![list(commit.acks)])
+            }
+            TraceEventKind::Config(config) => (
+                TraceEventKind::Config(TracedConfig { members: none, outgoing: none, ..config }),
                 vec![list(config.members), list(config.outgoing)],
             ),
-            What::Append(span) => return format!("{:?} appends {:?}", event.node, entries(span)),
-            What::Apply(span) => return format!("{:?} applies {:?}", event.node, entries(span)),
+            TraceEventKind::Append(span) => return format!("{:?} appends {:?}", event.node, entries(span)),
+            TraceEventKind::Apply(span) => return format!("{:?} applies {:?}", event.node, entries(span)),
             other => (other, Vec::new()),
         };
-        format!("{:?} {spans:?}", Event { what, ..event })
+        format!("{:?} {spans:?}", TraceEvent { what, ..event })
     }
 
     #[test]
@@ -531,17 +560,18 @@ mod tests {
     #[test]
     fn an_entry_is_held_once_whoever_appends_and_applies_it() {
         let mut trace = Trace { nodes: vec!["n1".to_owned(), "n2".to_owned()], ..Trace::default() };
-        trace.entries = (1..=1000).map(|index| Entry { index, term: 1, hash: index }).collect();
-        let mut tell = |node, what| trace.events.push(Event { time: 0, node: Node(node), term: 1, what });
+        trace.entries = (1..=1000).map(|index| TracedEntry { index, term: 1, hash: index }).collect();
+        let mut tell =
+            |node, what| trace.events.push(TraceEvent { time: 0, node: TracedNode(node), term: 1, what });
         for start in 0..1000 {
             let one = Span { start, end: start + 1 };
-            tell(0, What::Append(one));
+            tell(0, TraceEventKind::Append(one));
             // The follower is behind, and gets ten at a time.
             if start % 10 == 9 {
                 let ten = Span { start: start - 9, end: start + 1 };
-                tell(1, What::Append(ten));
-                tell(0, What::Apply(ten));
-                tell(1, What::Apply(ten));
+                tell(1, TraceEventKind::Append(ten));
+                tell(0, TraceEventKind::Apply(ten));
+                tell(1, TraceEventKind::Apply(ten));
             }
         }
         let packed = PackedTrace::of(&trace);

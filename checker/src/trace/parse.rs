@@ -11,8 +11,8 @@ use serde::Deserialize;
 use serde::de::{self, Visitor};
 
 use super::{
-    Boot, Commit, Config, ConfigState, Entry, Event, Node, ReadMode, Role, SnapshotState, Span, Torn, Trace,
-    What,
+    Boot, Commit, ConfigState, SnapshotState, Span, Torn, Trace, TraceEvent, TraceEventKind, TracedConfig,
+    TracedEntry, TracedNode, TracedReadMode, TracedRole,
 };
 
 /// A line that is no trace line.
@@ -25,13 +25,12 @@ pub struct TraceError {
     pub line: usize,
     /// From 1.
     pub column: usize,
-    /// What is wrong.
     pub problem: String,
 }
 
 /// A file that is being read.
 #[derive(Debug)]
-pub(super) struct TraceFile {
+pub(super) struct TraceParser {
     /// Its name in errors.
     source: String,
     /// The host on which it was written, if other nodes may run there a second time.
@@ -44,7 +43,7 @@ pub(super) struct TraceFile {
     latest: u64,
 }
 
-impl TraceFile {
+impl TraceParser {
     pub(super) fn new(source: &str, host: Option<&str>) -> Self {
         Self { source: source.to_owned(), host: host.map(str::to_owned), line: 0, held: None, latest: 0 }
     }
@@ -55,7 +54,7 @@ impl TraceFile {
 pub struct TraceBuilder {
     origin: u64,
     trace: Trace,
-    names: FxHashMap<String, Node>,
+    names: FxHashMap<String, TracedNode>,
 }
 
 impl TraceBuilder {
@@ -90,7 +89,7 @@ impl TraceBuilder {
         host: Option<&str>,
         lines: impl IntoIterator<Item = L>,
     ) -> Result<(), TraceError> {
-        let mut file = TraceFile::new(source, host);
+        let mut file = TraceParser::new(source, host);
         for line in lines {
             self.line(&mut file, line.as_ref())?;
         }
@@ -99,7 +98,7 @@ impl TraceBuilder {
     }
 
     /// Takes the next line of a file, with or without its newline.
-    pub(super) fn line(&mut self, file: &mut TraceFile, line: &[u8]) -> Result<(), TraceError> {
+    pub(super) fn line(&mut self, file: &mut TraceParser, line: &[u8]) -> Result<(), TraceError> {
         file.line += 1;
         if line.trim_ascii().is_empty() {
             return Ok(());
@@ -128,7 +127,7 @@ impl TraceBuilder {
     }
 
     /// There are no more lines in a file.
-    pub(super) fn end(&mut self, file: TraceFile) {
+    pub(super) fn end(&mut self, file: TraceParser) {
         if let Some(error) = file.held {
             self.trace.torn.push(Torn { source: error.source_name, line: error.line });
         }
@@ -159,12 +158,12 @@ impl TraceBuilder {
         };
         let what = self.what(line);
         let time = time.saturating_sub(self.origin);
-        self.trace.events.push(Event { time, node, term: line.term, what });
+        self.trace.events.push(TraceEvent { time, node, term: line.term, what });
     }
 
-    fn what(&mut self, line: &Line<'_>) -> What {
+    fn what(&mut self, line: &Line<'_>) -> TraceEventKind {
         match line.ev.as_ref() {
-            "boot" => What::Boot(Boot {
+            "boot" => TraceEventKind::Boot(Boot {
                 count: line.boot,
                 voted_for: line.voted_for.as_ref().map(|name| self.node(name)),
                 last_index: line.last_index,
@@ -174,55 +173,67 @@ impl TraceBuilder {
                 outgoing: self.list(&line.outgoing),
             }),
             "role" => match line.role.as_deref() {
-                Some("follower") => What::Role(Role::Follower, Span::default()),
-                Some("pre_candidate") => What::Role(Role::PreCandidate, Span::default()),
-                Some("candidate") => What::Role(Role::Candidate, Span::default()),
-                Some("leader") => What::Role(Role::Leader, self.list(&line.votes)),
-                _ => What::Other,
+                Some("follower") => TraceEventKind::Role(TracedRole::Follower, Span::default()),
+                Some("pre_candidate") => TraceEventKind::Role(TracedRole::PreCandidate, Span::default()),
+                Some("candidate") => TraceEventKind::Role(TracedRole::Candidate, Span::default()),
+                Some("leader") => TraceEventKind::Role(TracedRole::Leader, self.list(&line.votes)),
+                _ => TraceEventKind::Other,
             },
-            "term" => What::Term,
-            "vote" => line.to.as_ref().map_or(What::Other, |to| What::Vote(self.node(to))),
-            "append" => What::Append(self.entries(line)),
-            "truncate" => What::Truncate(line.from),
-            "fsync" => What::Fsync(line.index, line.hard_state),
-            "ack" => line.to.as_ref().map_or(What::Other, |to| What::Ack(self.node(to), line.index)),
+            "term" => TraceEventKind::Term,
+            "vote" => {
+                line.to.as_ref().map_or(TraceEventKind::Other, |to| TraceEventKind::Vote(self.node(to)))
+            }
+            "append" => TraceEventKind::Append(self.entries(line)),
+            "truncate" => TraceEventKind::Truncate(line.from),
+            "fsync" => TraceEventKind::Fsync(line.index, line.hard_state),
+            "ack" => line
+                .to
+                .as_ref()
+                .map_or(TraceEventKind::Other, |to| TraceEventKind::Ack(self.node(to), line.index)),
             "commit" => {
                 let acks = self.list(&line.acks);
-                What::Commit(Commit { index: line.index, entry_term: line.entry_term, acks })
+                TraceEventKind::Commit(Commit { index: line.index, entry_term: line.entry_term, acks })
             }
-            "apply" => What::Apply(self.entries(line)),
+            "apply" => TraceEventKind::Apply(self.entries(line)),
             "read" => match line.mode.as_deref() {
-                Some("lease") => What::Read(ReadMode::Lease, line.index),
-                _ => What::Read(ReadMode::Other, line.index),
+                Some("lease") => TraceEventKind::Read(TracedReadMode::Lease, line.index),
+                _ => TraceEventKind::Read(TracedReadMode::Other, line.index),
             },
-            "state" => line.hash.as_ref().map_or(What::Other, |hash| What::State(line.index, hash.0)),
+            "state" => line
+                .hash
+                .as_ref()
+                .map_or(TraceEventKind::Other, |hash| TraceEventKind::State(line.index, hash.0)),
             "config" => self.config(line),
             "snapshot" => match line.state.as_deref() {
-                Some("taken") => What::Snapshot(SnapshotState::Taken, line.index, line.entry_term),
-                Some("installed") => What::Snapshot(SnapshotState::Installed, line.index, line.entry_term),
-                Some("compacted") => What::Snapshot(SnapshotState::Compacted, line.index, line.entry_term),
-                _ => What::Other,
+                Some("taken") => TraceEventKind::Snapshot(SnapshotState::Taken, line.index, line.entry_term),
+                Some("installed") => {
+                    TraceEventKind::Snapshot(SnapshotState::Installed, line.index, line.entry_term)
+                }
+                Some("compacted") => {
+                    TraceEventKind::Snapshot(SnapshotState::Compacted, line.index, line.entry_term)
+                }
+                _ => TraceEventKind::Other,
             },
-            _ => What::Other,
+            _ => TraceEventKind::Other,
         }
     }
 
-    fn config(&mut self, line: &Line<'_>) -> What {
+    fn config(&mut self, line: &Line<'_>) -> TraceEventKind {
         let state = match line.state.as_deref() {
             Some("append") => ConfigState::Append,
             Some("commit") => ConfigState::Commit,
             Some("rollback") => ConfigState::Rollback,
-            _ => return What::Other,
+            _ => return TraceEventKind::Other,
         };
         let (members, outgoing) = (self.list(&line.members), self.list(&line.outgoing));
-        What::Config(Config { index: line.index, state, members, outgoing })
+        TraceEventKind::Config(TracedConfig { index: line.index, state, members, outgoing })
     }
 
-    fn node(&mut self, name: &str) -> Node {
+    fn node(&mut self, name: &str) -> TracedNode {
         if let Some(&node) = self.names.get(name) {
             return node;
         }
-        let node = Node(self.trace.nodes.len() as u16);
+        let node = TracedNode(self.trace.nodes.len() as u16);
         self.trace.nodes.push(name.to_owned());
         self.names.insert(name.to_owned(), node);
         node
@@ -239,7 +250,11 @@ impl TraceBuilder {
 
     fn entries(&mut self, line: &Line<'_>) -> Span {
         let start = self.trace.entries.len() as u32;
-        self.trace.entries.extend(line.entries.iter().map(|e| Entry { index: e.0, term: e.1, hash: e.2.0 }));
+        self.trace.entries.extend(line.entries.iter().map(|e| TracedEntry {
+            index: e.0,
+            term: e.1,
+            hash: e.2.0,
+        }));
         Span { start, end: self.trace.entries.len() as u32 }
     }
 }
@@ -352,16 +367,19 @@ mod tests {
         let other = r#"{"t":1800,"n":"n2","term":4,"ev":"dance","partner":{"a":1}}"#;
         let trace = read(&[BOOT, VOTE, APPEND, leader, other]).unwrap();
         assert_eq!(trace.nodes, ["n1", "n2"]);
-        let What::Boot(boot) = trace.events[0].what else { panic!() };
-        assert_eq!((trace.events[0].time, trace.events[0].node, trace.events[0].term), (500, Node(0), 3));
+        let TraceEventKind::Boot(boot) = trace.events[0].what else { panic!() };
+        assert_eq!(
+            (trace.events[0].time, trace.events[0].node, trace.events[0].term),
+            (500, TracedNode(0), 3)
+        );
         assert_eq!((boot.count, boot.voted_for, boot.last_index, boot.last_term), (2, None, 7, 3));
-        assert_eq!(trace.list(boot.members), [Node(0), Node(1)]);
-        assert_eq!(trace.events[1].what, What::Vote(Node(1)));
-        let What::Append(span) = trace.events[2].what else { panic!() };
-        assert_eq!(trace.entries(span)[1], Entry { index: 9, term: 4, hash: u64::MAX });
-        let What::Role(Role::Leader, votes) = trace.events[3].what else { panic!() };
-        assert_eq!(trace.list(votes), [Node(1), Node(0)]);
-        assert_eq!(trace.events[4].what, What::Other);
+        assert_eq!(trace.list(boot.members), [TracedNode(0), TracedNode(1)]);
+        assert_eq!(trace.events[1].what, TraceEventKind::Vote(TracedNode(1)));
+        let TraceEventKind::Append(span) = trace.events[2].what else { panic!() };
+        assert_eq!(trace.entries(span)[1], TracedEntry { index: 9, term: 4, hash: u64::MAX });
+        let TraceEventKind::Role(TracedRole::Leader, votes) = trace.events[3].what else { panic!() };
+        assert_eq!(trace.list(votes), [TracedNode(1), TracedNode(0)]);
+        assert_eq!(trace.events[4].what, TraceEventKind::Other);
         assert!(trace.torn.is_empty());
     }
 
@@ -387,7 +405,7 @@ mod tests {
         let who: Vec<&str> = trace.events.iter().map(|event| trace.name(event.node)).collect();
         assert_eq!(who, ["n2", "n2 on n4", "n4"]);
         // Whom it votes for is the name.
-        assert!(trace.events.iter().all(|event| event.what == What::Vote(Node(0))));
+        assert!(trace.events.iter().all(|event| event.what == TraceEventKind::Vote(TracedNode(0))));
     }
 
     #[test]

@@ -8,8 +8,8 @@ use std::sync::mpsc::{self, Receiver, SyncSender};
 use std::sync::{Mutex, PoisonError};
 use std::thread::{Builder, Scope};
 
-use super::parse::TraceFile;
-use super::{Node, PackedTrace, Trace, TraceBuilder, TraceError};
+use super::parse::TraceParser;
+use super::{PackedTrace, Trace, TraceBuilder, TraceError, TracedNode};
 use crate::verdict::{Budget, Cause};
 
 /// Events that are handed over at once, and after which the budget is looked at.
@@ -24,7 +24,6 @@ pub struct TraceSource<'s> {
     /// The host on which it was written, if other nodes may have run there a second time: see
     /// [`TraceBuilder::read_of_host`].
     pub host: Option<String>,
-    /// Its text.
     pub text: Box<dyn BufRead + Send + 's>,
 }
 
@@ -67,13 +66,13 @@ struct Piece {
 struct Reader<'s> {
     builder: TraceBuilder,
     /// `None` once it was read to its end, or to where it fails.
-    source: Option<(TraceSource<'s>, TraceFile)>,
+    source: Option<(TraceSource<'s>, TraceParser)>,
     line: Vec<u8>,
 }
 
 impl<'s> Reader<'s> {
     fn new(origin: u64, source: TraceSource<'s>) -> Self {
-        let file = TraceFile::new(&source.name, source.host.as_deref());
+        let file = TraceParser::new(&source.name, source.host.as_deref());
         Self { builder: TraceBuilder::new(origin), source: Some((source, file)), line: Vec::new() }
     }
 
@@ -155,7 +154,7 @@ struct Side<'s> {
     feed: Feed<'s>,
     events: Trace,
     /// The numbers of its nodes among all.
-    nodes: Vec<Node>,
+    nodes: Vec<TracedNode>,
     /// The position of its next event.
     next: usize,
     failed: Option<TraceReadError>,
@@ -219,7 +218,7 @@ fn over(trace: &PackedTrace, time: u64, budget: &Budget<'_>) -> Option<Cause> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Event, What};
+    use super::super::{TraceEvent, TraceEventKind};
     use super::*;
 
     fn line(t: u64, node: &str, rest: &str) -> String {
@@ -253,8 +252,8 @@ mod tests {
 
     /// What happened, with names in the place of numbers.
     fn told(trace: &PackedTrace) -> Vec<(u64, String, String)> {
-        let to = |event: Event| match event.what {
-            What::Vote(to) => trace.name(to).to_owned(),
+        let to = |event: TraceEvent| match event.what {
+            TraceEventKind::Vote(to) => trace.name(to).to_owned(),
             other => format!("{other:?}"),
         };
         trace.events().map(|(_, event)| (event.time, trace.name(event.node).to_owned(), to(event))).collect()

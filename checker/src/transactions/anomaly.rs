@@ -86,7 +86,7 @@ impl fmt::Display for Anomaly {
 
 /// An occurrence of an anomaly.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Found {
+pub(super) struct FoundAnomaly {
     pub(super) anomaly: Anomaly,
     /// The transactions that prove it; of a cycle in its order.
     pub(super) transactions: Vec<u32>,
@@ -94,7 +94,7 @@ pub(super) struct Found {
     pub(super) why: String,
 }
 
-impl Found {
+impl FoundAnomaly {
     /// The least is the easiest to believe: it needs the fewest assumptions, and of its kind the fewest transactions.
     pub(super) fn rank(&self) -> (Anomaly, usize, Anomaly) {
         (self.anomaly.at_any_time(), self.transactions.len(), self.anomaly)

@@ -1,11 +1,11 @@
 //! The strongly connected components of the dependencies: a cycle lies within one of them.
 //!
-//! Where reads before appends must not follow each other, a node is two places: one behind such a read, and one behind
+//! Where reads before appends must not follow each other, a node is two places: one after such a read, and one after
 //! anything else. Then a component holds a cycle exactly if there is one that keeps to that.
 //! Reference: Tarjan, "Depth-first search and linear graph algorithms", 1972.
 
-use super::graph::{Edge, Graph, Kind, Kinds};
-use super::watch::Watch;
+use super::graph::{DependencyKind, Edge, Graph, Kinds};
+use super::watch::BudgetWatch;
 use crate::verdict::Cause;
 
 /// The places of the graph by their components. With `APART` each node has two, otherwise one.
@@ -17,7 +17,7 @@ pub(super) struct Components<const APART: bool> {
 
 impl<const APART: bool> Components<APART> {
     /// Those of the dependencies of these kinds. Fails where the budget ends.
-    pub(super) fn of(graph: &Graph, kinds: Kinds, watch: &mut Watch<'_>) -> Result<Self, Cause> {
+    pub(super) fn of(graph: &Graph, kinds: Kinds, watch: &mut BudgetWatch<'_>) -> Result<Self, Cause> {
         let empty = Self { kinds, of: Vec::new(), sizes: Vec::new() };
         let (of, sizes) = tarjan(graph, |place, edge| empty.next(graph, place, edge), APART, watch)?;
         Ok(Self { kinds, of, sizes })
@@ -29,7 +29,7 @@ impl<const APART: bool> Components<APART> {
     }
 
     /// The component in which `node` begins a cycle with a dependency of this kind, if there is one.
-    pub(super) fn begun(&self, graph: &Graph, node: u32, must: Kind) -> Option<u32> {
+    pub(super) fn begun(&self, graph: &Graph, node: u32, must: DependencyKind) -> Option<u32> {
         let place = node << u32::from(APART);
         let of = self.of[place as usize];
         let closes = |edge: &&Edge| {
@@ -59,9 +59,9 @@ impl<const APART: bool> Components<APART> {
             return Some(edge.to);
         }
         let behind = place & 1;
-        match edge.kind == Kind::Rw {
+        match edge.kind == DependencyKind::Rw {
             true => (behind == 0).then_some(2 * edge.to + 1),
-            // Behind the end of a list comes an append of which nothing is known but that it comes later: both
+            // After the end of a list comes an append of which nothing is known but that it comes later: both
             // dependencies are a single one.
             false => Some(2 * edge.to + if graph.is_end(place >> 1) { behind } else { 0 }),
         }
@@ -76,7 +76,7 @@ fn tarjan(
     graph: &Graph,
     next_of: impl Fn(u32, &Edge) -> Option<u32>,
     apart: bool,
-    watch: &mut Watch<'_>,
+    watch: &mut BudgetWatch<'_>,
 ) -> Result<Parts, Cause> {
     const UNSEEN: u32 = u32::MAX;
     let places = (graph.nodes() as usize) << u32::from(apart);
@@ -113,7 +113,7 @@ fn tarjan(
                     low[at] = low[at].min(order[to as usize]);
                 }
             }
-            // A place without dependencies is entered once all the same.
+            // A place without dependencies is entered once anyway.
             *edge = (*edge).max(1);
             if let Some(child) = child {
                 path.push((child, 0));

@@ -6,13 +6,13 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::anomaly::{Anomaly, Found, Time};
+use super::anomaly::{Anomaly, FoundAnomaly, Time};
 use super::components::Components;
-use super::graph::{Graph, Kind, Kinds};
+use super::graph::{DependencyKind, Graph, Kinds};
 use super::level::Consistency;
 use super::shortest::{Link, Orders, Reads, Shape};
 use super::versions::Versions;
-use super::watch::Watch;
+use super::watch::BudgetWatch;
 use super::{Transactions, explain};
 use crate::verdict::Cause;
 
@@ -34,15 +34,25 @@ impl Goal {
 
     fn shape(self, time: Time) -> Shape {
         let (must, others) = match self {
-            Goal::Appends => (Kind::Ww, Kinds::of(&[Kind::Ww])),
-            Goal::Facts => (Kind::Wr, Kinds::of(&[Kind::Ww, Kind::Wr])),
-            Goal::Apart => (Kind::Rw, Kinds::of(&[Kind::Ww, Kind::Wr, Kind::Rw, Kind::Update])),
-            Goal::Any => (Kind::Rw, Kinds::of(&[Kind::Ww, Kind::Wr, Kind::Rw])),
+            Goal::Appends => (DependencyKind::Ww, Kinds::of(&[DependencyKind::Ww])),
+            Goal::Facts => (DependencyKind::Wr, Kinds::of(&[DependencyKind::Ww, DependencyKind::Wr])),
+            Goal::Apart => (
+                DependencyKind::Rw,
+                Kinds::of(&[
+                    DependencyKind::Ww,
+                    DependencyKind::Wr,
+                    DependencyKind::Rw,
+                    DependencyKind::Update,
+                ]),
+            ),
+            Goal::Any => {
+                (DependencyKind::Rw, Kinds::of(&[DependencyKind::Ww, DependencyKind::Wr, DependencyKind::Rw]))
+            }
         };
         let others = match time {
             Time::Unused => others,
-            Time::Process => others.and(Kind::Process),
-            Time::Real => others.and(Kind::Process).and(Kind::Realtime),
+            Time::Process => others.and(DependencyKind::Process),
+            Time::Real => others.and(DependencyKind::Process).and(DependencyKind::Realtime),
         };
         Shape { must, others, reads: if self == Goal::Apart { Reads::Apart } else { Reads::Anywhere } }
     }
@@ -66,8 +76,8 @@ pub(super) fn search(
     transactions: &Transactions,
     (graph, versions): (&Graph, &Versions),
     level: Consistency,
-    watch: &mut Watch<'_>,
-    all: &mut Vec<Found>,
+    watch: &mut BudgetWatch<'_>,
+    all: &mut Vec<FoundAnomaly>,
 ) -> Result<(), Cause> {
     watch.begin("the search for cycles")?;
     // Most histories have no cycle of any kind, and one look says so.
@@ -96,8 +106,8 @@ pub(super) fn search(
             // What was found counts, also where the budget ended before there was a shorter one.
             if let Some(cycle) = best {
                 lengths.insert(goal, cycle.len());
-                let reads = cycle.iter().filter(|link| link.kind == Kind::Rw).count();
-                all.push(Found {
+                let reads = cycle.iter().filter(|link| link.kind == DependencyKind::Rw).count();
+                all.push(FoundAnomaly {
                     anomaly: goal.name(time, reads),
                     transactions: cycle.iter().map(|link| link.from).collect(),
                     why: explain::cycle(transactions, versions, &cycle),
@@ -125,7 +135,7 @@ struct Begun {
 fn begun<const APART: bool>(
     graph: &Graph,
     shape: &Shape,
-    watch: &mut Watch<'_>,
+    watch: &mut BudgetWatch<'_>,
 ) -> Result<Vec<Begun>, Cause> {
     let components = Components::<APART>::of(graph, shape.others.and(shape.must), watch)?;
     let mut begun: Vec<Option<Begun>> = Vec::new();
@@ -166,7 +176,7 @@ fn shortest(
     shape: &Shape,
     begun: Vec<Begun>,
     mut limit: usize,
-    (watch, best): (&mut Watch<'_>, &mut Option<Vec<Link>>),
+    (watch, best): (&mut BudgetWatch<'_>, &mut Option<Vec<Link>>),
 ) -> Result<(), Cause> {
     let mut visited = 0;
     for Begun { members, first } in begun {
@@ -175,7 +185,7 @@ fn shortest(
         let mut next = members.clone();
         next.push(first);
         let mut orders = Orders::of(transactions, versions, members);
-        if shape.others.contain(Kind::Realtime) {
+        if shape.others.contain(DependencyKind::Realtime) {
             next.extend(orders.overtaken(shape.must).next());
         }
         let mut tried = FxHashSet::default();

@@ -2,12 +2,12 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::anomaly::{Anomaly, Found};
+use super::anomaly::{Anomaly, FoundAnomaly};
 use super::explain::{called, element, list};
 use super::own;
-use super::versions::{Place, Versions, Writers, reads};
-use super::watch::Watch;
-use super::{Element, Fate, Step, Transactions};
+use super::versions::{AppendPosition, Versions, Writers, reads};
+use super::watch::BudgetWatch;
+use super::{Element, Fate, MicroOp, Transactions};
 use crate::verdict::{Cause, PERHAPS_UNKNOWN};
 
 /// The first occurrence of each kind of anomaly, as far as the budget reaches. Returns the lists whose reads contradict
@@ -15,11 +15,11 @@ use crate::verdict::{Cause, PERHAPS_UNKNOWN};
 pub(super) fn anomalies(
     transactions: &Transactions,
     (writers, versions): (&Writers, &Versions),
-    watch: &mut Watch<'_>,
-    found: &mut Vec<Found>,
+    watch: &mut BudgetWatch<'_>,
+    found: &mut Vec<FoundAnomaly>,
 ) -> Result<FxHashSet<u32>, Cause> {
     // There are so few kinds that looking through them costs less than a table.
-    let mut note = |one: Option<Found>| {
+    let mut note = |one: Option<FoundAnomaly>| {
         if let Some(one) = one
             && found.iter().all(|known| known.anomaly != one.anomaly)
         {
@@ -51,7 +51,7 @@ pub(super) fn anomalies(
             note(incompatible(transactions, versions, (reader, key, seen)));
         }
         for &one in fresh {
-            // Whoever wrote it is the same for every later read of it.
+            // Its writer is the same for every later read of it.
             if marks.is_new(one) {
                 note(wrong_writer(transactions, writers, (reader, key), one));
             }
@@ -101,15 +101,15 @@ impl Marks {
     }
 }
 
-pub(super) fn words(anomaly: Anomaly, transactions: Vec<u32>, text: String) -> Option<Found> {
-    Some(Found { anomaly, transactions, why: text })
+pub(super) fn words(anomaly: Anomaly, transactions: Vec<u32>, text: String) -> Option<FoundAnomaly> {
+    Some(FoundAnomaly { anomaly, transactions, why: text })
 }
 
 fn duplicate(
     transactions: &Transactions,
     (reader, key, seen): (u32, u32, &[Element]),
     marks: &mut Marks,
-) -> Option<Found> {
+) -> Option<FoundAnomaly> {
     let twice = element(transactions, marks.twice(seen)?);
     let text = format!(
         "T1 read {} and saw {twice} twice, but nobody appended {twice} twice",
@@ -122,7 +122,7 @@ fn incompatible(
     transactions: &Transactions,
     versions: &Versions,
     (reader, key, seen): (u32, u32, &[Element]),
-) -> Option<Found> {
+) -> Option<FoundAnomaly> {
     let (longest, other) = &versions.longest[key as usize];
     let place = seen.iter().zip(longest).position(|(one, other)| one != other)?;
     let (one, two) = (element(transactions, seen[place]), element(transactions, longest[place]));
@@ -144,7 +144,7 @@ fn wrong_writer(
     writers: &Writers,
     (reader, key): (u32, u32),
     seen: Element,
-) -> Option<Found> {
+) -> Option<FoundAnomaly> {
     let (key, shown) = (called(transactions, key), element(transactions, seen));
     match writers.of_element(seen) {
         None => {
@@ -167,17 +167,19 @@ fn intermediate(
     writers: &Writers,
     (reader, key): (u32, u32),
     last: Element,
-) -> Option<Found> {
+) -> Option<FoundAnomaly> {
     let writer = writers.of_element(last)?;
-    if writer.transaction == reader || writer.place == Place::Last {
+    if writer.transaction == reader || writer.place == AppendPosition::Last {
         return None;
     }
     let steps = &transactions.list[writer.transaction as usize].steps;
     let next =
-        steps.iter().skip_while(|step| **step != Step::Append(last)).skip(1).find_map(|step| match step {
-            Step::Append(next) if transactions.key_of(*next) == key => Some(*next),
-            _ => None,
-        })?;
+        steps.iter().skip_while(|step| **step != MicroOp::Append(last)).skip(1).find_map(
+            |step| match step {
+                MicroOp::Append(next) if transactions.key_of(*next) == key => Some(*next),
+                _ => None,
+            },
+        )?;
     let text = format!(
         "T2 saw half of T1: it read {} with {1} as the last element, but T1 appended {1} and {2}",
         called(transactions, key),
@@ -188,7 +190,10 @@ fn intermediate(
 }
 
 /// Two transactions that read a list in the same version and then appended to it.
-fn lost_update(transactions: &Transactions, watch: &mut Watch<'_>) -> Result<Option<Found>, Cause> {
+fn lost_update(
+    transactions: &Transactions,
+    watch: &mut BudgetWatch<'_>,
+) -> Result<Option<FoundAnomaly>, Cause> {
     let mut updates: FxHashMap<(u32, usize, Option<Element>), u32> = FxHashMap::default();
     for (number, transaction) in transactions.list.iter().enumerate() {
         watch.visit(1 + transaction.steps.len())?;
@@ -198,11 +203,11 @@ fn lost_update(transactions: &Transactions, watch: &mut Watch<'_>) -> Result<Opt
         let mut first: FxHashMap<u32, Option<&[Element]>> = FxHashMap::default();
         for step in &transaction.steps {
             match step {
-                Step::Read { key, seen: Some(seen) } => {
+                MicroOp::Read { key, seen: Some(seen) } => {
                     first.entry(*key).or_insert(Some(seen));
                 }
-                Step::Read { seen: None, .. } => {}
-                Step::Append(element) => {
+                MicroOp::Read { seen: None, .. } => {}
+                MicroOp::Append(element) => {
                     let key = transactions.key_of(*element);
                     // What it read after its own append says nothing of the version before.
                     let Some(read) = first.entry(key).or_insert(None).take() else { continue };

@@ -2,11 +2,11 @@
 
 use std::fmt::Write;
 
-use super::anomaly::Found;
-use super::graph::Kind;
+use super::anomaly::FoundAnomaly;
+use super::graph::DependencyKind;
 use super::shortest::Link;
 use super::versions::Versions;
-use super::{Element, Fate, Step, Transaction, Transactions};
+use super::{Element, Fate, MicroOp, Transaction, Transactions};
 use crate::history::{Value, visible};
 use crate::verdict::{Counterexample, Evidence};
 
@@ -57,11 +57,11 @@ pub fn describe(transactions: &Transactions, transaction: &Transaction) -> Strin
         }
         // Writing to a String cannot fail.
         let _ = match step {
-            Step::Append(one) => {
+            MicroOp::Append(one) => {
                 let (key, value) = &transactions.elements[one.0 as usize];
                 write!(text, "append {} {value}", name(transactions, *key))
             }
-            Step::Read { key, seen } => {
+            MicroOp::Read { key, seen } => {
                 let name = name(transactions, *key);
                 match seen {
                     Some(seen) => write!(text, "read {name} -> {}", list(transactions, seen)),
@@ -79,7 +79,7 @@ pub fn describe(transactions: &Transactions, transaction: &Transaction) -> Strin
 }
 
 /// The transactions of an anomaly, called T1, T2... in the order in which the sentence names them.
-pub(super) fn evidence(transactions: &Transactions, found: &Found) -> Vec<Evidence> {
+pub(super) fn evidence(transactions: &Transactions, found: &FoundAnomaly) -> Vec<Evidence> {
     let named = found.transactions.iter().enumerate().map(|(position, &number)| {
         let transaction = &transactions.list[number as usize];
         Evidence {
@@ -117,7 +117,7 @@ fn reason(
     let key = || called(transactions, link.key);
     let appends = |number: u32| {
         transactions.list[number as usize].steps.iter().filter_map(|step| match step {
-            Step::Append(element) if transactions.key_of(*element) == link.key => Some(*element),
+            MicroOp::Append(element) if transactions.key_of(*element) == link.key => Some(*element),
             _ => None,
         })
     };
@@ -127,11 +127,15 @@ fn reason(
         || appends(link.from).min_by_key(place).map_or_else(String::new, |one| element(transactions, one));
     let last = || appends(later).max_by_key(place).map_or_else(String::new, |one| element(transactions, one));
     match link.kind {
-        Kind::Ww => format!("{from} appended {} to {} before {to} appended {}", first(), key(), last()),
-        Kind::Wr => format!("{from} appended {} to {} before {to} saw it there", first(), key()),
-        Kind::Rw | Kind::Update => format!("{from} read {} before {to} appended {} to it", key(), last()),
-        Kind::Process => format!("{from} completed before {to} was invoked by the same process"),
-        Kind::Realtime => format!("{from} completed before {to} was invoked"),
+        DependencyKind::Ww => {
+            format!("{from} appended {} to {} before {to} appended {}", first(), key(), last())
+        }
+        DependencyKind::Wr => format!("{from} appended {} to {} before {to} saw it there", first(), key()),
+        DependencyKind::Rw | DependencyKind::Update => {
+            format!("{from} read {} before {to} appended {} to it", key(), last())
+        }
+        DependencyKind::Process => format!("{from} completed before {to} was invoked by the same process"),
+        DependencyKind::Realtime => format!("{from} completed before {to} was invoked"),
     }
 }
 

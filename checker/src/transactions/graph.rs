@@ -1,19 +1,19 @@
 //! The dependencies of the transactions.
 //!
-//! Nodes are the transactions, and behind them one *end* for each list: what was appended to it and never read lies
-//! behind everything that was, in an order that nobody knows. A reader of the whole list comes before the end, and
+//! Nodes are the transactions, and after them one *end* for each list: what was appended to it and never read lies
+//! after everything that was, in an order that nobody knows. A reader of the whole list comes before the end, and
 //! the end before each of those appends, which keeps the number of dependencies linear.
 //! Invariant: every dependency holds in each order of the transactions that explains the reads.
 
 use super::versions::{Versions, Writers, reads};
-use super::watch::Watch;
-use super::{Element, Fate, Step, Transactions};
+use super::watch::BudgetWatch;
+use super::{Element, Fate, MicroOp, Transactions};
 use crate::verdict::Cause;
 
 /// What a dependency follows from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Kind {
-    /// The second appended behind the first.
+pub(super) enum DependencyKind {
+    /// The second appended after the first.
     Ww,
     /// The second read what the first appended.
     Wr,
@@ -32,20 +32,19 @@ pub(super) enum Kind {
 pub(super) struct Kinds(u8);
 
 impl Kinds {
-    /// These.
-    pub(super) fn of(kinds: &[Kind]) -> Self {
+    pub(super) fn of(kinds: &[DependencyKind]) -> Self {
         Self(kinds.iter().fold(0, |set, &kind| set | 1 << kind as u8))
     }
 
-    pub(super) fn contain(self, kind: Kind) -> bool {
+    pub(super) fn contain(self, kind: DependencyKind) -> bool {
         self.0 & (1 << kind as u8) != 0
     }
 
-    pub(super) fn and(self, kind: Kind) -> Self {
+    pub(super) fn and(self, kind: DependencyKind) -> Self {
         Self(self.0 | 1 << kind as u8)
     }
 
-    pub(super) fn without(self, kind: Kind) -> Self {
+    pub(super) fn without(self, kind: DependencyKind) -> Self {
         Self(self.0 & !(1 << kind as u8))
     }
 }
@@ -54,7 +53,7 @@ impl Kinds {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Edge {
     pub(super) to: u32,
-    pub(super) kind: Kind,
+    pub(super) kind: DependencyKind,
     /// The list that it is about, for the first three kinds.
     pub(super) key: u32,
 }
@@ -72,7 +71,7 @@ impl Graph {
     pub(super) fn of(
         transactions: &Transactions,
         (writers, versions): (&Writers, &Versions),
-        watch: &mut Watch<'_>,
+        watch: &mut BudgetWatch<'_>,
     ) -> Result<Self, Cause> {
         watch.begin("the collection of the dependencies")?;
         let count = transactions.list.len() as u32;
@@ -96,7 +95,7 @@ impl Graph {
             starts[node + 1] += starts[node];
         }
         let mut next = starts.clone();
-        let mut edges = vec![Edge { to: 0, kind: Kind::Ww, key: 0 }; list.len()];
+        let mut edges = vec![Edge { to: 0, kind: DependencyKind::Ww, key: 0 }; list.len()];
         for (from, edge) in list {
             edges[next[from as usize] as usize] = edge;
             next[from as usize] += 1;
@@ -140,7 +139,7 @@ fn took_effect(transactions: &Transactions, versions: &Versions, number: u32) ->
         Fate::Unknown => transaction
             .steps
             .iter()
-            .any(|step| matches!(step, Step::Append(element) if versions.observed[element.0 as usize])),
+            .any(|step| matches!(step, MicroOp::Append(element) if versions.observed[element.0 as usize])),
     }
 }
 
@@ -163,12 +162,12 @@ impl Unread {
                 continue;
             }
             for step in &transaction.steps {
-                if let Step::Append(element) = step
+                if let MicroOp::Append(element) = step
                     && !versions.observed[element.0 as usize]
                 {
                     let key = transactions.key_of(*element);
                     by[key as usize].push(number);
-                    edges.push((end + key, Edge { to: number, kind: Kind::Ww, key }));
+                    edges.push((end + key, Edge { to: number, kind: DependencyKind::Ww, key }));
                 }
             }
         }
@@ -176,16 +175,16 @@ impl Unread {
         Self { by, first, end }
     }
 
-    /// `node` comes before everything that was appended behind what was read. If it is one of those who did, it comes
+    /// `node` comes before everything that was appended after what was read. If it is one of those who did, it comes
     /// before the others. A second one that did so read the same version as the first, which is a lost update and
     /// needs no dependencies to be found.
-    fn come_behind(&mut self, node: u32, kind: Kind, key: u32, edges: &mut Edges) {
+    fn come_behind(&mut self, node: u32, kind: DependencyKind, key: u32, edges: &mut Edges) {
         let unread = &self.by[key as usize];
         if unread.binary_search(&node).is_err() {
             return edges.push((node, Edge { to: self.end + key, kind, key }));
         }
         if !std::mem::replace(&mut self.first[key as usize], true) {
-            for kind in [kind, Kind::Update] {
+            for kind in [kind, DependencyKind::Update] {
                 edges.extend(unread.iter().map(|&to| (node, Edge { to, kind, key })));
             }
         }
@@ -209,10 +208,10 @@ fn append_order(
         let order: Vec<u32> =
             longest.iter().filter_map(|element| writer(transactions, writers, *element)).collect();
         for pair in order.windows(2) {
-            edges.push((pair[0], Edge { to: pair[1], kind: Kind::Ww, key }));
+            edges.push((pair[0], Edge { to: pair[1], kind: DependencyKind::Ww, key }));
         }
         if let Some(&last) = order.last() {
-            unread.come_behind(last, Kind::Ww, key, edges);
+            unread.come_behind(last, DependencyKind::Ww, key, edges);
         }
     }
 }
@@ -222,7 +221,7 @@ fn read_order(
     (writers, versions): (&Writers, &Versions),
     unread: &mut Unread,
     edges: &mut Edges,
-    watch: &mut Watch<'_>,
+    watch: &mut BudgetWatch<'_>,
 ) -> Result<(), Cause> {
     for (reader, key, seen) in reads(transactions) {
         watch.visit(1 + seen.len())?;
@@ -231,21 +230,21 @@ fn read_order(
         }
         let longest = &versions.longest[key as usize].0;
         if let Some(last) = seen.iter().rev().find_map(|element| writer(transactions, writers, *element)) {
-            edges.push((last, Edge { to: reader, kind: Kind::Wr, key }));
+            edges.push((last, Edge { to: reader, kind: DependencyKind::Wr, key }));
         }
-        // Its own appends behind what it read are no reason to come before itself.
+        // Its own appends after what it read are no reason to come before itself.
         let others = |element: &Element| writer(transactions, writers, *element).filter(|&one| one != reader);
         let next = longest[seen.len()..].iter().find_map(others);
         match next {
-            Some(to) => edges.push((reader, Edge { to, kind: Kind::Rw, key })),
-            None if longest.len() == seen.len() => unread.come_behind(reader, Kind::Rw, key, edges),
+            Some(to) => edges.push((reader, Edge { to, kind: DependencyKind::Rw, key })),
+            None if longest.len() == seen.len() => unread.come_behind(reader, DependencyKind::Rw, key, edges),
             None => {}
         }
     }
     Ok(())
 }
 
-/// The order of each process. Nothing comes behind a transaction of unknown outcome, which may take effect at any
+/// The order of each process. Nothing comes after a transaction of unknown outcome, which may take effect at any
 /// time after its invocation, also if its process went on.
 fn process_order(transactions: &Transactions, versions: &Versions, edges: &mut Edges) {
     let mut last = rustc_hash::FxHashMap::default();
@@ -255,7 +254,7 @@ fn process_order(transactions: &Transactions, versions: &Versions, edges: &mut E
             continue;
         }
         if let Some(&before) = last.get(&transaction.process) {
-            edges.push((before, Edge { to: number, kind: Kind::Process, key: 0 }));
+            edges.push((before, Edge { to: number, kind: DependencyKind::Process, key: 0 }));
         }
         if transaction.fate == Fate::Committed {
             last.insert(transaction.process, number);
@@ -263,13 +262,13 @@ fn process_order(transactions: &Transactions, versions: &Versions, edges: &mut E
     }
 }
 
-/// The order of time, without what follows from the rest of it: an invocation comes behind the completions that no
+/// The order of time, without what follows from the rest of it: an invocation comes after the completions that no
 /// transaction between them has passed on.
 fn time_order(
     transactions: &Transactions,
     versions: &Versions,
     edges: &mut Edges,
-    watch: &mut Watch<'_>,
+    watch: &mut BudgetWatch<'_>,
 ) -> Result<(), Cause> {
     let mut events: Vec<(usize, u32)> = Vec::new();
     for (number, transaction) in transactions.list.iter().enumerate() {
@@ -290,7 +289,7 @@ fn time_order(
         if transaction.invoked == position {
             watch.hold(edges.len(), held(edges))?;
             for &before in &latest {
-                edges.push((before, Edge { to: number, kind: Kind::Realtime, key: 0 }));
+                edges.push((before, Edge { to: number, kind: DependencyKind::Realtime, key: 0 }));
             }
         } else {
             latest.retain(|&before| transactions.list[before as usize].completed >= transaction.invoked);

@@ -31,7 +31,6 @@ impl Consistency {
         (Consistency::StrictSerializable, "strict-serializable"),
     ];
 
-    /// Its name.
     pub fn name(self) -> &'static str {
         Self::ALL.iter().find(|(level, _)| *level == self).map_or("", |(_, name)| name)
     }

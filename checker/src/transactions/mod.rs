@@ -1,7 +1,7 @@
 //! Transactions of appends to lists and reads of whole lists, judged by the cycles of their dependencies.
 //!
 //! A list shows the order of the appends that made it, so the versions of a key have a known order, and from that
-//! follow the dependencies of the transactions: who appended behind whom (ww), who read whose append (wr), and who
+//! follow the dependencies of the transactions: who appended after whom (ww), who read whose append (wr), and who
 //! read a list before somebody appended to it (rw). A history is serializable if these have no cycle, strictly so
 //! if the order of time adds none; which edges a cycle needs is the name of the anomaly.
 //! Invariants: an anomaly that is named is proved by the transactions that come with it. Without one of those that
@@ -32,19 +32,18 @@ mod watch;
 pub use anomaly::Anomaly;
 pub use explain::{Dependency, dependencies, describe};
 pub use level::Consistency;
-pub use read::{Reader, Recorded, looks_like, read, read_from};
+pub use read::{RecordedTransactions, TransactionReader, looks_like, read, read_from};
 
 use std::collections::BTreeSet;
 
 use crate::history::{ProcessId, Value};
 use crate::verdict::{Budget, Cause, Counterexample, Coverage, Verdict};
-use anomaly::Found;
-use watch::Watch;
+use anomaly::FoundAnomaly;
+use watch::BudgetWatch;
 
 /// What became of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fate {
-    /// It committed.
     Committed,
     /// It provably did not take effect.
     Aborted,
@@ -58,7 +57,7 @@ pub struct Element(pub u32);
 
 /// One step of a transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Step {
+pub enum MicroOp {
     /// Append the element to its list.
     Append(Element),
     /// Read a list.
@@ -70,7 +69,6 @@ pub enum Step {
     },
 }
 
-/// A transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Transaction {
     /// Who ran it.
@@ -83,14 +81,12 @@ pub struct Transaction {
     pub times: (u64, Option<u64>),
     /// What became of it.
     pub fate: Fate,
-    /// What it did.
-    pub steps: Vec<Step>,
+    pub steps: Vec<MicroOp>,
 }
 
 /// A history of transactions, in the order of their invocations.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Transactions {
-    /// The transactions.
     pub list: Vec<Transaction>,
     /// The names of the lists.
     pub keys: Vec<Value>,
@@ -112,11 +108,13 @@ impl Transactions {
 
 impl Transaction {
     fn bytes(&self) -> usize {
-        let seen = |step: &Step| match step {
-            Step::Read { seen: Some(seen), .. } => size_of_val::<[Element]>(seen),
-            Step::Read { seen: None, .. } | Step::Append(_) => 0,
+        let seen = |step: &MicroOp| match step {
+            MicroOp::Read { seen: Some(seen), .. } => size_of_val::<[Element]>(seen),
+            MicroOp::Read { seen: None, .. } | MicroOp::Append(_) => 0,
         };
-        size_of::<Self>() + self.steps.len() * size_of::<Step>() + self.steps.iter().map(seen).sum::<usize>()
+        size_of::<Self>()
+            + self.steps.len() * size_of::<MicroOp>()
+            + self.steps.iter().map(seen).sum::<usize>()
     }
 }
 
@@ -124,14 +122,14 @@ impl Transaction {
 /// them.
 pub fn check(transactions: &Transactions, level: Consistency, budget: &Budget<'_>) -> Verdict {
     let mut found = Vec::new();
-    let mut watch = Watch::new(budget);
+    let mut watch = BudgetWatch::new(budget);
     let looked = match level {
         Consistency::ReadUncommitted => {
             look(&uncommitted::left_out(transactions), level, &mut watch, &mut found)
         }
         _ => look(transactions, level, &mut watch, &mut found),
     };
-    found.sort_by_key(Found::rank);
+    found.sort_by_key(FoundAnomaly::rank);
     found.retain(|found| level.forbids(found.anomaly));
     if let Some(first) = found.first() {
         let names: BTreeSet<Anomaly> = found.iter().map(|found| found.anomaly).collect();
@@ -158,8 +156,8 @@ pub fn check(transactions: &Transactions, level: Consistency, budget: &Budget<'_
 fn look(
     transactions: &Transactions,
     level: Consistency,
-    watch: &mut Watch<'_>,
-    found: &mut Vec<Found>,
+    watch: &mut BudgetWatch<'_>,
+    found: &mut Vec<FoundAnomaly>,
 ) -> Result<(), Cause> {
     watch.begin("the look at the order of the lists")?;
     let writers = versions::Writers::of(transactions, watch)?;
@@ -169,3 +167,15 @@ fn look(
     let graph = graph::Graph::of(transactions, (&writers, &versions), watch)?;
     cycles::search(transactions, (&graph, &versions), level, watch, found)
 }
+
+#[deprecated(note = "renamed to `TransactionReader`")]
+#[doc(hidden)]
+pub type Reader = TransactionReader;
+
+#[deprecated(note = "renamed to `RecordedTransactions`")]
+#[doc(hidden)]
+pub type Recorded = RecordedTransactions;
+
+#[deprecated(note = "renamed to `MicroOp`")]
+#[doc(hidden)]
+pub use self::MicroOp as Step;

@@ -2,15 +2,15 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::anomaly::{Anomaly, Found};
+use super::anomaly::{Anomaly, FoundAnomaly};
 use super::direct::words;
 use super::explain::{called, element, list};
 use super::versions::Versions;
-use super::{Element, Fate, Step, Transactions};
+use super::{Element, Fate, MicroOp, Transactions};
 
 /// What a transaction knows of a list from its own earlier steps.
 #[derive(Default)]
-pub(super) struct Known<'t> {
+pub(super) struct KnownList<'t> {
     /// What it last read.
     read: Option<&'t [Element]>,
     /// The most that it read.
@@ -21,7 +21,7 @@ pub(super) struct Known<'t> {
     last: Option<(Element, Option<u32>)>,
 }
 
-impl<'t> Known<'t> {
+impl<'t> KnownList<'t> {
     /// Whether the next read may show this.
     fn allows(&self, seen: &[Element]) -> bool {
         match (self.read, seen.strip_suffix(&self.appended[..])) {
@@ -54,8 +54,8 @@ pub(super) fn anomalies<'t>(
     transactions: &'t Transactions,
     versions: &Versions,
     number: u32,
-    known: &mut FxHashMap<u32, Known<'t>>,
-    (note, disputed): (&mut impl FnMut(Option<Found>), &mut FxHashSet<u32>),
+    known: &mut FxHashMap<u32, KnownList<'t>>,
+    (note, disputed): (&mut impl FnMut(Option<FoundAnomaly>), &mut FxHashSet<u32>),
 ) {
     let transaction = &transactions.list[number as usize];
     if transaction.fate == Fate::Aborted {
@@ -64,7 +64,7 @@ pub(super) fn anomalies<'t>(
     known.clear();
     for step in &transaction.steps {
         match step {
-            Step::Append(appended) => {
+            MicroOp::Append(appended) => {
                 let key = transactions.key_of(*appended);
                 let of_key = known.entry(key).or_default();
                 if of_key.showed(versions, *appended) {
@@ -85,7 +85,7 @@ pub(super) fn anomalies<'t>(
                 }
                 of_key.appended.push(*appended);
             }
-            Step::Read { key, seen: Some(seen) } => {
+            MicroOp::Read { key, seen: Some(seen) } => {
                 let of_key = known.entry(*key).or_default();
                 if !of_key.allows(seen) {
                     let expected =
@@ -100,7 +100,7 @@ pub(super) fn anomalies<'t>(
                 }
                 of_key.read(seen);
             }
-            Step::Read { seen: None, .. } => {}
+            MicroOp::Read { seen: None, .. } => {}
         }
     }
 }
@@ -112,7 +112,7 @@ fn disordered(
     number: u32,
     (before, its_place): (Element, Option<u32>),
     appended: Element,
-) -> Option<Found> {
+) -> Option<FoundAnomaly> {
     let key = transactions.key_of(appended);
     let reader = versions.longest[key as usize].1;
     let (who, shown) = match reader == number {

@@ -15,13 +15,13 @@ use std::io::Read;
 
 use rustc_hash::FxHashMap;
 
-use super::{Element, Fate, Step, Transaction, Transactions};
+use super::{Element, Fate, MicroOp, Transaction, Transactions};
 use crate::history::formats::brief::Brief;
 use crate::history::formats::edn::Edn;
-use crate::history::formats::entry::{Entry, Field, Place, Sink};
+use crate::history::formats::entry::{Field, HistoryEntry, Sink, TextPosition};
 use crate::history::formats::meter::Meter;
 use crate::history::formats::stream::Stream;
-use crate::history::formats::times::{Side, Times};
+use crate::history::formats::times::{CallSide, Times};
 use crate::history::formats::{Clock, FormatError, ReadError, pump};
 use crate::history::processes::Processes;
 use crate::history::{ProcessId, Value, names};
@@ -29,8 +29,7 @@ use crate::verdict::Budget;
 
 /// A history that was read.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Recorded {
-    /// The transactions.
+pub struct RecordedTransactions {
     pub transactions: Transactions,
     /// What the times are.
     pub clock: Clock,
@@ -43,18 +42,18 @@ pub struct Recorded {
 }
 
 /// Reads a history that comes in pieces.
-pub struct Reader {
+pub struct TransactionReader {
     stream: Stream,
     builder: Builder,
 }
 
-impl Default for Reader {
+impl Default for TransactionReader {
     fn default() -> Self {
-        Reader { stream: Stream::any(), builder: Builder::default() }
+        TransactionReader { stream: Stream::any(), builder: Builder::default() }
     }
 }
 
-impl Reader {
+impl TransactionReader {
     /// Takes more of the text.
     pub fn push(&mut self, text: &[u8]) -> Result<(), FormatError> {
         self.stream.push(text, &mut self.builder)
@@ -66,23 +65,26 @@ impl Reader {
     }
 
     /// The text is over.
-    pub fn finish(mut self) -> Result<Recorded, FormatError> {
+    pub fn finish(mut self) -> Result<RecordedTransactions, FormatError> {
         let cut_off = self.stream.finish(&mut self.builder)?;
-        Ok(Recorded { cut_off, ..self.builder.finish() })
+        Ok(RecordedTransactions { cut_off, ..self.builder.finish() })
     }
 }
 
 /// Reads a history.
-pub fn read(text: &[u8]) -> Result<Recorded, FormatError> {
-    let mut reader = Reader::default();
+pub fn read(text: &[u8]) -> Result<RecordedTransactions, FormatError> {
+    let mut reader = TransactionReader::default();
     reader.push(text)?;
     reader.finish()
 }
 
 /// Reads a history from where it is, and no more of it at once than is needed. Large ones are read by two threads. Of the
 /// budget's memory is taken what is held of the history.
-pub fn read_from(source: &mut (dyn Read + Send), budget: &Budget<'_>) -> Result<Recorded, ReadError> {
-    let mut reader = Reader::default();
+pub fn read_from(
+    source: &mut (dyn Read + Send),
+    budget: &Budget<'_>,
+) -> Result<RecordedTransactions, ReadError> {
+    let mut reader = TransactionReader::default();
     pump(source, &mut reader.stream, &mut reader.builder, Meter::new(budget))?;
     Ok(reader.finish()?)
 }
@@ -113,7 +115,7 @@ struct Builder {
 }
 
 impl Sink for Builder {
-    fn take(&mut self, entry: &Entry<'_>, place: Place) -> Result<(), String> {
+    fn accept(&mut self, entry: &HistoryEntry<'_>, place: TextPosition) -> Result<(), String> {
         if !entry.is_map {
             return Err("an entry is a map".to_owned());
         }
@@ -129,7 +131,7 @@ impl Sink for Builder {
             return Err(format!("the function :{} is no transaction (:txn)", f.unwrap_or_default()));
         }
         self.entries += 1;
-        let side = if kind == "invoke" { Side::Call } else { Side::End };
+        let side = if kind == "invoke" { CallSide::Call } else { CallSide::End };
         let time = self.times.take(entry, side, place);
         match kind {
             "invoke" => self.invoke(time, process, entry),
@@ -140,11 +142,11 @@ impl Sink for Builder {
         }
     }
 
-    fn take_brief(&mut self, brief: &Brief<'_>, place: Place) -> Result<(), String> {
+    fn take_brief(&mut self, brief: &Brief<'_>, place: TextPosition) -> Result<(), String> {
         match self.record(brief, place) {
             Some(()) => Ok(()),
             // Whatever is special about it, or wrong.
-            None => self.take(&brief.entry(), place),
+            None => self.accept(&brief.entry(), place),
         }
     }
 
@@ -157,7 +159,7 @@ impl Sink for Builder {
 }
 
 impl Builder {
-    fn invoke(&mut self, time: u64, process: ProcessId, entry: &Entry<'_>) -> Result<(), String> {
+    fn invoke(&mut self, time: u64, process: ProcessId, entry: &HistoryEntry<'_>) -> Result<(), String> {
         self.processes.calls(process)?;
         if self.uncalled {
             return Err("the transactions before this one have no :invoke, and this one has".to_owned());
@@ -184,7 +186,7 @@ impl Builder {
         &mut self,
         time: u64,
         (process, fate): (ProcessId, Fate),
-        entry: &Entry<'_>,
+        entry: &HistoryEntry<'_>,
     ) -> Result<(), String> {
         self.uncalled |= self.transactions.list.is_empty();
         if self.uncalled {
@@ -213,14 +215,14 @@ impl Builder {
         Ok(())
     }
 
-    fn steps(&mut self, entry: &Entry<'_>, fate: Fate) -> Result<Vec<Step>, String> {
+    fn steps(&mut self, entry: &HistoryEntry<'_>, fate: Fate) -> Result<Vec<MicroOp>, String> {
         let Some(Edn::List(list)) = entry.get(Field::Value) else {
             return Err("the :value of a transaction is a list of steps".to_owned());
         };
         list.iter().map(|step| self.step(step, fate)).collect()
     }
 
-    fn step(&mut self, step: &Edn<'_>, fate: Fate) -> Result<Step, String> {
+    fn step(&mut self, step: &Edn<'_>, fate: Fate) -> Result<MicroOp, String> {
         let Edn::List(parts) = step else {
             return Err("a step is [:append key value] or [:r key list]".to_owned());
         };
@@ -229,14 +231,14 @@ impl Builder {
         };
         let key = self.key(key)?;
         match (f.word(), value) {
-            (Some("append"), value) => Ok(Step::Append(self.element(key, value)?)),
+            (Some("append"), value) => Ok(MicroOp::Append(self.element(key, value)?)),
             (Some("r"), Edn::Nil) => {
                 // A committed read of nil saw a list that does not exist yet, which is empty.
-                Ok(Step::Read { key, seen: (fate == Fate::Committed).then(Box::default) })
+                Ok(MicroOp::Read { key, seen: (fate == Fate::Committed).then(Box::default) })
             }
             (Some("r"), Edn::List(items)) => {
                 let seen = self.elements(key, items)?;
-                Ok(Step::Read { key, seen: Some(seen).filter(|_| fate == Fate::Committed) })
+                Ok(MicroOp::Read { key, seen: Some(seen).filter(|_| fate == Fate::Committed) })
             }
             (Some("r"), Edn::Set(_)) => {
                 Err("what a read saw is a list; a set does not tell the order of the appends".to_owned())
@@ -324,7 +326,7 @@ impl Builder {
         element
     }
 
-    fn finish(mut self) -> Recorded {
+    fn finish(mut self) -> RecordedTransactions {
         let list = &mut self.transactions.list;
         if self.uncalled && self.processes.are_nameless() {
             // Nobody says that they were made one after the other.
@@ -340,7 +342,7 @@ impl Builder {
         if keys.iter().any(|key| !matches!(key, Value::Int(_))) {
             *keys = names::of(keys).into_iter().map(|name| Value::Text(name.into())).collect();
         }
-        Recorded { transactions: self.transactions, clock, times_back, names, cut_off: None }
+        RecordedTransactions { transactions: self.transactions, clock, times_back, names, cut_off: None }
     }
 }
 
@@ -350,10 +352,10 @@ fn scalar(edn: &Edn<'_>) -> Option<Value> {
 }
 
 /// Whether both are the same appends and reads of the same lists.
-fn same_shape(invoked: &[Step], completed: &[Step]) -> bool {
-    let same = |(one, other): (&Step, &Step)| match (one, other) {
-        (Step::Append(one), Step::Append(other)) => one == other,
-        (Step::Read { key: one, .. }, Step::Read { key: other, .. }) => one == other,
+fn same_shape(invoked: &[MicroOp], completed: &[MicroOp]) -> bool {
+    let same = |(one, other): (&MicroOp, &MicroOp)| match (one, other) {
+        (MicroOp::Append(one), MicroOp::Append(other)) => one == other,
+        (MicroOp::Read { key: one, .. }, MicroOp::Read { key: other, .. }) => one == other,
         _ => false,
     };
     invoked.len() == completed.len() && invoked.iter().zip(completed).all(same)

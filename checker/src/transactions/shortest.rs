@@ -11,9 +11,9 @@ use std::collections::VecDeque;
 
 use rustc_hash::FxHashMap;
 
-use super::graph::{Kind, Kinds};
+use super::graph::{DependencyKind, Kinds};
 use super::versions::Versions;
-use super::{Fate, Step, Transaction, Transactions};
+use super::{Fate, MicroOp, Transaction, Transactions};
 use crate::history::ProcessId;
 
 /// A dependency of the next transaction of a cycle on this one.
@@ -21,7 +21,7 @@ use crate::history::ProcessId;
 pub(super) struct Link {
     /// The transaction that comes first.
     pub(super) from: u32,
-    pub(super) kind: Kind,
+    pub(super) kind: DependencyKind,
     /// The list that it is about, for kinds that are about one.
     pub(super) key: u32,
 }
@@ -30,7 +30,7 @@ pub(super) struct Link {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Shape {
     /// The kind of its first dependency.
-    pub(super) must: Kind,
+    pub(super) must: DependencyKind,
     /// The kinds of the others.
     pub(super) others: Kinds,
     /// Where its reads before appends may stand.
@@ -40,7 +40,6 @@ pub(super) struct Shape {
 /// Where in a cycle the reads before appends may stand.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Reads {
-    /// Anywhere.
     Anywhere,
     /// No two in a row.
     Apart,
@@ -90,9 +89,9 @@ struct Touch {
 }
 
 impl Touch {
-    fn of(transactions: &Transactions, versions: &Versions, step: &Step) -> Option<Self> {
+    fn of(transactions: &Transactions, versions: &Versions, step: &MicroOp) -> Option<Self> {
         match step {
-            Step::Append(element) => {
+            MicroOp::Append(element) => {
                 let at = match versions.place(*element) {
                     Some(place) => place,
                     None if versions.observed[element.0 as usize] => return None,
@@ -100,10 +99,10 @@ impl Touch {
                 };
                 Some(Touch { key: transactions.key_of(*element), act: Act::Append, at })
             }
-            Step::Read { key, seen: Some(seen) } if versions.agrees(*key, seen) => {
+            MicroOp::Read { key, seen: Some(seen) } if versions.agrees(*key, seen) => {
                 Some(Touch { key: *key, act: Act::Read, at: seen.len() as u32 })
             }
-            Step::Read { .. } => None,
+            MicroOp::Read { .. } => None,
         }
     }
 
@@ -183,7 +182,7 @@ pub(super) struct Orders<'t> {
 impl<'t> Orders<'t> {
     /// Those of these transactions, which are ascending.
     pub(super) fn of(transactions: &'t Transactions, versions: &Versions, members: Vec<u32>) -> Self {
-        let link = Link { from: 0, kind: Kind::Ww, key: 0 };
+        let link = Link { from: 0, kind: DependencyKind::Ww, key: 0 };
         let came = vec![Came { search: 0, depth: 0, before: 0, link }; 2 * members.len()];
         let (mut starts, mut touches) = (vec![0], Vec::new());
         let mut lists: FxHashMap<u32, List> = FxHashMap::default();
@@ -216,10 +215,10 @@ impl<'t> Orders<'t> {
 
     /// Transactions that begin a cycle of two, which the order of time closes: what depends on them was over before
     /// they began.
-    pub(super) fn overtaken(&self, must: Kind) -> impl Iterator<Item = u32> {
+    pub(super) fn overtaken(&self, must: DependencyKind) -> impl Iterator<Item = u32> {
         let (first, second) = match must {
-            Kind::Rw => (Act::Read, Act::Append),
-            Kind::Wr => (Act::Append, Act::Read),
+            DependencyKind::Rw => (Act::Read, Act::Append),
+            DependencyKind::Wr => (Act::Append, Act::Read),
             _ => (Act::Append, Act::Append),
         };
         let completed = |member: u32| {
@@ -277,7 +276,7 @@ impl<'t> Orders<'t> {
             };
             self.follow(place, kinds, &mut next);
             for (member, link) in next.drain(..) {
-                let second = usize::from(shape.reads == Reads::Apart && link.kind == Kind::Rw);
+                let second = usize::from(shape.reads == Reads::Apart && link.kind == DependencyKind::Rw);
                 let to = 2 * member as usize + second;
                 // What may go on with any dependency can do all that the other place can.
                 let known = |place: usize| self.came[place].search == self.search;
@@ -322,19 +321,19 @@ impl<'t> Orders<'t> {
     fn follow(&mut self, place: usize, kinds: Kinds, next: &mut Vec<(u32, Link)>) {
         let from = self.members[place / 2];
         let transaction = &self.transactions.list[from as usize];
-        let mut add = |kind: Kind, key: u32, rest: &[(u32, u32)]| {
+        let mut add = |kind: DependencyKind, key: u32, rest: &[(u32, u32)]| {
             self.visited += 1 + rest.len();
             next.extend(rest.iter().map(|&(_, member)| (member, Link { from, kind, key })));
         };
         for touch in &self.touches[self.starts[place / 2]..self.starts[place / 2 + 1]] {
             let Some(list) = self.lists.get_mut(&touch.key) else { continue };
-            let after: &[(Kind, Act)] = match touch.act {
-                Act::Append => &[(Kind::Ww, Act::Append), (Kind::Wr, Act::Read)],
-                Act::Read => &[(Kind::Rw, Act::Append)],
-                Act::Update => &[(Kind::Update, Act::Append)],
+            let after: &[(DependencyKind, Act)] = match touch.act {
+                Act::Append => &[(DependencyKind::Ww, Act::Append), (DependencyKind::Wr, Act::Read)],
+                Act::Read => &[(DependencyKind::Rw, Act::Append)],
+                Act::Update => &[(DependencyKind::Update, Act::Append)],
             };
             for &(kind, act) in after.iter().filter(|(kind, _)| kinds.contain(*kind)) {
-                let second = usize::from(kind == Kind::Rw);
+                let second = usize::from(kind == DependencyKind::Rw);
                 add(kind, touch.key, list.line(act).rest(touch.next(), second));
             }
         }
@@ -343,13 +342,13 @@ impl<'t> Orders<'t> {
             return;
         }
         let after = transaction.completed as u32 + 1;
-        if kinds.contain(Kind::Process)
+        if kinds.contain(DependencyKind::Process)
             && let Some(line) = self.processes.get_mut(&transaction.process)
         {
-            add(Kind::Process, 0, line.rest(after, 0));
+            add(DependencyKind::Process, 0, line.rest(after, 0));
         }
-        if kinds.contain(Kind::Realtime) {
-            add(Kind::Realtime, 0, self.time.rest(after, 0));
+        if kinds.contain(DependencyKind::Realtime) {
+            add(DependencyKind::Realtime, 0, self.time.rest(after, 0));
         }
     }
 
@@ -358,24 +357,26 @@ impl<'t> Orders<'t> {
         let from = self.members[place / 2];
         let transaction = &self.transactions.list[from as usize];
         let mut kinds = shape.after(place % 2);
-        if shape.reads == Reads::Apart && shape.must == Kind::Rw {
-            kinds = kinds.without(Kind::Rw);
+        if shape.reads == Reads::Apart && shape.must == DependencyKind::Rw {
+            kinds = kinds.without(DependencyKind::Rw);
         }
         let of_lists = self.touches(place / 2).iter().filter_map(|touch| {
             let (appended, read) = *home.lists.get(&touch.key)?;
             let after = Some(touch.next());
             let kind = match touch.act {
-                Act::Append if appended >= after && kinds.contain(Kind::Ww) => Kind::Ww,
-                Act::Append if read >= after && kinds.contain(Kind::Wr) => Kind::Wr,
-                Act::Read if appended >= after && kinds.contain(Kind::Rw) => Kind::Rw,
-                Act::Update if appended >= after && kinds.contain(Kind::Update) => Kind::Update,
+                Act::Append if appended >= after && kinds.contain(DependencyKind::Ww) => DependencyKind::Ww,
+                Act::Append if read >= after && kinds.contain(DependencyKind::Wr) => DependencyKind::Wr,
+                Act::Read if appended >= after && kinds.contain(DependencyKind::Rw) => DependencyKind::Rw,
+                Act::Update if appended >= after && kinds.contain(DependencyKind::Update) => {
+                    DependencyKind::Update
+                }
                 _ => return None,
             };
             Some(Link { from, kind, key: touch.key })
         });
         let before = transaction.fate == Fate::Committed && transaction.completed < home.transaction.invoked;
         let same = transaction.process == home.transaction.process;
-        let in_time = [(Kind::Process, same), (Kind::Realtime, true)]
+        let in_time = [(DependencyKind::Process, same), (DependencyKind::Realtime, true)]
             .into_iter()
             .filter(|&(kind, holds)| before && holds && kinds.contain(kind))
             .map(|(kind, _)| Link { from, kind, key: 0 });
@@ -399,7 +400,7 @@ impl Shape {
     fn after(&self, second: usize) -> Kinds {
         match second {
             0 => self.others,
-            _ => self.others.without(Kind::Rw),
+            _ => self.others.without(DependencyKind::Rw),
         }
     }
 }

@@ -115,7 +115,7 @@ fn an_aborted_append_must_not_be_seen_and_an_unknown_one_may() {
     assert_eq!(history("ok"), "holds");
 }
 
-/// A transaction of unknown outcome may take effect behind what its process does next.
+/// A transaction of unknown outcome may take effect after what its process does next.
 #[test]
 fn a_process_that_goes_on_does_not_wait_for_what_it_gave_up() {
     let history = |end: &str, seen: &str| {
@@ -161,7 +161,7 @@ fn the_notations_of_elle_cli_say_the_same() {
     assert_eq!(first.transactions.list[0].times, (5, Some(9)));
     for text in [lines, &array] {
         let other = read(text.as_bytes()).unwrap();
-        let steps = |recorded: &Recorded| recorded.transactions.list[0].steps.clone();
+        let steps = |recorded: &RecordedTransactions| recorded.transactions.list[0].steps.clone();
         assert_eq!(steps(&other), steps(&first), "{text}");
         assert!(looks_like(text.as_bytes()));
     }

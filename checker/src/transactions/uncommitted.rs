@@ -2,7 +2,7 @@
 //!
 //! Such a read proves nothing of the transactions that were rolled back, nor of those that may have been.
 
-use super::{Fate, Step, Transactions};
+use super::{Fate, MicroOp, Transactions};
 
 /// The same history without the elements of transactions that did not certainly commit. The numbers of everything stay.
 pub(super) fn left_out(transactions: &Transactions) -> Transactions {
@@ -11,13 +11,13 @@ pub(super) fn left_out(transactions: &Transactions) -> Transactions {
     for transaction in rest.list.iter_mut().filter(|one| one.fate != Fate::Committed) {
         transaction.fate = Fate::Aborted;
         for step in &transaction.steps {
-            if let Step::Append(element) = step {
+            if let MicroOp::Append(element) = step {
                 dirty[element.0 as usize] = true;
             }
         }
     }
     for step in rest.list.iter_mut().flat_map(|one| &mut one.steps) {
-        if let Step::Read { seen: Some(seen), .. } = step
+        if let MicroOp::Read { seen: Some(seen), .. } = step
             && seen.iter().any(|element| dirty[element.0 as usize])
         {
             *seen = seen.iter().copied().filter(|element| !dirty[element.0 as usize]).collect();

@@ -1,7 +1,7 @@
 //! Who appended an element, and in which order the elements of a list stand.
 
-use super::watch::Watch;
-use super::{Element, Fate, Step, Transactions};
+use super::watch::BudgetWatch;
+use super::{Element, Fate, MicroOp, Transactions};
 use crate::verdict::Cause;
 
 /// Nobody.
@@ -9,38 +9,36 @@ const NONE: u32 = u32::MAX;
 
 /// The place of an append.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Writer {
-    /// The transaction.
+pub(super) struct AppendSite {
     pub(super) transaction: u32,
     /// Whether its transaction appends to the same list again.
-    pub(super) place: Place,
+    pub(super) place: AppendPosition,
 }
 
 /// Whether an append is the last one of its transaction to its list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Place {
-    /// It is.
+pub(super) enum AppendPosition {
     Last,
     /// Another follows.
     Earlier,
 }
 
 /// The writer of each element.
-pub(super) struct Writers(Vec<Writer>);
+pub(super) struct Writers(Vec<AppendSite>);
 
 impl Writers {
     /// Fails where an element was appended twice, because then a list does not tell who wrote it, and where the
     /// budget ends.
-    pub(super) fn of(transactions: &Transactions, watch: &mut Watch<'_>) -> Result<Self, Cause> {
-        let nobody = Writer { transaction: NONE, place: Place::Last };
+    pub(super) fn of(transactions: &Transactions, watch: &mut BudgetWatch<'_>) -> Result<Self, Cause> {
+        let nobody = AppendSite { transaction: NONE, place: AppendPosition::Last };
         let mut writers = vec![nobody; transactions.elements.len()];
         for (number, transaction) in transactions.list.iter().enumerate() {
             watch.visit(1 + transaction.steps.len())?;
             let mut later: Vec<u32> = Vec::new();
             for step in transaction.steps.iter().rev() {
-                let Step::Append(element) = step else { continue };
+                let MicroOp::Append(element) = step else { continue };
                 let key = transactions.key_of(*element);
-                let place = if later.contains(&key) { Place::Earlier } else { Place::Last };
+                let place = if later.contains(&key) { AppendPosition::Earlier } else { AppendPosition::Last };
                 later.push(key);
                 let writer = &mut writers[element.0 as usize];
                 if writer.transaction != NONE {
@@ -50,14 +48,14 @@ impl Writers {
                         format!("{value} is appended to {key} twice, so a list does not tell by whom");
                     return Err(Cause::Evidence { reason });
                 }
-                *writer = Writer { transaction: number as u32, place };
+                *writer = AppendSite { transaction: number as u32, place };
             }
         }
         Ok(Self(writers))
     }
 
     /// Who appended it, if anybody did.
-    pub(super) fn of_element(&self, element: Element) -> Option<Writer> {
+    pub(super) fn of_element(&self, element: Element) -> Option<AppendSite> {
         Some(self.0[element.0 as usize]).filter(|writer| writer.transaction != NONE)
     }
 }
@@ -74,7 +72,7 @@ pub(super) struct Versions {
 
 impl Versions {
     /// Fails where the budget ends.
-    pub(super) fn of(transactions: &Transactions, watch: &mut Watch<'_>) -> Result<Self, Cause> {
+    pub(super) fn of(transactions: &Transactions, watch: &mut BudgetWatch<'_>) -> Result<Self, Cause> {
         let mut longest = vec![(Vec::new(), NONE); transactions.keys.len()];
         let mut observed = vec![false; transactions.elements.len()];
         for (number, key, seen) in reads(transactions) {
@@ -128,8 +126,8 @@ pub(super) fn reads(transactions: &Transactions) -> impl Iterator<Item = (u32, u
         transactions.list.iter().enumerate().filter(|(_, transaction)| transaction.fate == Fate::Committed);
     committed.flat_map(|(number, transaction)| {
         transaction.steps.iter().filter_map(move |step| match step {
-            Step::Read { key, seen: Some(seen) } => Some((number as u32, *key, seen.as_ref())),
-            Step::Read { seen: None, .. } | Step::Append(_) => None,
+            MicroOp::Read { key, seen: Some(seen) } => Some((number as u32, *key, seen.as_ref())),
+            MicroOp::Read { seen: None, .. } | MicroOp::Append(_) => None,
         })
     })
 }

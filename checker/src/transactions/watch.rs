@@ -1,7 +1,7 @@
 //! The budget of a judgement, looked at within its steps.
 //!
 //! Invariant: not many more than [`STRIDE`] elements of lists, nodes or dependencies are visited between two looks
-//! at the clock, however the history is made. What was found before the budget ended counts all the same.
+//! at the clock, however the history is made. What was found before the budget ended counts anyway.
 
 use crate::verdict::{Budget, Cause};
 
@@ -9,16 +9,16 @@ use crate::verdict::{Budget, Cause};
 const STRIDE: usize = 1 << 14;
 
 /// Looks at the budget, and knows what is being done.
-pub(super) struct Watch<'b> {
+pub(super) struct BudgetWatch<'b> {
     budget: &'b Budget<'b>,
     step: String,
     visited: usize,
 }
 
-impl<'b> Watch<'b> {
+impl<'b> BudgetWatch<'b> {
     /// Nothing was begun so far.
     pub(super) fn new(budget: &'b Budget<'b>) -> Self {
-        Watch { budget, step: String::new(), visited: 0 }
+        BudgetWatch { budget, step: String::new(), visited: 0 }
     }
 
     /// A step begins. `step` is the subject of "... was not finished".

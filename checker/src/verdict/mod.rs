@@ -95,15 +95,9 @@ pub enum Cause {
         reached: String,
     },
     /// The evidence is missing or cut off.
-    Evidence {
-        /// What exactly.
-        reason: String,
-    },
+    Evidence { reason: String },
     /// The model does not know an operation of this history.
-    Model {
-        /// What exactly.
-        reason: String,
-    },
+    Model { reason: String },
 }
 
 /// The most that one judgement may cost. Both limits are looked at inside the steps of a search, not between them.

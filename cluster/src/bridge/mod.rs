@@ -19,11 +19,11 @@ use std::time::{Duration, Instant};
 
 use crate::hosts::{Cable, Hosts, port_number};
 use crate::links::{Link, LinkRule, LinkStats};
-use crate::netlink::route::{Route, index_of};
-use stores::error::LeverError;
+use crate::netlink::route::{RouteSocket, index_of};
+use stores::error::ControlError;
 
 use ruleset::Ruleset;
-pub use trial::{Trial, trial};
+pub use trial::{BridgeTrial, trial};
 
 const NAME: &str = "bridge";
 /// How long the kernel may take until it has seen that all cables are plugged in, and how often it is asked meanwhile.
@@ -59,8 +59,8 @@ impl Bridge {
     }
 
     /// Cuts and heals these links at one instant, and returns it. A rule that is neither [`LinkRule::Pass`] nor
-    /// [`LinkRule::Drop`] is [`LeverError::Unsupported`], and so is a link that does not exist; then nothing is changed.
-    pub fn set_links(&self, rules: &[(Link, LinkRule)]) -> Result<Instant, LeverError> {
+    /// [`LinkRule::Drop`] is [`ControlError::Unsupported`], and so is a link that does not exist; then nothing is changed.
+    pub fn set_links(&self, rules: &[(Link, LinkRule)]) -> Result<Instant, ControlError> {
         let mut filter = self.lock();
         let mut cut = filter.cut.clone();
         for (link, rule) in rules {
@@ -69,11 +69,11 @@ impl Bridge {
             match rule {
                 LinkRule::Pass => {}
                 LinkRule::Drop => cut.push(pair),
-                LinkRule::Shape(_) => return Err(LeverError::Unsupported(ONLY_CUTS.to_owned())),
+                LinkRule::Shape(_) => return Err(ControlError::Unsupported(ONLY_CUTS.to_owned())),
             }
         }
         let set = filter.rules.set_cut(&cut);
-        set.map_err(|error| LeverError::Failed(format!("the kernel did not change the links: {error}")))?;
+        set.map_err(|error| ControlError::Failed(format!("the kernel did not change the links: {error}")))?;
         filter.cut = cut;
         Ok(Instant::now())
     }
@@ -93,7 +93,7 @@ impl Bridge {
     }
 
     fn lock(&self) -> MutexGuard<'_, Filter> {
-        // What was asked last is written behind the kernel's answer, so it is sound after a panic too.
+        // What was asked last is written after the kernel's answer, so it is sound after a panic too.
         self.filter.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -102,17 +102,17 @@ impl Bridge {
 pub const ONLY_CUTS: &str = "the kernel's network only cuts links: delay, loss, duplicates, reordering, corruption, rates, \
                              flapping, power failures, and faults of single connections need `network: switch`";
 
-fn no_link(link: Link) -> LeverError {
-    LeverError::Unsupported(format!("there is no link from {:?} to {:?}", link.from, link.to))
+fn no_link(link: Link) -> ControlError {
+    ControlError::Unsupported(format!("there is no link from {:?} to {:?}", link.from, link.to))
 }
 
 /// Connects the cables to a new bridge, in the namespace that their ends lie in. It knows from the start which host is
 /// behind which port, so that no frame is ever sent to a host that it is not for.
-fn lay(cables: &[Cable]) -> io::Result<Route> {
+fn lay(cables: &[Cable]) -> io::Result<RouteSocket> {
     // Filters for IP have no business with frames of a bridge. Where this cannot be written there is none, or it costs a
     // little time.
     let _ = fs::write("/proc/sys/net/bridge/bridge-nf-call-iptables", "0");
-    let mut route = Route::open()?;
+    let mut route = RouteSocket::open()?;
     route.add_bridge(NAME).map_err(step("making a bridge"))?;
     let bridge = index_of(NAME)?;
     route.set_up(bridge).map_err(step("starting the bridge"))?;
@@ -130,7 +130,7 @@ fn step(what: &'static str) -> impl Fn(io::Error) -> io::Error {
 }
 
 /// Waits until every port passes frames: the kernel looks at new cables in its own time.
-fn wait_ready(route: &mut Route, ports: &[u32]) -> io::Result<()> {
+fn wait_ready(route: &mut RouteSocket, ports: &[u32]) -> io::Result<()> {
     let deadline = Instant::now() + READY_LIMIT;
     for port in ports {
         while !route.port_is_ready(*port)? {
@@ -152,3 +152,7 @@ impl Ruleset {
         (from < ports && to < ports && from != to).then_some((from, to))
     }
 }
+
+#[deprecated(note = "renamed to `BridgeTrial`")]
+#[doc(hidden)]
+pub type Trial = BridgeTrial;

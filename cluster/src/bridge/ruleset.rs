@@ -26,7 +26,8 @@ use std::io;
 use crate::hosts::CONTROL;
 use crate::links::{LinkRule, LinkStats};
 use crate::netlink::nftables::{
-    Batch, Comparison, FRAME_IN, FRAME_OUT, FRAME_PROTOCOL, Keeps, Nftables, REGISTER, Rule, Verdict,
+    FRAME_IN, FRAME_OUT, FRAME_PROTOCOL, NftBatch, NftComparison, NftRule, NftVerdict, Nftables, REGISTER,
+    SetExtras,
 };
 
 use super::step;
@@ -61,12 +62,12 @@ impl Ruleset {
             .flat_map(|from| numbers().filter(move |to| *to != from).map(move |to| (from, to)))
             .map(|pair| ruleset.key(pair))
             .collect();
-        let mut batch = Batch::of(TABLE);
+        let mut batch = NftBatch::of(TABLE);
         batch.add_table();
         let key_bytes = size_of::<Key>() as u32;
-        batch.add_set(CUT, 1, key_bytes, Keeps::Keys);
-        batch.add_set(DROPPED, 2, key_bytes, Keeps::Counters);
-        batch.add_set(PASSED, 3, key_bytes, Keeps::Counters);
+        batch.add_set(CUT, 1, key_bytes, SetExtras::Keys);
+        batch.add_set(DROPPED, 2, key_bytes, SetExtras::Counters);
+        batch.add_set(PASSED, 3, key_bytes, SetExtras::Counters);
         batch.add_keys(DROPPED, &links);
         batch.add_keys(PASSED, &links);
         add_rules(&mut batch, ruleset.ports.first().copied().unwrap_or_default());
@@ -81,7 +82,7 @@ impl Ruleset {
     /// Cuts these links and no others.
     pub(super) fn set_cut(&mut self, cut: &[(usize, usize)]) -> io::Result<()> {
         let keys: Vec<Key> = cut.iter().map(|pair| self.key(*pair)).collect();
-        let mut batch = Batch::of(TABLE);
+        let mut batch = NftBatch::of(TABLE);
         batch.clear(CUT);
         batch.add_keys(CUT, &keys);
         self.filter.commit(batch)
@@ -105,36 +106,36 @@ impl Ruleset {
 }
 
 /// The rules; `clients` is the interface that leads to the clients' host.
-fn add_rules(batch: &mut Batch, clients: u32) {
-    batch.add_forward_chain(CHAIN, Verdict::Drop);
+fn add_rules(batch: &mut NftBatch, clients: u32) {
+    batch.add_forward_chain(CHAIN, NftVerdict::Drop);
     batch.add_rule(CHAIN, |rule| {
         rule.load(FRAME_PROTOCOL, REGISTER);
-        rule.compare(REGISTER, Comparison::IsNot, &(libc::ETH_P_IP as u16).to_be_bytes());
-        rule.decide(Verdict::Drop);
+        rule.compare(REGISTER, NftComparison::IsNot, &(libc::ETH_P_IP as u16).to_be_bytes());
+        rule.decide(NftVerdict::Drop);
     });
     for (end, address) in [(FRAME_IN, SOURCE), (FRAME_OUT, DESTINATION)] {
         batch.add_rule(CHAIN, |rule| {
             rule.load(end, REGISTER);
-            rule.compare(REGISTER, Comparison::Is, &clients.to_ne_bytes());
+            rule.compare(REGISTER, NftComparison::Is, &clients.to_ne_bytes());
             rule.load_header(address, REGISTER);
-            rule.compare(REGISTER, Comparison::Is, &CONTROL.octets());
-            rule.decide(Verdict::Accept);
+            rule.compare(REGISTER, NftComparison::Is, &CONTROL.octets());
+            rule.decide(NftVerdict::Accept);
         });
     }
     batch.add_rule(CHAIN, |rule| {
         load_link(rule);
         rule.look_up(CUT, REGISTER);
         rule.look_up(DROPPED, REGISTER);
-        rule.decide(Verdict::Drop);
+        rule.decide(NftVerdict::Drop);
     });
     batch.add_rule(CHAIN, |rule| {
         load_link(rule);
         rule.look_up(PASSED, REGISTER);
-        rule.decide(Verdict::Accept);
+        rule.decide(NftVerdict::Accept);
     });
 }
 
-fn load_link(rule: &mut Rule<'_>) {
+fn load_link(rule: &mut NftRule<'_>) {
     rule.load(FRAME_IN, REGISTER);
     rule.load(FRAME_OUT, REGISTER + 1);
 }

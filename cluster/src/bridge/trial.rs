@@ -1,4 +1,4 @@
-//! The bridge tried on this host: two hosts, a datagram that passes, one that a cut drops, one behind the healing.
+//! The bridge tried on this host: two hosts, a datagram that passes, one that a cut drops, one after the healing.
 
 use std::io;
 use std::net::UdpSocket;
@@ -11,19 +11,19 @@ use crate::system::NodeId;
 use super::Bridge;
 
 /// How long a datagram may take on a busy host.
-const PATIENCE: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(5);
 const PORT: u16 = 9;
 
 /// How the trial went.
 #[derive(Clone, Copy, Debug)]
-pub struct Trial {
+pub struct BridgeTrial {
     /// How long it took to make hosts and bridge.
     pub made: Duration,
     /// How long a cut took.
     pub cut: Duration,
 }
 
-impl std::fmt::Display for Trial {
+impl std::fmt::Display for BridgeTrial {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let Self { made, cut } = self;
         write!(f, "made in {made:.1?}, a link cut in {cut:.1?}, its frames are dropped and counted")
@@ -32,7 +32,7 @@ impl std::fmt::Display for Trial {
 
 /// Tries it. Called inside the sandbox while no cluster is there: the calling thread's network namespace is the clients' host
 /// of the trial. The error says what does not work and how to get it.
-pub fn trial() -> Result<Trial, String> {
+pub fn trial() -> Result<BridgeTrial, String> {
     let begun = Instant::now();
     let (hosts, bridge) = Bridge::build(2).map_err(|error| {
         format!(
@@ -44,7 +44,7 @@ pub fn trial() -> Result<Trial, String> {
     let socket = |node| {
         let space = hosts.node(node).ok_or_else(|| format!("{node} has no host"))?;
         let socket = space.run(|| UdpSocket::bind((node_address(node), PORT)));
-        let timed = socket.and_then(|socket| socket.set_read_timeout(Some(PATIENCE)).map(|()| socket));
+        let timed = socket.and_then(|socket| socket.set_read_timeout(Some(TIMEOUT)).map(|()| socket));
         timed.map_err(|error| error.to_string())
     };
     let (from, to) = (socket(NodeId(1))?, socket(NodeId(2))?);
@@ -72,11 +72,11 @@ pub fn trial() -> Result<Trial, String> {
     send(3)?;
     // The second one would come first.
     expect(3)?;
-    Ok(Trial { made, cut })
+    Ok(BridgeTrial { made, cut })
 }
 
 fn wait_dropped(bridge: &Bridge, link: Link) -> io::Result<()> {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     while bridge.link(link).1.dropped == 0 {
         if Instant::now() > deadline {
             return Err(io::Error::new(

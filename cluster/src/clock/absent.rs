@@ -4,7 +4,7 @@ use std::io;
 use std::time::Instant;
 
 use super::{ClockFamily, ClockSetting, ClockState};
-use stores::error::LeverError;
+use stores::error::ControlError;
 
 const WHY: &str = "a node can have clocks of its own on x86-64 only";
 
@@ -18,7 +18,7 @@ pub(crate) struct Tracer(std::convert::Infallible);
 
 /// Never opened.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Door(std::convert::Infallible);
+pub(crate) struct TracerSocket(std::convert::Infallible);
 
 impl NodeClock {
     /// Says why there are none.
@@ -27,7 +27,7 @@ impl NodeClock {
     }
 
     /// Says why there are none.
-    pub fn trial() -> Result<super::Trial, String> {
+    pub fn trial() -> Result<super::ClockTrial, String> {
         Err(WHY.to_owned())
     }
 
@@ -36,7 +36,7 @@ impl NodeClock {
     }
 
     /// Never called.
-    pub fn set(&self, _: ClockFamily, _: &ClockSetting) -> Result<Instant, LeverError> {
+    pub fn set(&self, _: ClockFamily, _: &ClockSetting) -> Result<Instant, ControlError> {
         match self.0 {}
     }
 
@@ -81,7 +81,7 @@ impl Tracer {
         match self.0 {}
     }
 
-    pub(crate) fn door(&self) -> Option<Door> {
+    pub(crate) fn door(&self) -> Option<TracerSocket> {
         match self.0 {}
     }
 
@@ -94,7 +94,7 @@ impl Tracer {
     }
 }
 
-impl Door {
+impl TracerSocket {
     pub(crate) fn enter(self) -> io::Result<()> {
         match self.0 {}
     }

@@ -1,6 +1,6 @@
 //! The machine code that stands in for the clock functions of the vDSO in a node's process.
 //!
-//! Invariant: it is position independent, touches only its own page, the control page that is mapped right behind it and
+//! Invariant: it is position independent, touches only its own page, the control page that is mapped right after it and
 //! what the caller hands in, and never makes a system call of its own: the true time comes from the kernel's own function,
 //! whose address is written into the first word of each copy. A reading is a function of the true time and of one version
 //! of the control page ([`super::page`]); where the version changed half-way it is taken again.
@@ -34,7 +34,7 @@ global_asm!(
     "    push r15",
     "    mov r15d, edi",
     "    mov r12, rsi",
-    // The true time is read between two looks at the version: whoever was off the processor for longer begins again.
+    // The true time is read between two looks at the version: a thread that was off the processor for longer begins again.
     "2:  lea rdi, [rip + .Lraftcheck_clock_start + 4096]",
     "    mov r14, qword ptr [rdi]",
     "    mov edi, r15d",

@@ -6,7 +6,7 @@ use std::io;
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::page::{BYTES, CLOCKS, Page};
+use super::page::{BYTES, CLOCKS, ClockPage};
 use super::{code, node::NodeClock};
 
 type Gettime = extern "C" fn(libc::clockid_t, *mut libc::timespec) -> libc::c_int;
@@ -14,12 +14,12 @@ type Gettime = extern "C" fn(libc::clockid_t, *mut libc::timespec) -> libc::c_in
 /// A copy of the code with its control page, mapped into this process.
 struct Local {
     memory: *mut u8,
-    _page: Arc<Page>,
+    _page: Arc<ClockPage>,
 }
 
 impl Local {
     /// `original` stands in for the kernel's own function.
-    fn new(page: &Arc<Page>, original: Gettime) -> io::Result<Self> {
+    fn new(page: &Arc<ClockPage>, original: Gettime) -> io::Result<Self> {
         let (writable, private) =
             (libc::PROT_READ | libc::PROT_WRITE, libc::MAP_PRIVATE | libc::MAP_ANONYMOUS);
         // SAFETY: the mappings are new, but for the control page, which replaces the second half of the first one; the
@@ -90,7 +90,7 @@ pub fn reading_cost_ns() -> io::Result<(f64, f64)> {
 mod tests {
     use std::sync::atomic::{AtomicU64, Ordering};
 
-    use super::super::page::{Record, SPEED_ONE};
+    use super::super::page::{ClockRecord, SPEED_ONE};
     use super::*;
 
     static TRUE_TIME: AtomicU64 = AtomicU64::new(0);
@@ -106,14 +106,14 @@ mod tests {
 
     #[test]
     fn the_code_shows_what_its_twin_computes() {
-        let page = Arc::new(Page::new().unwrap());
+        let page = Arc::new(ClockPage::new().unwrap());
         let local = Local::new(&page, scripted).unwrap();
         let hour = 3_600_000_000_000;
         let base = 1_700_000_000 * 1_000_000_000;
         let mut cases = 0;
         for speed in [0, 1, SPEED_ONE / 3, SPEED_ONE, SPEED_ONE * 6 / 5, 100 * SPEED_ONE] {
             for (strobe_period, strobe_by) in [(0, 0), (7_000, hour), (1, 5_000u64.wrapping_neg())] {
-                let record = Record {
+                let record = ClockRecord {
                     boundary: base,
                     origin: base - hour,
                     before: base - 12_345,
@@ -123,7 +123,7 @@ mod tests {
                     strobe_period,
                     strobe_by,
                 };
-                page.publish(&[record, Record::TRUE, record, record]);
+                page.publish(&[record, ClockRecord::TRUE, record, record]);
                 for since in
                     [-5_000_000_000i64, -1, 0, 1, 6_999, 7_000, 14_001, 999_999_999, 40_000_000_000_000]
                 {
@@ -142,13 +142,13 @@ mod tests {
 
     #[test]
     fn a_version_counts_as_seen_once_its_boundary_has_passed() {
-        let page = Arc::new(Page::new().unwrap());
+        let page = Arc::new(ClockPage::new().unwrap());
         let local = Local::new(&page, kernels).unwrap();
-        let record = Record { boundary: u64::MAX / 2, ..Record::TRUE };
+        let record = ClockRecord { boundary: u64::MAX / 2, ..ClockRecord::TRUE };
         let version = page.publish(&[record; 4]);
         local.gettime(libc::CLOCK_REALTIME);
         assert!(page.seen(0) < version);
-        let version = page.publish(&[Record::TRUE; 4]);
+        let version = page.publish(&[ClockRecord::TRUE; 4]);
         local.gettime(libc::CLOCK_REALTIME);
         assert_eq!((page.seen(0), page.seen(1)), (version, 0));
     }

@@ -42,7 +42,7 @@ pub use local::reading_cost_ns;
 pub use node::reading_cost_ns;
 
 pub use node::NodeClock;
-pub(crate) use node::{Door, StoppedThreads, Tracer};
+pub(crate) use node::{StoppedThreads, Tracer, TracerSocket};
 
 /// A family of clocks that move together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
@@ -71,7 +71,6 @@ pub struct ClockSetting {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ClockShift {
-    /// None.
     None,
     /// By so many nanoseconds; a monotonic clock only forward.
     By(i64),
@@ -105,14 +104,14 @@ pub struct ClockState {
 
 /// How giving a program clocks of its own went on this host.
 #[derive(Clone, Copy, Debug)]
-pub struct Trial {
+pub struct ClockTrial {
     /// How long the program was held up at its start.
     pub patch: Duration,
     /// From before its start until after its end.
     pub all: Duration,
 }
 
-impl std::fmt::Display for Trial {
+impl std::fmt::Display for ClockTrial {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let Self { patch, all } = self;
         write!(f, "a program was given clocks of its own in {patch:.1?}, of {all:.1?} in all")
@@ -150,3 +149,7 @@ impl ClockSetting {
         (family == ClockFamily::Monotonic && goes_back).then_some("a monotonic clock never goes back")
     }
 }
+
+#[deprecated(note = "renamed to `ClockTrial`")]
+#[doc(hidden)]
+pub type Trial = ClockTrial;

@@ -8,13 +8,15 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use super::page::{CLOCKS, Counter, Page, Record, SPEED_ONE, now};
-use super::patch::{Kit, Step};
+use super::page::{CLOCKS, ClockPage, ClockRecord, SPEED_ONE, TracerCounter, now};
+use super::patch::{PatchKit, PatchStep};
 use super::vdso::Vdso;
-use super::{COARSE_TICK, ClockFamily, ClockSetting, ClockShift, ClockState, TRUE_SPEED_PPM, Trial, code};
-use stores::error::LeverError;
+use super::{
+    COARSE_TICK, ClockFamily, ClockSetting, ClockShift, ClockState, ClockTrial, TRUE_SPEED_PPM, code,
+};
+use stores::error::ControlError;
 
-pub(crate) use super::tracer::{Door, StoppedThreads, Tracer};
+pub(crate) use super::tracer::{StoppedThreads, Tracer, TracerSocket};
 
 /// How far ahead the instant of a change is chosen, and how much of that must be left when it is published.
 const LEAD: Duration = Duration::from_micros(300);
@@ -25,13 +27,13 @@ const TRIES: usize = 50;
 /// The clocks of one node.
 #[derive(Debug)]
 pub struct NodeClock {
-    page: Arc<Page>,
+    page: Arc<ClockPage>,
     book: Mutex<Book>,
 }
 
 #[derive(Debug)]
 struct Book {
-    records: [Record; CLOCKS.len()],
+    records: [ClockRecord; CLOCKS.len()],
     /// The version that the last change of each family made, and its instant.
     versions: [u64; 2],
     instants: [Option<Instant>; 2],
@@ -40,20 +42,20 @@ struct Book {
 impl NodeClock {
     /// True clocks, for a node that is about to be started.
     pub fn new() -> io::Result<Self> {
-        let book = Book { records: [Record::TRUE; CLOCKS.len()], versions: [1; 2], instants: [None; 2] };
-        Ok(Self { page: Arc::new(Page::new()?), book: Mutex::new(book) })
+        let book = Book { records: [ClockRecord::TRUE; CLOCKS.len()], versions: [1; 2], instants: [None; 2] };
+        Ok(Self { page: Arc::new(ClockPage::new()?), book: Mutex::new(book) })
     }
 
     /// Starts the tracer of a process that is about to be started.
     pub(crate) fn tracer(&self) -> io::Result<Tracer> {
         let vdso = Vdso::own().map_err(io::Error::other)?;
-        Tracer::start(&Kit { vdso, code: code::bytes(), page_fd: self.page.fd() }, &self.page)
+        Tracer::start(&PatchKit { vdso, code: code::bytes(), page_fd: self.page.fd() }, &self.page)
     }
 
     /// Changes a family of clocks and returns the instant from which on all of the node's processes see the change.
-    pub fn set(&self, family: ClockFamily, setting: &ClockSetting) -> Result<Instant, LeverError> {
+    pub fn set(&self, family: ClockFamily, setting: &ClockSetting) -> Result<Instant, ControlError> {
         if let Some(objection) = setting.objection(family) {
-            return Err(LeverError::Unsupported(objection.to_owned()));
+            return Err(ControlError::Unsupported(objection.to_owned()));
         }
         // Making a clock true again is right whatever program goes by it.
         if *setting != ClockSetting::healed(family) {
@@ -82,11 +84,11 @@ impl NodeClock {
             if late {
                 let message =
                     "the change was published after its instant; a clock may have gone back a little";
-                return Err(LeverError::Failed(message.to_owned()));
+                return Err(ControlError::Failed(message.to_owned()));
             }
             return Ok(instant);
         }
-        Err(LeverError::WrongState("the host is too busy to change a clock at an exact instant".to_owned()))
+        Err(ControlError::WrongState("the host is too busy to change a clock at an exact instant".to_owned()))
     }
 
     /// Forgets how the wall clocks went before their last change, once no reading needs it any more: should the host's clock be
@@ -94,7 +96,7 @@ impl NodeClock {
     pub(crate) fn forget_before_wall(&self) {
         let mut book = self.book.lock().unwrap_or_else(PoisonError::into_inner);
         let last = book.instants[ClockFamily::Wall as usize];
-        // Another change may have come since, and is seen to by whoever made it.
+        // Another change may have come since, and is seen to by its own caller.
         if last.is_some_and(|last| last + COARSE_TICK <= Instant::now()) {
             for clock in clocks(ClockFamily::Wall) {
                 book.records[clock] = book.records[clock].without_before();
@@ -103,7 +105,7 @@ impl NodeClock {
         }
     }
 
-    /// What a family of clocks does since the last change, which may be a fraction of a millisecond ahead: whoever has made
+    /// What a family of clocks does since the last change, which may be a fraction of a millisecond ahead: a caller that has made
     /// it sees what he made.
     pub fn state(&self, family: ClockFamily) -> ClockState {
         let book = self.book.lock().unwrap_or_else(PoisonError::into_inner);
@@ -123,26 +125,26 @@ impl NodeClock {
 
     /// The longest that any of its programs was held up at its start.
     pub fn patch_time(&self) -> Duration {
-        Duration::from_nanos(self.page.counter(Counter::PatchNanos).load(Ordering::Relaxed))
+        Duration::from_nanos(self.page.counter(TracerCounter::PatchNanos).load(Ordering::Relaxed))
     }
 
-    pub(super) fn page(&self) -> &Arc<Page> {
+    pub(super) fn page(&self) -> &Arc<ClockPage> {
         &self.page
     }
 
     /// How many programs of the node were given these clocks, over all its starts.
     pub fn programs(&self) -> u64 {
-        self.page.counter(Counter::Patched).load(Ordering::Relaxed)
+        self.page.counter(TracerCounter::Patched).load(Ordering::Relaxed)
     }
 
     /// How many waits were translated, over all starts of the node.
     pub fn translated_waits(&self) -> u64 {
-        self.page.counter(Counter::Waits).load(Ordering::Relaxed)
+        self.page.counter(TracerCounter::Waits).load(Ordering::Relaxed)
     }
 
     /// Gives a program of this host clocks of its own and takes it away again: whether the host lets us, and if not, why
     /// and what would.
-    pub fn trial() -> Result<Trial, String> {
+    pub fn trial() -> Result<ClockTrial, String> {
         let begun = Instant::now();
         let clock = Self::new().map_err(|error| error.to_string())?;
         let mut tracer = clock.tracer().map_err(|error| error.to_string())?;
@@ -158,22 +160,23 @@ impl NodeClock {
             .map_err(|error| format!("a process may not be traced: {error}\n  to fix it: {}", fix()))?;
         child.wait().map_err(|error| error.to_string())?;
         clock.all_patched().map_err(|error| error.to_string())?;
-        Ok(Trial { patch: clock.patch_time(), all: begun.elapsed() })
+        Ok(ClockTrial { patch: clock.patch_time(), all: begun.elapsed() })
     }
 
     /// Says which program kept the host's clocks, if one did: then nothing that is set here is true of the whole node.
-    fn all_patched(&self) -> Result<(), LeverError> {
+    fn all_patched(&self) -> Result<(), ControlError> {
         let count = |counter| self.page.counter(counter).load(Ordering::Relaxed);
-        if count(Counter::Failed) > 0 {
-            let (step, error) = (count(Counter::LastError) >> 32, count(Counter::LastError) as i32);
-            return Err(LeverError::Unsupported(format!(
+        if count(TracerCounter::Failed) > 0 {
+            let (step, error) =
+                (count(TracerCounter::LastError) >> 32, count(TracerCounter::LastError) as i32);
+            return Err(ControlError::Unsupported(format!(
                 "a program of the node kept the host's clocks: {}: {}",
-                Step::in_words(step),
+                PatchStep::in_words(step),
                 io::Error::from_raw_os_error(error)
             )));
         }
-        if count(Counter::Patched) == 0 {
-            return Err(LeverError::WrongState(
+        if count(TracerCounter::Patched) == 0 {
+            return Err(ControlError::WrongState(
                 "no program of the node has clocks of its own yet".to_owned(),
             ));
         }
@@ -200,7 +203,7 @@ fn clocks(family: ClockFamily) -> [usize; 2] {
 }
 
 /// The record of a clock that changes at this true time.
-fn changed(record: &Record, boundary: u64, setting: &ClockSetting) -> Record {
+fn changed(record: &ClockRecord, boundary: u64, setting: &ClockSetting) -> ClockRecord {
     let after = match setting.shift {
         ClockShift::None => record.steady(boundary),
         ClockShift::By(ns) => record.steady(boundary).saturating_add_signed(ns),
@@ -209,7 +212,7 @@ fn changed(record: &Record, boundary: u64, setting: &ClockSetting) -> Record {
     let speed = (u128::from(setting.speed_ppm) << 32) / u128::from(TRUE_SPEED_PPM);
     let (strobe_period, strobe_by) =
         setting.strobe.map_or((0, 0), |strobe| (strobe.period_ns, strobe.by_ns as u64));
-    Record {
+    ClockRecord {
         boundary,
         origin: record.boundary,
         before: record.after,
@@ -231,7 +234,7 @@ mod tests {
 
     #[test]
     fn changes_meet_at_their_boundaries() {
-        let mut record = Record::TRUE;
+        let mut record = ClockRecord::TRUE;
         let speeds = [2_000_000, 0, 500_000, 1_000_000, 100_000_000, 1];
         let mut last = 0;
         for (step, speed) in speeds.into_iter().enumerate() {
@@ -246,7 +249,7 @@ mod tests {
 
     #[test]
     fn a_wall_clock_comes_back_to_the_true_time() {
-        let fast = changed(&Record::TRUE, 1_000, &setting(ClockShift::By(-700), 3_000_000));
+        let fast = changed(&ClockRecord::TRUE, 1_000, &setting(ClockShift::By(-700), 3_000_000));
         assert_eq!(fast.shows(2_000), 3_300);
         let healed = changed(&fast, 5_000, &ClockSetting::healed(ClockFamily::Wall));
         assert_eq!((healed.shows(4_999), healed.shows(5_000), healed.shows(9_000)), (12_297, 5_000, 9_000));

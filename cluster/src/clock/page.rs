@@ -26,7 +26,7 @@ pub(super) const BYTES: usize = 4096;
 
 /// What one clock shows. All times in nanoseconds of the kernel's clock of the same id.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Record {
+pub(super) struct ClockRecord {
     /// The true time from which on the second line holds, and at which it begins.
     pub(super) boundary: u64,
     /// The first line: a true time, what the clock shows then, and its speed. It is the second line of the record before, to
@@ -42,7 +42,7 @@ pub(super) struct Record {
     pub(super) strobe_by: u64,
 }
 
-impl Record {
+impl ClockRecord {
     /// A true clock.
     pub(super) const TRUE: Self = Self {
         boundary: 0,
@@ -116,7 +116,7 @@ impl Record {
 /// What the tracer of a node counts.
 #[derive(Clone, Copy, Debug)]
 #[repr(usize)]
-pub(super) enum Counter {
+pub(super) enum TracerCounter {
     /// Programs whose clock functions were replaced.
     Patched,
     /// Programs whose clock functions could not be.
@@ -133,17 +133,17 @@ pub(super) enum Counter {
 
 /// The mapped page.
 #[derive(Debug)]
-pub(super) struct Page {
+pub(super) struct ClockPage {
     memory: *mut u8,
     fd: OwnedFd,
 }
 
 // SAFETY: the memory is only touched through atomics.
-unsafe impl Send for Page {}
+unsafe impl Send for ClockPage {}
 // SAFETY: as above.
-unsafe impl Sync for Page {}
+unsafe impl Sync for ClockPage {}
 
-impl Page {
+impl ClockPage {
     /// A page with true clocks.
     pub(super) fn new() -> io::Result<Self> {
         // SAFETY: the name is a C string; the descriptor is new and belongs to nobody else.
@@ -166,7 +166,7 @@ impl Page {
             return Err(io::Error::last_os_error());
         }
         let page = Self { memory: memory.cast(), fd };
-        page.publish(&[Record::TRUE; CLOCKS.len()]);
+        page.publish(&[ClockRecord::TRUE; CLOCKS.len()]);
         Ok(page)
     }
 
@@ -176,7 +176,7 @@ impl Page {
     }
 
     /// Makes these records the current ones and returns the number of the new version.
-    pub(super) fn publish(&self, records: &[Record; CLOCKS.len()]) -> u64 {
+    pub(super) fn publish(&self, records: &[ClockRecord; CLOCKS.len()]) -> u64 {
         let version = self.word(0).load(Ordering::Relaxed) + 1;
         for (clock, record) in records.iter().enumerate() {
             for (index, word) in record.words().into_iter().enumerate() {
@@ -188,13 +188,13 @@ impl Page {
     }
 
     /// The current record of a clock. Read by the tracer, which may meet a change.
-    pub(super) fn record(&self, clock: usize) -> Record {
+    pub(super) fn record(&self, clock: usize) -> ClockRecord {
         loop {
             let version = self.word(0).load(Ordering::Acquire);
             let at = record_at(version, clock);
             let words = std::array::from_fn(|index| self.word(at + 8 * index).load(Ordering::Acquire));
             if self.word(0).load(Ordering::Acquire) == version {
-                return Record::of_words(words);
+                return ClockRecord::of_words(words);
             }
         }
     }
@@ -205,7 +205,7 @@ impl Page {
     }
 
     /// A counter of the tracer.
-    pub(super) fn counter(&self, counter: Counter) -> &AtomicU64 {
+    pub(super) fn counter(&self, counter: TracerCounter) -> &AtomicU64 {
         self.word(TRACER + 8 * counter as usize)
     }
 
@@ -216,7 +216,7 @@ impl Page {
     }
 }
 
-impl Drop for Page {
+impl Drop for ClockPage {
     fn drop(&mut self) {
         // SAFETY: the mapping was made by `new`, and no reference to it outlives `self`.
         unsafe { libc::munmap(self.memory.cast(), BYTES) };
@@ -239,7 +239,7 @@ pub(super) fn now(clock: libc::clockid_t) -> u64 {
 mod tests {
     use super::*;
 
-    const FAST: Record = Record {
+    const FAST: ClockRecord = ClockRecord {
         boundary: 1_000,
         origin: 500,
         before: 4_500,
@@ -253,7 +253,7 @@ mod tests {
     #[test]
     fn a_record_is_two_lines_that_meet_at_the_boundary() {
         assert_eq!([0, 999, 1_000, 1_001].map(|real| FAST.shows(real)), [4_000, 4_999, 9_000, 9_002]);
-        let strobe = Record { strobe_period: 10, strobe_by: 500u64.wrapping_neg(), ..FAST };
+        let strobe = ClockRecord { strobe_period: 10, strobe_by: 500u64.wrapping_neg(), ..FAST };
         assert_eq!([1_000, 1_010, 1_020].map(|real| strobe.shows(real)), [9_000, 8_520, 9_040]);
         assert_eq!(strobe.steady(1_010), 9_020);
     }
@@ -268,23 +268,23 @@ mod tests {
     #[test]
     fn waits_end_when_the_clock_shows_their_end_and_not_before() {
         for speed in [1, SPEED_ONE / 3, SPEED_ONE, SPEED_ONE * 7 / 5, 40 * SPEED_ONE] {
-            let record = Record { speed_after: speed, ..FAST };
+            let record = ClockRecord { speed_after: speed, ..FAST };
             for shown in [9_000, 9_001, 12_345, 99_999_999] {
                 let real = record.when(shown).unwrap();
                 assert!(record.steady(real) >= shown, "{speed} {shown}");
                 assert!(real == 1_000 || record.steady(real - 1) < shown, "{speed} {shown}");
             }
         }
-        let frozen = Record { speed_after: 0, ..FAST };
+        let frozen = ClockRecord { speed_after: 0, ..FAST };
         assert_eq!((frozen.when(9_000), frozen.when(9_001)), (Some(1_000), None));
     }
 
     #[test]
     fn versions_alternate_between_the_slots() {
-        let page = Page::new().unwrap();
-        assert_eq!(page.record(1), Record::TRUE);
+        let page = ClockPage::new().unwrap();
+        assert_eq!(page.record(1), ClockRecord::TRUE);
         for round in 1..5 {
-            let record = Record { boundary: round, ..FAST };
+            let record = ClockRecord { boundary: round, ..FAST };
             page.publish(&[record; 4]);
             assert_eq!(page.record(3), record);
         }

@@ -1,7 +1,7 @@
 //! Giving one program clocks of its own, at the moment when it has been loaded and has not executed anything yet.
 //!
 //! Invariant: the registers and the memory of the program are as the kernel made them, but for two new pages (code, and
-//! the control page behind it) and the symbol table of its private copy of the vDSO. Runs in the tracer, which was forked
+//! the control page after it) and the symbol table of its private copy of the vDSO. Runs in the tracer, which was forked
 //! from a process with threads: it allocates nothing and takes no lock.
 //! Reference: ptrace(2), vdso(7).
 
@@ -11,7 +11,7 @@ use super::page::BYTES;
 use super::vdso::Vdso;
 
 /// What a tracer knows before it is forked.
-pub(super) struct Kit {
+pub(super) struct PatchKit {
     pub(super) vdso: Vdso,
     pub(super) code: &'static [u8],
     /// The descriptor of the control page, in the tracer.
@@ -20,17 +20,17 @@ pub(super) struct Kit {
 
 /// Why a program keeps the host's clocks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Refusal {
+pub(super) enum PatchError {
     /// It was killed meanwhile.
     Gone,
     /// This step failed with this error number.
-    Step(Step, i32),
+    Step(PatchStep, i32),
 }
 
 /// What is done to a program, in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u32)]
-pub(super) enum Step {
+pub(super) enum PatchStep {
     /// Waiting until it has left execve.
     Exec = 1,
     /// Finding its vDSO.
@@ -45,7 +45,7 @@ pub(super) enum Step {
     Symbols,
 }
 
-impl Step {
+impl PatchStep {
     /// What a number of a counter means, in words.
     pub(super) fn in_words(number: u64) -> &'static str {
         match number {
@@ -59,12 +59,12 @@ impl Step {
     }
 }
 
-type Outcome<T> = Result<T, Refusal>;
+type Outcome<T> = Result<T, PatchError>;
 
-fn last(step: Step) -> Refusal {
+fn last(step: PatchStep) -> PatchError {
     match errno() {
-        libc::ESRCH => Refusal::Gone,
-        error => Refusal::Step(step, error),
+        libc::ESRCH => PatchError::Gone,
+        error => PatchError::Step(step, error),
     }
 }
 
@@ -74,7 +74,7 @@ pub(super) fn errno() -> i32 {
 }
 
 /// Replaces the clock functions of `pid`, which is in the stop that follows an exec. Leaves it stopped.
-pub(super) fn patch(pid: i32, kit: &Kit) -> Outcome<()> {
+pub(super) fn patch(pid: i32, kit: &PatchKit) -> Outcome<()> {
     let mut program = Stopped { pid, base: 0, held: 0 };
     program.leave_execve()?;
     let result = program.saved_registers().and_then(|saved| {
@@ -98,7 +98,7 @@ impl Stopped {
     /// From the exec event to the end of the system call: before that the kernel would overwrite a register.
     fn leave_execve(&mut self) -> Outcome<()> {
         loop {
-            trace(libc::PTRACE_SYSCALL, self.pid, 0, 0).map_err(|()| last(Step::Exec))?;
+            trace(libc::PTRACE_SYSCALL, self.pid, 0, 0).map_err(|()| last(PatchStep::Exec))?;
             match self.stop()? {
                 SYSCALL_STOP => return Ok(()),
                 signal => self.hold(signal),
@@ -107,15 +107,15 @@ impl Stopped {
     }
 
     fn saved_registers(&self) -> Outcome<libc::user_regs_struct> {
-        registers(self.pid).map_err(|()| last(Step::Exec))
+        registers(self.pid).map_err(|()| last(PatchStep::Exec))
     }
 
-    fn change(&mut self, kit: &Kit) -> Outcome<()> {
+    fn change(&mut self, kit: &PatchKit) -> Outcome<()> {
         let pid = self.pid;
-        self.base = vdso_address(pid).ok_or(Refusal::Step(Step::Vdso, libc::ENOENT))?;
+        self.base = vdso_address(pid).ok_or(PatchError::Step(PatchStep::Vdso, libc::ENOENT))?;
         let mut head = [0u8; 512];
         if !read(pid, self.base, &mut head) || !kit.vdso.is_at_home(&head) {
-            return Err(Refusal::Step(Step::Vdso, libc::ENOEXEC));
+            return Err(PatchError::Step(PatchStep::Vdso, libc::ENOEXEC));
         }
         let call = |program: &mut Self, step, number, arguments| {
             program.call(self_syscall(program.base, kit), step, number, arguments)
@@ -124,7 +124,7 @@ impl Stopped {
             (libc::PROT_READ | libc::PROT_WRITE, libc::MAP_PRIVATE | libc::MAP_ANONYMOUS);
         let code = call(
             self,
-            Step::Map,
+            PatchStep::Map,
             libc::SYS_mmap,
             [0, 2 * BYTES as u64, writable as u64, private as u64, NO_FD, 0],
         )?;
@@ -133,31 +133,31 @@ impl Stopped {
         // SAFETY: getpid always succeeds.
         let written = write!(&mut path[..], "/proc/{}/fd/{}\0", unsafe { libc::getpid() }, kit.page_fd);
         if written.is_err() || !write(pid, code, &path) {
-            return Err(Refusal::Step(Step::Page, libc::EFAULT));
+            return Err(PatchError::Step(PatchStep::Page, libc::EFAULT));
         }
         let open = (libc::O_RDWR | libc::O_CLOEXEC) as u64;
-        let fd = call(self, Step::Page, libc::SYS_openat, [AT_FDCWD, code, open, 0, 0, 0])?;
+        let fd = call(self, PatchStep::Page, libc::SYS_openat, [AT_FDCWD, code, open, 0, 0, 0])?;
         let shared = (libc::MAP_SHARED | libc::MAP_FIXED) as u64;
-        call(self, Step::Page, libc::SYS_mmap, [page, BYTES as u64, writable as u64, shared, fd, 0])?;
-        call(self, Step::Page, libc::SYS_close, [fd, 0, 0, 0, 0, 0])?;
+        call(self, PatchStep::Page, libc::SYS_mmap, [page, BYTES as u64, writable as u64, shared, fd, 0])?;
+        call(self, PatchStep::Page, libc::SYS_close, [fd, 0, 0, 0, 0, 0])?;
 
         let original = (self.base + kit.vdso.clock_gettime).to_le_bytes();
         if !write(pid, code, kit.code) || !write(pid, code, &original) {
-            return Err(Refusal::Step(Step::Code, libc::EFAULT));
+            return Err(PatchError::Step(PatchStep::Code, libc::EFAULT));
         }
         let executable = (libc::PROT_READ | libc::PROT_EXEC) as u64;
-        call(self, Step::Code, libc::SYS_mprotect, [code, BYTES as u64, executable, 0, 0, 0])?;
+        call(self, PatchStep::Code, libc::SYS_mprotect, [code, BYTES as u64, executable, 0, 0, 0])?;
         for (value, entry) in &kit.vdso.symbols {
             let bias = self.base.wrapping_sub(kit.vdso.linked_at);
             let replaced = code.wrapping_add(*entry as u64).wrapping_sub(bias);
             trace(libc::PTRACE_POKEDATA, pid, self.base + value, replaced)
-                .map_err(|()| last(Step::Symbols))?;
+                .map_err(|()| last(PatchStep::Symbols))?;
         }
         Ok(())
     }
 
     /// Has the program make a system call, at this `syscall` instruction.
-    fn call(&mut self, at: u64, step: Step, number: libc::c_long, arguments: [u64; 6]) -> Outcome<u64> {
+    fn call(&mut self, at: u64, step: PatchStep, number: libc::c_long, arguments: [u64; 6]) -> Outcome<u64> {
         let pid = self.pid;
         let mut registers = registers(pid).map_err(|()| last(step))?;
         let [a, b, c, d, e, f] = arguments;
@@ -176,7 +176,7 @@ impl Stopped {
         }
         let result = self::registers(pid).map_err(|()| last(step))?.rax as i64;
         if (-4095..0).contains(&result) {
-            Err(Refusal::Step(step, -result as i32))
+            Err(PatchError::Step(step, -result as i32))
         } else {
             Ok(result as u64)
         }
@@ -192,11 +192,11 @@ impl Stopped {
                 break;
             }
             if errno() != libc::EINTR {
-                return Err(Refusal::Gone);
+                return Err(PatchError::Gone);
             }
         }
         if !libc::WIFSTOPPED(status) {
-            return Err(Refusal::Gone);
+            return Err(PatchError::Gone);
         }
         let is_group_stop = status >> 16 == libc::PTRACE_EVENT_STOP;
         Ok(if is_group_stop { 0 } else { libc::WSTOPSIG(status) })
@@ -216,7 +216,7 @@ impl Stopped {
     }
 }
 
-fn self_syscall(base: u64, kit: &Kit) -> u64 {
+fn self_syscall(base: u64, kit: &PatchKit) -> u64 {
     base + kit.vdso.syscall
 }
 
@@ -244,7 +244,7 @@ pub(super) fn registers(pid: i32) -> Result<libc::user_regs_struct, ()> {
 pub(super) fn set_registers(pid: i32, registers: &libc::user_regs_struct) -> Outcome<()> {
     // SAFETY: the kernel reads exactly this structure.
     let result = unsafe { libc::ptrace(libc::PTRACE_SETREGS, pid, 0, std::ptr::from_ref(registers)) };
-    if result < 0 { Err(last(Step::Exec)) } else { Ok(()) }
+    if result < 0 { Err(last(PatchStep::Exec)) } else { Ok(()) }
 }
 
 /// Reads memory of a process; false if not all of it is there.

@@ -16,9 +16,9 @@ use std::sync::atomic::Ordering;
 
 use nix::sys::signal::{SigSet, SigmaskHow, sigprocmask};
 
-use super::page::{Counter, Page, now};
-use super::patch::{Kit, Refusal, errno, patch, trace};
-use super::waits::{Hold, Waits};
+use super::page::{ClockPage, TracerCounter, now};
+use super::patch::{PatchError, PatchKit, errno, patch, trace};
+use super::waits::{WaitReason, Waits};
 
 /// A tracer that nobody has turned to yet, or that traces. Dropping it kills it, and with it whatever it traces.
 #[derive(Debug)]
@@ -26,27 +26,27 @@ pub(crate) struct Tracer {
     pid: i32,
     /// The end of the socket that the node's first process turns to; closed once that has been started.
     door: Option<OwnedFd>,
-    page: Arc<Page>,
+    page: Arc<ClockPage>,
     reaped: bool,
 }
 
 /// The socket by which a starting process asks to be traced.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Door(RawFd);
+pub(crate) struct TracerSocket(RawFd);
 
 /// How many threads of a node a stop of their group holds, by its tracer. `/proc` cannot tell those from threads that the
 /// tracer stops for a moment.
 #[derive(Debug)]
-pub(crate) struct StoppedThreads(Arc<Page>);
+pub(crate) struct StoppedThreads(Arc<ClockPage>);
 
 impl StoppedThreads {
     pub(crate) fn count(&self) -> usize {
-        self.0.counter(Counter::Stopped).load(Ordering::SeqCst) as usize
+        self.0.counter(TracerCounter::Stopped).load(Ordering::SeqCst) as usize
     }
 }
 
 impl Tracer {
-    pub(super) fn start(kit: &Kit, page: &Arc<Page>) -> io::Result<Self> {
+    pub(super) fn start(kit: &PatchKit, page: &Arc<ClockPage>) -> io::Result<Self> {
         let (door, inner) = socket_pair()?;
         // Reserved before the fork: the tracer must not allocate.
         let waits = Waits::new();
@@ -69,9 +69,9 @@ impl Tracer {
         StoppedThreads(Arc::clone(&self.page))
     }
 
-    /// What the node's first process calls [`Door::enter`] on.
-    pub(crate) fn door(&self) -> Option<Door> {
-        self.door.as_ref().map(|door| Door(door.as_raw_fd()))
+    /// What the node's first process calls [`TracerSocket::enter`] on.
+    pub(crate) fn door(&self) -> Option<TracerSocket> {
+        self.door.as_ref().map(|door| TracerSocket(door.as_raw_fd()))
     }
 
     /// To be called once the first process has been started, or will never be.
@@ -101,7 +101,7 @@ impl Drop for Tracer {
     }
 }
 
-impl Door {
+impl TracerSocket {
     /// Has the calling process traced from its next exec on. Called between fork and exec: async-signal-safe.
     pub(crate) fn enter(self) -> io::Result<()> {
         // SAFETY: getpid always succeeds; the buffers are as long as is said.
@@ -134,7 +134,7 @@ fn socket_pair() -> io::Result<(OwnedFd, OwnedFd)> {
 }
 
 /// The tracer's whole life.
-fn run(kit: &Kit, page: &Page, door: RawFd, mut waits: Waits) -> ! {
+fn run(kit: &PatchKit, page: &ClockPage, door: RawFd, mut waits: Waits) -> ! {
     // Whatever else this process has open belongs to the harness: a socket or a pipe kept open here would never end.
     close_all_but(door, kit.page_fd);
     // SAFETY: the name is a C string.
@@ -177,7 +177,7 @@ fn close_all_but(one: RawFd, other: RawFd) {
 }
 
 /// Until no traced process is left.
-fn follow(kit: &Kit, page: &Page, waits: &mut Waits) {
+fn follow(kit: &PatchKit, page: &ClockPage, waits: &mut Waits) {
     loop {
         let mut status = 0;
         // SAFETY: the pointer is valid for the call.
@@ -186,18 +186,18 @@ fn follow(kit: &Kit, page: &Page, waits: &mut Waits) {
             -1 if errno() == libc::EINTR => {}
             -1 => return,
             _ if libc::WIFSTOPPED(status) => {
-                waits.set_stopped(thread, Hold::None, page);
+                waits.set_stopped(thread, WaitReason::None, page);
                 stopped(thread, status, kit, page, waits);
             }
             _ => {
-                waits.set_stopped(thread, Hold::None, page);
+                waits.set_stopped(thread, WaitReason::None, page);
                 waits.forget(thread);
             }
         }
     }
 }
 
-fn stopped(thread: i32, status: i32, kit: &Kit, page: &Page, waits: &mut Waits) {
+fn stopped(thread: i32, status: i32, kit: &PatchKit, page: &ClockPage, waits: &mut Waits) {
     let signal = libc::WSTOPSIG(status);
     let go_on = |with: i32| {
         // One that fails has been killed meanwhile, and is waited for next.
@@ -207,7 +207,7 @@ fn stopped(thread: i32, status: i32, kit: &Kit, page: &Page, waits: &mut Waits) 
         libc::PTRACE_EVENT_STOP => match signal {
             libc::SIGSTOP | libc::SIGTSTP | libc::SIGTTIN | libc::SIGTTOU => {
                 if trace(libc::PTRACE_LISTEN, thread, 0, 0).is_ok() {
-                    waits.set_stopped(thread, Hold::Group, page);
+                    waits.set_stopped(thread, WaitReason::Group, page);
                 }
             }
             _ => go_on(0),
@@ -217,7 +217,7 @@ fn stopped(thread: i32, status: i32, kit: &Kit, page: &Page, waits: &mut Waits) 
             let begun = now(libc::CLOCK_MONOTONIC);
             count(page, patch(thread, kit));
             let took = now(libc::CLOCK_MONOTONIC) - begun;
-            page.counter(Counter::PatchNanos).fetch_max(took, Ordering::Relaxed);
+            page.counter(TracerCounter::PatchNanos).fetch_max(took, Ordering::Relaxed);
             go_on(0);
         }
         libc::PTRACE_EVENT_SECCOMP => waits.begin(thread, page),
@@ -227,14 +227,14 @@ fn stopped(thread: i32, status: i32, kit: &Kit, page: &Page, waits: &mut Waits) 
     }
 }
 
-fn count(page: &Page, result: Result<(), Refusal>) {
+fn count(page: &ClockPage, result: Result<(), PatchError>) {
     match result {
-        Ok(()) => drop(page.counter(Counter::Patched).fetch_add(1, Ordering::Relaxed)),
-        Err(Refusal::Gone) => {}
-        Err(Refusal::Step(step, error)) => {
+        Ok(()) => drop(page.counter(TracerCounter::Patched).fetch_add(1, Ordering::Relaxed)),
+        Err(PatchError::Gone) => {}
+        Err(PatchError::Step(step, error)) => {
             let reason = (step as u64) << 32 | u64::from(error.unsigned_abs());
-            page.counter(Counter::LastError).store(reason, Ordering::Relaxed);
-            page.counter(Counter::Failed).fetch_add(1, Ordering::Relaxed);
+            page.counter(TracerCounter::LastError).store(reason, Ordering::Relaxed);
+            page.counter(TracerCounter::Failed).fetch_add(1, Ordering::Relaxed);
         }
     }
 }

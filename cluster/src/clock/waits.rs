@@ -18,7 +18,7 @@
 use std::io::{self, Write};
 use std::sync::atomic::Ordering;
 
-use super::page::{CLOCKS, Counter, Page, Record, SPEED_ONE};
+use super::page::{CLOCKS, ClockPage, ClockRecord, SPEED_ONE, TracerCounter};
 use super::patch::{read, registers, set_registers, trace, write};
 use crate::seccomp::{
     self, AND, ARCHITECTURE, EQUAL, LOAD_ARCHITECTURE, LOAD_CALL, RETURN, argument, call, jump, op,
@@ -40,7 +40,7 @@ pub(super) struct Waits {
 
 /// What holds a thread.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Hold {
+pub(super) enum WaitReason {
     /// A stop of its group.
     Group,
     /// Nothing that lasts.
@@ -74,15 +74,15 @@ impl Waits {
     }
 
     /// Notes whether a stop of its group holds the thread, and publishes how many are held.
-    pub(super) fn set_stopped(&mut self, thread: i32, hold: Hold, page: &Page) {
-        if self.stopped.is_empty() && hold == Hold::None {
+    pub(super) fn set_stopped(&mut self, thread: i32, hold: WaitReason, page: &ClockPage) {
+        if self.stopped.is_empty() && hold == WaitReason::None {
             return;
         }
         self.stopped.retain(|other| *other != thread);
-        if hold == Hold::Group && self.stopped.len() < PENDING_MAX {
+        if hold == WaitReason::Group && self.stopped.len() < PENDING_MAX {
             self.stopped.push(thread);
         }
-        page.counter(Counter::Stopped).store(self.stopped.len() as u64, Ordering::SeqCst);
+        page.counter(TracerCounter::Stopped).store(self.stopped.len() as u64, Ordering::SeqCst);
     }
 
     /// The thread has ended or executes another program.
@@ -91,10 +91,10 @@ impl Waits {
     }
 
     /// A thread is about to make a call that the filter hands over.
-    pub(super) fn begin(&mut self, thread: i32, page: &Page) {
+    pub(super) fn begin(&mut self, thread: i32, page: &ClockPage) {
         let request = match self.change(thread, page) {
             Some(()) => {
-                page.counter(Counter::Waits).fetch_add(1, Ordering::Relaxed);
+                page.counter(TracerCounter::Waits).fetch_add(1, Ordering::Relaxed);
                 libc::PTRACE_SYSCALL
             }
             None => libc::PTRACE_CONT,
@@ -114,7 +114,7 @@ impl Waits {
         let _ = trace(libc::PTRACE_CONT, thread, 0, 0);
     }
 
-    fn change(&mut self, thread: i32, page: &Page) -> Option<()> {
+    fn change(&mut self, thread: i32, page: &ClockPage) -> Option<()> {
         self.forget(thread);
         if self.pending.len() == PENDING_MAX {
             return None;
@@ -196,7 +196,7 @@ fn record_of(clock: libc::clockid_t) -> Option<usize> {
     CLOCKS.iter().position(|id| *id == clock)
 }
 
-/// The record by which lengths on a clock go. POSIX wants them untouched by whoever sets the wall clock.
+/// The record by which lengths on a clock go. POSIX wants them untouched by a change of the wall clock.
 fn record_of_lengths(clock: libc::clockid_t) -> Option<usize> {
     if clock == libc::CLOCK_REALTIME { Some(MONOTONIC) } else { record_of(clock) }
 }
@@ -219,12 +219,12 @@ fn timer_clock(thread: i32, fd: u64) -> Option<libc::clockid_t> {
 }
 
 /// A length by a clock of this speed, in true time, rounded up: a wait never ends early.
-fn scaled(length: u64, record: &Record) -> u64 {
+fn scaled(length: u64, record: &ClockRecord) -> u64 {
     let speed = u128::from(record.speed_after.max(SPEED_ONE / 100));
     u64::try_from((u128::from(length) << 32).div_ceil(speed)).unwrap_or(u64::MAX)
 }
 
-fn scaled_millis(millis: u64, record: &Record) -> Option<u64> {
+fn scaled_millis(millis: u64, record: &ClockRecord) -> Option<u64> {
     if record.speed_after == SPEED_ONE {
         return None;
     }
@@ -233,7 +233,7 @@ fn scaled_millis(millis: u64, record: &Record) -> Option<u64> {
 }
 
 /// Writes the changed time below the stack of the thread and returns its address; `None` if nothing is to be changed.
-fn in_memory(thread: i32, address: u64, stack: u64, time: Time, page: &Page) -> Option<u64> {
+fn in_memory(thread: i32, address: u64, stack: u64, time: Time, page: &ClockPage) -> Option<u64> {
     if address == 0 {
         return None;
     }
@@ -264,12 +264,12 @@ fn in_memory(thread: i32, address: u64, stack: u64, time: Time, page: &Page) -> 
     write(thread, place, &words[..bytes]).then_some(place)
 }
 
-fn scaled_where(length: u64, record: &Record) -> Option<u64> {
+fn scaled_where(length: u64, record: &ClockRecord) -> Option<u64> {
     (record.speed_after != SPEED_ONE).then(|| scaled(length, record))
 }
 
 /// The true time at which the clock shows this; `None` if it is true itself.
-fn when(shown: u64, record: &Record) -> Option<u64> {
+fn when(shown: u64, record: &ClockRecord) -> Option<u64> {
     if record.speed_after == SPEED_ONE && record.after == record.boundary {
         return None;
     }
@@ -344,8 +344,8 @@ pub(super) fn install_filter() -> io::Result<()> {
 mod tests {
     use super::*;
 
-    const fn record(speed_after: u64) -> Record {
-        Record { boundary: 1_000, after: 2_000, speed_after, ..Record::TRUE }
+    const fn record(speed_after: u64) -> ClockRecord {
+        ClockRecord { boundary: 1_000, after: 2_000, speed_after, ..ClockRecord::TRUE }
     }
 
     #[test]

@@ -3,15 +3,15 @@
 use std::os::unix::process::CommandExt;
 use std::process::{Command, Stdio};
 
+use crate::control::no_disk;
 use crate::data;
-use crate::disk::{DiskEdit, EditError};
+use crate::disk::{DiskEdit, DiskEditError};
 use crate::edit::{DataEdit, FileEdit};
-use crate::levers::no_disk;
 use crate::system::NodeId;
-use stores::error::LeverError;
+use stores::error::ControlError;
 
 use super::Cluster;
-use super::node::Node;
+use super::node::NodeHost;
 
 impl Cluster {
     pub(super) async fn edit_the_disk(
@@ -19,11 +19,11 @@ impl Cluster {
         id: NodeId,
         edit: &DiskEdit,
         seed: u64,
-    ) -> Result<String, LeverError> {
+    ) -> Result<String, ControlError> {
         let node = self.node(id)?;
         let _changing = node.changing.lock().await;
         if !node.is_down().await {
-            return Err(LeverError::WrongState(format!("{id} is not down")));
+            return Err(ControlError::WrongState(format!("{id} is not down")));
         }
         let disk = node.disk.as_ref().ok_or_else(|| no_disk(id))?;
         if let DiskEdit::PowerFailure { .. } = edit {
@@ -31,25 +31,25 @@ impl Cluster {
             self.network.lost_power(id)?;
         }
         disk.edit(edit, seed).map_err(|error| match error {
-            EditError::NoDisk(why) => LeverError::Unsupported(why.to_owned()),
-            EditError::Nothing(why) => LeverError::WrongState(why),
-            EditError::Mount(_) => LeverError::Failed(error.to_string()),
+            DiskEditError::NoDisk(why) => ControlError::Unsupported(why.to_owned()),
+            DiskEditError::Nothing(why) => ControlError::WrongState(why),
+            DiskEditError::Mount(_) => ControlError::Failed(error.to_string()),
         })
     }
 
-    pub(super) async fn edit_files(&self, id: NodeId, edit: FileEdit) -> Result<String, LeverError> {
+    pub(super) async fn edit_files(&self, id: NodeId, edit: FileEdit) -> Result<String, ControlError> {
         let node = self.node(id)?;
         let _changing = node.changing.lock().await;
         if !node.is_down().await {
-            return Err(LeverError::WrongState(format!("{id} is not down")));
+            return Err(ControlError::WrongState(format!("{id} is not down")));
         }
         let Some(command) = self.system.edit(&node.spec(&self.nodes), &edit) else {
             let message = format!("{} cannot change the files of a stopped node", self.system.name());
-            return Err(LeverError::Unsupported(message));
+            return Err(ControlError::Unsupported(message));
         };
-        let runs = node.persona().program.clone();
+        let runs = node.identity().program.clone();
         let command = self.programs.run(&runs, self.system.as_ref(), command)?;
-        let failed = |what: String| LeverError::Failed(format!("editing the files of {id}: {what}"));
+        let failed = |what: String| ControlError::Failed(format!("editing the files of {id}: {what}"));
         let mut program = Command::new(&command.program);
         program.args(&command.args).envs(command.env).stdin(Stdio::null()).process_group(0);
         let output = tokio::task::spawn_blocking(move || program.output()).await;
@@ -69,23 +69,23 @@ impl Cluster {
     }
 
     /// Edits the data of a node that is down by its files alone. Two nodes are locked in the order of their numbers.
-    pub(super) async fn edit_the_data(&self, id: NodeId, edit: DataEdit) -> Result<String, LeverError> {
+    pub(super) async fn edit_the_data(&self, id: NodeId, edit: DataEdit) -> Result<String, ControlError> {
         let node = self.node(id)?;
         let other = match &edit {
             DataEdit::Swap { with } if *with == id => {
-                return Err(LeverError::WrongState(format!("{id} has its own data already")));
+                return Err(ControlError::WrongState(format!("{id} has its own data already")));
             }
             DataEdit::Swap { with } => Some(self.node(*with)?),
             _ => None,
         };
         let both = [Some(node), other];
-        let mut held: Vec<&Node> = both.into_iter().flatten().collect();
+        let mut held: Vec<&NodeHost> = both.into_iter().flatten().collect();
         held.sort_by_key(|node| node.host());
         let mut locks = Vec::new();
         for node in &held {
             locks.push(node.changing.lock().await);
             if !node.is_down().await {
-                return Err(LeverError::WrongState(format!("{} is not down", node.host())));
+                return Err(ControlError::WrongState(format!("{} is not down", node.host())));
             }
         }
         let copies = match &edit {
@@ -99,9 +99,9 @@ impl Cluster {
         };
         let done = tokio::task::spawn_blocking(move || data::edit(&places, &edit)).await;
         let proof =
-            done.map_err(|error| LeverError::Failed(error.to_string()))?.map_err(|error| match error {
-                data::DataError::Nothing(why) => LeverError::WrongState(format!("{id}: {why}")),
-                data::DataError::Io { .. } => LeverError::Failed(format!("{id}: {error}")),
+            done.map_err(|error| ControlError::Failed(error.to_string()))?.map_err(|error| match error {
+                data::DataError::Nothing(why) => ControlError::WrongState(format!("{id}: {why}")),
+                data::DataError::Io { .. } => ControlError::Failed(format!("{id}: {error}")),
             })?;
         held.iter().filter_map(|node| node.disk.as_ref()).for_each(|disk| disk.make_durable());
         Ok(proof)

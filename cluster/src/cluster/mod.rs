@@ -1,11 +1,11 @@
-//! A running cluster: hosts, network and node processes, and the levers on them.
+//! A running cluster: hosts, network and node processes.
 //!
-//! Invariant: a host has at most one process, and every process that ends is reported once, with the lever that was
+//! Invariant: a host has at most one process, and every process that ends is reported once, with the signal that was
 //! asked to end it, if one was. Dropping a cluster removes all of it. Deliberately knows nothing of what its nodes do:
 //! every detail of a store is behind [`System`].
 
+mod control;
 mod edits;
-mod levers;
 mod node;
 mod starting;
 
@@ -24,7 +24,7 @@ use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 
 use crate::client::Client;
-use crate::disk::{Disk, DiskTrouble, Ground, Metadata};
+use crate::disk::{Disk, DiskFault, FaultyStorage, Metadata};
 use crate::hosts::Hosts;
 use crate::limits::Limits;
 use crate::looks;
@@ -34,10 +34,10 @@ use crate::process_state::NodeSignal;
 use crate::procfs;
 use crate::programs::Programs;
 use crate::start::StartAs;
-use crate::switch::SwitchTroubles;
+use crate::switch::SwitchErrors;
 use crate::system::{Direct, NodeId, NodeSpec, System, View};
-use node::{Hosting, Node};
-use stores::error::LeverError;
+use node::{KnownHosts, NodeHost};
+use stores::error::ControlError;
 
 /// What the nodes' data directories lie on.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -59,25 +59,28 @@ pub struct FailingDisk {
     /// When names become durable.
     pub metadata: Metadata,
     /// Whether earlier states are remembered, so that it can be rolled back.
-    pub past: Past,
+    pub past: DiskHistory,
     /// What of it is going to fail.
-    pub part: Part,
+    pub part: DiskFaultScope,
 }
 
 impl FailingDisk {
     /// What can take these troubles.
     #[must_use]
-    pub fn for_trouble(trouble: &DiskTrouble) -> Self {
-        Self { part: if trouble.is_of_syncs() { Part::Syncs } else { Part::All }, ..Self::default() }
+    pub fn for_trouble(trouble: &DiskFault) -> Self {
+        Self {
+            part: if trouble.is_of_syncs() { DiskFaultScope::Syncs } else { DiskFaultScope::All },
+            ..Self::default()
+        }
     }
 
-    /// What the data can lie on here so that it fails like this disk; the reason and its remedy if on nothing. Called inside the
-    /// sandbox.
+    /// The storage that can produce these failures on this host. `Err` says why there is none and how to fix that. Call this
+    /// inside the sandbox.
     pub fn medium(self) -> Result<Medium, String> {
         match (crate::disk::available(), self.part) {
             (Ok(()), _) => Ok(Medium::Failing(self)),
-            (Err(_), Part::Syncs) => crate::disk::watched::trial().map(|_| Medium::Watched),
-            (Err(why), Part::All) => Err(why),
+            (Err(_), DiskFaultScope::Syncs) => crate::disk::watched::trial().map(|_| Medium::Watched),
+            (Err(why), DiskFaultScope::All) => Err(why),
         }
     }
 
@@ -85,10 +88,10 @@ impl FailingDisk {
     #[must_use]
     pub fn and(self, other: Self) -> Self {
         let strict = [self.metadata, other.metadata].contains(&Metadata::Strict);
-        let remembers = [self.past, other.past].contains(&Past::Remembered);
+        let remembers = [self.past, other.past].contains(&DiskHistory::Remembered);
         Self {
             metadata: if strict { Metadata::Strict } else { Metadata::Journal },
-            past: if remembers { Past::Remembered } else { Past::Forgotten },
+            past: if remembers { DiskHistory::Remembered } else { DiskHistory::Forgotten },
             part: self.part.max(other.part),
         }
     }
@@ -96,7 +99,7 @@ impl FailingDisk {
 
 /// What of a disk is going to fail. Less can be had on more hosts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Part {
+pub enum DiskFaultScope {
     /// Syncs alone.
     Syncs,
     /// Anything.
@@ -106,7 +109,7 @@ pub enum Part {
 
 /// Whether a disk remembers its earlier states.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Past {
+pub enum DiskHistory {
     /// No.
     #[default]
     Forgotten,
@@ -116,11 +119,11 @@ pub enum Past {
 
 /// Which clocks the nodes go by.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Clocks {
+pub enum ClockSource {
     /// Those of the host.
     #[default]
     Host,
-    /// Each by clocks of its own, which [`Levers::set_clock`] changes. Its processes then run under a tracer.
+    /// Each by clocks of its own, which [`ClusterControl::set_clock`] changes. Its processes then run under a tracer.
     PerNode,
 }
 
@@ -128,12 +131,11 @@ pub enum Clocks {
 pub struct ClusterOptions {
     /// The store.
     pub system: Arc<dyn System>,
-    /// How many nodes.
     pub nodes: u16,
     /// How many hosts beside them, on which nothing runs at first. Their numbers follow those of the nodes. A node there is no
     /// member until the cluster adds it.
     pub spares: u16,
-    /// Rules of single nodes, from their first start on, behind those of the system.
+    /// Rules of single nodes, from their first start on, after those of the system.
     pub rules: Vec<(NodeId, Vec<(String, String)>)>,
     /// Other builds of the store, and which nodes run them.
     pub programs: Programs,
@@ -144,7 +146,7 @@ pub struct ClusterOptions {
     /// What the data directories lie on.
     pub medium: Medium,
     /// Which clocks the nodes go by.
-    pub clocks: Clocks,
+    pub clocks: ClockSource,
     /// The seed that the nodes' own seeds are derived from.
     pub seed: u64,
     /// How long the nodes may take until all of them answer.
@@ -174,7 +176,6 @@ pub enum StartError {
 /// A node's process has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NodeExited {
-    /// Which node.
     pub node: NodeId,
     /// How its leader ended.
     pub status: ExitStatus,
@@ -195,7 +196,7 @@ pub struct Cluster {
     // The order of these fields is the order in which they go.
     reaper: JoinHandle<()>,
     historian: Option<JoinHandle<()>>,
-    nodes: Arc<[Node]>,
+    nodes: Arc<[NodeHost]>,
     network: Network,
     hosts: Hosts,
     members: Vec<(NodeId, IpAddr)>,
@@ -255,17 +256,18 @@ impl Cluster {
         let members = all[..usize::from(options.nodes).min(all.len())].to_vec();
         fs::create_dir_all(&options.run_dir).map_err(failed("the run directory"))?;
         let run_dir = options.run_dir.canonicalize().map_err(failed("the run directory"))?;
-        let hosting = Hosting { members: &members, hosts: &all };
+        let hosting = KnownHosts { members: &members, hosts: &all };
         let nodes = all
             .iter()
             .map(|host| {
-                let node = Node::prepare(*host, &hosting, &run_dir, options);
+                let node = NodeHost::prepare(*host, &hosting, &run_dir, options);
                 node.map_err(failed(&format!("the directory of {}", host.0)))
             })
-            .collect::<Result<Arc<[Node]>, _>>()?;
+            .collect::<Result<Arc<[NodeHost]>, _>>()?;
         let children = signal(SignalKind::child()).map_err(failed("watching for ended processes"))?;
         let reaper = tokio::spawn(reap_orphans(Arc::clone(&nodes), children));
-        let remembers = matches!(options.medium, Medium::Failing(FailingDisk { past: Past::Remembered, .. }));
+        let remembers =
+            matches!(options.medium, Medium::Failing(FailingDisk { past: DiskHistory::Remembered, .. }));
         let historian = remembers.then(|| tokio::spawn(remember_disks(Arc::clone(&nodes))));
         let exits = Reporter { sender: exits, stopping: Arc::default(), started: Arc::default() };
         let (system, programs) = (Arc::clone(&options.system), options.programs.clone());
@@ -293,7 +295,7 @@ impl Cluster {
     }
 
     /// A client that turns to this node alone, also to a spare one.
-    pub fn connect_to(&self, node: NodeId, direct: Direct) -> Result<Arc<dyn Client>, LeverError> {
+    pub fn connect_to(&self, node: NodeId, direct: Direct) -> Result<Arc<dyn Client>, ControlError> {
         self.system.connect_to(&self.node(node)?.spec(&self.nodes), direct)
     }
 
@@ -308,11 +310,11 @@ impl Cluster {
 
     /// Whether what runs on this host, or ran there last, takes itself for another node.
     pub fn is_twin(&self, host: NodeId) -> bool {
-        self.node(host).is_ok_and(|node| node.persona().twin.is_some())
+        self.node(host).is_ok_and(|node| node.identity().twin.is_some())
     }
 
     /// What the network could not do so far; all zero in a sound run.
-    pub fn troubles(&self) -> SwitchTroubles {
+    pub fn troubles(&self) -> SwitchErrors {
         self.network.troubles()
     }
 
@@ -330,7 +332,7 @@ impl Cluster {
 
     /// The addresses at which the programs of a node listen.
     pub fn listens(&self, node: NodeId) -> Vec<SocketAddr> {
-        let process = self.node(node).ok().and_then(Node::running);
+        let process = self.node(node).ok().and_then(NodeHost::running);
         process.map(|process| looks::listens(process.id())).unwrap_or_default()
     }
 
@@ -346,7 +348,7 @@ impl Cluster {
 
     /// The last lines that a node printed.
     pub fn last_output(&self, node: NodeId) -> String {
-        self.node(node).map(Node::last_output).unwrap_or_default()
+        self.node(node).map(NodeHost::last_output).unwrap_or_default()
     }
 
     /// Writes all frames between the hosts to this file from now on, but for those of the harness itself.
@@ -357,10 +359,10 @@ impl Cluster {
     /// Ends all nodes: SIGTERM, and SIGKILL for those that still exist after `grace`. None of it is reported.
     pub async fn stop_all(&self, grace: Duration) {
         self.exits.stopping.store(true, Ordering::SeqCst);
-        let running: Vec<_> = self.nodes.iter().filter_map(Node::running).collect();
+        let running: Vec<_> = self.nodes.iter().filter_map(NodeHost::running).collect();
         for disk in self.nodes.iter().filter_map(|node| node.disk.as_ref()) {
             // Any can be made sound.
-            let _ = disk.set_trouble(DiskTrouble::default());
+            let _ = disk.set_trouble(DiskFault::default());
         }
         for node in self.nodes.iter() {
             // One that stands still by turns would be late. What cannot be lifted ends with its process.
@@ -388,14 +390,14 @@ impl Cluster {
     /// Unmounts the disks that can fail and writes what is on them to the nodes' data directories. The nodes must have
     /// been stopped; without such disks there is nothing to do.
     pub fn save_disks(&self) -> std::io::Result<()> {
-        self.nodes.iter().filter_map(|node| node.disk.as_ref()).try_for_each(Ground::copy_out)
+        self.nodes.iter().filter_map(|node| node.disk.as_ref()).try_for_each(FaultyStorage::copy_out)
     }
 
-    fn node(&self, node: NodeId) -> Result<&Node, LeverError> {
+    fn node(&self, node: NodeId) -> Result<&NodeHost, ControlError> {
         let position = usize::from(node.0).checked_sub(1);
         position
             .and_then(|position| self.nodes.get(position))
-            .ok_or_else(|| LeverError::Unsupported(format!("there is no node {node}")))
+            .ok_or_else(|| ControlError::Unsupported(format!("there is no node {node}")))
     }
 }
 
@@ -406,7 +408,7 @@ impl Drop for Cluster {
         if let Some(historian) = &self.historian {
             historian.abort();
         }
-        for process in self.nodes.iter().filter_map(Node::running) {
+        for process in self.nodes.iter().filter_map(NodeHost::running) {
             let _ = process.signal(NodeSignal::Kill);
         }
         for disk in self.nodes.iter().filter_map(|node| node.disk.as_ref()) {
@@ -420,19 +422,31 @@ impl Drop for Cluster {
 }
 
 /// Pid 1 inherits the children of a wrapper script that ends before them.
-async fn reap_orphans(nodes: Arc<[Node]>, mut children: tokio::signal::unix::Signal) {
+async fn reap_orphans(nodes: Arc<[NodeHost]>, mut children: tokio::signal::unix::Signal) {
     while children.recv().await.is_some() {
-        for process in nodes.iter().filter_map(Node::running) {
+        for process in nodes.iter().filter_map(NodeHost::running) {
             process.reap_orphans();
         }
     }
 }
 
 /// Keeps the earlier states of all disks.
-async fn remember_disks(nodes: Arc<[Node]>) {
+async fn remember_disks(nodes: Arc<[NodeHost]>) {
     let mut interval = tokio::time::interval(Disk::remember_interval());
     loop {
         interval.tick().await;
-        nodes.iter().filter_map(|node| node.disk.as_ref()).for_each(Ground::remember);
+        nodes.iter().filter_map(|node| node.disk.as_ref()).for_each(FaultyStorage::remember);
     }
 }
+
+#[deprecated(note = "renamed to `ClockSource`")]
+#[doc(hidden)]
+pub use self::ClockSource as Clocks;
+
+#[deprecated(note = "renamed to `DiskFaultScope`")]
+#[doc(hidden)]
+pub use self::DiskFaultScope as Part;
+
+#[deprecated(note = "renamed to `DiskHistory`")]
+#[doc(hidden)]
+pub use self::DiskHistory as Past;

@@ -12,36 +12,36 @@ use std::time::Instant;
 use nix::mount::{MsFlags, mount};
 
 use crate::clock::NodeClock;
-use crate::disk::watched::Watched;
-use crate::disk::{Disk, DiskTrouble, Ground};
-use crate::limits::Limited;
+use crate::disk::watched::WatchedDirectory;
+use crate::disk::{Disk, DiskFault, FaultyStorage};
+use crate::limits::HostLimits;
 use crate::logs;
-use crate::process::{LATE_END, NodeProcess, Place};
+use crate::process::{LATE_END, NodeProcess, ProcessHome};
 use crate::process_state::ProcessState;
 use crate::programs::OWN;
 use crate::start::{StartAs, Twin, TwinData};
-use crate::system::{Entry, NodeId, NodeSpec, Start};
+use crate::system::{JoinMode, NodeId, NodeSpec, StartOptions};
 
-use super::{Clocks, ClusterOptions, Medium};
+use super::{ClockSource, ClusterOptions, Medium};
 
 /// A host and its node.
-pub(super) struct Node {
+pub(super) struct NodeHost {
     /// What it is, apart from what later starts made of it.
     spec: NodeSpec,
-    pub(super) place: Place,
+    pub(super) place: ProcessHome,
     /// Where its copies of data lie.
     pub(super) copies: std::path::PathBuf,
     pub(super) mounted: bool,
     /// What its data lies on, if that can fail.
-    pub(super) disk: Option<Ground>,
+    pub(super) disk: Option<FaultyStorage>,
     /// Which errors of that a process may end of.
     disk_blame: Mutex<DiskBlame>,
     /// Its clocks, if it does not go by the host's.
     pub(super) clock: Option<NodeClock>,
     /// What its process may use of the machine, if that is limited.
-    pub(super) limited: Limited,
+    pub(super) limited: HostLimits,
     process: Mutex<Option<Arc<NodeProcess>>>,
-    persona: Mutex<Persona>,
+    identity: Mutex<StartIdentity>,
     /// Held while the node is started or its files are edited.
     pub(super) changing: tokio::sync::Mutex<()>,
 }
@@ -57,7 +57,7 @@ struct DiskBlame {
 
 /// What a host is started as, from one start to the next.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Persona {
+pub(super) struct StartIdentity {
     /// Rules of its own.
     pub(super) rules: Vec<(String, String)>,
     /// Whose twin it is.
@@ -70,7 +70,7 @@ pub(super) struct Persona {
     pub(super) program: String,
 }
 
-impl Persona {
+impl StartIdentity {
     /// What the host is from a start on.
     pub(super) fn started(&self, how: &StartAs) -> Self {
         let own = self.clone();
@@ -85,15 +85,15 @@ impl Persona {
 }
 
 /// The hosts that a node knows of.
-pub(super) struct Hosting<'a> {
+pub(super) struct KnownHosts<'a> {
     pub(super) members: &'a [(NodeId, IpAddr)],
     pub(super) hosts: &'a [(NodeId, IpAddr)],
 }
 
-impl Node {
+impl NodeHost {
     pub(super) fn prepare(
         (id, address): (NodeId, IpAddr),
-        all: &Hosting<'_>,
+        all: &KnownHosts<'_>,
         run_dir: &Path,
         options: &ClusterOptions,
     ) -> io::Result<Self> {
@@ -107,12 +107,14 @@ impl Node {
         }
         let disk_seed = node_seed(options.seed ^ DISK_SEED, id);
         let disk = match options.medium {
-            Medium::Failing(how) => Some(Ground::Disk(Disk::mount(&data_dir, how.metadata, disk_seed)?)),
-            Medium::Watched => Some(Ground::Watched(Watched::of(&data_dir, disk_seed))),
+            Medium::Failing(how) => {
+                Some(FaultyStorage::Disk(Disk::mount(&data_dir, how.metadata, disk_seed)?))
+            }
+            Medium::Watched => Some(FaultyStorage::Watched(WatchedDirectory::of(&data_dir, disk_seed))),
             Medium::Disk | Medium::Memory => None,
         };
         let spare = !all.members.iter().any(|(member, _)| *member == id);
-        let entry = if spare { Entry::Joins } else { Entry::Initial };
+        let entry = if spare { JoinMode::Joins } else { JoinMode::Initial };
         let spec = NodeSpec {
             id,
             address,
@@ -121,21 +123,24 @@ impl Node {
             data_dir,
             trace_file: directory.join("trace.jsonl"),
             seed: node_seed(options.seed, id),
-            start: Start { entry, ..Start::default() },
+            start: StartOptions { entry, ..StartOptions::default() },
         };
         let copies = directory.join("copies");
-        let place =
-            Place { stdout: directory.join("stdout.log"), stderr: directory.join("stderr.log"), directory };
+        let place = ProcessHome {
+            stdout: directory.join("stdout.log"),
+            stderr: directory.join("stderr.log"),
+            directory,
+        };
         let clock = match options.clocks {
-            Clocks::Host => None,
-            Clocks::PerNode => Some(NodeClock::new()?),
+            ClockSource::Host => None,
+            ClockSource::PerNode => Some(NodeClock::new()?),
         };
         let rules = options.rules.iter().filter(|(node, _)| *node == id);
         let rules = rules.flat_map(|(_, rules)| rules.iter().cloned()).collect();
         let program = options.programs.first.get(&id).cloned().unwrap_or_else(|| OWN.to_owned());
-        let persona = Mutex::new(Persona { rules, program, ..Persona::default() });
+        let identity = Mutex::new(StartIdentity { rules, program, ..StartIdentity::default() });
         let (process, limited, changing) =
-            (Mutex::default(), Limited::default(), tokio::sync::Mutex::default());
+            (Mutex::default(), HostLimits::default(), tokio::sync::Mutex::default());
         let disk_blame = Mutex::default();
         Ok(Self {
             spec,
@@ -147,12 +152,12 @@ impl Node {
             clock,
             limited,
             process,
-            persona,
+            identity,
             changing,
         })
     }
 
-    /// The host's own number, whoever runs on it.
+    /// The host's own number, no matter which node runs on it.
     pub(super) fn host(&self) -> NodeId {
         self.spec.id
     }
@@ -163,12 +168,12 @@ impl Node {
     }
 
     /// What it is at present.
-    pub(super) fn spec(&self, nodes: &[Node]) -> NodeSpec {
-        let persona = self.persona().clone();
+    pub(super) fn spec(&self, nodes: &[NodeHost]) -> NodeSpec {
+        let identity = self.identity().clone();
         let mut spec = self.spec.clone();
-        spec.start.rules = persona.rules;
-        spec.start.cluster = persona.cluster;
-        if let Some(twin) = persona.twin {
+        spec.start.rules = identity.rules;
+        spec.start.cluster = identity.cluster;
+        if let Some(twin) = identity.twin {
             spec.id = twin.of;
             let original = nodes.iter().find(|node| node.host() == twin.of);
             if let Some(original) = original {
@@ -178,15 +183,15 @@ impl Node {
                 }
             }
         }
-        if let Some(members) = persona.members {
+        if let Some(members) = identity.members {
             spec.members = spec.hosts.iter().filter(|(host, _)| members.contains(host)).copied().collect();
-            spec.start.entry = if members.contains(&spec.id) { Entry::Initial } else { Entry::Joins };
+            spec.start.entry = if members.contains(&spec.id) { JoinMode::Initial } else { JoinMode::Joins };
         }
         spec
     }
 
-    pub(super) fn persona(&self) -> MutexGuard<'_, Persona> {
-        self.persona.lock().unwrap_or_else(PoisonError::into_inner)
+    pub(super) fn identity(&self) -> MutexGuard<'_, StartIdentity> {
+        self.identity.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     pub(super) fn lock(&self) -> MutexGuard<'_, Option<Arc<NodeProcess>>> {
@@ -198,7 +203,7 @@ impl Node {
         self.lock().as_ref().filter(|process| process.exit_status().is_none()).map(Arc::clone)
     }
 
-    /// Whether all of its process is gone. Where the kernel has ended the leader, the rest is waited for: whoever looked saw
+    /// Whether all of its process is gone. Where the kernel has ended the leader, the rest is waited for: the caller saw
     /// a node that is down.
     pub(super) async fn is_down(&self) -> bool {
         let Some(process) = self.running() else { return true };
@@ -212,7 +217,7 @@ impl Node {
     }
 
     /// Its disk is in this trouble since then, and had given so many errors before.
-    pub(super) fn note_disk(&self, trouble: DiskTrouble, since: Instant, errors: u64) {
+    pub(super) fn note_disk(&self, trouble: DiskFault, since: Instant, errors: u64) {
         let mut blame = self.disk_blame.lock().unwrap_or_else(PoisonError::into_inner);
         match (trouble.gives_errors(), blame.over) {
             (true, None) => {}
@@ -221,7 +226,7 @@ impl Node {
         }
     }
 
-    /// How many errors of its disk a process may end of at this moment, which saw those behind the first ones: whoever has lived on
+    /// How many errors of its disk a process may end of at this moment, which saw those after the first ones: a process that has lived on
     /// with them for long ends of something else.
     pub(super) fn disk_errors_to_blame(&self, first: u64) -> u64 {
         let blame = *self.disk_blame.lock().unwrap_or_else(PoisonError::into_inner);

@@ -8,15 +8,15 @@ use std::time::{Duration, Instant};
 
 use tokio::task::JoinSet;
 
-use crate::disk::Ground;
+use crate::disk::FaultyStorage;
 use crate::order::FailpointAction;
-use crate::process::{NodeProcess, Under};
+use crate::process::{Interposers, NodeProcess};
 use crate::process_state::ProcessState;
 use crate::start::{StartAs, StartOutcome};
-use crate::system::{Entry, NodeId, NodeSpec, Start, System};
-use stores::error::LeverError;
+use crate::system::{JoinMode, NodeId, NodeSpec, StartOptions, System};
+use stores::error::ControlError;
 
-use super::node::Node;
+use super::node::NodeHost;
 use super::{Cluster, NodeExited, Reporter, StartError};
 
 /// How often a starting node is asked whether it is there, and how long it may take over the answer.
@@ -25,14 +25,14 @@ const READY_ANSWER_LIMIT: Duration = Duration::from_millis(250);
 
 impl Cluster {
     /// Starts what the host is at present, with what is particular about this start.
-    pub(super) fn spawn(&self, node: &Node, how: &StartAs) -> Result<(), StartError> {
+    pub(super) fn spawn(&self, node: &NodeHost, how: &StartAs) -> Result<(), StartError> {
         let host = node.host();
         let mut spec = node.spec(&self.nodes);
         spec.start.failpoints = how.failpoints.clone();
         spec.start.bootstrap = how.bootstrap;
         let prepared = |error| StartError::Prepare(format!("the files of {host}"), error);
         self.system.lay_out(&spec).map_err(prepared)?;
-        let program = node.persona().program.clone();
+        let program = node.identity().program.clone();
         let command = self.programs.run(&program, self.system.as_ref(), self.system.command(&spec));
         let command = command.map_err(|error| {
             let error = std::io::Error::new(std::io::ErrorKind::NotFound, error.to_string());
@@ -42,9 +42,9 @@ impl Cluster {
         let netns = self.hosts.node(host).ok_or_else(|| failed(std::io::ErrorKind::NotFound.into()))?;
         // A twin may use the data of another host.
         let home = self.nodes.iter().find(|other| other.data_dir() == spec.data_dir);
-        let under = Under {
+        let under = Interposers {
             clock: node.clock.as_ref(),
-            watched: home.and_then(|home| home.disk.as_ref()).and_then(Ground::watched),
+            watched: home.and_then(|home| home.disk.as_ref()).and_then(FaultyStorage::watched),
         };
         let process = NodeProcess::spawn(&command, netns, &node.place, under).map_err(failed)?;
         tracing::debug!(node = %host, pid = process.id(), "started");
@@ -85,11 +85,11 @@ impl Cluster {
                 return Err(StartError::Silent(some_silent, timeout, self.last_output(some_silent)));
             }
         }
-        members.iter().filter_map(Node::running).for_each(|process| process.has_answered());
+        members.iter().filter_map(NodeHost::running).for_each(|process| process.has_answered());
         Ok(())
     }
 
-    pub(super) async fn start_again(&self, id: NodeId) -> Result<(), LeverError> {
+    pub(super) async fn start_again(&self, id: NodeId) -> Result<(), ControlError> {
         let node = self.node(id)?;
         let _changing = node.changing.lock().await;
         self.start_down(node, &StartAs::default()).await
@@ -100,18 +100,18 @@ impl Cluster {
         &self,
         id: NodeId,
         how: StartAs,
-        patience: Duration,
-    ) -> Result<StartOutcome, LeverError> {
-        let deadline = Instant::now() + patience;
+        timeout: Duration,
+    ) -> Result<StartOutcome, ControlError> {
+        let deadline = Instant::now() + timeout;
         let node = self.node(id)?;
         let printed = {
             let _changing = node.changing.lock().await;
             self.check_start(node, &how)?;
-            let persona = node.persona().started(&how);
-            let before = std::mem::replace(&mut *node.persona(), persona);
+            let identity = node.identity().started(&how);
+            let before = std::mem::replace(&mut *node.identity(), identity);
             let printed = node.printed();
             if let Err(error) = self.start_down(node, &how).await {
-                *node.persona() = before;
+                *node.identity() = before;
                 return Err(error);
             }
             printed
@@ -130,29 +130,29 @@ impl Cluster {
     }
 
     /// What this system, or this host, cannot be started as.
-    fn check_start(&self, node: &Node, how: &StartAs) -> Result<(), LeverError> {
-        let start = Start {
+    fn check_start(&self, node: &NodeHost, how: &StartAs) -> Result<(), ControlError> {
+        let start = StartOptions {
             rules: how.rules.clone().unwrap_or_default(),
             failpoints: how.failpoints.clone(),
             bootstrap: how.bootstrap,
-            entry: Entry::Initial,
+            entry: JoinMode::Initial,
             cluster: how.cluster.clone(),
         };
         if let Some(program) = how.program.as_ref().filter(|program| !self.programs.names().contains(program))
         {
-            return Err(LeverError::Unsupported(format!("there is no program `{program}`")));
+            return Err(ControlError::Unsupported(format!("there is no program `{program}`")));
         }
         let plain = start.is_plain() && how.members.is_none();
         if !plain && !self.system.capabilities().starts {
             let message = format!("{} nodes cannot be started otherwise than the others", self.system.name());
-            return Err(LeverError::Unsupported(message));
+            return Err(ControlError::Unsupported(message));
         }
         let Some(twin) = how.twin else { return Ok(()) };
         self.node(twin.of)?;
         if self.members.iter().any(|(member, _)| *member == node.host()) {
             let message =
                 format!("{} is a member itself, a twin of {} needs a spare host", node.host(), twin.of);
-            return Err(LeverError::WrongState(message));
+            return Err(ControlError::WrongState(message));
         }
         Ok(())
     }
@@ -160,18 +160,18 @@ impl Cluster {
     /// How many processes of nodes have ended so far. Each is reported, but maybe a moment later.
     pub fn ended(&self) -> usize {
         let lives =
-            |node: &&Node| node.running().is_some_and(|process| process.state() != ProcessState::Down);
+            |node: &&NodeHost| node.running().is_some_and(|process| process.state() != ProcessState::Down);
         self.exits.started.load(Ordering::SeqCst).saturating_sub(self.nodes.iter().filter(lives).count())
     }
 
-    async fn start_down(&self, node: &Node, how: &StartAs) -> Result<(), LeverError> {
+    async fn start_down(&self, node: &NodeHost, how: &StartAs) -> Result<(), ControlError> {
         if self.exits.stopping.load(Ordering::SeqCst) {
-            return Err(LeverError::WrongState(format!("the run is over, {} is not started", node.host())));
+            return Err(ControlError::WrongState(format!("the run is over, {} is not started", node.host())));
         }
         if !node.is_down().await {
-            return Err(LeverError::WrongState(format!("{} is not down", node.host())));
+            return Err(ControlError::WrongState(format!("{} is not down", node.host())));
         }
-        self.spawn(node, how).map_err(|error| LeverError::Failed(error.to_string()))
+        self.spawn(node, how).map_err(|error| ControlError::Failed(error.to_string()))
     }
 }
 
@@ -180,7 +180,7 @@ fn refused(status: ExitStatus, said: String) -> StartOutcome {
 }
 
 async fn report_exit(
-    (nodes, node): (Arc<[Node]>, NodeId),
+    (nodes, node): (Arc<[NodeHost]>, NodeId),
     errors_before: u64,
     process: Arc<NodeProcess>,
     exits: Reporter,

@@ -1,6 +1,6 @@
 //! What is in one file: the bytes that a reader sees, and the bytes that a power failure leaves.
 //!
-//! Invariant: right after [`File::sync`] both are equal; until then they differ at most in the pages of `dirty`, behind the
+//! Invariant: right after [`File::sync`] both are equal; until then they differ at most in the pages of `dirty`, after the
 //! shortest of `lengths`, and in length. Pages that no write changed are shared, so a snapshot costs no copy of the data.
 //! Pure: no clock, no IO, and random numbers are handed in.
 //! Reference: the failure model of "All File Systems Are Not Created Equal" (Pillai et al., OSDI 2014), section 3.
@@ -47,14 +47,14 @@ pub struct Lost {
     pub names_kept: u64,
 }
 
-/// A length and pages; a page that is missing reads as zeros, and bytes behind the length are zero.
+/// A length and pages; a page that is missing reads as zeros, and bytes after the length are zero.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Content {
+pub(crate) struct FileContent {
     size: u64,
     pages: BTreeMap<u64, Page>,
 }
 
-impl Content {
+impl FileContent {
     fn truncate(&mut self, size: u64) {
         if size < self.size {
             drop(self.pages.split_off(&size.div_ceil(PAGE)));
@@ -117,17 +117,16 @@ struct Lengths {
 
 impl Lengths {
     /// Does to a content what these lengths did, one after the other: what was once cut off reads as zeros.
-    fn give(self, content: &mut Content) {
+    fn give(self, content: &mut FileContent) {
         content.truncate(self.shortest.min(content.size));
         content.truncate(self.last);
     }
 }
 
-/// One file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct File {
-    now: Content,
-    durable: Content,
+    now: FileContent,
+    durable: FileContent,
     dirty: BTreeSet<u64>,
     /// The lengths that its durable part was not given yet.
     lengths: Option<Lengths>,
@@ -137,7 +136,7 @@ pub(crate) struct File {
 
 impl File {
     /// The bytes that a reader sees.
-    pub(crate) fn now(&self) -> &Content {
+    pub(crate) fn now(&self) -> &FileContent {
         &self.now
     }
 

@@ -3,23 +3,23 @@
 //! Invariant: from the moment at which a process is killed until it is gone, nobody waits for its disk. A thread that does is
 //! beyond any signal, and one that was about to sync when it was killed comes to wait only then.
 
-use super::serve::LetGo;
+use super::serve::ReleaseMode;
 use super::server::{Shared, lock};
 
-/// As long as this lives, whoever would have to wait for the disk gets an error instead.
+/// As long as this lives, a request that would have to wait for the disk gets an error instead.
 #[must_use]
-pub(crate) struct NobodyWaits<'a>(&'a Shared);
+pub(crate) struct FailPendingIo<'a>(&'a Shared);
 
-impl<'a> NobodyWaits<'a> {
+impl<'a> FailPendingIo<'a> {
     /// From now on. Also returns the errors for those that wait already.
     pub(super) fn for_disk(core: &'a Shared) -> (Self, Vec<Vec<u8>>) {
         let mut disk = lock(core);
         disk.killed += 1;
-        (Self(core), disk.let_go(LetGo::Failing))
+        (Self(core), disk.let_go(ReleaseMode::Failing))
     }
 }
 
-impl Drop for NobodyWaits<'_> {
+impl Drop for FailPendingIo<'_> {
     fn drop(&mut self) {
         lock(self.0).killed -= 1;
     }
@@ -34,9 +34,9 @@ mod tests {
     use rand_chacha::ChaCha12Rng;
 
     use super::super::serve::Core;
-    use super::super::store::{Maker, ROOT, Store};
+    use super::super::store::{DiskStore, FileCreator, ROOT};
     use super::super::wire::op;
-    use super::super::{DiskTrouble, Metadata, Wait};
+    use super::super::{DiskFault, Metadata, Wait};
     use super::*;
 
     /// A request to sync the root directory, as the kernel sends it.
@@ -48,12 +48,12 @@ mod tests {
 
     #[test]
     fn who_comes_to_wait_after_the_kill_gets_an_error_too() {
-        let maker = Maker { owner: (0, 0), now: UNIX_EPOCH };
-        let store = Store::new(Metadata::Journal, 1 << 20, maker);
+        let maker = FileCreator { owner: (0, 0), now: UNIX_EPOCH };
+        let store = DiskStore::new(Metadata::Journal, 1 << 20, maker);
         let disk: Shared = Arc::new(Mutex::new(Core::new(store, ChaCha12Rng::seed_from_u64(1))));
-        lock(&disk).set_trouble(DiskTrouble { sync_wait: Wait::Held, ..DiskTrouble::default() });
+        lock(&disk).set_trouble(DiskFault { sync_wait: Wait::Held, ..DiskFault::default() });
         assert_eq!(lock(&disk).answer(&sync(1)), None);
-        let (killed, errors) = NobodyWaits::for_disk(&disk);
+        let (killed, errors) = FailPendingIo::for_disk(&disk);
         assert_eq!(errors.len(), 1);
         let late = lock(&disk).answer(&sync(2)).expect("an answer at once");
         let error = i32::from_ne_bytes(late[4..8].try_into().expect("four bytes"));

@@ -19,15 +19,15 @@
 //! * [`killed`]: letting processes die that wait.
 
 mod content;
-mod ground;
+mod fault;
 mod killed;
 mod names;
 mod serve;
 mod server;
+mod storage;
 mod store;
 #[cfg(test)]
 mod tests;
-mod trouble;
 pub mod watched;
 mod wire;
 
@@ -44,14 +44,14 @@ use rand_chacha::ChaCha12Rng;
 use serde::{Deserialize, Serialize};
 
 pub use content::{Lost, Survival};
-pub(crate) use ground::Ground;
-pub(crate) use killed::NobodyWaits;
+pub use fault::{DiskFault, DiskState, DiskStats, Wait};
+pub(crate) use killed::FailPendingIo;
 pub use names::Metadata;
-pub use trouble::{DiskState, DiskStats, DiskTrouble, Wait};
+pub(crate) use storage::FaultyStorage;
 
-use serve::{Core, LetGo};
+use serve::{Core, ReleaseMode};
 use server::{Server, Shared, lock};
-use store::{Kind, Maker, ROOT, Store};
+use store::{DiskStore, FileCreator, InodeKind, ROOT};
 
 /// How much a disk holds.
 const CAPACITY: u64 = 1 << 30;
@@ -74,10 +74,7 @@ pub enum DiskEdit {
         age_ms: u64,
     },
     /// Bits of one file change.
-    FlipBits {
-        /// How many.
-        bits: u32,
-    },
+    FlipBits { bits: u32 },
     /// The end of one file is cut off.
     Truncate {
         /// How many bytes, at most.
@@ -102,7 +99,7 @@ pub fn available() -> Result<(), String> {
 
 /// What [`trial`] found.
 #[derive(Clone, Debug)]
-pub struct Trial {
+pub struct DiskTrial {
     /// How long each small write took that was made durable, in order of size.
     pub syncs: Vec<Duration>,
     /// How long a power failure took, with a new mount.
@@ -111,7 +108,7 @@ pub struct Trial {
 
 /// Mounts a disk over an empty directory, writes and syncs so many times, and lets the power fail. `Err` says what did not
 /// work. Called inside the sandbox.
-pub fn trial(place: &Path, rounds: usize) -> Result<Trial, String> {
+pub fn trial(place: &Path, rounds: usize) -> Result<DiskTrial, String> {
     available()?;
     let text = |error: io::Error| error.to_string();
     let disk = Disk::mount(place, Metadata::Journal, 1).map_err(text)?;
@@ -133,7 +130,7 @@ pub fn trial(place: &Path, rounds: usize) -> Result<Trial, String> {
     disk.unplug();
     syncs.sort();
     if left.len() == rounds * 256 && left.iter().all(|byte| *byte == 1) {
-        Ok(Trial { syncs, power_failure })
+        Ok(DiskTrial { syncs, power_failure })
     } else {
         Err(format!(
             "after a power failure {} bytes were left of {} that were synced",
@@ -148,7 +145,7 @@ pub(crate) struct Disk {
     place: PathBuf,
     core: Shared,
     server: Mutex<Option<Server>>,
-    past: Mutex<VecDeque<(Instant, Store)>>,
+    past: Mutex<VecDeque<(Instant, DiskStore)>>,
     model: Metadata,
 }
 
@@ -156,26 +153,25 @@ impl Disk {
     /// An empty disk, mounted over a directory.
     pub(crate) fn mount(place: &Path, model: Metadata, seed: u64) -> io::Result<Self> {
         let owner = (nix::unistd::geteuid().as_raw(), nix::unistd::getegid().as_raw());
-        let maker = Maker { owner, now: SystemTime::now() };
-        let store = Store::new(model, CAPACITY, maker);
+        let maker = FileCreator { owner, now: SystemTime::now() };
+        let store = DiskStore::new(model, CAPACITY, maker);
         let core = Arc::new(Mutex::new(Core::new(store, ChaCha12Rng::seed_from_u64(seed))));
         let server = Mutex::new(Some(Server::start(&core, place)?));
         Ok(Self { place: place.to_owned(), core, server, past: Mutex::default(), model })
     }
 
-    /// How it is.
     pub(crate) fn state(&self) -> DiskState {
         lock(&self.core).state()
     }
 
     /// Changes what is wrong with it. What has waited is let go where nothing has to wait any more.
-    pub(crate) fn set_trouble(&self, trouble: DiskTrouble) -> Instant {
+    pub(crate) fn set_trouble(&self, trouble: DiskFault) -> Instant {
         let server = self.server();
         let (answers, files) = {
             let mut core = lock(&self.core);
             core.set_trouble(trouble);
             let answers = if trouble.sync_wait == Wait::None && trouble.read_wait == Wait::None {
-                core.let_go(LetGo::Succeeding)
+                core.let_go(ReleaseMode::Succeeding)
             } else {
                 Vec::new()
             };
@@ -193,9 +189,9 @@ impl Disk {
 
     /// Fails all that waits, and all that would have to wait as long as the result lives, so that a process that was killed can
     /// end.
-    pub(crate) fn fail_waiting(&self) -> NobodyWaits<'_> {
+    pub(crate) fn fail_waiting(&self) -> FailPendingIo<'_> {
         let server = self.server();
-        let (nobody_waits, answers) = NobodyWaits::for_disk(&self.core);
+        let (nobody_waits, answers) = FailPendingIo::for_disk(&self.core);
         if let Some(server) = server.as_ref() {
             server.send(&answers);
         }
@@ -217,7 +213,7 @@ impl Disk {
     }
 
     /// Edits the disk of a node that is down, with fresh caches afterwards. Returns the proof.
-    pub(crate) fn edit(&self, edit: &DiskEdit, seed: u64) -> Result<String, EditError> {
+    pub(crate) fn edit(&self, edit: &DiskEdit, seed: u64) -> Result<String, DiskEditError> {
         let mut server = self.server();
         drop(server.take());
         let proof = {
@@ -225,11 +221,16 @@ impl Disk {
             core.unplugged();
             self.change(&mut core.store, edit, &mut ChaCha12Rng::seed_from_u64(seed))
         };
-        *server = Some(Server::start(&self.core, &self.place).map_err(EditError::Mount)?);
+        *server = Some(Server::start(&self.core, &self.place).map_err(DiskEditError::Mount)?);
         proof
     }
 
-    fn change(&self, store: &mut Store, edit: &DiskEdit, rng: &mut dyn Rng) -> Result<String, EditError> {
+    fn change(
+        &self,
+        store: &mut DiskStore,
+        edit: &DiskEdit,
+        rng: &mut dyn Rng,
+    ) -> Result<String, DiskEditError> {
         if !matches!(edit, DiskEdit::PowerFailure { .. }) {
             // A program that was merely killed loses nothing that it wrote.
             store.unmounted();
@@ -241,7 +242,7 @@ impl Disk {
             DiskEdit::Wipe => {
                 let files = store.files().len();
                 let owner = store.inode(ROOT).map_or((0, 0), |root| root.owner);
-                *store = Store::new(self.model, CAPACITY, Maker { owner, now: SystemTime::now() });
+                *store = DiskStore::new(self.model, CAPACITY, FileCreator { owner, now: SystemTime::now() });
                 Ok(format!("{files} files removed"))
             }
             DiskEdit::FlipBits { bits } => damage(store, rng, |file, rng| {
@@ -258,18 +259,18 @@ impl Disk {
             }),
             DiskEdit::DeleteFile => {
                 let (path, _) = pick(store, rng)?;
-                store.delete(&path).map_err(|errno| EditError::Nothing(errno.to_string()))?;
+                store.delete(&path).map_err(|errno| DiskEditError::Nothing(errno.to_string()))?;
                 Ok(format!("{} deleted", path.display()))
             }
         }
     }
 
-    fn roll_back(&self, store: &mut Store, age: Duration) -> Result<String, EditError> {
+    fn roll_back(&self, store: &mut DiskStore, age: Duration) -> Result<String, DiskEditError> {
         let mut past = self.past.lock().unwrap_or_else(PoisonError::into_inner);
         let now = Instant::now();
         let position = past.iter().rposition(|(at, _)| now.duration_since(*at) >= age);
-        let position =
-            position.ok_or_else(|| EditError::Nothing(format!("nothing is remembered from {age:?} ago")))?;
+        let position = position
+            .ok_or_else(|| DiskEditError::Nothing(format!("nothing is remembered from {age:?} ago")))?;
         let age = now.duration_since(past[position].0);
         let before = store.contents();
         let full = store.is_full();
@@ -279,7 +280,7 @@ impl Disk {
         store.power_failure(Survival::Nothing, &mut ChaCha12Rng::seed_from_u64(0));
         past.truncate(position + 1);
         if store.contents() == before {
-            return Err(EditError::Nothing(format!("nothing has changed in the last {age:.1?}")));
+            return Err(DiskEditError::Nothing(format!("nothing has changed in the last {age:.1?}")));
         }
         Ok(format!("rolled back by {age:.1?}"))
     }
@@ -289,7 +290,7 @@ impl Disk {
         lock(&self.core).store.sync_all();
     }
 
-    /// Unmounts it. Whoever still uses it gets errors.
+    /// Unmounts it. A process that still uses it gets errors.
     pub(crate) fn unplug(&self) {
         drop(self.server().take());
     }
@@ -312,7 +313,7 @@ impl Disk {
 
 /// Why a disk was not edited.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum EditError {
+pub(crate) enum DiskEditError {
     /// It is no disk that can be edited.
     #[error("{0}")]
     NoDisk(&'static str),
@@ -325,38 +326,38 @@ pub(crate) enum EditError {
 }
 
 /// One file with something in it.
-fn pick(store: &Store, rng: &mut dyn Rng) -> Result<(PathBuf, u64), EditError> {
+fn pick(store: &DiskStore, rng: &mut dyn Rng) -> Result<(PathBuf, u64), DiskEditError> {
     let mut files = store.paths();
     if files.is_empty() {
-        return Err(EditError::Nothing("no file on the disk has anything in it".to_owned()));
+        return Err(DiskEditError::Nothing("no file on the disk has anything in it".to_owned()));
     }
     let position = rng.random_range(0..files.len());
     Ok(files.swap_remove(position))
 }
 
 fn damage(
-    store: &mut Store,
+    store: &mut DiskStore,
     rng: &mut dyn Rng,
     act: impl FnOnce(&mut content::File, &mut dyn Rng) -> String,
-) -> Result<String, EditError> {
+) -> Result<String, DiskEditError> {
     let (path, number) = pick(store, rng)?;
     let done = store.damage(number, |file| act(file, rng));
     done.map(|what| format!("{}: {what}", path.display()))
-        .map_err(|errno| EditError::Nothing(errno.to_string()))
+        .map_err(|errno| DiskEditError::Nothing(errno.to_string()))
 }
 
 /// Writes a directory of a disk to a real one. Holes stay holes, so that a file costs what it holds.
-fn write_directory(store: &Store, number: u64, place: &Path) -> io::Result<()> {
+fn write_directory(store: &DiskStore, number: u64, place: &Path) -> io::Result<()> {
     for (name, entry) in store.entries(number) {
         let Ok(inode) = store.inode(entry) else { continue };
         let path = place.join(name);
         match &inode.kind {
-            Kind::Directory => {
+            InodeKind::Directory => {
                 fs::create_dir_all(&path)?;
                 write_directory(store, entry, &path)?;
                 fs::set_permissions(&path, fs::Permissions::from_mode(inode.mode | 0o700))?;
             }
-            Kind::File(content) => {
+            InodeKind::File(content) => {
                 let file = fs::File::create(&path)?;
                 file.set_len(content.now().size())?;
                 for (offset, bytes) in content.now().extents() {
@@ -364,9 +365,9 @@ fn write_directory(store: &Store, number: u64, place: &Path) -> io::Result<()> {
                 }
                 file.set_permissions(fs::Permissions::from_mode(inode.mode))?;
             }
-            Kind::Link(target) => symlink(target, &path)?,
+            InodeKind::Link(target) => symlink(target, &path)?,
             // A socket of a process that is gone.
-            Kind::Special(..) => {}
+            InodeKind::Special(..) => {}
         }
     }
     Ok(())
@@ -385,3 +386,11 @@ impl std::fmt::Display for Lost {
         Ok(())
     }
 }
+
+#[deprecated(note = "renamed to `DiskFault`")]
+#[doc(hidden)]
+pub type DiskTrouble = DiskFault;
+
+#[deprecated(note = "renamed to `DiskTrial`")]
+#[doc(hidden)]
+pub type Trial = DiskTrial;

@@ -28,7 +28,7 @@ pub enum Metadata {
 
 /// One entry of a directory that changed: it leads to `to` now, or nowhere.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Change {
+pub(crate) struct NameChange {
     pub(crate) directory: u64,
     pub(crate) name: OsString,
     pub(crate) to: Option<u64>,
@@ -38,13 +38,13 @@ type Directory = BTreeMap<OsString, u64>;
 
 /// The names of a disk. Numbers of files are given by the caller.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Names {
+pub(crate) struct NameTable {
     now: BTreeMap<u64, Directory>,
     durable: BTreeMap<u64, Directory>,
-    pending: Vec<Vec<Change>>,
+    pending: Vec<Vec<NameChange>>,
 }
 
-impl Names {
+impl NameTable {
     /// Names with one directory, which always exists.
     pub(crate) fn with_root(root: u64) -> Self {
         let one = || BTreeMap::from([(root, Directory::new())]);
@@ -61,7 +61,7 @@ impl Names {
     }
 
     /// Carries a transaction out. It is not durable yet.
-    pub(crate) fn change(&mut self, transaction: Vec<Change>) {
+    pub(crate) fn change(&mut self, transaction: Vec<NameChange>) {
         for change in &transaction {
             apply(change, &mut self.now);
         }
@@ -77,7 +77,8 @@ impl Names {
 
     /// Makes the entries of one directory durable.
     pub(crate) fn sync_directory(&mut self, directory: u64) {
-        let touches = |transaction: &Vec<Change>| transaction.iter().any(|one| one.directory == directory);
+        let touches =
+            |transaction: &Vec<NameChange>| transaction.iter().any(|one| one.directory == directory);
         let chosen = self.pending.iter().map(touches).collect();
         self.settle(chosen);
     }
@@ -157,7 +158,7 @@ impl Names {
     }
 }
 
-fn apply(change: &Change, names: &mut BTreeMap<u64, Directory>) {
+fn apply(change: &NameChange, names: &mut BTreeMap<u64, Directory>) {
     let directory = names.entry(change.directory).or_default();
     match change.to {
         Some(to) => directory.insert(change.name.clone(), to),

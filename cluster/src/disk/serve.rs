@@ -16,28 +16,28 @@ use rand::{Rng, RngExt};
 use rand_chacha::ChaCha12Rng;
 
 use super::content::{PAGE, chance};
-use super::store::{Existing, Kind, Maker, Store, SyncKind};
-use super::trouble::{DiskState, DiskStats, DiskTrouble, Errors, Wait};
-use super::wire::{Attributes, Entry, Reply, Request, SetAttributes, entries, op};
+use super::fault::{DiskFault, DiskState, DiskStats, Errors, Wait};
+use super::store::{DiskStore, Existing, FileCreator, InodeKind, SyncKind};
+use super::wire::{Attributes, DirEntry, FuseReply, FuseRequest, SetAttributes, entries, op};
 
 /// A disk in use.
 pub(super) struct Core {
-    pub(super) store: Store,
-    pub(super) trouble: DiskTrouble,
+    pub(super) store: DiskStore,
+    pub(super) trouble: DiskFault,
     pub(super) stats: DiskStats,
     /// Requests that wait for their answer.
-    pub(super) held: Vec<Held>,
+    pub(super) held: Vec<HeldRequest>,
     /// How many processes are being killed that may use it.
     pub(super) killed: u32,
     errors: Errors,
     rng: ChaCha12Rng,
     /// Directories that are being read: the entries that they had when they were opened.
-    open: BTreeMap<u64, Vec<Entry>>,
+    open: BTreeMap<u64, Vec<DirEntry>>,
     next_handle: u64,
 }
 
 /// A request that waits.
-pub(super) struct Held {
+pub(super) struct HeldRequest {
     unique: u64,
     since: Instant,
     /// `None`: until it is let go.
@@ -48,12 +48,12 @@ pub(super) struct Held {
 enum Then {
     Sync { number: u64, kind: SyncKind },
     SyncDirectory { number: u64 },
-    Answer(Reply),
+    Answer(FuseReply),
 }
 
 /// What became of a request.
 enum Outcome {
-    Reply(Reply),
+    Reply(FuseReply),
     Wait(Wait, Then),
     /// The kernel wants no answer.
     Nothing,
@@ -63,7 +63,7 @@ type Result<T> = std::result::Result<T, Errno>;
 
 /// What is done to a request that waits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum LetGo {
+pub(super) enum ReleaseMode {
     /// It is carried out.
     Succeeding,
     /// It fails with EIO.
@@ -71,10 +71,10 @@ pub(super) enum LetGo {
 }
 
 impl Core {
-    pub(super) fn new(store: Store, rng: ChaCha12Rng) -> Self {
+    pub(super) fn new(store: DiskStore, rng: ChaCha12Rng) -> Self {
         Self {
             store,
-            trouble: DiskTrouble::default(),
+            trouble: DiskFault::default(),
             stats: DiskStats::default(),
             held: Vec::new(),
             killed: 0,
@@ -89,7 +89,7 @@ impl Core {
         DiskState { trouble: self.trouble, stats: self.stats, waiting: self.held.len() as u64 }
     }
 
-    pub(super) fn set_trouble(&mut self, trouble: DiskTrouble) {
+    pub(super) fn set_trouble(&mut self, trouble: DiskFault) {
         self.trouble = trouble;
         self.errors = Errors::default();
         self.store.set_full(trouble.full);
@@ -103,17 +103,17 @@ impl Core {
 
     /// The answer to a request; `None` if it has to wait, or wants none.
     pub(super) fn answer(&mut self, bytes: &[u8]) -> Option<Vec<u8>> {
-        let request = Request::parse(bytes).ok()?;
+        let request = FuseRequest::parse(bytes).ok()?;
         let unique = request.unique;
         match self.serve(request) {
-            Ok(Outcome::Reply(reply)) => Some(Reply::message(unique, Ok(reply))),
+            Ok(Outcome::Reply(reply)) => Some(FuseReply::message(unique, Ok(reply))),
             Ok(Outcome::Nothing) => None,
-            Err(errno) => Some(Reply::message(unique, Err(errno))),
+            Err(errno) => Some(FuseReply::message(unique, Err(errno))),
             Ok(Outcome::Wait(wait, then)) => {
                 let since = Instant::now();
                 let due = match wait {
-                    Wait::None => return Some(Reply::message(unique, self.carry_out(then))),
-                    _ if self.killed > 0 => return Some(Reply::message(unique, Err(Errno::EIO))),
+                    Wait::None => return Some(FuseReply::message(unique, self.carry_out(then))),
+                    _ if self.killed > 0 => return Some(FuseReply::message(unique, Err(Errno::EIO))),
                     Wait::For(us) => Some(since + Duration::from_micros(us.into())),
                     Wait::Held => None,
                 };
@@ -122,7 +122,7 @@ impl Core {
                     Then::Sync { .. } | Then::SyncDirectory { .. } => &mut self.stats.syncs_waited,
                 };
                 *counter += 1;
-                self.held.push(Held { unique, since, due, then });
+                self.held.push(HeldRequest { unique, since, due, then });
                 None
             }
         }
@@ -138,39 +138,39 @@ impl Core {
         if self.held.is_empty() {
             return Vec::new();
         }
-        let is_due = |held: &mut Held| held.due.is_some_and(|due| due <= now);
-        let due: Vec<Held> = self.held.extract_if(.., is_due).collect();
-        due.into_iter().map(|held| self.end(held, LetGo::Succeeding)).collect()
+        let is_due = |held: &mut HeldRequest| held.due.is_some_and(|due| due <= now);
+        let due: Vec<HeldRequest> = self.held.extract_if(.., is_due).collect();
+        due.into_iter().map(|held| self.end(held, ReleaseMode::Succeeding)).collect()
     }
 
     /// The answers to all that waits.
-    pub(super) fn let_go(&mut self, how: LetGo) -> Vec<Vec<u8>> {
+    pub(super) fn let_go(&mut self, how: ReleaseMode) -> Vec<Vec<u8>> {
         let held = std::mem::take(&mut self.held);
         held.into_iter().map(|held| self.end(held, how)).collect()
     }
 
-    fn end(&mut self, held: Held, how: LetGo) -> Vec<u8> {
+    fn end(&mut self, held: HeldRequest, how: ReleaseMode) -> Vec<u8> {
         let waited = held.since.elapsed().as_micros() as u64;
         self.stats.waited_max_us = self.stats.waited_max_us.max(waited);
         let result = match how {
-            LetGo::Succeeding => self.carry_out(held.then),
-            LetGo::Failing => Err(Errno::EIO),
+            ReleaseMode::Succeeding => self.carry_out(held.then),
+            ReleaseMode::Failing => Err(Errno::EIO),
         };
-        Reply::message(held.unique, result)
+        FuseReply::message(held.unique, result)
     }
 
-    fn carry_out(&mut self, then: Then) -> Result<Reply> {
+    fn carry_out(&mut self, then: Then) -> Result<FuseReply> {
         match then {
-            Then::Sync { number, kind } => self.store.sync(number, kind).map(|()| Reply::default()),
+            Then::Sync { number, kind } => self.store.sync(number, kind).map(|()| FuseReply::default()),
             Then::SyncDirectory { number } => {
                 self.store.sync_directory(number);
-                Ok(Reply::default())
+                Ok(FuseReply::default())
             }
             Then::Answer(reply) => Ok(reply),
         }
     }
 
-    fn serve(&mut self, request: Request<'_>) -> Result<Outcome> {
+    fn serve(&mut self, request: FuseRequest<'_>) -> Result<Outcome> {
         if self.trouble.read_only && op::CHANGES.contains(&request.opcode) {
             self.stats.read_only += 1;
             return Err(Errno::EROFS);
@@ -183,21 +183,21 @@ impl Core {
         }
     }
 
-    fn serve_at_once(&mut self, mut request: Request<'_>) -> Result<Reply> {
+    fn serve_at_once(&mut self, mut request: FuseRequest<'_>) -> Result<FuseReply> {
         let (node, now) = (request.node, SystemTime::now());
-        let maker = Maker { owner: request.owner, now };
+        let maker = FileCreator { owner: request.owner, now };
         let body = &mut request.body;
         match request.opcode {
             op::LOOKUP => self.store.lookup(node, body.name()?).and_then(|number| self.entry(number)),
-            op::GETATTR => self.attributes(node).map(|of| Reply::attributes(&of)),
+            op::GETATTR => self.attributes(node).map(|of| FuseReply::attributes(&of)),
             op::SETATTR => self.set_attributes(node, SetAttributes::parse(body, now)?, now),
             op::READLINK => match &self.store.inode(node)?.kind {
-                Kind::Link(target) => Ok(Reply::bytes(target.as_bytes().to_vec())),
+                InodeKind::Link(target) => Ok(FuseReply::bytes(target.as_bytes().to_vec())),
                 _ => Err(Errno::EINVAL),
             },
             op::SYMLINK => {
                 let (name, target) = (body.name()?, body.name()?.to_owned());
-                self.make(node, name, Kind::Link(target), 0o777, maker)
+                self.make(node, name, InodeKind::Link(target), 0o777, maker)
             }
             op::MKNOD => {
                 let (mode, device) = (body.u32()?, body.u32()?);
@@ -207,10 +207,10 @@ impl Core {
             op::MKDIR => {
                 let mode = body.u32()?;
                 body.skip(4)?;
-                self.make(node, body.name()?, Kind::Directory, mode, maker)
+                self.make(node, body.name()?, InodeKind::Directory, mode, maker)
             }
-            op::UNLINK => self.store.unlink(node, body.name()?, now).map(|()| Reply::default()),
-            op::RMDIR => self.store.remove_directory(node, body.name()?, now).map(|()| Reply::default()),
+            op::UNLINK => self.store.unlink(node, body.name()?, now).map(|()| FuseReply::default()),
+            op::RMDIR => self.store.remove_directory(node, body.name()?, now).map(|()| FuseReply::default()),
             op::RENAME => {
                 let to = body.u64()?;
                 let (old, new) = (body.name()?, body.name()?);
@@ -225,7 +225,7 @@ impl Core {
             op::STATFS => Ok(self.space()),
             op::INIT => {
                 body.skip(8)?;
-                Ok(Reply::init(body.u32()?, body.u32()?))
+                Ok(FuseReply::init(body.u32()?, body.u32()?))
             }
             op::OPENDIR => self.open_directory(node),
             op::READDIR => {
@@ -235,14 +235,14 @@ impl Core {
             }
             op::RELEASEDIR => {
                 self.open.remove(&body.u64()?);
-                Ok(Reply::default())
+                Ok(FuseReply::default())
             }
-            op::RELEASE | op::DESTROY => Ok(Reply::default()),
+            op::RELEASE | op::DESTROY => Ok(FuseReply::default()),
             op::CREATE => {
                 body.skip(4)?;
                 let mode = body.u32()?;
                 body.skip(8)?;
-                let kind = Kind::File(super::content::File::default());
+                let kind = InodeKind::File(super::content::File::default());
                 // What follows the entry is the answer to an open: no handle, no flags.
                 self.make(node, body.name()?, kind, mode, maker).map(|entry| entry.zeros(16))
             }
@@ -251,7 +251,7 @@ impl Core {
                 let range = (body.u64()?, body.u64()?);
                 let mode = body.u32()? as i32;
                 let done = self.store.allocate(node, mode, range, now);
-                self.with_space(done).map(|()| Reply::default())
+                self.with_space(done).map(|()| FuseReply::default())
             }
             op::RENAME2 => {
                 let (to, flags) = (body.u64()?, body.u32()?);
@@ -265,13 +265,20 @@ impl Core {
 
     // ---- names -----------------------------------------------------------------------------------------------------
 
-    fn entry(&mut self, number: u64) -> Result<Reply> {
-        let reply = Reply::entry(&self.attributes(number)?);
+    fn entry(&mut self, number: u64) -> Result<FuseReply> {
+        let reply = FuseReply::entry(&self.attributes(number)?);
         self.store.reference(number);
         Ok(reply)
     }
 
-    fn make(&mut self, node: u64, name: &OsStr, kind: Kind, mode: u32, maker: Maker) -> Result<Reply> {
+    fn make(
+        &mut self,
+        node: u64,
+        name: &OsStr,
+        kind: InodeKind,
+        mode: u32,
+        maker: FileCreator,
+    ) -> Result<FuseReply> {
         let number = self.store.make(node, name, kind, mode, maker)?;
         self.entry(number)
     }
@@ -282,18 +289,18 @@ impl Core {
         to: (u64, &OsStr),
         flags: u32,
         now: SystemTime,
-    ) -> Result<Reply> {
+    ) -> Result<FuseReply> {
         let existing = match flags {
             0 => Existing::Replace,
             libc::RENAME_NOREPLACE => Existing::Refuse,
             libc::RENAME_EXCHANGE => Existing::Exchange,
             _ => return Err(Errno::EINVAL),
         };
-        self.store.rename(from, to, existing, now).map(|()| Reply::default())
+        self.store.rename(from, to, existing, now).map(|()| FuseReply::default())
     }
 
-    fn open_directory(&mut self, node: u64) -> Result<Reply> {
-        let mut all: Vec<Entry> =
+    fn open_directory(&mut self, node: u64) -> Result<FuseReply> {
+        let mut all: Vec<DirEntry> =
             [".", ".."].iter().map(|name| (OsString::from(name), node, libc::S_IFDIR)).collect();
         for (name, number) in self.store.entries(node) {
             let kind = type_bits(&self.store.inode(number)?.kind);
@@ -302,10 +309,10 @@ impl Core {
         let handle = self.next_handle;
         self.next_handle += 1;
         self.open.insert(handle, all);
-        Ok(Reply::default().u64(handle).zeros(8))
+        Ok(FuseReply::default().u64(handle).zeros(8))
     }
 
-    fn forget(&mut self, mut request: Request<'_>) -> Result<()> {
+    fn forget(&mut self, mut request: FuseRequest<'_>) -> Result<()> {
         if request.opcode == op::FORGET {
             self.store.forget(request.node, request.body.u64()?);
             return Ok(());
@@ -321,10 +328,10 @@ impl Core {
     fn attributes(&self, number: u64) -> Result<Attributes> {
         let inode = self.store.inode(number)?;
         let (size, pages, device) = match &inode.kind {
-            Kind::File(file) => (file.now().size(), file.pages(), 0),
-            Kind::Directory => (PAGE, 1, 0),
-            Kind::Link(target) => (target.len() as u64, 0, 0),
-            Kind::Special(_, device) => (0, 0, *device),
+            InodeKind::File(file) => (file.now().size(), file.pages(), 0),
+            InodeKind::Directory => (PAGE, 1, 0),
+            InodeKind::Link(target) => (target.len() as u64, 0, 0),
+            InodeKind::Special(_, device) => (0, 0, *device),
         };
         Ok(Attributes {
             number,
@@ -339,7 +346,7 @@ impl Core {
         })
     }
 
-    fn set_attributes(&mut self, node: u64, set: SetAttributes, now: SystemTime) -> Result<Reply> {
+    fn set_attributes(&mut self, node: u64, set: SetAttributes, now: SystemTime) -> Result<FuseReply> {
         if let Some(size) = set.size {
             self.store.truncate(node, size, now)?;
         }
@@ -349,14 +356,14 @@ impl Core {
             inode.modified = set.modified.unwrap_or(inode.modified);
             inode.changed = now;
         })?;
-        self.attributes(node).map(|of| Reply::attributes(&of))
+        self.attributes(node).map(|of| FuseReply::attributes(&of))
     }
 
-    fn space(&self) -> Reply {
+    fn space(&self) -> FuseReply {
         let (capacity, used) = self.store.space();
         let (all, free) = (capacity / PAGE, capacity.saturating_sub(used) / PAGE);
         let free = if self.trouble.full { 0 } else { free };
-        Reply::default()
+        FuseReply::default()
             .u64(all)
             .u64(free)
             .u64(free)
@@ -370,7 +377,7 @@ impl Core {
 
     // ---- content ---------------------------------------------------------------------------------------------------
 
-    fn write(&mut self, mut request: Request<'_>, now: SystemTime) -> Result<Reply> {
+    fn write(&mut self, mut request: FuseRequest<'_>, now: SystemTime) -> Result<FuseReply> {
         let body = &mut request.body;
         body.skip(8)?;
         let (offset, size) = (body.u64()?, body.u32()?);
@@ -391,7 +398,7 @@ impl Core {
             self.store.write(request.node, offset, data, now)
         };
         self.with_space(done)?;
-        Ok(Reply::default().u32(size).zeros(4))
+        Ok(FuseReply::default().u32(size).zeros(4))
     }
 
     /// Counts a lack of space.
@@ -402,7 +409,7 @@ impl Core {
         done
     }
 
-    fn read(&mut self, mut request: Request<'_>) -> Result<Outcome> {
+    fn read(&mut self, mut request: FuseRequest<'_>) -> Result<Outcome> {
         request.body.skip(8)?;
         let (offset, size) = (request.body.u64()?, request.body.u32()?);
         self.stats.reads += 1;
@@ -411,10 +418,10 @@ impl Core {
             return Err(Errno::EIO);
         }
         let data = self.store.read(request.node, offset, size.into())?;
-        Ok(Outcome::Wait(self.trouble.read_wait, Then::Answer(Reply::bytes(data))))
+        Ok(Outcome::Wait(self.trouble.read_wait, Then::Answer(FuseReply::bytes(data))))
     }
 
-    fn sync(&mut self, mut request: Request<'_>) -> Result<Outcome> {
+    fn sync(&mut self, mut request: FuseRequest<'_>) -> Result<Outcome> {
         request.body.skip(8)?;
         let data_only = request.body.u32()? & 1 != 0;
         self.stats.syncs += 1;
@@ -442,18 +449,18 @@ fn chance_if(ppm: u32, rng: &mut dyn Rng) -> bool {
     ppm > 0 && chance(ppm, rng)
 }
 
-fn kind_of(mode: u32, device: u32) -> Kind {
+fn kind_of(mode: u32, device: u32) -> InodeKind {
     match mode & libc::S_IFMT {
-        libc::S_IFREG | 0 => Kind::File(super::content::File::default()),
-        other => Kind::Special(other, device),
+        libc::S_IFREG | 0 => InodeKind::File(super::content::File::default()),
+        other => InodeKind::Special(other, device),
     }
 }
 
-fn type_bits(kind: &Kind) -> u32 {
+fn type_bits(kind: &InodeKind) -> u32 {
     match kind {
-        Kind::File(_) => libc::S_IFREG,
-        Kind::Directory => libc::S_IFDIR,
-        Kind::Link(_) => libc::S_IFLNK,
-        Kind::Special(bits, _) => *bits,
+        InodeKind::File(_) => libc::S_IFREG,
+        InodeKind::Directory => libc::S_IFDIR,
+        InodeKind::Link(_) => libc::S_IFLNK,
+        InodeKind::Special(bits, _) => *bits,
     }
 }

@@ -1,6 +1,6 @@
 //! A mounted disk: `/dev/fuse`, the mount, and the thread that answers.
 //!
-//! Invariant: when [`Server::stop`] returns, the thread and the connection are gone, and whoever still waited for an answer
+//! Invariant: when [`Server::stop`] returns, the thread and the connection are gone, and a process that still waited for an answer
 //! has been given an error; nobody is left in uninterruptible sleep. The thread never touches a file of a run, so that it
 //! can never wait for itself. Should the harness be killed, the kernel closes the connection with its last descriptor, and
 //! the sandbox takes the mount along.
@@ -26,7 +26,7 @@ use super::wire::REQUEST_MAX;
 
 const DEVICE: &str = "/dev/fuse";
 
-/// A disk that both the thread and the levers reach.
+/// A disk that its server thread and the faults share.
 pub(super) type Shared = Arc<Mutex<Core>>;
 
 /// Locks a disk.
@@ -94,7 +94,7 @@ impl Drop for Server {
 
 fn send(device: &File, answer: &[u8]) {
     let mut device = device;
-    // ENOENT: whoever asked is gone. ENODEV: the mount is.
+    // ENOENT: the calling process is gone. ENODEV: the mount is.
     let _ = device.write(answer);
 }
 

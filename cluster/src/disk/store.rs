@@ -1,7 +1,7 @@
 //! A whole disk as a value: files, names, attributes, and what a power failure leaves of them.
 //!
 //! Invariant: the operations mean what the system calls of the same name mean on a local file system; content becomes
-//! durable by [`Store::sync`] alone, names and the lengths that files are given as [`Metadata`] says. Attributes (mode,
+//! durable by [`DiskStore::sync`] alone, names and the lengths that files are given as [`Metadata`] says. Attributes (mode,
 //! owner, times) and the targets of symbolic links are not part of the model of power failures: they are durable with the
 //! name. Pure: the time and random numbers are handed in. Deliberately lacks permissions, which the kernel checks, and
 //! access times.
@@ -14,15 +14,15 @@ use std::time::SystemTime;
 use nix::errno::Errno;
 use rand::Rng;
 
-use super::content::{Content, File, Lost, PAGE, Survival};
-use super::names::{Change, Metadata, Names};
+use super::content::{File, FileContent, Lost, PAGE, Survival};
+use super::names::{Metadata, NameChange, NameTable};
 
 /// The number of the root directory, as FUSE wants it.
 pub(crate) const ROOT: u64 = 1;
 
 /// What a name leads to.
 #[derive(Clone, Debug)]
-pub(crate) enum Kind {
+pub(crate) enum InodeKind {
     File(File),
     Directory,
     Link(OsString),
@@ -32,7 +32,7 @@ pub(crate) enum Kind {
 
 #[derive(Clone, Debug)]
 pub(crate) struct Inode {
-    pub(crate) kind: Kind,
+    pub(crate) kind: InodeKind,
     /// Permission bits.
     pub(crate) mode: u32,
     pub(crate) owner: (u32, u32),
@@ -45,7 +45,7 @@ pub(crate) struct Inode {
 
 /// Who makes a file, and when.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Maker {
+pub(crate) struct FileCreator {
     pub(crate) owner: (u32, u32),
     pub(crate) now: SystemTime,
 }
@@ -67,12 +67,11 @@ pub(crate) enum Existing {
     Exchange,
 }
 
-/// A disk.
 #[derive(Clone, Debug)]
-pub(crate) struct Store {
+pub(crate) struct DiskStore {
     model: Metadata,
     inodes: BTreeMap<u64, Inode>,
-    names: Names,
+    names: NameTable,
     next: u64,
     /// How many pages there may be, and are.
     capacity: u64,
@@ -86,13 +85,13 @@ pub(crate) struct Store {
 
 type Result<T> = std::result::Result<T, Errno>;
 
-impl Store {
+impl DiskStore {
     /// An empty disk of `capacity` bytes.
-    pub(crate) fn new(model: Metadata, capacity: u64, maker: Maker) -> Self {
+    pub(crate) fn new(model: Metadata, capacity: u64, maker: FileCreator) -> Self {
         let mut store = Self {
             model,
             inodes: BTreeMap::new(),
-            names: Names::with_root(ROOT),
+            names: NameTable::with_root(ROOT),
             next: ROOT + 1,
             capacity: capacity / PAGE,
             used: 0,
@@ -100,7 +99,7 @@ impl Store {
             fresh: BTreeSet::new(),
             orphans: BTreeSet::new(),
         };
-        store.inodes.insert(ROOT, inode(Kind::Directory, 0o700, maker));
+        store.inodes.insert(ROOT, inode(InodeKind::Directory, 0o700, maker));
         store
     }
 
@@ -116,9 +115,10 @@ impl Store {
     /// The number of links that stat shows.
     pub(crate) fn links(&self, number: u64) -> u32 {
         let Some(inode) = self.inodes.get(&number) else { return 0 };
-        let is_directory = |to: u64| matches!(self.inodes.get(&to).map(|to| &to.kind), Some(Kind::Directory));
+        let is_directory =
+            |to: u64| matches!(self.inodes.get(&to).map(|to| &to.kind), Some(InodeKind::Directory));
         match inode.kind {
-            Kind::Directory => {
+            InodeKind::Directory => {
                 2 + self.names.entries(number).filter(|(_, to)| is_directory(*to)).count() as u32
             }
             _ => inode.names,
@@ -139,9 +139,9 @@ impl Store {
         &mut self,
         directory: u64,
         name: &OsStr,
-        kind: Kind,
+        kind: InodeKind,
         mode: u32,
-        maker: Maker,
+        maker: FileCreator,
     ) -> Result<u64> {
         self.living_directory(directory)?;
         if self.names.find(directory, name).is_some() {
@@ -162,7 +162,7 @@ impl Store {
             return Err(Errno::EEXIST);
         }
         let inode = self.inodes.get_mut(&number).ok_or(Errno::ENOENT)?;
-        if matches!(inode.kind, Kind::Directory) {
+        if matches!(inode.kind, InodeKind::Directory) {
             return Err(Errno::EPERM);
         }
         inode.names += 1;
@@ -175,7 +175,7 @@ impl Store {
 
     pub(crate) fn unlink(&mut self, directory: u64, name: &OsStr, now: SystemTime) -> Result<()> {
         let number = self.lookup(directory, name)?;
-        if matches!(self.inode(number)?.kind, Kind::Directory) {
+        if matches!(self.inode(number)?.kind, InodeKind::Directory) {
             return Err(Errno::EISDIR);
         }
         self.names.change(vec![change(directory, name, None)]);
@@ -227,7 +227,7 @@ impl Store {
     }
 
     fn replaceable(&self, moved: u64, other: u64) -> Result<()> {
-        let is_directory = |number| Ok(matches!(self.inode(number)?.kind, Kind::Directory));
+        let is_directory = |number| Ok(matches!(self.inode(number)?.kind, InodeKind::Directory));
         match (is_directory(moved)?, is_directory(other)?) {
             (true, true) => self.empty_directory(other),
             (true, false) => Err(Errno::ENOTDIR),
@@ -237,7 +237,7 @@ impl Store {
     }
 
     fn empty_directory(&self, number: u64) -> Result<()> {
-        if !matches!(self.inode(number)?.kind, Kind::Directory) {
+        if !matches!(self.inode(number)?.kind, InodeKind::Directory) {
             return Err(Errno::ENOTDIR);
         }
         if self.names.entries(number).next().is_some() { Err(Errno::ENOTEMPTY) } else { Ok(()) }
@@ -247,8 +247,8 @@ impl Store {
     fn living_directory(&self, number: u64) -> Result<()> {
         let inode = self.inode(number)?;
         match inode.kind {
-            Kind::Directory if inode.names > 0 => Ok(()),
-            Kind::Directory => Err(Errno::ENOENT),
+            InodeKind::Directory if inode.names > 0 => Ok(()),
+            InodeKind::Directory => Err(Errno::ENOENT),
             _ => Err(Errno::ENOTDIR),
         }
     }
@@ -274,8 +274,8 @@ impl Store {
 
     fn file(&self, number: u64) -> Result<&File> {
         match &self.inode(number)?.kind {
-            Kind::File(file) => Ok(file),
-            Kind::Directory => Err(Errno::EISDIR),
+            InodeKind::File(file) => Ok(file),
+            InodeKind::Directory => Err(Errno::EISDIR),
             _ => Err(Errno::EINVAL),
         }
     }
@@ -288,7 +288,7 @@ impl Store {
         act: impl FnOnce(&mut File) -> T,
     ) -> Result<T> {
         let inode = self.inodes.get_mut(&number).ok_or(Errno::ENOENT)?;
-        let Kind::File(file) = &mut inode.kind else { return Err(Errno::EINVAL) };
+        let InodeKind::File(file) = &mut inode.kind else { return Err(Errno::EINVAL) };
         let before = file.pages();
         let result = act(file);
         self.used = self.used + file.pages() - before;
@@ -305,7 +305,7 @@ impl Store {
         let growth = self.file(number)?.growth(offset, data.len() as u64);
         self.room(growth)?;
         let inode = self.inodes.get_mut(&number).ok_or(Errno::ENOENT)?;
-        let Kind::File(file) = &mut inode.kind else { return Err(Errno::EINVAL) };
+        let InodeKind::File(file) = &mut inode.kind else { return Err(Errno::EINVAL) };
         file.write(offset, data);
         self.used += growth;
         inode.modified = now;
@@ -358,7 +358,7 @@ impl Store {
     pub(crate) fn sync(&mut self, number: u64, kind: SyncKind) -> Result<()> {
         let inode = self.inodes.get_mut(&number).ok_or(Errno::ENOENT)?;
         let mut names = kind == SyncKind::Full || self.fresh.contains(&number);
-        if let Kind::File(file) = &mut inode.kind {
+        if let InodeKind::File(file) = &mut inode.kind {
             names |= file.length_is_new();
             file.sync();
         }
@@ -370,14 +370,14 @@ impl Store {
 
     /// A sync that failed. Names stay pending: a journal that cannot be written stops the disk for good, and this does not.
     pub(crate) fn sync_failed(&mut self, number: u64) {
-        if let Some(Inode { kind: Kind::File(file), .. }) = self.inodes.get_mut(&number) {
+        if let Some(Inode { kind: InodeKind::File(file), .. }) = self.inodes.get_mut(&number) {
             file.sync_failed();
         }
     }
 
     /// All regular files.
     pub(crate) fn files(&self) -> Vec<u64> {
-        let is_file = |inode: &Inode| matches!(inode.kind, Kind::File(_));
+        let is_file = |inode: &Inode| matches!(inode.kind, InodeKind::File(_));
         self.inodes.iter().filter(|(_, inode)| is_file(inode)).map(|(number, _)| *number).collect()
     }
 
@@ -388,8 +388,8 @@ impl Store {
             for (name, number) in self.names.entries(directory) {
                 let path = path.join(name);
                 match self.inodes.get(&number).map(|inode| &inode.kind) {
-                    Some(Kind::Directory) => left.push((path, number)),
-                    Some(Kind::File(file)) if file.now().size() > 0 => found.push((path, number)),
+                    Some(InodeKind::Directory) => left.push((path, number)),
+                    Some(InodeKind::File(file)) if file.now().size() > 0 => found.push((path, number)),
                     _ => {}
                 }
             }
@@ -417,7 +417,7 @@ impl Store {
     }
 
     /// Every file's path and bytes, to compare disks with.
-    pub(crate) fn contents(&self) -> Vec<(PathBuf, Content)> {
+    pub(crate) fn contents(&self) -> Vec<(PathBuf, FileContent)> {
         let content = |number| self.file(number).map(|file| file.now().clone()).unwrap_or_default();
         self.paths().into_iter().map(|(path, number)| (path, content(number))).collect()
     }
@@ -445,7 +445,7 @@ impl Store {
     /// Makes everything durable, as an orderly unmount does.
     pub(crate) fn sync_all(&mut self) {
         for inode in self.inodes.values_mut() {
-            if let Kind::File(file) = &mut inode.kind {
+            if let InodeKind::File(file) = &mut inode.kind {
                 file.sync();
             }
         }
@@ -457,7 +457,7 @@ impl Store {
     fn commit(&mut self) {
         self.names.sync();
         for inode in self.inodes.values_mut() {
-            if let Kind::File(file) = &mut inode.kind {
+            if let InodeKind::File(file) = &mut inode.kind {
                 file.sync_lengths();
             }
         }
@@ -472,7 +472,7 @@ impl Store {
         // Files without a name now are lost with it, and their pages are not worth a mention.
         self.forget_unreachable();
         for inode in self.inodes.values_mut() {
-            if let Kind::File(file) = &mut inode.kind {
+            if let InodeKind::File(file) = &mut inode.kind {
                 file.power_failure(survival, rng, &mut lost);
             }
         }
@@ -503,7 +503,7 @@ impl Store {
 
     fn count_pages(&mut self) {
         let pages = self.inodes.values().map(|inode| match &inode.kind {
-            Kind::File(file) => file.pages(),
+            InodeKind::File(file) => file.pages(),
             _ => 0,
         });
         self.used = pages.sum();
@@ -541,17 +541,17 @@ impl Store {
         for number in gone {
             self.orphans.remove(&number);
             self.fresh.remove(&number);
-            if let Some(Inode { kind: Kind::File(file), .. }) = self.inodes.remove(&number) {
+            if let Some(Inode { kind: InodeKind::File(file), .. }) = self.inodes.remove(&number) {
                 self.used -= file.pages();
             }
         }
     }
 }
 
-fn inode(kind: Kind, mode: u32, maker: Maker) -> Inode {
+fn inode(kind: InodeKind, mode: u32, maker: FileCreator) -> Inode {
     Inode { kind, mode, owner: maker.owner, names: 1, modified: maker.now, changed: maker.now, references: 0 }
 }
 
-fn change(directory: u64, name: &OsStr, to: Option<u64>) -> Change {
-    Change { directory, name: name.to_owned(), to }
+fn change(directory: u64, name: &OsStr, to: Option<u64>) -> NameChange {
+    NameChange { directory, name: name.to_owned(), to }
 }

@@ -10,10 +10,10 @@ use rand_chacha::ChaCha12Rng;
 
 use super::content::{File, PAGE, SECTOR};
 use super::names::Metadata;
-use super::store::{Existing, Kind, Maker, ROOT, Store, SyncKind};
+use super::store::{DiskStore, Existing, FileCreator, InodeKind, ROOT, SyncKind};
 use super::*;
 
-const MAKER: Maker = Maker { owner: (0, 0), now: UNIX_EPOCH };
+const MAKER: FileCreator = FileCreator { owner: (0, 0), now: UNIX_EPOCH };
 const NAMES: [&str; 4] = ["a", "b", "c", "d"];
 /// No file of these tests grows beyond it.
 const SIZE_MAX: usize = 3 * PAGE as usize;
@@ -57,7 +57,7 @@ type Names = BTreeMap<Name, u64>;
 /// What the twin remembers: every content since the last sync of a file, the durable one first, and all states of the
 /// names since they were durable.
 struct Twin {
-    store: Store,
+    store: DiskStore,
     directory: u64,
     files: BTreeMap<u64, Vec<Vec<u8>>>,
     /// The durable content of each file, with every length that the file was given since.
@@ -69,8 +69,9 @@ struct Twin {
 
 impl Twin {
     fn new() -> Self {
-        let mut store = Store::new(Metadata::Journal, 1 << 30, MAKER);
-        let directory = store.make(ROOT, OsStr::new("directory"), Kind::Directory, 0o755, MAKER).unwrap();
+        let mut store = DiskStore::new(Metadata::Journal, 1 << 30, MAKER);
+        let directory =
+            store.make(ROOT, OsStr::new("directory"), InodeKind::Directory, 0o755, MAKER).unwrap();
         store.sync_directory(ROOT);
         let (files, journal) = (BTreeMap::new(), BTreeMap::new());
         Self { store, directory, files, journal, names: vec![Names::new()], fresh: Vec::new() }
@@ -107,7 +108,7 @@ impl Twin {
         match *step {
             Step::Create(name) => {
                 let (directory, text) = self.place(name);
-                let kind = Kind::File(File::default());
+                let kind = InodeKind::File(File::default());
                 let made = self.store.make(directory, text, kind, 0o644, MAKER);
                 assert_eq!(made.is_ok(), self.find(name).is_none());
                 if let Ok(file) = made {
@@ -320,21 +321,21 @@ proptest! {
     }
 }
 
-fn make(store: &mut Store, directory: u64, name: &str) -> u64 {
-    store.make(directory, OsStr::new(name), Kind::File(File::default()), 0o644, MAKER).unwrap()
+fn make(store: &mut DiskStore, directory: u64, name: &str) -> u64 {
+    store.make(directory, OsStr::new(name), InodeKind::File(File::default()), 0o644, MAKER).unwrap()
 }
 
-fn names(store: &Store, directory: u64) -> Vec<String> {
+fn names(store: &DiskStore, directory: u64) -> Vec<String> {
     store.entries(directory).into_iter().map(|(name, _)| name.into_string().unwrap()).collect()
 }
 
-fn fail(store: &mut Store) -> Lost {
+fn fail(store: &mut DiskStore) -> Lost {
     store.power_failure(Survival::Nothing, &mut ChaCha12Rng::seed_from_u64(1))
 }
 
 #[test]
 fn strictly_a_name_needs_a_sync_of_its_directory() {
-    let mut store = Store::new(Metadata::Strict, 1 << 20, MAKER);
+    let mut store = DiskStore::new(Metadata::Strict, 1 << 20, MAKER);
     let (kept, gone) = (make(&mut store, ROOT, "kept"), make(&mut store, ROOT, "early"));
     store.write(kept, 0, b"x", UNIX_EPOCH).unwrap();
     store.sync(kept, SyncKind::Full).unwrap();
@@ -351,8 +352,8 @@ fn strictly_a_name_needs_a_sync_of_its_directory() {
 
 #[test]
 fn a_rename_survives_whole_and_with_what_it_builds_on() {
-    let mut store = Store::new(Metadata::Strict, 1 << 20, MAKER);
-    let inner = store.make(ROOT, OsStr::new("inner"), Kind::Directory, 0o755, MAKER).unwrap();
+    let mut store = DiskStore::new(Metadata::Strict, 1 << 20, MAKER);
+    let inner = store.make(ROOT, OsStr::new("inner"), InodeKind::Directory, 0o755, MAKER).unwrap();
     store.sync_directory(ROOT);
     make(&mut store, ROOT, "a");
     store.rename((ROOT, OsStr::new("a")), (inner, OsStr::new("b")), Existing::Replace, UNIX_EPOCH).unwrap();
@@ -365,7 +366,7 @@ fn a_rename_survives_whole_and_with_what_it_builds_on() {
 
 #[test]
 fn a_sync_that_failed_is_not_made_up_for_by_the_next() {
-    let mut store = Store::new(Metadata::Journal, 1 << 20, MAKER);
+    let mut store = DiskStore::new(Metadata::Journal, 1 << 20, MAKER);
     let file = make(&mut store, ROOT, "log");
     store.write(file, 0, b"first", UNIX_EPOCH).unwrap();
     store.sync(file, SyncKind::Full).unwrap();
@@ -380,7 +381,7 @@ fn a_sync_that_failed_is_not_made_up_for_by_the_next() {
 #[test]
 fn a_sync_of_another_file_takes_lengths_along_and_nothing_that_was_written() {
     for (model, left) in [(Metadata::Journal, &b"fi\0\0"[..]), (Metadata::Strict, b"first")] {
-        let mut store = Store::new(model, 1 << 20, MAKER);
+        let mut store = DiskStore::new(model, 1 << 20, MAKER);
         let (file, other) = (make(&mut store, ROOT, "log"), make(&mut store, ROOT, "other"));
         store.write(file, 0, b"first", UNIX_EPOCH).unwrap();
         store.sync(file, SyncKind::Full).unwrap();
@@ -397,7 +398,7 @@ fn a_sync_of_another_file_takes_lengths_along_and_nothing_that_was_written() {
 
 #[test]
 fn room_is_counted_and_comes_back() {
-    let mut store = Store::new(Metadata::Journal, 4 * PAGE, MAKER);
+    let mut store = DiskStore::new(Metadata::Journal, 4 * PAGE, MAKER);
     let file = make(&mut store, ROOT, "a");
     store.allocate(file, 0, (0, 3 * PAGE), UNIX_EPOCH).unwrap();
     let other = make(&mut store, ROOT, "b");
@@ -414,7 +415,7 @@ fn room_is_counted_and_comes_back() {
 
 #[test]
 fn files_that_are_open_outlive_their_names() {
-    let mut store = Store::new(Metadata::Journal, 1 << 20, MAKER);
+    let mut store = DiskStore::new(Metadata::Journal, 1 << 20, MAKER);
     let file = make(&mut store, ROOT, "a");
     store.reference(file);
     store.unlink(ROOT, OsStr::new("a"), UNIX_EPOCH).unwrap();

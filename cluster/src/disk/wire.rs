@@ -61,7 +61,7 @@ pub(crate) mod op {
 
 /// A request of the kernel.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Request<'a> {
+pub(crate) struct FuseRequest<'a> {
     pub(crate) unique: u64,
     pub(crate) opcode: u32,
     /// The file or directory that it is about.
@@ -76,7 +76,7 @@ pub(crate) struct Body<'a>(&'a [u8]);
 
 type Result<T> = std::result::Result<T, Errno>;
 
-impl<'a> Request<'a> {
+impl<'a> FuseRequest<'a> {
     pub(crate) fn parse(bytes: &'a [u8]) -> Result<Self> {
         let mut body = Body(bytes);
         let length = body.u32()? as usize;
@@ -162,7 +162,6 @@ impl SetAttributes {
     }
 }
 
-/// What stat shows.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Attributes {
     pub(crate) number: u64,
@@ -179,9 +178,9 @@ pub(crate) struct Attributes {
 
 /// The body of a reply.
 #[derive(Debug, Default)]
-pub(crate) struct Reply(Vec<u8>);
+pub(crate) struct FuseReply(Vec<u8>);
 
-impl Reply {
+impl FuseReply {
     pub(crate) fn bytes(bytes: Vec<u8>) -> Self {
         Self(bytes)
     }
@@ -272,11 +271,11 @@ impl Reply {
 }
 
 /// An entry of a directory: its name, its number and its type as in a mode.
-pub(crate) type Entry = (OsString, u64, u32);
+pub(crate) type DirEntry = (OsString, u64, u32);
 
 /// As many entries from `offset` on as fit into `limit` bytes.
-pub(crate) fn entries(all: &[Entry], offset: u64, limit: usize) -> Reply {
-    let mut reply = Reply::default();
+pub(crate) fn entries(all: &[DirEntry], offset: u64, limit: usize) -> FuseReply {
+    let mut reply = FuseReply::default();
     for (position, (name, number, kind)) in all.iter().enumerate().skip(offset as usize) {
         let padded = name.len().next_multiple_of(8);
         if reply.0.len() + 24 + padded > limit {
@@ -292,7 +291,7 @@ pub(crate) fn entries(all: &[Entry], offset: u64, limit: usize) -> Reply {
 /// The message that makes the kernel forget what it has read of a file.
 pub(crate) fn forget_cache_of(number: u64) -> Vec<u8> {
     const INVALIDATE_INODE: u32 = 2;
-    Reply::default().u32(40).u32(INVALIDATE_INODE).u64(0).u64(number).u64(0).u64(0).0
+    FuseReply::default().u32(40).u32(INVALIDATE_INODE).u64(0).u64(number).u64(0).u64(0).0
 }
 
 #[cfg(test)]
@@ -312,26 +311,26 @@ mod tests {
             modified: UNIX_EPOCH,
             changed: UNIX_EPOCH,
         };
-        let length = |reply: Reply| Reply::message(1, Ok(reply)).len();
-        assert_eq!(length(Reply::init(0, u32::MAX)), 16 + 64);
-        assert_eq!(length(Reply::attributes(&attributes)), 16 + 104);
-        assert_eq!(length(Reply::entry(&attributes)), 16 + 128);
+        let length = |reply: FuseReply| FuseReply::message(1, Ok(reply)).len();
+        assert_eq!(length(FuseReply::init(0, u32::MAX)), 16 + 64);
+        assert_eq!(length(FuseReply::attributes(&attributes)), 16 + 104);
+        assert_eq!(length(FuseReply::entry(&attributes)), 16 + 128);
         assert_eq!(forget_cache_of(1).len(), 40);
-        assert_eq!(Reply::message(7, Err(Errno::EIO)).len(), 16);
+        assert_eq!(FuseReply::message(7, Err(Errno::EIO)).len(), 16);
     }
 
     #[test]
     fn a_request_that_is_cut_short_is_an_error() {
         for length in 0..40 {
-            assert!(Request::parse(&vec![0; length]).is_err(), "{length}");
+            assert!(FuseRequest::parse(&vec![0; length]).is_err(), "{length}");
         }
         let mut whole = vec![0; 42];
         whole[0] = 42;
         whole[40] = b'a';
-        let mut request = Request::parse(&whole).unwrap();
+        let mut request = FuseRequest::parse(&whole).unwrap();
         assert_eq!(request.body.name().unwrap(), "a");
         assert!(request.body.u32().is_err());
         whole[0] = 43;
-        assert!(Request::parse(&whole).is_err());
+        assert!(FuseRequest::parse(&whole).is_err());
     }
 }

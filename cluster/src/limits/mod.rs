@@ -34,7 +34,7 @@ pub(crate) enum LimitError {
 
 /// The limits of one host, beside its process.
 #[derive(Debug, Default)]
-pub(crate) struct Limited(Mutex<Option<Applied>>);
+pub(crate) struct HostLimits(Mutex<Option<Applied>>);
 
 /// What was done to one process.
 #[derive(Debug)]
@@ -47,7 +47,7 @@ struct Applied {
     used_before: Duration,
 }
 
-impl Limited {
+impl HostLimits {
     /// Replaces the limits of this process. Those of an earlier process went with it.
     pub(crate) fn set(&self, process: &Arc<NodeProcess>, limits: Limits) -> Result<(), LimitError> {
         let mut applied = self.lock();

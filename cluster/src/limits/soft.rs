@@ -10,7 +10,6 @@ use std::io;
 use super::LimitError;
 use crate::process::NodeProcess;
 
-/// What is limited.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Resource {
     /// The numbers that a descriptor may have, `RLIMIT_NOFILE`.

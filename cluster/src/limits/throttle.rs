@@ -15,7 +15,7 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use super::Duty;
-use crate::process::{Hold, NodeProcess};
+use crate::process::{NodeProcess, ThrottleState};
 
 /// A throttle on one process.
 #[derive(Debug)]
@@ -90,14 +90,14 @@ impl Shared {
         let time = |us: u32| Duration::from_micros(us.into());
         loop {
             // A process that is gone needs no further turns.
-            let stopped = matches!(process.hold(Hold::Stopped), Ok(true));
+            let stopped = matches!(process.hold(ThrottleState::Stopped), Ok(true));
             let began = self.lock().stop();
             if !stopped {
                 return;
             }
             let phase = self.wait(time(duty.stop_us));
             self.lock().go(began);
-            let going = matches!(process.hold(Hold::Going), Ok(true));
+            let going = matches!(process.hold(ThrottleState::Going), Ok(true));
             if phase == Phase::Over || !going || self.wait(time(duty.run_us)) == Phase::Over {
                 return;
             }

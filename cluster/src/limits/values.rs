@@ -38,7 +38,6 @@ pub struct Duty {
 /// The limits of a node, and what they did since they were set.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct LimitState {
-    /// The limits.
     pub limits: Limits,
     /// How many descriptors its processes have open.
     pub open: u64,

@@ -1,6 +1,6 @@
 //! Netlink messages: building requests, reading the attributes of answers.
 //!
-//! Invariant: everything is aligned to four bytes, and every nest knows its length. Reading never goes behind the end of
+//! Invariant: everything is aligned to four bytes, and every nest knows its length. Reading never goes after the end of
 //! what was received. Reference: netlink(7), linux/netlink.h.
 
 /// The size of `struct nlmsghdr`.
@@ -12,11 +12,11 @@ const KIND_FLAGS: u16 = (libc::NLA_F_NESTED | libc::NLA_F_NET_BYTEORDER) as u16;
 
 /// A request under construction: header, fixed part, attributes.
 #[derive(Clone, Debug)]
-pub(crate) struct Request {
+pub(crate) struct NetlinkRequest {
     bytes: Vec<u8>,
 }
 
-impl Request {
+impl NetlinkRequest {
     /// Begins one with libc's flags `NLM_F_*` (`NLM_F_REQUEST` is understood) and the fixed part of its kind.
     pub(crate) fn new(kind: u16, flags: i32, fixed: &[u8]) -> Self {
         let flags = (flags | libc::NLM_F_REQUEST) as u16;
@@ -104,7 +104,7 @@ mod tests {
 
     #[test]
     fn attributes_are_aligned_and_nests_know_their_length() {
-        let mut request = Request::new(libc::RTM_NEWLINK, 0, &[0; 16]);
+        let mut request = NetlinkRequest::new(libc::RTM_NEWLINK, 0, &[0; 16]);
         request.text(libc::IFLA_IFNAME, "p1");
         request.nest(libc::IFLA_LINKINFO, |info| info.attribute(9, &[1, 2, 3, 4, 5]));
         let bytes = request.numbered(1);
@@ -116,7 +116,7 @@ mod tests {
 
     #[test]
     fn what_was_written_is_read_and_nothing_behind_the_end() {
-        let mut request = Request::new(1, 0, &[]);
+        let mut request = NetlinkRequest::new(1, 0, &[]);
         request.number(3, 77);
         request.nest(4, |inner| inner.nest(5, |inner| inner.attribute(6, &[8, 9])));
         let bytes = request.numbered(1)[HEADER..].to_vec();

@@ -11,7 +11,7 @@ pub(crate) mod route;
 use std::io;
 use std::os::fd::{AsRawFd, FromRawFd, OwnedFd};
 
-use message::{HEADER, Request};
+use message::{HEADER, NetlinkRequest};
 
 /// Room for the longest answer: an error carries the request that it is about.
 const ANSWER_MAX: usize = 1 << 16;
@@ -37,7 +37,7 @@ impl Socket {
     }
 
     /// Sends one request and waits until the kernel says that it was carried out.
-    pub(crate) fn ask(&mut self, request: Request) -> io::Result<()> {
+    pub(crate) fn ask(&mut self, request: NetlinkRequest) -> io::Result<()> {
         self.send(&mut [request.acknowledged()])?;
         let last = self.sequence;
         self.answer_to(last..=last, |answer| match answer {
@@ -48,7 +48,7 @@ impl Socket {
 
     /// Sends requests in one datagram, of which the kernel carries out all or none, and waits until it says which. The first
     /// error is that of the whole.
-    pub(crate) fn ask_all(&mut self, mut requests: Vec<Request>) -> io::Result<()> {
+    pub(crate) fn ask_all(&mut self, mut requests: Vec<NetlinkRequest>) -> io::Result<()> {
         let first = self.sequence + 1;
         self.send(&mut requests)?;
         let last = self.sequence;
@@ -58,8 +58,8 @@ impl Socket {
         })
     }
 
-    /// Sends a question and returns the content of the answer, behind its header.
-    pub(crate) fn query(&mut self, question: Request) -> io::Result<Vec<u8>> {
+    /// Sends a question and returns the content of the answer, after its header.
+    pub(crate) fn query(&mut self, question: NetlinkRequest) -> io::Result<Vec<u8>> {
         self.send(&mut [question])?;
         let last = self.sequence;
         self.answer_to(last..=last, |answer| match answer {
@@ -68,7 +68,7 @@ impl Socket {
         })
     }
 
-    fn send(&mut self, requests: &mut [Request]) -> io::Result<()> {
+    fn send(&mut self, requests: &mut [NetlinkRequest]) -> io::Result<()> {
         let mut datagram = Vec::new();
         for request in requests {
             self.sequence += 1;
@@ -110,7 +110,7 @@ impl Socket {
 enum Answer<'a> {
     /// It was carried out.
     Done,
-    /// This, behind the header.
+    /// This, after the header.
     Content(&'a [u8]),
 }
 
@@ -134,7 +134,7 @@ fn read_answer(kind: u16, content: &[u8]) -> Option<io::Result<Answer<'_>>> {
     }
 }
 
-/// The messages of a datagram: kind, sequence number, what is behind the header.
+/// The messages of a datagram: kind, sequence number, what is after the header.
 fn messages(datagram: &[u8]) -> impl Iterator<Item = (u16, u32, &[u8])> {
     let mut rest = datagram;
     std::iter::from_fn(move || {
@@ -153,7 +153,7 @@ mod tests {
 
     #[test]
     fn an_answer_to_another_request_is_not_ours() {
-        let refusal = Request::new(libc::NLMSG_ERROR as u16, 0, &(-libc::EEXIST).to_ne_bytes());
+        let refusal = NetlinkRequest::new(libc::NLMSG_ERROR as u16, 0, &(-libc::EEXIST).to_ne_bytes());
         let mut datagram = refusal.clone().numbered(3).to_vec();
         assert!(answers(&datagram, &(4..=9)).next().is_none());
         let error = answers(&datagram, &(1..=3)).next().unwrap().unwrap_err();
@@ -161,10 +161,10 @@ mod tests {
         for length in 0..datagram.len() {
             assert!(answers(&datagram[..length], &(3..=3)).next().is_none(), "{length} bytes");
         }
-        let done = Request::new(libc::NLMSG_ERROR as u16, 0, &[0; 4]);
+        let done = NetlinkRequest::new(libc::NLMSG_ERROR as u16, 0, &[0; 4]);
         datagram.extend_from_slice(done.clone().numbered(4));
         assert_eq!(answers(&datagram, &(4..=4)).next().unwrap().unwrap(), Answer::Done);
-        let mut content = Request::new(100, 0, &[7, 7, 7, 7]);
+        let mut content = NetlinkRequest::new(100, 0, &[7, 7, 7, 7]);
         assert_eq!(
             answers(content.numbered(5), &(5..=5)).next().unwrap().unwrap(),
             Answer::Content(&[7, 7, 7, 7])

@@ -7,7 +7,7 @@
 use std::io;
 
 use super::Socket;
-use super::message::{self, Request};
+use super::message::{self, NetlinkRequest};
 
 /// `struct nfgenmsg` for the bridge family.
 const BRIDGE: [u8; 4] = [libc::NFPROTO_BRIDGE as u8, 0, 0, 0];
@@ -63,7 +63,7 @@ const FORWARD_HOOK: u32 = 2;
 /// How many keys one message carries: the length of an attribute has 16 bits.
 const KEYS_PER_MESSAGE: usize = 1000;
 
-/// A 32-bit register; the one behind it has the next number.
+/// A 32-bit register; the one after it has the next number.
 pub(crate) const REGISTER: u32 = libc::NFT_REG32_00 as u32;
 /// The index of the interface that a frame came in by, four bytes in the host's order.
 pub(crate) const FRAME_IN: u32 = libc::NFT_META_IIF as u32;
@@ -74,7 +74,7 @@ pub(crate) const FRAME_PROTOCOL: u32 = libc::NFT_META_PROTOCOL as u32;
 
 /// The fate of a frame.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Verdict {
+pub(crate) enum NftVerdict {
     /// It goes on.
     Accept,
     /// It is gone.
@@ -83,7 +83,7 @@ pub(crate) enum Verdict {
 
 /// Whether a register has to hold a value, or anything else.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Comparison {
+pub(crate) enum NftComparison {
     /// This value.
     Is,
     /// Another one.
@@ -92,7 +92,7 @@ pub(crate) enum Comparison {
 
 /// What a set keeps beside its keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Keeps {
+pub(crate) enum SetExtras {
     /// Nothing.
     Keys,
     /// For each key how often it was looked up.
@@ -110,7 +110,7 @@ impl Nftables {
     }
 
     /// Carries a batch out. When it returns `Ok`, the kernel decides by the new state.
-    pub(crate) fn commit(&mut self, batch: Batch) -> io::Result<()> {
+    pub(crate) fn commit(&mut self, batch: NftBatch) -> io::Result<()> {
         self.0.ask_all(batch.requests())
     }
 
@@ -136,23 +136,23 @@ impl Nftables {
     }
 }
 
-fn message(kind: i32, flags: i32) -> Request {
+fn message(kind: i32, flags: i32) -> NetlinkRequest {
     let kind = (libc::NFNL_SUBSYS_NFTABLES << 8) | kind;
-    Request::new(kind as u16, flags, &BRIDGE)
+    NetlinkRequest::new(kind as u16, flags, &BRIDGE)
 }
 
-fn frame(kind: i32) -> Request {
-    Request::new(kind as u16, 0, &SUBSYSTEM)
+fn frame(kind: i32) -> NetlinkRequest {
+    NetlinkRequest::new(kind as u16, 0, &SUBSYSTEM)
 }
 
 /// The question for one element.
-fn element(table: &str, set: &str, key: &[u8]) -> Request {
+fn element(table: &str, set: &str, key: &[u8]) -> NetlinkRequest {
     let mut request = message(libc::NFT_MSG_GETSETELEM, 0);
     name_elements(&mut request, table, set, &[key]);
     request
 }
 
-fn name_elements<K: AsRef<[u8]>>(request: &mut Request, table: &str, set: &str, keys: &[K]) {
+fn name_elements<K: AsRef<[u8]>>(request: &mut NetlinkRequest, table: &str, set: &str, keys: &[K]) {
     request.text(ELEMENTS_TABLE, table);
     request.text(ELEMENTS_SET, set);
     if keys.is_empty() {
@@ -169,20 +169,20 @@ fn name_elements<K: AsRef<[u8]>>(request: &mut Request, table: &str, set: &str, 
 
 /// Changes that take effect together, to one table.
 #[derive(Debug)]
-pub(crate) struct Batch {
+pub(crate) struct NftBatch {
     table: &'static str,
-    requests: Vec<Request>,
+    requests: Vec<NetlinkRequest>,
 }
 
-impl Batch {
+impl NftBatch {
     /// An empty one.
     pub(crate) fn of(table: &'static str) -> Self {
         Self { table, requests: Vec::new() }
     }
 
-    fn requests(mut self) -> Vec<Request> {
+    fn requests(mut self) -> Vec<NetlinkRequest> {
         // The end of a batch is answered by new kernels only, its last change by all of them, after all is in force.
-        let last = self.requests.pop().map(Request::acknowledged);
+        let last = self.requests.pop().map(NetlinkRequest::acknowledged);
         let begin = std::iter::once(frame(libc::NFNL_MSG_BATCH_BEGIN));
         let changes = self.requests.into_iter().chain(last);
         begin.chain(changes).chain([frame(libc::NFNL_MSG_BATCH_END)]).collect()
@@ -197,7 +197,7 @@ impl Batch {
 
     /// Makes a chain that decides about the frames which a bridge passes from one port to another. What no rule of it
     /// decides, `policy` does.
-    pub(crate) fn add_forward_chain(&mut self, name: &str, policy: Verdict) {
+    pub(crate) fn add_forward_chain(&mut self, name: &str, policy: NftVerdict) {
         let mut request = message(libc::NFT_MSG_NEWCHAIN, libc::NLM_F_CREATE | libc::NLM_F_EXCL);
         request.text(CHAIN_TABLE, self.table);
         request.text(CHAIN_NAME, name);
@@ -211,14 +211,14 @@ impl Batch {
     }
 
     /// Makes a set of keys of this many bytes. `number` differs from that of the other sets of the batch.
-    pub(crate) fn add_set(&mut self, name: &str, number: u32, key_bytes: u32, keeps: Keeps) {
+    pub(crate) fn add_set(&mut self, name: &str, number: u32, key_bytes: u32, keeps: SetExtras) {
         let mut request = message(libc::NFT_MSG_NEWSET, libc::NLM_F_CREATE | libc::NLM_F_EXCL);
         request.text(SET_TABLE, self.table);
         request.text(SET_NAME, name);
         request.number(SET_FLAGS, 0);
         request.number(SET_KEY_LENGTH, key_bytes);
         request.number(SET_ID, number);
-        if keeps == Keeps::Counters {
+        if keeps == SetExtras::Counters {
             request.nest(SET_EXPRESSION, |counter| {
                 counter.text(EXPRESSION_NAME, "counter");
                 counter.nest(EXPRESSION_DATA, |_| {});
@@ -244,29 +244,29 @@ impl Batch {
     }
 
     /// Adds a rule at the end of a chain. The first of its expressions that does not hold ends it.
-    pub(crate) fn add_rule(&mut self, chain: &str, fill: impl FnOnce(&mut Rule<'_>)) {
+    pub(crate) fn add_rule(&mut self, chain: &str, fill: impl FnOnce(&mut NftRule<'_>)) {
         let mut request = message(libc::NFT_MSG_NEWRULE, libc::NLM_F_CREATE | libc::NLM_F_APPEND);
         request.text(RULE_TABLE, self.table);
         request.text(RULE_CHAIN, chain);
-        request.nest(RULE_EXPRESSIONS, |list| fill(&mut Rule(list)));
+        request.nest(RULE_EXPRESSIONS, |list| fill(&mut NftRule(list)));
         self.requests.push(request);
     }
 }
 
-impl Verdict {
+impl NftVerdict {
     fn code(self) -> u32 {
         match self {
-            Verdict::Drop => libc::NF_DROP as u32,
-            Verdict::Accept => libc::NF_ACCEPT as u32,
+            NftVerdict::Drop => libc::NF_DROP as u32,
+            NftVerdict::Accept => libc::NF_ACCEPT as u32,
         }
     }
 }
 
 /// The expressions of a rule, in their order.
-pub(crate) struct Rule<'a>(&'a mut Request);
+pub(crate) struct NftRule<'a>(&'a mut NetlinkRequest);
 
-impl Rule<'_> {
-    fn expression(&mut self, name: &str, fill: impl FnOnce(&mut Request)) {
+impl NftRule<'_> {
+    fn expression(&mut self, name: &str, fill: impl FnOnce(&mut NetlinkRequest)) {
         self.0.nest(LIST_ELEMENT, |expression| {
             expression.text(EXPRESSION_NAME, name);
             expression.nest(EXPRESSION_DATA, fill);
@@ -292,10 +292,10 @@ impl Rule<'_> {
     }
 
     /// Holds if the register compares so with these bytes.
-    pub(crate) fn compare(&mut self, register: u32, how: Comparison, with: &[u8]) {
+    pub(crate) fn compare(&mut self, register: u32, how: NftComparison, with: &[u8]) {
         let how = match how {
-            Comparison::Is => libc::NFT_CMP_EQ,
-            Comparison::IsNot => libc::NFT_CMP_NEQ,
+            NftComparison::Is => libc::NFT_CMP_EQ,
+            NftComparison::IsNot => libc::NFT_CMP_NEQ,
         };
         self.expression("cmp", |data| {
             data.number(COMPARE_REGISTER, register);
@@ -312,8 +312,7 @@ impl Rule<'_> {
         });
     }
 
-    /// Decides.
-    pub(crate) fn decide(&mut self, verdict: Verdict) {
+    pub(crate) fn decide(&mut self, verdict: NftVerdict) {
         self.expression("immediate", |data| {
             data.number(IMMEDIATE_REGISTER, libc::NFT_REG_VERDICT as u32);
             data.nest(IMMEDIATE_DATA, |value| {
@@ -329,11 +328,11 @@ mod tests {
 
     #[test]
     fn the_last_change_of_a_batch_is_the_one_that_is_answered() {
-        let mut batch = Batch::of("t");
+        let mut batch = NftBatch::of("t");
         batch.clear("s");
         batch.add_keys("s", &vec![[7; 8]; KEYS_PER_MESSAGE + 1]);
         let requests = batch.requests();
-        let flags = |request: &Request| {
+        let flags = |request: &NetlinkRequest| {
             let bytes = request.clone().numbered(1).to_vec();
             i32::from(u16::from_ne_bytes([bytes[6], bytes[7]])) & libc::NLM_F_ACK
         };

@@ -8,7 +8,7 @@ use std::net::Ipv4Addr;
 use std::os::fd::{AsRawFd, BorrowedFd};
 
 use super::Socket;
-use super::message::{self, Request};
+use super::message::{self, NetlinkRequest};
 
 /// An Ethernet address.
 pub(crate) type Mac = [u8; 6];
@@ -23,7 +23,7 @@ pub(crate) struct VethEnd<'a> {
 
 /// A connection with the part of the kernel that keeps interfaces, in the network namespace of the thread that opened it.
 #[derive(Debug)]
-pub(crate) struct Route(Socket);
+pub(crate) struct RouteSocket(Socket);
 
 /// `VETH_INFO_PEER` of linux/veth.h, which libc lacks.
 const VETH_INFO_PEER: u16 = 1;
@@ -43,7 +43,7 @@ const NO_QUEUE_YET: &[u8] = b"noop\0";
 /// The size of `struct ifinfomsg`.
 const IFINFOMSG: usize = 16;
 
-impl Route {
+impl RouteSocket {
     /// Opens one here.
     pub(crate) fn open() -> io::Result<Self> {
         Socket::open(libc::NETLINK_ROUTE).map(Self)
@@ -57,7 +57,7 @@ impl Route {
         far_netns: BorrowedFd<'_>,
     ) -> io::Result<()> {
         let mut request =
-            Request::new(libc::RTM_NEWLINK, libc::NLM_F_CREATE | libc::NLM_F_EXCL, &ifinfomsg(0, 0));
+            NetlinkRequest::new(libc::RTM_NEWLINK, libc::NLM_F_CREATE | libc::NLM_F_EXCL, &ifinfomsg(0, 0));
         request.text(libc::IFLA_IFNAME, near.name);
         request.attribute(libc::IFLA_ADDRESS, &near.mac);
         request.nest(libc::IFLA_LINKINFO, |info| {
@@ -77,19 +77,20 @@ impl Route {
     /// Sets an interface up.
     pub(crate) fn set_up(&mut self, index: u32) -> io::Result<()> {
         let up = libc::IFF_UP as u32;
-        self.0.ask(Request::new(libc::RTM_NEWLINK, 0, &ifinfomsg(index, up)))
+        self.0.ask(NetlinkRequest::new(libc::RTM_NEWLINK, 0, &ifinfomsg(index, up)))
     }
 
     /// Removes an interface, and with it its peer.
     pub(crate) fn delete_link(&mut self, index: u32) -> io::Result<()> {
-        self.0.ask(Request::new(libc::RTM_DELLINK, 0, &ifinfomsg(index, 0)))
+        self.0.ask(NetlinkRequest::new(libc::RTM_DELLINK, 0, &ifinfomsg(index, 0)))
     }
 
     /// Adds an address to an interface, and the route to its network.
     pub(crate) fn add_address(&mut self, index: u32, address: Ipv4Addr, prefix: u8) -> io::Result<()> {
         let mut header = vec![libc::AF_INET as u8, prefix, 0, 0];
         header.extend_from_slice(&index.to_ne_bytes());
-        let mut request = Request::new(libc::RTM_NEWADDR, libc::NLM_F_CREATE | libc::NLM_F_EXCL, &header);
+        let mut request =
+            NetlinkRequest::new(libc::RTM_NEWADDR, libc::NLM_F_CREATE | libc::NLM_F_EXCL, &header);
         request.attribute(libc::IFA_LOCAL, &address.octets());
         request.attribute(libc::IFA_ADDRESS, &address.octets());
         self.0.ask(request)
@@ -101,7 +102,8 @@ impl Route {
         header.extend_from_slice(&index.to_ne_bytes());
         header.extend_from_slice(&libc::NUD_PERMANENT.to_ne_bytes());
         header.extend_from_slice(&[0, 0]);
-        let mut request = Request::new(libc::RTM_NEWNEIGH, libc::NLM_F_CREATE | libc::NLM_F_REPLACE, &header);
+        let mut request =
+            NetlinkRequest::new(libc::RTM_NEWNEIGH, libc::NLM_F_CREATE | libc::NLM_F_REPLACE, &header);
         request.attribute(libc::NDA_DST, &address.octets());
         request.attribute(libc::NDA_LLADDR, &mac);
         self.0.ask(request)
@@ -110,7 +112,7 @@ impl Route {
     /// Makes a bridge that knows nothing of multicast.
     pub(crate) fn add_bridge(&mut self, name: &str) -> io::Result<()> {
         let flags = libc::NLM_F_CREATE | libc::NLM_F_EXCL;
-        let mut request = Request::new(libc::RTM_NEWLINK, flags, &ifinfomsg(0, 0));
+        let mut request = NetlinkRequest::new(libc::RTM_NEWLINK, flags, &ifinfomsg(0, 0));
         request.text(libc::IFLA_IFNAME, name);
         request.nest(libc::IFLA_LINKINFO, |info| {
             info.text(libc::IFLA_INFO_KIND, "bridge");
@@ -121,14 +123,14 @@ impl Route {
 
     /// Makes an interface a port of a bridge.
     pub(crate) fn join_bridge(&mut self, port: u32, bridge: u32) -> io::Result<()> {
-        let mut request = Request::new(libc::RTM_NEWLINK, 0, &ifinfomsg(port, 0));
+        let mut request = NetlinkRequest::new(libc::RTM_NEWLINK, 0, &ifinfomsg(port, 0));
         request.attribute(libc::IFLA_MASTER, &bridge.to_ne_bytes());
         self.0.ask(request)
     }
 
     /// Lets a port of a bridge learn nothing, and pass nothing on that the bridge knows no port for.
     pub(crate) fn make_port_strict(&mut self, port: u32) -> io::Result<()> {
-        let mut request = Request::new(libc::RTM_NEWLINK, 0, &ifinfomsg(port, 0));
+        let mut request = NetlinkRequest::new(libc::RTM_NEWLINK, 0, &ifinfomsg(port, 0));
         request.nest(libc::IFLA_LINKINFO, |info| {
             info.text(libc::IFLA_INFO_SLAVE_KIND, "bridge");
             info.nest(libc::IFLA_INFO_SLAVE_DATA, |data| {
@@ -151,14 +153,15 @@ impl Route {
         header.extend_from_slice(&port.to_ne_bytes());
         header.extend_from_slice(&libc::NUD_NOARP.to_ne_bytes());
         header.extend_from_slice(&[libc::NTF_MASTER, 0]);
-        let mut request = Request::new(libc::RTM_NEWNEIGH, libc::NLM_F_CREATE | libc::NLM_F_EXCL, &header);
+        let mut request =
+            NetlinkRequest::new(libc::RTM_NEWNEIGH, libc::NLM_F_CREATE | libc::NLM_F_EXCL, &header);
         request.attribute(libc::NDA_LLADDR, &mac);
         self.0.ask(request)
     }
 
     /// Whether a port of a bridge passes frames in both directions. The kernel looks at a new cable when it comes to it.
     pub(crate) fn port_is_ready(&mut self, port: u32) -> io::Result<bool> {
-        let answer = self.0.query(Request::new(libc::RTM_GETLINK, 0, &ifinfomsg(port, 0)))?;
+        let answer = self.0.query(NetlinkRequest::new(libc::RTM_GETLINK, 0, &ifinfomsg(port, 0)))?;
         let attributes = answer.get(IFINFOMSG..).unwrap_or_default();
         let state = [libc::IFLA_LINKINFO, libc::IFLA_INFO_SLAVE_DATA, IFLA_BRPORT_STATE];
         let has_queue =

@@ -72,9 +72,9 @@ type Flow = [(usize, u16); 2];
 
 /// The connections that began since the rule of their link was set.
 #[derive(Debug, Default)]
-pub(super) struct Fresh(HashMap<(usize, usize), HashSet<Flow>>);
+pub(super) struct NewConnections(HashMap<(usize, usize), HashSet<Flow>>);
 
-impl Fresh {
+impl NewConnections {
     /// The rule of the link between these ports is a new one: every connection is an old one.
     pub(super) fn forget(&mut self, from: usize, to: usize) {
         self.0.remove(&(from.min(to), from.max(to)));
@@ -234,7 +234,7 @@ mod tests {
     #[test]
     fn a_connection_is_fresh_from_its_first_segment_on_until_the_rule_changes() {
         let parse = |flags| Segment::parse(&frame(flags, 0)[VNET_HEADER..]).unwrap();
-        let mut fresh = Fresh::default();
+        let mut fresh = NewConnections::default();
         assert!(!fresh.knows(1, 2, &parse(ACK)));
         assert!(fresh.knows(1, 2, &parse(SYN)));
         assert!(fresh.knows(1, 2, &parse(ACK)));

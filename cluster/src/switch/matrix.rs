@@ -10,11 +10,11 @@ use rand::Rng;
 use crate::hosts::{CONTROL, port_number, port_of};
 use crate::links::{Connections, Endpoint, Link, LinkRule, LinkStats, Shaping};
 use crate::system::NodeId;
-use stores::error::LeverError;
+use stores::error::ControlError;
 
-use super::connections::{Fresh, Rebooted, Segment};
+use super::connections::{NewConnections, Rebooted, Segment};
 use super::port::VNET_HEADER;
-use super::shaping::{self, Fate, Going, Lane};
+use super::shaping::{self, Delivery, FrameFate, Lane};
 
 /// The number of the clients' port.
 const CLIENTS_PORT: usize = 0;
@@ -63,60 +63,65 @@ impl Frame {
 
 /// What happens to a frame.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Verdict {
+pub(super) enum FrameDecision {
     /// It leaves at once through this port.
     Pass(usize),
     /// It is gone.
     Drop,
     /// It leaves through this port as a bad line lets it.
-    Shaped(usize, Going),
+    Shaped(usize, Delivery),
     /// It is gone, and both ends of its connection are told that there is none.
     Reset(Segment),
 }
 
 /// Decides about one frame.
-pub(super) fn decide(frame: &Frame, matrix: &mut Matrix, now: Instant, random: &mut dyn Rng) -> Verdict {
+pub(super) fn decide(
+    frame: &Frame,
+    matrix: &mut Matrix,
+    now: Instant,
+    random: &mut dyn Rng,
+) -> FrameDecision {
     // No rule touches the harness's own eyes, and they do not count as traffic of the link.
     if frame.is_control() {
-        return Verdict::Pass(frame.to);
+        return FrameDecision::Pass(frame.to);
     }
     if let Some(segment) = &frame.segment
         && !matrix.rebooted.knows(frame.from, frame.to, segment)
     {
         matrix.cell(frame.from, frame.to).into_iter().for_each(|cell| cell.stats.stale += 1);
-        return Verdict::Drop;
+        return FrameDecision::Drop;
     }
     if let Some(verdict) = decide_by_connection(frame, matrix) {
         return verdict;
     }
-    let Some(cell) = matrix.cell(frame.from, frame.to) else { return Verdict::Drop };
+    let Some(cell) = matrix.cell(frame.from, frame.to) else { return FrameDecision::Drop };
     match cell.rule {
         LinkRule::Pass => {
             cell.stats.passed += 1;
-            Verdict::Pass(frame.to)
+            FrameDecision::Pass(frame.to)
         }
         LinkRule::Drop => {
             cell.stats.dropped += 1;
-            Verdict::Drop
+            FrameDecision::Drop
         }
         LinkRule::Shape(shape) => match shaping::fate(&shape, &mut cell.lane, frame.bytes, now, random) {
-            Fate::Lost => {
+            FrameFate::Lost => {
                 cell.stats.dropped += 1;
-                Verdict::Drop
+                FrameDecision::Drop
             }
-            Fate::Goes(going) => {
+            FrameFate::Goes(going) => {
                 cell.stats.passed += 1;
                 cell.stats.delayed += u64::from(going.due > now);
                 cell.stats.duplicated += u64::from(going.twice);
                 cell.stats.reordered += u64::from(going.reordered);
-                Verdict::Shaped(frame.to, going)
+                FrameDecision::Shaped(frame.to, going)
             }
         },
     }
 }
 
 /// What becomes of a frame of a TCP connection that was there before the rule of its link, if that touches those.
-fn decide_by_connection(frame: &Frame, matrix: &mut Matrix) -> Option<Verdict> {
+fn decide_by_connection(frame: &Frame, matrix: &mut Matrix) -> Option<FrameDecision> {
     let LinkRule::Shape(Shaping { connections, .. }) = matrix.rule(frame.from, frame.to) else { return None };
     let segment = frame.segment.filter(|_| connections != Connections::Pass)?;
     if matrix.fresh.knows(frame.from, frame.to, &segment) {
@@ -125,10 +130,10 @@ fn decide_by_connection(frame: &Frame, matrix: &mut Matrix) -> Option<Verdict> {
     let stats = &mut matrix.cell(frame.from, frame.to)?.stats;
     stats.dropped += 1;
     if connections == Connections::Stall || segment.is_reset() {
-        return Some(Verdict::Drop);
+        return Some(FrameDecision::Drop);
     }
     stats.reset += 1;
-    Some(Verdict::Reset(segment))
+    Some(FrameDecision::Reset(segment))
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -143,13 +148,13 @@ struct Cell {
 pub(super) struct Matrix {
     ports: usize,
     cells: Vec<Cell>,
-    fresh: Fresh,
+    fresh: NewConnections,
     rebooted: Rebooted,
 }
 
 impl Matrix {
     pub(super) fn new(ports: usize) -> Self {
-        let (fresh, rebooted) = (Fresh::default(), Rebooted::default());
+        let (fresh, rebooted) = (NewConnections::default(), Rebooted::default());
         Self { ports, cells: vec![Cell::default(); ports * ports], fresh, rebooted }
     }
 
@@ -160,11 +165,11 @@ impl Matrix {
 
     /// Replaces the rules of these links, or none of them if one does not exist. Returns the links whose rule is another
     /// one now, by their ports.
-    pub(super) fn set(&mut self, rules: &[(Link, LinkRule)]) -> Result<Vec<(usize, usize)>, LeverError> {
+    pub(super) fn set(&mut self, rules: &[(Link, LinkRule)]) -> Result<Vec<(usize, usize)>, ControlError> {
         for (link, _) in rules {
             if self.index(*link).is_none() {
                 let message = format!("there is no link from {:?} to {:?}", link.from, link.to);
-                return Err(LeverError::Unsupported(message));
+                return Err(ControlError::Unsupported(message));
             }
         }
         let mut changed = Vec::new();
@@ -240,7 +245,7 @@ mod tests {
         Endpoint::Node(NodeId(n))
     }
 
-    fn judge(frame: &Frame, matrix: &mut Matrix) -> Verdict {
+    fn judge(frame: &Frame, matrix: &mut Matrix) -> FrameDecision {
         use rand::SeedableRng;
         decide(frame, matrix, Instant::now(), &mut rand_chacha::ChaCha8Rng::seed_from_u64(1))
     }
@@ -253,8 +258,8 @@ mod tests {
         let (a, b) = (node_address(NodeId(1)), node_address(NodeId(2)));
         let there = Frame::parse(1, &frame(1, 2, a, b)).unwrap();
         let back = Frame::parse(2, &frame(2, 1, b, a)).unwrap();
-        assert_eq!(judge(&there, &mut matrix), Verdict::Drop);
-        assert_eq!(judge(&back, &mut matrix), Verdict::Pass(1));
+        assert_eq!(judge(&there, &mut matrix), FrameDecision::Drop);
+        assert_eq!(judge(&back, &mut matrix), FrameDecision::Pass(1));
         assert_eq!(matrix.get(cut), (LinkRule::Drop, LinkStats { dropped: 1, ..LinkStats::default() }));
     }
 
@@ -268,10 +273,10 @@ mod tests {
         let mut judge = |from, to, a, b| {
             super::tests::judge(&Frame::parse(from, &frame(from, to, a, b)).unwrap(), &mut matrix)
         };
-        assert_eq!(judge(0, 1, CONTROL, n1), Verdict::Pass(1));
-        assert_eq!(judge(1, 0, n1, CONTROL), Verdict::Pass(0));
-        assert_eq!(judge(0, 1, CLIENTS, n1), Verdict::Drop);
-        assert_eq!(judge(1, 0, n1, CLIENTS), Verdict::Drop);
+        assert_eq!(judge(0, 1, CONTROL, n1), FrameDecision::Pass(1));
+        assert_eq!(judge(1, 0, n1, CONTROL), FrameDecision::Pass(0));
+        assert_eq!(judge(0, 1, CLIENTS, n1), FrameDecision::Drop);
+        assert_eq!(judge(1, 0, n1, CLIENTS), FrameDecision::Drop);
         assert_eq!(matrix.get(to).1, LinkStats { dropped: 1, ..LinkStats::default() });
     }
 
@@ -280,7 +285,7 @@ mod tests {
         let mut matrix = Matrix::new(3);
         matrix.set(&[(Link { from: node(1), to: node(2) }, LinkRule::Drop)]).unwrap();
         let posing = Frame::parse(1, &frame(1, 2, CONTROL, node_address(NodeId(2)))).unwrap();
-        assert_eq!(judge(&posing, &mut matrix), Verdict::Drop);
+        assert_eq!(judge(&posing, &mut matrix), FrameDecision::Drop);
     }
 
     #[test]

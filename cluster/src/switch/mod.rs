@@ -26,14 +26,14 @@ use rand_chacha::ChaCha8Rng;
 
 use crate::links::{Link, LinkRule, LinkStats};
 use crate::system::NodeId;
-use stores::error::LeverError;
+use stores::error::ControlError;
 
 use capture::{Capture, Note};
-use matrix::{Frame, Matrix, Verdict, decide};
+use matrix::{Frame, FrameDecision, Matrix, decide};
 pub use port::Port;
 use port::VNET_HEADER;
-use shaping::Going;
-use waiting::Waiting;
+use shaping::Delivery;
+use waiting::DelayedFrames;
 
 /// Frames that one port may deliver before the others get their turn.
 const BATCH: usize = 64;
@@ -42,7 +42,7 @@ const FRAME_MAX: usize = 1 << 17;
 
 /// What the switch could not do; all zero in a sound run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct SwitchTroubles {
+pub struct SwitchErrors {
     /// Times that the receiving host's queue was full and the frame was offered again.
     pub retries: u64,
     /// Frames lost because that queue stayed full.
@@ -58,9 +58,9 @@ struct Shared {
 
 struct State {
     matrix: Matrix,
-    waiting: Waiting,
+    waiting: DelayedFrames,
     random: ChaCha8Rng,
-    troubles: SwitchTroubles,
+    troubles: SwitchErrors,
     capture: Option<Capture>,
 }
 
@@ -75,7 +75,7 @@ impl State {
 
 impl Shared {
     /// Hands a frame to the host behind a port.
-    fn send(&self, to: usize, bytes: &[u8], troubles: &mut SwitchTroubles) {
+    fn send(&self, to: usize, bytes: &[u8], troubles: &mut SwitchErrors) {
         let Some(target) = self.ports.get(to) else { return };
         let sent = target.send(bytes);
         troubles.retries += u64::from(sent.retries);
@@ -107,9 +107,9 @@ impl Switch {
         let stop = unsafe { OwnedFd::from_raw_fd(fd) };
         let state = State {
             matrix: Matrix::new(ports.len()),
-            waiting: Waiting::default(),
+            waiting: DelayedFrames::default(),
             random: ChaCha8Rng::seed_from_u64(seed),
-            troubles: SwitchTroubles::default(),
+            troubles: SwitchErrors::default(),
             capture: None,
         };
         let shared = Arc::new(Shared { ports, state: Mutex::new(state) });
@@ -134,9 +134,9 @@ impl Switch {
     }
 
     /// Replaces the rules of these links at one instant, and returns it.
-    pub fn set_links(&self, rules: &[(Link, LinkRule)]) -> Result<Instant, LeverError> {
+    pub fn set_links(&self, rules: &[(Link, LinkRule)]) -> Result<Instant, ControlError> {
         if self.thread.as_ref().is_none_or(JoinHandle::is_finished) {
-            return Err(LeverError::Failed("the switch has stopped".into()));
+            return Err(ControlError::Failed("the switch has stopped".into()));
         }
         let mut state = self.shared.lock();
         for (from, to) in state.matrix.set(rules)? {
@@ -168,7 +168,7 @@ impl Switch {
     }
 
     /// What went wrong so far.
-    pub fn troubles(&self) -> SwitchTroubles {
+    pub fn troubles(&self) -> SwitchErrors {
         self.shared.lock().troubles
     }
 }
@@ -192,10 +192,10 @@ fn forward(stop: &OwnedFd, shared: &Shared) {
     fds.push(readable(stop.as_raw_fd()));
     let mut buffer = vec![0; FRAME_MAX];
     loop {
-        let patience = release(shared);
-        let timeout = patience.map(|patience| libc::timespec {
-            tv_sec: patience.as_secs() as libc::time_t,
-            tv_nsec: patience.subsec_nanos().into(),
+        let timeout = release(shared);
+        let timeout = timeout.map(|timeout| libc::timespec {
+            tv_sec: timeout.as_secs() as libc::time_t,
+            tv_nsec: timeout.subsec_nanos().into(),
         });
         let timeout = timeout.as_ref().map_or(std::ptr::null(), std::ptr::from_ref);
         // SAFETY: `fds` is valid for its length and `timeout` null or valid during the call; no signal mask is given.
@@ -236,12 +236,12 @@ fn drain(number: usize, port: &Port, buffer: &mut [u8], shared: &Shared) {
         let now = Instant::now();
         let State { matrix, random, .. } = &mut *state;
         match decide(&frame, matrix, now, random) {
-            Verdict::Drop => state.note(&buffer[..length], Note::Lost),
-            Verdict::Pass(to) => {
+            FrameDecision::Drop => state.note(&buffer[..length], Note::Lost),
+            FrameDecision::Pass(to) => {
                 shared.send(to, &buffer[..length], &mut state.troubles);
                 state.note(&buffer[..length], Note::None);
             }
-            Verdict::Reset(segment) => {
+            FrameDecision::Reset(segment) => {
                 state.note(&buffer[..length], Note::Reset);
                 let told = connections::resets(&buffer[..length], &segment).into_iter().flatten();
                 for (bytes, port) in told.zip([frame.to, frame.from]) {
@@ -249,7 +249,7 @@ fn drain(number: usize, port: &Port, buffer: &mut [u8], shared: &Shared) {
                     state.note(&bytes, Note::MadeUp);
                 }
             }
-            Verdict::Shaped(to, going) => {
+            FrameDecision::Shaped(to, going) => {
                 let bytes = &mut buffer[..length];
                 let changed = going.corrupted && shaping::corrupt(&mut bytes[VNET_HEADER..], random);
                 if changed {
@@ -271,7 +271,7 @@ fn send_shaped(
     shared: &Shared,
     state: &mut State,
     frame: &Frame,
-    going: Going,
+    going: Delivery,
     (bytes, note): (&[u8], Note),
 ) {
     for _ in 0..=usize::from(going.twice) {
@@ -286,3 +286,7 @@ fn send_shaped(
         }
     }
 }
+
+#[deprecated(note = "renamed to `SwitchErrors`")]
+#[doc(hidden)]
+pub type SwitchTroubles = SwitchErrors;

@@ -26,7 +26,7 @@ pub struct Port {
 }
 
 /// How sending a frame went.
-pub(super) struct Sent {
+pub(super) struct SendResult {
     pub(super) retries: u32,
     pub(super) lost: bool,
 }
@@ -94,13 +94,13 @@ impl Port {
     }
 
     /// Sends a frame as [`Self::receive`] gave it.
-    pub(super) fn send(&self, frame: &[u8]) -> Sent {
+    pub(super) fn send(&self, frame: &[u8]) -> SendResult {
         let mut retries = 0;
         loop {
             // SAFETY: the buffer is valid for its length.
             let sent = unsafe { libc::write(self.as_raw_fd(), frame.as_ptr().cast(), frame.len()) };
             if sent >= 0 {
-                return Sent { retries, lost: false };
+                return SendResult { retries, lost: false };
             }
             let full = matches!(
                 io::Error::last_os_error().raw_os_error(),
@@ -108,7 +108,7 @@ impl Port {
             );
             // A host whose cable is being taken away loses its frames, as hosts do.
             if !full || retries == OFFERS_MAX {
-                return Sent { retries, lost: true };
+                return SendResult { retries, lost: true };
             }
             retries += 1;
             // The receiver's kernel thread needs a core to empty the queue.

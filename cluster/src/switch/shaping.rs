@@ -35,16 +35,15 @@ pub(super) struct Lane {
 
 /// What becomes of a frame.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Fate {
+pub(super) enum FrameFate {
     /// It is gone.
     Lost,
-    /// It goes on.
-    Goes(Going),
+    Goes(Delivery),
 }
 
 /// How a frame goes on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Going {
+pub(super) struct Delivery {
     /// When it leaves; at once if that has passed.
     pub(super) due: Instant,
     /// Whether others may overtake it.
@@ -62,15 +61,15 @@ pub(super) fn fate(
     bytes: usize,
     now: Instant,
     random: &mut dyn Rng,
-) -> Fate {
+) -> FrameFate {
     if is_down(shape, lane, now) || loses(shape, lane, random) {
-        return Fate::Lost;
+        return FrameFate::Lost;
     }
     let mut sent = now;
     if shape.rate_kbit > 0 {
         let free = lane.free.map_or(now, |free| free.max(now));
         if free.duration_since(now) > QUEUE_MAX {
-            return Fate::Lost;
+            return FrameFate::Lost;
         }
         let bits = bytes as u64 * 8;
         sent = free + Duration::from_nanos(bits * 1_000_000 / u64::from(shape.rate_kbit));
@@ -88,7 +87,7 @@ pub(super) fn fate(
         lane.last = Some(due);
     }
     let (twice, corrupted) = (draws(shape.duplicate_ppm, random), draws(shape.corrupt_ppm, random));
-    Fate::Goes(Going { due, reordered, twice, corrupted })
+    FrameFate::Goes(Delivery { due, reordered, twice, corrupted })
 }
 
 /// Whether a line that flaps is in one of its deaths.
@@ -164,7 +163,7 @@ mod tests {
 
     use super::*;
 
-    fn play(shape: &Shaping, frames: usize, apart: Duration) -> Vec<Fate> {
+    fn play(shape: &Shaping, frames: usize, apart: Duration) -> Vec<FrameFate> {
         let mut random = ChaCha8Rng::seed_from_u64(7);
         let (mut lane, start) = (Lane::default(), Instant::now());
         let mut one =
@@ -172,7 +171,7 @@ mod tests {
         (0..frames).map(&mut one).collect()
     }
 
-    fn share(fates: &[Fate], is: impl Fn(&Fate) -> bool) -> f64 {
+    fn share(fates: &[FrameFate], is: impl Fn(&FrameFate) -> bool) -> f64 {
         fates.iter().filter(|fate| is(fate)).count() as f64 / fates.len() as f64
     }
 
@@ -180,10 +179,10 @@ mod tests {
     fn a_shape_of_zeroes_does_nothing() {
         let now = Instant::now();
         let mut random = ChaCha8Rng::seed_from_u64(1);
-        let going = Going { due: now, reordered: false, twice: false, corrupted: false };
+        let going = Delivery { due: now, reordered: false, twice: false, corrupted: false };
         for bytes in [0, 64_000] {
             let fate = fate(&Shaping::default(), &mut Lane::default(), bytes, now, &mut random);
-            assert_eq!(fate, Fate::Goes(going));
+            assert_eq!(fate, FrameFate::Goes(going));
         }
     }
 
@@ -200,17 +199,17 @@ mod tests {
         // Five standard deviations of the rarest are 0.0022.
         let near =
             |found: f64, expected: f64| assert!((found - expected).abs() < 0.007, "{found}, not {expected}");
-        near(share(&fates, |fate| *fate == Fate::Lost), 0.1);
-        near(share(&fates, |fate| matches!(fate, Fate::Goes(going) if going.twice)), 0.9 * 0.2);
-        near(share(&fates, |fate| matches!(fate, Fate::Goes(going) if going.reordered)), 0.9 * 0.05);
-        near(share(&fates, |fate| matches!(fate, Fate::Goes(going) if going.corrupted)), 0.9 * 0.02);
+        near(share(&fates, |fate| *fate == FrameFate::Lost), 0.1);
+        near(share(&fates, |fate| matches!(fate, FrameFate::Goes(going) if going.twice)), 0.9 * 0.2);
+        near(share(&fates, |fate| matches!(fate, FrameFate::Goes(going) if going.reordered)), 0.9 * 0.05);
+        near(share(&fates, |fate| matches!(fate, FrameFate::Goes(going) if going.corrupted)), 0.9 * 0.02);
     }
 
     #[test]
     fn losses_come_in_bursts_of_the_mean_length() {
         let shape = Shaping { loss_ppm: 100_000, burst_frames: 8, ..Shaping::default() };
         let fates = play(&shape, 400_000, Duration::from_millis(1));
-        let lost: Vec<bool> = fates.iter().map(|fate| *fate == Fate::Lost).collect();
+        let lost: Vec<bool> = fates.iter().map(|fate| *fate == FrameFate::Lost).collect();
         let share = lost.iter().filter(|lost| **lost).count() as f64 / lost.len() as f64;
         let bursts = lost.windows(2).filter(|pair| !pair[0] && pair[1]).count();
         let mean = lost.iter().filter(|lost| **lost).count() as f64 / bursts as f64;
@@ -221,7 +220,7 @@ mod tests {
     fn a_flapping_line_lives_and_dies_by_turns() {
         let shape = Shaping { up_ms: 30, down_ms: 20, ..Shaping::default() };
         let fates = play(&shape, 100, Duration::from_millis(1));
-        let lost = |number: usize| fates[number] == Fate::Lost;
+        let lost = |number: usize| fates[number] == FrameFate::Lost;
         assert!((0..100).all(|number| lost(number) == (number % 50 >= 30)), "{fates:?}");
     }
 
@@ -232,7 +231,7 @@ mod tests {
             let fates = play(shape, 1000, Duration::from_micros(100));
             fates
                 .iter()
-                .map(|fate| if let Fate::Goes(going) = fate { going.due } else { panic!("{fate:?}") })
+                .map(|fate| if let FrameFate::Goes(going) = fate { going.due } else { panic!("{fate:?}") })
                 .collect()
         };
         assert!(dues(&jitter).is_sorted());
@@ -247,7 +246,7 @@ mod tests {
         let fates = play(&shape, 1000, Duration::ZERO);
         let dues: Vec<Instant> = fates
             .iter()
-            .filter_map(|fate| if let Fate::Goes(going) = fate { Some(going.due) } else { None })
+            .filter_map(|fate| if let FrameFate::Goes(going) = fate { Some(going.due) } else { None })
             .collect();
         assert!((500..=502).contains(&dues.len()), "{}", dues.len());
         assert!(dues.windows(2).all(|pair| pair[1] - pair[0] == Duration::from_millis(1)));

@@ -31,13 +31,13 @@ impl Ord for Held {
 
 /// All of them.
 #[derive(Debug, Default)]
-pub(super) struct Waiting {
+pub(super) struct DelayedFrames {
     queue: BinaryHeap<Reverse<Held>>,
     number: u64,
     bytes: usize,
 }
 
-impl Waiting {
+impl DelayedFrames {
     /// Keeps a frame of this link; false if there is no room.
     pub(super) fn add(&mut self, due: Instant, link: (usize, usize), bytes: &[u8]) -> bool {
         if self.bytes + bytes.len() > BYTES_MAX {
@@ -87,7 +87,7 @@ mod tests {
 
     #[test]
     fn frames_leave_in_the_order_of_their_times() {
-        let (mut waiting, now) = (Waiting::default(), Instant::now());
+        let (mut waiting, now) = (DelayedFrames::default(), Instant::now());
         let at = |ms| now + Duration::from_millis(ms);
         for (number, ms) in [(1, 5), (2, 3), (3, 5), (4, 9)] {
             assert!(waiting.add(at(ms), (1, 2 + usize::from(number == 3)), &[number]));
@@ -102,7 +102,7 @@ mod tests {
 
     #[test]
     fn a_link_gives_up_what_waits_on_it() {
-        let (mut waiting, now) = (Waiting::default(), Instant::now());
+        let (mut waiting, now) = (DelayedFrames::default(), Instant::now());
         for number in 0..6 {
             waiting.add(
                 now + Duration::from_millis(10 - number),
@@ -118,7 +118,7 @@ mod tests {
 
     #[test]
     fn there_is_a_bound() {
-        let (mut waiting, now) = (Waiting::default(), Instant::now());
+        let (mut waiting, now) = (DelayedFrames::default(), Instant::now());
         let frame = vec![0; 1 << 20];
         let kept = (0..100).filter(|_| waiting.add(now, (0, 1), &frame)).count();
         assert_eq!(kept, 64);

@@ -13,7 +13,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use cluster::client::Client;
-use cluster::cluster::{Clocks, Cluster, ClusterOptions, Medium};
+use cluster::cluster::{ClockSource, Cluster, ClusterOptions, Medium};
 use cluster::network::NetworkKind;
 use cluster::programs::Programs;
 use cluster::sandbox::{self, Entered};
@@ -29,7 +29,6 @@ const BUNDLED: &str = "RAFTCHECK_PROGRAM";
 
 /// One test.
 pub(crate) struct Scene {
-    /// Its name.
     pub(crate) name: &'static str,
     /// Where it plays, and what.
     pub(crate) play: Play,
@@ -319,7 +318,7 @@ pub(crate) fn scripts(script: &'static str, nodes: u16, directory: &Path) -> Clu
         programs: Programs::default(),
         run_dir: directory.join("run"),
         medium: Medium::Disk,
-        clocks: Clocks::Host,
+        clocks: ClockSource::Host,
         seed: 1,
         ready_timeout: Duration::from_secs(20),
     }

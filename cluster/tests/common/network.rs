@@ -3,13 +3,13 @@
 use std::net::UdpSocket;
 use std::time::{Duration, Instant};
 
+use cluster::control::{Endpoint, Link, LinkRule, LinkStats};
 use cluster::hosts::{Hosts, node_address};
-use cluster::levers::{Endpoint, Link, LinkRule, LinkStats};
 use cluster::network::{self, NetworkKind};
 use cluster::system::NodeId;
 
 /// How long a datagram may take on a busy machine that is to arrive.
-const PATIENCE: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 /// How long nothing has to arrive until it counts as lost.
 const SILENCE: Duration = Duration::from_millis(200);
 
@@ -82,13 +82,13 @@ pub(crate) fn arriving(from: &UdpSocket, to: &UdpSocket, count: u8) -> usize {
         from.send_to(&[number], target).expect("sending is not what fails");
     }
     let mut buffer = [0; 8];
-    let mut patience = |waiting| {
+    let mut timeout = |waiting| {
         to.set_read_timeout(Some(waiting)).expect("a timeout");
         to.recv_from(&mut buffer).is_ok()
     };
-    // Nothing at all is the usual answer of a cut; whoever lets one through lets the others through, if slowly.
-    if !patience(SILENCE) {
+    // Nothing at all is the usual answer of a cut; a link that lets one through lets the others through, if slowly.
+    if !timeout(SILENCE) {
         return 0;
     }
-    1 + (1..count).take_while(|_| patience(PATIENCE)).count()
+    1 + (1..count).take_while(|_| timeout(TIMEOUT)).count()
 }

@@ -6,22 +6,22 @@
 //!
 //! It is what an operator does who enlarges a cluster, or replaces a machine: the newcomer is started, added as a learner, promoted
 //! once it has caught up, and counts from then on, so that one more is needed for a majority. With `part: learner` it gets the log
-//! and never counts. At the end whoever leads removes it, and its process ends. It keeps its data: the next time it comes back as a
+//! and never counts. At the end the leader removes it, and its process ends. It keeps its data: the next time it comes back as a
 //! member that was away.
 //!
 //! The spare host is one of `spares` in `system`, and a suite uses them for new members or for twins, not for both.
 //!
 //! The reader sees who had it committed that it is a member, and later that it is none.
 
-use checker::params::{Kind, Params, Setting};
-use cluster::levers::Levers;
-use cluster::order::{OrderKind, Part};
+use checker::params::{Params, Setting, SettingType};
+use cluster::control::ClusterControl;
+use cluster::order::{MemberRole, OrderKind};
 use rand::Rng;
 use rand::seq::IndexedRandom;
 
-use crate::fault::{Choice, Fault, FaultKind, Needs, Spare};
-use crate::picture::Picture;
+use crate::fault::{Fault, FaultKind, Requirements, Spare, TargetChoice};
 use crate::settings::{self, FOR};
+use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::members::Added;
 
@@ -32,7 +32,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
     settings: &[
         Setting {
             name: "part",
-            kind: Kind::List(&Kind::Word(&["voter", "learner"])),
+            kind: SettingType::List(&SettingType::Word(&["voter", "learner"])),
             default: Some("voter"),
             doc: "What it is in the end; each injection draws one of the list.",
         },
@@ -43,18 +43,18 @@ pub(crate) const KIND: FaultKind = FaultKind {
 };
 
 struct AddMember {
-    parts: Vec<Part>,
+    parts: Vec<MemberRole>,
 }
 
-fn needs(params: &Params) -> Needs {
+fn needs(params: &Params) -> Requirements {
     let _ = params;
     let (order, spare) = (Some(OrderKind::Members), Some(Spare::Member));
-    Needs { order, spare, roles: true, returns: true, ..Needs::default() }
+    Requirements { order, spare, roles: true, returns: true, ..Requirements::default() }
 }
 
 fn build(params: &Params, _nodes: usize) -> Result<Box<dyn Fault>, String> {
-    let part = |word: &str| if word == "learner" { Part::Learner } else { Part::Voter };
-    let parts: Vec<Part> = settings::words(params, "part")?.into_iter().map(part).collect();
+    let part = |word: &str| if word == "learner" { MemberRole::Learner } else { MemberRole::Voter };
+    let parts: Vec<MemberRole> = settings::words(params, "part")?.into_iter().map(part).collect();
     if parts.is_empty() {
         return Err("`part` is an empty list".to_owned());
     }
@@ -62,19 +62,19 @@ fn build(params: &Params, _nodes: usize) -> Result<Box<dyn Fault>, String> {
 }
 
 impl AddMember {
-    fn newcomer(&self, picture: &Picture, rng: &mut dyn Rng) -> Result<Added, String> {
+    fn newcomer(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> Result<Added, String> {
         let part = self.parts.choose(rng).copied().ok_or("there is no part to be played")?;
-        picture.leader().ok_or("no leader is known")?;
-        let free = picture.spares.iter().find(|host| picture.active.holder(**host).is_none());
+        snapshot.leader().ok_or("no leader is known")?;
+        let free = snapshot.spares.iter().find(|host| snapshot.active.holder(**host).is_none());
         Ok(Added { node: *free.ok_or("no spare host is free")?, part })
     }
 }
 
 impl Fault for AddMember {
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
-        match self.newcomer(picture, rng) {
-            Ok(added) => Choice::Target(Target::Added(added)),
-            Err(why) => Choice::Skipped(why),
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
+        match self.newcomer(snapshot, rng) {
+            Ok(added) => TargetChoice::Target(Target::Added(added)),
+            Err(why) => TargetChoice::Skipped(why),
         }
     }
 }

@@ -15,10 +15,10 @@ use checker::params::Params;
 use cluster::order::{Order, OrderKind};
 use rand::Rng;
 
-use crate::fault::{Choice, Fault, FaultKind, Needs};
-use crate::picture::Picture;
+use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::Selector;
 use crate::settings::TARGET;
+use crate::snapshot::ClusterSnapshot;
 use crate::target::{Ordered, Target};
 
 pub(crate) const KIND: FaultKind = FaultKind {
@@ -34,8 +34,8 @@ struct Campaign {
     selector: Selector,
 }
 
-fn needs(params: &Params) -> Needs {
-    Needs { order: Some(OrderKind::Campaign), ..Selector::needs(params) }
+fn needs(params: &Params) -> Requirements {
+    Requirements { order: Some(OrderKind::Campaign), ..Selector::needs(params) }
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
@@ -43,10 +43,10 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
 }
 
 impl Fault for Campaign {
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
-        match self.selector.select(picture, rng) {
-            Ok(nodes) => Choice::Target(Target::Ordered(Ordered { nodes, order: Order::Campaign })),
-            Err(why) => Choice::Skipped(why),
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
+        match self.selector.select(snapshot, rng) {
+            Ok(nodes) => TargetChoice::Target(Target::Ordered(Ordered { nodes, order: Order::Campaign })),
+            Err(why) => TargetChoice::Skipped(why),
         }
     }
 }

@@ -11,18 +11,18 @@
 
 use std::time::Duration;
 
-use checker::params::{Kind, Params, Setting};
-use cluster::levers::Levers;
+use checker::params::{Params, Setting, SettingType};
+use cluster::control::ClusterControl;
 use cluster::system::{BoxFuture, NodeId};
 use rand::Rng;
 use rand::seq::SliceRandom;
 
-use crate::fault::{Choice, Fault, FaultKind, Injection};
-use crate::picture::Picture;
+use crate::fault::{Fault, FaultKind, Injection, TargetChoice};
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, FOR, LIMIT, TARGET};
+use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
-use crate::target::restarts::{self, Way, begun};
+use crate::target::restarts::{self, StopMethod, begun};
 use cluster::ids::list;
 
 pub(crate) const KIND: FaultKind = FaultKind {
@@ -33,13 +33,13 @@ pub(crate) const KIND: FaultKind = FaultKind {
         Setting { default: Some("majority"), ..TARGET },
         Setting {
             name: "how",
-            kind: Kind::Word(&["kill", "pause"]),
+            kind: SettingType::Word(&["kill", "pause"]),
             default: Some("kill"),
             doc: "Whether nodes are killed or paused.",
         },
         Setting {
             name: "every",
-            kind: Kind::Duration,
+            kind: SettingType::Duration,
             default: Some("300ms"),
             doc: "How long after one node the next one goes, at most 10s.",
         },
@@ -53,14 +53,14 @@ pub(crate) const KIND: FaultKind = FaultKind {
 struct Cascade {
     selector: Selector,
     limit: Limit,
-    way: Way,
+    way: StopMethod,
     every: Duration,
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
     let way = match settings::text(params, "how")? {
-        "kill" => Way::Kill,
-        "pause" => Way::Pause,
+        "kill" => StopMethod::Kill,
+        "pause" => StopMethod::Pause,
         other => return Err(format!("`how` is `kill` or `pause`, not `{other}`")),
     };
     let every = settings::duration(params, "every")?;
@@ -76,32 +76,32 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
 }
 
 impl Fault for Cascade {
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
-        match take_out(self.selector, self.limit, picture, rng) {
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
+        match take_out(self.selector, self.limit, snapshot, rng) {
             Ok(mut nodes) => {
                 nodes.shuffle(rng);
-                Choice::Target(if self.way == Way::Pause {
+                TargetChoice::Target(if self.way == StopMethod::Pause {
                     Target::Paused(nodes)
                 } else {
                     Target::Down(nodes)
                 })
             }
-            Err(why) => Choice::Skipped(why),
+            Err(why) => TargetChoice::Skipped(why),
         }
     }
 
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(self.spread(target.processes(), levers))
+    fn inject<'a>(&'a self, target: &'a Target, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection> {
+        Box::pin(self.spread(target.processes(), control))
     }
 }
 
 impl Cascade {
-    async fn spread(&self, nodes: &[NodeId], levers: &dyn Levers) -> Injection {
+    async fn spread(&self, nodes: &[NodeId], control: &dyn ClusterControl) -> Injection {
         for (position, node) in nodes.iter().enumerate() {
             if position > 0 {
                 tokio::time::sleep(self.every).await;
             }
-            if let Err(injection) = restarts::take_out(*node, self.way, levers).await {
+            if let Err(injection) = restarts::take_out(*node, self.way, control).await {
                 return if position == 0 { injection } else { begun(injection) };
             }
         }

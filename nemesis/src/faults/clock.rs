@@ -25,15 +25,15 @@
 //! is skipped. Nodes of a suite with this fault run under a tracer, which makes every reading of a clock and every wait a
 //! little dearer; `raftcheck bench` says by how much a reading.
 
-use checker::params::{Kind, Params, Setting};
+use checker::params::{Params, Setting, SettingType};
 use cluster::clock::{ClockFamily, ClockSetting, ClockShift, Strobe, TRUE_SPEED_PPM};
 use rand::Rng;
 use rand::seq::IndexedRandom;
 
-use crate::fault::{Choice, Fault, FaultKind, Needs};
-use crate::picture::Picture;
+use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
+use crate::snapshot::ClusterSnapshot;
 use crate::target::{Moved, Target};
 
 pub(crate) const KIND: FaultKind = FaultKind {
@@ -45,31 +45,33 @@ pub(crate) const KIND: FaultKind = FaultKind {
         FOR,
         Setting {
             name: "change",
-            kind: Kind::List(&Kind::Word(&["forward", "back", "fast", "slow", "freeze", "strobe"])),
+            kind: SettingType::List(&SettingType::Word(&[
+                "forward", "back", "fast", "slow", "freeze", "strobe",
+            ])),
             default: Some("forward"),
             doc: "What happens to the clocks; each injection draws one of the list.",
         },
         Setting {
             name: "clocks",
-            kind: Kind::Word(&["wall", "monotonic", "both"]),
+            kind: SettingType::Word(&["wall", "monotonic", "both"]),
             default: Some("wall"),
             doc: "The time of day, the time since boot, or both alike.",
         },
         Setting {
             name: "by",
-            kind: Kind::Duration,
+            kind: SettingType::Duration,
             default: Some("10s"),
             doc: "The length of a step and of a strobe, at most 10000h.",
         },
         Setting {
             name: "drift",
-            kind: Kind::Ratio,
+            kind: SettingType::Ratio,
             default: Some("20%"),
             doc: "By how much a fast clock is faster, and a slow one slower, than the true one.",
         },
         Setting {
             name: "period",
-            kind: Kind::Duration,
+            kind: SettingType::Duration,
             default: Some("200ms"),
             doc: "How long a strobe stays at either place.",
         },
@@ -100,8 +102,8 @@ struct Clock {
     period_ns: u64,
 }
 
-fn needs(params: &Params) -> Needs {
-    Needs { clocks: true, ..Selector::needs(params) }
+fn needs(params: &Params) -> Requirements {
+    Requirements { clocks: true, ..Selector::needs(params) }
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
@@ -201,18 +203,18 @@ impl Clock {
 }
 
 impl Fault for Clock {
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
         let Some(change) = self.changes.choose(rng).copied() else {
-            return Choice::Skipped("no change to draw from".to_owned());
+            return TargetChoice::Skipped("no change to draw from".to_owned());
         };
-        match self.selector.select(picture, rng) {
-            Ok(nodes) => Choice::Target(Target::Clocks(Moved {
+        match self.selector.select(snapshot, rng) {
+            Ok(nodes) => TargetChoice::Target(Target::Clocks(Moved {
                 nodes,
                 families: self.families.clone(),
                 setting: self.setting(change),
                 what: self.in_words(change),
             })),
-            Err(why) => Choice::Skipped(why),
+            Err(why) => TargetChoice::Skipped(why),
         }
     }
 }

@@ -16,16 +16,16 @@
 //!
 //! The reader sees how many frames were dropped and how many were answered with resets.
 
-use checker::params::{Kind, Params, Setting};
-use cluster::levers::{Connections as Old, LinkRule, Shaping};
+use checker::params::{Params, Setting, SettingType};
+use cluster::control::{Connections as Old, LinkRule, Shaping};
 use rand::Rng;
 use rand::seq::IndexedRandom;
 
-use crate::fault::{Choice, Fault, FaultKind, Needs};
-use crate::lines::{Among, lines};
-use crate::picture::Picture;
+use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
+use crate::lines::{LinkScope, lines};
 use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
+use crate::snapshot::ClusterSnapshot;
 use crate::target::{Cut, Target};
 use cluster::ids::list;
 
@@ -37,11 +37,11 @@ pub(crate) const KIND: FaultKind = FaultKind {
         TARGET,
         Setting {
             name: "how",
-            kind: Kind::List(&Kind::Word(&["reset", "stall"])),
+            kind: SettingType::List(&SettingType::Word(&["reset", "stall"])),
             default: Some("reset"),
             doc: "What happens to old connections; each injection draws one of the list.",
         },
-        Among::SETTING,
+        LinkScope::SETTING,
         FOR,
     ],
     needs,
@@ -50,12 +50,12 @@ pub(crate) const KIND: FaultKind = FaultKind {
 
 struct Connections {
     selector: Selector,
-    among: Among,
+    among: LinkScope,
     how: Vec<Old>,
 }
 
-fn needs(params: &Params) -> Needs {
-    Needs { bad_lines: true, ..Selector::needs(params) }
+fn needs(params: &Params) -> Requirements {
+    Requirements { bad_lines: true, ..Selector::needs(params) }
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
@@ -68,22 +68,22 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
     if how.is_empty() {
         return Err("`how` is an empty list".to_owned());
     }
-    let among = Among::read(params, nodes)?;
+    let among = LinkScope::read(params, nodes)?;
     Ok(Box::new(Connections { selector: Selector::read(params, nodes)?, among, how }))
 }
 
 impl Fault for Connections {
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
-        let chosen = match self.selector.select(picture, rng) {
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
+        let chosen = match self.selector.select(snapshot, rng) {
             Ok(chosen) => chosen,
-            Err(why) => return Choice::Skipped(why),
+            Err(why) => return TargetChoice::Skipped(why),
         };
         let connections = self.how.choose(rng).copied().unwrap_or_default();
         let word = if connections == Old::Reset { "reset" } else { "stalled" };
         let rule = LinkRule::Shape(Shaping { connections, ..Shaping::default() });
-        let links = lines(&chosen, &picture.ids(), self.among);
+        let links = lines(&chosen, &snapshot.ids(), self.among);
         let what = format!("old connections of {} {word}", list(&chosen));
-        Choice::Target(Target::Links(Cut {
+        TargetChoice::Target(Target::Links(Cut {
             what,
             rules: links.into_iter().map(|link| (link, rule)).collect(),
         }))

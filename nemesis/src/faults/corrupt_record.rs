@@ -10,16 +10,16 @@
 //!
 //! The reader sees which record was damaged, as the node's own library printed it.
 
-use checker::params::{Kind, Params, Setting};
-use cluster::levers::Levers;
+use checker::params::{Params, Setting, SettingType};
+use cluster::control::ClusterControl;
 use cluster::system::{FileEdit, NodeId};
 use rand::Rng;
 
-use crate::fault::{Choice, Fault, FaultKind};
+use crate::fault::{Fault, FaultKind, TargetChoice};
 use crate::file_edits::needs;
-use crate::picture::Picture;
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, FOR, LIMIT, TARGET};
+use crate::snapshot::ClusterSnapshot;
 use crate::target::{Edited, Target};
 
 pub(crate) const KIND: FaultKind = FaultKind {
@@ -32,7 +32,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
         LIMIT,
         Setting {
             name: "back",
-            kind: Kind::Count { min: 0, max: 1_000_000 },
+            kind: SettingType::Count { min: 0, max: 1_000_000 },
             default: Some("0"),
             doc: "How many entries before the last committed one.",
         },
@@ -53,10 +53,10 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
 }
 
 impl CorruptRecord {
-    fn victims(&self, picture: &Picture, rng: &mut dyn Rng) -> Result<Edited, String> {
-        let nodes = take_out(self.selector, self.limit, picture, rng)?;
+    fn victims(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> Result<Edited, String> {
+        let nodes = take_out(self.selector, self.limit, snapshot, rng)?;
         let committed = |id: &NodeId| {
-            let node = picture.nodes.iter().find(|node| node.id == *id)?;
+            let node = snapshot.nodes.iter().find(|node| node.id == *id)?;
             node.view.as_ref()?.0.commit_index
         };
         let committed: Option<Vec<u64>> = nodes.iter().map(committed).collect();
@@ -69,10 +69,10 @@ impl CorruptRecord {
 }
 
 impl Fault for CorruptRecord {
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
-        match self.victims(picture, rng) {
-            Ok(edited) => Choice::Target(Target::Edited(edited)),
-            Err(why) => Choice::Skipped(why),
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
+        match self.victims(snapshot, rng) {
+            Ok(edited) => TargetChoice::Target(Target::Edited(edited)),
+            Err(why) => TargetChoice::Skipped(why),
         }
     }
 }

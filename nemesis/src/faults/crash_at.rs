@@ -13,15 +13,15 @@
 //!
 //! The reader sees which nodes were armed, and which of them had crashed there by the end.
 
-use checker::params::{Kind, Params, Setting};
+use checker::params::{Params, Setting, SettingType};
 use cluster::order::{Failpoint, FailpointAction, OrderKind};
 use rand::Rng;
 use rand::seq::IndexedRandom;
 
-use crate::fault::{Choice, Fault, FaultKind, Needs};
-use crate::picture::Picture;
+use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, FOR, LIMIT, TARGET};
+use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::armed::Armed;
 
@@ -58,13 +58,13 @@ pub(crate) const KIND: FaultKind = FaultKind {
         TARGET,
         Setting {
             name: "point",
-            kind: Kind::List(&Kind::Word(POINTS)),
+            kind: SettingType::List(&SettingType::Word(POINTS)),
             default: Some("before_fsync"),
             doc: "Where; each injection draws one of the list.",
         },
         Setting {
             name: "skip",
-            kind: Kind::Count { min: 0, max: 1_000_000 },
+            kind: SettingType::Count { min: 0, max: 1_000_000 },
             default: Some("0"),
             doc: "How often the node passes the point first.",
         },
@@ -82,8 +82,8 @@ struct CrashAt {
     skip: u64,
 }
 
-fn needs(params: &Params) -> Needs {
-    Needs { order: Some(OrderKind::Failpoint), ..Selector::needs(params) }
+fn needs(params: &Params) -> Requirements {
+    Requirements { order: Some(OrderKind::Failpoint), ..Selector::needs(params) }
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
@@ -96,12 +96,12 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
 }
 
 impl Fault for CrashAt {
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
         let point = self.points.choose(rng).cloned().unwrap_or_default();
         let failpoint = Failpoint { skip: self.skip, ..Failpoint::new(point, FailpointAction::Crash) };
-        match take_out(self.selector, self.limit, picture, rng) {
-            Ok(nodes) => Choice::Target(Target::Armed(Armed { nodes, failpoint })),
-            Err(why) => Choice::Skipped(why),
+        match take_out(self.selector, self.limit, snapshot, rng) {
+            Ok(nodes) => TargetChoice::Target(Target::Armed(Armed { nodes, failpoint })),
+            Err(why) => TargetChoice::Skipped(why),
         }
     }
 }

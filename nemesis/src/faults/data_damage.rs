@@ -26,14 +26,14 @@
 
 use std::time::Duration;
 
-use checker::params::{Kind, Params, Setting};
+use checker::params::{Params, Setting, SettingType};
 use rand::Rng;
 use rand::seq::IndexedRandom;
 
-use crate::fault::{Choice, Fault, FaultKind};
-use crate::picture::Picture;
+use crate::fault::{Fault, FaultKind, TargetChoice};
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, BITS, FOR, LIMIT, TARGET};
+use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::damage::{Damage, Damaged};
 
@@ -48,7 +48,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
         TARGET,
         Setting {
             name: "how",
-            kind: Kind::List(&Kind::Word(&[
+            kind: SettingType::List(&SettingType::Word(&[
                 "flip-bits",
                 "truncate",
                 "delete-file",
@@ -62,20 +62,20 @@ pub(crate) const KIND: FaultKind = FaultKind {
         },
         Setting {
             name: "file",
-            kind: Kind::Text,
+            kind: SettingType::Text,
             default: Some("\"*\""),
             doc: "Which file `flip-bits`, `truncate`, `delete-file` and `restore-file` mean, relative to the data directory.",
         },
         BITS,
         Setting {
             name: "bytes",
-            kind: Kind::Bytes { min: 1, max: 1 << 30 },
+            kind: SettingType::Bytes { min: 1, max: 1 << 30 },
             default: Some("100"),
             doc: "With `truncate`, how many.",
         },
         Setting {
             name: "age",
-            kind: Kind::Duration,
+            kind: SettingType::Duration,
             default: Some("1s"),
             doc: "With `restore` and `restore-file`, how old the copy is, at most 1m.",
         },
@@ -123,16 +123,16 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
 }
 
 impl DataDamage {
-    fn victims(&self, picture: &Picture, rng: &mut dyn Rng) -> Result<Damaged, String> {
+    fn victims(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> Result<Damaged, String> {
         let damage = self.ways.choose(rng).cloned().ok_or("there is nothing to do")?;
-        let mut nodes = take_out(self.selector, self.limit, picture, rng)?;
+        let mut nodes = take_out(self.selector, self.limit, snapshot, rng)?;
         if damage == Damage::Swap {
             // With one node of the target, another one; with several, the first two of them.
-            let mut others = picture.eligible();
+            let mut others = snapshot.eligible();
             others.retain(|node| *node != nodes[0]);
             let second = nodes.get(1).or_else(|| others.choose(rng)).copied();
             nodes = vec![nodes[0], second.ok_or("no other node is free to swap with")?];
-            if let Some(objection) = self.limit.objection(self.selector, nodes.len(), picture) {
+            if let Some(objection) = self.limit.objection(self.selector, nodes.len(), snapshot) {
                 return Err(objection);
             }
         }
@@ -141,10 +141,10 @@ impl DataDamage {
 }
 
 impl Fault for DataDamage {
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
-        match self.victims(picture, rng) {
-            Ok(damaged) => Choice::Target(Target::Damaged(damaged)),
-            Err(why) => Choice::Skipped(why),
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
+        match self.victims(snapshot, rng) {
+            Ok(damaged) => TargetChoice::Target(Target::Damaged(damaged)),
+            Err(why) => TargetChoice::Skipped(why),
         }
     }
 }

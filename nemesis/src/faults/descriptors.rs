@@ -13,7 +13,7 @@
 //! The reader sees how many descriptors the node has open, and whether it could open any more at the end. Nobody is told how often
 //! that was refused.
 
-use checker::params::{Kind, Params, Setting};
+use checker::params::{Params, Setting, SettingType};
 use cluster::limits::Limits;
 
 use crate::fault::{Fault, FaultKind};
@@ -29,7 +29,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
         TARGET,
         Setting {
             name: "spare",
-            kind: Kind::Count { min: 0, max: 1_000_000 },
+            kind: SettingType::Count { min: 0, max: 1_000_000 },
             default: Some("0"),
             doc: "How many more descriptors each process may open, beside those that it has.",
         },

@@ -18,19 +18,19 @@
 //!
 //! The reader sees which file was damaged, or how far the disk went back. Where nothing could change, it says so.
 
-use checker::params::{Kind, Params, Setting};
-use cluster::cluster::{FailingDisk, Past};
+use checker::params::{Params, Setting, SettingType};
+use cluster::cluster::{DiskHistory, FailingDisk};
 use cluster::disk::DiskEdit;
 use rand::Rng;
 use rand::seq::IndexedRandom;
 
-use crate::fault::{Choice, Fault, FaultKind, Needs};
-use crate::picture::Picture;
+use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, BITS, FOR, LIMIT, TARGET};
+use crate::snapshot::ClusterSnapshot;
 use crate::target::{DiskEdited, Target};
 
-const WAYS: Kind = Kind::Word(&["flip-bits", "truncate", "delete-file", "wipe", "rollback"]);
+const WAYS: SettingType = SettingType::Word(&["flip-bits", "truncate", "delete-file", "wipe", "rollback"]);
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "disk-damage",
@@ -42,20 +42,20 @@ pub(crate) const KIND: FaultKind = FaultKind {
         LIMIT,
         Setting {
             name: "how",
-            kind: Kind::List(&WAYS),
+            kind: SettingType::List(&WAYS),
             default: Some("flip-bits"),
             doc: "What is done; each injection draws one of the list.",
         },
         BITS,
         Setting {
             name: "bytes",
-            kind: Kind::Bytes { min: 1, max: 1 << 30 },
+            kind: SettingType::Bytes { min: 1, max: 1 << 30 },
             default: Some("512"),
             doc: "With `truncate`, how many at most.",
         },
         Setting {
             name: "age",
-            kind: Kind::Duration,
+            kind: SettingType::Duration,
             default: Some("2s"),
             doc: "With `rollback`, how long ago, at most 25s.",
         },
@@ -70,10 +70,10 @@ struct DiskDamage {
     edits: Vec<DiskEdit>,
 }
 
-fn needs(params: &Params) -> Needs {
+fn needs(params: &Params) -> Requirements {
     let rolls = settings::words(params, "how").is_ok_and(|ways| ways.contains(&"rollback"));
-    let past = if rolls { Past::Remembered } else { Past::Forgotten };
-    Needs { disk: Some(FailingDisk { past, ..FailingDisk::default() }), ..Selector::needs(params) }
+    let past = if rolls { DiskHistory::Remembered } else { DiskHistory::Forgotten };
+    Requirements { disk: Some(FailingDisk { past, ..FailingDisk::default() }), ..Selector::needs(params) }
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
@@ -97,13 +97,15 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
 }
 
 impl Fault for DiskDamage {
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
         let edit = self.edits.choose(rng).cloned();
         let seed = rng.next_u64();
-        match (take_out(self.selector, self.limit, picture, rng), edit) {
-            (Ok(nodes), Some(edit)) => Choice::Target(Target::DiskEdited(DiskEdited { nodes, edit, seed })),
-            (Ok(_), None) => Choice::Skipped("there is nothing to be done".to_owned()),
-            (Err(why), _) => Choice::Skipped(why),
+        match (take_out(self.selector, self.limit, snapshot, rng), edit) {
+            (Ok(nodes), Some(edit)) => {
+                TargetChoice::Target(Target::DiskEdited(DiskEdited { nodes, edit, seed }))
+            }
+            (Ok(_), None) => TargetChoice::Skipped("there is nothing to be done".to_owned()),
+            (Err(why), _) => TargetChoice::Skipped(why),
         }
     }
 }

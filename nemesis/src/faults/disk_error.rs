@@ -16,10 +16,10 @@
 //!
 //! The reader sees how many syncs, writes and reads were really answered with an error.
 
-use checker::params::{Kind, Params, Setting};
-use cluster::disk::DiskTrouble;
+use checker::params::{Params, Setting, SettingType};
+use cluster::disk::DiskFault;
 
-use crate::disk_faults::{Troubling, needs_for};
+use crate::disk_faults::{DiskFaultChooser, needs_for};
 use crate::fault::FaultKind;
 use crate::settings::{self, FOR, LIMIT, TARGET};
 
@@ -33,39 +33,39 @@ pub(crate) const KIND: FaultKind = FaultKind {
         LIMIT,
         Setting {
             name: "on",
-            kind: Kind::List(&Kind::Word(&["sync", "write", "read"])),
+            kind: SettingType::List(&SettingType::Word(&["sync", "write", "read"])),
             default: Some("sync"),
             doc: "What fails; all of a list.",
         },
         Setting {
             name: "share",
-            kind: Kind::Ratio,
+            kind: SettingType::Ratio,
             default: Some("100%"),
             doc: "The share of these requests that fail.",
         },
         Setting {
             name: "errors",
-            kind: Kind::Count { min: 0, max: 1_000_000 },
+            kind: SettingType::Count { min: 0, max: 1_000_000 },
             default: Some("0"),
             doc: "After so many errors on a node there are no more; 0: any number.",
         },
     ],
     needs: |params| needs_for(trouble(params), params),
-    build: |params, nodes| Troubling::build(params, nodes, trouble(params)?),
+    build: |params, nodes| DiskFaultChooser::build(params, nodes, trouble(params)?),
 };
 
-fn trouble(params: &Params) -> Result<DiskTrouble, String> {
+fn trouble(params: &Params) -> Result<DiskFault, String> {
     let ppm = settings::ppm(params, "share")?;
     let on = settings::words(params, "on")?;
     if on.is_empty() || ppm == 0 {
         return Err("nothing would fail".to_owned());
     }
     let share = |word: &str| if on.contains(&word) { ppm } else { 0 };
-    Ok(DiskTrouble {
+    Ok(DiskFault {
         sync_error_ppm: share("sync"),
         write_error_ppm: share("write"),
         read_error_ppm: share("read"),
         errors_max: settings::count(params, "errors")? as u32,
-        ..DiskTrouble::default()
+        ..DiskFault::default()
     })
 }

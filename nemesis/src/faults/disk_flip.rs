@@ -11,9 +11,9 @@
 //!
 //! The reader sees how many writes were stored with a wrong bit.
 
-use checker::params::{Kind, Params, Setting};
+use checker::params::{Params, Setting, SettingType};
 
-use crate::disk_faults::{Troubling, needs};
+use crate::disk_faults::{DiskFaultChooser, needs};
 use crate::fault::{Fault, FaultKind};
 use crate::settings::{self, FOR, LIMIT, TARGET};
 
@@ -27,7 +27,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
         LIMIT,
         Setting {
             name: "share",
-            kind: Kind::Ratio,
+            kind: SettingType::Ratio,
             default: Some("1%"),
             doc: "The share of writes of which one bit is stored wrong.",
         },
@@ -41,5 +41,5 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
     if flip_ppm == 0 {
         return Err("`share` is 0%, so nothing would be stored wrong".to_owned());
     }
-    Troubling::build(params, nodes, cluster::disk::DiskTrouble { flip_ppm, ..Default::default() })
+    DiskFaultChooser::build(params, nodes, cluster::disk::DiskFault { flip_ppm, ..Default::default() })
 }

@@ -10,10 +10,10 @@
 //!
 //! The reader sees how many requests were really refused.
 
-use checker::params::{Kind, Params, Setting};
-use cluster::disk::DiskTrouble;
+use checker::params::{Params, Setting, SettingType};
+use cluster::disk::DiskFault;
 
-use crate::disk_faults::{Troubling, needs};
+use crate::disk_faults::{DiskFaultChooser, needs};
 use crate::fault::{Fault, FaultKind};
 use crate::settings::{self, FOR, LIMIT, TARGET};
 
@@ -27,7 +27,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
         LIMIT,
         Setting {
             name: "as",
-            kind: Kind::List(&Kind::Word(&["full", "read-only"])),
+            kind: SettingType::List(&SettingType::Word(&["full", "read-only"])),
             default: Some("full"),
             doc: "What the disk is; each injection draws one of the list.",
         },
@@ -38,8 +38,12 @@ pub(crate) const KIND: FaultKind = FaultKind {
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
     let trouble = |word: &str| match word {
-        "full" => DiskTrouble { full: true, ..DiskTrouble::default() },
-        _ => DiskTrouble { read_only: true, ..DiskTrouble::default() },
+        "full" => DiskFault { full: true, ..DiskFault::default() },
+        _ => DiskFault { read_only: true, ..DiskFault::default() },
     };
-    Troubling::build_any(params, nodes, settings::words(params, "as")?.into_iter().map(trouble).collect())
+    DiskFaultChooser::build_any(
+        params,
+        nodes,
+        settings::words(params, "as")?.into_iter().map(trouble).collect(),
+    )
 }

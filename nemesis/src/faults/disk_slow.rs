@@ -5,16 +5,16 @@
 //! ```
 //!
 //! With `hold: syncs` a sync that begins during the fault ends with it. What it was asked to save is not durable meanwhile:
-//! a power failure of the node would lose it, and an honest node has not acknowledged it. A thread that waits cannot be
-//! killed by a signal alone; `raftcheck` lets it go first. Writes to the same file wait behind its sync, as the kernel
+//! a power failure of the node would lose it, and a correct node has not acknowledged it. A thread that waits cannot be
+//! killed by a signal alone; `raftcheck` lets it go first. Writes to the same file wait after its sync, as the kernel
 //! locks the file. Without `/dev/fuse` they go on, and only syncs can be slow.
 //!
 //! The reader sees how many syncs and reads had to wait, and how many waited until the end.
 
-use checker::params::{Kind, Params, Setting};
-use cluster::disk::{DiskTrouble, Wait};
+use checker::params::{Params, Setting, SettingType};
+use cluster::disk::{DiskFault, Wait};
 
-use crate::disk_faults::{Troubling, needs_for};
+use crate::disk_faults::{DiskFaultChooser, needs_for};
 use crate::fault::FaultKind;
 use crate::settings::{self, FOR, LIMIT, TARGET};
 
@@ -28,28 +28,28 @@ pub(crate) const KIND: FaultKind = FaultKind {
         LIMIT,
         Setting {
             name: "sync",
-            kind: Kind::Duration,
+            kind: SettingType::Duration,
             default: Some("20ms"),
             doc: "How much longer a sync takes, at most 1m.",
         },
         Setting {
             name: "read",
-            kind: Kind::Duration,
+            kind: SettingType::Duration,
             default: Some("0ms"),
             doc: "How much longer a read takes that the kernel has not cached, at most 1m.",
         },
         Setting {
             name: "hold",
-            kind: Kind::Word(&["nothing", "syncs"]),
+            kind: SettingType::Word(&["nothing", "syncs"]),
             default: Some("nothing"),
             doc: "`syncs`: those of nodes end when the fault does, whatever `sync` says.",
         },
     ],
     needs: |params| needs_for(trouble(params), params),
-    build: |params, nodes| Troubling::build(params, nodes, trouble(params)?),
+    build: |params, nodes| DiskFaultChooser::build(params, nodes, trouble(params)?),
 };
 
-fn trouble(params: &Params) -> Result<DiskTrouble, String> {
+fn trouble(params: &Params) -> Result<DiskFault, String> {
     let wait = |name: &str| -> Result<Wait, String> {
         let us = settings::duration(params, name)?.as_micros();
         match us {
@@ -61,8 +61,8 @@ fn trouble(params: &Params) -> Result<DiskTrouble, String> {
     let holds = settings::text(params, "hold")? == "syncs";
     let late = wait("sync")?;
     let sync_wait = if holds { Wait::Held } else { late };
-    let trouble = DiskTrouble { sync_wait, read_wait: wait("read")?, ..DiskTrouble::default() };
-    if trouble == DiskTrouble::default() {
+    let trouble = DiskFault { sync_wait, read_wait: wait("read")?, ..DiskFault::default() };
+    if trouble == DiskFault::default() {
         return Err("neither `sync` nor `read` is longer than 0, and nothing is held: nothing would be slow"
             .to_owned());
     }

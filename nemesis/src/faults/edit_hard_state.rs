@@ -5,7 +5,7 @@
 //! ```
 //!
 //! It is a node that stood for election again and again where nobody heard it, and a good deal quicker than by waiting for that: it
-//! comes back with a term that no other node has seen, and whoever leads steps down when it hears of it. With `vote: anybody` it has
+//! comes back with a term that no other node has seen, and the leader steps down when it hears of it. With `vote: anybody` it has
 //! also voted in that term, for a node that the seed draws, and may vote for no other one there.
 //!
 //! **Every Raft is safe against it**: terms only rise, and nothing that was promised is taken back. What does take back a promise
@@ -13,16 +13,16 @@
 //!
 //! The reader sees both terms and votes, as the node's own library printed them.
 
-use checker::params::{Kind, Params, Setting};
+use checker::params::{Params, Setting, SettingType};
 use cluster::system::FileEdit;
 use rand::Rng;
 use rand::seq::IndexedRandom;
 
-use crate::fault::{Choice, Fault, FaultKind};
+use crate::fault::{Fault, FaultKind, TargetChoice};
 use crate::file_edits::needs;
-use crate::picture::Picture;
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, FOR, LIMIT, TARGET};
+use crate::snapshot::ClusterSnapshot;
 use crate::target::{Edited, Target};
 
 pub(crate) const KIND: FaultKind = FaultKind {
@@ -33,13 +33,13 @@ pub(crate) const KIND: FaultKind = FaultKind {
         TARGET,
         Setting {
             name: "raise",
-            kind: Kind::Count { min: 1, max: 1_000_000 },
+            kind: SettingType::Count { min: 1, max: 1_000_000 },
             default: Some("10"),
             doc: "By how many terms.",
         },
         Setting {
             name: "vote",
-            kind: Kind::List(&Kind::Word(&["nobody", "anybody"])),
+            kind: SettingType::List(&SettingType::Word(&["nobody", "anybody"])),
             default: Some("nobody"),
             doc: "Whom they voted for in the new term; each injection draws one of the list.",
         },
@@ -79,16 +79,16 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
 }
 
 impl Fault for EditHardState {
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
         let given = self.votes.choose(rng).copied().unwrap_or(Given::Nobody);
-        let drawn = picture.ids().choose(rng).copied();
+        let drawn = snapshot.ids().choose(rng).copied();
         let vote = drawn.filter(|_| given == Given::Anybody);
-        match take_out(self.selector, self.limit, picture, rng) {
-            Ok(nodes) => Choice::Target(Target::Edited(Edited {
+        match take_out(self.selector, self.limit, snapshot, rng) {
+            Ok(nodes) => TargetChoice::Target(Target::Edited(Edited {
                 nodes,
                 edit: FileEdit::RaiseTerm { by: self.by, vote },
             })),
-            Err(why) => Choice::Skipped(why),
+            Err(why) => TargetChoice::Skipped(why),
         }
     }
 }

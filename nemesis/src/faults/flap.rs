@@ -10,15 +10,15 @@
 //!
 //! The reader sees how many frames were dropped, on how many links.
 
-use checker::params::{Kind, Params, Setting};
-use cluster::levers::{LinkRule, Shaping};
+use checker::params::{Params, Setting, SettingType};
+use cluster::control::{LinkRule, Shaping};
 use rand::Rng;
 
-use crate::fault::{Choice, Fault, FaultKind, Needs};
-use crate::lines::{Among, lines};
-use crate::picture::Picture;
+use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
+use crate::lines::{LinkScope, lines};
 use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
+use crate::snapshot::ClusterSnapshot;
 use crate::target::{Cut, Target};
 use cluster::ids::list;
 
@@ -30,17 +30,17 @@ pub(crate) const KIND: FaultKind = FaultKind {
         TARGET,
         Setting {
             name: "down",
-            kind: Kind::Duration,
+            kind: SettingType::Duration,
             default: Some("150ms"),
             doc: "How long the links are dead at a time, from 1ms to 1m.",
         },
         Setting {
             name: "up",
-            kind: Kind::Duration,
+            kind: SettingType::Duration,
             default: Some("250ms"),
             doc: "How long they live in between, from 1ms to 1m.",
         },
-        Among::SETTING,
+        LinkScope::SETTING,
         FOR,
     ],
     needs,
@@ -49,12 +49,12 @@ pub(crate) const KIND: FaultKind = FaultKind {
 
 struct Flap {
     selector: Selector,
-    among: Among,
+    among: LinkScope,
     shape: Shaping,
 }
 
-fn needs(params: &Params) -> Needs {
-    Needs { bad_lines: true, ..Selector::needs(params) }
+fn needs(params: &Params) -> Requirements {
+    Requirements { bad_lines: true, ..Selector::needs(params) }
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
@@ -64,21 +64,21 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
         ms.ok_or_else(|| format!("`{name}` is from 1ms to 1m"))
     };
     let shape = Shaping { down_ms: ms("down")?, up_ms: ms("up")?, ..Shaping::default() };
-    let among = Among::read(params, nodes)?;
+    let among = LinkScope::read(params, nodes)?;
     Ok(Box::new(Flap { selector: Selector::read(params, nodes)?, among, shape }))
 }
 
 impl Fault for Flap {
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
-        let chosen = match self.selector.select(picture, rng) {
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
+        let chosen = match self.selector.select(snapshot, rng) {
             Ok(chosen) => chosen,
-            Err(why) => return Choice::Skipped(why),
+            Err(why) => return TargetChoice::Skipped(why),
         };
-        let rules = lines(&chosen, &picture.ids(), self.among).into_iter();
+        let rules = lines(&chosen, &snapshot.ids(), self.among).into_iter();
         let rules = rules.map(|link| (link, LinkRule::Shape(self.shape))).collect();
         let Shaping { down_ms, up_ms, .. } = self.shape;
         let what =
             format!("links of {} dead for {down_ms} ms of every {} ms", list(&chosen), up_ms + down_ms);
-        Choice::Target(Target::Links(Cut { what, rules }))
+        TargetChoice::Target(Target::Links(Cut { what, rules }))
     }
 }

@@ -19,7 +19,7 @@
 //! The reader sees how much writable memory the node has by the kernel's count (`VmData`) and how much more it can get, and whether it
 //! ended of it. One that lives on counts as untouched unless it has used up its headroom: nobody is told how often more was refused.
 
-use checker::params::{Kind, Params, Setting};
+use checker::params::{Params, Setting, SettingType};
 use cluster::limits::Limits;
 
 use crate::fault::{Fault, FaultKind};
@@ -35,7 +35,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
         TARGET,
         Setting {
             name: "headroom-kib",
-            kind: Kind::Count { min: 0, max: 1_073_741_824 },
+            kind: SettingType::Count { min: 0, max: 1_073_741_824 },
             default: Some("0"),
             doc: "How much more each process may get beside what it has, in KiB.",
         },

@@ -17,18 +17,18 @@
 //! The reader sees to how many messages it was done. A node that ends meanwhile takes the count with it, and so does a rule that has
 //! come to its `count`.
 
-use checker::params::{Kind, Params, Setting};
-use cluster::levers::{Levers, ProcessState};
+use checker::params::{Params, Setting, SettingType};
+use cluster::control::{ClusterControl, ProcessState};
 use cluster::messages::{MessageAction, MessageFilter, MessageRule};
 use cluster::order::OrderKind;
 use cluster::system::NodeId;
 use rand::Rng;
 
 use crate::claims::Claims;
-use crate::fault::{Choice, Fault, FaultKind, Needs};
-use crate::picture::Picture;
+use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
+use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::gated::Gated;
 
@@ -59,37 +59,37 @@ pub(crate) const KIND: FaultKind = FaultKind {
         TARGET,
         Setting {
             name: "kinds",
-            kind: Kind::List(&Kind::Word(KINDS)),
+            kind: SettingType::List(&SettingType::Word(KINDS)),
             default: Some("append-entries"),
             doc: "The types of messages.",
         },
         Setting {
             name: "how",
-            kind: Kind::Word(&["delay", "drop", "duplicate", "hold", "replay"]),
+            kind: SettingType::Word(&["delay", "drop", "duplicate", "hold", "replay"]),
             default: Some("delay"),
             doc: "What happens to them.",
         },
         Setting {
             name: "by",
-            kind: Kind::Duration,
+            kind: SettingType::Duration,
             default: Some("50ms"),
             doc: "How late `delay` makes them, at most 1m.",
         },
         Setting {
             name: "share",
-            kind: Kind::Ratio,
+            kind: SettingType::Ratio,
             default: Some("100%"),
             doc: "The share of them that it happens to.",
         },
         Setting {
             name: "direction",
-            kind: Kind::Word(&["incoming", "outgoing"]),
+            kind: SettingType::Word(&["incoming", "outgoing"]),
             default: Some("incoming"),
             doc: "Whether it concerns what the target receives or what it sends.",
         },
         Setting {
             name: "count",
-            kind: Kind::Count { min: 0, max: 1_000_000_000 },
+            kind: SettingType::Count { min: 0, max: 1_000_000_000 },
             default: Some("0"),
             doc: "After so many messages at a node there are no more; 0: any number.",
         },
@@ -111,8 +111,8 @@ enum Direction {
     Outgoing,
 }
 
-fn needs(params: &Params) -> Needs {
-    Needs { order: Some(OrderKind::Messages), ..Selector::needs(params) }
+fn needs(params: &Params) -> Requirements {
+    Requirements { order: Some(OrderKind::Messages), ..Selector::needs(params) }
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
@@ -156,14 +156,14 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
 }
 
 impl Messages {
-    fn gates(&self, picture: &Picture, rng: &mut dyn Rng) -> Result<Gated, String> {
-        let (nodes, mut rule) = (self.selector.select(picture, rng)?, self.rule.clone());
+    fn gates(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> Result<Gated, String> {
+        let (nodes, mut rule) = (self.selector.select(snapshot, rng)?, self.rule.clone());
         if self.direction == Direction::Incoming {
             return Ok(Gated { nodes, rule });
         }
         // What a node sends is caught where it arrives.
         rule.filter.from = nodes.first().copied();
-        let running = picture.nodes.iter().filter(|node| node.process == ProcessState::Running);
+        let running = snapshot.nodes.iter().filter(|node| node.process == ProcessState::Running);
         let others: Vec<NodeId> = running.map(|node| node.id).filter(|id| !nodes.contains(id)).collect();
         if others.is_empty() {
             return Err("no other node runs".to_owned());
@@ -173,13 +173,13 @@ impl Messages {
 }
 
 impl Fault for Messages {
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
-        match self.gates(picture, rng) {
-            Ok(gated) => match conflict(&gated, &picture.active) {
-                None => Choice::Target(Target::Gated(gated)),
-                Some(why) => Choice::Skipped(why),
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
+        match self.gates(snapshot, rng) {
+            Ok(gated) => match conflict(&gated, &snapshot.active) {
+                None => TargetChoice::Target(Target::Gated(gated)),
+                Some(why) => TargetChoice::Skipped(why),
             },
-            Err(why) => Choice::Skipped(why),
+            Err(why) => TargetChoice::Skipped(why),
         }
     }
 }

@@ -25,21 +25,21 @@
 //! The reader sees how many frames were dropped, delayed, duplicated, reordered and corrupted, on how many links. A fault
 //! during which nobody used its links is reported as without effect.
 
-use checker::params::{Kind, Params, Setting};
-use cluster::levers::{Connections, Endpoint, Link, LinkRule, Shaping};
+use checker::params::{Params, Setting, SettingType};
+use cluster::control::{Connections, Endpoint, Link, LinkRule, Shaping};
 use cluster::system::NodeId;
 use rand::Rng;
 use rand::seq::IndexedRandom;
 
-use crate::fault::{Choice, Fault, FaultKind, Needs};
-use crate::lines::Among;
-use crate::picture::Picture;
+use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
+use crate::lines::LinkScope;
 use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
+use crate::snapshot::ClusterSnapshot;
 use crate::target::{Cut, Target};
 use cluster::ids::list;
 
-const SHARE: Kind = Kind::Ratio;
+const SHARE: SettingType = SettingType::Ratio;
 
 const fn share(name: &'static str, doc: &'static str) -> Setting {
     Setting { name, kind: SHARE, default: Some("0%"), doc }
@@ -52,29 +52,29 @@ pub(crate) const KIND: FaultKind = FaultKind {
     settings: &[
         TARGET,
         FOR,
-        Among::SETTING,
+        LinkScope::SETTING,
         Setting {
             name: "direction",
-            kind: Kind::List(&Kind::Word(&["both", "outgoing", "incoming"])),
+            kind: SettingType::List(&SettingType::Word(&["both", "outgoing", "incoming"])),
             default: Some("both"),
             doc: "What the target sends, what it receives, or both; each injection draws one of the list.",
         },
         Setting {
             name: "delay",
-            kind: Kind::Duration,
+            kind: SettingType::Duration,
             default: Some("0ms"),
             doc: "How much later frames arrive, at most 1m.",
         },
         Setting {
             name: "jitter",
-            kind: Kind::Duration,
+            kind: SettingType::Duration,
             default: Some("0ms"),
             doc: "By how much the delay differs from frame to frame, in both directions, at most 1m.",
         },
         share("loss", "The share of frames that are lost."),
         Setting {
             name: "burst",
-            kind: Kind::Count { min: 1, max: 10_000 },
+            kind: SettingType::Count { min: 1, max: 10_000 },
             default: Some("1"),
             doc: "How many frames in a row are lost, in the mean.",
         },
@@ -83,7 +83,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
         share("corrupt", "The share of frames in which one bit of the payload changes unnoticed."),
         Setting {
             name: "rate-kbit",
-            kind: Kind::Count { min: 0, max: 4_000_000 },
+            kind: SettingType::Count { min: 0, max: 4_000_000 },
             default: Some("0"),
             doc: "How many kilobits a second the line carries; 0: any number.",
         },
@@ -116,13 +116,13 @@ enum Direction {
 
 struct Network {
     selector: Selector,
-    among: Among,
+    among: LinkScope,
     directions: Vec<Direction>,
     shape: Shaping,
 }
 
-fn needs(params: &Params) -> Needs {
-    Needs { bad_lines: true, ..Selector::needs(params) }
+fn needs(params: &Params) -> Requirements {
+    Requirements { bad_lines: true, ..Selector::needs(params) }
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
@@ -132,7 +132,7 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
     if shape.burst_frames > 1 && shape.loss_ppm == 0 {
         return Err("`burst` is about lost frames, and `loss` is 0%".to_owned());
     }
-    let among = Among::read(params, nodes)?;
+    let among = LinkScope::read(params, nodes)?;
     let directions: Vec<Direction> =
         settings::words(params, "direction")?.into_iter().map(read_direction).collect::<Result<_, _>>()?;
     if directions.is_empty() {
@@ -179,9 +179,9 @@ impl Network {
     fn links(&self, chosen: &[NodeId], all: &[NodeId], direction: Direction) -> Vec<Link> {
         let nodes = all.iter().map(|node| Endpoint::Node(*node));
         let others: Vec<Endpoint> = match self.among {
-            Among::Nodes => nodes.collect(),
-            Among::Clients => vec![Endpoint::Clients],
-            Among::All => nodes.chain([Endpoint::Clients]).collect(),
+            LinkScope::Nodes => nodes.collect(),
+            LinkScope::Clients => vec![Endpoint::Clients],
+            LinkScope::All => nodes.chain([Endpoint::Clients]).collect(),
         };
         let mut links = std::collections::BTreeSet::new();
         for node in chosen.iter().map(|node| Endpoint::Node(*node)) {
@@ -197,10 +197,10 @@ impl Network {
         links.into_iter().collect()
     }
 
-    fn choose_cut(&self, picture: &Picture, rng: &mut dyn Rng) -> Result<Cut, String> {
-        let chosen = self.selector.select(picture, rng)?;
+    fn choose_cut(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> Result<Cut, String> {
+        let chosen = self.selector.select(snapshot, rng)?;
         let direction = *self.directions.choose(rng).ok_or("no direction to draw from")?;
-        let links = self.links(&chosen, &picture.ids(), direction);
+        let links = self.links(&chosen, &snapshot.ids(), direction);
         let way = match direction {
             Direction::Both => "to and from",
             Direction::Outgoing => "from",
@@ -244,10 +244,10 @@ fn in_words(shape: &Shaping) -> String {
 }
 
 impl Fault for Network {
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
-        match self.choose_cut(picture, rng) {
-            Ok(cut) => Choice::Target(Target::Links(cut)),
-            Err(why) => Choice::Skipped(why),
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
+        match self.choose_cut(snapshot, rng) {
+            Ok(cut) => TargetChoice::Target(Target::Links(cut)),
+            Err(why) => TargetChoice::Skipped(why),
         }
     }
 }

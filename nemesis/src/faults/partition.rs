@@ -27,16 +27,16 @@
 //! The reader sees who was cut from whom, the instant of the cut, and how many frames were dropped until it was healed. A
 //! partition during which nobody tried to use a cut link is reported as without effect.
 
-use checker::params::{Kind, Params, Setting};
+use checker::params::{Params, Setting, SettingType};
 use cluster::system::NodeId;
 use rand::Rng;
 use rand::seq::IndexedRandom;
 
-use crate::fault::{Choice, Fault, FaultKind, Needs};
-use crate::picture::Picture;
+use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::{Selector, node_named};
 use crate::settings::{self, FOR, TARGET};
-use crate::shape::{self, Direction, Plan};
+use crate::shape::{self, Direction, PartitionPlan};
+use crate::snapshot::ClusterSnapshot;
 use crate::target::{Cut, Target};
 
 const SHAPES: &[&str] =
@@ -49,7 +49,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
     settings: &[
         Setting {
             name: "shape",
-            kind: Kind::List(&Kind::Word(SHAPES)),
+            kind: SettingType::List(&SettingType::Word(SHAPES)),
             default: Some("majority"),
             doc: "What is cut; each injection draws one of the list.",
         },
@@ -57,19 +57,19 @@ pub(crate) const KIND: FaultKind = FaultKind {
         Setting { doc: "The nodes that `isolate`, `one-way` and `clients` are done to.", ..TARGET },
         Setting {
             name: "direction",
-            kind: Kind::List(&Kind::Word(&["outgoing", "incoming"])),
+            kind: SettingType::List(&SettingType::Word(&["outgoing", "incoming"])),
             default: Some("[outgoing, incoming]"),
             doc: "The direction that `one-way` cuts; each injection draws one of the list.",
         },
         Setting {
             name: "groups",
-            kind: Kind::Groups,
+            kind: SettingType::Groups,
             default: Some("[]"),
             doc: "The groups of the shape `groups`; every node stands in at least one.",
         },
         Setting {
             name: "clients",
-            kind: Kind::Word(&["everywhere", "with-majority"]),
+            kind: SettingType::Word(&["everywhere", "with-majority"]),
             default: Some("everywhere"),
             doc: "Whether clients still reach every node, or only those that see a majority.",
         },
@@ -104,11 +104,11 @@ struct Partition {
     reach: Reach,
 }
 
-fn needs(params: &Params) -> Needs {
+fn needs(params: &Params) -> Requirements {
     let shapes = settings::words(params, "shape").unwrap_or_default();
     let uses_target = shapes.iter().any(|shape| matches!(*shape, "isolate" | "one-way" | "clients"));
     let roles = shapes.contains(&"isolate-leader") || (uses_target && Selector::needs(params).roles);
-    Needs { roles, ..Needs::default() }
+    Requirements { roles, ..Requirements::default() }
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
@@ -190,28 +190,33 @@ fn group_member(name: &str, nodes: usize) -> Result<NodeId, String> {
 }
 
 impl Partition {
-    fn plan(&self, shape: Shape, picture: &Picture, rng: &mut dyn Rng) -> Result<Plan, String> {
-        let nodes = picture.ids();
+    fn plan(
+        &self,
+        shape: Shape,
+        snapshot: &ClusterSnapshot,
+        rng: &mut dyn Rng,
+    ) -> Result<PartitionPlan, String> {
+        let nodes = snapshot.ids();
         Ok(match shape {
             Shape::Majority => shape::split(&nodes, rng),
-            Shape::IsolateLeader => shape::isolate(&[picture.leader().ok_or("no leader is known")?], &nodes),
-            Shape::Isolate => shape::isolate(&self.selector.select(picture, rng)?, &nodes),
+            Shape::IsolateLeader => shape::isolate(&[snapshot.leader().ok_or("no leader is known")?], &nodes),
+            Shape::Isolate => shape::isolate(&self.selector.select(snapshot, rng)?, &nodes),
             Shape::OneWay => {
                 let direction = *self.directions.choose(rng).ok_or("no direction to draw from")?;
-                shape::one_way(&self.selector.select(picture, rng)?, direction, &nodes)
+                shape::one_way(&self.selector.select(snapshot, rng)?, direction, &nodes)
             }
             Shape::Bridge => shape::bridge(&nodes, rng),
             Shape::Ring => shape::ring(&nodes, rng),
             Shape::Groups => shape::groups(&self.groups, &nodes),
-            Shape::Clients => shape::clients(&self.selector.select(picture, rng)?),
+            Shape::Clients => shape::clients(&self.selector.select(snapshot, rng)?),
         })
     }
 
-    fn choose_cut(&self, picture: &Picture, rng: &mut dyn Rng) -> Result<Cut, String> {
+    fn choose_cut(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> Result<Cut, String> {
         let shape = *self.shapes.choose(rng).ok_or("no shape to draw from")?;
-        let mut plan = self.plan(shape, picture, rng)?;
+        let mut plan = self.plan(shape, snapshot, rng)?;
         if self.reach == Reach::WithMajority {
-            let stranded = shape::without_majority(&plan.cut, &picture.ids());
+            let stranded = shape::without_majority(&plan.cut, &snapshot.ids());
             plan.cut.extend(shape::client_links(&stranded));
         }
         Ok(plan.into_cut())
@@ -219,11 +224,11 @@ impl Partition {
 }
 
 impl Fault for Partition {
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
-        match self.choose_cut(picture, rng) {
-            Ok(cut) if cut.rules.is_empty() => Choice::Skipped(format!("{} cuts no link", cut.what)),
-            Ok(cut) => Choice::Target(Target::Links(cut)),
-            Err(why) => Choice::Skipped(why),
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
+        match self.choose_cut(snapshot, rng) {
+            Ok(cut) if cut.rules.is_empty() => TargetChoice::Skipped(format!("{} cuts no link", cut.what)),
+            Ok(cut) => TargetChoice::Target(Target::Links(cut)),
+            Err(why) => TargetChoice::Skipped(why),
         }
     }
 }

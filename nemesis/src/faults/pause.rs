@@ -13,10 +13,10 @@
 use checker::params::Params;
 use rand::Rng;
 
-use crate::fault::{Choice, Fault, FaultKind};
-use crate::picture::Picture;
+use crate::fault::{Fault, FaultKind, TargetChoice};
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{FOR, LIMIT, TARGET};
+use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 
 pub(crate) const KIND: FaultKind = FaultKind {
@@ -38,10 +38,10 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
 }
 
 impl Fault for Pause {
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
-        match take_out(self.selector, self.limit, picture, rng) {
-            Ok(nodes) => Choice::Target(Target::Paused(nodes)),
-            Err(why) => Choice::Skipped(why),
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
+        match take_out(self.selector, self.limit, snapshot, rng) {
+            Ok(nodes) => TargetChoice::Target(Target::Paused(nodes)),
+            Err(why) => TargetChoice::Skipped(why),
         }
     }
 }

@@ -18,16 +18,16 @@
 //!
 //! The reader sees how many pages and names each node lost, kept and found torn. Where everything was durable it says so.
 
-use checker::params::{Kind, Params, Setting};
+use checker::params::{Params, Setting, SettingType};
 use cluster::cluster::FailingDisk;
 use cluster::disk::{DiskEdit, Metadata, Survival};
 use rand::Rng;
 use rand::seq::IndexedRandom;
 
-use crate::fault::{Choice, Fault, FaultKind, Needs};
-use crate::picture::Picture;
+use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, FOR, LIMIT, TARGET};
+use crate::snapshot::ClusterSnapshot;
 use crate::target::{DiskEdited, Target};
 
 pub(crate) const KIND: FaultKind = FaultKind {
@@ -40,25 +40,25 @@ pub(crate) const KIND: FaultKind = FaultKind {
         LIMIT,
         Setting {
             name: "unsynced",
-            kind: Kind::List(&Kind::Word(&["lost", "some"])),
+            kind: SettingType::List(&SettingType::Word(&["lost", "some"])),
             default: Some("lost"),
             doc: "Whether all that was not fsynced is lost, or a part; each injection draws one of the list.",
         },
         Setting {
             name: "keep",
-            kind: Kind::Ratio,
+            kind: SettingType::Ratio,
             default: Some("50%"),
             doc: "With `unsynced: some`, the share of unsynced pages that survive.",
         },
         Setting {
             name: "torn",
-            kind: Kind::Ratio,
+            kind: SettingType::Ratio,
             default: Some("50%"),
             doc: "The share of the surviving pages of which only some sectors do.",
         },
         Setting {
             name: "directories",
-            kind: Kind::Word(&["journal", "strict"]),
+            kind: SettingType::Word(&["journal", "strict"]),
             default: Some("journal"),
             doc: "`journal`: any fsync makes all earlier names durable. `strict`: only that of their directory does.",
         },
@@ -73,12 +73,12 @@ struct PowerFailure {
     survivals: Vec<Survival>,
 }
 
-fn needs(params: &Params) -> Needs {
+fn needs(params: &Params) -> Requirements {
     let strict = settings::text(params, "directories") == Ok("strict");
     let metadata = if strict { Metadata::Strict } else { Metadata::Journal };
     let disk = Some(FailingDisk { metadata, ..FailingDisk::default() });
     // Its kernel's queues go too, which the switch sees to.
-    Needs { disk, bad_lines: true, ..Selector::needs(params) }
+    Requirements { disk, bad_lines: true, ..Selector::needs(params) }
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
@@ -96,15 +96,15 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
 }
 
 impl Fault for PowerFailure {
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
         let survival = self.survivals.choose(rng).copied().unwrap_or(Survival::Nothing);
         let seed = rng.next_u64();
-        match take_out(self.selector, self.limit, picture, rng) {
+        match take_out(self.selector, self.limit, snapshot, rng) {
             Ok(nodes) => {
                 let edit = DiskEdit::PowerFailure { survival };
-                Choice::Target(Target::DiskEdited(DiskEdited { nodes, edit, seed }))
+                TargetChoice::Target(Target::DiskEdited(DiskEdited { nodes, edit, seed }))
             }
-            Err(why) => Choice::Skipped(why),
+            Err(why) => TargetChoice::Skipped(why),
         }
     }
 }

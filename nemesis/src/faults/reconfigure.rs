@@ -9,14 +9,14 @@
 //!
 //! The reader sees that the nodes answered under the new rules, or what a node said that refused them.
 
-use checker::params::{Kind, Params, Setting};
-use cluster::levers::Levers;
+use checker::params::{Params, Setting, SettingType};
+use cluster::control::ClusterControl;
 use rand::Rng;
 
-use crate::fault::{Choice, Fault, FaultKind, Needs};
-use crate::picture::Picture;
+use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::{Limit, Selector, choose_within};
 use crate::settings::{self, FOR, LIMIT, TARGET};
+use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::restarts::Reconfigured;
 
@@ -28,7 +28,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
         TARGET,
         Setting {
             name: "rules",
-            kind: Kind::List(&Kind::Text),
+            kind: SettingType::List(&SettingType::Text),
             default: Some("pre_vote=off"),
             doc: "The rules, each as NAME=VALUE; `preset=NAME` for a whole set.",
         },
@@ -45,8 +45,8 @@ struct Reconfigure {
     rules: Vec<(String, String)>,
 }
 
-fn needs(params: &Params) -> Needs {
-    Needs { starts: true, ..Selector::needs(params) }
+fn needs(params: &Params) -> Requirements {
+    Requirements { starts: true, ..Selector::needs(params) }
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
@@ -64,9 +64,9 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
 }
 
 impl Fault for Reconfigure {
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
-        choose_within((self.selector, self.limit), picture, rng, |nodes| {
-            let chosen = picture.nodes.iter().filter(|node| nodes.contains(&node.id));
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
+        choose_within((self.selector, self.limit), snapshot, rng, |nodes| {
+            let chosen = snapshot.nodes.iter().filter(|node| nodes.contains(&node.id));
             let before = chosen.map(|node| (node.id, node.rules.clone())).collect();
             Target::Reconfigured(Reconfigured { nodes, rules: self.rules.clone(), before, program: None })
         })

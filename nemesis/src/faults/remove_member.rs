@@ -15,10 +15,10 @@ use checker::params::Params;
 use cluster::order::OrderKind;
 use rand::Rng;
 
-use crate::fault::{Choice, Fault, FaultKind, Needs};
-use crate::picture::Picture;
+use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::Selector;
 use crate::settings::{FOR, TARGET};
+use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::members::Removed;
 
@@ -35,9 +35,9 @@ struct RemoveMember {
     selector: Selector,
 }
 
-fn needs(params: &Params) -> Needs {
+fn needs(params: &Params) -> Requirements {
     let _ = params;
-    Needs { order: Some(OrderKind::Members), roles: true, returns: true, ..Needs::default() }
+    Requirements { order: Some(OrderKind::Members), roles: true, returns: true, ..Requirements::default() }
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
@@ -54,23 +54,23 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
 }
 
 impl RemoveMember {
-    fn parties(&self, picture: &Picture, rng: &mut dyn Rng) -> Result<Removed, String> {
-        let leader = picture.leader().ok_or("no leader is known")?;
-        let others = picture.active.0.iter();
+    fn parties(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> Result<Removed, String> {
+        let leader = snapshot.leader().ok_or("no leader is known")?;
+        let others = snapshot.active.0.iter();
         if let Some((id, _)) = others.clone().find(|(_, target)| matches!(target, Target::Removed(_))) {
             return Err(format!("{id} has a member removed already"));
         }
-        let chosen = self.selector.select(picture, rng)?;
+        let chosen = self.selector.select(snapshot, rng)?;
         let node = *chosen.first().ok_or("no node was chosen")?;
         Ok(Removed { node, leader })
     }
 }
 
 impl Fault for RemoveMember {
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
-        match self.parties(picture, rng) {
-            Ok(removed) => Choice::Target(Target::Removed(removed)),
-            Err(why) => Choice::Skipped(why),
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
+        match self.parties(snapshot, rng) {
+            Ok(removed) => TargetChoice::Target(Target::Removed(removed)),
+            Err(why) => TargetChoice::Skipped(why),
         }
     }
 }

@@ -10,16 +10,16 @@
 //!
 //! The reader sees the order in which they went.
 
-use checker::params::{Kind, Params, Setting};
+use checker::params::{Params, Setting, SettingType};
 use rand::Rng;
 use rand::seq::SliceRandom;
 
-use crate::fault::{Choice, Fault, FaultKind};
-use crate::picture::Picture;
+use crate::fault::{Fault, FaultKind, TargetChoice};
 use crate::select::Selector;
 use crate::settings::{self, TARGET};
+use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
-use crate::target::restarts::{Rolled, Way};
+use crate::target::restarts::{Rolled, StopMethod};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "rolling-restart",
@@ -29,19 +29,19 @@ pub(crate) const KIND: FaultKind = FaultKind {
         Setting { default: Some("all"), ..TARGET },
         Setting {
             name: "how",
-            kind: Kind::Word(&["kill", "stop", "pause"]),
+            kind: SettingType::Word(&["kill", "stop", "pause"]),
             default: Some("stop"),
             doc: "Whether nodes are killed, asked to end, or paused.",
         },
         Setting {
             name: "out",
-            kind: Kind::Duration,
+            kind: SettingType::Duration,
             default: Some("300ms"),
             doc: "How long each node is out, at most 10s.",
         },
         Setting {
             name: "between",
-            kind: Kind::Duration,
+            kind: SettingType::Duration,
             default: Some("500ms"),
             doc: "How long after one node is back the next one goes, at most 10s.",
         },
@@ -52,16 +52,16 @@ pub(crate) const KIND: FaultKind = FaultKind {
 
 struct RollingRestart {
     selector: Selector,
-    way: Way,
+    way: StopMethod,
     out_ms: u64,
     between_ms: u64,
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
     let way = match settings::text(params, "how")? {
-        "kill" => Way::Kill,
-        "stop" => Way::Stop,
-        "pause" => Way::Pause,
+        "kill" => StopMethod::Kill,
+        "stop" => StopMethod::Stop,
+        "pause" => StopMethod::Pause,
         other => return Err(format!("`how` is `kill`, `stop` or `pause`, not `{other}`")),
     };
     let ms = |name: &str| {
@@ -76,14 +76,14 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
 }
 
 impl Fault for RollingRestart {
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
-        match self.selector.select(picture, rng) {
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
+        match self.selector.select(snapshot, rng) {
             Ok(mut nodes) => {
                 nodes.shuffle(rng);
                 let Self { way, out_ms, between_ms, .. } = *self;
-                Choice::Target(Target::Rolled(Rolled { nodes, way, out_ms, between_ms }))
+                TargetChoice::Target(Target::Rolled(Rolled { nodes, way, out_ms, between_ms }))
             }
-            Err(why) => Choice::Skipped(why),
+            Err(why) => TargetChoice::Skipped(why),
         }
     }
 }

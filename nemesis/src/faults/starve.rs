@@ -14,7 +14,7 @@
 //!
 //! The reader sees how often and for how long the node stood still, and how much of the processor it used in the time that it had.
 
-use checker::params::{Kind, Params, Setting};
+use checker::params::{Params, Setting, SettingType};
 use cluster::limits::{Duty, Limits};
 
 use crate::fault::{Fault, FaultKind};
@@ -34,13 +34,13 @@ pub(crate) const KIND: FaultKind = FaultKind {
         TARGET,
         Setting {
             name: "share",
-            kind: Kind::Ratio,
+            kind: SettingType::Ratio,
             default: Some("10%"),
             doc: "The share of each period in which the node runs.",
         },
         Setting {
             name: "period",
-            kind: Kind::Duration,
+            kind: SettingType::Duration,
             default: Some("100ms"),
             doc: "The length of a period, at most 1m. It begins with standing still.",
         },

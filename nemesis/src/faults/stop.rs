@@ -12,16 +12,16 @@
 
 use std::time::Duration;
 
-use checker::params::{Kind, Params, Setting};
-use cluster::levers::{Levers, NodeSignal, ProcessState};
+use checker::params::{Params, Setting, SettingType};
+use cluster::control::{ClusterControl, NodeSignal, ProcessState};
 use cluster::system::{BoxFuture, NodeId};
 use rand::Rng;
 
-use crate::fault::{Choice, Fault, FaultKind, Injection};
+use crate::fault::{Fault, FaultKind, Injection, TargetChoice};
 use crate::moves::{all_in, signal_all, together};
-use crate::picture::Picture;
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, FOR, LIMIT, TARGET};
+use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use cluster::ids::list;
 
@@ -35,7 +35,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
         LIMIT,
         Setting {
             name: "grace",
-            kind: Kind::Duration,
+            kind: SettingType::Duration,
             default: Some("5s"),
             doc: "How long a node may take to end after SIGTERM.",
         },
@@ -56,23 +56,23 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
 }
 
 impl Fault for Stop {
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
-        match take_out(self.selector, self.limit, picture, rng) {
-            Ok(nodes) => Choice::Target(Target::Down(nodes)),
-            Err(why) => Choice::Skipped(why),
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
+        match take_out(self.selector, self.limit, snapshot, rng) {
+            Ok(nodes) => TargetChoice::Target(Target::Down(nodes)),
+            Err(why) => TargetChoice::Skipped(why),
         }
     }
 
-    fn inject<'a>(&'a self, target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(stop(target.processes(), self.grace, levers))
+    fn inject<'a>(&'a self, target: &'a Target, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection> {
+        Box::pin(stop(target.processes(), self.grace, control))
     }
 }
 
-async fn stop(nodes: &[NodeId], grace: Duration, levers: &dyn Levers) -> Injection {
-    if let Err(injection) = signal_all(nodes, NodeSignal::Terminate, levers).await {
+async fn stop(nodes: &[NodeId], grace: Duration, control: &dyn ClusterControl) -> Injection {
+    if let Err(injection) = signal_all(nodes, NodeSignal::Terminate, control).await {
         return injection;
     }
-    let ended = together(nodes.iter().map(|node| levers.wait_down(*node, grace)).collect()).await;
+    let ended = together(nodes.iter().map(|node| control.wait_down(*node, grace)).collect()).await;
     let stubborn: Vec<NodeId> =
         nodes.iter().zip(ended).filter(|(_, ended)| !ended).map(|(node, _)| *node).collect();
     if !stubborn.is_empty() {
@@ -81,7 +81,7 @@ async fn stop(nodes: &[NodeId], grace: Duration, levers: &dyn Levers) -> Injecti
             list(&stubborn)
         ));
     }
-    if let Err(injection) = all_in(nodes, ProcessState::Down, levers) {
+    if let Err(injection) = all_in(nodes, ProcessState::Down, control) {
         return injection;
     }
     Injection::installed(format!("{} ended after SIGTERM", list(nodes)))

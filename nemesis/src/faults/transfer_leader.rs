@@ -14,10 +14,10 @@ use checker::params::{Params, Setting};
 use cluster::order::{Order, OrderKind};
 use rand::Rng;
 
-use crate::fault::{Choice, Fault, FaultKind, Needs};
-use crate::picture::Picture;
+use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::Selector;
 use crate::settings::TARGET;
+use crate::snapshot::ClusterSnapshot;
 use crate::target::{Ordered, Target};
 
 pub(crate) const KIND: FaultKind = FaultKind {
@@ -37,9 +37,9 @@ struct TransferLeader {
     selector: Selector,
 }
 
-fn needs(params: &Params) -> Needs {
+fn needs(params: &Params) -> Requirements {
     let _ = params;
-    Needs { order: Some(OrderKind::Transfer), roles: true, ..Needs::default() }
+    Requirements { order: Some(OrderKind::Transfer), roles: true, ..Requirements::default() }
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
@@ -56,11 +56,11 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
 }
 
 impl TransferLeader {
-    fn parties(&self, picture: &Picture, rng: &mut dyn Rng) -> Result<Ordered, String> {
-        let leader = picture.leader().ok_or("no leader is known")?;
+    fn parties(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> Result<Ordered, String> {
+        let leader = snapshot.leader().ok_or("no leader is known")?;
         let chosen = match self.selector {
-            Selector::Any => Selector::Follower.select(picture, rng)?,
-            selector => selector.select(picture, rng)?,
+            Selector::Any => Selector::Follower.select(snapshot, rng)?,
+            selector => selector.select(snapshot, rng)?,
         };
         let to = *chosen.first().ok_or("no node was chosen")?;
         if to == leader {
@@ -71,10 +71,10 @@ impl TransferLeader {
 }
 
 impl Fault for TransferLeader {
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
-        match self.parties(picture, rng) {
-            Ok(ordered) => Choice::Target(Target::Ordered(ordered)),
-            Err(why) => Choice::Skipped(why),
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
+        match self.parties(snapshot, rng) {
+            Ok(ordered) => TargetChoice::Target(Target::Ordered(ordered)),
+            Err(why) => TargetChoice::Skipped(why),
         }
     }
 }

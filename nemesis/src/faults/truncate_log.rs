@@ -10,7 +10,7 @@
 //!
 //! The reader sees which entries were removed, as the node's own library printed them.
 
-use checker::params::{Kind, Params, Setting};
+use checker::params::{Params, Setting, SettingType};
 use cluster::system::FileEdit;
 
 use crate::fault::{Fault, FaultKind};
@@ -25,7 +25,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
         TARGET,
         Setting {
             name: "entries",
-            kind: Kind::Count { min: 1, max: 1_000_000 },
+            kind: SettingType::Count { min: 1, max: 1_000_000 },
             default: Some("1"),
             doc: "How many entries are removed from the end of the log.",
         },

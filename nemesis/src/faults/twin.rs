@@ -14,24 +14,24 @@
 //! bundled node does (`node_identity`). One that ends when it notices is right to, and that is not held against it.
 //!
 //! What the twin tells in its trace is judged as that of a process of its own ("n2 on n4"): it cannot know what the other one has
-//! promised since. That two lead in one term, or that something is lost, is found all the same.
+//! promised since. That two lead in one term, or that something is lost, is found anyway.
 //!
 //! Needs a spare host: `spares: 1` in `system`. It is at another address than the first one, so peers do not turn to it by
 //! themselves; what it sends comes under the node's name.
 //!
 //! The reader sees whether the twin answered, or what it said when it ended, and whether it ran until the end.
 
-use checker::params::{Kind, Params, Setting};
-use cluster::levers::Levers;
+use checker::params::{Params, Setting, SettingType};
+use cluster::control::ClusterControl;
 use rand::Rng;
 use rand::seq::IndexedRandom;
 
-use crate::fault::{Choice, Fault, FaultKind, Needs, Spare};
-use crate::picture::Picture;
+use crate::fault::{Fault, FaultKind, Requirements, Spare, TargetChoice};
 use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
+use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
-use crate::target::twins::{Store, Twinned};
+use crate::target::twins::{TwinStorage, Twinned};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "twin",
@@ -41,7 +41,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
         TARGET,
         Setting {
             name: "data",
-            kind: Kind::List(&Kind::Word(&["shared", "copy", "empty"])),
+            kind: SettingType::List(&SettingType::Word(&["shared", "copy", "empty"])),
             default: Some("shared"),
             doc: "What the second one has stored; each injection draws one of the list.",
         },
@@ -53,21 +53,21 @@ pub(crate) const KIND: FaultKind = FaultKind {
 
 struct TwinOf {
     selector: Selector,
-    stores: Vec<Store>,
+    stores: Vec<TwinStorage>,
 }
 
-fn needs(params: &Params) -> Needs {
-    Needs { spare: Some(Spare::Twin), ..Selector::needs(params) }
+fn needs(params: &Params) -> Requirements {
+    Requirements { spare: Some(Spare::Twin), ..Selector::needs(params) }
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
     let store = |word: &str| match word {
-        "shared" => Ok(Store::Shared),
-        "copy" => Ok(Store::Copy),
-        "empty" => Ok(Store::Empty),
+        "shared" => Ok(TwinStorage::Shared),
+        "copy" => Ok(TwinStorage::Copy),
+        "empty" => Ok(TwinStorage::Empty),
         other => Err(format!("`data` is `shared`, `copy` or `empty`, not `{other}`")),
     };
-    let stores: Vec<Store> =
+    let stores: Vec<TwinStorage> =
         settings::words(params, "data")?.into_iter().map(store).collect::<Result<_, _>>()?;
     if stores.is_empty() {
         return Err("`data` is an empty list".to_owned());
@@ -82,21 +82,21 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
 }
 
 impl TwinOf {
-    fn pair(&self, picture: &Picture, rng: &mut dyn Rng) -> Result<Twinned, String> {
-        let chosen = self.selector.select(picture, rng)?;
+    fn pair(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> Result<Twinned, String> {
+        let chosen = self.selector.select(snapshot, rng)?;
         let node = *chosen.first().ok_or("no node was chosen")?;
         let store = *self.stores.choose(rng).ok_or("there is nothing that a twin could have stored")?;
-        let free = picture.spares.iter().find(|host| picture.active.holder(**host).is_none());
+        let free = snapshot.spares.iter().find(|host| snapshot.active.holder(**host).is_none());
         let host = *free.ok_or("no spare host is free")?;
         Ok(Twinned { parties: [node, host], store })
     }
 }
 
 impl Fault for TwinOf {
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
-        match self.pair(picture, rng) {
-            Ok(twinned) => Choice::Target(Target::Twinned(twinned)),
-            Err(why) => Choice::Skipped(why),
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
+        match self.pair(snapshot, rng) {
+            Ok(twinned) => TargetChoice::Target(Target::Twinned(twinned)),
+            Err(why) => TargetChoice::Skipped(why),
         }
     }
 }

@@ -18,16 +18,16 @@
 //! The reader sees which program took the place of which, and that the nodes answered, or what a node said that refused.
 
 use checker::params::Params;
-use cluster::levers::Levers;
+use cluster::control::ClusterControl;
 use cluster::programs::OWN;
 use cluster::system::NodeId;
 use rand::Rng;
 use rand::seq::SliceRandom;
 
-use crate::fault::{Choice, Fault, FaultKind, Needs};
-use crate::picture::Picture;
+use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::{Limit, Selector, choose_within};
 use crate::settings::{FOR, LIMIT, TARGET};
+use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::restarts::{Reconfigured, Replaced};
 
@@ -45,8 +45,8 @@ struct Upgrade {
     limit: Limit,
 }
 
-fn needs(params: &Params) -> Needs {
-    Needs { programs: true, ..Selector::needs(params) }
+fn needs(params: &Params) -> Requirements {
+    Requirements { programs: true, ..Selector::needs(params) }
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
@@ -54,14 +54,14 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
 }
 
 impl Fault for Upgrade {
-    fn choose(&self, picture: &Picture, rng: &mut dyn Rng) -> Choice {
-        if picture.programs.len() < 2 {
-            return Choice::Skipped("the suite names no other program".to_owned());
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
+        if snapshot.programs.len() < 2 {
+            return TargetChoice::Skipped("the suite names no other program".to_owned());
         }
-        let mut programs = picture.programs.clone();
+        let mut programs = snapshot.programs.clone();
         programs.shuffle(rng);
-        choose_within((self.selector, self.limit), picture, rng, |nodes| {
-            let chosen = picture.nodes.iter().filter(|node| nodes.contains(&node.id));
+        choose_within((self.selector, self.limit), snapshot, rng, |nodes| {
+            let chosen = snapshot.nodes.iter().filter(|node| nodes.contains(&node.id));
             let before: Vec<(NodeId, String)> = chosen.map(|node| (node.id, node.program.clone())).collect();
             // Another one for at least one of them.
             let is_other = |program: &&String| before.iter().any(|(_, runs)| runs != *program);

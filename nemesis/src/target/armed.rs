@@ -2,8 +2,8 @@
 //!
 //! Invariant: undoing ends with nodes that run and have the point disarmed, whether they came to it or not.
 
+use cluster::control::{ClusterControl, ControlError, ProcessState};
 use cluster::ids::list;
-use cluster::levers::{LeverError, Levers, ProcessState};
 use cluster::order::{Failpoint, Order};
 use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
@@ -15,7 +15,6 @@ use crate::outcome::{Effect, Injection};
 /// Nodes with an armed failpoint.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Armed {
-    /// Which.
     pub nodes: Vec<NodeId>,
     /// The point, and what happens there.
     pub failpoint: Failpoint,
@@ -32,27 +31,28 @@ impl Family for Armed {
         &self.nodes
     }
 
-    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(arm(self, levers))
+    fn install<'a>(&'a self, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection> {
+        Box::pin(arm(self, control))
     }
 
-    fn effect(&self, _: &Before, levers: &dyn Levers) -> Effect {
-        effect(self, levers)
+    fn effect(&self, _: &Before, control: &dyn ClusterControl) -> Effect {
+        effect(self, control)
     }
 
-    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
+    fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
         Box::pin(async {
-            disarm(self, levers).await?;
-            bring_back(&self.nodes, AfterExit::Start, levers).await
+            disarm(self, control).await?;
+            bring_back(&self.nodes, AfterExit::Start, control).await
         })
     }
 }
 
 /// Arms the point.
-async fn arm(armed: &Armed, levers: &dyn Levers) -> Injection {
+async fn arm(armed: &Armed, control: &dyn ClusterControl) -> Injection {
     let order = || Order::Failpoint(armed.failpoint.clone());
-    let results = together(armed.nodes.iter().map(|node| levers.order(*node, order())).collect()).await;
-    let untouched = |result: &Result<String, LeverError>| result.as_ref().is_err_and(LeverError::did_nothing);
+    let results = together(armed.nodes.iter().map(|node| control.order(*node, order())).collect()).await;
+    let untouched =
+        |result: &Result<String, ControlError>| result.as_ref().is_err_and(ControlError::did_nothing);
     let nothing = results.iter().all(untouched);
     let mut said = Vec::new();
     let mut failed = false;
@@ -60,7 +60,7 @@ async fn arm(armed: &Armed, levers: &dyn Levers) -> Injection {
         match result {
             Ok(_) => said.push(format!("{node} is armed")),
             // It may have come to the point before it had answered.
-            Err(_) if levers.process(*node) == ProcessState::Down => said.push(format!("{node} is down")),
+            Err(_) if control.process(*node) == ProcessState::Down => said.push(format!("{node} is down")),
             Err(error) => {
                 failed = true;
                 said.push(format!("{node}: {error}"));
@@ -76,10 +76,10 @@ async fn arm(armed: &Armed, levers: &dyn Levers) -> Injection {
 }
 
 /// Which of them came to the point.
-fn effect(armed: &Armed, levers: &dyn Levers) -> Effect {
+fn effect(armed: &Armed, control: &dyn ClusterControl) -> Effect {
     let point = &armed.failpoint.point;
     let (down, up): (Vec<NodeId>, Vec<NodeId>) =
-        armed.nodes.iter().partition(|node| levers.process(**node) == ProcessState::Down);
+        armed.nodes.iter().partition(|node| control.process(**node) == ProcessState::Down);
     match (down.is_empty(), up.is_empty()) {
         (true, _) => Effect::None(format!("{} did not come to {point}", list(&up))),
         (false, true) => Effect::Seen(format!("{} crashed at {point}", list(&down))),
@@ -90,16 +90,16 @@ fn effect(armed: &Armed, levers: &dyn Levers) -> Effect {
 }
 
 /// Disarms the point at those that run.
-async fn disarm(armed: &Armed, levers: &dyn Levers) -> Result<(), String> {
+async fn disarm(armed: &Armed, control: &dyn ClusterControl) -> Result<(), String> {
     let release = || Order::ReleaseFailpoint { point: Some(armed.failpoint.point.clone()) };
     for node in &armed.nodes {
-        if levers.process(*node) == ProcessState::Down {
+        if control.process(*node) == ProcessState::Down {
             continue;
         }
-        match levers.order(*node, release()).await {
+        match control.order(*node, release()).await {
             // It is down by now, or was started again since, and then nothing is armed.
-            Ok(_) | Err(LeverError::WrongState(_) | LeverError::Refused(_)) => {}
-            Err(_) if levers.process(*node) == ProcessState::Down => {}
+            Ok(_) | Err(ControlError::WrongState(_) | ControlError::Refused(_)) => {}
+            Err(_) if control.process(*node) == ProcessState::Down => {}
             Err(error) => return Err(format!("{node}: {error}")),
         }
     }

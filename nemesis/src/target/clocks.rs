@@ -5,8 +5,8 @@
 use std::time::{Duration, Instant};
 
 use cluster::clock::{ClockFamily, ClockSetting};
+use cluster::control::ClusterControl;
 use cluster::ids::list;
-use cluster::levers::Levers;
 use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
 
@@ -20,7 +20,6 @@ const LOOK_INTERVAL: Duration = Duration::from_millis(1);
 /// A change of the clocks of nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Moved {
-    /// Which nodes.
     pub nodes: Vec<NodeId>,
     /// Which of their clocks.
     pub families: Vec<ClockFamily>,
@@ -44,24 +43,24 @@ impl Family for Moved {
         0
     }
 
-    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(install(self, levers))
+    fn install<'a>(&'a self, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection> {
+        Box::pin(install(self, control))
     }
 
-    fn effect(&self, _: &Before, levers: &dyn Levers) -> Effect {
-        effect(self, levers)
+    fn effect(&self, _: &Before, control: &dyn ClusterControl) -> Effect {
+        effect(self, control)
     }
 
-    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
-        Box::pin(async { Ok(undo(self, levers)?) })
+    fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
+        Box::pin(async { Ok(undo(self, control)?) })
     }
 }
 
 /// Moves the clocks, and waits for a while until the nodes have read them.
-async fn install(moved: &Moved, levers: &dyn Levers) -> Injection {
+async fn install(moved: &Moved, control: &dyn ClusterControl) -> Injection {
     let mut effective: Option<Instant> = None;
     for (node, family) in each(moved) {
-        match levers.set_clock(node, family, &moved.setting) {
+        match control.set_clock(node, family, &moved.setting) {
             Ok(instant) => effective = effective.max(Some(instant)),
             Err(error) if error.did_nothing() && effective.is_none() => {
                 return Injection::Skipped(format!("{node}: {error}"));
@@ -71,7 +70,7 @@ async fn install(moved: &Moved, levers: &dyn Levers) -> Injection {
     }
     let wrong: Vec<String> = each(moved)
         .filter(|(node, family)| {
-            levers.clock(*node, *family).is_none_or(|state| state.speed_ppm != moved.setting.speed_ppm)
+            control.clock(*node, *family).is_none_or(|state| state.speed_ppm != moved.setting.speed_ppm)
         })
         .map(|(node, family)| format!("the {} clock of {node} does not go as it was set", word(family)))
         .collect();
@@ -79,22 +78,22 @@ async fn install(moved: &Moved, levers: &dyn Levers) -> Injection {
         return Injection::Indeterminate(wrong.join(", "));
     }
     let deadline = Instant::now() + READING_LIMIT;
-    while !unread(moved, levers).is_empty() && Instant::now() < deadline {
+    while !unread(moved, control).is_empty() && Instant::now() < deadline {
         tokio::time::sleep(LOOK_INTERVAL).await;
     }
-    Injection::Installed(Installed { proof: readings(moved, levers), effective })
+    Injection::Installed(Installed { proof: readings(moved, control), effective })
 }
 
 /// Lets the clocks go at the true speed again. A wall clock jumps to the true time. A monotonic clock must not go back, so it
 /// keeps its offset.
-fn undo(moved: &Moved, levers: &dyn Levers) -> Result<Undone, String> {
+fn undo(moved: &Moved, control: &dyn ClusterControl) -> Result<Undone, String> {
     let (mut effective, mut failed, mut ahead) = (None, Vec::new(), Vec::new());
     for (node, family) in each(moved) {
-        match levers.set_clock(node, family, &ClockSetting::healed(family)) {
+        match control.set_clock(node, family, &ClockSetting::healed(family)) {
             Ok(instant) => effective = effective.max(Some(instant)),
             Err(error) => failed.push(format!("the {} clock of {node}: {error}", word(family))),
         }
-        if let (ClockFamily::Monotonic, Some(state)) = (family, levers.clock(node, family)) {
+        if let (ClockFamily::Monotonic, Some(state)) = (family, control.clock(node, family)) {
             ahead.push(format!("{node} {}", seconds(state.offset_ns)));
         }
     }
@@ -111,27 +110,28 @@ fn undo(moved: &Moved, levers: &dyn Levers) -> Result<Undone, String> {
 }
 
 /// Whether the nodes have read the clocks since they were moved.
-fn effect(moved: &Moved, levers: &dyn Levers) -> Effect {
-    if unread(moved, levers).len() == moved.nodes.len() * moved.families.len() {
+fn effect(moved: &Moved, control: &dyn ClusterControl) -> Effect {
+    if unread(moved, control).len() == moved.nodes.len() * moved.families.len() {
         return Effect::None(format!("no process of {} read the clocks that were moved", list(&moved.nodes)));
     }
-    Effect::Seen(readings(moved, levers))
+    Effect::Seen(readings(moved, control))
 }
 
 fn each(moved: &Moved) -> impl Iterator<Item = (NodeId, ClockFamily)> {
     moved.nodes.iter().flat_map(|node| moved.families.iter().map(|family| (*node, *family)))
 }
 
-fn unread(moved: &Moved, levers: &dyn Levers) -> Vec<(NodeId, ClockFamily)> {
-    let is_read =
-        |(node, family): &(NodeId, ClockFamily)| levers.clock(*node, *family).is_some_and(|state| state.read);
+fn unread(moved: &Moved, control: &dyn ClusterControl) -> Vec<(NodeId, ClockFamily)> {
+    let is_read = |(node, family): &(NodeId, ClockFamily)| {
+        control.clock(*node, *family).is_some_and(|state| state.read)
+    };
     each(moved).filter(|each| !is_read(each)).collect()
 }
 
 /// "n1 reads wall +10.000 s, n1 has not read monotonic yet".
-fn readings(moved: &Moved, levers: &dyn Levers) -> String {
+fn readings(moved: &Moved, control: &dyn ClusterControl) -> String {
     let words = each(moved).filter_map(|(node, family)| {
-        let state = levers.clock(node, family)?;
+        let state = control.clock(node, family)?;
         Some(if state.read {
             let strobe = if state.strobing { ", to and fro" } else { "" };
             format!("{node} reads {} {}{strobe}", word(family), seconds(state.offset_ns))

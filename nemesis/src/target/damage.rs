@@ -5,9 +5,9 @@
 
 use std::time::Duration;
 
+use cluster::control::{ClusterControl, ProcessState};
 use cluster::edit::DataEdit;
 use cluster::ids::list;
-use cluster::levers::{Levers, ProcessState};
 use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
 use tokio::time::sleep;
@@ -25,13 +25,11 @@ const COPY: &str = "earlier";
 pub struct Damaged {
     /// Which; exactly two with [`Damage::Swap`].
     pub nodes: Vec<NodeId>,
-    /// How.
     pub damage: Damage,
     /// What is random in it is drawn from this.
     pub seed: u64,
 }
 
-/// A damage.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Damage {
@@ -39,21 +37,12 @@ pub enum Damage {
     FlipBits {
         /// Which file, as in [`DataEdit::FlipBits`].
         file: String,
-        /// How many.
         bits: u32,
     },
     /// A file loses its end.
-    Truncate {
-        /// Which file.
-        file: String,
-        /// How many bytes.
-        bytes: u64,
-    },
+    Truncate { file: String, bytes: u64 },
     /// A file is gone.
-    DeleteFile {
-        /// Which file.
-        file: String,
-    },
+    DeleteFile { file: String },
     /// Everything is gone.
     Wipe,
     /// Everything is as it was.
@@ -63,7 +52,6 @@ pub enum Damage {
     },
     /// One file is as it was, and the others are not.
     RestoreFile {
-        /// Which file.
         file: String,
         /// So long before, in milliseconds.
         age_ms: u64,
@@ -90,21 +78,21 @@ impl Family for Damaged {
         &self.nodes
     }
 
-    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(damage(self, levers))
+    fn install<'a>(&'a self, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection> {
+        Box::pin(damage(self, control))
     }
 
-    fn effect(&self, _: &Before, levers: &dyn Levers) -> Effect {
-        still_in(&self.nodes, ProcessState::Down, levers)
+    fn effect(&self, _: &Before, control: &dyn ClusterControl) -> Effect {
+        still_in(&self.nodes, ProcessState::Down, control)
     }
 
-    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
-        Box::pin(bring_back(&self.nodes, AfterExit::Start, levers))
+    fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
+        Box::pin(bring_back(&self.nodes, AfterExit::Start, control))
     }
 }
 
 /// Kills the nodes and damages what they have stored.
-async fn damage(damaged: &Damaged, levers: &dyn Levers) -> Injection {
+async fn damage(damaged: &Damaged, control: &dyn ClusterControl) -> Injection {
     let (nodes, edits) = (&damaged.nodes, edits(damaged));
     if edits.is_empty() {
         return Injection::Skipped(format!("{} takes two nodes", damaged.describe()));
@@ -114,17 +102,17 @@ async fn damage(damaged: &Damaged, levers: &dyn Levers) -> Injection {
         _ => None,
     };
     if let Some(age_ms) = age_ms {
-        if let Err(injection) = copy(nodes, levers).await {
+        if let Err(injection) = copy(nodes, control).await {
             return injection;
         }
         sleep(Duration::from_millis(age_ms)).await;
     }
-    if let Err(injection) = kill(nodes, levers).await {
+    if let Err(injection) = kill(nodes, control).await {
         return if age_ms.is_some() { begun(injection) } else { injection };
     }
     let mut proofs = Vec::new();
     for (node, edit) in edits {
-        match levers.edit_data(node, edit).await {
+        match control.edit_data(node, edit).await {
             Ok(proof) => proofs.push(format!("{node}: {proof}")),
             Err(error) => {
                 proofs.push(format!("{node} was killed, but: {error}"));
@@ -136,12 +124,12 @@ async fn damage(damaged: &Damaged, levers: &dyn Levers) -> Injection {
 }
 
 /// Keeps a copy of what the nodes have now.
-async fn copy(nodes: &[NodeId], levers: &dyn Levers) -> Result<(), Injection> {
-    kill(nodes, levers).await?;
+async fn copy(nodes: &[NodeId], control: &dyn ClusterControl) -> Result<(), Injection> {
+    kill(nodes, control).await?;
     for node in nodes {
         let failed = |error| Injection::Indeterminate(format!("{node} was killed for a copy, but: {error}"));
-        levers.edit_data(*node, DataEdit::Save { name: COPY.to_owned() }).await.map_err(failed)?;
-        levers.start(*node).await.map_err(failed)?;
+        control.edit_data(*node, DataEdit::Save { name: COPY.to_owned() }).await.map_err(failed)?;
+        control.start(*node).await.map_err(failed)?;
     }
     Ok(())
 }

@@ -1,8 +1,8 @@
 //! Disks that fail or are slow while their nodes run.
 
-use cluster::disk::{DiskStats, DiskTrouble, Wait};
+use cluster::control::ClusterControl;
+use cluster::disk::{DiskFault, DiskStats, Wait};
 use cluster::ids::list;
-use cluster::levers::Levers;
 use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
 
@@ -12,14 +12,12 @@ use crate::outcome::{Effect, Injection, Installed, NotUndone, Undone};
 
 /// A trouble of the disks of nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct DiskTroubled {
-    /// Which nodes.
+pub struct FaultyDisks {
     pub nodes: Vec<NodeId>,
-    /// What is wrong.
-    pub trouble: DiskTrouble,
+    pub trouble: DiskFault,
 }
 
-impl Family for DiskTroubled {
+impl Family for FaultyDisks {
     fn describe(&self) -> String {
         format!("{}: {}", list(&self.nodes), trouble_in_words(&self.trouble))
     }
@@ -36,29 +34,29 @@ impl Family for DiskTroubled {
         self.trouble.gives_errors()
     }
 
-    fn before(&self, levers: &dyn Levers) -> Before {
-        Before { disks: counters(&self.nodes, levers), ..Before::default() }
+    fn before(&self, control: &dyn ClusterControl) -> Before {
+        Before { disks: counters(&self.nodes, control), ..Before::default() }
     }
 
-    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(async { trouble_disks(self, levers) })
+    fn install<'a>(&'a self, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection> {
+        Box::pin(async { trouble_disks(self, control) })
     }
 
-    fn effect(&self, before: &Before, levers: &dyn Levers) -> Effect {
-        let waiting = |node: &NodeId| levers.disk(*node).map_or(0, |disk| disk.waiting);
-        trouble_seen(before, &counters(&self.nodes, levers), self.nodes.iter().map(waiting).sum())
+    fn effect(&self, before: &Before, control: &dyn ClusterControl) -> Effect {
+        let waiting = |node: &NodeId| control.disk(*node).map_or(0, |disk| disk.waiting);
+        trouble_seen(before, &counters(&self.nodes, control), self.nodes.iter().map(waiting).sum())
     }
 
-    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
-        Box::pin(undo_trouble(&self.nodes, levers))
+    fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
+        Box::pin(undo_trouble(&self.nodes, control))
     }
 }
 
 /// Puts the disks of these nodes in trouble.
-fn trouble_disks(troubled: &DiskTroubled, levers: &dyn Levers) -> Injection {
+fn trouble_disks(troubled: &FaultyDisks, control: &dyn ClusterControl) -> Injection {
     let mut effective = None;
     for (done, node) in troubled.nodes.iter().enumerate() {
-        match levers.set_disk(*node, troubled.trouble) {
+        match control.set_disk(*node, troubled.trouble) {
             Ok(instant) => effective = Some(instant),
             Err(error) if error.did_nothing() && done == 0 => {
                 return Injection::Skipped(error.to_string());
@@ -72,12 +70,12 @@ fn trouble_disks(troubled: &DiskTroubled, levers: &dyn Levers) -> Injection {
 
 /// A node that can make nothing durable acknowledges nothing, and does right to stop. One whose disk is slow is only late; a wrong
 /// bit is noticed at the next start, if at all.
-fn stops_writing(trouble: &DiskTrouble) -> bool {
+fn stops_writing(trouble: &DiskFault) -> bool {
     trouble.gives_errors() || [trouble.sync_wait, trouble.read_wait].contains(&Wait::Held)
 }
 
-fn counters(nodes: &[NodeId], levers: &dyn Levers) -> Vec<DiskStats> {
-    nodes.iter().map(|node| levers.disk(*node).unwrap_or_default().stats).collect()
+fn counters(nodes: &[NodeId], control: &dyn ClusterControl) -> Vec<DiskStats> {
+    nodes.iter().map(|node| control.disk(*node).unwrap_or_default().stats).collect()
 }
 
 /// Reads one counter of a disk.
@@ -117,7 +115,7 @@ fn trouble_seen(before: &Before, now: &[DiskStats], waiting: u64) -> Effect {
     Effect::Seen(seen.join(", "))
 }
 
-fn trouble_in_words(trouble: &DiskTrouble) -> String {
+fn trouble_in_words(trouble: &DiskFault) -> String {
     let share =
         |ppm: u32, what: &str| (ppm > 0).then(|| format!("{} % of {what}", f64::from(ppm) / 10_000.0));
     let wait = |wait: Wait, what: &str| match wait {
@@ -140,12 +138,12 @@ fn trouble_in_words(trouble: &DiskTrouble) -> String {
 }
 
 /// Makes the disks sound, and starts the nodes that the trouble has ended.
-async fn undo_trouble(nodes: &[NodeId], levers: &dyn Levers) -> Result<Undone, NotUndone> {
+async fn undo_trouble(nodes: &[NodeId], control: &dyn ClusterControl) -> Result<Undone, NotUndone> {
     let mut effective = None;
     for node in nodes {
-        let released = levers.set_disk(*node, DiskTrouble::default());
+        let released = control.set_disk(*node, DiskFault::default());
         effective = Some(released.map_err(|error| format!("{node}: {error}"))?);
     }
-    let undone = bring_back(nodes, AfterExit::Start, levers).await?;
+    let undone = bring_back(nodes, AfterExit::Start, control).await?;
     Ok(Undone { effective, ..undone })
 }

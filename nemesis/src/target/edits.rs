@@ -1,8 +1,8 @@
 //! Nodes that are killed, and whose files or disks are then changed.
 
+use cluster::control::{ClusterControl, ControlError, ProcessState};
 use cluster::disk::{DiskEdit, Survival};
 use cluster::ids::list;
-use cluster::levers::{LeverError, Levers, ProcessState};
 use cluster::system::{BoxFuture, FileEdit, NodeId};
 use serde::{Deserialize, Serialize};
 
@@ -13,7 +13,6 @@ use crate::outcome::{Effect, Injection};
 /// A change to the files of nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Edited {
-    /// Which nodes.
     pub nodes: Vec<NodeId>,
     /// The change.
     pub edit: FileEdit,
@@ -22,7 +21,6 @@ pub struct Edited {
 /// A change to the disks of nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DiskEdited {
-    /// Which nodes.
     pub nodes: Vec<NodeId>,
     /// The change.
     pub edit: DiskEdit,
@@ -39,16 +37,16 @@ impl Family for Edited {
         &self.nodes
     }
 
-    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(kill_and_edit(&self.nodes, &self.edit, levers))
+    fn install<'a>(&'a self, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection> {
+        Box::pin(kill_and_edit(&self.nodes, &self.edit, control))
     }
 
-    fn effect(&self, _: &Before, levers: &dyn Levers) -> Effect {
-        still_in(&self.nodes, ProcessState::Down, levers)
+    fn effect(&self, _: &Before, control: &dyn ClusterControl) -> Effect {
+        still_in(&self.nodes, ProcessState::Down, control)
     }
 
-    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
-        Box::pin(bring_back(&self.nodes, AfterExit::Start, levers))
+    fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
+        Box::pin(bring_back(&self.nodes, AfterExit::Start, control))
     }
 }
 
@@ -61,44 +59,44 @@ impl Family for DiskEdited {
         &self.nodes
     }
 
-    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(kill_and_edit_disks(self, levers))
+    fn install<'a>(&'a self, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection> {
+        Box::pin(kill_and_edit_disks(self, control))
     }
 
-    fn effect(&self, _: &Before, levers: &dyn Levers) -> Effect {
-        still_in(&self.nodes, ProcessState::Down, levers)
+    fn effect(&self, _: &Before, control: &dyn ClusterControl) -> Effect {
+        still_in(&self.nodes, ProcessState::Down, control)
     }
 
-    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
-        Box::pin(bring_back(&self.nodes, AfterExit::Start, levers))
+    fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
+        Box::pin(bring_back(&self.nodes, AfterExit::Start, control))
     }
 }
 
 /// Kills these nodes and edits their files. Returns the proofs of the edits.
-async fn kill_and_edit(nodes: &[NodeId], edit: &FileEdit, levers: &dyn Levers) -> Injection {
-    if let Err(injection) = kill(nodes, levers).await {
+async fn kill_and_edit(nodes: &[NodeId], edit: &FileEdit, control: &dyn ClusterControl) -> Injection {
+    if let Err(injection) = kill(nodes, control).await {
         return injection;
     }
-    let results = together(nodes.iter().map(|node| levers.edit(*node, edit.clone())).collect()).await;
+    let results = together(nodes.iter().map(|node| control.edit(*node, edit.clone())).collect()).await;
     outcome_of_edits(nodes, results, "its files could not be edited")
 }
 
 /// Kills these nodes and edits their disks. Returns the proofs of the edits.
-async fn kill_and_edit_disks(edited: &DiskEdited, levers: &dyn Levers) -> Injection {
+async fn kill_and_edit_disks(edited: &DiskEdited, control: &dyn ClusterControl) -> Injection {
     let nodes = &edited.nodes;
-    if let Err(injection) = kill(nodes, levers).await {
+    if let Err(injection) = kill(nodes, control).await {
         return injection;
     }
     let edit = |node: &NodeId| {
         // Each disk of its own, or all would lose the same pages.
-        levers.edit_disk(*node, edited.edit.clone(), edited.seed.wrapping_add(node.0.into()))
+        control.edit_disk(*node, edited.edit.clone(), edited.seed.wrapping_add(node.0.into()))
     };
     let results = together(nodes.iter().map(edit).collect()).await;
     outcome_of_edits(nodes, results, "its disk is as it was")
 }
 
 /// What came of the edits of these nodes, which were killed for them. One that failed says what that means.
-fn outcome_of_edits(nodes: &[NodeId], results: Vec<Result<String, LeverError>>, means: &str) -> Injection {
+fn outcome_of_edits(nodes: &[NodeId], results: Vec<Result<String, ControlError>>, means: &str) -> Injection {
     let (mut proofs, mut failed) = (Vec::new(), Vec::new());
     for (node, result) in nodes.iter().zip(results) {
         match result {

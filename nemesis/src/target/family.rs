@@ -1,7 +1,7 @@
 //! The interface of a family of faults. All faults of a family do the same kind of thing, and are undone alike.
 
+use cluster::control::{ClusterControl, LinkStats};
 use cluster::disk::DiskStats;
-use cluster::levers::{Levers, LinkStats};
 use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
 
@@ -36,21 +36,21 @@ pub(crate) trait Family: Sync {
     }
 
     /// Reads the counters that [`Family::effect`] compares with.
-    fn before(&self, _levers: &dyn Levers) -> Before {
+    fn before(&self, _control: &dyn ClusterControl) -> Before {
         Before::default()
     }
 
     /// Installs the fault, and checks that it is in place.
-    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection>;
+    fn install<'a>(&'a self, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection>;
 
     /// Says whether the fault did anything. It is still in place when this is called.
-    fn effect(&self, before: &Before, levers: &dyn Levers) -> Effect;
+    fn effect(&self, before: &Before, control: &dyn ClusterControl) -> Effect;
 
     /// Moves the cluster towards its baseline from any state. A second call changes nothing.
-    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a>;
+    fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a>;
 }
 
-/// What the counters of the levers showed before a fault was installed.
+/// The counters of links and disks before a fault was installed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Before {
     /// The counters of each link of the target, in the target's order.

@@ -5,8 +5,8 @@
 use std::time::Duration;
 
 use checker::verdict::counted;
+use cluster::control::{ClusterControl, ControlError, ProcessState};
 use cluster::ids::list;
-use cluster::levers::{LeverError, Levers, ProcessState};
 use cluster::messages::{MessageAction, MessageOrder, MessagePick, MessageRule};
 use cluster::order::Order;
 use cluster::system::{BoxFuture, NodeId};
@@ -24,7 +24,6 @@ const LOOK_LIMIT: Duration = Duration::from_millis(500);
 pub struct Gated {
     /// The nodes at which the messages arrive.
     pub nodes: Vec<NodeId>,
-    /// The rule.
     pub rule: MessageRule,
 }
 
@@ -33,26 +32,27 @@ impl Family for Gated {
         format!("{} told to {}", list(&self.nodes), MessageOrder::Arm(self.rule.clone()))
     }
 
-    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(install(self, levers))
+    fn install<'a>(&'a self, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection> {
+        Box::pin(install(self, control))
     }
 
-    fn effect(&self, _: &Before, _: &dyn Levers) -> Effect {
+    fn effect(&self, _: &Before, _: &dyn ClusterControl) -> Effect {
         // Only the nodes know the effect. Undoing asks them.
         Effect::None("its nodes were not asked".to_owned())
     }
 
-    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
-        Box::pin(async { Ok(undo(self, levers).await?) })
+    fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
+        Box::pin(async { Ok(undo(self, control).await?) })
     }
 }
 
 /// Puts the rule up.
-async fn install(gated: &Gated, levers: &dyn Levers) -> Injection {
+async fn install(gated: &Gated, control: &dyn ClusterControl) -> Injection {
     let order = Order::Messages(MessageOrder::Arm(gated.rule.clone()));
-    let asked = gated.nodes.iter().map(|node| levers.order(*node, order.clone())).collect();
+    let asked = gated.nodes.iter().map(|node| control.order(*node, order.clone())).collect();
     let results = together(asked).await;
-    let untouched = |result: &Result<String, LeverError>| result.as_ref().is_err_and(LeverError::did_nothing);
+    let untouched =
+        |result: &Result<String, ControlError>| result.as_ref().is_err_and(ControlError::did_nothing);
     let (nothing, all) = (results.iter().all(untouched), results.iter().all(Result::is_ok));
     let errors: Vec<String> = (gated.nodes.iter().zip(results))
         .filter_map(|(node, result)| Some(format!("{node}: {}", result.err()?)))
@@ -65,15 +65,15 @@ async fn install(gated: &Gated, levers: &dyn Levers) -> Injection {
 }
 
 /// Takes the rule down and lets go what it holds.
-async fn undo(gated: &Gated, levers: &dyn Levers) -> Result<Undone, String> {
+async fn undo(gated: &Gated, control: &dyn ClusterControl) -> Result<Undone, String> {
     let (mut done, mut failed, mut touched) = (Vec::new(), Vec::new(), 0);
     for node in &gated.nodes {
-        if levers.process(*node) == ProcessState::Down {
+        if control.process(*node) == ProcessState::Down {
             done.push(format!("{node} is down, and its rules with it"));
             continue;
         }
-        touched += done_by(gated, *node, levers).await;
-        match release(gated, *node, levers).await {
+        touched += done_by(gated, *node, control).await;
+        match release(gated, *node, control).await {
             Ok(()) => done.push(format!("{node} lets messages through")),
             Err(error) => failed.push(format!("{node}: {error}")),
         }
@@ -91,13 +91,13 @@ async fn undo(gated: &Gated, levers: &dyn Levers) -> Result<Undone, String> {
 }
 
 /// To how many messages the rule was done at this node.
-async fn done_by(gated: &Gated, node: NodeId, levers: &dyn Levers) -> u64 {
-    let view = levers.look(node, LOOK_LIMIT).await;
+async fn done_by(gated: &Gated, node: NodeId, control: &dyn ClusterControl) -> u64 {
+    let view = control.look(node, LOOK_LIMIT).await;
     let rules = view.and_then(|view| view.messages).map(|messages| messages.rules).unwrap_or_default();
     rules.iter().filter(|rule| rule.filter == gated.rule.filter).map(|rule| rule.done).sum()
 }
 
-async fn release(gated: &Gated, node: NodeId, levers: &dyn Levers) -> Result<(), LeverError> {
+async fn release(gated: &Gated, node: NodeId, control: &dyn ClusterControl) -> Result<(), ControlError> {
     let filter = gated.rule.filter.clone();
     let pick = MessagePick { filter: filter.clone(), count: None };
     let last = match gated.rule.action {
@@ -105,9 +105,9 @@ async fn release(gated: &Gated, node: NodeId, levers: &dyn Levers) -> Result<(),
         _ => MessageOrder::Release(pick),
     };
     for order in [MessageOrder::Disarm { filter: Some(filter) }, last] {
-        match levers.order(node, Order::Messages(order)).await {
+        match control.order(node, Order::Messages(order)).await {
             // Nothing of it is left: it was undone before, or the node was started again.
-            Ok(_) | Err(LeverError::WrongState(_) | LeverError::Refused(_)) => {}
+            Ok(_) | Err(ControlError::WrongState(_) | ControlError::Refused(_)) => {}
             Err(error) => return Err(error),
         }
     }

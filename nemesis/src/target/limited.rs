@@ -5,8 +5,8 @@
 use std::time::Duration;
 
 use checker::verdict::counted;
+use cluster::control::{ClusterControl, ControlError, ProcessState};
 use cluster::ids::list;
-use cluster::levers::{LeverError, Levers, ProcessState};
 use cluster::limits::{LimitState, Limits};
 use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
@@ -21,7 +21,6 @@ const PAGE: u64 = 4096;
 /// Nodes under limits.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Limited {
-    /// Which.
     pub nodes: Vec<NodeId>,
     /// The limits of each.
     pub limits: Limits,
@@ -53,35 +52,35 @@ impl Family for Limited {
         self.limits.may_end_it()
     }
 
-    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(async { install(self, levers) })
+    fn install<'a>(&'a self, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection> {
+        Box::pin(async { install(self, control) })
     }
 
-    fn effect(&self, _: &Before, levers: &dyn Levers) -> Effect {
-        effect(self, levers)
+    fn effect(&self, _: &Before, control: &dyn ClusterControl) -> Effect {
+        effect(self, control)
     }
 
-    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
+    fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
         Box::pin(async {
-            lift(&self.nodes, levers)?;
-            bring_back(&self.nodes, AfterExit::Start, levers).await
+            lift(&self.nodes, control)?;
+            bring_back(&self.nodes, AfterExit::Start, control).await
         })
     }
 }
 
 /// Puts the nodes under their limits.
-fn install(limited: &Limited, levers: &dyn Levers) -> Injection {
+fn install(limited: &Limited, control: &dyn ClusterControl) -> Injection {
     let (mut effective, mut proofs) = (None, Vec::new());
     for (done, node) in limited.nodes.iter().enumerate() {
-        match levers.set_limits(*node, limited.limits) {
+        match control.set_limits(*node, limited.limits) {
             Ok(instant) => effective = Some(instant),
             Err(error) if error.did_nothing() && done == 0 => {
                 return Injection::Skipped(error.to_string());
             }
             Err(error) => return Injection::Indeterminate(format!("{node}: {error}")),
         }
-        let state = levers.limits(*node);
-        if levers.process(*node) == ProcessState::Down {
+        let state = control.limits(*node);
+        if control.process(*node) == ProcessState::Down {
             proofs.push(format!("{node} ended at once"));
             continue;
         }
@@ -104,11 +103,11 @@ fn shown(state: &LimitState) -> String {
     }
 }
 
-/// Frees the nodes of their limits. One that is down has none; whoever calls this starts it.
-fn lift(nodes: &[NodeId], levers: &dyn Levers) -> Result<(), String> {
+/// Frees the nodes of their limits. One that is down has none; the caller starts it.
+fn lift(nodes: &[NodeId], control: &dyn ClusterControl) -> Result<(), String> {
     for node in nodes {
-        match levers.set_limits(*node, Limits::default()) {
-            Ok(_) | Err(LeverError::WrongState(_)) => {}
+        match control.set_limits(*node, Limits::default()) {
+            Ok(_) | Err(ControlError::WrongState(_)) => {}
             Err(error) => return Err(format!("{node}: {error}")),
         }
     }
@@ -116,10 +115,10 @@ fn lift(nodes: &[NodeId], levers: &dyn Levers) -> Result<(), String> {
 }
 
 /// What the limits did until now. Asked while they are still in place.
-fn effect(limited: &Limited, levers: &dyn Levers) -> Effect {
-    let seen = |node: &NodeId| match levers.process(*node) {
+fn effect(limited: &Limited, control: &dyn ClusterControl) -> Effect {
+    let seen = |node: &NodeId| match control.process(*node) {
         ProcessState::Down => Ok(format!("{node} ended")),
-        ProcessState::Running | ProcessState::Paused => met(*node, &levers.limits(*node)),
+        ProcessState::Running | ProcessState::Paused => met(*node, &control.limits(*node)),
     };
     let (mut met, mut not) = (Vec::new(), Vec::new());
     for result in limited.nodes.iter().map(seen) {
@@ -141,7 +140,7 @@ fn met(node: NodeId, state: &LimitState) -> Result<String, String> {
             Ok(format!("{node} could open nothing more at the end, with {} descriptors", state.open))
         }
         (Some(left), _) => Err(format!("{node} could have opened {left} descriptors more at the end")),
-        // The kernel counts no refusals. Whoever grew up to the limit has met it.
+        // The kernel counts no refusals. A process that grew up to the limit has met it.
         (_, Some(left)) if left < PAGE && state.limits.memory != Some(0) => {
             Ok(format!("{node} could get no more memory at the end, with {}", kib(state.memory)))
         }

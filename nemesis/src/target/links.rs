@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Instant;
 
 use checker::verdict::counted;
-use cluster::levers::{Endpoint, LeverError, Levers, Link, LinkRule, LinkStats};
+use cluster::control::{ClusterControl, ControlError, Endpoint, Link, LinkRule, LinkStats};
 use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
 
@@ -23,15 +23,15 @@ pub struct Cut {
 /// The links of a cluster, as one fault sees them.
 pub(crate) trait Links {
     /// Replaces the rules that this fault puts on these links, and returns the instant from which they hold.
-    fn set(&self, rules: &[(Link, LinkRule)]) -> Result<Instant, LeverError>;
+    fn set(&self, rules: &[(Link, LinkRule)]) -> Result<Instant, ControlError>;
 
     /// The rule that is in force on a link.
     fn rule(&self, link: Link) -> LinkRule;
 }
 
 /// The links of a cluster with no other fault.
-impl Links for &dyn Levers {
-    fn set(&self, rules: &[(Link, LinkRule)]) -> Result<Instant, LeverError> {
+impl Links for &dyn ClusterControl {
+    fn set(&self, rules: &[(Link, LinkRule)]) -> Result<Instant, ControlError> {
         self.set_links(rules)
     }
 
@@ -72,8 +72,8 @@ impl Cut {
         self.rules.iter().all(|(_, rule)| *rule == LinkRule::Drop)
     }
 
-    fn counters(&self, levers: &dyn Levers) -> Vec<LinkStats> {
-        self.rules.iter().map(|(link, _)| levers.link(*link).1).collect()
+    fn counters(&self, control: &dyn ClusterControl) -> Vec<LinkStats> {
+        self.rules.iter().map(|(link, _)| control.link(*link).1).collect()
     }
 }
 
@@ -96,20 +96,20 @@ impl Family for Cut {
         links.into_iter().filter(|(_, count)| *count == most).map(|(node, _)| node).collect()
     }
 
-    fn before(&self, levers: &dyn Levers) -> Before {
-        Before { frames: self.counters(levers), ..Before::default() }
+    fn before(&self, control: &dyn ClusterControl) -> Before {
+        Before { frames: self.counters(control), ..Before::default() }
     }
 
-    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(async move { self.apply(&levers) })
+    fn install<'a>(&'a self, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection> {
+        Box::pin(async move { self.apply(&control) })
     }
 
-    fn effect(&self, before: &Before, levers: &dyn Levers) -> Effect {
-        frames_touched(self, before, &self.counters(levers))
+    fn effect(&self, before: &Before, control: &dyn ClusterControl) -> Effect {
+        frames_touched(self, before, &self.counters(control))
     }
 
-    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
-        Box::pin(async move { self.release(&levers) })
+    fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
+        Box::pin(async move { self.release(&control) })
     }
 }
 

@@ -1,13 +1,13 @@
 //! Members that are taken out of the cluster and come back, and new ones that come and go.
 //!
-//! Invariant: a change counts once a node that leads has it committed. What undoes one is asked of whoever leads until that is so,
+//! Invariant: a change counts once a node that leads has it committed. What undoes one is asked of the current leader until that is so,
 //! so that it does not depend on who led when the fault was installed.
 
 use std::time::Duration;
 
+use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
 use cluster::ids::list;
-use cluster::levers::{LeverError, Levers, NodeSignal, ProcessState};
-use cluster::order::{MemberChange, Order, Part};
+use cluster::order::{MemberChange, MemberRole, Order};
 use cluster::start::{StartAs, StartOutcome};
 use cluster::system::{BoxFuture, NodeId, Role};
 use cluster::view::Membership;
@@ -19,7 +19,7 @@ use crate::moves::together;
 use crate::outcome::{Effect, Injection, NotUndone, Undone};
 
 /// How long the cluster may take until somebody carries a change out. Longer than several elections.
-const PATIENCE: Duration = Duration::from_secs(8);
+const TIMEOUT: Duration = Duration::from_secs(8);
 /// How long a removal that has begun may take until it is committed.
 const COMMIT_LIMIT: Duration = Duration::from_secs(2);
 /// How long a new member may take until it answers.
@@ -32,7 +32,6 @@ const LOOK_LIMIT: Duration = Duration::from_millis(250);
 /// A member that is removed for a while.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Removed {
-    /// Which.
     pub node: NodeId,
     /// Who led when it was chosen.
     pub leader: NodeId,
@@ -41,10 +40,9 @@ pub struct Removed {
 /// A spare host that is a member for a while.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Added {
-    /// Which.
     pub node: NodeId,
     /// What it is in the end.
-    pub part: Part,
+    pub part: MemberRole,
 }
 
 impl Family for Removed {
@@ -52,22 +50,22 @@ impl Family for Removed {
         format!("{} no member", self.node)
     }
 
-    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(remove(self, levers))
+    fn install<'a>(&'a self, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection> {
+        Box::pin(remove(self, control))
     }
 
-    fn effect(&self, _: &Before, _: &dyn Levers) -> Effect {
+    fn effect(&self, _: &Before, _: &dyn ClusterControl) -> Effect {
         Effect::Seen("committed when it was installed".to_owned())
     }
 
-    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
-        Box::pin(add_again(self, levers))
+    fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
+        Box::pin(add_again(self, control))
     }
 }
 
 impl Family for Added {
     fn describe(&self) -> String {
-        let part = if self.part == Part::Learner { "learner" } else { "voter" };
+        let part = if self.part == MemberRole::Learner { "learner" } else { "voter" };
         format!("{} a new {part}", self.node)
     }
 
@@ -80,23 +78,23 @@ impl Family for Added {
         0
     }
 
-    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(add(self, levers))
+    fn install<'a>(&'a self, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection> {
+        Box::pin(add(self, control))
     }
 
-    fn effect(&self, _: &Before, _: &dyn Levers) -> Effect {
+    fn effect(&self, _: &Before, _: &dyn ClusterControl) -> Effect {
         Effect::Seen("committed when it was installed".to_owned())
     }
 
-    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
-        Box::pin(remove_again(self, levers))
+    fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
+        Box::pin(remove_again(self, control))
     }
 }
 
 /// Has the leader remove it, and waits until that is committed.
-async fn remove(removed: &Removed, levers: &dyn Levers) -> Injection {
+async fn remove(removed: &Removed, control: &dyn ClusterControl) -> Injection {
     let order = Order::Members(MemberChange::Remove { node: removed.node });
-    let answer = match levers.order(removed.leader, order).await {
+    let answer = match control.order(removed.leader, order).await {
         Ok(answer) => answer,
         Err(error) if error.did_nothing() => {
             return Injection::Skipped(format!("{}: {error}", removed.leader));
@@ -105,7 +103,7 @@ async fn remove(removed: &Removed, levers: &dyn Levers) -> Injection {
     };
     let deadline = Instant::now() + COMMIT_LIMIT;
     loop {
-        match leader(levers).await {
+        match leader(control).await {
             Some((node, config)) if !config.voters.contains(&removed.node) => {
                 let voters = list(&config.voters);
                 return Injection::installed(format!("{}: {answer}; {node} leads {voters}", removed.leader));
@@ -120,21 +118,21 @@ async fn remove(removed: &Removed, levers: &dyn Levers) -> Injection {
     }
 }
 
-/// Has whoever leads add it again, until it has that committed.
-async fn add_again(removed: &Removed, levers: &dyn Levers) -> Result<Undone, NotUndone> {
+/// Has the current leader add it again, until it has that committed.
+async fn add_again(removed: &Removed, control: &dyn ClusterControl) -> Result<Undone, NotUndone> {
     let node = removed.node;
-    let add = MemberChange::Add { node, part: Part::Voter };
+    let add = MemberChange::Add { node, part: MemberRole::Voter };
     let next = |config: &Membership| (!config.voters.contains(&node)).then(|| add.clone());
-    match change_until(next, levers).await {
+    match change_until(next, control).await {
         Ok(who) => Ok(Undone::new(format!("{node} counts again, says {who}"))),
-        Err(why) => Err(NotUndone::Cluster(format!("nobody added {node} again within {PATIENCE:?}; {why}"))),
+        Err(why) => Err(NotUndone::Cluster(format!("nobody added {node} again within {TIMEOUT:?}; {why}"))),
     }
 }
 
 /// Starts the new member and has it added: as a learner first, and as a voter once it has caught up.
-async fn add(added: &Added, levers: &dyn Levers) -> Injection {
+async fn add(added: &Added, control: &dyn ClusterControl) -> Injection {
     let node = added.node;
-    match levers.start_as(node, StartAs::default(), START_LIMIT).await {
+    match control.start_as(node, StartAs::default(), START_LIMIT).await {
         Ok(StartOutcome::Answers) => {}
         Ok(StartOutcome::Silent) => {
             return Injection::Indeterminate(format!("{node} did not answer within {START_LIMIT:?}"));
@@ -149,47 +147,47 @@ async fn add(added: &Added, levers: &dyn Levers) -> Injection {
     }
     let next = |config: &Membership| match added.part {
         _ if config.voters.contains(&node) => None,
-        Part::Learner if config.learners.contains(&node) => None,
+        MemberRole::Learner if config.learners.contains(&node) => None,
         _ if config.learners.contains(&node) => Some(MemberChange::Promote { node }),
-        _ => Some(MemberChange::Add { node, part: Part::Learner }),
+        _ => Some(MemberChange::Add { node, part: MemberRole::Learner }),
     };
-    match change_until(next, levers).await {
+    match change_until(next, control).await {
         Ok(who) => Injection::installed(format!("{}, says {who}", added.describe())),
         Err(why) => Injection::Indeterminate(format!("{node} runs, and nobody added it: {why}")),
     }
 }
 
-/// Has whoever leads remove the new member, and ends it then. Its data stays: peers know a member by its directory, and would not
+/// Has the current leader remove the new member, and ends it then. Its data stays: peers know a member by its directory, and would not
 /// listen to another one under its name.
-async fn remove_again(added: &Added, levers: &dyn Levers) -> Result<Undone, NotUndone> {
+async fn remove_again(added: &Added, control: &dyn ClusterControl) -> Result<Undone, NotUndone> {
     let node = added.node;
     let next = |config: &Membership| {
         let is_member = config.voters.contains(&node) || config.learners.contains(&node);
         is_member.then_some(MemberChange::Remove { node })
     };
-    let who = change_until(next, levers).await;
-    let nobody = |why| NotUndone::Cluster(format!("nobody removed {node} within {PATIENCE:?}; {why}"));
+    let who = change_until(next, control).await;
+    let nobody = |why| NotUndone::Cluster(format!("nobody removed {node} within {TIMEOUT:?}; {why}"));
     let who = who.map_err(nobody)?;
-    match levers.signal(node, NodeSignal::Kill).await {
-        Ok(()) | Err(LeverError::WrongState(_)) => {}
+    match control.signal(node, NodeSignal::Kill).await {
+        Ok(()) | Err(ControlError::WrongState(_)) => {}
         Err(error) => return Err(NotUndone::Lever(format!("{node}: {error}"))),
     }
     Ok(Undone::new(format!("{node} is no member any more, says {who}, and ended")))
 }
 
-/// Orders what is still to be done of whoever leads, until nothing is left and all of it is committed. Asked again and again: there
+/// Orders what is still to be done of the current leader, until nothing is left and all of it is committed. Asked again and again: there
 /// may be no leader for a while, another change may be under way, and one that has begun may be lost with its leader. Returns who
 /// said so, and what was answered.
 async fn change_until(
     next: impl Fn(&Membership) -> Option<MemberChange>,
-    levers: &dyn Levers,
+    control: &dyn ClusterControl,
 ) -> Result<String, String> {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     let (mut begun, mut refused) = (String::new(), "no node leads".to_owned());
     loop {
-        if let Some((leader, config)) = leader(levers).await {
+        if let Some((leader, config)) = leader(control).await {
             let Some(change) = next(&config) else { return Ok(format!("{leader}{begun}")) };
-            match levers.order(leader, Order::Members(change)).await {
+            match control.order(leader, Order::Members(change)).await {
                 Ok(answer) => begun = format!(" ({leader}: {answer})"),
                 Err(error) => refused = format!("{leader}: {error}"),
             }
@@ -203,10 +201,10 @@ async fn change_until(
 
 /// Who leads, and its members, once they are committed. Of several who say that they lead, the one of the highest term: the
 /// others were deposed and do not know of later changes. A member on a spare host may lead like any other.
-async fn leader(levers: &dyn Levers) -> Option<(NodeId, Membership)> {
-    let runs = |host: &NodeId| levers.process(*host) == ProcessState::Running;
-    let nodes: Vec<NodeId> = levers.nodes().into_iter().chain(levers.spares()).filter(runs).collect();
-    let views = together(nodes.iter().map(|node| levers.look(*node, LOOK_LIMIT)).collect()).await;
+async fn leader(control: &dyn ClusterControl) -> Option<(NodeId, Membership)> {
+    let runs = |host: &NodeId| control.process(*host) == ProcessState::Running;
+    let nodes: Vec<NodeId> = control.nodes().into_iter().chain(control.spares()).filter(runs).collect();
+    let views = together(nodes.iter().map(|node| control.look(*node, LOOK_LIMIT)).collect()).await;
     let leaders = nodes.into_iter().zip(views).filter_map(|(node, view)| Some((node, view?)));
     let leaders = leaders.filter(|(_, view)| view.role == Some(Role::Leader));
     let (node, view) = leaders.max_by_key(|(_, view)| view.term)?;

@@ -18,7 +18,7 @@ mod processes;
 pub mod restarts;
 pub mod twins;
 
-use cluster::levers::{Levers, Link, LinkRule};
+use cluster::control::{ClusterControl, Link, LinkRule};
 use cluster::system::{BoxFuture, NodeId};
 use ref_cast::RefCast;
 use serde::{Deserialize, Serialize};
@@ -27,7 +27,7 @@ pub use crate::outcome::{Effect, NotUndone, Undone};
 use armed::Armed;
 pub use clocks::Moved;
 use damage::Damaged;
-pub use disks::DiskTroubled;
+pub use disks::FaultyDisks;
 pub use edits::{DiskEdited, Edited};
 pub use family::Before;
 use family::Family;
@@ -56,7 +56,7 @@ pub enum Target {
     /// Nodes that are killed and whose disks are then changed.
     DiskEdited(DiskEdited),
     /// Nodes whose disks are in trouble while they run. The trouble may end a node.
-    DiskTroubled(DiskTroubled),
+    DiskTroubled(FaultyDisks),
     /// Nodes that are asked for something.
     Ordered(Ordered),
     /// Nodes whose clocks are moved.
@@ -129,16 +129,23 @@ impl Target {
 /// Undoes a fault from its target alone. A second call changes nothing.
 ///
 /// Links go back to `Pass`. If faults may overlap, use [`crate::nemesis::Nemesis::undo`], which keeps the rules of the others.
-pub fn undo<'a>(target: &'a Target, levers: &'a dyn Levers) -> BoxFuture<'a, Result<Undone, NotUndone>> {
-    target.family().undo(levers)
+pub fn undo<'a>(
+    target: &'a Target,
+    control: &'a dyn ClusterControl,
+) -> BoxFuture<'a, Result<Undone, NotUndone>> {
+    target.family().undo(control)
 }
 
 /// Reads the counters that [`effect`] compares with.
-pub fn before(target: &Target, levers: &dyn Levers) -> Before {
-    target.family().before(levers)
+pub fn before(target: &Target, control: &dyn ClusterControl) -> Before {
+    target.family().before(control)
 }
 
 /// The effect of the fault from `before` until now. Call this while the fault is still in place.
-pub fn effect(target: &Target, before: &Before, levers: &dyn Levers) -> Effect {
-    target.family().effect(before, levers)
+pub fn effect(target: &Target, before: &Before, control: &dyn ClusterControl) -> Effect {
+    target.family().effect(before, control)
 }
+
+#[deprecated(note = "renamed to `FaultyDisks`")]
+#[doc(hidden)]
+pub type DiskTroubled = FaultyDisks;

@@ -1,7 +1,7 @@
 //! Nodes that are asked to do something. An order holds no process, and it takes its course: there is nothing to undo.
 
+use cluster::control::{ClusterControl, ControlError};
 use cluster::ids::list;
-use cluster::levers::{LeverError, Levers};
 use cluster::order::Order;
 use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
@@ -13,9 +13,7 @@ use crate::outcome::{Effect, Injection, Undone};
 /// Something that nodes are asked for.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Ordered {
-    /// Which nodes.
     pub nodes: Vec<NodeId>,
-    /// For what.
     pub order: Order,
 }
 
@@ -24,24 +22,25 @@ impl Family for Ordered {
         format!("{} told to {}", list(&self.nodes), self.order)
     }
 
-    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(order(self, levers))
+    fn install<'a>(&'a self, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection> {
+        Box::pin(order(self, control))
     }
 
-    fn effect(&self, _: &Before, _: &dyn Levers) -> Effect {
+    fn effect(&self, _: &Before, _: &dyn ClusterControl) -> Effect {
         Effect::Seen("begun when it was ordered".to_owned())
     }
 
-    fn undo<'a>(&'a self, _: &'a dyn Levers) -> Undoing<'a> {
+    fn undo<'a>(&'a self, _: &'a dyn ClusterControl) -> Undoing<'a> {
         Box::pin(async { Ok(Undone::new("nothing to undo")) })
     }
 }
 
 /// Tells the nodes of an order to carry it out. It has begun where a node said so; nothing was done where all refused.
-async fn order(ordered: &Ordered, levers: &dyn Levers) -> Injection {
-    let asked = ordered.nodes.iter().map(|node| levers.order(*node, ordered.order.clone())).collect();
+async fn order(ordered: &Ordered, control: &dyn ClusterControl) -> Injection {
+    let asked = ordered.nodes.iter().map(|node| control.order(*node, ordered.order.clone())).collect();
     let results = together(asked).await;
-    let untouched = |result: &Result<String, LeverError>| result.as_ref().is_err_and(LeverError::did_nothing);
+    let untouched =
+        |result: &Result<String, ControlError>| result.as_ref().is_err_and(ControlError::did_nothing);
     let (nothing, all) = (results.iter().all(untouched), results.iter().all(Result::is_ok));
     let answers: Vec<String> = ordered
         .nodes

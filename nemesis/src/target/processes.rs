@@ -1,7 +1,7 @@
 //! Nodes that are down or paused.
 
+use cluster::control::{ClusterControl, NodeSignal, ProcessState};
 use cluster::ids::list;
-use cluster::levers::{Levers, NodeSignal, ProcessState};
 use cluster::system::{BoxFuture, NodeId};
 use ref_cast::RefCast;
 
@@ -29,16 +29,16 @@ impl Family for Down {
         &self.0
     }
 
-    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(kill_all(&self.0, levers))
+    fn install<'a>(&'a self, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection> {
+        Box::pin(kill_all(&self.0, control))
     }
 
-    fn effect(&self, _: &Before, levers: &dyn Levers) -> Effect {
-        still_in_either(&self.0, [ProcessState::Down, ProcessState::Paused], levers)
+    fn effect(&self, _: &Before, control: &dyn ClusterControl) -> Effect {
+        still_in_either(&self.0, [ProcessState::Down, ProcessState::Paused], control)
     }
 
-    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
-        Box::pin(bring_back(&self.0, AfterExit::Start, levers))
+    fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
+        Box::pin(bring_back(&self.0, AfterExit::Start, control))
     }
 }
 
@@ -51,39 +51,39 @@ impl Family for Paused {
         &self.0
     }
 
-    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(pause(&self.0, levers))
+    fn install<'a>(&'a self, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection> {
+        Box::pin(pause(&self.0, control))
     }
 
-    fn effect(&self, _: &Before, levers: &dyn Levers) -> Effect {
-        still_in_either(&self.0, [ProcessState::Paused, ProcessState::Down], levers)
+    fn effect(&self, _: &Before, control: &dyn ClusterControl) -> Effect {
+        still_in_either(&self.0, [ProcessState::Paused, ProcessState::Down], control)
     }
 
-    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
-        Box::pin(bring_back(&self.0, AfterExit::Leave, levers))
+    fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
+        Box::pin(bring_back(&self.0, AfterExit::Leave, control))
     }
 }
 
-async fn kill_all(nodes: &[NodeId], levers: &dyn Levers) -> Injection {
-    if let Err(injection) = kill(nodes, levers).await {
+async fn kill_all(nodes: &[NodeId], control: &dyn ClusterControl) -> Injection {
+    if let Err(injection) = kill(nodes, control).await {
         return injection;
     }
     Injection::installed(format!("{} killed and reaped", list(nodes)))
 }
 
-async fn pause(nodes: &[NodeId], levers: &dyn Levers) -> Injection {
-    if let Err(injection) = signal_all(nodes, NodeSignal::Pause, levers).await {
+async fn pause(nodes: &[NodeId], control: &dyn ClusterControl) -> Injection {
+    if let Err(injection) = signal_all(nodes, NodeSignal::Pause, control).await {
         return injection;
     }
-    if let Err(injection) = all_in(nodes, ProcessState::Paused, levers) {
+    if let Err(injection) = all_in(nodes, ProcessState::Paused, control) {
         return injection;
     }
     Injection::installed(format!("the kernel shows {} as stopped", list(nodes)))
 }
 
 /// Something else may have done to a node what leaves it as useless: who is killed is paused no longer.
-fn still_in_either(nodes: &[NodeId], states: [ProcessState; 2], levers: &dyn Levers) -> Effect {
-    match (still_in(nodes, states[0], levers), still_in(nodes, states[1], levers)) {
+fn still_in_either(nodes: &[NodeId], states: [ProcessState; 2], control: &dyn ClusterControl) -> Effect {
+    match (still_in(nodes, states[0], control), still_in(nodes, states[1], control)) {
         (Effect::None(_), Effect::Seen(other)) => Effect::Seen(other),
         (first, _) => first,
     }

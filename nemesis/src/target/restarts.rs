@@ -5,8 +5,8 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
 use cluster::ids::list;
-use cluster::levers::{LeverError, Levers, NodeSignal, ProcessState};
 use cluster::start::{StartAs, StartOutcome};
 use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
@@ -24,7 +24,7 @@ const STOP_LIMIT: Duration = Duration::from_secs(5);
 /// How a node is taken out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Way {
+pub enum StopMethod {
     /// SIGKILL.
     Kill,
     /// SIGTERM.
@@ -38,8 +38,7 @@ pub enum Way {
 pub struct Rolled {
     /// In this order.
     pub nodes: Vec<NodeId>,
-    /// How.
-    pub way: Way,
+    pub way: StopMethod,
     /// For how long each is out, in milliseconds.
     pub out_ms: u64,
     /// How long until the next goes, in milliseconds.
@@ -49,7 +48,6 @@ pub struct Rolled {
 /// Nodes that run under other rules, or another program, for a while.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Reconfigured {
-    /// Which.
     pub nodes: Vec<NodeId>,
     /// The rules, beside those that they have.
     pub rules: Vec<(String, String)>,
@@ -79,7 +77,7 @@ impl Reconfigured {
 
     /// How this node is started for it.
     fn start(&self, node: NodeId) -> StartAs {
-        // Behind its own, whose place they take where they are about the same.
+        // After its own, whose place they take where they are about the same.
         let rules = (!self.rules.is_empty()).then(|| [self.own(node), self.rules.clone()].concat());
         StartAs {
             rules,
@@ -97,22 +95,22 @@ impl Reconfigured {
     }
 }
 
-impl Way {
+impl StopMethod {
     /// The signal that takes a node out.
     fn signal(self) -> NodeSignal {
         match self {
-            Way::Kill => NodeSignal::Kill,
-            Way::Stop => NodeSignal::Terminate,
-            Way::Pause => NodeSignal::Pause,
+            StopMethod::Kill => NodeSignal::Kill,
+            StopMethod::Stop => NodeSignal::Terminate,
+            StopMethod::Pause => NodeSignal::Pause,
         }
     }
 
     /// "killed".
     pub(crate) fn word(self) -> &'static str {
         match self {
-            Way::Kill => "killed",
-            Way::Stop => "stopped",
-            Way::Pause => "paused",
+            StopMethod::Kill => "killed",
+            StopMethod::Stop => "stopped",
+            StopMethod::Pause => "paused",
         }
     }
 }
@@ -131,16 +129,16 @@ impl Family for Rolled {
         self.nodes.len().min(1)
     }
 
-    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(roll(self, levers))
+    fn install<'a>(&'a self, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection> {
+        Box::pin(roll(self, control))
     }
 
-    fn effect(&self, _: &Before, levers: &dyn Levers) -> Effect {
-        still_in(&self.nodes, ProcessState::Running, levers)
+    fn effect(&self, _: &Before, control: &dyn ClusterControl) -> Effect {
+        still_in(&self.nodes, ProcessState::Running, control)
     }
 
-    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
-        Box::pin(bring_back(&self.nodes, AfterExit::Start, levers))
+    fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
+        Box::pin(bring_back(&self.nodes, AfterExit::Start, control))
     }
 }
 
@@ -167,42 +165,46 @@ impl Family for Reconfigured {
         self.nodes.len().min(1)
     }
 
-    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(reconfigure(self, levers))
+    fn install<'a>(&'a self, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection> {
+        Box::pin(reconfigure(self, control))
     }
 
-    fn effect(&self, _: &Before, levers: &dyn Levers) -> Effect {
-        still_in(&self.nodes, ProcessState::Running, levers)
+    fn effect(&self, _: &Before, control: &dyn ClusterControl) -> Effect {
+        still_in(&self.nodes, ProcessState::Running, control)
     }
 
-    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
-        Box::pin(restore_rules(self, levers))
+    fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
+        Box::pin(restore_rules(self, control))
     }
 }
 
 /// Takes one node out. `Err` is how the injection ended if that did not succeed.
-pub(crate) async fn take_out(node: NodeId, way: Way, levers: &dyn Levers) -> Result<(), Injection> {
-    signal_all(&[node], way.signal(), levers).await?;
-    let wanted = if way == Way::Pause { ProcessState::Paused } else { ProcessState::Down };
-    if way == Way::Stop && !levers.wait_down(node, STOP_LIMIT).await {
+pub(crate) async fn take_out(
+    node: NodeId,
+    way: StopMethod,
+    control: &dyn ClusterControl,
+) -> Result<(), Injection> {
+    signal_all(&[node], way.signal(), control).await?;
+    let wanted = if way == StopMethod::Pause { ProcessState::Paused } else { ProcessState::Down };
+    if way == StopMethod::Stop && !control.wait_down(node, STOP_LIMIT).await {
         return Err(Injection::Indeterminate(format!("{node} did not end within {STOP_LIMIT:?}")));
     }
-    all_in(&[node], wanted, levers)
+    all_in(&[node], wanted, control)
 }
 
 /// Lets all of the nodes go and come back. The last one is back when this ends.
-async fn roll(rolled: &Rolled, levers: &dyn Levers) -> Injection {
+async fn roll(rolled: &Rolled, control: &dyn ClusterControl) -> Injection {
     for (position, node) in rolled.nodes.iter().enumerate() {
         if position > 0 {
             sleep(Duration::from_millis(rolled.between_ms)).await;
         }
-        if let Err(injection) = take_out(*node, rolled.way, levers).await {
+        if let Err(injection) = take_out(*node, rolled.way, control).await {
             return if position == 0 { injection } else { begun(injection) };
         }
         sleep(Duration::from_millis(rolled.out_ms)).await;
         let back = match rolled.way {
-            Way::Pause => levers.signal(*node, NodeSignal::Resume).await,
-            Way::Kill | Way::Stop => levers.start(*node).await,
+            StopMethod::Pause => control.signal(*node, NodeSignal::Resume).await,
+            StopMethod::Kill | StopMethod::Stop => control.start(*node).await,
         };
         if let Err(error) = back {
             return Injection::Indeterminate(format!("{node} did not come back: {error}"));
@@ -220,13 +222,13 @@ pub(crate) fn begun(injection: Injection) -> Injection {
 }
 
 /// Kills the nodes and starts them otherwise.
-async fn reconfigure(reconfigured: &Reconfigured, levers: &dyn Levers) -> Injection {
+async fn reconfigure(reconfigured: &Reconfigured, control: &dyn ClusterControl) -> Injection {
     let mut proofs = Vec::new();
     for (position, node) in reconfigured.nodes.iter().enumerate() {
-        if let Err(injection) = take_out(*node, Way::Kill, levers).await {
+        if let Err(injection) = take_out(*node, StopMethod::Kill, control).await {
             return if position == 0 { injection } else { begun(injection) };
         }
-        match levers.start_as(*node, reconfigured.start(*node), START_LIMIT).await {
+        match control.start_as(*node, reconfigured.start(*node), START_LIMIT).await {
             Ok(StartOutcome::Answers) => proofs.push(format!("{node} answers")),
             Ok(outcome) => return Injection::Indeterminate(format!("{node}: {}", in_words(&outcome))),
             Err(error) => return Injection::Indeterminate(format!("{node} was killed, but: {error}")),
@@ -236,19 +238,22 @@ async fn reconfigure(reconfigured: &Reconfigured, levers: &dyn Levers) -> Inject
 }
 
 /// Starts the nodes as they were.
-async fn restore_rules(reconfigured: &Reconfigured, levers: &dyn Levers) -> Result<Undone, NotUndone> {
-    let failed = |node: &NodeId, error: LeverError| NotUndone::Lever(format!("{node}: {error}"));
+async fn restore_rules(
+    reconfigured: &Reconfigured,
+    control: &dyn ClusterControl,
+) -> Result<Undone, NotUndone> {
+    let failed = |node: &NodeId, error: ControlError| NotUndone::Lever(format!("{node}: {error}"));
     let mut done = Vec::new();
     for node in &reconfigured.nodes {
-        match levers.signal(*node, NodeSignal::Kill).await {
-            Ok(()) | Err(LeverError::WrongState(_)) => {}
+        match control.signal(*node, NodeSignal::Kill).await {
+            Ok(()) | Err(ControlError::WrongState(_)) => {}
             Err(error) => return Err(failed(node, error)),
         }
         let back = match &reconfigured.program {
             None => "under its rules",
             Some(_) => "with its program",
         };
-        match levers.start_as(*node, reconfigured.restart(*node), START_LIMIT).await {
+        match control.start_as(*node, reconfigured.restart(*node), START_LIMIT).await {
             Ok(StartOutcome::Answers) => done.push(format!("{node} back {back}")),
             Ok(outcome) => return Err(NotUndone::Cluster(format!("{node}: {}", in_words(&outcome)))),
             Err(error) => return Err(failed(node, error)),
@@ -264,3 +269,7 @@ fn in_words(outcome: &StartOutcome) -> String {
         StartOutcome::Refused { status, said, .. } => format!("it refused to start ({status}): {said}"),
     }
 }
+
+#[deprecated(note = "renamed to `StopMethod`")]
+#[doc(hidden)]
+pub use self::StopMethod as Way;

@@ -4,8 +4,8 @@
 
 use std::time::Duration;
 
+use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
 use cluster::edit::DataEdit;
-use cluster::levers::{LeverError, Levers, NodeSignal, ProcessState};
 use cluster::start::{StartAs, StartOutcome, Twin, TwinData};
 use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
@@ -25,13 +25,13 @@ pub struct Twinned {
     /// The node, and the spare host on which its twin runs.
     pub parties: [NodeId; 2],
     /// What the twin has stored.
-    pub store: Store,
+    pub store: TwinStorage,
 }
 
 /// What a twin has stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Store {
+pub enum TwinStorage {
     /// The data directory of the node itself.
     Shared,
     /// A copy of it, for which the node is killed and started again.
@@ -44,9 +44,9 @@ impl Family for Twinned {
     fn describe(&self) -> String {
         let [of, host] = self.parties;
         let store = match self.store {
-            Store::Shared => "its data directory",
-            Store::Copy => "a copy of its data",
-            Store::Empty => "no data",
+            TwinStorage::Shared => "its data directory",
+            TwinStorage::Copy => "a copy of its data",
+            TwinStorage::Empty => "no data",
         };
         format!("{of} a second time, on the host {host}, with {store}")
     }
@@ -60,33 +60,32 @@ impl Family for Twinned {
         0
     }
 
-    fn install<'a>(&'a self, levers: &'a dyn Levers) -> BoxFuture<'a, Injection> {
-        Box::pin(start(self, levers))
+    fn install<'a>(&'a self, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection> {
+        Box::pin(start(self, control))
     }
 
-    fn effect(&self, _: &Before, _: &dyn Levers) -> Effect {
+    fn effect(&self, _: &Before, _: &dyn ClusterControl) -> Effect {
         // Undoing finds out whether the twin still runs.
         Effect::Seen("it was started".to_owned())
     }
 
-    fn undo<'a>(&'a self, levers: &'a dyn Levers) -> Undoing<'a> {
-        Box::pin(async { Ok(end(self, levers).await?) })
+    fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
+        Box::pin(async { Ok(end(self, control).await?) })
     }
 }
 
-/// Starts the twin.
-async fn start(twinned: &Twinned, levers: &dyn Levers) -> Injection {
+async fn start(twinned: &Twinned, control: &dyn ClusterControl) -> Injection {
     let [of, host] = twinned.parties;
     let copied = match twinned.store {
-        Store::Shared | Store::Empty => None,
-        Store::Copy => match copy(of, host, levers).await {
+        TwinStorage::Shared | TwinStorage::Empty => None,
+        TwinStorage::Copy => match copy(of, host, control).await {
             Ok(copied) => Some(copied),
             Err(injection) => return injection,
         },
     };
-    let data = if twinned.store == Store::Shared { TwinData::Shared } else { TwinData::Own };
+    let data = if twinned.store == TwinStorage::Shared { TwinData::Shared } else { TwinData::Own };
     let how = StartAs { twin: Some(Twin { of, data }), ..StartAs::default() };
-    let came = match levers.start_as(host, how, START_LIMIT).await {
+    let came = match control.start_as(host, how, START_LIMIT).await {
         Ok(StartOutcome::Answers) => format!("{host} answers as {of}"),
         Ok(StartOutcome::Silent) => format!("{host} runs as {of} and did not answer within {START_LIMIT:?}"),
         Ok(StartOutcome::Refused { status, said, .. }) => {
@@ -104,35 +103,39 @@ async fn start(twinned: &Twinned, levers: &dyn Levers) -> Injection {
 }
 
 /// Copies the data of a node to another host. `Err` is how the injection ended if that did not succeed.
-async fn copy(of: NodeId, host: NodeId, levers: &dyn Levers) -> Result<String, Injection> {
-    kill(&[of], levers).await?;
-    let failed = |error: LeverError| Injection::Indeterminate(format!("{of} was killed, but: {error}"));
-    let saved = levers.edit_data(of, DataEdit::Save { name: COPY.to_owned() }).await.map_err(failed)?;
-    levers.start(of).await.map_err(failed)?;
+async fn copy(of: NodeId, host: NodeId, control: &dyn ClusterControl) -> Result<String, Injection> {
+    kill(&[of], control).await?;
+    let failed = |error: ControlError| Injection::Indeterminate(format!("{of} was killed, but: {error}"));
+    let saved = control.edit_data(of, DataEdit::Save { name: COPY.to_owned() }).await.map_err(failed)?;
+    control.start(of).await.map_err(failed)?;
     let restore = DataEdit::Restore { name: COPY.to_owned(), of: Some(of) };
-    levers.edit_data(host, restore).await.map_err(failed)?;
+    control.edit_data(host, restore).await.map_err(failed)?;
     Ok(format!("{of}: {saved}"))
 }
 
 /// Ends the twin and removes what it has stored of its own, and starts the node if it is down.
-async fn end(twinned: &Twinned, levers: &dyn Levers) -> Result<Undone, String> {
+async fn end(twinned: &Twinned, control: &dyn ClusterControl) -> Result<Undone, String> {
     let [of, host] = twinned.parties;
-    let effect = match levers.process(host) {
+    let effect = match control.process(host) {
         ProcessState::Running | ProcessState::Paused => format!("{host} ran as {of} until the end"),
         ProcessState::Down => format!("{host} had ended by itself"),
     };
-    match levers.signal(host, NodeSignal::Kill).await {
-        Ok(()) | Err(LeverError::WrongState(_)) => {}
+    match control.signal(host, NodeSignal::Kill).await {
+        Ok(()) | Err(ControlError::WrongState(_)) => {}
         Err(error) => return Err(format!("{host}: {error}")),
     }
     // A twin without data of its own leaves its host as it was.
-    if twinned.store != Store::Shared {
-        levers.edit_data(host, DataEdit::Wipe).await.map_err(|error| format!("{host}: {error}"))?;
+    if twinned.store != TwinStorage::Shared {
+        control.edit_data(host, DataEdit::Wipe).await.map_err(|error| format!("{host}: {error}"))?;
     }
-    let done = match levers.process(of) {
-        ProcessState::Down => levers.start(of).await.map(|()| format!("{host} ended, {of} started")),
+    let done = match control.process(of) {
+        ProcessState::Down => control.start(of).await.map(|()| format!("{host} ended, {of} started")),
         ProcessState::Running | ProcessState::Paused => Ok(format!("{host} ended")),
     };
     let done = done.map_err(|error| format!("{of}: {error}"))?;
     Ok(Undone { effect: Some(Effect::Seen(effect)), ..Undone::new(done) })
 }
+
+#[deprecated(note = "renamed to `TwinStorage`")]
+#[doc(hidden)]
+pub use self::TwinStorage as Store;

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use cluster::clock::{ClockFamily, ClockState, TRUE_SPEED_PPM};
-use cluster::levers::Levers;
+use cluster::control::ClusterControl;
 use cluster::system::NodeId;
 use nemesis::baseline::{Difference, verify_baseline};
 use nemesis::claims::{Claims, FaultId};
-use nemesis::fault::{Choice, Injection};
-use nemesis::nemesis::{Ended, Nemesis, NemesisError};
+use nemesis::fault::{Injection, TargetChoice};
+use nemesis::nemesis::{EndedFault, Nemesis, NemesisError};
 use nemesis::stream::stream;
 use nemesis::target::{Effect, Target};
 
@@ -27,14 +27,14 @@ async fn install(entry: &str, model: &Arc<Model>) -> (Nemesis, Injection) {
 }
 
 fn target(entry: &str, model: &Model, seed: u64) -> Target {
-    let picture = model.picture(Claims::default());
-    match fault(entry, 3).choose(&picture, &mut stream(seed, "target")) {
-        Choice::Target(target) => target,
-        Choice::Skipped(why) => panic!("{entry} was skipped: {why}"),
+    let snapshot = model.snapshot(Claims::default());
+    match fault(entry, 3).choose(&snapshot, &mut stream(seed, "target")) {
+        TargetChoice::Target(target) => target,
+        TargetChoice::Skipped(why) => panic!("{entry} was skipped: {why}"),
     }
 }
 
-async fn end(nemesis: &Nemesis) -> Ended {
+async fn end(nemesis: &Nemesis) -> EndedFault {
     nemesis.undo(ONE).await.expect("it can be undone")
 }
 

@@ -6,8 +6,8 @@ use std::sync::{Arc, Mutex};
 use cluster::system::NodeId;
 use nemesis::baseline::verify_baseline;
 use nemesis::claims::FaultId;
-use nemesis::fault::Choice;
-use nemesis::ledger::{Entry, Ledger};
+use nemesis::fault::TargetChoice;
+use nemesis::ledger::{Ledger, LedgerEntry};
 use nemesis::nemesis::{Nemesis, NemesisError};
 use nemesis::stream::stream;
 use nemesis::target::Target;
@@ -75,8 +75,8 @@ async fn play(model: &Arc<Model>, file: &File) {
             continue;
         };
         let fault = fault(entry, 5);
-        let choice = fault.choose(&model.picture(nemesis.claims()), &mut stream(id.0, "target"));
-        let Choice::Target(target) = choice else { continue };
+        let choice = fault.choose(&model.snapshot(nemesis.claims()), &mut stream(id.0, "target"));
+        let TargetChoice::Target(target) = choice else { continue };
         if nemesis.begin(id, "scripted", target).is_ok() {
             drop(nemesis.inject(id, fault.as_ref()).await);
         }
@@ -159,7 +159,7 @@ async fn healing_tries_again_and_reports_what_stays_broken() {
 #[test]
 fn a_torn_line_in_the_middle_costs_only_itself() {
     let entry =
-        |id| Entry { id: FaultId(id), fault: "kill".to_owned(), target: Target::Down(vec![NodeId(1)]) };
+        |id| LedgerEntry { id: FaultId(id), fault: "kill".to_owned(), target: Target::Down(vec![NodeId(1)]) };
     let file = File::with_room(usize::MAX);
     let mut ledger = Ledger::new(Box::new(file.clone())).expect("room");
     ledger.begin(entry(1)).expect("room");

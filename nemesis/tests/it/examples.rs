@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use checker::params::Param;
-use cluster::cluster::Past;
+use cluster::cluster::DiskHistory;
 use cluster::disk::Metadata;
 use nemesis::faults::registry;
 use nemesis::settings::for_range;
@@ -133,9 +133,12 @@ fn needs_follow_from_the_settings() {
         (kind.needs)(&params).disk.map(|disk| (disk.metadata, disk.past))
     };
     assert_eq!(disk("kill: {}"), None);
-    assert_eq!(disk("disk-full: {}"), Some((Metadata::Journal, Past::Forgotten)));
-    assert_eq!(disk("power-failure: { directories: strict }"), Some((Metadata::Strict, Past::Forgotten)));
-    assert_eq!(disk("disk-damage: { how: rollback }"), Some((Metadata::Journal, Past::Remembered)));
+    assert_eq!(disk("disk-full: {}"), Some((Metadata::Journal, DiskHistory::Forgotten)));
+    assert_eq!(
+        disk("power-failure: { directories: strict }"),
+        Some((Metadata::Strict, DiskHistory::Forgotten))
+    );
+    assert_eq!(disk("disk-damage: { how: rollback }"), Some((Metadata::Journal, DiskHistory::Remembered)));
     assert_eq!(needs("clock: { target: leader }"), (true, false));
     let clocks = |entry: &str| {
         let (kind, params) = read(entry);

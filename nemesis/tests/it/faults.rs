@@ -3,19 +3,19 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use cluster::control::{Connections, ControlError, Endpoint, Link, LinkRule, ProcessState};
 use cluster::disk::{DiskEdit, Survival};
 use cluster::edit::DataEdit;
-use cluster::levers::{Connections, Endpoint, LeverError, Link, LinkRule, ProcessState};
 use cluster::messages::{
     MessageAction, MessageFilter, MessageKind, MessageOrder, MessagePick, MessageRule, MessageState,
     RuleState,
 };
-use cluster::order::{MemberChange, Order, Part};
+use cluster::order::{MemberChange, MemberRole, Order};
 use cluster::system::{FileEdit, NodeId};
 use nemesis::baseline::{Difference, verify_baseline};
 use nemesis::claims::{Claims, FaultId};
-use nemesis::fault::{Choice, Injection};
-use nemesis::nemesis::{Ended, Nemesis, NemesisError};
+use nemesis::fault::{Injection, TargetChoice};
+use nemesis::nemesis::{EndedFault, Nemesis, NemesisError};
 use nemesis::shape::node_link;
 use nemesis::stream::stream;
 use nemesis::target::{Effect, Target};
@@ -31,15 +31,15 @@ pub(crate) fn nemesis(nodes: u16) -> (Arc<Model>, Nemesis) {
     (model, nemesis)
 }
 
-pub(crate) fn choose(entry: &str, model: &Model, active: Claims, seed: u64) -> Choice {
+pub(crate) fn choose(entry: &str, model: &Model, active: Claims, seed: u64) -> TargetChoice {
     let nodes = model.state().processes.len();
-    fault(entry, nodes).choose(&model.picture(active), &mut stream(seed, "target"))
+    fault(entry, nodes).choose(&model.snapshot(active), &mut stream(seed, "target"))
 }
 
 pub(crate) fn target(entry: &str, model: &Model) -> Target {
     match choose(entry, model, Claims::default(), 7) {
-        Choice::Target(target) => target,
-        Choice::Skipped(why) => panic!("{entry} was skipped: {why}"),
+        TargetChoice::Target(target) => target,
+        TargetChoice::Skipped(why) => panic!("{entry} was skipped: {why}"),
     }
 }
 
@@ -57,7 +57,7 @@ pub(crate) fn proof(injection: Injection) -> String {
     }
 }
 
-pub(crate) fn seen(ended: &Ended) -> &str {
+pub(crate) fn seen(ended: &EndedFault) -> &str {
     match &ended.effect {
         Effect::Seen(what) => what,
         Effect::None(why) => panic!("no effect: {why}"),
@@ -308,8 +308,8 @@ fn one_shape_of_the_list_is_drawn_for_each_injection_and_a_seed_repeats_it() {
     let model = Model::new(5);
     let entry = "partition: { shape: [majority, isolate, one-way, bridge, ring] }";
     let what = |seed: u64| match choose(entry, &model, Claims::default(), seed) {
-        Choice::Target(target) => target.describe(),
-        Choice::Skipped(why) => panic!("{why}"),
+        TargetChoice::Target(target) => target.describe(),
+        TargetChoice::Skipped(why) => panic!("{why}"),
     };
     let shapes: BTreeSet<String> =
         (0..100).map(|seed| what(seed).split(':').next().unwrap_or_default().to_owned()).collect();
@@ -325,8 +325,8 @@ fn what_cannot_be_chosen_is_skipped_with_the_reason() {
     }
     let held = Claims(vec![(FaultId(4), Target::Paused(vec![NodeId(3)]))]);
     let why = |entry: &str| match choose(entry, &model, held.clone(), 1) {
-        Choice::Skipped(why) => why,
-        Choice::Target(target) => panic!("{entry}: {target:?}"),
+        TargetChoice::Skipped(why) => why,
+        TargetChoice::Target(target) => panic!("{entry}: {target:?}"),
     };
     assert_eq!(why("kill: { target: leader }"), "no leader is known");
     assert_eq!(why("partition: { shape: isolate-leader }"), "no leader is known");
@@ -337,7 +337,7 @@ fn what_cannot_be_chosen_is_skipped_with_the_reason() {
         "4 of 5 nodes would be down or paused at one time, and the limit is 2 (n1 is down, n2 is down, n3 is under fault 4)"
     );
     assert!(why("kill: { target: majority }").starts_with("3 nodes are wanted and 2 of 5 are free"));
-    assert!(matches!(choose("stop: { limit: none }", &model, held.clone(), 1), Choice::Target(_)));
+    assert!(matches!(choose("stop: { limit: none }", &model, held.clone(), 1), TargetChoice::Target(_)));
 }
 
 /// Of five nodes two may be out: whether a third can be killed tells whether the first two count.
@@ -359,7 +359,7 @@ fn only_who_cannot_take_part_counts_as_out() {
         "rolling-restart: { target: minority }",
         "messages: { target: minority }",
     ] {
-        assert!(matches!(after(late), Choice::Target(_)), "{late}");
+        assert!(matches!(after(late), TargetChoice::Target(_)), "{late}");
     }
     for out in [
         "kill: { target: minority }",
@@ -372,13 +372,13 @@ fn only_who_cannot_take_part_counts_as_out() {
         "power-failure: { target: minority }",
         "data-damage: { target: minority }",
     ] {
-        assert!(matches!(after(out), Choice::Skipped(why) if why.starts_with("3 of 5 nodes")), "{out}");
+        assert!(matches!(after(out), TargetChoice::Skipped(why) if why.starts_with("3 of 5 nodes")), "{out}");
     }
     // Nor is one that is only slowed kept back where others are out.
     let held = Claims(vec![(FaultId(4), Target::Paused(vec![NodeId(4), NodeId(5)]))]);
     let slow = choose("disk-slow: { target: n2 }", &model, held.clone(), 1);
-    assert!(matches!(slow, Choice::Target(_)), "{slow:?}");
-    assert!(matches!(choose("disk-full: { target: n2 }", &model, held, 1), Choice::Skipped(_)));
+    assert!(matches!(slow, TargetChoice::Target(_)), "{slow:?}");
+    assert!(matches!(choose("disk-full: { target: n2 }", &model, held, 1), TargetChoice::Skipped(_)));
 }
 
 #[test]
@@ -389,18 +389,18 @@ fn a_slowed_node_that_ended_is_out() {
     for node in &limited.nodes {
         model.state().processes.insert(*node, ProcessState::Down);
     }
-    assert!(matches!(choose("kill: {}", &model, held, 1), Choice::Skipped(_)));
+    assert!(matches!(choose("kill: {}", &model, held, 1), TargetChoice::Skipped(_)));
 }
 
 #[test]
 fn the_only_node_of_a_cluster_may_be_killed_and_a_second_of_three_may_not() {
-    assert!(matches!(choose("kill: {}", &Model::new(1), Claims::default(), 1), Choice::Target(_)));
+    assert!(matches!(choose("kill: {}", &Model::new(1), Claims::default(), 1), TargetChoice::Target(_)));
     let three = Model::new(3);
     three.state().processes.insert(NodeId(2), ProcessState::Paused);
-    assert!(matches!(choose("kill: {}", &three, Claims::default(), 1), Choice::Skipped(_)));
+    assert!(matches!(choose("kill: {}", &three, Claims::default(), 1), TargetChoice::Skipped(_)));
     assert!(matches!(
         choose("kill: { target: all }", &Model::new(3), Claims::default(), 1),
-        Choice::Target(_)
+        TargetChoice::Target(_)
     ));
 }
 
@@ -458,12 +458,12 @@ async fn orders_go_to_their_nodes_and_are_over_at_once() {
 #[tokio::test]
 async fn an_order_that_every_node_refused_is_skipped_and_one_without_an_answer_is_not() {
     let (model, nemesis) = nemesis(3);
-    let refusal = LeverError::Refused("PreVote forbids it".to_owned());
+    let refusal = ControlError::Refused("PreVote forbids it".to_owned());
     model.state().refusals.insert(NodeId(2), refusal);
     let injection = install("campaign: { target: n2 }", &model, &nemesis).await;
     assert_eq!(injection, Injection::Skipped("n2: PreVote forbids it".to_owned()));
     assert!(nemesis.active().is_empty());
-    model.state().refusals.insert(NodeId(2), LeverError::Failed("no answer in time".to_owned()));
+    model.state().refusals.insert(NodeId(2), ControlError::Failed("no answer in time".to_owned()));
     let injection = install("campaign: { target: n2 }", &model, &nemesis).await;
     assert_eq!(injection, Injection::Indeterminate("n2: no answer in time".to_owned()));
 }
@@ -472,8 +472,8 @@ async fn an_order_that_every_node_refused_is_skipped_and_one_without_an_answer_i
 fn leadership_is_not_handed_to_whoever_has_it() {
     let model = Model::new(3);
     let why = match choose("transfer-leader: { target: n1 }", &model, Claims::default(), 7) {
-        Choice::Skipped(why) => why,
-        Choice::Target(target) => panic!("{target:?}"),
+        TargetChoice::Skipped(why) => why,
+        TargetChoice::Target(target) => panic!("{target:?}"),
     };
     assert_eq!(why, "n1 leads already");
 }
@@ -542,7 +542,7 @@ async fn other_rules_last_as_long_as_the_fault() {
     nemesis.undo(ONE).await.expect("undone");
     assert_eq!(model.out(), 0);
     assert!(model.state().own_rules[&NodeId(3)].is_empty());
-    // Rules that it had of its own hold beside the others, and are there again behind them.
+    // Rules that it had of its own hold beside the others, and are there again after them.
     let own = vec![rule("batching", "off")];
     model.state().own_rules.insert(NodeId(3), own.clone());
     proof(install(entry, &model, &nemesis).await);
@@ -571,11 +571,11 @@ async fn a_member_is_removed_by_the_leader_and_added_by_whoever_leads() {
     let proof = proof(install("remove-member: { target: n3 }", &model, &nemesis).await);
     assert_eq!(proof, "n1: begun; n1 leads n1 n2");
     // Then somebody else leads.
-    let refusal = LeverError::Refused("it does not lead".to_owned());
+    let refusal = ControlError::Refused("it does not lead".to_owned());
     model.state().refusals.insert(NodeId(1), refusal);
     nemesis.undo(ONE).await.expect("undone");
     let remove = Order::Members(MemberChange::Remove { node: NodeId(3) });
-    let add = Order::Members(MemberChange::Add { node: NodeId(3), part: Part::Voter });
+    let add = Order::Members(MemberChange::Add { node: NodeId(3), part: MemberRole::Voter });
     assert_eq!(model.state().orders, [(NodeId(1), remove), (NodeId(2), add)], "n2 leads");
 }
 
@@ -584,7 +584,7 @@ fn a_later_term_has_the_vote_that_was_asked_for() {
     let model = Model::new(3);
     let votes = |entry: &str| -> BTreeSet<Option<NodeId>> {
         let vote = |seed| match choose(entry, &model, Claims::default(), seed) {
-            Choice::Target(Target::Edited(edited)) => match edited.edit {
+            TargetChoice::Target(Target::Edited(edited)) => match edited.edit {
                 FileEdit::RaiseTerm { by: 10, vote } => vote,
                 other => panic!("{other:?}"),
             },
@@ -603,20 +603,20 @@ async fn a_new_member_is_promoted_and_removed_and_its_data_stays() {
     let (model, nemesis) = nemesis(3);
     let entry = "add-member: { part: voter }";
     let without = choose(entry, &model, Claims::default(), 7);
-    assert_eq!(without, Choice::Skipped("no spare host is free".to_owned()));
+    assert_eq!(without, TargetChoice::Skipped("no spare host is free".to_owned()));
     model.state().spares.insert(NodeId(4), None);
     let proof = proof(install(entry, &model, &nemesis).await);
     assert_eq!(proof, "n4 a new voter, says n1 (n1: begun)");
     assert_eq!(model.state().spares[&NodeId(4)], Some(NodeId(4)));
     // Then somebody else leads.
-    let refusal = LeverError::Refused("it does not lead".to_owned());
+    let refusal = ControlError::Refused("it does not lead".to_owned());
     model.state().refusals.insert(NodeId(1), refusal);
     let ended = nemesis.undo(ONE).await.expect("undone");
     assert_eq!(ended.undone.done, "n4 is no member any more, says n2 (n2: begun), and ended");
     let change = |by, change| (NodeId(by), Order::Members(change));
     let node = NodeId(4);
     let expected = [
-        change(1, MemberChange::Add { node, part: Part::Learner }),
+        change(1, MemberChange::Add { node, part: MemberRole::Learner }),
         change(1, MemberChange::Promote { node }),
         change(2, MemberChange::Remove { node }),
     ];
@@ -664,7 +664,7 @@ async fn a_twin_runs_on_the_spare_host_and_leaves_nothing() {
     let (model, nemesis) = nemesis(3);
     let entry = "twin: { target: n2, data: copy }";
     let without = choose(entry, &model, Claims::default(), 7);
-    assert_eq!(without, Choice::Skipped("no spare host is free".to_owned()));
+    assert_eq!(without, TargetChoice::Skipped("no spare host is free".to_owned()));
     model.state().spares.insert(NodeId(4), None);
     let proof = proof(install(entry, &model, &nemesis).await);
     assert_eq!(proof, "n2: copied as twin; n4 answers as n2");
@@ -735,10 +735,10 @@ fn a_type_of_message_is_under_one_fault_at_a_node() {
     let again = |entry: &str| choose(entry, &model, Claims(vec![(ONE, held.clone())]), 7);
     let why = "heartbeat at n2 is under fault 1".to_owned();
     let same = again("messages: { target: all, kinds: [probe, heartbeat], how: drop }");
-    assert_eq!(same, Choice::Skipped(why));
+    assert_eq!(same, TargetChoice::Skipped(why));
     for other in ["target: n3, kinds: [heartbeat]", "target: all, kinds: [probe]"] {
         let other = again(&format!("messages: {{ {other}, how: drop }}"));
-        assert!(matches!(other, Choice::Target(_)), "{other:?}");
+        assert!(matches!(other, TargetChoice::Target(_)), "{other:?}");
     }
 }
 

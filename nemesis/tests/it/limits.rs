@@ -1,6 +1,6 @@
 //! Faults that limit what a process may use, and nodes that end of a fault when it is over.
 
-use cluster::levers::ProcessState;
+use cluster::control::ProcessState;
 use cluster::system::NodeId;
 use nemesis::baseline::{Difference, verify_baseline};
 use nemesis::claims::FaultId;

@@ -1,23 +1,23 @@
-//! A cluster in memory that implements the levers, with a few scripted ways to misbehave.
+//! A cluster in memory that implements `ClusterControl`, with a few scripted ways to misbehave.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use cluster::clock::{ClockFamily, ClockSetting, ClockShift, ClockState, TRUE_SPEED_PPM};
-use cluster::disk::{DiskEdit, DiskState, DiskTrouble};
+use cluster::control::{ClusterControl, ControlError, Link, LinkRule, LinkStats, NodeSignal, ProcessState};
+use cluster::disk::{DiskEdit, DiskFault, DiskState};
 use cluster::edit::DataEdit;
-use cluster::levers::{LeverError, Levers, Link, LinkRule, LinkStats, NodeSignal, ProcessState};
 use cluster::limits::{LimitState, Limits};
 use cluster::messages::MessageState;
-use cluster::order::{MemberChange, Order, Part};
+use cluster::order::{MemberChange, MemberRole, Order};
 use cluster::programs::OWN;
 use cluster::start::{StartAs, StartOutcome};
 use cluster::system::{BoxFuture, FileEdit, NodeId, Role, View};
 use cluster::view::Membership;
 use nemesis::baseline::all_links;
 use nemesis::claims::Claims;
-use nemesis::picture::Picture;
+use nemesis::snapshot::ClusterSnapshot;
 
 /// The cluster.
 pub(crate) struct Model {
@@ -39,7 +39,7 @@ pub(crate) struct State {
     /// The orders given so far.
     pub(crate) orders: Vec<(NodeId, Order)>,
     /// How nodes answer orders, if not that they have begun.
-    pub(crate) refusals: BTreeMap<NodeId, LeverError>,
+    pub(crate) refusals: BTreeMap<NodeId, ControlError>,
     /// What nodes say of their messages.
     pub(crate) messages: BTreeMap<NodeId, MessageState>,
     /// The rules that nodes were started under, if they were started under their own.
@@ -53,7 +53,7 @@ pub(crate) struct State {
     /// The edits of data done so far.
     pub(crate) data_edits: Vec<(NodeId, DataEdit)>,
     /// Spare hosts that are members.
-    pub(crate) added: BTreeMap<NodeId, Part>,
+    pub(crate) added: BTreeMap<NodeId, MemberRole>,
     /// Nodes that were removed from the members.
     pub(crate) removed: BTreeSet<NodeId>,
     /// Whether changes of members are never committed.
@@ -72,7 +72,7 @@ pub(crate) struct State {
     pub(crate) clocks: BTreeMap<(NodeId, ClockFamily), ClockState>,
     /// Whether nodes never look at their clocks.
     pub(crate) timeless: bool,
-    /// How many levers have moved.
+    /// How many changes were made.
     pub(crate) moves: u64,
     /// The harness dies with this move, before or after the move had its effect.
     pub(crate) death: Option<Death>,
@@ -111,9 +111,9 @@ impl Model {
         state.rules.iter().filter(|(_, rule)| **rule == LinkRule::Drop).map(|(link, _)| *link).collect()
     }
 
-    /// A picture in which n1 leads, if it runs, and all others follow.
-    pub(crate) fn picture(&self, active: Claims) -> Picture {
-        Picture::take(self, active, Duration::from_secs(1), |id| {
+    /// A snapshot in which n1 leads, if it runs, and all others follow.
+    pub(crate) fn snapshot(&self, active: Claims) -> ClusterSnapshot {
+        ClusterSnapshot::take(self, active, Duration::from_secs(1), |id| {
             let role = if id == NodeId(1) { Role::Leader } else { Role::Follower };
             Some((
                 View { role: Some(role), term: Some(1), commit_index: Some(20), ..View::default() },
@@ -137,8 +137,11 @@ impl State {
     }
 
     /// Performs one move, unless the harness is dead or dies of it.
-    fn perform<T>(&mut self, act: impl FnOnce(&mut State) -> Result<T, LeverError>) -> Result<T, LeverError> {
-        let died = || Err(LeverError::Failed("the harness is dead".to_owned()));
+    fn perform<T>(
+        &mut self,
+        act: impl FnOnce(&mut State) -> Result<T, ControlError>,
+    ) -> Result<T, ControlError> {
+        let died = || Err(ControlError::Failed("the harness is dead".to_owned()));
         if self.dead() {
             return died();
         }
@@ -158,7 +161,7 @@ impl State {
         }
     }
 
-    fn start_as(&mut self, node: NodeId, how: StartAs) -> Result<StartOutcome, LeverError> {
+    fn start_as(&mut self, node: NodeId, how: StartAs) -> Result<StartOutcome, ControlError> {
         let Some(runs) = self.spares.get_mut(&node) else {
             self.start(node)?;
             if let Some(rules) = how.rules {
@@ -179,29 +182,29 @@ impl State {
         Ok(StartOutcome::Answers)
     }
 
-    fn edit_data(&mut self, node: NodeId, edit: DataEdit) -> Result<String, LeverError> {
+    fn edit_data(&mut self, node: NodeId, edit: DataEdit) -> Result<String, ControlError> {
         if self.process(node) != ProcessState::Down {
-            return Err(LeverError::WrongState(format!("{node} is not down")));
+            return Err(ControlError::WrongState(format!("{node} is not down")));
         }
         if self.unreadable.contains(&node) {
-            return Err(LeverError::Failed("no such file".to_owned()));
+            return Err(ControlError::Failed("no such file".to_owned()));
         }
         let proof = edit.to_string();
         self.data_edits.push((node, edit));
         Ok(proof)
     }
 
-    fn signal(&mut self, node: NodeId, signal: NodeSignal) -> Result<(), LeverError> {
+    fn signal(&mut self, node: NodeId, signal: NodeSignal) -> Result<(), ControlError> {
         if let Some(runs) = self.spares.get_mut(&node) {
             let was = runs.take();
-            return was.map(|_| ()).ok_or_else(|| LeverError::WrongState(format!("{node} is down")));
+            return was.map(|_| ()).ok_or_else(|| ControlError::WrongState(format!("{node} is down")));
         }
         let stubborn = self.stubborn.contains(&node);
         let Some(process) = self.processes.get_mut(&node) else {
-            return Err(LeverError::Unsupported(format!("there is no {node}")));
+            return Err(ControlError::Unsupported(format!("there is no {node}")));
         };
         *process = match (signal, *process) {
-            (_, ProcessState::Down) => return Err(LeverError::WrongState(format!("{node} is down"))),
+            (_, ProcessState::Down) => return Err(ControlError::WrongState(format!("{node} is down"))),
             (NodeSignal::Kill, _) => ProcessState::Down,
             (NodeSignal::Terminate, ProcessState::Running) if !stubborn => ProcessState::Down,
             (NodeSignal::Terminate, unchanged) => unchanged,
@@ -211,17 +214,17 @@ impl State {
         Ok(())
     }
 
-    fn start(&mut self, node: NodeId) -> Result<(), LeverError> {
+    fn start(&mut self, node: NodeId) -> Result<(), ControlError> {
         if let Some(failures) = self.failing_starts.get_mut(&node).filter(|failures| **failures > 0) {
             *failures -= 1;
-            return Err(LeverError::Failed(format!("{node} does not start")));
+            return Err(ControlError::Failed(format!("{node} does not start")));
         }
         match self.processes.insert(node, ProcessState::Running) {
             Some(ProcessState::Down) => {
                 self.limits.remove(&node);
                 Ok(())
             }
-            _ => Err(LeverError::WrongState(format!("{node} is not down"))),
+            _ => Err(ControlError::WrongState(format!("{node} is not down"))),
         }
     }
 
@@ -232,7 +235,8 @@ impl State {
         let role = if first == Some(&node) { Role::Leader } else { Role::Follower };
         let added = |part| self.added.iter().filter(move |(_, is)| **is == part).map(|(node, _)| *node);
         let voters = self.processes.keys().filter(|node| !self.removed.contains(node)).copied();
-        let (voters, learners) = (voters.chain(added(Part::Voter)).collect(), added(Part::Learner).collect());
+        let (voters, learners) =
+            (voters.chain(added(MemberRole::Voter)).collect(), added(MemberRole::Learner).collect());
         let config = Membership { voters, learners, committed: !self.undecided, ..Membership::default() };
         let messages = self.messages.get(&node).cloned();
         let view = View { role: Some(role), config: Some(config), messages, ..View::default() };
@@ -244,7 +248,9 @@ impl State {
             Order::Members(MemberChange::Add { node, part }) if self.spares.contains_key(node) => {
                 self.added.insert(*node, *part);
             }
-            Order::Members(MemberChange::Promote { node }) => drop(self.added.insert(*node, Part::Voter)),
+            Order::Members(MemberChange::Promote { node }) => {
+                self.added.insert(*node, MemberRole::Voter);
+            }
             Order::Members(MemberChange::Remove { node }) if self.added.remove(node).is_some() => {}
             Order::Members(MemberChange::Remove { node }) => drop(self.removed.insert(*node)),
             Order::Members(MemberChange::Add { node, .. }) => drop(self.removed.remove(node)),
@@ -252,12 +258,12 @@ impl State {
         }
     }
 
-    fn edit_disk(&mut self, node: NodeId, edit: DiskEdit, seed: u64) -> Result<String, LeverError> {
+    fn edit_disk(&mut self, node: NodeId, edit: DiskEdit, seed: u64) -> Result<String, ControlError> {
         if self.processes.get(&node) != Some(&ProcessState::Down) {
-            return Err(LeverError::WrongState(format!("{node} is not down")));
+            return Err(ControlError::WrongState(format!("{node} is not down")));
         }
         if self.unreadable.contains(&node) {
-            return Err(LeverError::Failed("no mount".to_owned()));
+            return Err(ControlError::Failed("no mount".to_owned()));
         }
         self.disk_edits.push((node, edit, seed));
         Ok("some pages were lost".to_owned())
@@ -279,12 +285,12 @@ impl State {
         self.clocks.insert((node, family), state);
     }
 
-    fn edit(&mut self, node: NodeId, edit: FileEdit) -> Result<String, LeverError> {
+    fn edit(&mut self, node: NodeId, edit: FileEdit) -> Result<String, ControlError> {
         if self.processes.get(&node) != Some(&ProcessState::Down) {
-            return Err(LeverError::WrongState(format!("{node} is not down")));
+            return Err(ControlError::WrongState(format!("{node} is not down")));
         }
         if self.unreadable.contains(&node) {
-            return Err(LeverError::Failed("bad checksum".to_owned()));
+            return Err(ControlError::Failed("bad checksum".to_owned()));
         }
         let proof = format!("edited by {edit:?}");
         self.edits.push((node, edit));
@@ -292,12 +298,12 @@ impl State {
     }
 }
 
-impl Levers for Model {
+impl ClusterControl for Model {
     fn nodes(&self) -> Vec<NodeId> {
         self.state().processes.keys().copied().collect()
     }
 
-    fn set_links(&self, rules: &[(Link, LinkRule)]) -> Result<Instant, LeverError> {
+    fn set_links(&self, rules: &[(Link, LinkRule)]) -> Result<Instant, ControlError> {
         self.state().perform(|state| {
             state.rules.extend(rules.iter().copied());
             Ok(Instant::now())
@@ -316,7 +322,7 @@ impl Levers for Model {
         self.state().process(node)
     }
 
-    fn signal(&self, node: NodeId, signal: NodeSignal) -> BoxFuture<'_, Result<(), LeverError>> {
+    fn signal(&self, node: NodeId, signal: NodeSignal) -> BoxFuture<'_, Result<(), ControlError>> {
         Box::pin(async move { self.state().perform(|state| state.signal(node, signal)) })
     }
 
@@ -329,7 +335,7 @@ impl Levers for Model {
         })
     }
 
-    fn start(&self, node: NodeId) -> BoxFuture<'_, Result<(), LeverError>> {
+    fn start(&self, node: NodeId) -> BoxFuture<'_, Result<(), ControlError>> {
         Box::pin(async move { self.state().perform(|state| state.start(node)) })
     }
 
@@ -350,7 +356,7 @@ impl Levers for Model {
         node: NodeId,
         how: StartAs,
         _patience: Duration,
-    ) -> BoxFuture<'_, Result<StartOutcome, LeverError>> {
+    ) -> BoxFuture<'_, Result<StartOutcome, ControlError>> {
         Box::pin(async move { self.state().perform(|state| state.start_as(node, how)) })
     }
 
@@ -358,7 +364,7 @@ impl Levers for Model {
         self.state().spares.keys().copied().collect()
     }
 
-    fn edit_data(&self, node: NodeId, edit: DataEdit) -> BoxFuture<'_, Result<String, LeverError>> {
+    fn edit_data(&self, node: NodeId, edit: DataEdit) -> BoxFuture<'_, Result<String, ControlError>> {
         Box::pin(async move { self.state().perform(|state| state.edit_data(node, edit)) })
     }
 
@@ -367,11 +373,11 @@ impl Levers for Model {
         Box::pin(async move { view })
     }
 
-    fn edit(&self, node: NodeId, edit: FileEdit) -> BoxFuture<'_, Result<String, LeverError>> {
+    fn edit(&self, node: NodeId, edit: FileEdit) -> BoxFuture<'_, Result<String, ControlError>> {
         Box::pin(async move { self.state().perform(|state| state.edit(node, edit)) })
     }
 
-    fn set_disk(&self, node: NodeId, trouble: DiskTrouble) -> Result<Instant, LeverError> {
+    fn set_disk(&self, node: NodeId, trouble: DiskFault) -> Result<Instant, ControlError> {
         self.state().perform(|state| {
             state.disks.entry(node).or_default().trouble = trouble;
             Ok(Instant::now())
@@ -383,9 +389,9 @@ impl Levers for Model {
         node: NodeId,
         family: ClockFamily,
         setting: &ClockSetting,
-    ) -> Result<Instant, LeverError> {
+    ) -> Result<Instant, ControlError> {
         if let Some(objection) = setting.objection(family) {
-            return Err(LeverError::Unsupported(objection.to_owned()));
+            return Err(ControlError::Unsupported(objection.to_owned()));
         }
         self.state().perform(|state| {
             state.set_clock(node, family, setting);
@@ -402,11 +408,11 @@ impl Levers for Model {
         node: NodeId,
         edit: DiskEdit,
         seed: u64,
-    ) -> BoxFuture<'_, Result<String, LeverError>> {
+    ) -> BoxFuture<'_, Result<String, ControlError>> {
         Box::pin(async move { self.state().perform(|state| state.edit_disk(node, edit, seed)) })
     }
 
-    fn order(&self, node: NodeId, order: Order) -> BoxFuture<'_, Result<String, LeverError>> {
+    fn order(&self, node: NodeId, order: Order) -> BoxFuture<'_, Result<String, ControlError>> {
         Box::pin(async move {
             self.state().perform(|state| {
                 let refusal = state.refusals.get(&node).cloned();
@@ -419,10 +425,10 @@ impl Levers for Model {
         })
     }
 
-    fn set_limits(&self, node: NodeId, limits: Limits) -> Result<Instant, LeverError> {
+    fn set_limits(&self, node: NodeId, limits: Limits) -> Result<Instant, ControlError> {
         self.state().perform(|state| {
             if state.processes.get(&node) == Some(&ProcessState::Down) {
-                return Err(LeverError::WrongState(format!("{node} is down")));
+                return Err(ControlError::WrongState(format!("{node} is down")));
             }
             let left = limits.descriptors.map(u64::from);
             let (memory, memory_left) = (5 << 20, limits.memory);

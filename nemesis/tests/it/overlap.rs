@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use cluster::levers::{Endpoint, Link, LinkRule, Shaping};
+use cluster::control::{Endpoint, Link, LinkRule, Shaping};
 use cluster::system::NodeId;
 use nemesis::baseline::verify_baseline;
 use nemesis::claims::FaultId;
-use nemesis::fault::Choice;
+use nemesis::fault::TargetChoice;
 use nemesis::nemesis::{Nemesis, NemesisError};
 use nemesis::stream::stream;
 use nemesis::target::{Target, undo};
@@ -44,8 +44,8 @@ proptest! {
             for (number, (start, random)) in steps.iter().enumerate() {
                 if *start || active.is_empty() {
                     let id = FaultId(number as u64);
-                    let choice = partition.choose(&model.picture(nemesis.claims()), &mut stream(*random, "target"));
-                    let Choice::Target(target) = choice else { panic!("{choice:?}") };
+                    let choice = partition.choose(&model.snapshot(nemesis.claims()), &mut stream(*random, "target"));
+                    let TargetChoice::Target(target) = choice else { panic!("{choice:?}") };
                     active.push((id, links(&target)));
                     nemesis.begin(id, "partition", target).expect("begun");
                     nemesis.inject(id, partition.as_ref()).await.expect("begun");
@@ -69,7 +69,7 @@ proptest! {
         runtime().block_on(async {
             let model = Arc::new(Model::new(5));
             let fault = fault(entry, 5);
-            let Choice::Target(target) = fault.choose(&model.picture(Default::default()), &mut stream(seed, "target"))
+            let TargetChoice::Target(target) = fault.choose(&model.snapshot(Default::default()), &mut stream(seed, "target"))
             else { panic!("an unharmed cluster has something to choose") };
             fault.inject(&target, model.as_ref()).await;
             assert!(!verify_baseline(model.as_ref()).is_empty());
@@ -141,8 +141,8 @@ fn bad_lines_add_up_and_a_cut_beats_them() {
         ];
         for (number, entry) in (0..).zip(entries) {
             let made = fault(entry, 3);
-            let choice = made.choose(&model.picture(nemesis.claims()), &mut stream(number, "target"));
-            let Choice::Target(target) = choice else { panic!("{choice:?}") };
+            let choice = made.choose(&model.snapshot(nemesis.claims()), &mut stream(number, "target"));
+            let TargetChoice::Target(target) = choice else { panic!("{choice:?}") };
             nemesis.begin(FaultId(number), "fault", target).expect("begun");
             nemesis.inject(FaultId(number), made.as_ref()).await.expect("begun");
         }

@@ -1,6 +1,6 @@
 //! A small strict reader of settings, enough for the examples: what is not understood is an error of the test.
 
-use checker::params::{Kind, Param, Params, Setting};
+use checker::params::{Param, Params, Setting, SettingType};
 use nemesis::fault::{Fault, FaultKind};
 use nemesis::faults;
 use serde_json::Value;
@@ -45,39 +45,39 @@ fn params(kind: &FaultKind, given: &Value) -> Params {
     Params(kind.settings.iter().map(|setting| (setting.name.to_owned(), value(setting))).collect())
 }
 
-fn convert(kind: &Kind, value: &Value) -> Param {
+fn convert(kind: &SettingType, value: &Value) -> Param {
     match (kind, value) {
-        (Kind::Duration, Value::String(text)) => Param::Duration(nanoseconds(text)),
-        (Kind::DurationRange, Value::String(text)) => {
+        (SettingType::Duration, Value::String(text)) => Param::Duration(nanoseconds(text)),
+        (SettingType::DurationRange, Value::String(text)) => {
             let (low, high) = text.split_once("..").unwrap_or((text, text));
             Param::Range(nanoseconds(low), nanoseconds(high))
         }
-        (Kind::Count { min, max }, Value::Number(number)) => {
+        (SettingType::Count { min, max }, Value::Number(number)) => {
             let number = number.as_u64().expect("a whole number");
             assert!((*min..=*max).contains(&number), "{number} is not in {min}..={max}");
             Param::Count(number)
         }
-        (Kind::Bytes { min, max }, Value::Number(number)) => {
+        (SettingType::Bytes { min, max }, Value::Number(number)) => {
             let number = number.as_u64().expect("a whole number");
             assert!((*min..=*max).contains(&number), "{number} is not in {min}..={max}");
             Param::Count(number)
         }
-        (Kind::Ratio, Value::String(text)) => {
+        (SettingType::Ratio, Value::String(text)) => {
             let percent = text.strip_suffix('%').and_then(|number| number.parse::<f64>().ok());
             Param::Number(percent.unwrap_or_else(|| panic!("{text} is no share")) / 100.0)
         }
-        (Kind::Word(words), Value::String(text)) => {
+        (SettingType::Word(words), Value::String(text)) => {
             assert!(words.contains(&text.as_str()), "{text} is none of {words:?}");
             Param::Text(text.clone())
         }
-        (Kind::Target | Kind::Text, Value::String(text)) => Param::Text(text.clone()),
-        (Kind::List(of), Value::Array(items)) => {
+        (SettingType::Target | SettingType::Text, Value::String(text)) => Param::Text(text.clone()),
+        (SettingType::List(of), Value::Array(items)) => {
             Param::List(items.iter().map(|item| convert(of, item)).collect())
         }
-        (Kind::List(of), one) => convert(of, one),
-        (Kind::Groups, Value::Array(groups)) => {
-            Param::List(groups.iter().map(|group| convert(&Kind::List(&Kind::Target), group)).collect())
-        }
+        (SettingType::List(of), one) => convert(of, one),
+        (SettingType::Groups, Value::Array(groups)) => Param::List(
+            groups.iter().map(|group| convert(&SettingType::List(&SettingType::Target), group)).collect(),
+        ),
         _ => panic!("{value} is no {kind:?}"),
     }
 }

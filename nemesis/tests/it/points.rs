@@ -1,13 +1,13 @@
 //! Faults that wait for a moment or for another fault: failpoints, messages of one node, the node that was just let go; and edits of
 //! a log.
 
-use cluster::levers::ProcessState;
+use cluster::control::ProcessState;
 use cluster::messages::{MessageAction, MessageFilter, MessageKind, MessageOrder, MessagePick, MessageRule};
 use cluster::order::{Failpoint, FailpointAction, Order};
 use cluster::system::{FileEdit, NodeId};
 use nemesis::baseline::verify_baseline;
 use nemesis::claims::{Claims, FaultId};
-use nemesis::fault::{Choice, Injection};
+use nemesis::fault::{Injection, TargetChoice};
 use nemesis::target::{Effect, Target};
 
 use crate::faults::{ONE, choose, install, nemesis, proof, seen, target};
@@ -34,7 +34,7 @@ async fn a_node_that_came_to_its_point_is_started_and_one_that_did_not_is_disarm
 #[tokio::test]
 async fn a_point_that_a_node_refuses_is_skipped() {
     let (model, nemesis) = nemesis(3);
-    let refusal = cluster::levers::LeverError::Refused("n2 knows no such point".to_owned());
+    let refusal = cluster::control::ControlError::Refused("n2 knows no such point".to_owned());
     model.state().refusals.insert(NodeId(2), refusal);
     let skipped = install("crash-at: { target: n2 }", &model, &nemesis).await;
     assert_eq!(skipped, Injection::Skipped("n2: n2 knows no such point".to_owned()));
@@ -54,7 +54,7 @@ async fn a_record_behind_the_commit_index_and_a_term_are_edited_in_a_node_that_i
     assert_eq!(model.state().edits, edits);
     assert_eq!(model.out(), 0);
     let beyond = choose("corrupt-record: { target: n3, back: 20 }", &model, Claims::default(), 7);
-    assert_eq!(beyond, Choice::Skipped("only 20 entries are committed".to_owned()));
+    assert_eq!(beyond, TargetChoice::Skipped("only 20 entries are committed".to_owned()));
 }
 
 #[tokio::test]
@@ -80,20 +80,20 @@ async fn what_a_node_sends_is_caught_where_it_arrives_and_comes_again_at_the_end
 async fn who_was_let_go_last_is_the_target_of_the_next() {
     let (model, nemesis) = nemesis(5);
     let next = |nemesis: &nemesis::nemesis::Nemesis, model: &Model| {
-        let mut picture = model.picture(nemesis.claims());
-        picture.healed = nemesis.healed();
+        let mut snapshot = model.snapshot(nemesis.claims());
+        snapshot.healed = nemesis.healed();
         crate::params::fault("pause: { target: healed }", 5)
-            .choose(&picture, &mut nemesis::stream::stream(7, "target"))
+            .choose(&snapshot, &mut nemesis::stream::stream(7, "target"))
     };
-    assert_eq!(next(&nemesis, &model), Choice::Skipped("no fault has let a node go yet".to_owned()));
+    assert_eq!(next(&nemesis, &model), TargetChoice::Skipped("no fault has let a node go yet".to_owned()));
     install("kill: { target: n4 }", &model, &nemesis).await;
     nemesis.undo(ONE).await.expect("undone");
-    assert_eq!(next(&nemesis, &model), Choice::Target(Target::Paused(vec![NodeId(4)])));
+    assert_eq!(next(&nemesis, &model), TargetChoice::Target(Target::Paused(vec![NodeId(4)])));
     // Of a cut, those that lost the most links.
     install("partition: { shape: isolate, target: n2 }", &model, &nemesis).await;
     nemesis.undo(ONE).await.expect("undone");
     assert_eq!(nemesis.healed(), [NodeId(2)]);
     nemesis.begin(FaultId(2), "kill", target("kill: { target: n2 }", &model)).expect("free");
     let held = next(&nemesis, &model);
-    assert!(matches!(&held, Choice::Skipped(why) if why.contains("is not free")), "{held:?}");
+    assert!(matches!(&held, TargetChoice::Skipped(why) if why.contains("is not free")), "{held:?}");
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use checker::params::Param;
 use nemesis::claims::FaultId;
-use nemesis::fault::Choice;
+use nemesis::fault::TargetChoice;
 use nemesis::nemesis::Nemesis;
 use nemesis::schedule::{EVERY_NS_MIN, Mix, MixEntry, Planned, draw};
 use nemesis::target::Target;
@@ -151,9 +151,9 @@ async fn play(nodes: u16, mix: &Mix, seed: u64, allowed: usize) -> (u64, u64) {
             Step::Begin => {
                 let kind = nemesis::faults::find(&planned.kind).expect("registered");
                 let fault = (kind.build)(&planned.params, usize::from(nodes)).expect("built before");
-                match fault.choose(&model.picture(nemesis.claims()), &mut planned.rng()) {
-                    Choice::Skipped(_) => skipped += 1,
-                    Choice::Target(target) => {
+                match fault.choose(&model.snapshot(nemesis.claims()), &mut planned.rng()) {
+                    TargetChoice::Skipped(_) => skipped += 1,
+                    TargetChoice::Target(target) => {
                         nemesis.begin(planned.id, kind.name, target).expect("what was chosen is free");
                         nemesis.inject(planned.id, fault.as_ref()).await.expect("begun");
                         installed += 1;
@@ -204,8 +204,8 @@ async fn without_the_limit_the_same_schedules_do_take_out_more() {
     let nemesis = Nemesis::new(model.clone(), Box::new(std::io::sink())).expect("a sink takes everything");
     let kill = fault("kill: { limit: none }", 3);
     for planned in draw(&mix, 20 * SECOND, 1).expect("a sound mix").iter().take(3) {
-        let choice = kill.choose(&model.picture(nemesis.claims()), &mut planned.rng());
-        let Choice::Target(target) = choice else { panic!("{choice:?}") };
+        let choice = kill.choose(&model.snapshot(nemesis.claims()), &mut planned.rng());
+        let TargetChoice::Target(target) = choice else { panic!("{choice:?}") };
         assert!(matches!(target, Target::Down(_)));
         nemesis.begin(planned.id, "kill", target).expect("free");
         nemesis.inject(planned.id, kill.as_ref()).await.expect("begun");

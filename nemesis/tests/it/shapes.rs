@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use cluster::levers::{Endpoint, Link};
+use cluster::control::{Endpoint, Link};
 use cluster::system::NodeId;
 use nemesis::select::majority;
-use nemesis::shape::{self, Direction, Plan, node_link, without_majority};
+use nemesis::shape::{self, Direction, PartitionPlan, node_link, without_majority};
 use nemesis::stream::stream;
 use proptest::prelude::*;
 
@@ -14,7 +14,7 @@ fn nodes(count: u16) -> Vec<NodeId> {
 }
 
 /// The nodes that `node` sees, itself among them, by a definition that is independent of the shapes' own.
-fn seen(plan: &Plan, node: NodeId, all: &[NodeId]) -> BTreeSet<NodeId> {
+fn seen(plan: &PartitionPlan, node: NodeId, all: &[NodeId]) -> BTreeSet<NodeId> {
     let both = |other: &NodeId| {
         !plan.cut.contains(&node_link(node, *other)) && !plan.cut.contains(&node_link(*other, node))
     };
@@ -22,7 +22,7 @@ fn seen(plan: &Plan, node: NodeId, all: &[NodeId]) -> BTreeSet<NodeId> {
 }
 
 /// Every cut link has its opposite cut too, and joins two different nodes of the cluster.
-fn symmetric_between_nodes(plan: &Plan, all: &[NodeId]) -> bool {
+fn symmetric_between_nodes(plan: &PartitionPlan, all: &[NodeId]) -> bool {
     plan.cut.iter().all(|link| match (link.from, link.to) {
         (Endpoint::Node(a), Endpoint::Node(b)) => {
             a != b

@@ -15,7 +15,7 @@ pub(crate) mod steps;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 
-pub use plan::{Action, At, Plan};
+pub use plan::{At, FailpointPlan, PointAction};
 pub use points::Point;
 
 /// The threads that can be held without the node's own: the writer of the log, and that of snapshots.
@@ -48,7 +48,7 @@ pub fn hit_at(point: Point, at: impl FnOnce() -> At) {
     }
 }
 
-/// The registry of this process, for whoever arms, releases and looks.
+/// The registry of this process, for the code that arms, releases and looks.
 pub fn registry() -> &'static Registry {
     &NODE
 }
@@ -67,35 +67,33 @@ struct State {
     /// In the order of arming. The first that matches a hit counts it.
     plans: Vec<Armed>,
     /// Threads that stand at a point now.
-    held: Vec<Held>,
+    held: Vec<HeldAtPoint>,
     next: u64,
 }
 
 #[derive(Clone, Debug)]
 struct Armed {
     number: u64,
-    plan: Plan,
+    plan: FailpointPlan,
     hits: u64,
 }
 
 /// A plan and how often it matched.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize)]
 pub struct ArmedPlan {
-    /// The plan.
     #[serde(flatten)]
-    pub plan: Plan,
+    pub plan: FailpointPlan,
     /// Matching hits so far.
     pub hits: u64,
 }
 
 /// A thread that stands at a point.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize)]
-pub struct Held {
+pub struct HeldAtPoint {
     #[serde(skip)]
     number: u64,
     /// The name of the point.
     pub point: &'static str,
-    /// The thread.
     pub thread: String,
     /// What the hit concerned.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -121,7 +119,7 @@ impl Registry {
     }
 
     /// Arms a point. An earlier plan for the same hits keeps the precedence until it is disarmed.
-    pub fn arm(&self, plan: Plan) {
+    pub fn arm(&self, plan: FailpointPlan) {
         let mut state = self.lock();
         tracing::info!("failpoint armed: {} at {}", plan.action.as_str(), plan.point);
         state.next += 1;
@@ -130,7 +128,7 @@ impl Registry {
         self.publish(&state);
     }
 
-    /// Disarms a point, or all of them, and lets go on whoever is held there. Returns how many plans there were.
+    /// Disarms a point, or all of them, and releases the threads that are held there. Returns how many plans there were.
     pub fn disarm(&self, point: Option<Point>) -> usize {
         let mut state = self.lock();
         let before = state.plans.len();
@@ -140,14 +138,12 @@ impl Registry {
         before - state.plans.len()
     }
 
-    /// What is armed.
     pub fn plans(&self) -> Vec<ArmedPlan> {
         let state = self.lock();
         state.plans.iter().map(|armed| ArmedPlan { plan: armed.plan.clone(), hits: armed.hits }).collect()
     }
 
-    /// Who is held.
-    pub fn held(&self) -> Vec<Held> {
+    pub fn held(&self) -> Vec<HeldAtPoint> {
         self.lock().held.clone()
     }
 
@@ -170,7 +166,7 @@ impl Registry {
     fn hold(&self, number: u64, point: Point, at: &At) {
         tracing::warn!("failpoint: held at {point} ({at:?})");
         let thread = std::thread::current().name().unwrap_or("unnamed").to_owned();
-        let held = Held { number, point: point.name(), thread, index: at.index, key: at.key.clone() };
+        let held = HeldAtPoint { number, point: point.name(), thread, index: at.index, key: at.key.clone() };
         let mut state = self.lock();
         state.held.push(held.clone());
         while state.plans.iter().any(|armed| armed.number == number) {
@@ -209,8 +205,8 @@ impl State {
             return Verdict::Pass;
         }
         match armed.plan.action {
-            Action::Crash => Verdict::Crash,
-            Action::Hold => Verdict::Hold(armed.number),
+            PointAction::Crash => Verdict::Crash,
+            PointAction::Hold => Verdict::Hold(armed.number),
         }
     }
 }
@@ -227,11 +223,23 @@ fn crash(point: Point, at: &At) -> ! {
     }
 }
 
+#[deprecated(note = "renamed to `PointAction`")]
+#[doc(hidden)]
+pub use self::PointAction as Action;
+
+#[deprecated(note = "renamed to `HeldAtPoint`")]
+#[doc(hidden)]
+pub type Held = HeldAtPoint;
+
+#[deprecated(note = "renamed to `FailpointPlan`")]
+#[doc(hidden)]
+pub type Plan = FailpointPlan;
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn plan(text: &str) -> Plan {
+    fn plan(text: &str) -> FailpointPlan {
         text.parse().unwrap()
     }
 

@@ -12,30 +12,30 @@ use crate::raft::io::NodeId;
 /// What happens at an armed point.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Action {
+pub enum PointAction {
     /// The process kills itself with SIGKILL: no buffer is flushed, no destructor runs, nobody is told.
     Crash,
     /// The thread stays there until the point is released. What other threads do goes on.
     Hold,
 }
 
-impl Action {
+impl PointAction {
     /// Its name.
     pub fn as_str(self) -> &'static str {
         match self {
-            Action::Crash => "crash",
-            Action::Hold => "hold",
+            PointAction::Crash => "crash",
+            PointAction::Hold => "hold",
         }
     }
 }
 
-impl FromStr for Action {
+impl FromStr for PointAction {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
         match text {
-            "crash" => Ok(Action::Crash),
-            "hold" => Ok(Action::Hold),
+            "crash" => Ok(PointAction::Crash),
+            "hold" => Ok(PointAction::Hold),
             _ => Err(format!("`{text}` is not what a failpoint does: expected crash or hold")),
         }
     }
@@ -44,12 +44,10 @@ impl FromStr for Action {
 /// An order to a point.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Plan {
-    /// Where.
+pub struct FailpointPlan {
     #[serde(with = "by_name")]
     pub point: Point,
-    /// What.
-    pub action: Action,
+    pub action: PointAction,
     /// So many matching hits pass first.
     #[serde(default)]
     pub skip: u64,
@@ -75,7 +73,7 @@ pub struct At {
     pub to: Option<NodeId>,
 }
 
-impl Plan {
+impl FailpointPlan {
     /// Whether a hit is meant. A filter on what the place does not know matches nothing.
     pub(super) fn matches(&self, point: Point, at: &At) -> bool {
         self.point == point
@@ -85,7 +83,7 @@ impl Plan {
     }
 }
 
-impl FromStr for Plan {
+impl FromStr for FailpointPlan {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
@@ -93,7 +91,8 @@ impl FromStr for Plan {
         let (point, rest) = text.split_once('=').ok_or_else(expected)?;
         let mut words = rest.split(':');
         let action = words.next().unwrap_or_default().parse()?;
-        let mut plan = Plan { point: point.parse()?, action, skip: 0, index: None, key: None, to: None };
+        let mut plan =
+            FailpointPlan { point: point.parse()?, action, skip: 0, index: None, key: None, to: None };
         for word in words {
             let (name, value) = word.split_once('=').ok_or_else(expected)?;
             let number = || value.parse().map_err(|_| format!("`{word}`: expected a number"));
@@ -153,12 +152,15 @@ mod tests {
 
     #[test]
     fn both_forms_say_the_same() {
-        let text: Plan = "after_send_to_k=crash:skip=1:key=x:to=n2".parse().unwrap();
+        let text: FailpointPlan = "after_send_to_k=crash:skip=1:key=x:to=n2".parse().unwrap();
         let json = r#"{"point":"after_send_to_k","action":"crash","skip":1,"key":"x","to":"n2"}"#;
-        assert_eq!(serde_json::from_str::<Plan>(json).unwrap(), text);
+        assert_eq!(serde_json::from_str::<FailpointPlan>(json).unwrap(), text);
         assert_eq!(serde_json::to_string(&text).unwrap(), json);
-        let short: Plan = "mid_apply=hold".parse().unwrap();
-        assert_eq!(serde_json::from_str::<Plan>(r#"{"point":"mid_apply","action":"hold"}"#).unwrap(), short);
+        let short: FailpointPlan = "mid_apply=hold".parse().unwrap();
+        assert_eq!(
+            serde_json::from_str::<FailpointPlan>(r#"{"point":"mid_apply","action":"hold"}"#).unwrap(),
+            short
+        );
     }
 
     #[test]
@@ -171,17 +173,17 @@ mod tests {
             ("mid_apply=crash:to=x", "not a node"),
             ("mid_apply=crash:after=1", "expected POINT=ACTION"),
         ] {
-            let error = text.parse::<Plan>().unwrap_err();
+            let error = text.parse::<FailpointPlan>().unwrap_err();
             assert!(error.contains(expected), "{text}: {error}");
         }
         for json in [r#"{"point":"mid_apply"}"#, r#"{"point":"mid_apply","action":"hold","sikp":1}"#] {
-            assert!(serde_json::from_str::<Plan>(json).is_err(), "{json}");
+            assert!(serde_json::from_str::<FailpointPlan>(json).is_err(), "{json}");
         }
     }
 
     #[test]
     fn every_filter_has_to_match() {
-        let plan: Plan = "mid_apply=hold:index=3:key=x".parse().unwrap();
+        let plan: FailpointPlan = "mid_apply=hold:index=3:key=x".parse().unwrap();
         let at = |index, key: &str| At { index: Some(index), key: Some(key.into()), to: None };
         assert!(plan.matches(Point::MidApply, &at(3, "x")));
         for (point, at) in [

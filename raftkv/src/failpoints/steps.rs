@@ -21,14 +21,14 @@ pub(crate) fn before_step(role: Role, effects: &Effects) {
     configurations(Point::ConfigCommit, &effects.apply);
 }
 
-/// Whether what may usually be said at once has to wait for the disk, so that a point behind a write is before every word
+/// Whether what may usually be said at once has to wait for the disk, so that a point after a write is before every word
 /// about it.
 #[inline]
 pub(crate) fn sends_wait_for_the_disk() -> bool {
     armed(Point::AfterLocalAppend) || armed(Point::ConfigAppend)
 }
 
-/// The points behind a write, when it is durable and nothing that depends on it was said.
+/// The points after a write, when it is durable and nothing that depends on it was said.
 #[inline]
 pub(crate) fn durable(entries: &[Entry]) {
     commands(Point::AfterLocalAppend, entries);
@@ -55,18 +55,18 @@ pub(crate) fn configurations(point: Point, entries: &[Entry]) {
     }
 }
 
-/// The points behind the work of the state machine on one entry, before it counts as applied.
+/// The points after the work of the state machine on one entry, before it counts as applied.
 #[inline]
 pub(crate) fn applying(entry: &Entry) {
     commands(Point::MidApply, std::slice::from_ref(entry));
     configurations(Point::ConfigApply, std::slice::from_ref(entry));
 }
 
-/// How often the runtime gets the chance to run other tasks before the point behind an answer: a few more than the one
+/// How often the runtime gets the chance to run other tasks before the point after an answer: a few more than the one
 /// that writes it.
 pub(crate) const TASKS_BETWEEN: usize = 8;
 
-/// The point before the answer to whoever waits for the entry at `index`. Returns the command, if the point behind the
+/// The point before the answer to the client that waits for the entry at `index`. Returns the command, if the point after the
 /// answer is armed.
 #[inline]
 pub(crate) fn answering(applied: &[Entry], index: u64) -> Option<At> {
@@ -78,7 +78,7 @@ pub(crate) fn answering(applied: &[Entry], index: u64) -> Option<At> {
     armed(Point::AfterReplyBeforeCommitBroadcast).then(|| entry.into())
 }
 
-/// What the commands in a message to `to` are, if the point behind its sending is armed.
+/// What the commands in a message to `to` are, if the point after its sending is armed.
 #[inline]
 pub(crate) fn sending(to: NodeId, message: &Message, commands: &mut Vec<At>) {
     if armed(Point::AfterSend)
@@ -89,7 +89,7 @@ pub(crate) fn sending(to: NodeId, message: &Message, commands: &mut Vec<At>) {
     }
 }
 
-/// The point behind the sending of commands.
+/// The point after the sending of commands.
 #[inline]
 pub(crate) fn sent(commands: &mut Vec<At>) {
     for at in commands.drain(..) {

@@ -1,6 +1,6 @@
 //! Where clients find the members, for the hint where the leader is and for carrying writes to it.
 //!
-//! Invariant: whoever may lead is in it, also a node that joined later: it holds the first members and everybody whom a
+//! Invariant: every node that may lead is in it, also a node that joined later: it holds the first members and everybody whom a
 //! configuration has named with an address since. A wrong address costs a client a detour, never an answer that is wrong.
 //! What it lacks on purpose: forgetting. Who was removed may still be named as the last known leader.
 //! Reference: section 6.2 of the thesis on how clients find the leader.

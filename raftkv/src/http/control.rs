@@ -29,86 +29,90 @@ use tokio::time::sleep;
 
 use super::messages;
 use super::request::Refused;
-use super::respond::{Whole, object, unknown};
-use crate::failpoints::{self, Action, DISK_THREADS, Plan, Point};
+use super::respond::{FullResponse, object, unknown};
+use crate::failpoints::{self, DISK_THREADS, FailpointPlan, Point, PointAction};
 use crate::peers::gate;
-use crate::raft::control::{Change, Order, OrderOutcome, Part, Poke, Timer};
+use crate::raft::control::{AdminCommand, MemberKind, MembershipChange, OrderOutcome, Poke, Timer};
 use crate::raft::io::NodeId;
 
 /// Whether a node takes orders.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Control {
+pub(crate) enum ControlAccess {
     /// It was started with `--control`.
     On,
     /// It was not.
     Off,
 }
 
-/// What is asked.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Request {
+pub(super) enum AdminRequest {
     /// Something for the core.
-    Order(Order),
-    /// Arm a failpoint.
-    Arm(Plan),
+    Order(AdminCommand),
+    Arm(FailpointPlan),
     /// Disarm one, or all.
     Disarm(Option<Point>),
     /// What is armed and who is held.
     List,
     /// Something for the gate of the messages.
-    Messages(gate::Order),
+    Messages(gate::GateOrder),
 }
 
 /// The request to a path below `/control/`.
-pub(super) fn read(method: &Method, path: &str, body: &[u8]) -> Result<Request, Refused> {
+pub(super) fn read(method: &Method, path: &str, body: &[u8]) -> Result<AdminRequest, Refused> {
     if let Some(point) = path.strip_prefix("failpoints") {
         return failpoints(method, point, body);
     }
     let order = match path {
-        "campaign" => empty(body).map(|()| Order::Campaign),
-        "snapshot" => empty(body).map(|()| Order::Snapshot),
-        "transfer" => {
-            json::<Transfer>(body).map(|transfer| Order::Transfer(transfer.to.map(|Name(node)| node)))
-        }
-        "members" => json::<Members>(body)?.change().map(Order::Change),
-        "poke" => json::<PokeBody>(body)?.poke().map(Order::Poke),
-        "timer" => json::<TimerBody>(body).map(|timer| Order::Timer(timer.elections.into())),
-        "messages" if method == Method::POST => return messages::read(body).map(Request::Messages),
+        "campaign" => empty(body).map(|()| AdminCommand::Campaign),
+        "snapshot" => empty(body).map(|()| AdminCommand::Snapshot),
+        "transfer" => json::<Transfer>(body)
+            .map(|transfer| AdminCommand::Transfer(transfer.to.map(|NodeName(node)| node))),
+        "members" => json::<Members>(body)?.change().map(AdminCommand::Change),
+        "poke" => json::<PokeBody>(body)?.poke().map(AdminCommand::Poke),
+        "timer" => json::<TimerBody>(body).map(|timer| AdminCommand::Timer(timer.elections.into())),
+        "messages" if method == Method::POST => return messages::read(body).map(AdminRequest::Messages),
         "messages" => return Err(Refused::method("POST")),
         "fsync" => return fsync(method, json::<Fsync>(body)),
         _ => return Err(Refused::not_found()),
     };
-    if method == Method::POST { order.map(Request::Order) } else { Err(Refused::method("POST")) }
+    if method == Method::POST { order.map(AdminRequest::Order) } else { Err(Refused::method("POST")) }
 }
 
-fn failpoints(method: &Method, point: &str, body: &[u8]) -> Result<Request, Refused> {
+fn failpoints(method: &Method, point: &str, body: &[u8]) -> Result<AdminRequest, Refused> {
     let point = match point.strip_prefix('/') {
         Some(name) => Some(name.parse::<Point>().map_err(Refused::bad)?),
         None if point.is_empty() => None,
         None => return Err(Refused::not_found()),
     };
     match (method, point) {
-        (&Method::GET, None) => Ok(Request::List),
-        (&Method::PUT, None) => json(body).map(Request::Arm),
-        (&Method::DELETE, point) => Ok(Request::Disarm(point)),
+        (&Method::GET, None) => Ok(AdminRequest::List),
+        (&Method::PUT, None) => json(body).map(AdminRequest::Arm),
+        (&Method::DELETE, point) => Ok(AdminRequest::Disarm(point)),
         (_, None) => Err(Refused::method("GET, PUT and DELETE")),
         (_, Some(_)) => Err(Refused::method("DELETE")),
     }
 }
 
 /// A held disk is a hold where its writes wait.
-fn fsync(method: &Method, body: Result<Fsync, Refused>) -> Result<Request, Refused> {
+fn fsync(method: &Method, body: Result<Fsync, Refused>) -> Result<AdminRequest, Refused> {
     const POINT: Point = Point::BeforeFsync;
-    let plan = || Plan { point: POINT, action: Action::Hold, skip: 0, index: None, key: None, to: None };
+    let plan = || FailpointPlan {
+        point: POINT,
+        action: PointAction::Hold,
+        skip: 0,
+        index: None,
+        key: None,
+        to: None,
+    };
     match (method, body?.action) {
-        (&Method::POST, FsyncAction::Hold) => Ok(Request::Arm(plan())),
-        (&Method::POST, FsyncAction::Release) => Ok(Request::Disarm(Some(POINT))),
+        (&Method::POST, FsyncAction::Hold) => Ok(AdminRequest::Arm(plan())),
+        (&Method::POST, FsyncAction::Release) => Ok(AdminRequest::Disarm(Some(POINT))),
         _ => Err(Refused::method("POST")),
     }
 }
 
 /// Carries out what concerns the failpoints.
-pub(super) fn list() -> Whole {
+pub(super) fn list() -> FullResponse {
     let registry = failpoints::registry();
     let points: Map<String, Json> =
         Point::ALL.iter().map(|point| (point.name().to_owned(), Json::from(point.place()))).collect();
@@ -116,7 +120,7 @@ pub(super) fn list() -> Whole {
 }
 
 /// The response of a node whose core says nothing.
-pub(super) fn held(gate: &gate::Gate) -> Whole {
+pub(super) fn held(gate: &gate::Gate) -> FullResponse {
     let (held, messages) = (failpoints::registry().held(), messages::status(gate));
     let reason = "the core is held or busy";
     object(
@@ -134,19 +138,18 @@ pub(super) async fn core_is_held() {
     }
 }
 
-/// Arms a point.
-pub(super) fn arm(plan: Plan) -> Whole {
+pub(super) fn arm(plan: FailpointPlan) -> FullResponse {
     failpoints::registry().arm(plan);
     object(StatusCode::OK, &json!({}))
 }
 
 /// Disarms a point, or all.
-pub(super) fn disarm(point: Option<Point>) -> Whole {
+pub(super) fn disarm(point: Option<Point>) -> FullResponse {
     object(StatusCode::OK, &json!({ "disarmed": failpoints::registry().disarm(point) }))
 }
 
 /// The response to an order.
-pub(super) fn ordered(outcome: OrderOutcome) -> Whole {
+pub(super) fn ordered(outcome: OrderOutcome) -> FullResponse {
     match outcome {
         OrderOutcome::Done(Some(index)) => object(StatusCode::OK, &json!({ "index": index })),
         OrderOutcome::Done(None) => object(StatusCode::OK, &json!({})),
@@ -168,34 +171,34 @@ pub(super) fn off() -> Refused {
 
 /// A node by its name.
 #[derive(Clone, Copy)]
-pub(super) struct Name(pub(super) NodeId);
+pub(super) struct NodeName(pub(super) NodeId);
 
-impl<'de> Deserialize<'de> for Name {
+impl<'de> Deserialize<'de> for NodeName {
     fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let name = String::deserialize(deserializer)?;
-        name.parse().map(Name).map_err(serde::de::Error::custom)
+        name.parse().map(NodeName).map_err(serde::de::Error::custom)
     }
 }
 
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Transfer {
-    to: Option<Name>,
+    to: Option<NodeName>,
 }
 
 #[derive(Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 enum Members {
     Add(AddBody),
-    Promote(Name),
-    Remove(Name),
+    Promote(NodeName),
+    Remove(NodeName),
     Replace(Vec<MemberBody>),
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct AddBody {
-    node: Name,
+    node: NodeName,
     address: IpAddr,
     #[serde(default)]
     part: PartBody,
@@ -213,32 +216,32 @@ enum PartBody {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct MemberBody {
-    node: Name,
+    node: NodeName,
     address: Option<IpAddr>,
 }
 
 impl Members {
-    fn change(self) -> Result<Change, Refused> {
+    fn change(self) -> Result<MembershipChange, Refused> {
         Ok(match self {
-            Members::Add(AddBody { node: Name(node), address, part }) => Change::Add {
+            Members::Add(AddBody { node: NodeName(node), address, part }) => MembershipChange::Add {
                 node,
                 address: address.to_string(),
                 part: match part {
-                    PartBody::Voter => Part::Voter,
-                    PartBody::Learner => Part::Learner,
-                    PartBody::Witness => Part::Witness,
+                    PartBody::Voter => MemberKind::Voter,
+                    PartBody::Learner => MemberKind::Learner,
+                    PartBody::Witness => MemberKind::Witness,
                 },
             },
-            Members::Promote(Name(node)) => Change::Promote(node),
-            Members::Remove(Name(node)) => Change::Remove(node),
+            Members::Promote(NodeName(node)) => MembershipChange::Promote(node),
+            Members::Remove(NodeName(node)) => MembershipChange::Remove(node),
             Members::Replace(members) if members.is_empty() => {
                 return Err(Refused::bad("a cluster has at least one voter"));
             }
             Members::Replace(members) => {
-                let member = |MemberBody { node: Name(node), address }: MemberBody| {
+                let member = |MemberBody { node: NodeName(node), address }: MemberBody| {
                     (node, address.map(|address| address.to_string()))
                 };
-                Change::Replace(members.into_iter().map(member).collect())
+                MembershipChange::Replace(members.into_iter().map(member).collect())
             }
         })
     }
@@ -247,7 +250,7 @@ impl Members {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct PokeBody {
-    node: Name,
+    node: NodeName,
     next_index: Option<u64>,
     match_index: Option<u64>,
 }
@@ -314,38 +317,38 @@ fn empty(body: &[u8]) -> Result<(), Refused> {
 mod tests {
     use super::*;
 
-    fn post(path: &str, body: &str) -> Result<Request, u16> {
+    fn post(path: &str, body: &str) -> Result<AdminRequest, u16> {
         read(&Method::POST, path, body.as_bytes()).map_err(|refused| refused.status.as_u16())
     }
 
     #[test]
     fn orders_are_read() {
         let order = |path: &str, body: &str| match post(path, body) {
-            Ok(Request::Order(order)) => order,
+            Ok(AdminRequest::Order(order)) => order,
             other => panic!("{path} {body}: {other:?}"),
         };
-        assert_eq!(order("campaign", ""), Order::Campaign);
-        assert_eq!(order("snapshot", "{}"), Order::Snapshot);
-        assert_eq!(order("transfer", ""), Order::Transfer(None));
-        assert_eq!(order("transfer", r#"{"to":"n2"}"#), Order::Transfer(Some(NodeId(2))));
-        assert_eq!(order("timer", r#"{"elections":"manual"}"#), Order::Timer(Timer::Manual));
+        assert_eq!(order("campaign", ""), AdminCommand::Campaign);
+        assert_eq!(order("snapshot", "{}"), AdminCommand::Snapshot);
+        assert_eq!(order("transfer", ""), AdminCommand::Transfer(None));
+        assert_eq!(order("transfer", r#"{"to":"n2"}"#), AdminCommand::Transfer(Some(NodeId(2))));
+        assert_eq!(order("timer", r#"{"elections":"manual"}"#), AdminCommand::Timer(Timer::Manual));
         assert_eq!(
             order("poke", r#"{"node":"n2","match_index":9}"#),
-            Order::Poke(Poke::MatchIndex(NodeId(2), 9))
+            AdminCommand::Poke(Poke::MatchIndex(NodeId(2), 9))
         );
         let change = |body: &str| match order("members", body) {
-            Order::Change(change) => change,
+            AdminCommand::Change(change) => change,
             other => panic!("{other:?}"),
         };
         assert_eq!(
             change(r#"{"add":{"node":"n4","address":"10.0.0.4","part":"learner"}}"#),
-            Change::Add { node: NodeId(4), address: "10.0.0.4".into(), part: Part::Learner }
+            MembershipChange::Add { node: NodeId(4), address: "10.0.0.4".into(), part: MemberKind::Learner }
         );
-        assert_eq!(change(r#"{"remove":"n1"}"#), Change::Remove(NodeId(1)));
-        assert_eq!(change(r#"{"promote":"n4"}"#), Change::Promote(NodeId(4)));
+        assert_eq!(change(r#"{"remove":"n1"}"#), MembershipChange::Remove(NodeId(1)));
+        assert_eq!(change(r#"{"promote":"n4"}"#), MembershipChange::Promote(NodeId(4)));
         assert_eq!(
             change(r#"{"replace":[{"node":"n1"},{"node":"n4","address":"10.0.0.4"}]}"#),
-            Change::Replace(vec![(NodeId(1), None), (NodeId(4), Some("10.0.0.4".into()))])
+            MembershipChange::Replace(vec![(NodeId(1), None), (NodeId(4), Some("10.0.0.4".into()))])
         );
     }
 
@@ -380,12 +383,14 @@ mod tests {
     #[test]
     fn failpoints_and_the_disk_are_the_same_thing() {
         let put = |body: &str| read(&Method::PUT, "failpoints", body.as_bytes());
-        let Ok(Request::Arm(plan)) = put(r#"{"point":"before_fsync","action":"hold"}"#) else { panic!() };
-        assert_eq!(post("fsync", r#"{"action":"hold"}"#), Ok(Request::Arm(plan)));
+        let Ok(AdminRequest::Arm(plan)) = put(r#"{"point":"before_fsync","action":"hold"}"#) else {
+            panic!()
+        };
+        assert_eq!(post("fsync", r#"{"action":"hold"}"#), Ok(AdminRequest::Arm(plan)));
         let release = read(&Method::DELETE, "failpoints/before_fsync", b"");
         assert_eq!(release.unwrap(), post("fsync", r#"{"action":"release"}"#).unwrap());
-        assert_eq!(read(&Method::DELETE, "failpoints", b"").unwrap(), Request::Disarm(None));
-        assert_eq!(read(&Method::GET, "failpoints", b"").unwrap(), Request::List);
+        assert_eq!(read(&Method::DELETE, "failpoints", b"").unwrap(), AdminRequest::Disarm(None));
+        assert_eq!(read(&Method::GET, "failpoints", b"").unwrap(), AdminRequest::List);
         let error = put(r#"{"point":"nowhere","action":"hold"}"#).unwrap_err();
         assert!(error.reason.contains("no failpoint `nowhere`"), "{}", error.reason);
         assert_eq!(read(&Method::DELETE, "failpoints/nowhere", b"").unwrap_err().status, 400);

@@ -23,8 +23,8 @@ use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use super::HttpConfig;
 use super::request::{SEQUENCE, SESSION};
-use super::respond::{Whole, undecided};
-use crate::inbox::{Happening, Inbox};
+use super::respond::{FullResponse, undecided};
+use crate::inbox::{Inbox, NodeEvent};
 use crate::raft::io::NodeId;
 use crate::raft::rules::{ClientRetry, ForwardWrites};
 
@@ -40,7 +40,7 @@ const LOOK_EVERY: Duration = Duration::from_millis(100);
 const ANSWER_MAX: usize = 1 << 24;
 
 /// A client's write.
-pub(super) struct Write {
+pub(super) struct ClientWrite {
     pub(super) head: Parts,
     pub(super) body: Bytes,
 }
@@ -48,7 +48,7 @@ pub(super) struct Write {
 /// How an attempt ended.
 enum Attempt {
     /// The leader's answer.
-    Answered(Whole),
+    Answered(FullResponse),
     /// It provably had no effect.
     NotTaken,
     /// Nobody knows.
@@ -61,13 +61,13 @@ pub(super) fn is_forwarded(config: &HttpConfig, head: &Parts) -> bool {
     config.rules.client.forward_writes == ForwardWrites::Proxy && !head.headers.contains_key(FORWARDED)
 }
 
-/// Carries a write to `leader`, or to whoever leads then, and brings its answer.
+/// Carries a write to `leader`, or to the node that leads then, and brings its answer.
 pub(super) async fn forward(
     config: &HttpConfig,
     inbox: &Inbox,
-    mut write: Write,
+    mut write: ClientWrite,
     mut leader: Option<NodeId>,
-) -> Whole {
+) -> FullResponse {
     let deadline = Instant::now() + config.request_timeout;
     write.head.headers.insert(FORWARDED, HeaderValue::from_static("1"));
     let mut may_have_effect = false;
@@ -99,8 +99,8 @@ pub(super) async fn forward(
 }
 
 /// Prepares a write that may have had its effect for being sent again. Returns false if it may not be.
-fn repeat(config: &HttpConfig, write: &mut Write) -> bool {
-    // The honest law: a repetition carries the number of what it repeats, so that the state machine answers it with the stored
+fn repeat(config: &HttpConfig, write: &mut ClientWrite) -> bool {
+    // Correct rule: a repetition carries the number of what it repeats, so that the state machine answers it with the stored
     // result (section 8 of the paper). Under a new number it is a new command.
     match config.rules.client.client_retry {
         ClientRetry::SameSeq => carries_number(write),
@@ -114,7 +114,7 @@ fn repeat(config: &HttpConfig, write: &mut Write) -> bool {
 }
 
 /// Whether the state machine would recognise a repetition of this write.
-fn carries_number(write: &Write) -> bool {
+fn carries_number(write: &ClientWrite) -> bool {
     write.head.headers.contains_key(SESSION)
 }
 
@@ -133,12 +133,12 @@ async fn superseded(inbox: &Inbox, asked: Option<NodeId>) {
 /// Who leads, as this node knows now.
 async fn leader_now(inbox: &Inbox) -> Option<NodeId> {
     let (sender, receiver) = oneshot::channel();
-    inbox.put(Happening::Status(sender));
+    inbox.put(NodeEvent::Status(sender));
     receiver.await.ok().and_then(|status| status.raft.leader)
 }
 
 /// Sends the write once.
-async fn attempt(address: SocketAddr, write: &Write) -> Attempt {
+async fn attempt(address: SocketAddr, write: &ClientWrite) -> Attempt {
     let connected = timeout(CONNECT_MAX, TcpStream::connect(address)).await;
     let Ok(Ok(stream)) = connected else { return Attempt::NotTaken };
     let handshake = hyper::client::conn::http1::handshake(TokioIo::new(stream)).await;

@@ -15,29 +15,29 @@ use hyper::StatusCode;
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
-use super::control::Name;
+use super::control::NodeName;
 use super::request::Refused;
-use super::respond::{Whole, object};
-use crate::peers::gate::{Action, Filter, Gate, Kind, Order, Rule, Seen};
+use super::respond::{FullResponse, object};
+use crate::peers::gate::{Gate, GateAction, GateFilter, GateOrder, GateRule, MessageSummary, MessageType};
 
 /// The longest delay of a message: longer is a hold.
 const DELAY_MAX_MS: u32 = 60_000;
 
 /// The order in a body.
-pub(super) fn read(body: &[u8]) -> Result<Order, Refused> {
+pub(super) fn read(body: &[u8]) -> Result<GateOrder, Refused> {
     let body: Body = super::control::json(body)?;
     Ok(match body {
-        Body::Arm(arm) => Order::Arm(arm.rule()?),
-        Body::Disarm(filter) => Order::Disarm(filter.map(|filter| filter.filter())),
-        Body::Release(pick) => Order::Release(pick.filter(), pick.count),
-        Body::Discard(pick) => Order::Discard(pick.filter(), pick.count),
-        Body::Replay(pick) => Order::Replay(pick.filter(), pick.count),
-        Body::Clear(Nothing {}) => Order::Clear,
+        Body::Arm(arm) => GateOrder::Arm(arm.rule()?),
+        Body::Disarm(filter) => GateOrder::Disarm(filter.map(|filter| filter.filter())),
+        Body::Release(pick) => GateOrder::Release(pick.filter(), pick.count),
+        Body::Discard(pick) => GateOrder::Discard(pick.filter(), pick.count),
+        Body::Replay(pick) => GateOrder::Replay(pick.filter(), pick.count),
+        Body::Clear(Nothing {}) => GateOrder::Clear,
     })
 }
 
 /// Carries an order out.
-pub(super) fn carry_out(gate: &Gate, order: Order) -> Whole {
+pub(super) fn carry_out(gate: &Gate, order: GateOrder) -> FullResponse {
     match gate.order(order) {
         Ok(concerned) => object(StatusCode::OK, &json!({ "messages": concerned })),
         Err(reason) => object(StatusCode::CONFLICT, &json!({ "error": "refused", "reason": reason })),
@@ -47,7 +47,7 @@ pub(super) fn carry_out(gate: &Gate, order: Order) -> Whole {
 /// What the gate has and did.
 pub(super) fn status(gate: &Gate) -> Json {
     let state = gate.state();
-    let seen = |all: &[Seen]| all.iter().map(message).collect::<Vec<_>>();
+    let seen = |all: &[MessageSummary]| all.iter().map(message).collect::<Vec<_>>();
     json!({
         "held": seen(&state.held),
         "recorded": seen(&state.recorded),
@@ -62,13 +62,13 @@ pub(super) fn status(gate: &Gate) -> Json {
 }
 
 /// A rule that was not disarmed: its filter, and to how many messages it was done.
-fn rule((rule, done): &(Rule, u64)) -> Json {
-    let Filter { kinds, from, term, index } = &rule.filter;
+fn rule((rule, done): &(GateRule, u64)) -> Json {
+    let GateFilter { kinds, from, term, index } = &rule.filter;
     let from = from.map(|from| from.to_string());
     json!({ "kinds": kinds, "from": from, "term": term, "index": index, "done": done })
 }
 
-fn message(seen: &Seen) -> Json {
+fn message(seen: &MessageSummary) -> Json {
     json!({ "kind": seen.kind, "from": seen.from.to_string(), "term": seen.term, "entries": seen.entries })
 }
 
@@ -91,8 +91,8 @@ struct Nothing {}
 #[serde(deny_unknown_fields)]
 struct FilterBody {
     #[serde(default)]
-    kinds: Vec<Kind>,
-    from: Option<Name>,
+    kinds: Vec<MessageType>,
+    from: Option<NodeName>,
     term: Option<u64>,
     index: Option<u64>,
 }
@@ -101,8 +101,8 @@ struct FilterBody {
 #[serde(deny_unknown_fields)]
 struct Pick {
     #[serde(default)]
-    kinds: Vec<Kind>,
-    from: Option<Name>,
+    kinds: Vec<MessageType>,
+    from: Option<NodeName>,
     term: Option<u64>,
     index: Option<u64>,
     count: Option<u64>,
@@ -113,8 +113,8 @@ struct Pick {
 struct Arm {
     action: ActionBody,
     #[serde(default)]
-    kinds: Vec<Kind>,
-    from: Option<Name>,
+    kinds: Vec<MessageType>,
+    from: Option<NodeName>,
     term: Option<u64>,
     index: Option<u64>,
     #[serde(default)]
@@ -139,21 +139,21 @@ enum ActionBody {
 }
 
 impl FilterBody {
-    fn filter(self) -> Filter {
+    fn filter(self) -> GateFilter {
         let Self { kinds, from, term, index } = self;
-        Filter { kinds, from: from.map(|Name(from)| from), term, index }
+        GateFilter { kinds, from: from.map(|NodeName(from)| from), term, index }
     }
 }
 
 impl Pick {
-    fn filter(&self) -> Filter {
-        let from = self.from.map(|Name(from)| from);
-        Filter { kinds: self.kinds.clone(), from, term: self.term, index: self.index }
+    fn filter(&self) -> GateFilter {
+        let from = self.from.map(|NodeName(from)| from);
+        GateFilter { kinds: self.kinds.clone(), from, term: self.term, index: self.index }
     }
 }
 
 impl Arm {
-    fn rule(self) -> Result<Rule, Refused> {
+    fn rule(self) -> Result<GateRule, Refused> {
         if self.count == Some(0) || self.share_ppm == 0 {
             return Err(Refused::bad("a rule for no message at all"));
         }
@@ -161,18 +161,18 @@ impl Arm {
             return Err(Refused::bad("share_ppm is at most 1000000"));
         }
         let action = match self.action {
-            ActionBody::Hold => Action::Hold,
-            ActionBody::Drop => Action::Drop,
-            ActionBody::Duplicate => Action::Duplicate,
+            ActionBody::Hold => GateAction::Hold,
+            ActionBody::Drop => GateAction::Drop,
+            ActionBody::Duplicate => GateAction::Duplicate,
             ActionBody::Delay(ms) if ms > DELAY_MAX_MS => {
                 return Err(Refused::bad(format!("a delay is at most {DELAY_MAX_MS} ms; use hold")));
             }
-            ActionBody::Delay(ms) => Action::Delay(Duration::from_millis(ms.into())),
-            ActionBody::Record => Action::Record,
+            ActionBody::Delay(ms) => GateAction::Delay(Duration::from_millis(ms.into())),
+            ActionBody::Record => GateAction::Record,
         };
-        let from = self.from.map(|Name(from)| from);
-        let filter = Filter { kinds: self.kinds, from, term: self.term, index: self.index };
-        Ok(Rule { action, filter, skip: self.skip, count: self.count, share_ppm: self.share_ppm })
+        let from = self.from.map(|NodeName(from)| from);
+        let filter = GateFilter { kinds: self.kinds, from, term: self.term, index: self.index };
+        Ok(GateRule { action, filter, skip: self.skip, count: self.count, share_ppm: self.share_ppm })
     }
 }
 
@@ -181,27 +181,34 @@ mod tests {
     use super::*;
     use crate::raft::io::NodeId;
 
-    fn order(body: &str) -> Result<Order, u16> {
+    fn order(body: &str) -> Result<GateOrder, u16> {
         read(body.as_bytes()).map_err(|refused| refused.status.as_u16())
     }
 
     #[test]
     fn orders_are_read() {
-        let filter = Filter { kinds: vec![Kind::AppendEntries], from: Some(NodeId(1)), ..Filter::default() };
-        let rule = Rule {
-            action: Action::Delay(Duration::from_millis(50)),
+        let filter = GateFilter {
+            kinds: vec![MessageType::AppendEntries],
+            from: Some(NodeId(1)),
+            ..GateFilter::default()
+        };
+        let rule = GateRule {
+            action: GateAction::Delay(Duration::from_millis(50)),
             filter: filter.clone(),
             skip: 0,
             count: Some(2),
             share_ppm: 1_000_000,
         };
         let arm = r#"{"arm":{"action":{"delay":50},"kinds":["append_entries"],"from":"n1","count":2}}"#;
-        assert_eq!(order(arm), Ok(Order::Arm(rule)));
+        assert_eq!(order(arm), Ok(GateOrder::Arm(rule)));
         let disarm = r#"{"disarm":{"kinds":["append_entries"],"from":"n1"}}"#;
-        assert_eq!(order(disarm), Ok(Order::Disarm(Some(filter))));
-        assert_eq!(order(r#"{"disarm":null}"#), Ok(Order::Disarm(None)));
-        assert_eq!(order(r#"{"release":{"count":1}}"#), Ok(Order::Release(Filter::default(), Some(1))));
-        assert_eq!(order(r#"{"clear":{}}"#), Ok(Order::Clear));
+        assert_eq!(order(disarm), Ok(GateOrder::Disarm(Some(filter))));
+        assert_eq!(order(r#"{"disarm":null}"#), Ok(GateOrder::Disarm(None)));
+        assert_eq!(
+            order(r#"{"release":{"count":1}}"#),
+            Ok(GateOrder::Release(GateFilter::default(), Some(1)))
+        );
+        assert_eq!(order(r#"{"clear":{}}"#), Ok(GateOrder::Clear));
     }
 
     #[test]

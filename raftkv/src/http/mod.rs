@@ -42,7 +42,7 @@ use crate::peers::gate::Gate;
 use crate::raft::rules::Rules;
 
 pub(crate) use addresses::AddressBook;
-pub(crate) use control::Control;
+pub(crate) use control::ControlAccess;
 
 /// The longest body that is accepted, unless the rules let an entry be longer.
 pub const BODY_MAX: usize = 1 << 20;
@@ -68,23 +68,23 @@ pub(crate) struct HttpConfig {
     /// How long a request may stay open that is carried to the leader.
     pub(crate) request_timeout: Duration,
     /// How long clients may take.
-    pub(crate) limits: Limits,
+    pub(crate) limits: HttpTimeouts,
     /// Whether orders are taken.
-    pub(crate) control: Control,
+    pub(crate) control: ControlAccess,
     /// Where messages of the peers are held and dropped.
     pub(crate) gate: Gate,
 }
 
 /// How long clients may take. How long the node may take for an answer is the driver's business.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Limits {
+pub(crate) struct HttpTimeouts {
     /// A connection without a whole request head for so long is closed.
     pub(crate) idle: Duration,
     /// A body that has not arrived after so long is refused.
     pub(crate) body: Duration,
 }
 
-impl Default for Limits {
+impl Default for HttpTimeouts {
     fn default() -> Self {
         Self { idle: Duration::from_secs(75), body: Duration::from_secs(30) }
     }
@@ -102,9 +102,9 @@ pub(crate) fn spawn(config: HttpConfig, listener: TcpListener, inbox: Inbox) -> 
 /// is carried out.
 pub(crate) fn understands(head: &hyper::http::request::Parts, body: &[u8]) -> bool {
     match request::route(&head.method, head.uri.path()) {
-        Ok(request::Route::Control(order)) => control::read(&head.method, &order, body).is_ok(),
-        Ok(request::Route::Write(key, verb)) => request::write(key, verb, head, body).is_ok(),
-        Ok(request::Route::Get(key, _)) => {
+        Ok(request::HttpRoute::Control(order)) => control::read(&head.method, &order, body).is_ok(),
+        Ok(request::HttpRoute::Write(key, verb)) => request::write(key, verb, head, body).is_ok(),
+        Ok(request::HttpRoute::Get(key, _)) => {
             request::read(key, head.uri.query(), &head.headers, "read_index").is_ok()
         }
         Ok(_) => true,

@@ -8,9 +8,9 @@ use hyper::{Method, StatusCode};
 use serde::{Deserialize, Deserializer};
 
 use super::KEY_MAX;
-use crate::inbox::Ask;
+use crate::inbox::ClientRequest;
 use crate::raft::io::{NodeId, ReadAsk};
-use crate::raft::rules::{Millis, ReadMode, Switch};
+use crate::raft::rules::{Millis, ReadMode, RuleValue};
 use crate::sessions::SessionCall;
 use crate::store::{Cas, Command, Fenced, Lock, Poison, Proposal, wall_clock_ms};
 
@@ -63,17 +63,17 @@ impl Refused {
 
 /// What a path and a method mean.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Route {
+pub(super) enum HttpRoute {
     Status,
-    /// What is behind `/control/`.
+    /// What is after `/control/`.
     Control(String),
-    Get(String, Shape),
-    Write(String, Verb),
+    Get(String, ReadShape),
+    Write(String, WriteVerb),
 }
 
 /// How the answer to a read looks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Shape {
+pub(super) enum ReadShape {
     /// As what it is.
     Any,
     /// As the members of a set.
@@ -82,7 +82,7 @@ pub(super) enum Shape {
 
 /// What a write does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Verb {
+pub(super) enum WriteVerb {
     Put,
     Delete,
     Cas,
@@ -95,43 +95,43 @@ pub(super) enum Verb {
 }
 
 /// Finds out what a request is about.
-pub(super) fn route(method: &Method, path: &str) -> Result<Route, Refused> {
+pub(super) fn route(method: &Method, path: &str) -> Result<HttpRoute, Refused> {
     if path == "/status" {
-        return if method == Method::GET { Ok(Route::Status) } else { Err(Refused::method("GET")) };
+        return if method == Method::GET { Ok(HttpRoute::Status) } else { Err(Refused::method("GET")) };
     }
     if let Some(order) = path.strip_prefix("/control/") {
-        return Ok(Route::Control(order.to_owned()));
+        return Ok(HttpRoute::Control(order.to_owned()));
     }
     if let Some(key) = path.strip_prefix("/set/") {
         let key = decode_key(key)?;
         return match *method {
-            Method::GET => Ok(Route::Get(key, Shape::Set)),
-            Method::POST => Ok(Route::Write(key, Verb::Add)),
+            Method::GET => Ok(HttpRoute::Get(key, ReadShape::Set)),
+            Method::POST => Ok(HttpRoute::Write(key, WriteVerb::Add)),
             _ => Err(Refused::method("GET and POST")),
         };
     }
     let rest = path.strip_prefix("/kv/").ok_or_else(Refused::not_found)?;
     if let Some((key, verb)) = rest.split_once('/') {
         let verb = match verb {
-            "cas" => Verb::Cas,
-            "append" => Verb::Append,
-            "incr" => Verb::Incr,
-            "lock" => Verb::Lock,
-            "unlock" => Verb::Unlock,
-            "poison" => Verb::Poison,
+            "cas" => WriteVerb::Cas,
+            "append" => WriteVerb::Append,
+            "incr" => WriteVerb::Incr,
+            "lock" => WriteVerb::Lock,
+            "unlock" => WriteVerb::Unlock,
+            "poison" => WriteVerb::Poison,
             _ => return Err(Refused::not_found()),
         };
         return if method == Method::POST {
-            Ok(Route::Write(decode_key(key)?, verb))
+            Ok(HttpRoute::Write(decode_key(key)?, verb))
         } else {
             Err(Refused::method("POST"))
         };
     }
     let key = decode_key(rest)?;
     match *method {
-        Method::GET => Ok(Route::Get(key, Shape::Any)),
-        Method::PUT => Ok(Route::Write(key, Verb::Put)),
-        Method::DELETE => Ok(Route::Write(key, Verb::Delete)),
+        Method::GET => Ok(HttpRoute::Get(key, ReadShape::Any)),
+        Method::PUT => Ok(HttpRoute::Write(key, WriteVerb::Put)),
+        Method::DELETE => Ok(HttpRoute::Write(key, WriteVerb::Delete)),
         _ => Err(Refused::method("GET, PUT and DELETE")),
     }
 }
@@ -163,7 +163,7 @@ pub(super) fn read(
     query: Option<&str>,
     headers: &HeaderMap,
     rule: &str,
-) -> Result<Ask, Refused> {
+) -> Result<ClientRequest, Refused> {
     let mut mode = None;
     for pair in query.unwrap_or_default().split('&').filter(|pair| !pair.is_empty()) {
         match pair.split_once('=') {
@@ -185,11 +185,11 @@ pub(super) fn read(
     };
     let seen = number(headers, SESSION_INDEX)?.unwrap_or(0);
     if mode == Some(ReadMode::Log) {
-        return Ok(Ask::ReadLog(
+        return Ok(ClientRequest::ReadLog(
             Proposal { stamp_ms: wall_clock_ms(), session: None, command: Command::Get(key) }.encode(),
         ));
     }
-    Ok(Ask::Read(key, ReadAsk { mode, seen }))
+    Ok(ClientRequest::Read(key, ReadAsk { mode, seen }))
 }
 
 fn modes() -> String {
@@ -197,12 +197,17 @@ fn modes() -> String {
 }
 
 /// What a write asks of the node.
-pub(super) fn write(key: String, verb: Verb, head: &Parts, body: &[u8]) -> Result<Ask, Refused> {
+pub(super) fn write(
+    key: String,
+    verb: WriteVerb,
+    head: &Parts,
+    body: &[u8],
+) -> Result<ClientRequest, Refused> {
     let session = session(&head.headers)?;
     let Parameters { ttl_ms, only, lock, token } = parameters(head.uri.query(), verb)?;
     let text = || std::str::from_utf8(body).map_err(|_| Refused::bad("the body is not UTF-8"));
     let command = match verb {
-        Verb::Put => match (ttl_ms, lock, token) {
+        WriteVerb::Put => match (ttl_ms, lock, token) {
             (None, None, None) => Command::Put(key, text()?.into()),
             (Some(ttl_ms), None, None) => Command::PutFor(key, text()?.into(), ttl_ms),
             (None, Some(lock), Some(token)) => {
@@ -210,25 +215,25 @@ pub(super) fn write(key: String, verb: Verb, head: &Parts, body: &[u8]) -> Resul
             }
             _ => return Err(Refused::bad("`lock` and `token` go together, and without a `ttl`")),
         },
-        Verb::Delete => Command::Delete(key),
-        Verb::Append => Command::Append(key, text()?.into()),
-        Verb::Add => Command::Add(key, text()?.into()),
-        Verb::Incr if body.is_empty() => Command::Increment(key, 1),
-        Verb::Incr => {
+        WriteVerb::Delete => Command::Delete(key),
+        WriteVerb::Append => Command::Append(key, text()?.into()),
+        WriteVerb::Add => Command::Add(key, text()?.into()),
+        WriteVerb::Incr if body.is_empty() => Command::Increment(key, 1),
+        WriteVerb::Incr => {
             let by = text()?.trim().parse().map_err(|e| Refused::bad(format!("expected a number: {e}")))?;
             Command::Increment(key, by)
         }
-        Verb::Lock => Command::Lock(Lock { key, owner: text()?.into(), ttl_ms }),
-        Verb::Unlock => Command::Unlock(key, text()?.into()),
-        Verb::Poison => Command::Poison(Poison { key, value: text()?.into(), only }),
-        Verb::Cas => {
+        WriteVerb::Lock => Command::Lock(Lock { key, owner: text()?.into(), ttl_ms }),
+        WriteVerb::Unlock => Command::Unlock(key, text()?.into()),
+        WriteVerb::Poison => Command::Poison(Poison { key, value: text()?.into(), only }),
+        WriteVerb::Cas => {
             let cas: CasBody = serde_json::from_slice(body).map_err(|e| {
                 Refused::bad(format!("expected {{\"expected\":\"a\" or null,\"new\":\"b\"}}: {e}"))
             })?;
             Command::Cas(Cas { key, expected: cas.expected.map(Into::into), new: cas.new.into() })
         }
     };
-    Ok(Ask::Propose(Proposal { stamp_ms: wall_clock_ms(), session, command }.encode()))
+    Ok(ClientRequest::Propose(Proposal { stamp_ms: wall_clock_ms(), session, command }.encode()))
 }
 
 /// What a write is beside what it writes.
@@ -242,23 +247,23 @@ struct Parameters {
 
 /// `ttl=500ms`, for what can end by itself, `only=n2`, for what is made to panic, `lock=l&token=7`, for a write of the holder
 /// of a lock.
-fn parameters(query: Option<&str>, verb: Verb) -> Result<Parameters, Refused> {
+fn parameters(query: Option<&str>, verb: WriteVerb) -> Result<Parameters, Refused> {
     let mut found = Parameters::default();
     for pair in query.unwrap_or_default().split('&').filter(|pair| !pair.is_empty()) {
         match (pair.split_once('='), verb) {
-            (Some(("ttl", text)), Verb::Put | Verb::Lock) if found.ttl_ms.is_none() => {
+            (Some(("ttl", text)), WriteVerb::Put | WriteVerb::Lock) if found.ttl_ms.is_none() => {
                 let ttl = Millis::parse(text).ok_or_else(|| {
                     Refused::bad(format!("`{text}` is not a time to live: expected {}", Millis::values()[0]))
                 })?;
                 found.ttl_ms = Some(ttl.0);
             }
-            (Some(("only", text)), Verb::Poison) if found.only.is_none() => {
+            (Some(("only", text)), WriteVerb::Poison) if found.only.is_none() => {
                 found.only = Some(text.parse::<NodeId>().map_err(Refused::bad)?.0);
             }
-            (Some(("lock", text)), Verb::Put) if found.lock.is_none() => {
+            (Some(("lock", text)), WriteVerb::Put) if found.lock.is_none() => {
                 found.lock = Some(decode_key(text)?);
             }
-            (Some(("token", text)), Verb::Put) if found.token.is_none() => {
+            (Some(("token", text)), WriteVerb::Put) if found.token.is_none() => {
                 let token =
                     text.parse().map_err(|e| Refused::bad(format!("`{text}` is not a token: {e}")))?;
                 found.token = Some(token);
@@ -307,12 +312,12 @@ mod tests {
     #[test]
     fn paths_mean_what_they_say() {
         let get = |path| route(&Method::GET, path);
-        assert_eq!(get("/status"), Ok(Route::Status));
-        assert_eq!(get("/kv/a%2Fb%20c"), Ok(Route::Get("a/b c".into(), Shape::Any)));
-        assert_eq!(get("/set/s"), Ok(Route::Get("s".into(), Shape::Set)));
-        assert_eq!(route(&Method::POST, "/kv/k/cas"), Ok(Route::Write("k".into(), Verb::Cas)));
-        assert_eq!(route(&Method::POST, "/kv/k/append"), Ok(Route::Write("k".into(), Verb::Append)));
-        assert_eq!(route(&Method::PUT, "/kv/k"), Ok(Route::Write("k".into(), Verb::Put)));
+        assert_eq!(get("/status"), Ok(HttpRoute::Status));
+        assert_eq!(get("/kv/a%2Fb%20c"), Ok(HttpRoute::Get("a/b c".into(), ReadShape::Any)));
+        assert_eq!(get("/set/s"), Ok(HttpRoute::Get("s".into(), ReadShape::Set)));
+        assert_eq!(route(&Method::POST, "/kv/k/cas"), Ok(HttpRoute::Write("k".into(), WriteVerb::Cas)));
+        assert_eq!(route(&Method::POST, "/kv/k/append"), Ok(HttpRoute::Write("k".into(), WriteVerb::Append)));
+        assert_eq!(route(&Method::PUT, "/kv/k"), Ok(HttpRoute::Write("k".into(), WriteVerb::Put)));
         for (path, status) in [
             ("/", 404),
             ("/kv", 404),
@@ -336,37 +341,37 @@ mod tests {
     fn numbers_locks_and_times_to_live_are_read() {
         let command = |verb, uri: &str, body: &str| match write("k".into(), verb, &head(uri), body.as_bytes())
         {
-            Ok(Ask::Propose(bytes)) => Some(Proposal::decode(&bytes).unwrap().command),
+            Ok(ClientRequest::Propose(bytes)) => Some(Proposal::decode(&bytes).unwrap().command),
             _ => None,
         };
-        assert_eq!(command(Verb::Incr, "/kv/k/incr", ""), Some(Command::Increment("k".into(), 1)));
-        assert_eq!(command(Verb::Incr, "/kv/k/incr", "-3"), Some(Command::Increment("k".into(), -3)));
-        assert_eq!(command(Verb::Incr, "/kv/k/incr", "x"), None);
+        assert_eq!(command(WriteVerb::Incr, "/kv/k/incr", ""), Some(Command::Increment("k".into(), 1)));
+        assert_eq!(command(WriteVerb::Incr, "/kv/k/incr", "-3"), Some(Command::Increment("k".into(), -3)));
+        assert_eq!(command(WriteVerb::Incr, "/kv/k/incr", "x"), None);
         let put = Command::PutFor("k".into(), "v".into(), 2_000);
-        assert_eq!(command(Verb::Put, "/kv/k?ttl=2s", "v"), Some(put));
+        assert_eq!(command(WriteVerb::Put, "/kv/k?ttl=2s", "v"), Some(put));
         let lock = Lock { key: "k".into(), owner: "me".into(), ttl_ms: Some(500) };
-        assert_eq!(command(Verb::Lock, "/kv/k/lock?ttl=500ms", "me"), Some(Command::Lock(lock)));
+        assert_eq!(command(WriteVerb::Lock, "/kv/k/lock?ttl=500ms", "me"), Some(Command::Lock(lock)));
         assert_eq!(
-            command(Verb::Unlock, "/kv/k/unlock", "me"),
+            command(WriteVerb::Unlock, "/kv/k/unlock", "me"),
             Some(Command::Unlock("k".into(), "me".into()))
         );
         let poison = Poison { key: "k".into(), value: "v".into(), only: Some(2) };
-        assert_eq!(command(Verb::Poison, "/kv/k/poison?only=n2", "v"), Some(Command::Poison(poison)));
+        assert_eq!(command(WriteVerb::Poison, "/kv/k/poison?only=n2", "v"), Some(Command::Poison(poison)));
         let fenced = Fenced { key: "k".into(), value: "v".into(), lock: "a/b".into(), token: 7 };
-        let put = command(Verb::Put, "/kv/k?lock=a%2Fb&token=7", "v");
+        let put = command(WriteVerb::Put, "/kv/k?lock=a%2Fb&token=7", "v");
         assert_eq!(put, Some(Command::PutFenced(fenced)));
         for (verb, uri) in [
-            (Verb::Put, "/kv/k?lock=l"),
-            (Verb::Put, "/kv/k?token=7"),
-            (Verb::Put, "/kv/k?lock=l&token=-7"),
-            (Verb::Put, "/kv/k?lock=&token=7"),
-            (Verb::Put, "/kv/k?lock=l&token=7&ttl=1s"),
-            (Verb::Append, "/kv/k/append?lock=l&token=7"),
-            (Verb::Put, "/kv/k?ttl=0"),
-            (Verb::Put, "/kv/k?ttl=1s&ttl=2s"),
-            (Verb::Put, "/kv/k?tll=1s"),
-            (Verb::Append, "/kv/k/append?ttl=1s"),
-            (Verb::Poison, "/kv/k/poison?only=x"),
+            (WriteVerb::Put, "/kv/k?lock=l"),
+            (WriteVerb::Put, "/kv/k?token=7"),
+            (WriteVerb::Put, "/kv/k?lock=l&token=-7"),
+            (WriteVerb::Put, "/kv/k?lock=&token=7"),
+            (WriteVerb::Put, "/kv/k?lock=l&token=7&ttl=1s"),
+            (WriteVerb::Append, "/kv/k/append?lock=l&token=7"),
+            (WriteVerb::Put, "/kv/k?ttl=0"),
+            (WriteVerb::Put, "/kv/k?ttl=1s&ttl=2s"),
+            (WriteVerb::Put, "/kv/k?tll=1s"),
+            (WriteVerb::Append, "/kv/k/append?ttl=1s"),
+            (WriteVerb::Poison, "/kv/k/poison?only=x"),
         ] {
             assert_eq!(command(verb, uri, "v"), None, "{uri}");
         }
@@ -374,7 +379,7 @@ mod tests {
 
     #[test]
     fn a_compare_and_set_names_both_values() {
-        let write = |body: &str| write("k".into(), Verb::Cas, &head("/kv/k/cas"), body.as_bytes());
+        let write = |body: &str| write("k".into(), WriteVerb::Cas, &head("/kv/k/cas"), body.as_bytes());
         assert!(write(r#"{"expected":null,"new":"b"}"#).is_ok());
         for bad in [
             "",
@@ -408,9 +413,9 @@ mod tests {
     #[test]
     fn a_client_chooses_how_its_read_is_answered() {
         let read = |query, rule| read("k".into(), query, &HeaderMap::new(), rule);
-        let asks = |mode| Ok(Ask::Read("k".into(), ReadAsk { mode, seen: 0 }));
+        let asks = |mode| Ok(ClientRequest::Read("k".into(), ReadAsk { mode, seen: 0 }));
         assert_eq!(read(None, "log"), asks(None));
-        assert!(matches!(read(Some("mode=log"), "read_index"), Ok(Ask::ReadLog(_))));
+        assert!(matches!(read(Some("mode=log"), "read_index"), Ok(ClientRequest::ReadLog(_))));
         assert_eq!(read(Some("mode=local"), "read_index"), asks(Some(ReadMode::Local)));
         assert_eq!(read(Some("mode=read_index"), "local"), asks(Some(ReadMode::ReadIndex)));
         assert_eq!(read(Some("mode=lease"), "lease"), asks(Some(ReadMode::Lease)));
@@ -425,7 +430,7 @@ mod tests {
             let headers = HeaderMap::from_iter([(SESSION_INDEX.parse().unwrap(), seen.parse().unwrap())]);
             read("k".into(), None, &headers, "local")
         };
-        assert_eq!(read("7"), Ok(Ask::Read("k".into(), ReadAsk { mode: None, seen: 7 })));
+        assert_eq!(read("7"), Ok(ClientRequest::Read("k".into(), ReadAsk { mode: None, seen: 7 })));
         assert!(read("-1").is_err() && read("").is_err() && read("18446744073709551616").is_err());
     }
 }

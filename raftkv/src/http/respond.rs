@@ -10,20 +10,20 @@ use serde_json::{Value as Json, json};
 
 use super::HttpConfig;
 use super::addresses::AddressBook;
-use super::request::{Refused, Shape};
-use crate::inbox::Answer;
+use super::request::{ReadShape, Refused};
+use crate::inbox::RequestResult;
 use crate::raft::io::Refusal;
 use crate::raft::rules::{Rules, TimeoutReply};
-use crate::store::{Reply, Value};
+use crate::store::{CommandReply, StoredValue};
 
 /// A response with a body that is there already.
-pub(super) type Whole = Response<Full<Bytes>>;
+pub(super) type FullResponse = Response<Full<Bytes>>;
 
 /// The header that tells the index at which a request was decided.
 const INDEX: &str = "raft-index";
 
 /// A response with text that is JSON.
-pub(super) fn json_response(status: StatusCode, body: impl Into<Bytes>) -> Whole {
+pub(super) fn json_response(status: StatusCode, body: impl Into<Bytes>) -> FullResponse {
     let mut response = Response::new(Full::new(body.into()));
     *response.status_mut() = status;
     response.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
@@ -31,23 +31,23 @@ pub(super) fn json_response(status: StatusCode, body: impl Into<Bytes>) -> Whole
 }
 
 /// A response in JSON.
-pub(super) fn object(status: StatusCode, body: &Json) -> Whole {
+pub(super) fn object(status: StatusCode, body: &Json) -> FullResponse {
     json_response(status, body.to_string())
 }
 
 /// The response to a request that makes no sense.
-pub(super) fn refused(refused: &Refused) -> Whole {
+pub(super) fn refused(refused: &Refused) -> FullResponse {
     object(refused.status, &json!({ "error": refused.error, "reason": refused.reason }))
 }
 
 /// The response to a request whose outcome nobody knows.
-pub(super) fn unknown(reason: &str) -> Whole {
+pub(super) fn unknown(reason: &str) -> FullResponse {
     object(StatusCode::GATEWAY_TIMEOUT, &json!({ "error": "unknown", "reason": reason }))
 }
 
 /// The response to a request that was taken in and whose end this node cannot tell.
-pub(super) fn undecided(reason: &str, rules: &Rules) -> Whole {
-    // The honest law: a timeout is neither success nor failure. The entry may be committed later by this leader or by the next
+pub(super) fn undecided(reason: &str, rules: &Rules) -> FullResponse {
+    // Correct rule: a timeout is neither success nor failure. The entry may be committed later by this leader or by the next
     // one (section 8 of the paper: a leader may crash "after committing the log entry but before responding to the client").
     match rules.client.timeout_reply {
         TimeoutReply::Unknown => unknown(reason),
@@ -58,24 +58,24 @@ pub(super) fn undecided(reason: &str, rules: &Rules) -> Whole {
 }
 
 /// The response where nobody leads.
-pub(super) fn no_leader() -> Whole {
+pub(super) fn no_leader() -> FullResponse {
     object(StatusCode::SERVICE_UNAVAILABLE, &json!({ "error": "no_leader" }))
 }
 
 /// The response to a node's answer.
-pub(super) fn answer(answer: Answer, shape: Shape, config: &HttpConfig) -> Whole {
+pub(super) fn answer(answer: RequestResult, shape: ReadShape, config: &HttpConfig) -> FullResponse {
     match answer {
-        Answer::Done { index, reply } => {
+        RequestResult::Done { index, reply } => {
             let mut response = done(reply, shape);
             response.headers_mut().insert(INDEX, HeaderValue::from(index));
             response
         }
-        Answer::Refused(refusal) => not_taken(&refusal, &config.addresses),
-        Answer::Unknown(reason) => undecided(reason, &config.rules),
+        RequestResult::Refused(refusal) => not_taken(&refusal, &config.addresses),
+        RequestResult::Unknown(reason) => undecided(reason, &config.rules),
     }
 }
 
-fn not_taken(refusal: &Refusal, addresses: &AddressBook) -> Whole {
+fn not_taken(refusal: &Refusal, addresses: &AddressBook) -> FullResponse {
     match refusal {
         Refusal::NotLeader { leader: Some(leader) } => {
             let address = addresses.of(*leader).map(|at| at.to_string());
@@ -94,45 +94,47 @@ fn not_taken(refusal: &Refusal, addresses: &AddressBook) -> Whole {
     }
 }
 
-fn done(reply: Reply, shape: Shape) -> Whole {
+fn done(reply: CommandReply, shape: ReadShape) -> FullResponse {
     let conflict = |body: Json| object(StatusCode::CONFLICT, &body);
     match reply {
-        Reply::Done => json_response(StatusCode::OK, "{}"),
-        Reply::Value(value) => read(value.as_ref(), shape),
-        Reply::Swapped => json_response(StatusCode::OK, r#"{"swapped":true}"#),
-        Reply::NotSwapped(actual) => {
+        CommandReply::Done => json_response(StatusCode::OK, "{}"),
+        CommandReply::Value(value) => read(value.as_ref(), shape),
+        CommandReply::Swapped => json_response(StatusCode::OK, r#"{"swapped":true}"#),
+        CommandReply::NotSwapped(actual) => {
             conflict(json!({ "swapped": false, "actual": actual_json(actual.as_ref()) }))
         }
-        Reply::WrongType(kind) => conflict(json!({ "error": "wrong_type", "type": kind })),
-        Reply::SessionExpired => conflict(json!({ "error": "session_expired" })),
-        Reply::StaleSequence { last } => conflict(json!({ "error": "stale_sequence", "last": last })),
-        Reply::Malformed => conflict(json!({ "error": "malformed_command" })),
-        Reply::Number(number) => object(StatusCode::OK, &json!({ "value": number })),
-        Reply::Locked(token) => object(StatusCode::OK, &json!({ "locked": true, "token": token })),
-        Reply::NotLocked(actual) => {
+        CommandReply::WrongType(kind) => conflict(json!({ "error": "wrong_type", "type": kind })),
+        CommandReply::SessionExpired => conflict(json!({ "error": "session_expired" })),
+        CommandReply::StaleSequence { last } => conflict(json!({ "error": "stale_sequence", "last": last })),
+        CommandReply::Malformed => conflict(json!({ "error": "malformed_command" })),
+        CommandReply::Number(number) => object(StatusCode::OK, &json!({ "value": number })),
+        CommandReply::Locked(token) => object(StatusCode::OK, &json!({ "locked": true, "token": token })),
+        CommandReply::NotLocked(actual) => {
             conflict(json!({ "locked": false, "actual": actual_json(actual.as_ref()) }))
         }
-        Reply::Skipped => conflict(json!({ "error": "skipped" })),
+        CommandReply::Skipped => conflict(json!({ "error": "skipped" })),
     }
 }
 
-fn read(value: Option<&Value>, shape: Shape) -> Whole {
+fn read(value: Option<&StoredValue>, shape: ReadShape) -> FullResponse {
     let body = match (value, shape) {
-        (None, Shape::Set) => list("members", &mut std::iter::empty()),
-        (Some(Value::Set(set)), _) => list("members", &mut set.iter()),
-        (Some(other), Shape::Set) => {
+        (None, ReadShape::Set) => list("members", &mut std::iter::empty()),
+        (Some(StoredValue::Set(set)), _) => list("members", &mut set.iter()),
+        (Some(other), ReadShape::Set) => {
             return object(StatusCode::CONFLICT, &json!({ "error": "wrong_type", "type": other.kind() }));
         }
-        (None, Shape::Any) => r#"{"value":null}"#.into(),
-        (Some(Value::Text(text)), Shape::Any) => {
+        (None, ReadShape::Any) => r#"{"value":null}"#.into(),
+        (Some(StoredValue::Text(text)), ReadShape::Any) => {
             let mut body = Vec::with_capacity(text.len() + 16);
             body.extend_from_slice(br#"{"value":"#);
             push_json(text, &mut body);
             body.push(b'}');
             body
         }
-        (Some(Value::List(elements)), Shape::Any) => list("list", &mut elements.iter()),
-        (Some(lock @ Value::Lock(..)), Shape::Any) => actual_json(Some(lock)).to_string().into_bytes(),
+        (Some(StoredValue::List(elements)), ReadShape::Any) => list("list", &mut elements.iter()),
+        (Some(lock @ StoredValue::Lock(..)), ReadShape::Any) => {
+            actual_json(Some(lock)).to_string().into_bytes()
+        }
     };
     json_response(StatusCode::OK, body)
 }
@@ -154,12 +156,12 @@ fn push_json(text: &str, body: &mut Vec<u8>) {
     serde_json::to_writer(body, text).expect("a string is always JSON, and memory takes it");
 }
 
-fn actual_json(value: Option<&Value>) -> Json {
+fn actual_json(value: Option<&StoredValue>) -> Json {
     match value {
         None => Json::Null,
-        Some(Value::Text(text)) => Json::from(&**text),
-        Some(Value::List(elements)) => json!({ "list": elements }),
-        Some(Value::Set(elements)) => json!({ "members": elements }),
-        Some(Value::Lock(owner, token)) => json!({ "owner": owner, "token": token }),
+        Some(StoredValue::Text(text)) => Json::from(&**text),
+        Some(StoredValue::List(elements)) => json!({ "list": elements }),
+        Some(StoredValue::Set(elements)) => json!({ "members": elements }),
+        Some(StoredValue::Lock(owner, token)) => json!({ "owner": owner, "token": token }),
     }
 }

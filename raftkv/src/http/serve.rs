@@ -15,11 +15,11 @@ use tokio::net::TcpListener;
 use tokio::sync::{Semaphore, oneshot};
 use tokio::time::{sleep, timeout};
 
-use super::forward::{self, Write};
-use super::request::{self, Refused, Route, Shape, Verb};
-use super::respond::{self, Whole};
-use super::{CONNECTIONS_MAX, Control, HttpConfig, control, messages, status};
-use crate::inbox::{Answer, Ask, Call, Happening, Inbox};
+use super::forward::{self, ClientWrite};
+use super::request::{self, HttpRoute, ReadShape, Refused, WriteVerb};
+use super::respond::{self, FullResponse};
+use super::{CONNECTIONS_MAX, ControlAccess, HttpConfig, control, messages, status};
+use crate::inbox::{ClientCall, ClientRequest, Inbox, NodeEvent, RequestResult};
 use crate::raft::io::Refusal;
 
 /// Serves, for ever.
@@ -134,78 +134,79 @@ impl Server {
         }
     }
 
-    async fn respond(&self, request: Request<Incoming>) -> Whole {
+    async fn respond(&self, request: Request<Incoming>) -> FullResponse {
         match self.handle(request).await {
             Ok(response) => response,
             Err(refused) => respond::refused(&refused),
         }
     }
 
-    async fn handle(&self, request: Request<Incoming>) -> Result<Whole, Refused> {
+    async fn handle(&self, request: Request<Incoming>) -> Result<FullResponse, Refused> {
         match request::route(request.method(), request.uri().path())? {
-            Route::Status => Ok(self.status().await),
-            Route::Control(path) => self.control(&path, request).await,
-            Route::Get(key, shape) => {
+            HttpRoute::Status => Ok(self.status().await),
+            HttpRoute::Control(path) => self.control(&path, request).await,
+            HttpRoute::Get(key, shape) => {
                 let ask =
                     request::read(key, request.uri().query(), request.headers(), &self.config.read_mode)?;
                 Ok(self.ask(ask, shape).await)
             }
-            Route::Write(key, verb) => {
-                if verb == Verb::Poison && self.config.control == Control::Off {
+            HttpRoute::Write(key, verb) => {
+                if verb == WriteVerb::Poison && self.config.control == ControlAccess::Off {
                     return Err(control::off());
                 }
                 let (head, body) = request.into_parts();
                 let body = self.body(body).await?;
                 let ask = request::write(key, verb, &head, &body)?;
                 match self.answer(ask).await {
-                    Some(Answer::Refused(Refusal::NotLeader { leader }))
+                    Some(RequestResult::Refused(Refusal::NotLeader { leader }))
                         if forward::is_forwarded(&self.config, &head) =>
                     {
-                        Ok(forward::forward(&self.config, &self.inbox, Write { head, body }, leader).await)
+                        Ok(forward::forward(&self.config, &self.inbox, ClientWrite { head, body }, leader)
+                            .await)
                     }
-                    answer => Ok(self.response(answer, Shape::Any)),
+                    answer => Ok(self.response(answer, ReadShape::Any)),
                 }
             }
         }
     }
 
     /// Asks the node and waits for its answer.
-    async fn ask(&self, ask: Ask, shape: Shape) -> Whole {
+    async fn ask(&self, ask: ClientRequest, shape: ReadShape) -> FullResponse {
         let answer = self.answer(ask).await;
         self.response(answer, shape)
     }
 
     /// The node's answer; `None` if it has ended.
-    async fn answer(&self, ask: Ask) -> Option<Answer> {
+    async fn answer(&self, ask: ClientRequest) -> Option<RequestResult> {
         let (sender, receiver) = oneshot::channel();
         // If the node has ended, the receiver learns of it.
-        self.inbox.put(Happening::Call(Call { ask, answer: sender }));
+        self.inbox.put(NodeEvent::Call(ClientCall { ask, answer: sender }));
         receiver.await.ok()
     }
 
-    fn response(&self, answer: Option<Answer>, shape: Shape) -> Whole {
+    fn response(&self, answer: Option<RequestResult>, shape: ReadShape) -> FullResponse {
         match answer {
             Some(answer) => respond::answer(answer, shape, &self.config),
             None => respond::unknown("this node is stopping"),
         }
     }
 
-    async fn control(&self, path: &str, request: Request<Incoming>) -> Result<Whole, Refused> {
-        if self.config.control == Control::Off {
+    async fn control(&self, path: &str, request: Request<Incoming>) -> Result<FullResponse, Refused> {
+        if self.config.control == ControlAccess::Off {
             return Err(control::off());
         }
         let (head, body) = request.into_parts();
         let order = match control::read(&head.method, path, &self.body(body).await?)? {
-            control::Request::Order(order) => order,
-            control::Request::Arm(plan) => return Ok(control::arm(plan)),
-            control::Request::Disarm(point) => return Ok(control::disarm(point)),
-            control::Request::List => return Ok(control::list()),
-            control::Request::Messages(order) => {
+            control::AdminRequest::Order(order) => order,
+            control::AdminRequest::Arm(plan) => return Ok(control::arm(plan)),
+            control::AdminRequest::Disarm(point) => return Ok(control::disarm(point)),
+            control::AdminRequest::List => return Ok(control::list()),
+            control::AdminRequest::Messages(order) => {
                 return Ok(messages::carry_out(&self.config.gate, order));
             }
         };
         let (sender, receiver) = oneshot::channel();
-        self.inbox.put(Happening::Order(order, sender));
+        self.inbox.put(NodeEvent::Order(order, sender));
         Ok(match receiver.await {
             Ok(outcome) => control::ordered(outcome),
             Err(_) => respond::unknown("this node is stopping"),
@@ -217,9 +218,9 @@ impl Server {
         body.map_err(|_| Refused::slow_body())?
     }
 
-    async fn status(&self) -> Whole {
+    async fn status(&self) -> FullResponse {
         let (sender, receiver) = oneshot::channel();
-        self.inbox.put(Happening::Status(sender));
+        self.inbox.put(NodeEvent::Status(sender));
         // Asked at the control port, which a held node still serves.
         tokio::select! {
             biased;
@@ -252,15 +253,15 @@ mod tests {
 
     use super::*;
     use crate::http::AddressBook;
-    use crate::http::Limits;
+    use crate::http::HttpTimeouts;
     use crate::inbox::Arrivals;
-    use crate::store::Reply;
+    use crate::store::CommandReply;
 
     /// Longer than anything here takes; reached only by a failure.
-    const PATIENCE: Duration = Duration::from_secs(20);
+    const TIMEOUT: Duration = Duration::from_secs(20);
 
     /// A server with these limits, and the queue of what it asks its node.
-    async fn server(limits: Limits) -> (std::net::SocketAddr, Arrivals) {
+    async fn server(limits: HttpTimeouts) -> (std::net::SocketAddr, Arrivals) {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
         let config = HttpConfig {
@@ -269,9 +270,9 @@ mod tests {
             body_max: 1 << 20,
             read_mode: "local".into(),
             rules: crate::raft::rules::Rules::default(),
-            request_timeout: PATIENCE,
+            request_timeout: TIMEOUT,
             limits,
-            control: Control::Off,
+            control: ControlAccess::Off,
             gate: crate::peers::gate::Gate::new(Arc::new(|_, _| true), Default::default()),
         };
         let (inbox, arrivals) = Inbox::new();
@@ -281,7 +282,7 @@ mod tests {
 
     fn run_test(test: impl Future<Output = ()>) {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
-        runtime.block_on(async { timeout(PATIENCE, test).await.expect("nothing happens") });
+        runtime.block_on(async { timeout(TIMEOUT, test).await.expect("nothing happens") });
     }
 
     /// What arrives until the other side closes.
@@ -294,7 +295,7 @@ mod tests {
     #[test]
     fn a_connection_without_a_whole_request_is_closed_and_one_that_waits_for_its_answer_is_not() {
         run_test(async {
-            let limits = Limits { idle: Duration::from_millis(50), body: PATIENCE };
+            let limits = HttpTimeouts { idle: Duration::from_millis(50), body: TIMEOUT };
             let (address, mut arrivals) = server(limits).await;
             for start in ["", "GET /kv/a HTTP/1.1\r\nhost:"] {
                 let mut stream = TcpStream::connect(address).await.unwrap();
@@ -308,8 +309,8 @@ mod tests {
             // A connection that begins later is closed earlier.
             let mut idle = TcpStream::connect(address).await.unwrap();
             assert_eq!(read_all(&mut idle).await, "");
-            let Some(Happening::Call(call)) = taken.pop() else { panic!("no call") };
-            call.answer.send(Answer::Done { index: 7, reply: Reply::Value(None) }).unwrap();
+            let Some(NodeEvent::Call(call)) = taken.pop() else { panic!("no call") };
+            call.answer.send(RequestResult::Done { index: 7, reply: CommandReply::Value(None) }).unwrap();
             let response = read_all(&mut waiting).await;
             assert!(
                 response.starts_with("HTTP/1.1 200") && response.ends_with(r#"{"value":null}"#),
@@ -321,7 +322,7 @@ mod tests {
     #[test]
     fn a_body_that_does_not_arrive_is_refused() {
         run_test(async {
-            let limits = Limits { idle: PATIENCE, body: Duration::from_millis(20) };
+            let limits = HttpTimeouts { idle: TIMEOUT, body: Duration::from_millis(20) };
             let (address, _arrivals) = server(limits).await;
             let mut stream = TcpStream::connect(address).await.unwrap();
             let head = b"PUT /kv/a HTTP/1.1\r\nhost: n\r\nconnection: close\r\ncontent-length: 9\r\n\r\nv";

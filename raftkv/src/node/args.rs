@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use std::str::FromStr;
 
 use super::NodeError;
-use crate::failpoints::{self, Action, Plan};
+use crate::failpoints::{self, FailpointPlan, PointAction};
 use crate::raft::io::NodeId;
 use crate::raft::quorum::Configuration;
 use crate::raft::rules::Rules;
@@ -69,7 +69,7 @@ pub struct Args {
         value_name = "POINT=ACTION[:skip=N][:index=I][:key=K][:to=NODE]",
         requires = "control"
     )]
-    pub failpoints: Vec<Plan>,
+    pub failpoints: Vec<FailpointPlan>,
     /// After which time a client is told that the outcome of its request is unknown: 10s, or a number of milliseconds
     #[arg(
         long = "request-timeout",
@@ -82,7 +82,7 @@ pub struct Args {
 }
 
 /// `10s`, or a number of milliseconds.
-fn milliseconds(text: &str) -> Result<u64, units::Malformed> {
+fn milliseconds(text: &str) -> Result<u64, units::UnitError> {
     text.parse().or_else(|_| units::duration(text).map(|ns| ns / 1_000_000))
 }
 
@@ -107,7 +107,7 @@ impl FromStr for Member {
 }
 
 /// The cluster as the arguments describe it.
-pub(super) struct Cluster {
+pub(super) struct ClusterArgs {
     /// The client addresses of all members.
     pub(super) members: BTreeMap<NodeId, SocketAddr>,
     /// This node's client address.
@@ -116,7 +116,7 @@ pub(super) struct Cluster {
     pub(super) identity: String,
 }
 
-impl Cluster {
+impl ClusterArgs {
     pub(super) fn of(args: &Args) -> Result<Self, NodeError> {
         let mut members = BTreeMap::new();
         for member in &args.members {
@@ -157,7 +157,7 @@ impl Cluster {
 }
 
 /// Arms the points of the arguments that have this action.
-pub(super) fn arm(args: &Args, action: Action) {
+pub(super) fn arm(args: &Args, action: PointAction) {
     for plan in args.failpoints.iter().filter(|plan| plan.action == action) {
         failpoints::registry().arm(plan.clone());
     }
@@ -200,7 +200,7 @@ mod tests {
     fn arguments_are_read() {
         let line = "--id n2 --members n1=10.0.0.1,n2=10.0.0.2 --data-dir d --rule read_mode=local --rule pre_vote=off";
         let args = parse(line).unwrap();
-        let cluster = Cluster::of(&args).unwrap();
+        let cluster = ClusterArgs::of(&args).unwrap();
         assert_eq!(cluster.own, "10.0.0.2:7001".parse().unwrap());
         assert_eq!(cluster.peer_addresses(&args), [(NodeId(1), "10.0.0.1:7002".parse().unwrap())].into());
         assert_eq!(rule_text(&rules(&args).unwrap(), "read_mode"), "local");
@@ -217,7 +217,7 @@ mod tests {
             ("--id n3 --members n1=10.0.0.1 --data-dir d", "does not name it"),
             ("--id n1 --members n1=10.0.0.1,n1=10.0.0.2 --data-dir d", "names n1 twice"),
         ] {
-            let Err(error) = Cluster::of(&parse(line).unwrap()) else { panic!("{line} is accepted") };
+            let Err(error) = ClusterArgs::of(&parse(line).unwrap()) else { panic!("{line} is accepted") };
             assert!(error.to_string().contains(expected), "{error}");
         }
         for (line, expected) in [

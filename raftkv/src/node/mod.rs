@@ -19,18 +19,18 @@ use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::sync::oneshot;
 
 pub use args::{Args, Member};
-use args::{Cluster, arm, rule_text, rules};
+use args::{ClusterArgs, arm, rule_text, rules};
 use threads::{ControlThread, new_runtime, run_snapshots, run_writer, spawn};
 
 use crate::clock::drawn_seed;
 use crate::datadir::{DataDir, DataDirError, FirstStart, Identity};
-use crate::driver::{Driver, Ways, micros_since};
-use crate::failpoints::{self, Action};
-use crate::http::{self, AddressBook, BODY_MAX, Control, HttpConfig};
-use crate::inbox::{Arrivals, Happening, Inbox};
+use crate::driver::{Driver, Outputs, micros_since};
+use crate::failpoints::{self, PointAction};
+use crate::http::{self, AddressBook, BODY_MAX, ControlAccess, HttpConfig};
+use crate::inbox::{Arrivals, Inbox, NodeEvent};
 use crate::machine::Machine;
-use crate::peers::known::{Acquaintances, Incarnation};
-use crate::peers::{Patience, Peers, PeersConfig};
+use crate::peers::known::{Incarnation, KnownPeers};
+use crate::peers::{Peers, PeersConfig, QueueLimit};
 use crate::raft::io::NodeId;
 use crate::raft::rules::{RuleError, Rules, StateMachine, Toggle};
 use crate::raft::trace::Detail;
@@ -39,9 +39,9 @@ use crate::snapshot::{self, Directory, SnapshotError};
 use crate::store::Store;
 use crate::tracefile::TraceFile;
 use crate::wal::{Recovered, Sizes, Wal, WalError, syncs_names};
-use crate::writer::{Job, Writer};
+use crate::writer::{WalWriter, WriteJob};
 
-/// How much of a snapshot goes into one message: small enough that heartbeats behind it are not late on a slow link, large
+/// How much of a snapshot goes into one message: small enough that heartbeats after it are not late on a slow link, large
 /// enough that four under way fill a fast one.
 const CHUNK_BYTES: usize = 64 << 10;
 /// How many entries are applied before others are heard again: a few milliseconds.
@@ -113,7 +113,7 @@ async fn stop_on(mut terminate: Signal, mut interrupt: Signal, inbox: Inbox) {
         _ = terminate.recv() => tracing::info!("stopping: SIGTERM"),
         _ = interrupt.recv() => tracing::info!("stopping: SIGINT"),
     }
-    inbox.put(Happening::Stop);
+    inbox.put(NodeEvent::Stop);
 }
 
 /// A running node. Dropping it stops it.
@@ -144,10 +144,10 @@ impl Node {
     }
 
     fn shut_down(&mut self) -> Result<(), NodeError> {
-        // Whoever is held could not finish what it does.
+        // A held thread could not finish what it does.
         failpoints::registry().disarm(None);
         // A driver that has ended does not listen any more.
-        self.inbox.put(Happening::Stop);
+        self.inbox.put(NodeEvent::Stop);
         match self.thread.take().map(JoinHandle::join) {
             None => Ok(()),
             Some(Ok(result)) => result,
@@ -181,9 +181,9 @@ struct Ready {
 impl Ready {
     fn new(args: Args, runtime: Runtime) -> Result<Self, NodeError> {
         let began = Instant::now();
-        let cluster = Cluster::of(&args)?;
+        let cluster = ClusterArgs::of(&args)?;
         let rules = rules(&args)?;
-        arm(&args, Action::Crash);
+        arm(&args, PointAction::Crash);
         // Before anything can be refused: an empty trace is that of a node that never took part.
         let trace = match &args.trace {
             None => None,
@@ -195,7 +195,7 @@ impl Ready {
         let first_start = if args.bootstrap { FirstStart::Announced } else { FirstStart::NotAnnounced };
         let identity = Identity::new(args.id, &cluster.identity);
         let mut data_dir = DataDir::open_under(&rules, &args.data_dir, &identity, first_start)?;
-        let acquaintances = Acquaintances::open(&rules, data_dir.acquaintances())?;
+        let known_peers = KnownPeers::open(&rules, data_dir.known_peers())?;
         let (mut wal, recovered) = Wal::open_under(&rules, &data_dir.wal(), Sizes::default())?;
         let snapshots = Directory::open(&data_dir.snapshots(), &rules)?;
         let (snapshot, store) = snapshots.load_newest()?.unzip();
@@ -232,7 +232,7 @@ impl Ready {
         let machine =
             recovered_machine(&rules, &raft, store, &data_dir.state()).map_err(NodeError::Arguments)?;
         let parts =
-            Parts { raft, machine, worker, epoch, boot, rules, wal, data_dir, acquaintances, trace, cluster };
+            Parts { raft, machine, worker, epoch, boot, rules, wal, data_dir, known_peers, trace, cluster };
         let ready = Self::assemble(&args, parts, runtime)?;
         tracing::info!("{} serves clients at {} after {:?}", args.id, ready.client_address, began.elapsed());
         Ok(ready)
@@ -249,12 +249,12 @@ impl Ready {
         // What is spawned here begins to run when the runtime does.
         let entered = runtime.enter();
         let (inbox, arrivals) = Inbox::new();
-        let (jobs, jobs_received) = channel::<Job>();
+        let (jobs, jobs_received) = channel::<WriteJob>();
 
         let others = parts.cluster.peer_addresses(args);
         let patience = match parts.raft.flow_control() {
-            Toggle::On => Patience::Bounded,
-            Toggle::Off => Patience::Endless,
+            Toggle::On => QueueLimit::Bounded,
+            Toggle::Off => QueueLimit::Endless,
         };
         let cluster = parts.cluster.identity.clone();
         let incarnation = Incarnation {
@@ -270,11 +270,11 @@ impl Ready {
             others,
             patience,
             incarnation,
-            acquaintances: parts.acquaintances,
+            known_peers: parts.known_peers,
             rules: parts.rules.clone(),
         };
         let to_driver = inbox.clone();
-        let deliver = Arc::new(move |from, message| to_driver.put(Happening::Peer(from, message)));
+        let deliver = Arc::new(move |from, message| to_driver.put(NodeEvent::Peer(from, message)));
         let peers =
             Peers::spawn(peers_config, peer_listener, deliver).map_err(io_error("talk to the peers"))?;
         let first = parts.cluster.members.iter().map(|(&id, address)| (id, address.ip())).collect();
@@ -286,8 +286,8 @@ impl Ready {
             read_mode: rule_text(&parts.rules, "read_mode"),
             rules: parts.rules.clone(),
             request_timeout: Duration::from_millis(args.request_timeout_ms),
-            limits: http::Limits::default(),
-            control: if args.control { Control::On } else { Control::Off },
+            limits: http::HttpTimeouts::default(),
+            control: if args.control { ControlAccess::On } else { ControlAccess::Off },
             gate: peers.gate(),
         };
         http::spawn(http_config.clone(), client_listener, inbox.clone())
@@ -298,14 +298,14 @@ impl Ready {
             false => None,
         };
         // Only now there is somebody who could release it.
-        arm(args, Action::Hold);
+        arm(args, PointAction::Hold);
 
         let data_dir = Arc::new(parts.data_dir);
         let (snapshots, work) = channel();
         let snapshotter = run_snapshots(parts.worker, work, inbox.clone(), data_dir.clone())?;
-        let writer = Writer::new(parts.wal, parts.rules.clone(), parts.trace.clone());
+        let writer = WalWriter::new(parts.wal, parts.rules.clone(), parts.trace.clone());
         let (writer, writer_ended) = run_writer(writer, jobs_received, inbox.clone(), data_dir)?;
-        let ways = Ways {
+        let outputs = Outputs {
             jobs,
             snapshots,
             outbox: peers.outbox(),
@@ -315,7 +315,7 @@ impl Ready {
             trace: parts.trace,
         };
         let timeout = Duration::from_millis(args.request_timeout_ms);
-        let driver = Driver::new(parts.raft, parts.machine, parts.epoch, timeout, ways);
+        let driver = Driver::new(parts.raft, parts.machine, parts.epoch, timeout, outputs);
         Ok(Self {
             runtime,
             client_address,
@@ -347,7 +347,7 @@ async fn live(driver: Driver, arrivals: Arrivals, writer_ended: oneshot::Receive
     // A task, because tokio runs tasks in the order in which they became ready: after the sockets that woke it.
     let result = tokio::spawn(driver.run(arrivals)).await;
     // The driver's end has closed the writer's queue, so the writer ends when the queue is empty. A dropped sender means that
-    // it has panicked, which whoever joins its thread will see.
+    // it has panicked, which the caller that joins its thread will see.
     let _ = writer_ended.await;
     result.unwrap_or_else(|error| Err(format!("the driver panicked; this is a bug: {error}")))
 }
@@ -361,7 +361,7 @@ fn recovered_machine(
 ) -> Result<Machine, String> {
     let index = raft.status().snapshot_index;
     let store = store.unwrap_or_else(|| Store::new(rules));
-    // The honest law: the log and the snapshot are all that a state machine needs; it may forget everything else, and is
+    // Correct rule: the log and the snapshot are all that a state machine needs; it may forget everything else, and is
     // driven again from there (section 5.3 of the paper; figure 2 counts lastApplied among the volatile state). One that keeps
     // its state has to know which entries that contains: see the rule about the applied index.
     match rules.storage.state_machine {
@@ -384,9 +384,9 @@ struct Parts {
     rules: Rules,
     wal: Wal,
     data_dir: DataDir,
-    acquaintances: Acquaintances,
+    known_peers: KnownPeers,
     trace: Option<Arc<TraceFile>>,
-    cluster: Cluster,
+    cluster: ClusterArgs,
 }
 
 /// Whether a node has had a log before.
@@ -459,7 +459,7 @@ mod tests {
             (None, log(base(0), vec![entry(1)]), true),
             (Some(100), log(base(100), Vec::new()), true),
             (Some(100), log(None, vec![entry(90), entry(91)]), true),
-            // A follower took the snapshot up to 100, and nothing came behind it.
+            // A follower took the snapshot up to 100, and nothing came after it.
             (None, log(base(100), Vec::new()), false),
             (Some(50), log(base(100), Vec::new()), false),
             (None, log(None, vec![entry(101)]), false),

@@ -16,9 +16,9 @@ use crate::datadir::DataDir;
 use crate::failpoints;
 use crate::failpoints::{SNAPSHOTS, WRITER};
 use crate::http::{self, HttpConfig};
-use crate::inbox::{Happening, Inbox};
+use crate::inbox::{Inbox, NodeEvent};
 use crate::snapshot;
-use crate::writer::{Job, Writer};
+use crate::writer::{WalWriter, WriteJob};
 
 /// The runtime in which all of a node lives but its writer.
 pub(super) fn new_runtime() -> Result<Runtime, NodeError> {
@@ -28,8 +28,8 @@ pub(super) fn new_runtime() -> Result<Runtime, NodeError> {
 
 /// Starts the writer's thread, and tells when it has ended.
 pub(super) fn run_writer(
-    writer: Writer,
-    jobs: Receiver<Job>,
+    writer: WalWriter,
+    jobs: Receiver<WriteJob>,
     inbox: Inbox,
     data_dir: Arc<DataDir>,
 ) -> Result<(JoinHandle<()>, oneshot::Receiver<()>), NodeError> {
@@ -37,7 +37,7 @@ pub(super) fn run_writer(
     let thread = spawn(WRITER, move || {
         writer.run(&jobs, |report| {
             // Nobody listens once the driver has ended.
-            inbox.put(Happening::Writer(report));
+            inbox.put(NodeEvent::Writer(report));
         });
         // The directory is free only when nothing writes to it any more.
         drop(data_dir);
@@ -50,14 +50,14 @@ pub(super) fn run_writer(
 /// Starts the thread of snapshots. It ends when the driver has, and what it was asked for is done.
 pub(super) fn run_snapshots(
     worker: snapshot::Worker,
-    jobs: Receiver<snapshot::Job>,
+    jobs: Receiver<snapshot::SnapshotJob>,
     inbox: Inbox,
     data_dir: Arc<DataDir>,
 ) -> Result<JoinHandle<()>, NodeError> {
     spawn(SNAPSHOTS, move || {
         worker.run(&jobs, |done| {
             // Nobody listens once the driver has ended.
-            inbox.put(Happening::Snapshots(done));
+            inbox.put(NodeEvent::Snapshots(done));
         });
         drop(data_dir);
     })
@@ -89,7 +89,7 @@ impl ControlThread {
                     _ = terminate.recv() => {}
                     _ = interrupt.recv() => {}
                 }
-                // Whoever is held could not finish what it does.
+                // A held thread could not finish what it does.
                 failpoints::registry().disarm(None);
             }
         };

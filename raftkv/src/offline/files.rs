@@ -76,7 +76,6 @@ pub enum Flip {
     },
     /// So many bits of the written part, drawn from this seed.
     Drawn {
-        /// How many.
         count: u32,
         /// Where the drawing begins.
         seed: u64,
@@ -88,7 +87,7 @@ pub fn flip_bits(data_dir: &Path, file: &Path, flip: Flip) -> Result<String, Edi
     let (_dir, _) = DataDir::open_stopped(data_dir)?;
     let path = inside(data_dir, file)?;
     let bytes = fs::read(&path).map_err(failed("read", &path))?;
-    // Segments are zeroed in advance; what lies behind the last byte that was written is not worth a drawing.
+    // Segments are zeroed in advance; what lies after the last byte that was written is not worth a drawing.
     let written = bytes.iter().rposition(|&byte| byte != 0).map_or(0, |last| last as u64 + 1);
     let (places, how) = match flip {
         Flip::At { offset, bit } => (vec![(offset, bit)], String::new()),

@@ -1,6 +1,6 @@
 //! Writing a past that never happened: a log of given terms, a term and a vote.
 //!
-//! Invariant: what is written is a state that some honest node could have: terms never fall along the log, and the term
+//! Invariant: what is written is a state that some correct node could have: terms never fall along the log, and the term
 //! of the node is at least that of its last entry. Figures 7 and 8 of the paper begin with such logs.
 
 use std::path::Path;
@@ -88,7 +88,7 @@ fn terms(seeds: &[Seed]) -> String {
 
 /// What to do to the vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Vote {
+pub enum VoteEdit {
     /// Leave it.
     Keep,
     /// Nobody was voted for.
@@ -109,7 +109,7 @@ pub enum Term {
 }
 
 /// Sets term and vote. A new term has no vote unless one is given. Returns the line of proof.
-pub fn edit_hard_state(data_dir: &Path, term: Term, vote: Vote) -> Result<String, EditError> {
+pub fn edit_hard_state(data_dir: &Path, term: Term, vote: VoteEdit) -> Result<String, EditError> {
     let (dir, _) = DataDir::open_stopped(data_dir)?;
     let mut contents = contents(&dir)?;
     let old = contents.hard_state;
@@ -126,9 +126,9 @@ pub fn edit_hard_state(data_dir: &Path, term: Term, vote: Vote) -> Result<String
         return Err(EditError::Nothing(reason));
     }
     let voted_for = match vote {
-        Vote::For(node) => Some(node),
-        Vote::Keep if new_term == old.term => old.voted_for,
-        Vote::Keep | Vote::Nobody => None,
+        VoteEdit::For(node) => Some(node),
+        VoteEdit::Keep if new_term == old.term => old.voted_for,
+        VoteEdit::Keep | VoteEdit::Nobody => None,
     };
     let new = HardState { term: new_term, voted_for };
     if new == old {
@@ -195,20 +195,25 @@ mod tests {
         let dir = stopped_node();
         let edit = |term, vote| edit_hard_state(dir.path(), term, vote).map_err(|error| error.to_string());
         assert_eq!(
-            edit(Term::Keep, Vote::For(NodeId(3))).unwrap(),
+            edit(Term::Keep, VoteEdit::For(NodeId(3))).unwrap(),
             "term 4 with vote for n3 instead of term 4 with vote for n2"
         );
         assert_eq!(
-            edit(Term::Set(6), Vote::Keep).unwrap(),
+            edit(Term::Set(6), VoteEdit::Keep).unwrap(),
             "term 6 with no vote instead of term 4 with vote for n3"
         );
         assert_eq!(
-            edit(Term::Raise(1), Vote::For(NodeId(1))).unwrap(),
+            edit(Term::Raise(1), VoteEdit::For(NodeId(1))).unwrap(),
             "term 7 with vote for n1 instead of term 6 with no vote"
         );
-        assert_eq!(edit(Term::Set(7), Vote::Keep).unwrap_err(), "nothing to change: term 7 with vote for n1");
-        assert!(edit(Term::Set(2), Vote::Nobody).unwrap_err().contains("below that of the last entry, 3"));
-        assert!(edit(Term::Keep, Vote::Nobody).is_ok());
+        assert_eq!(
+            edit(Term::Set(7), VoteEdit::Keep).unwrap_err(),
+            "nothing to change: term 7 with vote for n1"
+        );
+        assert!(
+            edit(Term::Set(2), VoteEdit::Nobody).unwrap_err().contains("below that of the last entry, 3")
+        );
+        assert!(edit(Term::Keep, VoteEdit::Nobody).is_ok());
         assert_eq!(recovered(&dir).hard_state, HardState { term: 7, voted_for: None });
     }
 }

@@ -1,10 +1,10 @@
 //! The bytes between two nodes: `| len u32 | crc of the payload u32 | crc of these 8 bytes u32 | postcard |`, little endian.
 //!
 //! Invariant: whatever arrives, decoding returns a value, "not yet" or an error; it allocates no more than has arrived. The
-//! header has a checksum of its own, because whoever believes a damaged length waits for bytes that nobody sends.
+//! header has a checksum of its own, because a reader that believes a damaged length waits for bytes that nobody sends.
 //!
 //! Between releases: a connection begins with a [`Hello`], and in every release that begins with the number of the protocol and
-//! fits into [`HELLO_MAX`]. A node that does not speak that protocol says which one it speaks ([`Refusal`]) before it closes the
+//! fits into [`HELLO_MAX`]. A node that does not speak that protocol says which one it speaks ([`RefusalFrame`]) before it closes the
 //! connection, so that a newer node can go on with an older protocol. Release 0.1.0 closes without a word. A new kind of message,
 //! field or command raises [`PROTOCOL`], and goes only to nodes that have said that they know it.
 
@@ -31,7 +31,6 @@ const HEADER: usize = 12;
 pub struct Hello {
     /// [`PROTOCOL`].
     pub protocol: u32,
-    /// The cluster.
     pub cluster: String,
     /// Who connects.
     pub from: NodeId,
@@ -43,18 +42,17 @@ pub struct Hello {
     pub incarnation: Incarnation,
 }
 
-/// The last frame of a connection that is refused, in the other direction. Later releases may say more behind this.
+/// The last frame of a connection that is refused, in the other direction. Later releases may say more after this.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Refusal {
+pub struct RefusalFrame {
     /// The newest protocol that the refusing node speaks.
     pub protocol: u32,
-    /// Its release.
     pub release: String,
     /// Why it refuses, in words.
     pub why: String,
 }
 
-impl Refusal {
+impl RefusalFrame {
     /// A refusal by this node. A reason that would not fit is cut.
     pub fn new(why: &str) -> Self {
         /// Leaves room for the rest.
@@ -151,7 +149,7 @@ pub fn decode_hello(rules: &Rules, bytes: &[u8]) -> Result<Option<(Hello, usize)
 fn payload<'a>(rules: &Rules, bytes: &'a [u8], max: usize) -> Result<Option<(&'a [u8], usize)>, FrameError> {
     let Some(header) = bytes.get(..HEADER) else { return Ok(None) };
     let word = |at: usize| u32::from_le_bytes([header[at], header[at + 1], header[at + 2], header[at + 3]]);
-    // The honest law: the sums of TCP and Ethernet let damage through (Stone and Partridge, "When the CRC and TCP checksum
+    // Correct rule: the sums of TCP and Ethernet let damage through (Stone and Partridge, "When the CRC and TCP checksum
     // disagree", SIGCOMM 2000), and Raft assumes messages that are lost or late, never false.
     let checked = rules.storage.rpc_checksum == Toggle::On;
     if checked && crc32fast::hash(&header[..8]) != word(8) {
@@ -189,11 +187,11 @@ mod tests {
 
     #[test]
     fn a_refusal_fits_into_its_frame_and_may_be_longer_in_later_releases() {
-        let refusal = Refusal::new(&"é".repeat(HELLO_MAX));
+        let refusal = RefusalFrame::new(&"é".repeat(HELLO_MAX));
         let mut bytes = Vec::new();
         encode(&(&refusal, "more"), &mut bytes);
-        assert_eq!(Refusal::decode(&bytes), Ok(Some(refusal)));
-        assert_eq!(Refusal::decode(&bytes[..bytes.len() - 1]), Ok(None));
+        assert_eq!(RefusalFrame::decode(&bytes), Ok(Some(refusal)));
+        assert_eq!(RefusalFrame::decode(&bytes[..bytes.len() - 1]), Ok(None));
     }
 
     #[test]
@@ -248,7 +246,7 @@ mod tests {
             }
             let _ = decode::<Message>(&bytes, FRAME_MAX);
             let _ = decode_hello(&Rules::default(), &bytes);
-            let _ = Refusal::decode(&bytes);
+            let _ = RefusalFrame::decode(&bytes);
         }
     }
 }

@@ -1,6 +1,6 @@
 //! The gate between the network and the node: an experiment decides which messages of the peers pass it, and when.
 //!
-//! It stands on the receiving side, behind the decoding and before the queue of the driver. There a message that is held
+//! It stands on the receiving side, after the decoding and before the queue of the driver. There a message that is held
 //! outlives the connection that it came on and the process that sent it, like a packet that is still on its way; on the
 //! sending side it would die with its sender. What is held ends with the receiver, as the receiver's own buffers do.
 //!
@@ -32,7 +32,7 @@ const LATE_MAX: u64 = 4096;
 /// The type of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Kind {
+pub enum MessageType {
     /// [`Message::RequestPreVote`].
     PreVote,
     /// A [`Message::VoteReply`] to that.
@@ -69,9 +69,8 @@ pub enum Kind {
 
 /// What a message is, as far as rules and people are concerned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Seen {
-    /// Its type.
-    pub kind: Kind,
+pub struct MessageSummary {
+    pub kind: MessageType,
     /// Who sent it.
     pub from: NodeId,
     /// The term in it.
@@ -82,10 +81,9 @@ pub struct Seen {
 
 /// Which messages; what is absent matches everything.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Filter {
+pub struct GateFilter {
     /// Of one of these types; of any if empty.
-    pub kinds: Vec<Kind>,
-    /// From this node.
+    pub kinds: Vec<MessageType>,
     pub from: Option<NodeId>,
     /// With this term.
     pub term: Option<u64>,
@@ -95,7 +93,7 @@ pub struct Filter {
 
 /// What happens to a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Action {
+pub enum GateAction {
     /// It waits until it is released.
     Hold,
     /// It is lost.
@@ -110,11 +108,9 @@ pub enum Action {
 
 /// What happens to some messages.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Rule {
-    /// What.
-    pub action: Action,
-    /// To which.
-    pub filter: Filter,
+pub struct GateRule {
+    pub action: GateAction,
+    pub filter: GateFilter,
     /// So many that match pass first.
     pub skip: u64,
     /// After so many the rule is over: it does nothing more, and its count stays until it is disarmed.
@@ -125,17 +121,17 @@ pub struct Rule {
 
 /// What the gate is told.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Order {
+pub enum GateOrder {
     /// A rule from now on; the first that matches a message decides.
-    Arm(Rule),
+    Arm(GateRule),
     /// Forget the rules with exactly this filter, or all.
-    Disarm(Option<Filter>),
+    Disarm(Option<GateFilter>),
     /// Let the first so many held ones that match through, or all of them. They are recorded.
-    Release(Filter, Option<u64>),
+    Release(GateFilter, Option<u64>),
     /// Lose them instead.
-    Discard(Filter, Option<u64>),
+    Discard(GateFilter, Option<u64>),
     /// Let copies of recorded ones arrive again.
-    Replay(Filter, Option<u64>),
+    Replay(GateFilter, Option<u64>),
     /// Forget rules and records, and let through what is held.
     Clear,
 }
@@ -157,15 +153,15 @@ pub struct Totals {
 
 /// What the gate has, and what it did.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct State {
+pub struct GateState {
     /// In the order in which they came.
-    pub held: Vec<Seen>,
+    pub held: Vec<MessageSummary>,
     /// In the order in which they came.
-    pub recorded: Vec<Seen>,
+    pub recorded: Vec<MessageSummary>,
     /// How many are late now.
     pub late: u64,
     /// The rules that nobody has disarmed, over or not, and to how many messages each was done.
-    pub rules: Vec<(Rule, u64)>,
+    pub rules: Vec<(GateRule, u64)>,
     /// Counts.
     pub totals: Totals,
 }
@@ -185,15 +181,15 @@ struct Inner {
 #[derive(Default)]
 struct Kept {
     rules: Vec<Armed>,
-    held: VecDeque<(Seen, Message)>,
-    recorded: Vec<(Seen, Message)>,
+    held: VecDeque<(MessageSummary, Message)>,
+    recorded: Vec<(MessageSummary, Message)>,
     bytes: usize,
     late: u64,
     totals: Totals,
 }
 
 struct Armed {
-    rule: Rule,
+    rule: GateRule,
     /// How many messages matched it.
     hits: u64,
     /// To how many of them it was done.
@@ -227,7 +223,7 @@ impl Gate {
         if !self.0.armed.load(Ordering::Relaxed) {
             return self.pass(from, message);
         }
-        let seen = Seen::of(from, &message);
+        let seen = MessageSummary::of(from, &message);
         // Held until the message is delivered, so that nothing comes between what an order lets through together.
         let mut kept = self.lock();
         let judged = kept.judge(seen, &message);
@@ -246,38 +242,38 @@ impl Gate {
 
     /// Does what it is told. Returns how many messages, or rules, it concerned; `Err` if there were none, and nothing was
     /// done. All that is held may be nothing; a number of held messages has to be there.
-    pub fn order(&self, order: Order) -> Result<u64, String> {
+    pub fn order(&self, order: GateOrder) -> Result<u64, String> {
         let mut kept = self.lock();
         let concerned = match order {
-            Order::Arm(rule) => {
+            GateOrder::Arm(rule) => {
                 tracing::info!("gate: {rule:?}");
                 kept.rules.push(Armed { rule, hits: 0, done: 0 });
                 1
             }
-            Order::Disarm(filter) => {
+            GateOrder::Disarm(filter) => {
                 let before = kept.rules.len();
                 kept.rules.retain(|armed| filter.as_ref().is_some_and(|filter| armed.rule.filter != *filter));
                 some((before - kept.rules.len()) as u64, "rule has this filter")?
             }
-            Order::Release(filter, count) => {
+            GateOrder::Release(filter, count) => {
                 let released = counted(kept.take(&filter, count), count)?;
                 released.iter().for_each(|(seen, message)| kept.record(*seen, message));
                 self.pass_all(released)
             }
-            Order::Discard(filter, count) => {
+            GateOrder::Discard(filter, count) => {
                 let lost = counted(kept.take(&filter, count), count)?.len() as u64;
                 kept.totals.dropped += lost;
                 lost
             }
-            Order::Replay(filter, count) => {
+            GateOrder::Replay(filter, count) => {
                 let again = some_of(kept.copies(&filter, count), "recorded message matches")?;
                 kept.totals.repeated += again.len() as u64;
                 self.pass_all(again)
             }
-            Order::Clear => {
+            GateOrder::Clear => {
                 kept.rules.clear();
                 kept.recorded.clear();
-                let released = kept.take(&Filter::default(), None);
+                let released = kept.take(&GateFilter::default(), None);
                 kept.bytes = 0;
                 self.pass_all(released)
             }
@@ -287,9 +283,9 @@ impl Gate {
     }
 
     /// What it has and did.
-    pub fn state(&self) -> State {
+    pub fn state(&self) -> GateState {
         let kept = self.lock();
-        State {
+        GateState {
             held: kept.held.iter().map(|(seen, _)| *seen).collect(),
             recorded: kept.recorded.iter().map(|(seen, _)| *seen).collect(),
             late: kept.late,
@@ -303,7 +299,7 @@ impl Gate {
         (self.0.deliver)(from, message)
     }
 
-    fn pass_all(&self, messages: Vec<(Seen, Message)>) -> u64 {
+    fn pass_all(&self, messages: Vec<(MessageSummary, Message)>) -> u64 {
         let count = messages.len() as u64;
         for (seen, message) in messages {
             self.pass(seen.from, message);
@@ -351,7 +347,7 @@ fn counted<T>(held: Vec<T>, count: Option<u64>) -> Result<Vec<T>, String> {
 }
 
 impl Kept {
-    fn judge(&mut self, seen: Seen, message: &Message) -> Verdict {
+    fn judge(&mut self, seen: MessageSummary, message: &Message) -> Verdict {
         let decides = |armed: &&mut Armed| armed.is_in_force() && armed.rule.filter.matches(&seen);
         let Some(armed) = self.rules.iter_mut().find(decides) else { return Verdict::Pass };
         armed.hits += 1;
@@ -366,24 +362,24 @@ impl Kept {
             return Verdict::Pass;
         }
         match rule.action {
-            Action::Hold => self.hold(seen, message),
-            Action::Drop => {
+            GateAction::Hold => self.hold(seen, message),
+            GateAction::Drop => {
                 self.totals.dropped += 1;
                 Verdict::Gone
             }
-            Action::Duplicate => {
+            GateAction::Duplicate => {
                 self.totals.repeated += 1;
                 Verdict::PassTwice
             }
-            Action::Delay(by) => self.delay(by),
-            Action::Record => {
+            GateAction::Delay(by) => self.delay(by),
+            GateAction::Record => {
                 self.record(seen, message);
                 Verdict::Pass
             }
         }
     }
 
-    fn hold(&mut self, seen: Seen, message: &Message) -> Verdict {
+    fn hold(&mut self, seen: MessageSummary, message: &Message) -> Verdict {
         if self.has_room_for(message) {
             self.bytes += size(message);
             self.totals.held += 1;
@@ -395,7 +391,7 @@ impl Kept {
         Verdict::Gone
     }
 
-    fn record(&mut self, seen: Seen, message: &Message) {
+    fn record(&mut self, seen: MessageSummary, message: &Message) {
         if self.has_room_for(message) {
             self.bytes += size(message);
             self.recorded.push((seen, message.clone()));
@@ -419,7 +415,7 @@ impl Kept {
     }
 
     /// Takes the first so many held messages that match.
-    fn take(&mut self, filter: &Filter, count: Option<u64>) -> Vec<(Seen, Message)> {
+    fn take(&mut self, filter: &GateFilter, count: Option<u64>) -> Vec<(MessageSummary, Message)> {
         let mut left = count.unwrap_or(u64::MAX);
         let (mut taken, mut stay) = (Vec::new(), VecDeque::new());
         for (seen, message) in std::mem::take(&mut self.held) {
@@ -436,7 +432,7 @@ impl Kept {
     }
 
     /// Copies the first so many recorded messages that match.
-    fn copies(&self, filter: &Filter, count: Option<u64>) -> Vec<(Seen, Message)> {
+    fn copies(&self, filter: &GateFilter, count: Option<u64>) -> Vec<(MessageSummary, Message)> {
         let count = count.map_or(usize::MAX, |count| usize::try_from(count).unwrap_or(usize::MAX));
         self.recorded.iter().filter(|(seen, _)| filter.matches(seen)).take(count).cloned().collect()
     }
@@ -450,8 +446,8 @@ fn mixed(number: u64) -> u64 {
     z ^ (z >> 31)
 }
 
-impl Filter {
-    fn matches(&self, seen: &Seen) -> bool {
+impl GateFilter {
+    fn matches(&self, seen: &MessageSummary) -> bool {
         let holds = |index: u64| seen.entries.is_some_and(|(first, last)| (first..=last).contains(&index));
         (self.kinds.is_empty() || self.kinds.contains(&seen.kind))
             && self.from.is_none_or(|from| from == seen.from)
@@ -460,28 +456,28 @@ impl Filter {
     }
 }
 
-impl Seen {
+impl MessageSummary {
     /// What this message is.
     pub fn of(from: NodeId, message: &Message) -> Self {
         let kind = match message {
-            Message::RequestPreVote(_) => Kind::PreVote,
-            Message::RequestVote(_) => Kind::RequestVote,
+            Message::RequestPreVote(_) => MessageType::PreVote,
+            Message::RequestVote(_) => MessageType::RequestVote,
             Message::VoteReply(reply) => match reply.ballot {
-                Ballot::PreVote => Kind::PreVoteReply,
-                Ballot::Vote => Kind::VoteReply,
+                Ballot::PreVote => MessageType::PreVoteReply,
+                Ballot::Vote => MessageType::VoteReply,
             },
-            Message::AppendEntries(append) if append.entries.is_empty() => Kind::Probe,
-            Message::AppendEntries(_) => Kind::AppendEntries,
-            Message::AppendReply(_) => Kind::AppendReply,
-            Message::Heartbeat(_) => Kind::Heartbeat,
-            Message::HeartbeatReply(_) => Kind::HeartbeatReply,
-            Message::TimeoutNow(_) => Kind::TimeoutNow,
-            Message::StateHash(_) => Kind::StateHash,
-            Message::StateHashReply(_) => Kind::StateHashReply,
-            Message::InstallSnapshot(_) => Kind::InstallSnapshot,
-            Message::InstallReply(_) => Kind::InstallReply,
-            Message::ReadIndex(_) => Kind::ReadIndex,
-            Message::ReadIndexReply(_) => Kind::ReadIndexReply,
+            Message::AppendEntries(append) if append.entries.is_empty() => MessageType::Probe,
+            Message::AppendEntries(_) => MessageType::AppendEntries,
+            Message::AppendReply(_) => MessageType::AppendReply,
+            Message::Heartbeat(_) => MessageType::Heartbeat,
+            Message::HeartbeatReply(_) => MessageType::HeartbeatReply,
+            Message::TimeoutNow(_) => MessageType::TimeoutNow,
+            Message::StateHash(_) => MessageType::StateHash,
+            Message::StateHashReply(_) => MessageType::StateHashReply,
+            Message::InstallSnapshot(_) => MessageType::InstallSnapshot,
+            Message::InstallReply(_) => MessageType::InstallReply,
+            Message::ReadIndex(_) => MessageType::ReadIndex,
+            Message::ReadIndexReply(_) => MessageType::ReadIndexReply,
         };
         let entries = match message {
             Message::AppendEntries(append) => append
@@ -498,3 +494,31 @@ impl Seen {
 #[cfg(test)]
 #[path = "gate_tests.rs"]
 mod tests;
+
+#[deprecated(note = "renamed to `GateAction`")]
+#[doc(hidden)]
+pub use self::GateAction as Action;
+
+#[deprecated(note = "renamed to `GateFilter`")]
+#[doc(hidden)]
+pub type Filter = GateFilter;
+
+#[deprecated(note = "renamed to `MessageType`")]
+#[doc(hidden)]
+pub use self::MessageType as Kind;
+
+#[deprecated(note = "renamed to `GateOrder`")]
+#[doc(hidden)]
+pub use self::GateOrder as Order;
+
+#[deprecated(note = "renamed to `GateRule`")]
+#[doc(hidden)]
+pub type Rule = GateRule;
+
+#[deprecated(note = "renamed to `MessageSummary`")]
+#[doc(hidden)]
+pub type Seen = MessageSummary;
+
+#[deprecated(note = "renamed to `GateState`")]
+#[doc(hidden)]
+pub type State = GateState;

@@ -25,12 +25,12 @@ fn append(term: u64, first: u64, count: u64) -> Message {
     Message::AppendEntries(AppendEntries { term, prev_index: first - 1, prev_term: term, entries, commit: 0 })
 }
 
-fn rule(action: Action, filter: Filter) -> Order {
-    Order::Arm(Rule { action, filter, skip: 0, count: None, share_ppm: 1_000_000 })
+fn rule(action: GateAction, filter: GateFilter) -> GateOrder {
+    GateOrder::Arm(GateRule { action, filter, skip: 0, count: None, share_ppm: 1_000_000 })
 }
 
-fn kinds(kinds: &[Kind]) -> Filter {
-    Filter { kinds: kinds.to_vec(), ..Filter::default() }
+fn kinds(kinds: &[MessageType]) -> GateFilter {
+    GateFilter { kinds: kinds.to_vec(), ..GateFilter::default() }
 }
 
 /// The rounds of the heartbeats that arrived.
@@ -45,24 +45,24 @@ fn rounds(arrived: &Receiver<(NodeId, Message)>) -> Vec<u64> {
 #[test]
 fn what_is_held_comes_out_in_order_or_not_at_all() {
     let (gate, arrived) = gate();
-    gate.order(rule(Action::Hold, kinds(&[Kind::Heartbeat]))).unwrap();
+    gate.order(rule(GateAction::Hold, kinds(&[MessageType::Heartbeat]))).unwrap();
     (1..=6).for_each(|round| assert!(gate.arrive(N1, heartbeat(round))));
     assert_eq!((rounds(&arrived), gate.state().held.len()), (vec![], 6));
-    assert_eq!(gate.order(Order::Release(kinds(&[Kind::Heartbeat]), Some(2))), Ok(2));
+    assert_eq!(gate.order(GateOrder::Release(kinds(&[MessageType::Heartbeat]), Some(2))), Ok(2));
     assert_eq!(rounds(&arrived), [1, 2]);
     // What was released can come again.
-    assert_eq!(gate.order(Order::Replay(Filter::default(), Some(1))), Ok(1));
+    assert_eq!(gate.order(GateOrder::Replay(GateFilter::default(), Some(1))), Ok(1));
     assert_eq!(rounds(&arrived), [1]);
-    assert_eq!(gate.order(Order::Discard(Filter::default(), Some(1))), Ok(1));
-    let other = Filter { from: Some(N2), ..Filter::default() };
-    assert_eq!(gate.order(Order::Release(other.clone(), Some(1))), Err("no held message matches".into()));
-    assert_eq!(gate.order(Order::Release(other, None)), Ok(0));
+    assert_eq!(gate.order(GateOrder::Discard(GateFilter::default(), Some(1))), Ok(1));
+    let other = GateFilter { from: Some(N2), ..GateFilter::default() };
+    assert_eq!(gate.order(GateOrder::Release(other.clone(), Some(1))), Err("no held message matches".into()));
+    assert_eq!(gate.order(GateOrder::Release(other, None)), Ok(0));
     // The rule is over, what it held is not.
-    assert_eq!(gate.order(Order::Disarm(Some(kinds(&[Kind::Heartbeat])))), Ok(1));
-    assert!(gate.order(Order::Disarm(None)).is_err());
+    assert_eq!(gate.order(GateOrder::Disarm(Some(kinds(&[MessageType::Heartbeat])))), Ok(1));
+    assert!(gate.order(GateOrder::Disarm(None)).is_err());
     gate.arrive(N1, heartbeat(7));
     assert_eq!(rounds(&arrived), [7]);
-    assert_eq!(gate.order(Order::Clear), Ok(3));
+    assert_eq!(gate.order(GateOrder::Clear), Ok(3));
     assert_eq!(rounds(&arrived), [4, 5, 6]);
     let state = gate.state();
     let totals = Totals { held: 6, dropped: 1, repeated: 1, ..Totals::default() };
@@ -72,31 +72,32 @@ fn what_is_held_comes_out_in_order_or_not_at_all() {
 #[test]
 fn a_rule_counts_what_matches_it() {
     let (gate, arrived) = gate();
-    let drop = Rule {
-        action: Action::Drop,
-        filter: Filter::default(),
+    let drop = GateRule {
+        action: GateAction::Drop,
+        filter: GateFilter::default(),
         skip: 2,
         count: Some(3),
         share_ppm: 1_000_000,
     };
-    gate.order(Order::Arm(drop)).unwrap();
+    gate.order(GateOrder::Arm(drop)).unwrap();
     (1..=8).for_each(|round| assert!(gate.arrive(N1, heartbeat(round))));
     assert_eq!(rounds(&arrived), [1, 2, 6, 7, 8]);
     // It is over, and says to how many it was done until somebody takes it down.
     assert_eq!((gate.state().rules[0].1, gate.state().totals.dropped), (3, 3));
-    let other = Rule { action: Action::Duplicate, count: None, ..gate.state().rules[0].0.clone() };
-    gate.order(Order::Arm(Rule { skip: 0, ..other })).unwrap();
+    let other = GateRule { action: GateAction::Duplicate, count: None, ..gate.state().rules[0].0.clone() };
+    gate.order(GateOrder::Arm(GateRule { skip: 0, ..other })).unwrap();
     gate.arrive(N1, heartbeat(9));
     assert_eq!(rounds(&arrived), [9, 9], "a later rule decides where an earlier one is over");
-    assert_eq!(gate.order(Order::Disarm(Some(Filter::default()))), Ok(2));
+    assert_eq!(gate.order(GateOrder::Disarm(Some(GateFilter::default()))), Ok(2));
     assert!(gate.state().rules.is_empty());
 }
 
 #[test]
 fn filters_look_at_type_sender_term_and_entries() {
     let (gate, arrived) = gate();
-    let filter = Filter { kinds: vec![Kind::AppendEntries], from: Some(N1), term: Some(3), index: Some(6) };
-    gate.order(rule(Action::Hold, filter)).unwrap();
+    let filter =
+        GateFilter { kinds: vec![MessageType::AppendEntries], from: Some(N1), term: Some(3), index: Some(6) };
+    gate.order(rule(GateAction::Hold, filter)).unwrap();
     let matching = append(3, 5, 2);
     for (from, message) in [
         (N2, matching.clone()),
@@ -120,29 +121,29 @@ fn filters_look_at_type_sender_term_and_entries() {
             committed: Position::default(),
         })
     };
-    assert_eq!(Seen::of(N1, &grant(Ballot::PreVote)).kind, Kind::PreVoteReply);
-    assert_eq!(Seen::of(N1, &grant(Ballot::Vote)).kind, Kind::VoteReply);
-    assert_eq!(Seen::of(N1, &append(3, 6, 0)).kind, Kind::Probe);
+    assert_eq!(MessageSummary::of(N1, &grant(Ballot::PreVote)).kind, MessageType::PreVoteReply);
+    assert_eq!(MessageSummary::of(N1, &grant(Ballot::Vote)).kind, MessageType::VoteReply);
+    assert_eq!(MessageSummary::of(N1, &append(3, 6, 0)).kind, MessageType::Probe);
 }
 
 #[test]
 fn what_is_recorded_passes_and_can_come_again() {
     let (gate, arrived) = gate();
-    let record = Rule {
-        action: Action::Record,
-        filter: kinds(&[Kind::Heartbeat]),
+    let record = GateRule {
+        action: GateAction::Record,
+        filter: kinds(&[MessageType::Heartbeat]),
         skip: 1,
         count: Some(2),
         share_ppm: 1_000_000,
     };
-    gate.order(Order::Arm(record)).unwrap();
+    gate.order(GateOrder::Arm(record)).unwrap();
     (1..=4).for_each(|round| assert!(gate.arrive(N1, heartbeat(round))));
     assert_eq!(rounds(&arrived), [1, 2, 3, 4]);
     for _ in 0..2 {
-        assert_eq!(gate.order(Order::Replay(Filter::default(), None)), Ok(2));
+        assert_eq!(gate.order(GateOrder::Replay(GateFilter::default(), None)), Ok(2));
         assert_eq!(rounds(&arrived), [2, 3]);
     }
-    gate.order(rule(Action::Duplicate, Filter::default())).unwrap();
+    gate.order(rule(GateAction::Duplicate, GateFilter::default())).unwrap();
     gate.arrive(N1, heartbeat(5));
     assert_eq!(rounds(&arrived), [5, 5]);
     assert_eq!(gate.state().totals.repeated, 5);
@@ -152,14 +153,14 @@ fn what_is_recorded_passes_and_can_come_again() {
 fn a_share_is_met_and_is_the_same_every_time() {
     let dropped = || {
         let (gate, arrived) = gate();
-        let drop = Rule {
-            action: Action::Drop,
-            filter: Filter::default(),
+        let drop = GateRule {
+            action: GateAction::Drop,
+            filter: GateFilter::default(),
             skip: 0,
             count: None,
             share_ppm: 250_000,
         };
-        gate.order(Order::Arm(drop)).unwrap();
+        gate.order(GateOrder::Arm(drop)).unwrap();
         (1..=4000).for_each(|round| assert!(gate.arrive(N1, heartbeat(round))));
         rounds(&arrived)
     };
@@ -168,7 +169,7 @@ fn a_share_is_met_and_is_the_same_every_time() {
     assert!((2863..=3137).contains(&passed.len()), "{}", passed.len());
     assert_eq!(passed, dropped());
     let (gate, _arrived) = gate();
-    gate.order(rule(Action::Drop, Filter::default())).unwrap();
+    gate.order(rule(GateAction::Drop, GateFilter::default())).unwrap();
     (1..=3).for_each(|round| assert!(gate.arrive(N1, heartbeat(round))));
     assert_eq!(gate.state().rules[0].1, 3, "to how many it was done");
 }
@@ -177,14 +178,14 @@ fn a_share_is_met_and_is_the_same_every_time() {
 fn the_late_are_overtaken() {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build().unwrap();
     let (gate, arrived) = gate();
-    let delay = Rule {
-        action: Action::Delay(Duration::from_millis(5)),
-        filter: Filter::default(),
+    let delay = GateRule {
+        action: GateAction::Delay(Duration::from_millis(5)),
+        filter: GateFilter::default(),
         skip: 0,
         count: Some(1),
         share_ppm: 1_000_000,
     };
-    gate.order(Order::Arm(delay)).unwrap();
+    gate.order(GateOrder::Arm(delay)).unwrap();
     runtime.block_on(async {
         gate.arrive(N1, heartbeat(1));
         gate.arrive(N1, heartbeat(2));
@@ -200,9 +201,9 @@ fn the_late_are_overtaken() {
 #[test]
 fn too_much_is_lost_as_in_a_full_buffer() {
     let (gate, arrived) = gate();
-    gate.order(rule(Action::Hold, Filter::default())).unwrap();
+    gate.order(rule(GateAction::Hold, GateFilter::default())).unwrap();
     (0..KEPT_MAX as u64 + 5).for_each(|round| assert!(gate.arrive(N1, heartbeat(round))));
     assert_eq!((gate.state().held.len(), gate.state().totals.overflowed), (KEPT_MAX, 5));
-    assert_eq!(gate.order(Order::Clear), Ok(KEPT_MAX as u64));
+    assert_eq!(gate.order(GateOrder::Clear), Ok(KEPT_MAX as u64));
     assert_eq!(rounds(&arrived).len(), KEPT_MAX);
 }

@@ -16,9 +16,9 @@ use tokio::sync::Semaphore;
 use tokio::task::{AbortHandle, spawn_blocking};
 use tokio::time::{sleep, timeout};
 
-use super::codec::{self, FRAME_MAX, FrameError, Hello, Refusal};
+use super::codec::{self, FRAME_MAX, FrameError, Hello, RefusalFrame};
 use super::gate::Gate;
-use super::known::{Acquaintances, Kept, Verdict};
+use super::known::{IncarnationStore, KnownPeers, PeerAdmission};
 use super::{Backlog, Outbox};
 use crate::datadir::same_cluster;
 use crate::raft::io::NodeId;
@@ -143,7 +143,7 @@ impl Receiver {
     }
 
     /// Whether `node` is a member, as far as this node knows or can tell. One that is to join comes before it is added, again and
-    /// again, and is silent; it is not remembered, so that it may still begin anew. Whoever speaks does so as a member.
+    /// again, and is silent; it is not remembered, so that it may still begin anew. A node that speaks does so as a member.
     async fn is_member(&self, reader: &mut Reader, node: NodeId) -> Result<(), Closed> {
         if self.known.knows(node) {
             return Ok(());
@@ -158,14 +158,14 @@ impl Receiver {
     /// Whether the other side is the member that this node knows under that name; if not, why.
     async fn recognise(&self, hello: &Hello) -> Result<(), String> {
         let (node, incarnation) = (hello.from, hello.incarnation.clone());
-        let acquaintances = self.known.config.acquaintances.clone();
-        match acquaintances.judge(node, &incarnation) {
-            Verdict::Known => Ok(()),
-            Verdict::New => {
-                let known = acquaintances.clone();
-                let kept = spawn_blocking(move || acquaintances.remember(node, incarnation)).await;
+        let known_peers = self.known.config.known_peers.clone();
+        match known_peers.judge(node, &incarnation) {
+            PeerAdmission::Known => Ok(()),
+            PeerAdmission::New => {
+                let known = known_peers.clone();
+                let kept = spawn_blocking(move || known_peers.remember(node, incarnation)).await;
                 let kept = kept.unwrap_or_else(|error| Err(error.to_string()))?;
-                if kept == Kept::InMemory {
+                if kept == IncarnationStore::InMemory {
                     tracing::warn!(
                         "peers: the disk has no room to remember {node}, a restart would forget it"
                     );
@@ -173,7 +173,7 @@ impl Receiver {
                 }
                 Ok(())
             }
-            Verdict::Refused(reason) => {
+            PeerAdmission::Refused(reason) => {
                 tracing::error!("peers: {reason}");
                 Err(reason)
             }
@@ -197,12 +197,12 @@ impl Receiver {
     }
 }
 
-async fn write_when_there_is_room(known: Acquaintances) {
-    let mut kept = Kept::InMemory;
-    while kept == Kept::InMemory {
+async fn write_when_there_is_room(known: KnownPeers) {
+    let mut kept = IncarnationStore::InMemory;
+    while kept == IncarnationStore::InMemory {
         sleep(ROOM_INTERVAL).await;
         let known = known.clone();
-        kept = spawn_blocking(move || known.write_again()).await.unwrap_or(Kept::OnDisk);
+        kept = spawn_blocking(move || known.write_again()).await.unwrap_or(IncarnationStore::OnDisk);
     }
 }
 
@@ -242,7 +242,7 @@ impl Reader {
     async fn refuse(&mut self, why: &str, closed: Closed) -> Closed {
         sleep(REFUSAL_PAUSE).await;
         let mut bytes = Vec::new();
-        codec::encode(&Refusal::new(why), &mut bytes);
+        codec::encode(&RefusalFrame::new(why), &mut bytes);
         if let Err(error) = self.stream.write_all(&bytes).await {
             tracing::debug!("peers: a refusal could not be sent: {error}");
         }

@@ -24,7 +24,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::datadir::{self, DataDirError};
 use crate::raft::io::NodeId;
-use crate::raft::recovery::{Standing, name_is_enough};
+use crate::raft::recovery::{RecoveryStatus, name_is_enough};
 use crate::raft::rules::Rules;
 
 /// One start of one data directory.
@@ -37,12 +37,12 @@ pub struct Incarnation {
     /// A number that this start drew.
     pub start: u64,
     /// Whether the node speaks for the promises made under its name.
-    pub standing: Standing,
+    pub standing: RecoveryStatus,
 }
 
 /// The members that this node has heard of.
 #[derive(Clone, Debug, Default)]
-pub struct Acquaintances {
+pub struct KnownPeers {
     rules: Rules,
     /// Where they are kept; nowhere in tests.
     path: Option<PathBuf>,
@@ -54,7 +54,7 @@ pub struct Acquaintances {
 
 /// Whether a member is listened to.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Verdict {
+pub(super) enum PeerAdmission {
     /// Nothing new.
     Known,
     /// It has to be remembered first.
@@ -65,14 +65,14 @@ pub(super) enum Verdict {
 
 /// Where an incarnation is remembered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Kept {
+pub(super) enum IncarnationStore {
     /// For good.
     OnDisk,
     /// Until this node stops: its disk has no room.
     InMemory,
 }
 
-impl Acquaintances {
+impl KnownPeers {
     /// Those that are kept in this file.
     pub fn open(rules: &Rules, path: PathBuf) -> Result<Self, DataDirError> {
         let known = match fs::read(&path) {
@@ -92,47 +92,47 @@ impl Acquaintances {
     }
 
     /// Whether `node` in this incarnation is listened to.
-    pub(super) fn judge(&self, node: NodeId, now: &Incarnation) -> Verdict {
+    pub(super) fn judge(&self, node: NodeId, now: &Incarnation) -> PeerAdmission {
         if name_is_enough(&self.rules) {
-            return Verdict::Known;
+            return PeerAdmission::Known;
         }
         let known = self.lock();
-        let Some(before) = known.get(&node) else { return Verdict::New };
+        let Some(before) = known.get(&node) else { return PeerAdmission::New };
         let is_other = before.directory != now.directory;
-        if is_other && now.standing == Standing::Voter {
-            return Verdict::Refused(format!(
+        if is_other && now.standing == RecoveryStatus::Voter {
+            return PeerAdmission::Refused(format!(
                 "{node} comes with another data directory than before: it has lost its votes and its log, or another \
                  cluster's node has its address; remove it from the cluster and add a new member under another id"
             ));
         }
         if !is_other && (now.boot, now.start) == (before.boot, before.start) {
-            return Verdict::Known;
+            return PeerAdmission::Known;
         }
         if !is_other && now.boot <= before.boot {
-            return Verdict::Refused(format!(
+            return PeerAdmission::Refused(format!(
                 "{node} comes with start {} of its data directory, but start {} was heard before: it runs twice, or on an \
                  older copy; stop the copy, remove {node} from the cluster and add a new member under another id",
                 now.boot, before.boot
             ));
         }
-        Verdict::New
+        PeerAdmission::New
     }
 
     /// Keeps what was judged to be new, on disk before anybody knows it, if that has room. Blocks for the disk.
-    pub(super) fn remember(&self, node: NodeId, now: Incarnation) -> Result<Kept, String> {
+    pub(super) fn remember(&self, node: NodeId, now: Incarnation) -> Result<IncarnationStore, String> {
         let _writing = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
         // Another connection may have come first, also that of a copy.
         match self.judge(node, &now) {
-            Verdict::New => {}
-            Verdict::Known => return Ok(Kept::OnDisk),
-            Verdict::Refused(reason) => return Err(reason),
+            PeerAdmission::New => {}
+            PeerAdmission::Known => return Ok(IncarnationStore::OnDisk),
+            PeerAdmission::Refused(reason) => return Err(reason),
         }
         let mut known = self.lock().clone();
         known.insert(node, now);
         let kept = match self.write(&known) {
-            Ok(()) => Kept::OnDisk,
+            Ok(()) => IncarnationStore::OnDisk,
             // A node whose disk is full still hears its leader.
-            Err(error) if error.is_for_lack_of_room() => Kept::InMemory,
+            Err(error) if error.is_for_lack_of_room() => IncarnationStore::InMemory,
             Err(error) => return Err(error.to_string()),
         };
         *self.lock() = known;
@@ -140,10 +140,10 @@ impl Acquaintances {
     }
 
     /// Writes down all that are known. Blocks for the disk.
-    pub(super) fn write_again(&self) -> Kept {
+    pub(super) fn write_again(&self) -> IncarnationStore {
         let _writing = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
         let known = self.lock().clone();
-        if self.write(&known).is_ok() { Kept::OnDisk } else { Kept::InMemory }
+        if self.write(&known).is_ok() { IncarnationStore::OnDisk } else { IncarnationStore::InMemory }
     }
 
     fn write(&self, known: &BTreeMap<NodeId, Incarnation>) -> Result<(), DataDirError> {
@@ -156,17 +156,21 @@ impl Acquaintances {
     }
 }
 
+#[deprecated(note = "renamed to `KnownPeers`")]
+#[doc(hidden)]
+pub type Acquaintances = KnownPeers;
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     fn at(directory: &str, boot: u64, start: u64) -> Incarnation {
-        Incarnation { directory: directory.into(), boot, start, standing: Standing::Voter }
+        Incarnation { directory: directory.into(), boot, start, standing: RecoveryStatus::Voter }
     }
 
-    fn refusal(verdict: Verdict) -> String {
+    fn refusal(verdict: PeerAdmission) -> String {
         match verdict {
-            Verdict::Refused(reason) => reason,
+            PeerAdmission::Refused(reason) => reason,
             other => panic!("{other:?}"),
         }
     }
@@ -176,20 +180,24 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("peers.json");
         let n2 = NodeId(2);
-        let open = |rules: &Rules| Acquaintances::open(rules, path.clone()).unwrap();
+        let open = |rules: &Rules| KnownPeers::open(rules, path.clone()).unwrap();
         let known = open(&Rules::default());
-        assert_eq!(known.judge(n2, &at("a", 4, 11)), Verdict::New);
+        assert_eq!(known.judge(n2, &at("a", 4, 11)), PeerAdmission::New);
         known.remember(n2, at("a", 4, 11)).unwrap();
         // What follows holds after a restart of this node too.
         let known = open(&Rules::default());
-        assert_eq!(known.judge(n2, &at("a", 4, 11)), Verdict::Known, "another connection of the same start");
-        assert_eq!(known.judge(n2, &at("a", 5, 12)), Verdict::New, "an ordinary restart");
+        assert_eq!(
+            known.judge(n2, &at("a", 4, 11)),
+            PeerAdmission::Known,
+            "another connection of the same start"
+        );
+        assert_eq!(known.judge(n2, &at("a", 5, 12)), PeerAdmission::New, "an ordinary restart");
         assert!(refusal(known.judge(n2, &at("b", 1, 13))).contains("another data directory"), "wiped");
         assert!(refusal(known.judge(n2, &at("a", 4, 14))).contains("runs twice"), "cloned");
         assert!(refusal(known.judge(n2, &at("a", 3, 15))).contains("older copy"), "restored");
-        let learner = Incarnation { standing: Standing::Learner, ..at("b", 1, 16) };
-        assert_eq!(known.judge(n2, &learner), Verdict::New, "it says that it has lost its promises");
-        assert_eq!(known.judge(NodeId(3), &at("c", 1, 17)), Verdict::New);
+        let learner = Incarnation { standing: RecoveryStatus::Learner, ..at("b", 1, 16) };
+        assert_eq!(known.judge(n2, &learner), PeerAdmission::New, "it says that it has lost its promises");
+        assert_eq!(known.judge(NodeId(3), &at("c", 1, 17)), PeerAdmission::New);
 
         // Two copies come at once, and both were new when they were looked at.
         known.remember(n2, at("a", 5, 12)).unwrap();
@@ -198,6 +206,6 @@ mod tests {
 
         let mut rules = Rules::default();
         rules.set("node_identity", "configured").unwrap();
-        assert_eq!(open(&rules).judge(n2, &at("b", 1, 13)), Verdict::Known, "its name is enough");
+        assert_eq!(open(&rules).judge(n2, &at("b", 1, 13)), PeerAdmission::Known, "its name is enough");
     }
 }

@@ -31,7 +31,7 @@ use crate::raft::io::NodeId;
 use crate::raft::message::Message;
 use crate::raft::rules::Rules;
 use gate::Gate;
-use known::{Acquaintances, Incarnation};
+use known::{Incarnation, KnownPeers};
 
 /// Where received messages go. Returns false once nobody takes them any more.
 pub type Deliver = Arc<dyn Fn(NodeId, Message) -> bool + Send + Sync>;
@@ -39,27 +39,25 @@ pub type Deliver = Arc<dyn Fn(NodeId, Message) -> bool + Send + Sync>;
 /// Who this node is and whom it talks to.
 #[derive(Clone, Debug)]
 pub struct PeersConfig {
-    /// This node.
     pub id: NodeId,
     /// Where the others reach it. An unspecified IP stands for the one that its connections come from.
     pub at: SocketAddr,
-    /// Its cluster.
     pub cluster: String,
     /// The other members that are known from the start, and their peer addresses.
     pub others: BTreeMap<NodeId, SocketAddr>,
     /// How much may wait for a slow one.
-    pub patience: Patience,
+    pub patience: QueueLimit,
     /// Which start of which data directory this node is.
     pub incarnation: Incarnation,
     /// Who the others were before.
-    pub acquaintances: Acquaintances,
+    pub known_peers: KnownPeers,
     /// The rules of this node.
     pub rules: Rules,
 }
 
 /// How much may wait for a peer that takes its messages slowly.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Patience {
+pub enum QueueLimit {
     /// So many messages and bytes; what is older is dropped, and the core sends it again.
     #[default]
     Bounded,
@@ -180,7 +178,7 @@ impl Outbox {
 /// What waits for one peer.
 #[derive(Debug, Default)]
 struct Queue {
-    patience: Patience,
+    patience: QueueLimit,
     waiting: Mutex<Waiting>,
     wake: Notify,
 }
@@ -205,12 +203,11 @@ enum Connected {
 impl Queue {
     /// Messages that may wait for a connection that is there.
     const MESSAGES_MAX: usize = 4096;
-    /// Their bytes.
     const BYTES_MAX: usize = 16 << 20;
     /// Messages that are kept for a connection that is not there: the last ones, for a first contact without delay.
     const OFFLINE_MAX: usize = 16;
 
-    fn new(patience: Patience) -> Self {
+    fn new(patience: QueueLimit) -> Self {
         Self { patience, ..Self::default() }
     }
 
@@ -219,8 +216,8 @@ impl Queue {
         waiting.bytes += size(&message);
         waiting.messages.push_back(message);
         let (messages_max, bytes_max) = match (waiting.connected, self.patience) {
-            (Connected::Yes, Patience::Bounded) => (Self::MESSAGES_MAX, Self::BYTES_MAX),
-            (Connected::Yes, Patience::Endless) => (usize::MAX, usize::MAX),
+            (Connected::Yes, QueueLimit::Bounded) => (Self::MESSAGES_MAX, Self::BYTES_MAX),
+            (Connected::Yes, QueueLimit::Endless) => (usize::MAX, usize::MAX),
             (Connected::No, _) => (Self::OFFLINE_MAX, Self::BYTES_MAX),
         };
         while waiting.messages.len() > messages_max
@@ -290,3 +287,7 @@ fn size(message: &Message) -> usize {
 
 #[cfg(test)]
 mod tests;
+
+#[deprecated(note = "renamed to `QueueLimit`")]
+#[doc(hidden)]
+pub use self::QueueLimit as Patience;

@@ -11,7 +11,7 @@ use tokio::net::tcp::{ReadHalf, WriteHalf};
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
-use super::codec::{self, Hello, Refusal};
+use super::codec::{self, Hello, RefusalFrame};
 use super::{Connected, Queue};
 use crate::failpoints::steps;
 
@@ -63,7 +63,7 @@ pub(super) async fn ended(address: SocketAddr, hello: Hello, queue: &Queue) -> S
 /// Why a connection is not used any more.
 enum Ended {
     Closed(io::Error),
-    Refused(Refusal),
+    Refused(RefusalFrame),
     Replaced(TcpStream),
 }
 
@@ -71,7 +71,7 @@ impl std::fmt::Display for Ended {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Ended::Closed(error) => write!(f, "connection closed: {error}"),
-            Ended::Refused(Refusal { protocol, release, why }) => {
+            Ended::Refused(RefusalFrame { protocol, release, why }) => {
                 write!(
                     f,
                     "it refuses this node: {why} (it is of release {release} and speaks protocol {protocol})"
@@ -152,7 +152,7 @@ async fn closed(mut read: ReadHalf<'_>) -> Ended {
             Ok(_) => {}
             Err(error) => return Ended::Closed(error),
         }
-        match Refusal::decode(&said) {
+        match RefusalFrame::decode(&said) {
             Ok(Some(refusal)) => return Ended::Refused(refusal),
             Ok(None) => {}
             Err(error) => return Ended::Closed(io::Error::new(io::ErrorKind::InvalidData, error)),

@@ -11,7 +11,7 @@ use super::*;
 use crate::raft::message::Heartbeat;
 
 /// Longer than anything here takes; reached only by a failure.
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 
 fn heartbeat(round: u64) -> Message {
     Message::Heartbeat(Heartbeat { term: 1, commit: 0, round })
@@ -59,9 +59,9 @@ fn start(id: u16, listener: TcpListener, other: (u16, SocketAddr)) -> (Running, 
         at: listener.local_addr().unwrap(),
         cluster: "c".into(),
         others,
-        patience: Patience::Bounded,
+        patience: QueueLimit::Bounded,
         incarnation: Incarnation { boot: 1, ..Incarnation::default() },
-        acquaintances: Acquaintances::default(),
+        known_peers: KnownPeers::default(),
         rules: Rules::default(),
     };
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
@@ -82,7 +82,7 @@ fn send_until_received(from: &Running, to: u16, received: &Receiver<(NodeId, Mes
         match received.recv_timeout(Duration::from_millis(20)) {
             Ok((_, Message::Heartbeat(heartbeat))) => return heartbeat.round,
             Ok(other) => panic!("{other:?}"),
-            Err(RecvTimeoutError::Timeout) => assert!(began.elapsed() < PATIENCE, "nothing arrives"),
+            Err(RecvTimeoutError::Timeout) => assert!(began.elapsed() < TIMEOUT, "nothing arrives"),
             Err(RecvTimeoutError::Disconnected) => panic!("the receiver has ended"),
         }
     }
@@ -99,7 +99,7 @@ fn messages_go_both_ways_in_order() {
     for round in 1000..2000 {
         a.outbox().send(NodeId(2), heartbeat(round));
     }
-    let rounds = std::iter::from_fn(|| match at_b.recv_timeout(PATIENCE) {
+    let rounds = std::iter::from_fn(|| match at_b.recv_timeout(TIMEOUT) {
         Ok((NodeId(1), Message::Heartbeat(heartbeat))) => Some(heartbeat.round),
         other => panic!("{other:?}"),
     });
@@ -173,9 +173,9 @@ fn hello(from: u16, to: u16, directory: &str) -> codec::Hello {
 }
 
 /// Writes `bytes` to the port and waits until the other side closes. Why it does, if it says so.
-fn is_closed_after(address: SocketAddr, bytes: &[u8]) -> Option<codec::Refusal> {
+fn is_closed_after(address: SocketAddr, bytes: &[u8]) -> Option<codec::RefusalFrame> {
     let mut stream = TcpStream::connect(address).unwrap();
-    stream.set_read_timeout(Some(PATIENCE)).unwrap();
+    stream.set_read_timeout(Some(TIMEOUT)).unwrap();
     // The other side may close before everything is written.
     let _ = stream.write_all(bytes);
     let mut said = Vec::new();
@@ -184,7 +184,7 @@ fn is_closed_after(address: SocketAddr, bytes: &[u8]) -> Option<codec::Refusal> 
         Err(error) if error.kind() == io::ErrorKind::ConnectionReset => {}
         Err(error) => panic!("expected a closed connection, got {error}"),
     }
-    codec::Refusal::decode(&said).unwrap()
+    codec::RefusalFrame::decode(&said).unwrap()
 }
 
 #[test]
@@ -205,7 +205,7 @@ fn a_refusal_reaches_the_node_that_is_refused() {
     let refusing = std::thread::spawn(move || {
         let (mut stream, _) = listener.accept().unwrap();
         let mut bytes = Vec::new();
-        codec::encode(&codec::Refusal::new("it is a test"), &mut bytes);
+        codec::encode(&codec::RefusalFrame::new("it is a test"), &mut bytes);
         stream.write_all(&bytes).unwrap();
     });
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
@@ -273,9 +273,9 @@ fn a_slow_peer_costs_a_bounded_amount_unless_nothing_bounds_it() {
         let waiting = queue.lock();
         (waiting.messages.len(), waiting.bytes)
     };
-    let (messages, bytes) = filled(Patience::Bounded);
+    let (messages, bytes) = filled(QueueLimit::Bounded);
     assert!(bytes <= Queue::BYTES_MAX && messages >= 8);
-    let (messages, bytes) = filled(Patience::Endless);
+    let (messages, bytes) = filled(QueueLimit::Endless);
     assert!(messages == 99 && bytes >= 99 << 20);
 }
 
@@ -317,9 +317,9 @@ fn heal(socket: BorrowedFd<'_>) {
     assert_eq!(result, 0, "{}", io::Error::last_os_error());
 }
 
-/// The first heartbeat behind the hello of a connection.
+/// The first heartbeat after the hello of a connection.
 fn first_heartbeat(stream: &mut TcpStream) -> u64 {
-    stream.set_read_timeout(Some(PATIENCE)).unwrap();
+    stream.set_read_timeout(Some(TIMEOUT)).unwrap();
     let mut bytes = Vec::new();
     let mut chunk = [0; 4096];
     loop {
@@ -356,7 +356,7 @@ fn after_a_partition_a_fresh_connection_takes_over() {
 
     match blackhole(&b_listener).and_then(|()| blackhole(&first)) {
         Ok(()) => {}
-        // Some hosts keep socket filters from ordinary users; the suites cut real links all the same.
+        // Some hosts keep socket filters from ordinary users; the suites cut real links anyway.
         Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
             println!("NOT TESTED: this host does not let this user filter its own sockets ({error})");
             stop.send(()).unwrap();

@@ -1,6 +1,6 @@
 //! Whether the replicas' states are still the same: hashes at the same index, compared every while.
 //!
-//! Invariant: nobody stops because of one opinion. A leader asks all members for the hash of their state behind one index;
+//! Invariant: nobody stops because of one opinion. A leader asks all members for the hash of their state after one index;
 //! a node stops when a majority of the voters has another hash there than it has itself, be it a follower or the leader.
 //! With the state machines equal nothing is ever sent but one small message and its answer.
 //! Deliberately without repair: which entry made the difference is for people to find. Witnesses have no state to compare.
@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use super::Raft;
 use super::ids::{Micros, NodeId};
-use super::message::{Admission, Message, StateHash, StateHashReply};
+use super::message::{Message, StateHash, StateHashReply, TermCheck};
 use super::rules::Toggle;
 use super::trace::EventKind;
 
@@ -41,7 +41,7 @@ impl Agreement {
 }
 
 impl Raft {
-    /// Takes the hashes of this node's state behind entries that it has applied, in their order. Every driver tells them.
+    /// Takes the hashes of this node's state after entries that it has applied, in their order. Every driver tells them.
     pub fn note_states(&mut self, states: &[(u64, u64)]) {
         let own = &mut self.agreement.own;
         for &state in states {
@@ -65,7 +65,7 @@ impl Raft {
 
     /// On a leader: asks the members for their state, if it is time and something has changed.
     pub(super) fn compare_states(&mut self, now: Micros) {
-        // The honest law: replicas that applied the same entries have the same state (section 2 of the paper), which nothing in
+        // Correct rule: replicas that applied the same entries have the same state (section 2 of the paper), which nothing in
         // the protocol checks. Memory, disks and code fail; a replica that differs must not lead.
         if self.rules.client.periodic_hash_check == Toggle::Off || now < self.agreement.due {
             return;
@@ -107,7 +107,7 @@ impl Raft {
     }
 
     pub(super) fn on_state_hash(&mut self, now: Micros, from: NodeId, question: &StateHash) {
-        if self.admit_request(now, question.term) == Admission::Stale || self.leading.is_some() {
+        if self.admit_request(now, question.term) == TermCheck::Stale || self.leading.is_some() {
             return;
         }
         // The earlier one may have become answerable since the last step.
@@ -139,7 +139,7 @@ impl Raft {
     }
 
     pub(super) fn on_state_hash_reply(&mut self, now: Micros, from: NodeId, reply: &StateHashReply) {
-        if self.admit_reply(now, reply.term) == Admission::Stale || self.leading.is_none() {
+        if self.admit_reply(now, reply.term) == TermCheck::Stale || self.leading.is_none() {
             return;
         }
         let Some((index, own)) = self.agreement.asked.filter(|asked| asked.0 == reply.index) else { return };

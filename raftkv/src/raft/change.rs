@@ -5,7 +5,7 @@
 //! when this one is committed and the leader has committed in its own term. Majorities meet by that alone; a change after
 //! which quorums of fixed sizes would not is refused.
 //! What is still to be done is found by comparing the latest configuration with what was ordered, so a new leader has
-//! nothing to remember: it leaves a joint configuration whoever entered it, and an order that its leader did not finish
+//! nothing to remember: it leaves a joint configuration no matter which leader entered it, and an order that its leader did not finish
 //! is given again.
 //! References: section 6 of the paper; chapter 4 of the thesis; Ongaro, "bug in single-server membership changes",
 //! raft-dev, July 2015.
@@ -13,12 +13,12 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use super::Raft;
-use super::control::{Change, OrderOutcome, Part};
+use super::control::{MemberKind, MembershipChange, OrderOutcome};
 use super::ids::{Micros, NodeId, RequestId};
 use super::log::Payload;
-use super::progress::Reached;
+use super::progress::FollowerPosition;
 use super::quorum::Configuration;
-use super::rules::{Membership, PromoteCheck, StepDownWhenRemoved, Switch, Witness};
+use super::rules::{Membership, PromoteCheck, RuleValue, StepDownWhenRemoved, Witness};
 use super::trace::Role;
 
 /// A learner gets so many rounds to catch up (thesis, section 4.2.1).
@@ -38,7 +38,7 @@ struct Trial {
     target: u64,
     began: Micros,
     /// How far it has got, and when it got there. What it gets again after a mishap does not count.
-    reached: Reached,
+    reached: FollowerPosition,
     moved: Micros,
 }
 
@@ -46,7 +46,7 @@ struct Trial {
 #[derive(Clone, Debug)]
 struct Ongoing {
     request: RequestId,
-    change: Change,
+    change: MembershipChange,
     /// The last entry that it made.
     index: Option<u64>,
     trials: BTreeMap<NodeId, Trial>,
@@ -78,25 +78,24 @@ enum Next {
     Nothing,
     /// These learners have to catch up.
     Wait(Vec<NodeId>),
-    /// This configuration.
     Append(Configuration),
 }
 
-impl Change {
+impl MembershipChange {
     /// What `latest` becomes by it.
     fn applied_to(&self, latest: &Configuration) -> Configuration {
         match self {
-            Change::Add { node, address, part } => {
+            MembershipChange::Add { node, address, part } => {
                 let located = latest.with_address(*node, address);
                 match part {
-                    Part::Learner => located.with_learner(*node),
-                    Part::Voter => located.with_voter(*node),
-                    Part::Witness => located.with_witness(*node).with_voter(*node),
+                    MemberKind::Learner => located.with_learner(*node),
+                    MemberKind::Voter => located.with_voter(*node),
+                    MemberKind::Witness => located.with_witness(*node).with_voter(*node),
                 }
             }
-            Change::Promote(node) => latest.with_voter(*node),
-            Change::Remove(node) => latest.without(*node),
-            Change::Replace(voters) => {
+            MembershipChange::Promote(node) => latest.with_voter(*node),
+            MembershipChange::Remove(node) => latest.without(*node),
+            MembershipChange::Replace(voters) => {
                 let locate = |known: Configuration, (node, address): &(NodeId, Option<String>)| {
                     known.with_address(*node, address.as_deref().unwrap_or_default())
                 };
@@ -109,16 +108,18 @@ impl Change {
     /// Why it makes no sense under `latest`, if it does not.
     fn objection(&self, latest: &Configuration) -> Option<String> {
         match self {
-            Change::Add { node, .. } if latest.voters().contains(node) => {
+            MembershipChange::Add { node, .. } if latest.voters().contains(node) => {
                 Some(format!("{node} is a voter already"))
             }
-            Change::Add { node, part: Part::Learner, .. } if latest.contains(*node) => {
+            MembershipChange::Add { node, part: MemberKind::Learner, .. } if latest.contains(*node) => {
                 Some(format!("{node} is a learner already"))
             }
-            Change::Promote(node) if !latest.learners().contains(node) => {
+            MembershipChange::Promote(node) if !latest.learners().contains(node) => {
                 Some(format!("{node} is not a learner; add it first"))
             }
-            Change::Remove(node) if !latest.contains(*node) => Some(format!("{node} is not a member")),
+            MembershipChange::Remove(node) if !latest.contains(*node) => {
+                Some(format!("{node} is not a member"))
+            }
             _ if self.applied_to(latest).voters().is_empty() => {
                 Some("nobody would be left to vote".to_owned())
             }
@@ -131,7 +132,7 @@ impl Change {
 /// Orders.
 impl Raft {
     /// Begins a change; it is answered when the last configuration that it needs is committed.
-    pub(super) fn change(&mut self, now: Micros, request: RequestId, change: Change) {
+    pub(super) fn change(&mut self, now: Micros, request: RequestId, change: MembershipChange) {
         if let Err(reason) = self.admit_change(&change) {
             self.out.ordered.push((request, OrderOutcome::Refused(reason)));
             return;
@@ -150,7 +151,7 @@ impl Raft {
         }
     }
 
-    fn admit_change(&self, change: &Change) -> Result<(), String> {
+    fn admit_change(&self, change: &MembershipChange) -> Result<(), String> {
         let Some(leading) = &self.leading else {
             return Err(self
                 .leader
@@ -160,7 +161,9 @@ impl Raft {
         if let Some(objection) = change.objection(latest) {
             return Err(objection);
         }
-        if matches!(change, Change::Add { part: Part::Witness, .. }) && self.witness() == Witness::None {
+        if matches!(change, MembershipChange::Add { part: MemberKind::Witness, .. })
+            && self.witness() == Witness::None
+        {
             return Err("this cluster has no witnesses: the rule witness is none".to_owned());
         }
         let goal = change.applied_to(latest);
@@ -173,7 +176,7 @@ impl Raft {
 
     /// Why quorums would not meet at some step from `latest` to `goal`, if they would not.
     fn parted_on_the_way(&self, latest: &Configuration, goal: &Configuration) -> Option<String> {
-        // The honest law: "any majority of the old cluster overlaps with any majority of the new cluster" if one voter comes or
+        // Correct rule: "any majority of the old cluster overlaps with any majority of the new cluster" if one voter comes or
         // goes (thesis, section 4.1). For other sizes that is a condition of its own, on every quorum that elects and every one
         // that elects or commits (Howard, Malkhi and Spiegelman, 2016): with replication=2 the last two of four voters would
         // commit what the first two do not know, and these elect as long as they know of three voters.
@@ -203,14 +206,14 @@ impl Raft {
     /// Whether another configuration may follow the latest.
     fn may_change(&self, nothing_else_is_ordered: bool) -> Result<(), String> {
         let has_committed_in_term = self.log.term(self.commit) == Some(self.term);
-        // The honest law: a leader appends no configuration before it has committed an entry of its term (Ongaro,
+        // Correct rule: a leader appends no configuration before it has committed an entry of its term (Ongaro,
         // raft-dev, July 2015). An uncommitted configuration of an older term may otherwise win with a majority
         // that does not meet this one's.
         if !has_committed_in_term && self.rules.membership.config_requires_current_term_commit {
             return Err("this leader has not committed anything in its term yet; try again".to_owned());
         }
         let is_settled = nothing_else_is_ordered && self.latest_is_settled();
-        // The honest law: a leader begins no change before the entry of the previous one is committed (thesis,
+        // Correct rule: a leader begins no change before the entry of the previous one is committed (thesis,
         // section 4.1): majorities of configurations that are two changes apart need not meet.
         if !is_settled && self.rules.membership.config_one_at_a_time {
             return Err("another change is under way; try again when it is committed".to_owned());
@@ -241,7 +244,7 @@ impl Raft {
         if latest.is_joint() && self.is_agreed_upon(index) {
             // "Once C-old,new has been committed ... it is now safe for the leader to create a log entry describing
             // C-new" (section 6 of the paper), whichever leader entered it. That needs no entry of this leader's own term first:
-            // who leads from now on has C-old,new, behind which nothing but this C-new can be committed.
+            // who leads from now on has C-old,new, after which nothing but this C-new can be committed.
             let new = latest.leave_joint();
             self.append_own(Payload::Configuration(Box::new(new)));
         }
@@ -293,12 +296,12 @@ impl Raft {
     }
 
     fn way(&self) -> Membership {
-        // The honest law: "any approach where servers switch directly from the old configuration to the new configuration
+        // Correct rule: "any approach where servers switch directly from the old configuration to the new configuration
         // is unsafe" (section 6 of the paper), because for a while there are majorities of both.
         self.rules.membership.membership
     }
 
-    fn next_step(&self, change: &Change) -> Next {
+    fn next_step(&self, change: &MembershipChange) -> Next {
         let (_, latest) = self.configurations.latest();
         let goal = &change.applied_to(latest);
         if goal == latest {
@@ -313,7 +316,7 @@ impl Raft {
         let strangers = new.iter().filter(|&&node| !latest.contains(node));
         let with_learners = strangers.fold(merged(latest, goal), |known, &node| known.with_learner(node));
         let has_new_learners = with_learners.learners() != latest.learners();
-        // The honest law: a new server joins "as a non-voting member" until it has caught up (thesis, section
+        // Correct rule: a new server joins "as a non-voting member" until it has caught up (thesis, section
         // 4.2.1). Before that it makes the majority larger and cannot help to reach it.
         if has_new_learners && self.rules.membership.learners {
             return Next::Append(with_learners);
@@ -341,7 +344,7 @@ impl Raft {
     /// Whether this learner has not shown yet that it keeps up.
     fn is_behind(&self, latest: &Configuration, node: NodeId) -> bool {
         let has_shown = self.leading.as_ref().is_some_and(|leading| leading.keeps_up.contains(&node));
-        // The honest law: a learner counts once "the last round lasts less than an election timeout" (thesis,
+        // Correct rule: a learner counts once "the last round lasts less than an election timeout" (thesis,
         // section 4.2.1), so that waiting for it cannot stop the cluster for longer than an election would.
         latest.learners().contains(&node)
             && !has_shown
@@ -350,7 +353,7 @@ impl Raft {
 
     /// Sees how far a learner is. Its round ends when it has what the leader had at the beginning.
     fn give_a_round(&mut self, now: Micros, learner: NodeId, ongoing: &mut Ongoing) -> Result<(), String> {
-        let (timeout, last_index) = (self.patience.range, self.log.last_index());
+        let (timeout, last_index) = (self.election_timeout.range, self.log.last_index());
         let Some(leading) = &mut self.leading else { return Ok(()) };
         let Some(progress) = leading.progress.get(&learner) else { return Ok(()) };
         let reached = progress.reached();
@@ -388,7 +391,7 @@ impl Raft {
             return;
         }
         let is_committed = index <= self.commit;
-        // The honest law: a leader that is not part of C-new "steps down (returns to follower state) once it has committed
+        // Correct rule: a leader that is not part of C-new "steps down (returns to follower state) once it has committed
         // the Cnew log entry" and leads without counting itself until then (section 6 of the paper; thesis, section 4.2.2). If it
         // gives up before, nobody else may be able to win.
         let is_over = match self.rules.membership.step_down_when_removed {

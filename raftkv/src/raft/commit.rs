@@ -1,21 +1,21 @@
 //! What is committed, and handing it out to be applied.
 //!
 //! Invariant: the commit index never falls, and every entry up to it is handed out exactly once and in order.
-//! That the log still holds those entries is true under the honest rules and not assumed under others.
+//! That the log still holds those entries is true under the correct rules and not assumed under others.
 //! References: sections 5.3 and 5.4.2 of the paper, figure 8; section 10.2.1 of the thesis for a leader's own copy.
 
 use super::Raft;
 use super::ids::NodeId;
-use super::replication::OpenKind;
+use super::replication::RequestKind;
 use super::rules::{AckAt, ApplyAt, LeaderCountsSelf};
-use super::trace::{Commit, EventKind};
-use super::witness::Keeping;
+use super::trace::{CommitEvent, EventKind};
+use super::witness::EntryRetention;
 
 impl Raft {
     /// On a leader: raises the commit index to what a majority has.
     pub(super) fn commit_what_a_quorum_has(&mut self) {
         let Some(leading) = &self.leading else { return };
-        // The honest law: a leader may write its own log in parallel with its followers, if it counts itself
+        // Correct rule: a leader may write its own log in parallel with its followers, if it counts itself
         // only when its own write is durable (thesis, section 10.2.1).
         let own = match self.rules.commit.leader_counts_self {
             LeaderCountsSelf::AfterFsync => self.durability.durable_index(),
@@ -34,7 +34,7 @@ impl Raft {
     /// Whether a majority of copies makes the entry at `index` committed.
     fn may_commit_by_counting(&self, index: u64) -> bool {
         let of_current_term = self.log.term(index) == Some(self.term);
-        // The honest law: "only log entries from the leader's current term are committed by counting
+        // Correct rule: "only log entries from the leader's current term are committed by counting
         // replicas" (section 5.4.2); an older entry on a majority can still be overwritten, figure 8.
         of_current_term || !self.rules.commit.commit_only_current_term
     }
@@ -44,14 +44,14 @@ impl Raft {
         let Some(entry_term) = self.log.term(index) else { return };
         if index > self.commit {
             let before = std::mem::replace(&mut self.commit, index);
-            self.trace(EventKind::Commit(Commit { index, entry_term, acks }));
+            self.trace(EventKind::Commit(CommitEvent { index, entry_term, acks }));
             self.configurations_committed(before);
         }
     }
 
     /// Up to where the log may be applied.
     fn may_be_applied(&self) -> u64 {
-        // The honest law: "if commitIndex > lastApplied: apply log[lastApplied]" (figure 2 of the paper, rules for all servers):
+        // Correct rule: "if commitIndex > lastApplied: apply log[lastApplied]" (figure 2 of the paper, rules for all servers):
         // what is not committed may still be replaced, and a state machine cannot take back what it has done.
         match self.rules.commit.apply_at {
             ApplyAt::Commit => self.commit,
@@ -76,7 +76,7 @@ impl Raft {
             }
         }
         self.out.commit = self.commit;
-        if keeping != Keeping::Everything {
+        if keeping != EntryRetention::Everything {
             return;
         }
         self.hand_out_applied();
@@ -85,7 +85,7 @@ impl Raft {
     }
 
     /// Hands the state machine what it lacks: the entries that were just applied, and on a node that was a witness until now all
-    /// those that it did without. A witness compacts its log only behind a snapshot whose state it has, so they are there.
+    /// those that it did without. A witness compacts its log only after a snapshot whose state it has, so they are there.
     fn hand_out_applied(&mut self) {
         let entries = self.log.range(self.handed_out + 1, self.applied).to_vec();
         let Some(last) = entries.last() else { return };
@@ -110,7 +110,7 @@ impl Raft {
     /// Answers writes that are not committed, as far as the rules want it.
     fn acknowledge_early(&mut self) {
         let Some(leading) = &mut self.leading else { return };
-        // The honest law: "when the entry has been safely replicated, the leader applies the entry to its state machine and
+        // Correct rule: "when the entry has been safely replicated, the leader applies the entry to its state machine and
         // returns the result of that execution to the client" (section 5.3 of the paper). Before that, another leader may be
         // elected without it.
         let safe = match self.rules.commit.ack_at {
@@ -120,7 +120,7 @@ impl Raft {
         };
         let from = leading.open.partition_point(|open| open.index <= leading.acknowledged.max(self.applied));
         let early = leading.open.range(from..).take_while(|open| open.index <= safe);
-        let writes = early.filter(|open| open.kind == OpenKind::Proposal);
+        let writes = early.filter(|open| open.kind == RequestKind::Proposal);
         self.out.acknowledged.extend(writes.map(|open| (open.request, open.index)));
         leading.acknowledged = leading.acknowledged.max(safe);
     }
@@ -136,8 +136,8 @@ impl Raft {
         {
             leading.open.pop_front();
             match open.kind {
-                OpenKind::Proposal => self.out.applied.push((open.request, open.index)),
-                OpenKind::Read => reads.push((open.request, open.index)),
+                RequestKind::Proposal => self.out.applied.push((open.request, open.index)),
+                RequestKind::Read => reads.push((open.request, open.index)),
             }
         }
         for (request, index) in reads {

@@ -4,20 +4,20 @@
 
 use super::Raft;
 use super::ids::{Micros, NodeId, RequestId};
-use super::message::Occasion;
+use super::message::CampaignReason;
 use super::trace::Role;
 
 pub use super::timeout::Timer;
 
 /// What can be ordered.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Order {
+pub enum AdminCommand {
     /// Start an election now, whatever the timers say.
     Campaign,
     /// Hand leadership to this member, or to the one that is furthest.
     Transfer(Option<NodeId>),
     /// Change who the members are.
-    Change(Change),
+    Change(MembershipChange),
     /// Take a snapshot now.
     Snapshot,
     /// Overwrite what a leader believes of a follower: the experiment of the corrupted index.
@@ -28,15 +28,14 @@ pub enum Order {
 
 /// A change of the members.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Change {
+pub enum MembershipChange {
     /// Add a member.
     Add {
-        /// Who.
         node: NodeId,
         /// Where it is, for the transport.
         address: String,
         /// What it is to be.
-        part: Part,
+        part: MemberKind,
     },
     /// Make a learner a voter.
     Promote(NodeId),
@@ -48,7 +47,7 @@ pub enum Change {
 
 /// What a member is to be.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Part {
+pub enum MemberKind {
     /// It counts.
     Voter,
     /// It gets the log and does not count.
@@ -79,24 +78,24 @@ pub enum OrderOutcome {
 
 impl Raft {
     /// Takes an order. It is answered through `Effects::ordered`, at once or when it is done.
-    pub(super) fn order(&mut self, now: Micros, request: RequestId, order: Order) {
+    pub(super) fn order(&mut self, now: Micros, request: RequestId, order: AdminCommand) {
         match order {
-            Order::Campaign => {
+            AdminCommand::Campaign => {
                 let outcome = self.order_campaign(now);
                 self.out.ordered.push((request, outcome));
             }
-            Order::Timer(timer) => {
-                self.patience.timer = timer;
+            AdminCommand::Timer(timer) => {
+                self.election_timeout.timer = timer;
                 self.wait_again(now);
                 self.out.ordered.push((request, OrderOutcome::Done(None)));
             }
-            Order::Poke(poke) => {
+            AdminCommand::Poke(poke) => {
                 let outcome = self.poke(poke);
                 self.out.ordered.push((request, outcome));
             }
-            Order::Transfer(target) => self.order_transfer(now, request, target),
-            Order::Change(change) => self.change(now, request, change),
-            Order::Snapshot => self.order_snapshot(request),
+            AdminCommand::Transfer(target) => self.order_transfer(now, request, target),
+            AdminCommand::Change(change) => self.change(now, request, change),
+            AdminCommand::Snapshot => self.order_snapshot(request),
         }
     }
 
@@ -112,7 +111,7 @@ impl Raft {
                 "it has promised its leader not to elect another one yet".to_owned(),
             );
         }
-        self.campaign(now, Occasion::Timeout);
+        self.campaign(now, CampaignReason::Timeout);
         OrderOutcome::Done(None)
     }
 
@@ -131,3 +130,15 @@ impl Raft {
         OrderOutcome::Done(None)
     }
 }
+
+#[deprecated(note = "renamed to `MembershipChange`")]
+#[doc(hidden)]
+pub use self::MembershipChange as Change;
+
+#[deprecated(note = "renamed to `AdminCommand`")]
+#[doc(hidden)]
+pub use self::AdminCommand as Order;
+
+#[deprecated(note = "renamed to `MemberKind`")]
+#[doc(hidden)]
+pub use self::MemberKind as Part;

@@ -32,7 +32,7 @@ impl Raft {
         let Some(since) = self.durability.oldest_issue() else { return false };
         // Heartbeats flow whatever the leader's disk does, so nobody deposes it. Entries are committed without that disk where
         // the others are a majority by themselves; where they are not, or it is written first (`leader_disk`), every client
-        // waits for it. There is no law for it, only a limit that fits the disk.
+        // waits for it. There is no rule for it, only a limit that fits the disk.
         match self.rules.storage.step_down_on_slow_disk {
             SlowDisk::After(Millis(limit)) => now.millis_since(since) > limit,
             SlowDisk::Off => false,

@@ -12,7 +12,7 @@ use super::io::{Flush, HardState, Persist};
 use super::log::{Entry, Log, Position};
 use super::message::Message;
 use super::rules::{Fsync as FsyncRule, Millis, PersistTerm, PersistVote};
-use super::trace::{Event, EventKind, Fsync};
+use super::trace::{EventKind, FsyncEvent, RaftEvent};
 use super::{Raft, recovery};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -28,7 +28,7 @@ struct InFlight {
 
 /// What the rules want to be on disk.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Wanted {
+pub(super) struct RequiredOnDisk {
     /// The term and vote that a crash must leave.
     pub(super) hard_state: HardState,
     /// The term and vote that are only written. The same, if nothing may be forgotten.
@@ -119,14 +119,14 @@ impl Durability {
         self.compact = Some(index);
     }
 
-    /// How far the log was handed to the disk: what lies behind may not be compacted, or the disk would see a
+    /// How far the log was handed to the disk: later entries may not be compacted, or the disk would see a
     /// hole.
     pub(super) fn issued_index(&self) -> u64 {
         self.issued_index
     }
 
     /// What has to be written so that the disk catches up with the memory, if anything.
-    pub(super) fn take(&mut self, now: Micros, wanted: Wanted, log: &Log) -> Option<Persist> {
+    pub(super) fn take(&mut self, now: Micros, wanted: RequiredOnDisk, log: &Log) -> Option<Persist> {
         let last_index = log.last_index();
         if wanted.entries == Entries::Kept {
             self.forgo_entries(last_index);
@@ -170,7 +170,7 @@ impl Durability {
     }
 
     /// Whether a hard state would be written.
-    pub(super) fn would_write(&self, wanted: Wanted) -> bool {
+    pub(super) fn would_write(&self, wanted: RequiredOnDisk) -> bool {
         wanted.hard_state != self.issued_hard_state || wanted.cached != self.issued_cached
     }
 
@@ -235,32 +235,32 @@ impl Raft {
         self.own_vote.issued(persist.id);
         if persist.writes() {
             let hard_state = persist.hard_state.is_some() && persist.cached.is_none();
-            let fsync = Fsync { index: self.durability.file_index(), hard_state };
-            self.out.trace_durable.insert(0, Event { term: self.term, kind: EventKind::Fsync(fsync) });
+            let fsync = FsyncEvent { index: self.durability.file_index(), hard_state };
+            self.out.trace_durable.insert(0, RaftEvent { term: self.term, kind: EventKind::Fsync(fsync) });
         }
     }
 
     /// What a crash must leave.
-    pub(super) fn wanted_on_disk(&self) -> Wanted {
+    pub(super) fn wanted_on_disk(&self) -> RequiredOnDisk {
         let term = match self.rules.storage.persist_term {
-            // The honest law: currentTerm is "persistent state on all servers" (figure 2). It is what fences off
+            // Correct rule: currentTerm is "persistent state on all servers" (figure 2). It is what fences off
             // deposed leaders, and what a vote belongs to.
             PersistTerm::Durable => self.term,
             PersistTerm::Memory => 0,
         };
         let nobody = HardState { term, voted_for: None };
         let voted = if term == self.term { HardState { term, voted_for: self.voted_for } } else { nobody };
-        // The honest law: votedFor is "persistent state on all servers", on stable storage before the reply
+        // Correct rule: votedFor is "persistent state on all servers", on stable storage before the reply
         // (figure 2). Otherwise a restarted node votes twice in one term, and two candidates win.
         let (hard_state, cached) = match self.rules.vote.persist_vote {
             PersistVote::Durable => (voted, voted),
             PersistVote::Cache => (nobody, voted),
             PersistVote::Memory => (nobody, nobody),
         };
-        // The honest law: log[] is "persistent state on all servers" (figure 2): an acknowledged entry is a promise that
+        // Correct rule: log[] is "persistent state on all servers" (figure 2): an acknowledged entry is a promise that
         // is counted towards commitment.
         let entries = if self.rules.storage.persist_log { Entries::Written } else { Entries::Kept };
-        // The honest law: "updated on stable storage before responding to RPCs" (figure 2). What is only written is in
+        // Correct rule: "updated on stable storage before responding to RPCs" (figure 2). What is only written is in
         // the memory of the kernel: it survives kill -9 and no power failure.
         let flush = match self.rules.storage.fsync {
             FsyncRule::BeforeAck => Flush::Now,
@@ -268,7 +268,7 @@ impl Raft {
             FsyncRule::Never => Flush::Never,
         };
         let commit = recovery::keeps_commit_index(&self.rules).then_some(self.commit);
-        Wanted { hard_state, cached, commit, entries, flush }
+        RequiredOnDisk { hard_state, cached, commit, entries, flush }
     }
 
     /// The term and vote that an answer may rely on once they are on disk.
@@ -299,9 +299,9 @@ mod tests {
     use super::super::log::log_of;
     use super::*;
 
-    fn all(hard_state: HardState) -> Wanted {
+    fn all(hard_state: HardState) -> RequiredOnDisk {
         let (entries, flush) = (Entries::Written, Flush::Now);
-        Wanted { hard_state, cached: hard_state, commit: None, entries, flush }
+        RequiredOnDisk { hard_state, cached: hard_state, commit: None, entries, flush }
     }
 
     #[test]
@@ -380,13 +380,13 @@ mod tests {
         let [quiet, voted] =
             [None, Some(super::super::ids::NodeId(2))].map(|voted_for| HardState { term: 3, voted_for });
         let mut durability = Durability::recovered(HardState::default(), 0);
-        let both = Wanted { cached: voted, ..all(quiet) };
+        let both = RequiredOnDisk { cached: voted, ..all(quiet) };
         let first = durability.take(Micros(0), both, &Log::default()).unwrap();
         assert_eq!((first.hard_state, first.cached), (Some(quiet), Some(voted)));
         assert!(first.must_be_synced());
         assert!(durability.take(Micros(0), both, &Log::default()).is_none());
         let voted = HardState { voted_for: Some(super::super::ids::NodeId(1)), ..voted };
-        let both = Wanted { cached: voted, ..all(quiet) };
+        let both = RequiredOnDisk { cached: voted, ..all(quiet) };
         let again = durability.take(Micros(0), both, &Log::default()).unwrap();
         assert_eq!((again.hard_state, again.cached), (None, Some(voted)));
         assert!(!again.must_be_synced(), "a vote in the cache waits for no disk");
@@ -394,7 +394,7 @@ mod tests {
 
     #[test]
     fn a_log_that_is_not_kept_counts_at_once_and_never_reaches_the_files() {
-        let wanted = Wanted { entries: Entries::Kept, ..all(HardState::default()) };
+        let wanted = RequiredOnDisk { entries: Entries::Kept, ..all(HardState::default()) };
         let mut durability = Durability::recovered(HardState::default(), 1);
         assert!(durability.take(Micros(0), wanted, &log_of(&[1, 1, 1])).is_none());
         assert_eq!((durability.durable_index(), durability.file_index()), (3, 1));

@@ -13,20 +13,20 @@ use std::collections::BTreeMap;
 use super::ids::{Micros, NodeId, PersistId};
 use super::io::Refusal;
 use super::log::{Payload, Position};
-use super::message::{Admission, Ballot, Message, Occasion, VoteReply, VoteRequest};
-use super::replication::{Leading, OpenKind};
+use super::message::{Ballot, CampaignReason, Message, TermCheck, VoteReply, VoteRequest};
+use super::replication::{LeaderState, RequestKind};
 use super::rules::{LeaderHint, PreVote, Toggle, UncommittedOnElection, VoteCompare, VoteSelf, Votes};
-use super::trace::{EventKind, Role, Vote};
+use super::trace::{EventKind, Role, VoteEvent};
 use super::{Raft, recovery};
 
 /// The votes of one election or rehearsal.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Tally {
+pub(super) struct VoteTally {
     /// How often each voter granted.
     voters: BTreeMap<NodeId, usize>,
 }
 
-impl Tally {
+impl VoteTally {
     fn add(&mut self, voter: NodeId) {
         *self.voters.entry(voter).or_default() += 1;
     }
@@ -57,27 +57,27 @@ impl Raft {
     /// Whether a request may be served. A newer term is adopted first: "if RPC request or response contains
     /// term T > currentTerm: set currentTerm = T, convert to follower" (figure 2 of the paper, rules for all
     /// servers).
-    pub(super) fn admit_request(&mut self, now: Micros, term: u64) -> Admission {
+    pub(super) fn admit_request(&mut self, now: Micros, term: u64) -> TermCheck {
         if term > self.term {
             self.become_follower(now, term);
         }
-        // The honest law: "reply false if term < currentTerm" (figure 2, receivers of both RPCs), so that a
+        // Correct rule: "reply false if term < currentTerm" (figure 2, receivers of both RPCs), so that a
         // deposed leader or candidate changes nothing any more.
-        if term < self.term && self.rules.vote.term_check { Admission::Stale } else { Admission::Current }
+        if term < self.term && self.rules.vote.term_check { TermCheck::Stale } else { TermCheck::Current }
     }
 
     /// Whether a reply counts. A newer term is adopted first, as above.
-    pub(super) fn admit_reply(&mut self, now: Micros, term: u64) -> Admission {
+    pub(super) fn admit_reply(&mut self, now: Micros, term: u64) -> TermCheck {
         if term > self.term {
             self.become_follower(now, term);
         }
-        // The honest law: a reply speaks about the term that it carries. "if a server receives a request with
+        // Correct rule: a reply speaks about the term that it carries. "if a server receives a request with
         // a stale term number, it rejects the request" (section 5.1) holds for replies too, since networks
         // delay.
         if term < self.term && self.rules.vote.reply_term_check {
-            Admission::Stale
+            TermCheck::Stale
         } else {
-            Admission::Current
+            TermCheck::Current
         }
     }
 }
@@ -85,12 +85,12 @@ impl Raft {
 /// Elections.
 impl Raft {
     /// The node's patience has ended, or it was told to: it tries to become leader.
-    pub(super) fn campaign(&mut self, now: Micros, occasion: Occasion) {
+    pub(super) fn campaign(&mut self, now: Micros, occasion: CampaignReason) {
         if self.role == Role::Leader {
             return;
         }
         // To stand is to vote for oneself; a leader that asks for it has released this node.
-        if self.may_campaign().is_err() || (occasion == Occasion::Timeout && self.is_bound(now)) {
+        if self.may_campaign().is_err() || (occasion == CampaignReason::Timeout && self.is_bound(now)) {
             self.wait_again(now);
             return;
         }
@@ -102,8 +102,10 @@ impl Raft {
         }
         match (occasion, self.pre_vote()) {
             // The leader asked for it, so nobody is disturbed.
-            (Occasion::Transfer, _) | (Occasion::Timeout, PreVote::Off) => self.start_election(now, occasion),
-            (Occasion::Timeout, PreVote::LogOnly | PreVote::Full | PreVote::StrictGt) => {
+            (CampaignReason::Transfer, _) | (CampaignReason::Timeout, PreVote::Off) => {
+                self.start_election(now, occasion)
+            }
+            (CampaignReason::Timeout, PreVote::LogOnly | PreVote::Full | PreVote::StrictGt) => {
                 self.start_rehearsal(now);
             }
         }
@@ -111,10 +113,10 @@ impl Raft {
 
     /// Gives others a whole new election timeout.
     pub(super) fn wait_again(&mut self, now: Micros) {
-        self.election_due = now.plus_millis(self.patience.draw(&mut self.random));
+        self.election_due = now.plus_millis(self.election_timeout.draw(&mut self.random));
     }
 
-    /// The honest law: a node raises its term only after a majority has said that it could win, and a member
+    /// Correct rule: a node raises its term only after a majority has said that it could win, and a member
     /// says so only if it has not heard of a leader lately (thesis, section 9.6). Candidate and voter both
     /// ask here.
     pub(super) fn pre_vote(&self) -> PreVote {
@@ -124,8 +126,8 @@ impl Raft {
     fn start_rehearsal(&mut self, now: Micros) {
         let Some(term) = self.term.checked_add(1) else { return };
         self.change_role(Role::PreCandidate);
-        self.tally = Tally::default();
-        let request = self.vote_request(term, Occasion::Timeout);
+        self.tally = VoteTally::default();
+        let request = self.vote_request(term, CampaignReason::Timeout);
         for peer in self.peers() {
             self.send(peer, Message::RequestPreVote(request.clone()));
         }
@@ -135,12 +137,12 @@ impl Raft {
         }
     }
 
-    fn start_election(&mut self, now: Micros, occasion: Occasion) {
+    fn start_election(&mut self, now: Micros, occasion: CampaignReason) {
         // Terms end here. To wrap around would let a later leader have a smaller term.
         let Some(term) = self.term.checked_add(1) else { return };
         self.enter_term(term);
         self.change_role(Role::Candidate);
-        self.tally = Tally::default();
+        self.tally = VoteTally::default();
         match self.vote_self() {
             VoteSelf::Yes => {
                 self.vote_for(self.id);
@@ -161,13 +163,13 @@ impl Raft {
         }
     }
 
-    /// The honest law: a candidate "votes for itself" (section 5.2 of the paper). It needs not, but a vote that it counts
+    /// Correct rule: a candidate "votes for itself" (section 5.2 of the paper). It needs not, but a vote that it counts
     /// must be recorded like any other, or it gives the same vote to somebody else as well.
     fn vote_self(&self) -> VoteSelf {
         self.rules.vote.vote_self
     }
 
-    fn vote_request(&self, term: u64, occasion: Occasion) -> VoteRequest {
+    fn vote_request(&self, term: u64, occasion: CampaignReason) -> VoteRequest {
         VoteRequest {
             term,
             last_index: self.log.last_index(),
@@ -211,13 +213,13 @@ impl Raft {
             Ordering::Less => false,
         };
         // A leader that hands over has released its voters.
-        if is_ignored && request.occasion == Occasion::Timeout {
+        if is_ignored && request.occasion == CampaignReason::Timeout {
             return;
         }
         let admission = self.admit_request(now, request.term);
         let free = self.voted_for.is_none() || self.has_voted_for(from, request.asker);
         let free = free && self.may_vote();
-        let granted = admission == Admission::Current && free && self.satisfies_restriction(request);
+        let granted = admission == TermCheck::Current && free && self.satisfies_restriction(request);
         let reply = self.vote_reply(Ballot::Vote, request, granted);
         if !granted {
             self.send_in_term(from, Message::VoteReply(reply));
@@ -246,7 +248,8 @@ impl Raft {
     /// Gives this node's vote of the present term.
     fn vote_for(&mut self, candidate: NodeId) {
         self.voted_for = Some(candidate);
-        let vote = Vote { to: candidate, last_index: self.log.last_index(), last_term: self.log.last_term() };
+        let vote =
+            VoteEvent { to: candidate, last_index: self.log.last_index(), last_term: self.log.last_term() };
         self.trace_durable(EventKind::Vote(vote));
     }
 
@@ -255,7 +258,7 @@ impl Raft {
         self.is_sticky() && self.hears_a_leader(now) || self.is_bound(now)
     }
 
-    /// The honest law: a request that arrives within the minimum election timeout of hearing from a
+    /// Correct rule: a request that arrives within the minimum election timeout of hearing from a
     /// current leader neither raises the term nor gets a vote (thesis, section 4.2.3).
     pub(super) fn is_sticky(&self) -> bool {
         self.rules.vote.leader_stickiness == Toggle::On
@@ -265,14 +268,14 @@ impl Raft {
     fn hears_a_leader(&self, now: Micros) -> bool {
         match self.leader_heard {
             _ if self.role == Role::Leader => true,
-            Some(heard) => now.millis_since(heard) < self.patience.range.min,
+            Some(heard) => now.millis_since(heard) < self.election_timeout.range.min,
             None => false,
         }
     }
 
     /// Whether the candidate's log may lead this node's.
     fn satisfies_restriction(&self, request: &VoteRequest) -> bool {
-        // The honest law: "the voter denies its vote if its own log is more up-to-date than that of the
+        // Correct rule: "the voter denies its vote if its own log is more up-to-date than that of the
         // candidate" (section 5.4.1 of the paper).
         !self.rules.vote.election_restriction || self.compare_log(request).is_ge()
     }
@@ -282,7 +285,7 @@ impl Raft {
         let index = request.last_index.cmp(&self.log.last_index());
         let term = request.last_term.cmp(&self.log.last_term());
         let honest = term.then(index);
-        // The honest law: "if the logs have last entries with different terms, then the log with the later
+        // Correct rule: "if the logs have last entries with different terms, then the log with the later
         // term is more up-to-date. If the logs end with the same term, then whichever log is longer" (section
         // 5.4.1).
         match self.rules.vote.vote_compare {
@@ -307,7 +310,7 @@ impl Raft {
                 }
             }
             (Ballot::Vote, true) => {
-                if self.admit_reply(now, reply.term) == Admission::Current && self.role == Role::Candidate {
+                if self.admit_reply(now, reply.term) == TermCheck::Current && self.role == Role::Candidate {
                     self.count_vote(now, from);
                 }
             }
@@ -320,7 +323,7 @@ impl Raft {
 
     fn count_vote(&mut self, now: Micros, voter: NodeId) {
         self.tally.add(voter);
-        // The honest law: "votes from a majority of the servers", each at most one vote per term (section
+        // Correct rule: "votes from a majority of the servers", each at most one vote per term (section
         // 5.2).
         let counts_at_most = match self.rules.vote.votes {
             Votes::Set => 1,
@@ -332,20 +335,20 @@ impl Raft {
             return;
         }
         match self.role {
-            Role::PreCandidate => self.start_election(now, Occasion::Timeout),
+            Role::PreCandidate => self.start_election(now, CampaignReason::Timeout),
             Role::Candidate => self.become_leader(now),
             Role::Follower | Role::Leader => {}
         }
     }
 
     fn become_leader(&mut self, now: Micros) {
-        // The honest law: "a leader never overwrites or deletes entries in its log" (figure 3). It cannot tell entries that
+        // Correct rule: "a leader never overwrites or deletes entries in its log" (figure 3). It cannot tell entries that
         // are not committed from those whose commitment it has not heard of.
         if self.rules.commit.uncommitted_on_election == UncommittedOnElection::Discard {
             self.truncate_log(self.commit + 1);
         }
         self.lead(now);
-        // The honest law: a new leader commits a blank entry, because it cannot count the replicas of older
+        // Correct rule: a new leader commits a blank entry, because it cannot count the replicas of older
         // entries (section 5.4.2) and does not know the commit index until then (section 8 of the paper).
         if self.rules.commit.noop_on_election {
             self.append_own(Payload::Noop);
@@ -358,7 +361,7 @@ impl Raft {
         self.own_vote = OwnVote::None;
         (self.leader, self.last_leader) = (Some(self.id), Some(self.id));
         self.begin_to_compare(now);
-        self.leading = Some(Leading::new(
+        self.leading = Some(LeaderState::new(
             now,
             self.heartbeat_due(now),
             self.log.last_index(),
@@ -411,8 +414,8 @@ impl Raft {
         self.out.ordered.extend(leading.changes.abandoned());
         for open in leading.open {
             match open.kind {
-                OpenKind::Proposal => self.out.dropped.push(open.request),
-                OpenKind::Read => {
+                RequestKind::Proposal => self.out.dropped.push(open.request),
+                RequestKind::Read => {
                     self.out.refused.push((open.request, Refusal::NotLeader { leader: self.leader_hint() }))
                 }
             }
@@ -448,9 +451,10 @@ impl Raft {
         let Some(leading) = &self.leading else { return false };
         let heard = self.of_members(leading, now, Micros(0), |progress| progress.heard);
         let quorum_heard = self.led(heard).unwrap_or(now);
-        // The honest law: "a leader steps down if an election timeout elapses without a successful round of
+        // Correct rule: "a leader steps down if an election timeout elapses without a successful round of
         // heartbeats to a majority of its cluster" (thesis, section 6.2).
-        self.rules.vote.check_quorum == Toggle::On && now.millis_since(quorum_heard) > self.patience.range.max
+        self.rules.vote.check_quorum == Toggle::On
+            && now.millis_since(quorum_heard) > self.election_timeout.range.max
     }
 
     /// A leader of this term was heard.
@@ -461,12 +465,12 @@ impl Raft {
         self.promise(now);
         self.end_transfer_with(leader);
         self.forget_courtesy(now, leader);
-        self.election_due = now.plus_millis(self.patience.drawn);
+        self.election_due = now.plus_millis(self.election_timeout.drawn);
     }
 
     /// Where a client is sent that asks a node which does not lead.
     pub(super) fn leader_hint(&self) -> Option<NodeId> {
-        // The honest law: a hint is about the present term. Whoever led before it may have lost leadership to anybody, and two
+        // Correct rule: a hint is about the present term. An earlier leader may have lost leadership to anybody, and two
         // nodes that remember each other send a client to and fro (thesis, section 6.2).
         match self.rules.client.leader_hint {
             LeaderHint::DropOnTermChange => self.leader,

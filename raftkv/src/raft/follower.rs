@@ -1,7 +1,7 @@
 //! The follower's side of the log: what it takes from a leader and what it promises for it.
 //!
 //! Invariant (log matching): a follower's log agrees with the leader's up to what it acknowledges, because
-//! entries are taken only behind an entry that both have. An acknowledgement leaves only when the entries are
+//! entries are taken only after an entry that both have. An acknowledgement leaves only when the entries are
 //! durable.
 //! Reference: the receiver of AppendEntries in figure 2 and section 5.3 of the paper.
 
@@ -9,7 +9,7 @@ use super::Raft;
 use super::ids::{Micros, NodeId};
 use super::log::Entry;
 use super::message::{
-    Admission, AppendEntries, AppendOutcome, AppendReply, Heartbeat, HeartbeatReply, Message, Rejection,
+    AppendEntries, AppendOutcome, AppendReply, Heartbeat, HeartbeatReply, Message, Rejection, TermCheck,
 };
 use super::rules::{AppendConflict, FollowerCommitCap};
 use super::trace::{EventKind, Role};
@@ -19,7 +19,7 @@ impl Raft {
         if !is_contiguous(append) {
             return;
         }
-        if self.admit_request(now, append.term) == Admission::Stale {
+        if self.admit_request(now, append.term) == TermCheck::Stale {
             self.answer_append(from, AppendOutcome::StaleTerm);
             return;
         }
@@ -47,8 +47,8 @@ impl Raft {
             return;
         }
         self.take_entries(append);
-        // The honest law: "commitIndex = min(leaderCommit, index of last new entry)" (figure 2): what lies
-        // behind the last new entry may differ from the leader's log.
+        // Correct rule: "commitIndex = min(leaderCommit, index of last new entry)" (figure 2): what lies
+        // after the last new entry may differ from the leader's log.
         let cap = match self.rules.log.follower_commit_cap {
             FollowerCommitCap::LastNew => last_new,
             FollowerCommitCap::OwnLast => self.log.last_index(),
@@ -77,7 +77,7 @@ impl Raft {
     /// Whether the new entries may follow what this node has.
     fn fits(&self, append: &AppendEntries) -> bool {
         let Some(term) = self.log.term(append.prev_index) else { return false };
-        // The honest law: "reply false if log doesn't contain an entry at prevLogIndex whose term matches
+        // Correct rule: "reply false if log doesn't contain an entry at prevLogIndex whose term matches
         // prevLogTerm" (figure 2); it makes logs equal by induction (section 5.3). A hole is refused under
         // every rule.
         term == append.prev_term || !self.rules.log.consistency_check
@@ -87,7 +87,7 @@ impl Raft {
     fn take_entries(&mut self, append: &AppendEntries) {
         let known =
             append.entries.iter().take_while(|entry| self.log.term(entry.index) == Some(entry.term)).count();
-        // The honest law: "if an existing entry conflicts with a new one (same index but different terms),
+        // Correct rule: "if an existing entry conflicts with a new one (same index but different terms),
         // delete the existing entry and all that follow it" (figure 2), and only then: an old message,
         // delivered late, would otherwise remove entries that were acknowledged since.
         let keep = match self.rules.log.append_conflict {
@@ -125,7 +125,7 @@ impl Raft {
 
     pub(super) fn on_heartbeat(&mut self, now: Micros, from: NodeId, heartbeat: &Heartbeat) {
         let admission = self.admit_request(now, heartbeat.term);
-        if admission == Admission::Current {
+        if admission == TermCheck::Current {
             if self.role == Role::Leader {
                 return;
             }

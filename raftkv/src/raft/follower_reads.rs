@@ -11,8 +11,8 @@ use std::collections::{BTreeMap, VecDeque};
 
 use super::ids::{Micros, NodeId, RequestId};
 use super::io::Refusal;
-use super::message::{Admission, Message, ReadIndex, ReadIndexReply};
-use super::reads::Asker;
+use super::message::{Message, ReadIndex, ReadIndexReply, TermCheck};
+use super::reads::ReadRequester;
 use super::rules::{ReadMode, Toggle};
 use super::{Raft, Random};
 
@@ -85,14 +85,18 @@ impl Raft {
 
     /// A leader is asked by a follower.
     pub(super) fn on_read_index(&mut self, now: Micros, from: NodeId, question: &ReadIndex) {
-        if self.admit_request(now, question.term) == Admission::Current && self.leading.is_some() {
-            self.read_at_commit_index(now, Asker::Follower(from, question.tag), ReadMode::FollowerReadIndex);
+        if self.admit_request(now, question.term) == TermCheck::Current && self.leading.is_some() {
+            self.read_at_commit_index(
+                now,
+                ReadRequester::Follower(from, question.tag),
+                ReadMode::FollowerReadIndex,
+            );
         }
     }
 
     /// The leader has named an index.
     pub(super) fn on_read_index_reply(&mut self, now: Micros, reply: &ReadIndexReply) {
-        if self.admit_reply(now, reply.term) == Admission::Stale {
+        if self.admit_reply(now, reply.term) == TermCheck::Stale {
             return;
         }
         let questions = &mut self.follower_reads.questions;
@@ -122,7 +126,7 @@ impl Raft {
         if !self.follower_reads.questions.is_empty() {
             self.ask_leader(now);
         }
-        // The honest law: a read waits "for its state machine to advance at least as far as the readIndex" (thesis, section 6.4,
+        // Correct rule: a read waits "for its state machine to advance at least as far as the readIndex" (thesis, section 6.4,
         // step 4). A follower may be behind, and so may a leader that was started not long ago.
         let reach = if self.rules.read.read_wait_apply { self.applied } else { u64::MAX };
         while let Some(first) = self.follower_reads.late.first_entry()
@@ -143,7 +147,7 @@ impl Raft {
                 for request in question.requests {
                     self.read_at_commit_index(
                         question.arrived,
-                        Asker::Client(request),
+                        ReadRequester::Client(request),
                         ReadMode::FollowerReadIndex,
                     );
                 }
@@ -168,7 +172,7 @@ impl Raft {
 
     /// When the first question is asked again, should no answer arrive.
     pub(super) fn question_due(&self) -> Option<Micros> {
-        // Without a leader there is nobody to ask; whoever gets to know one asks at once.
+        // Without a leader there is nobody to ask; a node that gets to know one asks at once.
         self.leader.filter(|_| self.leading.is_none())?;
         let asked = self.follower_reads.questions.iter().filter_map(|question| question.asked);
         asked.map(|(_, at)| at.plus_millis(ASK_AGAIN_AFTER_MS)).min()

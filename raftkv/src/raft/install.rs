@@ -1,7 +1,7 @@
 //! Sending a snapshot to a follower that needs entries which the log has no more, and taking one from a leader.
 //!
-//! Invariants: a follower acknowledges a snapshot only when its file and the start of its log behind it are durable; what
-//! it had acknowledged before stays, because a snapshot of committed entries is ignored and entries behind its place are
+//! Invariants: a follower acknowledges a snapshot only when its file and the start of its log after it are durable; what
+//! it had acknowledged before stays, because a snapshot of committed entries is ignored and entries after its place are
 //! kept where the logs agree. Parts are taken in order and of one snapshot at a time; the answer names the offset to go
 //! on with, which is how a transfer resumes after a loss. At most [`WINDOW`] parts to a follower are under way, and none
 //! is kept in memory for it.
@@ -13,8 +13,8 @@
 use super::Raft;
 use super::ids::{Micros, NodeId};
 use super::log::Position;
-use super::message::{Admission, InstallOutcome, InstallReply, InstallSnapshot, Message};
-use super::progress::{Feeding, Probe, Progress};
+use super::message::{InstallOutcome, InstallReply, InstallSnapshot, Message, TermCheck};
+use super::progress::{ProbeState, Progress, ReplicationMode};
 use super::rules::{SnapshotTransfer, Witness};
 use super::snapshot_io::{
     Chunk, SendChunk, SnapshotId, SnapshotMeta, SnapshotReport, SnapshotWork, Verification,
@@ -82,7 +82,7 @@ impl Sending {
         if offset > self.acknowledged {
             self.sent = self.sent.max(offset);
         } else if self.has_stalled(now) {
-            // After a silence it says what was lost: everything behind, or all of it with the follower's memory.
+            // After a silence it says what was lost: everything after it, or all of it with the follower's memory.
             self.sent = offset;
         } else {
             // An older answer that was overtaken, or one to a part that came too early.
@@ -114,12 +114,12 @@ impl Receiving {
 /// nothing. Each is the whole state, so the node lets twice as much time pass after each of them before it takes parts
 /// again; the leader, which gets no answer to its question how far it is, sends none meanwhile.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Setbacks {
+pub(super) struct FailedInstalls {
     count: u32,
     pause_until: Option<Micros>,
 }
 
-impl Setbacks {
+impl FailedInstalls {
     fn add(&mut self, now: Micros) {
         self.pause_until = Some(now.plus_millis(PATIENCE_MS << self.count));
         self.count = (self.count + 1).min(SETBACK_DOUBLINGS_MAX);
@@ -140,7 +140,7 @@ impl Raft {
         };
         // Until the follower has it, it is sent nothing else. Without a snapshot, which only weakened rules bring about,
         // it is asked again after the next heartbeat.
-        progress.feeding = Feeding::Probe(Probe::Sent);
+        progress.feeding = ReplicationMode::Probe(ProbeState::Sent);
         progress.inflight = Default::default();
         progress.sending = latest.map(|meta| Sending::of(meta, now, Entries::Wait));
     }
@@ -176,12 +176,12 @@ impl Raft {
     /// Gives up what is being sent to followers that have been silent for long, so that nothing of the log is kept for them any
     /// more. Who answers again is sent the snapshot that is the latest then, and of the same one only what it lacks.
     pub(super) fn give_up_silent_transfers(&mut self, now: Micros) {
-        let patience = SILENT_TIMEOUTS_MAX * self.patience.range.max;
+        let election_timeout = SILENT_TIMEOUTS_MAX * self.election_timeout.range.max;
         let Some(leading) = &mut self.leading else { return };
         let transfers = leading.progress.values_mut().filter(|progress| progress.sending.is_some());
-        for progress in transfers.filter(|progress| now.millis_since(progress.heard) > patience) {
+        for progress in transfers.filter(|progress| now.millis_since(progress.heard) > election_timeout) {
             progress.sending = None;
-            progress.feeding = Feeding::Probe(Probe::Sent);
+            progress.feeding = ReplicationMode::Probe(ProbeState::Sent);
         }
     }
 
@@ -196,7 +196,7 @@ impl Raft {
     }
 
     pub(super) fn on_install_reply(&mut self, now: Micros, from: NodeId, reply: &InstallReply) {
-        if self.admit_reply(now, reply.term) == Admission::Stale {
+        if self.admit_reply(now, reply.term) == TermCheck::Stale {
             return;
         }
         let last_index = self.log.last_index();
@@ -226,7 +226,7 @@ impl Raft {
         if progress.sending.is_some_and(|transfer| transfer.id == id) {
             // The next heartbeat begins again with the latest snapshot.
             progress.sending = None;
-            progress.feeding = Feeding::Probe(Probe::Sent);
+            progress.feeding = ReplicationMode::Probe(ProbeState::Sent);
         }
     }
 }
@@ -236,11 +236,11 @@ fn chunk_for(to: NodeId, term: u64, transfer: &Sending, offset: u64, len: usize)
 }
 
 impl Progress {
-    /// The follower has everything up to `index`, and the log goes on behind it.
+    /// The follower has everything up to `index`, and the log goes on after it.
     fn has_snapshot(&mut self, now: Micros, index: u64) {
         self.matched(now, index);
-        if self.sending.is_none() && self.feeding == Feeding::Probe(Probe::Sent) {
-            self.feeding = Feeding::Probe(Probe::Ready);
+        if self.sending.is_none() && self.feeding == ReplicationMode::Probe(ProbeState::Sent) {
+            self.feeding = ReplicationMode::Probe(ProbeState::Ready);
         }
     }
 }
@@ -251,7 +251,7 @@ impl Raft {
         if !is_possible(&part) {
             return;
         }
-        if self.admit_request(now, part.term) == Admission::Stale {
+        if self.admit_request(now, part.term) == TermCheck::Stale {
             let reply = InstallReply { term: self.term, outcome: InstallOutcome::StaleTerm };
             self.send_in_term(from, Message::InstallReply(reply));
             return;
@@ -269,7 +269,7 @@ impl Raft {
 
     /// Whether a snapshot up to `index` has nothing that this node does not know to be committed.
     fn is_covered(&self, index: u64) -> bool {
-        // The honest law: a snapshot that is older than what the follower has is ignored; going back to it would remove
+        // Correct rule: a snapshot that is older than what the follower has is ignored; going back to it would remove
         // entries that were acknowledged and maybe committed since (section 7 of the paper: one that "describes a prefix of its
         // log" leaves what follows; etcd and others compare with the commit index as here).
         index <= self.commit && self.rules.snapshot.snapshot_install_guard
@@ -290,7 +290,7 @@ impl Raft {
             return;
         }
         let end = offset + data.len() as u64;
-        // The honest law: the parts of one snapshot make a whole only in their order and without those of another, and
+        // Correct rule: the parts of one snapshot make a whole only in their order and without those of another, and
         // it is used once all of it is what the leader named. Figure 13 of the paper relies on one leader that sends
         // one part at a time and nothing else.
         let (taken, verification) = match self.rules.snapshot.snapshot_transfer {
@@ -339,7 +339,7 @@ impl Raft {
     /// A received snapshot is durable.
     fn snapshot_received(&mut self, meta: SnapshotMeta) {
         self.snapshots.receiving = None;
-        self.snapshots.setbacks = Setbacks::default();
+        self.snapshots.setbacks = FailedInstalls::default();
         let last = meta.id.last;
         // Entries may have come in while it was verified, or an election.
         if !self.is_covered(last.index) && self.role != Role::Leader {
@@ -358,7 +358,7 @@ impl Raft {
     fn install(&mut self, meta: SnapshotMeta) {
         let last = meta.id.last;
         let agrees = self.log.term(last.index) == Some(last.term);
-        // The honest law: "if existing log entry has same index and term as snapshot's last included entry, retain log
+        // Correct rule: "if existing log entry has same index and term as snapshot's last included entry, retain log
         // entries following it" (figure 13, step 6): they may have been acknowledged, and maybe committed.
         if agrees && self.rules.snapshot.snapshot_install_keep_suffix {
             self.log.compact(last.index);
@@ -391,7 +391,7 @@ impl Raft {
 fn is_possible(part: &InstallSnapshot) -> bool {
     let end = part.offset.checked_add(part.data.len() as u64);
     let last = part.id.last;
-    // The log goes on behind it.
+    // The log goes on after it.
     let has_a_place = last.index > 0 && last.index < u64::MAX;
     has_a_place && last.term <= part.term && part.total > 0 && end.is_some_and(|end| end <= part.total)
 }

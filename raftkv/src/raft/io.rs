@@ -6,13 +6,13 @@
 //! Reference: the `Ready` value of etcd-io/raft, and section 10.2.1 of the thesis for writing to the leader's
 //! disk in parallel with sending.
 
-use super::control::{Order, OrderOutcome};
+use super::control::{AdminCommand, OrderOutcome};
 pub use super::ids::{Micros, NodeId, PersistId, RequestId};
 use super::log::{Entry, Position};
 use super::message::Message;
 use super::rules::ReadMode;
 use super::snapshot_io::{SnapshotId, SnapshotReport, SnapshotWork};
-use super::trace::Event;
+use super::trace::RaftEvent;
 
 /// What a node's clocks show at one moment. Timers and promises go by the first, a leader's lease by the second.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -39,7 +39,6 @@ pub enum Input {
     Message {
         /// The peer.
         from: NodeId,
-        /// What it said.
         message: Message,
     },
     /// A client wants this command in the log. Answered through [`Effects::refused`] (at once),
@@ -70,7 +69,7 @@ pub enum Input {
         /// Returned with the answer.
         request: RequestId,
         /// What is to be done.
-        order: Order,
+        order: AdminCommand,
     },
 }
 
@@ -99,7 +98,6 @@ pub struct HardState {
 pub enum DiskSpace {
     /// It takes writes.
     Free,
-    /// It is full.
     Full,
 }
 
@@ -122,7 +120,7 @@ pub struct Persist {
     pub id: PersistId,
     /// The new hard state, if it changed.
     pub hard_state: Option<HardState>,
-    /// A durable snapshot that reaches to here has replaced the log: remove all entries, and go on behind this
+    /// A durable snapshot that reaches to here has replaced the log: remove all entries, and go on after this
     /// place. Before everything that follows.
     pub reset: Option<Position>,
     /// Remove entries with an index >= this, before appending.
@@ -134,7 +132,7 @@ pub struct Persist {
     pub compact: Option<u64>,
     /// The commit index, if it is to be remembered.
     pub commit: Option<u64>,
-    /// A hard state to be written behind all this, for which the disk is not waited.
+    /// A hard state to be written after all this, for which the disk is not waited.
     pub cached: Option<HardState>,
     /// When everything but `cached` has to be on the disk.
     pub flush: Flush,
@@ -194,7 +192,7 @@ pub struct Effects {
     /// The node must stop, and do nothing of the rest: why.
     pub halt: Option<String>,
     /// Trace lines, before anything that they describe becomes visible to others.
-    pub trace: Vec<Event>,
+    pub trace: Vec<RaftEvent>,
     /// Messages that promise nothing about this node's disk: a leader's AppendEntries and heartbeats,
     /// pre-vote requests, answers that refuse.
     pub send: Vec<(NodeId, Message)>,
@@ -203,12 +201,12 @@ pub struct Effects {
     /// Trace lines of what holds only once `persist` (or, if that is `None`, every earlier one) is durable:
     /// the fsync itself, then votes and acknowledgements. To be written then, before `send_durable` leaves.
     /// The driver leaves [`super::trace::EventKind::Fsync`] out if it did not really sync.
-    pub trace_durable: Vec<Event>,
+    pub trace_durable: Vec<RaftEvent>,
     /// Messages that may leave only then: granted votes, acknowledged appends, vote requests (the candidate's
     /// own vote must be durable), and every answer that depends on a term that is not durable yet. After them
     /// the driver reports [`Input::Persisted`].
     pub send_durable: Vec<(NodeId, Message)>,
-    /// Writes whose entry at this index is neither committed nor applied, and that are answered all the same:
+    /// Writes whose entry at this index is neither committed nor applied, and that are answered anyway:
     /// what `ack_at` weakens. Each comes again in `applied`, unless this node is deposed before.
     pub acknowledged: Vec<(RequestId, u64)>,
     /// Before anything else is applied, the state of this snapshot, of which [`SnapshotReport::Received`] told,

@@ -74,19 +74,20 @@ impl Raft {
 
     /// How long a lease lasts.
     fn lease_micros(&self) -> u64 {
-        // The honest law: once a majority has acknowledged its heartbeats, the lease extends "to start + election timeout / clock
+        // Correct rule: once a majority has acknowledged its heartbeats, the lease extends "to start + election timeout / clock
         // drift bound, since the followers shouldn't time out before then" (thesis, figure 6.3).
         match self.rules.read.lease_duration {
             // The clocks of two nodes may differ by this factor; nothing else about them is assumed.
             LeaseDuration::Auto => {
-                self.patience.range.min.saturating_mul(1_000_000) / self.rules.read.lease_clock_drift_bound.0
+                self.election_timeout.range.min.saturating_mul(1_000_000)
+                    / self.rules.read.lease_clock_drift_bound.0
             }
             LeaseDuration::Fixed(Millis(millis)) => millis * 1000,
         }
     }
 
     fn lease_is_revoked(&self) -> bool {
-        // The honest law: an election that the leader itself asks for does not wait for its lease, so a leader lets its lease end
+        // Correct rule: an election that the leader itself asks for does not wait for its lease, so a leader lets its lease end
         // before it hands over (thesis, section 6.4.1).
         self.rules.read.lease_revoke_on_transfer && self.transferring()
     }
@@ -98,12 +99,12 @@ impl Raft {
 
     /// This node has heard a leader, and its answer is a promise.
     pub(super) fn promise(&mut self, now: Micros) {
-        self.leases.bound_until = Some(now.plus_millis(self.patience.range.min));
+        self.leases.bound_until = Some(now.plus_millis(self.election_timeout.range.min));
     }
 
     /// This node starts. It cannot know what it promised before.
     pub(super) fn promise_at_start(&mut self, now: Micros) {
-        // The honest law: a follower that answered a heartbeat votes for nobody else for the shortest election timeout, also if
+        // Correct rule: a follower that answered a heartbeat votes for nobody else for the shortest election timeout, also if
         // it restarts in between; the lease argument of the thesis (section 6.4.1) assumes it without saying so.
         if self.rules.vote.vote_wait_after_restart && !self.has_no_past() {
             self.promise(now);

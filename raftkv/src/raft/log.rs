@@ -17,51 +17,50 @@ use super::quorum::Configuration;
 /// The bytes of a client's command, shared by everything that holds the entry, so that a copy costs no
 /// allocation.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub struct Command(Arc<[u8]>);
+pub struct CommandBytes(Arc<[u8]>);
 
-impl Command {
-    /// The bytes.
+impl CommandBytes {
     pub fn as_bytes(&self) -> &[u8] {
         &self.0
     }
 }
 
-impl From<Vec<u8>> for Command {
+impl From<Vec<u8>> for CommandBytes {
     fn from(bytes: Vec<u8>) -> Self {
         Self(bytes.into())
     }
 }
 
-impl From<&[u8]> for Command {
+impl From<&[u8]> for CommandBytes {
     fn from(bytes: &[u8]) -> Self {
         Self(bytes.into())
     }
 }
 
-impl fmt::Debug for Command {
+impl fmt::Debug for CommandBytes {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "\"{}\"", self.0.escape_ascii())
     }
 }
 
-impl Serialize for Command {
+impl Serialize for CommandBytes {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.serialize_bytes(&self.0)
     }
 }
 
-impl<'de> Deserialize<'de> for Command {
+impl<'de> Deserialize<'de> for CommandBytes {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         struct Bytes;
         impl<'de> Visitor<'de> for Bytes {
-            type Value = Command;
+            type Value = CommandBytes;
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 f.write_str("the bytes of a command")
             }
-            fn visit_bytes<E: Error>(self, bytes: &[u8]) -> Result<Command, E> {
+            fn visit_bytes<E: Error>(self, bytes: &[u8]) -> Result<CommandBytes, E> {
                 Ok(bytes.into())
             }
-            fn visit_seq<A: SeqAccess<'de>>(self, mut seq: A) -> Result<Command, A::Error> {
+            fn visit_seq<A: SeqAccess<'de>>(self, mut seq: A) -> Result<CommandBytes, A::Error> {
                 let mut bytes = Vec::new();
                 while let Some(byte) = seq.next_element()? {
                     bytes.push(byte);
@@ -79,7 +78,7 @@ pub enum Payload {
     /// Nothing: the marker of a new leader, or of a read that goes through the log.
     Noop,
     /// A command of a client, opaque to the core.
-    Command(Command),
+    Command(CommandBytes),
     /// The members from here on. Boxed: what is rare must not make every entry as large as itself.
     Configuration(Box<Configuration>),
     /// What a witness keeps of a command: the hash of its entry.
@@ -93,7 +92,6 @@ pub struct Entry {
     pub index: u64,
     /// The term of the leader that created it.
     pub term: u64,
-    /// What it carries.
     pub payload: Payload,
 }
 
@@ -159,7 +157,6 @@ impl Entry {
 /// A place in the log: an index, and the term of the entry there. Index 0 is the place before the first entry.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Position {
-    /// The index.
     pub index: u64,
     /// The term there.
     pub term: u64,
@@ -190,7 +187,7 @@ pub struct Log {
 /// Whether a recovered log and a recovered snapshot fit together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fit {
-    /// The entries on disk go on behind the snapshot, or overlap it.
+    /// The entries on disk go on after the snapshot, or overlap it.
     Joined,
     /// The entries on disk end before the snapshot or contradict it: the snapshot replaces all of them, and the
     /// disk has yet to be told so.
@@ -221,7 +218,7 @@ impl Log {
                 snapshot.index
             ));
         }
-        // Without entries the disk may not know yet where the log goes on. Behind a snapshot no term is lower: such entries are
+        // Without entries the disk may not know yet where the log goes on. After a snapshot no term is lower: such entries are
         // what is left of a log that it replaced.
         let follows = match entries.first() {
             Some(entry) => entry.term >= snapshot.term,
@@ -332,7 +329,7 @@ impl Log {
         self.base = Position { index, term };
     }
 
-    /// Forgets everything; the log goes on behind `base`.
+    /// Forgets everything; the log goes on after `base`.
     pub fn reset(&mut self, base: Position) {
         *self = Self { base, entries: Vec::new() };
     }
@@ -362,6 +359,10 @@ pub(super) fn log_of(terms: &[u64]) -> Log {
     }
     log
 }
+
+#[deprecated(note = "renamed to `CommandBytes`")]
+#[doc(hidden)]
+pub use self::CommandBytes as Command;
 
 #[cfg(test)]
 mod tests {
@@ -417,7 +418,7 @@ mod tests {
         assert!(Log::recovered(nothing, entries).unwrap_err().contains("entry 3 where entry 2 belongs"));
     }
 
-    /// Entries `from..` of these terms, behind a snapshot.
+    /// Entries `from..` of these terms, after a snapshot.
     fn joined(snapshot: (u64, u64), from: u64, terms: &[u64]) -> Result<(Position, Vec<u64>, Fit), String> {
         let entry = |(index, &term)| Entry { index, term, payload: Payload::Noop };
         let entries = (from..).zip(terms).map(entry).collect();

@@ -2,7 +2,7 @@
 //!
 //! Invariant: a node uses the latest configuration in its log, "regardless of whether the entry is committed" (section 6 of
 //! the paper; section 4.1 of the thesis), and goes back to the one before when that entry is removed.
-//! Deliberately without a say in who sends messages: requests are served whoever they come from, since a node
+//! Deliberately without a say in who sends messages: requests are served from any sender, since a node
 //! may be a member before it knows (section 4.1 of the thesis). How a configuration comes into the log is in
 //! `change`.
 //! Reference: section 6 of the paper, chapter 4 of the thesis.
@@ -14,9 +14,9 @@ use super::ids::{Micros, NodeId};
 use super::log::{Entry, Payload, Position};
 use super::progress::Progress;
 use super::quorum::Configuration;
-use super::replication::Leading;
+use super::replication::LeaderState;
 use super::rules::{ConfigEffective, Count, QuorumSize, QuorumSizes, ReadConfirmQuorum};
-use super::trace::{Config, ConfigState, EventKind};
+use super::trace::{ConfigEvent, ConfigState, EventKind};
 
 /// The configurations of the log, the latest last. Never empty: the first is that of the start or of the snapshot.
 #[derive(Clone, Debug)]
@@ -40,7 +40,7 @@ impl Configurations {
         (*index, configuration)
     }
 
-    /// The configuration in force once everything up to `index` is applied, and its index. Behind the oldest that
+    /// The configuration in force once everything up to `index` is applied, and its index. After the oldest that
     /// is known, that one.
     pub(super) fn at(&self, index: u64) -> (u64, &Configuration) {
         let (at, configuration) =
@@ -103,7 +103,7 @@ impl Raft {
     }
 
     fn config_effective(&self) -> ConfigEffective {
-        // The honest law: "a server always uses the latest configuration in its log, regardless of whether the
+        // Correct rule: "a server always uses the latest configuration in its log, regardless of whether the
         // entry is committed" (section 6 of the paper). With the other value two nodes that have applied
         // different prefixes may be two configurations apart, and elect two leaders (etcd issue 12359).
         self.rules.membership.config_effective
@@ -149,7 +149,7 @@ impl Raft {
         if index <= self.commit {
             return Err("it is not a member");
         }
-        // The honest law: a server that is not in the latest configuration of its log "should still start new
+        // Correct rule: a server that is not in the latest configuration of its log "should still start new
         // elections, as it might still be needed until the Cnew entry is committed" (thesis, section 4.2.2): it
         // may be the only one whose log can win.
         if self.rules.membership.campaign_when_not_in_config {
@@ -162,7 +162,7 @@ impl Raft {
     /// A node that counts by an older configuration than its log proves to be committed applies that first.
     fn apply_what_is_surely_committed(&mut self) -> Result<(), &'static str> {
         let known = self.configurations.surely_committed(self.commit);
-        // The honest law, for those who let a configuration count when it is applied: no campaign while a
+        // The correct rule, for those who let a configuration count when it is applied: no campaign while a
         // committed one is not applied yet (etcd issue 12359), or the candidate asks the wrong members.
         if known > self.in_force().0 && self.rules.membership.campaign_guard_unapplied {
             self.raise_commit(known, None);
@@ -187,7 +187,7 @@ impl Raft {
 
     /// All entries with an index >= `from` were removed from the log.
     pub(super) fn configurations_truncated(&mut self, from: u64) {
-        // The honest law: "a server must be prepared to fall back to the previous configuration in its log" when a
+        // Correct rule: "a server must be prepared to fall back to the previous configuration in its log" when a
         // configuration entry is removed (thesis, section 4.1). Otherwise it counts by members whom nobody agreed
         // upon.
         if self.rules.membership.config_rollback && self.configurations.truncated(from) {
@@ -224,7 +224,7 @@ impl Raft {
     }
 
     fn trace_configuration(&mut self, index: u64, configuration: Configuration, state: ConfigState) {
-        self.trace(EventKind::Config(Box::new(Config { index, configuration, state })));
+        self.trace(EventKind::Config(Box::new(ConfigEvent { index, configuration, state })));
     }
 
     /// A leader feeds everybody who is a member, and who was one until it has the entry that removes it and is told
@@ -236,12 +236,14 @@ impl Raft {
         }
         let mut members = self.configurations.members_since(self.commit);
         members.remove(&self.id);
-        let (settled, patience) = (view.1, self.patience.range.max);
+        let (settled, election_timeout) = (view.1, self.election_timeout.range.max);
         let Some(leading) = &mut self.leading else { return };
         let leaving = leading.progress.iter().filter(|(peer, _)| !members.contains(peer));
         let (told, open): (Vec<_>, Vec<_>) = leaving.partition(|(_, at)| at.match_index >= settled);
-        let open =
-            open.into_iter().filter(|(_, at)| now.millis_since(at.heard) <= patience).map(|(id, _)| *id);
+        let open = open
+            .into_iter()
+            .filter(|(_, at)| now.millis_since(at.heard) <= election_timeout)
+            .map(|(id, _)| *id);
         let (says_farewell, open): (bool, BTreeSet<NodeId>) = (!told.is_empty(), open.collect());
         if says_farewell {
             // It names the commit index, and with it the removal.
@@ -260,7 +262,7 @@ impl Raft {
 /// What is enough under it.
 impl Raft {
     pub(super) fn quorum_sizes(&self) -> QuorumSizes {
-        // The honest law: a majority elects and a majority commits (section 5.2 and 5.3 of the paper). Other sizes
+        // Correct rule: a majority elects and a majority commits (section 5.2 and 5.3 of the paper). Other sizes
         // are safe if every electing quorum meets every other one, 2E > N, and every committing one, E + R > N
         // (Howard, Malkhi and Spiegelman, 2016; Paxos does without the first, because its ballots are unique).
         self.rules.membership.quorum
@@ -274,7 +276,7 @@ impl Raft {
     /// A value of each node: a leader's own, what it knows of those that it feeds, and that of a stranger.
     pub(super) fn of_members<'a, T: Copy + 'a>(
         &self,
-        leading: &'a Leading,
+        leading: &'a LeaderState,
         own: T,
         stranger: T,
         known: impl Fn(&Progress) -> T + Copy + 'a,
@@ -294,7 +296,7 @@ impl Raft {
 
     /// The largest value that enough members have reached to rule out another leader, given the value of each.
     pub(super) fn confirmed<T: Ord + Copy>(&self, value_of: impl Fn(NodeId) -> T) -> Option<T> {
-        // The honest law: a leader is confirmed by "a majority of the cluster" (thesis, section 6.4), because it
+        // Correct rule: a leader is confirmed by "a majority of the cluster" (thesis, section 6.4), because it
         // meets every majority that may have elected another. Of N members of which a fixed number E elects,
         // N - E + 1 do (see `quorum`).
         match self.rules.membership.read_confirm_quorum {

@@ -75,14 +75,14 @@ pub struct VoteRequest {
     /// The term of its last entry.
     pub last_term: u64,
     /// Why it asks.
-    pub occasion: Occasion,
+    pub occasion: CampaignReason,
     /// Names the start of the node that asks.
     pub asker: u64,
 }
 
 /// Why a candidate asks for votes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Occasion {
+pub enum CampaignReason {
     /// It has not heard of a leader for long enough.
     Timeout,
     /// Its leader told it to: voters need not protect that leader (thesis, section 4.2.3).
@@ -190,14 +190,14 @@ pub struct TimeoutNow {
     pub term: u64,
 }
 
-/// A leader's question for the hash of a member's state behind one entry, with its own.
+/// A leader's question for the hash of a member's state after one entry, with its own.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StateHash {
     /// The leader's term.
     pub term: u64,
     /// The entry.
     pub index: u64,
-    /// The hash of the leader's state behind it.
+    /// The hash of the leader's state after it.
     pub hash: u64,
     /// Whether a majority of the voters is known to have the same.
     pub is_agreed: bool,
@@ -210,7 +210,7 @@ pub struct StateHashReply {
     pub term: u64,
     /// The entry.
     pub index: u64,
-    /// The hash of the member's state behind it.
+    /// The hash of the member's state after it.
     pub hash: u64,
 }
 
@@ -306,9 +306,13 @@ mod bytes {
 
 /// Whether a message may still be acted upon.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Admission {
+pub(super) enum TermCheck {
     /// It is of the present term.
     Current,
     /// Its term is over.
     Stale,
 }
+
+#[deprecated(note = "renamed to `CampaignReason`")]
+#[doc(hidden)]
+pub use self::CampaignReason as Occasion;

@@ -3,10 +3,10 @@
 //! To learn Raft from it, read `io` (what goes in and comes out) and `message` first, then down to `finish` in this file: one
 //! step is a batch of inputs, and what follows from them. Then follow a term: `election`, `replication` with `progress`,
 //! `follower`, `commit`, `durability`, `recovery`; that is figure 2 of the paper, and `log` is what all of them speak
-//! about. After that each file stands for itself, in the order of this table. Where a law can be switched off, a comment says
-//! "the honest law" beside the one place that consults its rule.
+//! about. After that each file stands for itself, in the order of this table. Where a rule can be switched off, a comment says
+//! "Correct rule" beside the one place that consults its rule.
 //!
-//! | law | file |
+//! | rule | file |
 //! |---|---|
 //! | terms, votes, timeouts, who becomes a leader and who is taken for one | `election` |
 //! | the role after a start, who leads if it can, handing over | `start`, `priority`, `transfer` |
@@ -24,7 +24,7 @@
 //! | what a restarted node makes of what it found | `recovery` |
 //! | what a node does while its disk is full or slow | `disk` |
 //! | what is told of it all, for the checks and for people | `trace`, `status` |
-//! | which laws can be switched off, and how that is written | `rules`, `switch` |
+//! | which rules can be switched off, and how that is written | `rules`, `switch` |
 //!
 //! Invariant: [`Raft::steps`] is a function of the node's state, the time and the inputs. A node never panics
 //! over what others say, nor over what weakened rules let happen: an impossible state is a finding of the
@@ -70,23 +70,23 @@ mod transfer;
 mod witness;
 
 use agreement::Agreement;
-use control::Order;
+use control::AdminCommand;
 use durability::Durability;
-use election::{OwnVote, Tally};
+use election::{OwnVote, VoteTally};
 use follower_reads::FollowerReads;
 use io::{DiskSpace, Effects, HardState, Input, Micros, NodeId, Now};
 use lease::Leases;
 use log::{Entry, Fit, Log, Position};
 use membership::Configurations;
-use message::{Message, Occasion};
-use priority::Courtesy;
+use message::{CampaignReason, Message};
+use priority::PriorityState;
 use quorum::Configuration;
-use recovery::Standing;
-use replication::Leading;
+use recovery::RecoveryStatus;
+use replication::LeaderState;
 use rules::{Rules, StartRole};
 use snapshot::{SnapshotMeta, Snapshots};
-use timeout::{Patience, Timer};
-use trace::{Boot, Detail, EntryMark, Event, EventKind, Role};
+use timeout::{ElectionTimeout, Timer};
+use trace::{BootEvent, Detail, EntryMark, EventKind, RaftEvent, Role};
 use transfer::Transfers;
 
 /// What a node starts with.
@@ -108,7 +108,7 @@ pub struct Config {
     /// The recovered commit index, 0 if none was kept.
     pub commit: u64,
     /// Whether it remembers what it promised.
-    pub standing: Standing,
+    pub standing: RecoveryStatus,
     /// How many bytes of a snapshot go into one message.
     pub chunk_bytes: usize,
     /// At most so many entries are handed out to be applied in a step. After a restart there may be millions: all at once they
@@ -135,7 +135,7 @@ pub struct Raft {
     disk_space: DiskSpace,
     /// The term that it started with, and whether it may vote at all.
     recovered_term: u64,
-    standing: Standing,
+    standing: RecoveryStatus,
 
     role: Role,
     leader: Option<NodeId>,
@@ -150,21 +150,21 @@ pub struct Raft {
     chunk_bytes: usize,
     apply_max: usize,
 
-    patience: Patience,
+    election_timeout: ElectionTimeout,
     random: Random,
     election_due: Micros,
     leader_heard: Option<Micros>,
     leases: Leases,
     follower_reads: FollowerReads,
-    tally: Tally,
+    tally: VoteTally,
     own_vote: OwnVote,
     /// Tells this start of the node from every other, in what it asks of voters.
     asker: u64,
     /// The role to take up with the first input.
     starts_as: Option<StartRole>,
-    courtesy: Courtesy,
+    courtesy: PriorityState,
     transfers: Transfers,
-    leading: Option<Leading>,
+    leading: Option<LeaderState>,
     /// The last entry that a witness has acknowledged and forgotten.
     promised: u64,
 
@@ -191,9 +191,9 @@ impl Raft {
         if fit == Fit::Voided {
             durability.reset(log.base());
         }
-        let mut patience = Patience::of(&config.rules);
+        let mut election_timeout = ElectionTimeout::of(&config.rules);
         let mut random = Random(config.seed);
-        let election_due = now.plus_millis(patience.draw(&mut random));
+        let election_due = now.plus_millis(election_timeout.draw(&mut random));
         let mut this = Self {
             id: config.id,
             configurations: Configurations::recovered(
@@ -220,17 +220,17 @@ impl Raft {
             snapshots: Snapshots::recovered(config.snapshot),
             chunk_bytes: config.chunk_bytes.max(1),
             apply_max: config.apply_max.max(1),
-            patience,
+            election_timeout,
             random,
             election_due,
             leader_heard: None,
             leases: Leases::default(),
             follower_reads: FollowerReads::new(config.seed),
-            tally: Tally::default(),
+            tally: VoteTally::default(),
             own_vote: OwnVote::None,
             asker: config.seed,
             starts_as: None,
-            courtesy: Courtesy::new(now),
+            courtesy: PriorityState::new(now),
             transfers: Transfers::default(),
             leading: None,
             promised: 0,
@@ -253,8 +253,8 @@ impl Raft {
     }
 
     /// The trace line for this start, the `boot`th of its data directory; to be written before anything else.
-    pub fn boot_event(&self, boot: u64) -> Event {
-        let boot = Boot {
+    pub fn boot_event(&self, boot: u64) -> RaftEvent {
+        let boot = BootEvent {
             boot,
             voted_for: self.voted_for,
             last_index: self.log.last_index(),
@@ -264,7 +264,7 @@ impl Raft {
             outgoing: self.configuration().outgoing().to_vec(),
             rules: self.rules.clone(),
         };
-        Event { term: self.term, kind: EventKind::Boot(Box::new(boot)) }
+        RaftEvent { term: self.term, kind: EventKind::Boot(Box::new(boot)) }
     }
 
     /// When the next [`Input::Tick`] is due at the latest.
@@ -278,7 +278,7 @@ impl Raft {
 
     /// When a leader's next heartbeat is due, or another's patience ends.
     fn role_deadline(&self) -> Option<Micros> {
-        match (&self.leading, self.patience.timer) {
+        match (&self.leading, self.election_timeout.timer) {
             (Some(leading), _) => Some(leading.heartbeat_due),
             (None, Timer::Armed) => Some(self.election_due),
             (None, Timer::Manual) => None,
@@ -297,7 +297,7 @@ impl Raft {
         self.leases.clock = lease;
         self.take_up_role(now);
         while let Some(input) = inputs.pop_front() {
-            self.take(now, input);
+            self.handle_input(now, input);
             if inputs.front().is_some_and(|next| self.must_not_join(next)) {
                 break;
             }
@@ -313,13 +313,13 @@ impl Raft {
         let may_begin_a_term = match next {
             Input::Message { message: Message::TimeoutNow(_), .. } => true,
             Input::Message { message, .. } => message.term() > self.term,
-            Input::Order { order, .. } => *order == Order::Campaign,
+            Input::Order { order, .. } => *order == AdminCommand::Campaign,
             _ => false,
         };
         may_begin_a_term && !self.out.send_durable.is_empty()
     }
 
-    fn take(&mut self, now: Micros, input: Input) {
+    fn handle_input(&mut self, now: Micros, input: Input) {
         match input {
             Input::Tick => {}
             Input::Message { from, message } => self.receive(now, from, message),
@@ -369,7 +369,7 @@ impl Raft {
         } else if self.gives_way() {
             self.wait_again(now);
         } else {
-            self.campaign(now, Occasion::Timeout);
+            self.campaign(now, CampaignReason::Timeout);
         }
     }
 
@@ -400,7 +400,7 @@ impl Raft {
     }
 
     fn trace(&mut self, kind: EventKind) {
-        self.out.trace.push(Event { term: self.term, kind });
+        self.out.trace.push(RaftEvent { term: self.term, kind });
     }
 
     /// One event that names entries.
@@ -411,7 +411,7 @@ impl Raft {
     }
 
     fn trace_durable(&mut self, kind: EventKind) {
-        self.out.trace_durable.push(Event { term: self.term, kind });
+        self.out.trace_durable.push(RaftEvent { term: self.term, kind });
     }
 
     fn send(&mut self, to: NodeId, message: Message) {

@@ -18,7 +18,7 @@ const DOUBLINGS_MAX: u32 = 6;
 
 /// What a node has done for those that are preferred to it.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Courtesy {
+pub(super) struct PriorityState {
     /// Election timeouts that it let pass since it last heard of a leader.
     passed: usize,
     /// When it offers its place next, if it leads.
@@ -27,7 +27,7 @@ pub(super) struct Courtesy {
     offers: u32,
 }
 
-impl Courtesy {
+impl PriorityState {
     /// A node that starts at `now`.
     pub(super) fn new(now: Micros) -> Self {
         Self { passed: 0, next_offer: now, offers: 0 }
@@ -51,18 +51,19 @@ impl Raft {
         gives_way
     }
 
-    /// `leader` was heard, so whoever is preferred had its chance; and if it is preferred itself, it can win.
+    /// `leader` was heard, so the preferred node had its chance; and if it is preferred itself, it can win.
     pub(super) fn forget_courtesy(&mut self, now: Micros, leader: NodeId) {
         self.courtesy.passed = 0;
         if self.priority(leader) > self.priority(self.id) {
-            self.courtesy = Courtesy::new(now);
+            self.courtesy = PriorityState::new(now);
         }
     }
 
-    /// This node begins to lead. Others get the time to be heard before it looks for a better one. Whoever could not win from it
+    /// This node begins to lead. Others get the time to be heard before it looks for a better one. A node that could not win from it
     /// before may have deposed it by trying, so that changes nothing about the wait.
     pub(super) fn postpone_offer(&mut self, now: Micros) {
-        self.courtesy.next_offer = self.courtesy.next_offer.max(now.plus_millis(self.patience.range.max));
+        self.courtesy.next_offer =
+            self.courtesy.next_offer.max(now.plus_millis(self.election_timeout.range.max));
     }
 
     /// A leader hands over to a voter that is preferred to it and has everything that is committed, once it knows how much
@@ -76,7 +77,7 @@ impl Raft {
         let own = self.priority(self.id);
         let suitable = |&node: &NodeId| {
             let progress = leading.progress.get(&node)?;
-            let fresh = now.millis_since(progress.heard) < self.patience.range.min;
+            let fresh = now.millis_since(progress.heard) < self.election_timeout.range.min;
             let preferred = self.priority(node) > own;
             let suits = preferred && fresh && progress.match_index >= self.commit;
             suits.then_some((!self.transfers.was_missed_by(node), self.priority(node), node))
@@ -85,7 +86,7 @@ impl Raft {
             return;
         };
         let timeouts = OFFER_EVERY_TIMEOUTS << self.courtesy.offers.min(DOUBLINGS_MAX);
-        self.courtesy.next_offer = now.plus_millis(timeouts * self.patience.range.max);
+        self.courtesy.next_offer = now.plus_millis(timeouts * self.election_timeout.range.max);
         self.courtesy.offers += 1;
         self.begin_transfer(now, target, None);
     }

@@ -12,21 +12,21 @@ use super::install::Sending;
 
 /// How a leader feeds a follower.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Feeding {
+pub(super) enum ReplicationMode {
     /// It does not know where the logs agree: one message, then wait for the answer.
-    Probe(Probe),
+    Probe(ProbeState),
     /// It knows: messages follow each other without waiting.
     Pipeline,
 }
 
 /// The one message of a probing leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Probe {
+pub(super) enum ProbeState {
     /// To be sent.
     Ready,
     /// On its way.
     Sent,
-    /// To be sent once more, with one entry: there was no answer, and whoever does not answer is not sent many entries again and
+    /// To be sent once more, with one entry: there was no answer, and a follower that does not answer is not sent many entries again and
     /// again.
     Again,
 }
@@ -77,7 +77,7 @@ impl Inflight {
 
 /// How far a follower is: first by what it has vouched for, then by the bytes that it has of a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Reached {
+pub(super) struct FollowerPosition {
     match_index: u64,
     snapshot_bytes: u64,
 }
@@ -90,7 +90,7 @@ pub(super) struct Progress {
     /// The next entry to send.
     pub(super) next_index: u64,
     /// How to send it.
-    pub(super) feeding: Feeding,
+    pub(super) feeding: ReplicationMode,
     /// Where a search by halves ends: the follower does not have the leader's entry there.
     refused_at: Option<u64>,
     /// How many unanswered messages with entries are allowed at present. It falls to one when messages were
@@ -115,7 +115,7 @@ impl Progress {
         Self {
             match_index: 0,
             next_index: last_index + 1,
-            feeding: Feeding::Probe(Probe::Ready),
+            feeding: ReplicationMode::Probe(ProbeState::Ready),
             refused_at: None,
             window: usize::MAX,
             inflight: Inflight::default(),
@@ -132,9 +132,9 @@ impl Progress {
             return false;
         }
         match self.feeding {
-            Feeding::Probe(Probe::Ready | Probe::Again) => true,
-            Feeding::Probe(Probe::Sent) => false,
-            Feeding::Pipeline => {
+            ReplicationMode::Probe(ProbeState::Ready | ProbeState::Again) => true,
+            ReplicationMode::Probe(ProbeState::Sent) => false,
+            ReplicationMode::Pipeline => {
                 self.next_index <= last_index
                     && self.inflight.messages() < bounds.messages.min(self.window)
                     && self.inflight.bytes() < bounds.bytes
@@ -146,26 +146,26 @@ impl Progress {
     pub(super) fn sent(&mut self, now: Micros, last: Option<u64>, bytes: usize) {
         self.moved = now;
         match (self.feeding, last) {
-            (Feeding::Probe(_), _) => self.feeding = Feeding::Probe(Probe::Sent),
-            (Feeding::Pipeline, Some(last)) => {
+            (ReplicationMode::Probe(_), _) => self.feeding = ReplicationMode::Probe(ProbeState::Sent),
+            (ReplicationMode::Pipeline, Some(last)) => {
                 self.next_index = last + 1;
                 self.inflight.push(last, bytes);
             }
-            (Feeding::Pipeline, None) => {}
+            (ReplicationMode::Pipeline, None) => {}
         }
     }
 
     /// How far it is.
-    pub(super) fn reached(&self) -> Reached {
+    pub(super) fn reached(&self) -> FollowerPosition {
         let snapshot_bytes = self.sending.as_ref().map_or(0, Sending::acknowledged);
-        Reached { match_index: self.match_index, snapshot_bytes }
+        FollowerPosition { match_index: self.match_index, snapshot_bytes }
     }
 
     /// Searches from `next_index` on.
     pub(super) fn probe_from(&mut self, next_index: u64) {
         self.next_index = next_index.max(1);
         self.match_index = self.match_index.min(self.next_index - 1);
-        self.feeding = Feeding::Probe(Probe::Ready);
+        self.feeding = ReplicationMode::Probe(ProbeState::Ready);
         self.refused_at = None;
         self.inflight = Inflight::default();
     }
@@ -178,13 +178,13 @@ impl Progress {
     /// How many entries the next message may carry, of `most`.
     pub(super) fn entries_at_once(&self, most: usize) -> usize {
         match self.feeding {
-            Feeding::Probe(_) if self.is_searching() => 0,
-            Feeding::Probe(Probe::Again) => most.min(1),
-            Feeding::Probe(_) | Feeding::Pipeline => most,
+            ReplicationMode::Probe(_) if self.is_searching() => 0,
+            ReplicationMode::Probe(ProbeState::Again) => most.min(1),
+            ReplicationMode::Probe(_) | ReplicationMode::Pipeline => most,
         }
     }
 
-    /// Takes for granted that the follower has everything up to `match_index`, whoever says so.
+    /// Takes for granted that the follower has everything up to `match_index`, without proof.
     pub(super) fn believe(&mut self, match_index: u64) {
         self.match_index = match_index;
         self.next_index = self.next_index.max(match_index + 1);
@@ -214,7 +214,7 @@ impl Progress {
             }
             _ => {
                 self.refused_at = None;
-                self.feeding = Feeding::Pipeline;
+                self.feeding = ReplicationMode::Pipeline;
             }
         }
     }
@@ -236,15 +236,15 @@ impl Progress {
         let next = prev_index.min(bound + 1).max(1);
         match self.feeding {
             // The probe itself was refused: believe it, also below what the follower once vouched for.
-            Feeding::Probe(_) if prev_index == self.next_index - 1 => self.probe_from(next),
+            ReplicationMode::Probe(_) if prev_index == self.next_index - 1 => self.probe_from(next),
             // One of several messages overtook another or was lost, or the follower has lost entries. Begin
-            // again behind what it vouched for; if that is wrong, the probe will say so.
-            Feeding::Pipeline if prev_index >= self.match_index => {
+            // again after what it vouched for; if that is wrong, the probe will say so.
+            ReplicationMode::Pipeline if prev_index >= self.match_index => {
                 self.window = 1;
                 self.probe_from(next.max(self.match_index + 1));
             }
             // An answer to something older.
-            Feeding::Probe(_) | Feeding::Pipeline => {}
+            ReplicationMode::Probe(_) | ReplicationMode::Pipeline => {}
         }
     }
 
@@ -253,14 +253,16 @@ impl Progress {
     pub(super) fn answered_heartbeat(&mut self, now: Micros, last_index: u64, patience_ms: u64) {
         if last_index < self.match_index {
             self.probe_from(last_index + 1);
-        } else if now.millis_since(self.moved) >= patience_ms && self.feeding == Feeding::Probe(Probe::Sent) {
-            self.feeding = Feeding::Probe(Probe::Again);
+        } else if now.millis_since(self.moved) >= patience_ms
+            && self.feeding == ReplicationMode::Probe(ProbeState::Sent)
+        {
+            self.feeding = ReplicationMode::Probe(ProbeState::Again);
         }
     }
 
     /// Whether messages seem to be lost: entries are open, and nothing has moved for `patience_ms`.
     pub(super) fn has_stalled(&self, now: Micros, patience_ms: u64) -> bool {
-        self.feeding == Feeding::Pipeline
+        self.feeding == ReplicationMode::Pipeline
             && self.match_index + 1 < self.next_index
             && now.millis_since(self.moved) >= patience_ms
     }
@@ -286,7 +288,10 @@ mod tests {
     fn a_reply_that_was_overtaken_is_ignored() {
         let mut progress = pipeline(5, 9);
         progress.rejected(3, 0);
-        assert_eq!((progress.match_index, progress.next_index, progress.feeding), (5, 9, Feeding::Pipeline));
+        assert_eq!(
+            (progress.match_index, progress.next_index, progress.feeding),
+            (5, 9, ReplicationMode::Pipeline)
+        );
     }
 
     #[test]
@@ -294,7 +299,7 @@ mod tests {
         let mut progress = pipeline(5, 9);
         progress.rejected(8, 2);
         assert_eq!((progress.match_index, progress.next_index), (5, 6));
-        assert_eq!(progress.feeding, Feeding::Probe(Probe::Ready));
+        assert_eq!(progress.feeding, ReplicationMode::Probe(ProbeState::Ready));
     }
 
     #[test]
@@ -303,10 +308,14 @@ mod tests {
         progress.rejected(8, 2);
         assert_eq!(progress.window, 1);
         progress.matched(Micros(0), 4);
-        assert_eq!(progress.feeding, Feeding::Probe(Probe::Ready), "an old answer does not answer the probe");
+        assert_eq!(
+            progress.feeding,
+            ReplicationMode::Probe(ProbeState::Ready),
+            "an old answer does not answer the probe"
+        );
         progress.matched(Micros(0), 6);
         progress.matched(Micros(0), 6);
-        assert_eq!((progress.window, progress.feeding), (2, Feeding::Pipeline));
+        assert_eq!((progress.window, progress.feeding), (2, ReplicationMode::Pipeline));
     }
 
     #[test]
@@ -314,7 +323,7 @@ mod tests {
         let mut progress = pipeline(5, 6);
         progress.rejected(5, 2);
         assert_eq!((progress.match_index, progress.next_index), (5, 6), "it may have been a late answer");
-        progress.feeding = Feeding::Probe(Probe::Sent);
+        progress.feeding = ReplicationMode::Probe(ProbeState::Sent);
         progress.rejected(5, 2);
         assert_eq!((progress.match_index, progress.next_index), (2, 3));
     }
@@ -332,7 +341,7 @@ mod tests {
             for agreed in floor..100 {
                 let mut progress = Progress::new(Micros(0), 100);
                 let mut probes = 0;
-                while progress.feeding != Feeding::Pipeline {
+                while progress.feeding != ReplicationMode::Pipeline {
                     probes += 1;
                     let prev_index = progress.next_index - 1;
                     assert!(prev_index >= floor && probes <= 9, "{agreed}: {progress:?}");

@@ -117,7 +117,6 @@ impl Configuration {
     }
 }
 
-/// What it says.
 impl Configuration {
     /// All voters in ascending order; of a joint configuration those of C-new.
     pub fn voters(&self) -> &[NodeId] {
@@ -205,7 +204,6 @@ impl Configuration {
     }
 }
 
-/// What is enough.
 impl Configuration {
     /// The groups that must agree, each on its own. Nobody is no group.
     fn groups(&self) -> impl Iterator<Item = &[NodeId]> {

@@ -14,17 +14,17 @@ use super::ids::{Micros, NodeId, RequestId};
 use super::io::{ReadAsk, Refusal};
 use super::log::Payload;
 use super::message::{Message, ReadIndexReply};
-use super::replication::OpenKind;
+use super::replication::RequestKind;
 use super::rules::{ReadIndexConfirm, ReadMode, Toggle};
 use super::trace::EventKind;
-use super::witness::{Keeping, WITNESS_HAS_NO_STATE};
+use super::witness::{EntryRetention, WITNESS_HAS_NO_STATE};
 
 /// A leader that is not confirmed takes no more questions of followers than these.
 const QUESTIONS_MAX: usize = 1 << 16;
 
 /// Who waits for an index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Asker {
+pub(super) enum ReadRequester {
     /// A client of this node.
     Client(RequestId),
     /// A follower, with the tag of its question.
@@ -34,7 +34,7 @@ pub(super) enum Asker {
 /// A read that waits for its leader to be confirmed.
 #[derive(Clone, Copy, Debug)]
 struct Waiting {
-    asker: Asker,
+    asker: ReadRequester,
     mode: ReadMode,
     arrived: Micros,
     /// The commit index at its arrival; unknown until the leader has committed in its term.
@@ -52,29 +52,29 @@ enum Round {
 
 /// The reads of a leader, in the order of their arrival.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Reads {
+pub(super) struct PendingReads {
     waiting: VecDeque<Waiting>,
 }
 
-impl Reads {
+impl PendingReads {
     /// The requests that nobody will answer any more. A follower asks the next leader by itself.
     pub(super) fn into_requests(self) -> impl Iterator<Item = RequestId> {
         self.waiting.into_iter().filter_map(|read| match read.asker {
-            Asker::Client(request) => Some(request),
-            Asker::Follower(..) => None,
+            ReadRequester::Client(request) => Some(request),
+            ReadRequester::Follower(..) => None,
         })
     }
 }
 
 impl Raft {
     pub(super) fn read(&mut self, now: Micros, request: RequestId, ask: ReadAsk) {
-        if self.keeping() != Keeping::Everything {
+        if self.keeping() != EntryRetention::Everything {
             self.out.refused.push((request, Refusal::Busy(WITNESS_HAS_NO_STATE)));
             return;
         }
-        let (mode, client) = (ask.mode.unwrap_or(self.read_mode()), Asker::Client(request));
+        let (mode, client) = (ask.mode.unwrap_or(self.read_mode()), ReadRequester::Client(request));
         match mode {
-            ReadMode::Log => self.append_for(request, OpenKind::Read, Payload::Noop),
+            ReadMode::Log => self.append_for(request, RequestKind::Read, Payload::Noop),
             ReadMode::Local => self.read_what_is_here(now, request, "local", ask.seen),
             ReadMode::FollowerLocal if self.leading.is_none() => {
                 self.read_what_is_here(now, request, "follower_local", ask.seen);
@@ -88,7 +88,7 @@ impl Raft {
 
     /// How reads are answered, unless a client chooses.
     pub(super) fn read_mode(&self) -> ReadMode {
-        // The honest law: a read must not return stale data although it is not in the log; it goes through
+        // Correct rule: a read must not return stale data although it is not in the log; it goes through
         // the log, or the leader exchanges heartbeats with a majority first (section 8 of the paper, section
         // 6.4 of the thesis).
         self.rules.read.read_mode
@@ -96,7 +96,7 @@ impl Raft {
 
     /// Answers from this node's own state, which may lag behind.
     fn read_what_is_here(&mut self, now: Micros, request: RequestId, mode: &'static str, seen: u64) {
-        // The honest law: such reads are serializable at best. Time never goes backwards for a client that tells "the latest
+        // Correct rule: such reads are serializable at best. Time never goes backwards for a client that tells "the latest
         // index corresponding to results" that it has seen, if the server waits for that (thesis, section 6.4.1).
         let needed = match self.rules.read.session_index {
             Toggle::On => seen,
@@ -110,17 +110,17 @@ impl Raft {
     }
 
     /// Takes a read, or the question of a follower, that this leader has to be confirmed for.
-    pub(super) fn read_at_commit_index(&mut self, arrived: Micros, asker: Asker, mode: ReadMode) {
+    pub(super) fn read_at_commit_index(&mut self, arrived: Micros, asker: ReadRequester, mode: ReadMode) {
         let index = self.knows_commit_index().then_some(self.commit);
         let shares = self.read_batch() == Toggle::On;
         let Some(leading) = &mut self.leading else {
-            if let Asker::Client(request) = asker {
+            if let ReadRequester::Client(request) = asker {
                 self.out.refused.push((request, Refusal::NotLeader { leader: self.leader_hint() }));
             }
             return;
         };
         let waiting = &mut leading.reads.waiting;
-        if matches!(asker, Asker::Follower(..)) && waiting.len() >= QUESTIONS_MAX {
+        if matches!(asker, ReadRequester::Follower(..)) && waiting.len() >= QUESTIONS_MAX {
             return;
         }
         let latest = waiting.back().filter(|_| !shares).map_or(0, |read| read.round);
@@ -137,7 +137,7 @@ impl Raft {
     /// Whether this leader's commit index is at least that of all its predecessors.
     fn knows_commit_index(&self) -> bool {
         let committed_in_term = self.log.term(self.commit) == Some(self.term);
-        // The honest law: "if the leader has not yet marked an entry from its current term committed, it
+        // Correct rule: "if the leader has not yet marked an entry from its current term committed, it
         // waits until it has done so" (thesis, section 6.4, step 1).
         committed_in_term || !self.rules.read.read_index_requires_current_term_commit
     }
@@ -184,11 +184,11 @@ impl Raft {
         for (asker, mode, index, arrived) in answers {
             match asker {
                 // It may still have a long log to apply, if it was started not long ago.
-                Asker::Client(request) if index > self.applied => {
+                ReadRequester::Client(request) if index > self.applied => {
                     self.answer_when_applied(request, mode, index, arrived);
                 }
-                Asker::Client(request) => self.answer_read(request, mode, index),
-                Asker::Follower(node, tag) => {
+                ReadRequester::Client(request) => self.answer_read(request, mode, index),
+                ReadRequester::Follower(node, tag) => {
                     let reply = ReadIndexReply { term: self.term, tag, index };
                     self.send_in_term(node, Message::ReadIndexReply(reply));
                 }
@@ -217,7 +217,7 @@ impl Raft {
         let Some(leading) = &self.leading else { return 0 };
         let round = self.of_members(leading, leading.round, 0, |progress| progress.round);
         let answered = || self.confirmed(round).unwrap_or(0);
-        // The honest law: the round must begin after the read's arrival and be answered by a majority
+        // Correct rule: the round must begin after the read's arrival and be answered by a majority
         // (thesis, section 6.4, step 3); a leader's own belief may be out of date, and so may earlier answers.
         match self.rules.read.read_index_confirm {
             ReadIndexConfirm::FreshRound => answered(),
@@ -239,7 +239,7 @@ impl Raft {
             && let Some(leading) = &mut self.leading
             && let Some(read) = leading.reads.waiting.pop_front()
         {
-            if let Asker::Client(request) = read.asker {
+            if let ReadRequester::Client(request) = read.asker {
                 let reason = "no majority has confirmed this leader in time";
                 self.out.refused.push((request, Refusal::Busy(reason)));
             }

@@ -15,7 +15,7 @@ use super::rules::{NodeIdentity, OnLogRegression, Rules, VoteLossGuard};
 /// Whether a node may speak for the promises that were made under its name.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Standing {
+pub enum RecoveryStatus {
     /// It remembers them, or never made any.
     #[default]
     Voter,
@@ -23,16 +23,16 @@ pub enum Standing {
     Learner,
 }
 
-/// Whether whoever has a member's name is that member, for those who listen to it and for itself.
+/// Whether the name of a member is proof enough of its identity, for its peers and for itself.
 pub(crate) fn name_is_enough(rules: &Rules) -> bool {
-    // The honest law: a member's word is worth something because it remembers what it said before ("each server
+    // Correct rule: a member's word is worth something because it remembers what it said before ("each server
     // persists its current term and vote", thesis, section 3.8). A name in a configuration does not prove that.
     rules.storage.node_identity == NodeIdentity::Configured
 }
 
 /// The term and vote to start with.
 pub(super) fn recovered_hard_state(rules: &Rules, found: HardState, log: &Log) -> HardState {
-    // The honest law: an entry of a term proves that this node was in that term, and terms never fall ("current terms
+    // Correct rule: an entry of a term proves that this node was in that term, and terms never fall ("current terms
     // are exchanged whenever servers communicate", section 5.1 of the paper). Whom it voted for in it nobody knows.
     if found.term < log.last_term() && rules.storage.term_from_log_on_boot {
         HardState { term: log.last_term(), voted_for: None }
@@ -43,7 +43,7 @@ pub(super) fn recovered_hard_state(rules: &Rules, found: HardState, log: &Log) -
 
 /// Whether the commit index is written down, and believed after a restart.
 pub(super) fn keeps_commit_index(rules: &Rules) -> bool {
-    // The honest law: the commit index is "volatile state on all servers" (figure 2). It is learned again from the next
+    // Correct rule: the commit index is "volatile state on all servers" (figure 2). It is learned again from the next
     // leader, so to keep it is allowed and saves only the wait for that.
     rules.storage.persist_commit_index
 }
@@ -66,7 +66,7 @@ pub(super) fn recovered_commit(rules: &Rules, found: u64, log: &Log) -> Result<u
 
 /// Whether a node that finds that its log was longer stops.
 fn refuses_lost_entries(rules: &Rules) -> bool {
-    // The honest law: "each server also persists new log entries before they are counted towards the entries' commitment"
+    // Correct rule: "each server also persists new log entries before they are counted towards the entries' commitment"
     // (thesis, section 3.8). A node that finds that it did not cannot know what else it has promised. etcd stops here: "tocommit is
     // out of range [lastIndex]. Was the raft log corrupted, truncated, or lost?", and "state.commit is out of range" at a
     // start.
@@ -77,7 +77,7 @@ impl Raft {
     /// Whether this node knows that it has not voted yet in the present term, if it has no vote there.
     fn remembers_its_vote(&self) -> bool {
         let may_have_voted = self.term == self.recovered_term && self.voted_for.is_none();
-        // The honest law: a vote is on disk before it is given (figure 2), so that its absence proves that there was
+        // Correct rule: a vote is on disk before it is given (figure 2), so that its absence proves that there was
         // none. Where that cannot be relied on but the term can, to abstain for the rest of that term is enough.
         match self.rules.storage.vote_loss_guard {
             VoteLossGuard::None => true,
@@ -92,7 +92,7 @@ impl Raft {
 
     /// Whether this node could vote in a term that it has not entered yet.
     pub(super) fn could_vote(&self) -> bool {
-        self.standing == Standing::Voter && !self.disk_is_full()
+        self.standing == RecoveryStatus::Voter && !self.disk_is_full()
     }
 
     /// Whether this node must not ask for votes, its own among them.
@@ -101,7 +101,7 @@ impl Raft {
     }
 
     /// Compares this node's log with what the leader believes of it. A leader declares only entries as committed that
-    /// this node has acknowledged to it in this term, so a commit index behind the end of the log means that
+    /// this node has acknowledged to it in this term, so a commit index after the end of the log means that
     /// acknowledged entries are gone.
     pub(super) fn check_for_lost_entries(&mut self, heartbeat: &Heartbeat) {
         let last_index = self.log.last_index();
@@ -117,3 +117,7 @@ impl Raft {
         }
     }
 }
+
+#[deprecated(note = "renamed to `RecoveryStatus`")]
+#[doc(hidden)]
+pub use self::RecoveryStatus as Standing;

@@ -15,14 +15,14 @@ use super::io::Refusal;
 use super::lease::Rounds;
 use super::log::{Entry, Payload, SliceLimit};
 use super::message::{
-    Admission, AppendEntries, AppendOutcome, AppendReply, Heartbeat, HeartbeatReply, Message, Rejection,
+    AppendEntries, AppendOutcome, AppendReply, Heartbeat, HeartbeatReply, Message, Rejection, TermCheck,
 };
 use super::progress::{Bounds, Progress};
-use super::reads::Reads;
+use super::reads::PendingReads;
 use super::rules::{Backtrack, HeartbeatCommit, LeaderDisk, MatchFrom, Toggle};
 use super::status::PeerStatus;
 use super::trace::{Detail, EntryMark, EventKind};
-use super::witness::{Keeping, WITNESS_HAS_NO_STATE};
+use super::witness::{EntryRetention, WITNESS_HAS_NO_STATE};
 
 /// No further entry goes into a message that is as large as this.
 const APPEND_BYTES_MAX: usize = 1 << 20;
@@ -43,7 +43,7 @@ const RESEND_AFTER_MS: u64 = 40;
 
 /// What a client waits for at an index of the log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum OpenKind {
+pub(super) enum RequestKind {
     /// Its command is there.
     Proposal,
     /// A marker of its read is there.
@@ -52,15 +52,15 @@ pub(super) enum OpenKind {
 
 /// A request whose entry is not applied yet.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Open {
+pub(super) struct PendingRequest {
     pub(super) index: u64,
     pub(super) request: RequestId,
-    pub(super) kind: OpenKind,
+    pub(super) kind: RequestKind,
 }
 
 /// What a node knows only while it leads.
 #[derive(Clone, Debug)]
-pub(super) struct Leading {
+pub(super) struct LeaderState {
     pub(super) progress: BTreeMap<NodeId, Progress>,
     pub(super) heartbeat_due: Micros,
     /// The number of the last round of heartbeats that was sent.
@@ -68,12 +68,12 @@ pub(super) struct Leading {
     /// When the latest of them began.
     pub(super) rounds: Rounds,
     /// In the order of their indices.
-    pub(super) open: VecDeque<Open>,
+    pub(super) open: VecDeque<PendingRequest>,
     /// The size of the entries that it appended and has not handed out to be applied.
     uncommitted_bytes: usize,
     /// Up to where `open` was answered before its entries were committed.
     pub(super) acknowledged: u64,
-    pub(super) reads: Reads,
+    pub(super) reads: PendingReads,
     /// Which state of the configurations `progress` reflects.
     pub(super) members_as_of: Option<(u64, u64)>,
     /// The orders to change the members that are under way.
@@ -82,7 +82,7 @@ pub(super) struct Leading {
     pub(super) keeps_up: BTreeSet<NodeId>,
 }
 
-impl Leading {
+impl LeaderState {
     /// A leader whose log ends at `last_index`.
     pub(super) fn new(
         now: Micros,
@@ -98,7 +98,7 @@ impl Leading {
             open: VecDeque::new(),
             uncommitted_bytes: 0,
             acknowledged: 0,
-            reads: Reads::default(),
+            reads: PendingReads::default(),
             members_as_of: None,
             changes: Changes::default(),
             keeps_up: BTreeSet::new(),
@@ -131,22 +131,22 @@ impl Raft {
             self.out.refused.push((request, Refusal::TooLarge { bytes, max }));
             return;
         }
-        if self.leading.is_some() && self.keeping() != Keeping::Everything {
+        if self.leading.is_some() && self.keeping() != EntryRetention::Everything {
             self.out.refused.push((request, Refusal::Busy(WITNESS_HAS_NO_STATE)));
             return;
         }
-        self.append_for(request, OpenKind::Proposal, Payload::Command(command.into()));
+        self.append_for(request, RequestKind::Proposal, Payload::Command(command.into()));
     }
 
     /// How many bytes a command may have.
     pub fn max_entry_bytes(&self) -> usize {
-        // Not a law of the paper: a large entry holds up everything behind it on its connection, heartbeats too, so it is
+        // Not a rule of the paper: a large entry holds up everything after it on its connection, heartbeats too, so it is
         // better refused while it is without any effect (the request limit of etcd).
         self.rules.log.max_entry_bytes.0
     }
 
     /// Appends an entry on behalf of a client, or refuses.
-    pub(super) fn append_for(&mut self, request: RequestId, kind: OpenKind, payload: Payload) {
+    pub(super) fn append_for(&mut self, request: RequestId, kind: RequestKind, payload: Payload) {
         if self.leading.is_none() {
             self.out.refused.push((request, Refusal::NotLeader { leader: self.leader_hint() }));
             return;
@@ -157,7 +157,7 @@ impl Raft {
         }
         let index = self.append_own(payload);
         if let Some(leading) = &mut self.leading {
-            leading.open.push_back(Open { index, request, kind });
+            leading.open.push_back(PendingRequest { index, request, kind });
         }
     }
 
@@ -200,7 +200,7 @@ impl Raft {
     pub(super) fn send_appends(&mut self, now: Micros) {
         let (bounds, limit) = (self.bounds(), self.message_limit());
         let Some(leading) = &mut self.leading else { return };
-        // The honest law: a leader's own disk is one of the copies that are counted and need not be the first, so it
+        // Correct rule: a leader's own disk is one of the copies that are counted and need not be the first, so it
         // writes while its followers do (thesis, section 10.2.1). To write first is as safe and takes longer.
         let queue = match self.rules.storage.leader_disk {
             LeaderDisk::Parallel => &mut self.out.send,
@@ -244,7 +244,7 @@ impl Raft {
 
     /// Whether what waits for a slow follower is bounded, here and in the transport.
     pub fn flow_control(&self) -> Toggle {
-        // The honest law: a leader sends no more than a follower can be expected to answer for; the log keeps the rest
+        // Correct rule: a leader sends no more than a follower can be expected to answer for; the log keeps the rest
         // anyway. Otherwise the messages pile up in the leader's memory (`MaxInflightMsgs` and `MaxInflightBytes` of
         // etcd-io/raft).
         self.rules.log.flow_control
@@ -265,7 +265,7 @@ impl Raft {
         let Some(leading) = &mut self.leading else { return };
         leading.round += 1;
         leading.rounds.began(leading.round, self.leases.clock);
-        // The honest law: a heartbeat vouches for no entries, so it may declare only those committed that the
+        // Correct rule: a heartbeat vouches for no entries, so it may declare only those committed that the
         // follower is known to share with the leader ("min(leaderCommit, index of last new entry)", figure 2
         // of the paper).
         let capped = self.rules.commit.heartbeat_commit == HeartbeatCommit::MinMatch;
@@ -277,7 +277,7 @@ impl Raft {
     }
 
     pub(super) fn on_append_reply(&mut self, now: Micros, from: NodeId, reply: &AppendReply) {
-        if self.admit_reply(now, reply.term) == Admission::Stale {
+        if self.admit_reply(now, reply.term) == TermCheck::Stale {
             return;
         }
         let Some(progress) = self.leading.as_mut().and_then(|leading| leading.progress.get_mut(&from)) else {
@@ -286,7 +286,7 @@ impl Raft {
         progress.heard = now;
         match &reply.outcome {
             AppendOutcome::Matched(index) if *index <= self.log.last_index() => {
-                // The honest law: "if successful: update nextIndex and matchIndex for follower" to what this
+                // Correct rule: "if successful: update nextIndex and matchIndex for follower" to what this
                 // reply vouches for (figure 2 of the paper). With a pipeline, more may be on its way.
                 let matched = match self.rules.log.match_from {
                     MatchFrom::Ack => *index,
@@ -319,7 +319,7 @@ impl Raft {
     }
 
     pub(super) fn on_heartbeat_reply(&mut self, now: Micros, from: NodeId, reply: &HeartbeatReply) {
-        if self.admit_reply(now, reply.term) == Admission::Stale {
+        if self.admit_reply(now, reply.term) == TermCheck::Stale {
             return;
         }
         let Some(leading) = &mut self.leading else { return };

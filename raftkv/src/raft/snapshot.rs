@@ -1,6 +1,6 @@
-//! Snapshots: when one is taken, what it holds, and what of the log may go behind it.
+//! Snapshots: when one is taken, what it holds, and what of the log may go after it.
 //!
-//! Invariant: whatever is not in the log any more is in a durable snapshot. Under the honest rules a snapshot holds
+//! Invariant: whatever is not in the log any more is in a durable snapshot. Under the correct rules a snapshot holds
 //! exactly the applied entries up to its place, with the configuration in force there, so it can take the place of
 //! the log before it: nothing in it can ever be overwritten. Each node decides for itself when to take one; only
 //! which follower *needs* one is its leader's decision (`install`).
@@ -11,14 +11,15 @@
 use super::Raft;
 use super::control::OrderOutcome;
 use super::ids::RequestId;
-use super::install::{Receiving, Setbacks};
+use super::install::{FailedInstalls, Receiving};
 use super::log::{Entry, Position};
 use super::rules::{Compact, SnapshotAt, SnapshotContents, SnapshotEvery};
 pub use super::snapshot_io::{
-    Chunk, SendChunk, Sessions, SnapshotId, SnapshotMeta, SnapshotReport, SnapshotWork, Take, Verification,
+    Chunk, SendChunk, SnapshotId, SnapshotMeta, SnapshotReport, SnapshotRequest, SnapshotSessions,
+    SnapshotWork, Verification,
 };
 use super::trace::{EventKind, SnapshotState};
-use super::witness::Keeping;
+use super::witness::EntryRetention;
 
 /// What a node knows of its own snapshots.
 #[derive(Clone, Debug, Default)]
@@ -28,7 +29,7 @@ pub(super) struct Snapshots {
     /// The one that a leader is sending.
     pub(super) receiving: Option<Receiving>,
     /// Those that could not be used, since the last one that could.
-    pub(super) setbacks: Setbacks,
+    pub(super) setbacks: FailedInstalls,
     /// The last entry of the one that is being taken.
     taking: Option<u64>,
     /// Who ordered the one that is being taken.
@@ -53,7 +54,7 @@ impl Snapshots {
         self.latest.as_ref().map_or(0, |latest| latest.id.last.index)
     }
 
-    /// Whether it is time for another one, when `since` entries were applied behind the last.
+    /// Whether it is time for another one, when `since` entries were applied after the last.
     fn due(&self, every: SnapshotEvery, since: u64) -> bool {
         match every {
             SnapshotEvery::Off => false,
@@ -81,7 +82,7 @@ impl Snapshots {
     }
 }
 
-/// While a follower is being sent a snapshot, at most so many entries behind it are kept for it,
+/// While a follower is being sent a snapshot, at most so many entries after it are kept for it,
 const KEPT_FOR_TRANSFERS_MAX: usize = 1 << 16;
 /// and no more bytes of entries than these, until the transfer is given up.
 const KEPT_FOR_TRANSFERS_BYTES_MAX: usize = 64 << 20;
@@ -89,7 +90,7 @@ const KEPT_FOR_TRANSFERS_BYTES_MAX: usize = 64 << 20;
 impl Raft {
     /// Somebody orders a snapshot now.
     pub(super) fn order_snapshot(&mut self, request: RequestId) {
-        if self.keeping() != Keeping::Everything {
+        if self.keeping() != EntryRetention::Everything {
             let reason = "a witness has no state to take a snapshot of".to_owned();
             self.out.ordered.push((request, OrderOutcome::Refused(reason)));
             return;
@@ -105,7 +106,7 @@ impl Raft {
     /// Begins a snapshot if one is due, after everything that this step applies.
     pub(super) fn take_snapshot_if_due(&mut self) {
         // A witness has nothing to put into one; its leader sends it some.
-        let has_state = self.keeping() == Keeping::Everything;
+        let has_state = self.keeping() == EntryRetention::Everything;
         if !has_state || self.snapshots.taking.is_some() || !self.snapshot_is_due() {
             return;
         }
@@ -117,7 +118,7 @@ impl Raft {
         self.snapshots.taking = Some(index);
         self.snapshots.begun_at = self.applied;
         self.snapshots.bytes = 0;
-        // The honest law: a server discards the log up to a snapshot when it "completes writing" it (section 7 of the
+        // Correct rule: a server discards the log up to a snapshot when it "completes writing" it (section 7 of the
         // paper). Before, a crash leaves neither, and what the node had acknowledged is forgotten.
         if self.rules.snapshot.compact == Compact::Before {
             self.snapshots.early = Some(index);
@@ -127,15 +128,15 @@ impl Raft {
 
     fn snapshot_is_due(&self) -> bool {
         let since = self.applied.saturating_sub(self.snapshots.begun_at);
-        // The law: "Raft's log grows during normal operation [...], but in a practical system, it cannot grow without
+        // Correct rule: "Raft's log grows during normal operation [...], but in a practical system, it cannot grow without
         // bound" (section 7 of the paper). How often is a matter of cost: each writes the whole state.
         let due = self.snapshots.due(self.rules.snapshot.snapshot, since);
         due || !self.snapshots.orders.is_empty()
     }
 
     /// Nothing, if the last snapshot holds it all.
-    fn what_a_snapshot_holds(&self) -> Option<Take> {
-        // The honest law: a snapshot covers applied entries only, "the last entry the state machine had applied"
+    fn what_a_snapshot_holds(&self) -> Option<SnapshotRequest> {
+        // Correct rule: a snapshot covers applied entries only, "the last entry the state machine had applied"
         // (section 7 of the paper). An entry that is not committed may be replaced by another; a state cannot.
         let index = match self.rules.snapshot.snapshot_at {
             SnapshotAt::Applied => self.applied,
@@ -144,20 +145,20 @@ impl Raft {
         let term = self.log.term(index).filter(|_| index > self.snapshots.index())?;
         let (at, configuration) = self.configurations.at(index);
         let configuration = Some((at, configuration.clone()));
-        let take = Take {
+        let take = SnapshotRequest {
             last: Position { index, term },
             beyond: self.log.range(self.applied + 1, index).to_vec(),
             configuration,
-            sessions: Sessions::Kept,
+            sessions: SnapshotSessions::Kept,
         };
-        // The honest law: the last included index and term "support the AppendEntries consistency check for the first
+        // Correct rule: the last included index and term "support the AppendEntries consistency check for the first
         // log entry following the snapshot", the snapshot "also includes the latest configuration in the log as of
         // last included index" (section 7), and the sessions, or a retried command counts twice (thesis, 6.3).
         Some(match self.rules.snapshot.snapshot_contents {
             SnapshotContents::Full => take,
-            SnapshotContents::NoConfig => Take { configuration: None, ..take },
-            SnapshotContents::NoSessions => Take { sessions: Sessions::LeftOut, ..take },
-            SnapshotContents::NoTerm => Take { last: Position { index, term: 0 }, ..take },
+            SnapshotContents::NoConfig => SnapshotRequest { configuration: None, ..take },
+            SnapshotContents::NoSessions => SnapshotRequest { sessions: SnapshotSessions::LeftOut, ..take },
+            SnapshotContents::NoTerm => SnapshotRequest { last: Position { index, term: 0 }, ..take },
         })
     }
 
@@ -195,7 +196,7 @@ impl Raft {
 
     /// Forgets the log that a snapshot up to `index` covers, but for what late followers may still want.
     pub(super) fn compact_behind(&mut self, index: u64) {
-        // No law, but a cost: a follower that needs a forgotten entry needs the whole state instead, and if it takes
+        // This is a matter of cost: a follower that needs a forgotten entry needs the whole state instead, and if it takes
         // longer than the leader takes to forget again, it never catches up.
         let kept = index.saturating_sub(self.rules.snapshot.log_keep.0);
         // What the disk was not handed yet cannot be taken from it.
@@ -225,6 +226,14 @@ impl Raft {
         index.saturating_sub(kept as u64)
     }
 }
+
+#[deprecated(note = "renamed to `SnapshotSessions`")]
+#[doc(hidden)]
+pub use self::SnapshotSessions as Sessions;
+
+#[deprecated(note = "renamed to `SnapshotRequest`")]
+#[doc(hidden)]
+pub type Take = SnapshotRequest;
 
 #[cfg(test)]
 mod tests {

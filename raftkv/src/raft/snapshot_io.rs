@@ -19,7 +19,6 @@ pub struct SnapshotId {
 /// A snapshot on disk.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SnapshotMeta {
-    /// Which.
     pub id: SnapshotId,
     /// Its size in bytes.
     pub size: u64,
@@ -31,7 +30,7 @@ pub struct SnapshotMeta {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SnapshotWork {
     /// Take a snapshot of the state machine as it is now. Answered by [`SnapshotReport::Taken`].
-    Take(Take),
+    Take(SnapshotRequest),
     /// Keep a part of a snapshot that a leader sends; at offset 0 a new one begins. Of a failure
     /// [`SnapshotReport::NotReceived`] tells.
     Store(Chunk),
@@ -43,20 +42,20 @@ pub enum SnapshotWork {
 
 /// What a snapshot is made of beside the state machine.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Take {
+pub struct SnapshotRequest {
     /// The last entry that it covers.
     pub last: Position,
-    /// Entries behind the applied ones that it also covers. None, under the honest rules.
+    /// Entries after the applied ones that it also covers. None, under the correct rules.
     pub beyond: Vec<Entry>,
     /// The configuration in force there, and the index of the entry that it came from.
     pub configuration: Option<(u64, Configuration)>,
     /// What becomes of the clients' sessions.
-    pub sessions: Sessions,
+    pub sessions: SnapshotSessions,
 }
 
 /// Whether the sessions of clients go into a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Sessions {
+pub enum SnapshotSessions {
     /// They do.
     Kept,
     /// They do not.
@@ -75,7 +74,6 @@ pub enum Verification {
 /// A part of a snapshot.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Chunk {
-    /// Of which.
     pub id: SnapshotId,
     /// Where it begins.
     pub offset: u64,
@@ -86,11 +84,9 @@ pub struct Chunk {
 /// A part that is to be read and sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SendChunk {
-    /// To whom.
     pub to: NodeId,
     /// The leader's term when it decided so.
     pub term: u64,
-    /// Of which snapshot.
     pub id: SnapshotId,
     /// The size of that.
     pub total: u64,

@@ -7,18 +7,18 @@
 use super::Raft;
 use super::ids::Micros;
 use super::io::HardState;
-use super::message::Occasion;
+use super::message::CampaignReason;
 use super::rules::{PreVote, StartRole};
 
 impl Raft {
     /// The role in which this node starts, if it is not the usual one.
     pub(super) fn unusual_start(&self) -> Option<StartRole> {
-        // The honest law: "when servers start up, they begin as followers" (section 5.2 of the paper). A candidate would
+        // Correct rule: "when servers start up, they begin as followers" (section 5.2 of the paper). A candidate would
         // not listen for the present leader first.
         let role = if self.has_no_past() {
             self.rules.vote.initial_role
         } else {
-            // The honest law: the same for a restart. Above all, a leader's log may have lost what it had already sent; in
+            // Correct rule: the same for a restart. Above all, a leader's log may have lost what it had already sent; in
             // its old term it would give out those indices a second time. Only a new term is safe.
             self.rules.vote.restart_role
         };
@@ -36,9 +36,9 @@ impl Raft {
     /// section 9.6). A node with a past waits for the whole time, because its vote may have been promised to a leader's
     /// lease. Where nobody else votes, there is nobody to wait for.
     pub(super) fn shorten_first_wait(&mut self, now: Micros) {
-        if self.configuration().all_voters() == [self.id] && self.patience.is_random() {
+        if self.configuration().all_voters() == [self.id] && self.election_timeout.is_random() {
             self.election_due = now;
-        } else if self.has_no_past() && self.pre_vote() != PreVote::Off && self.patience.is_random() {
+        } else if self.has_no_past() && self.pre_vote() != PreVote::Off && self.election_timeout.is_random() {
             let whole = self.election_due.millis_since(now);
             self.election_due = now.plus_millis(whole / 3);
         }
@@ -48,7 +48,7 @@ impl Raft {
     pub(super) fn take_up_role(&mut self, now: Micros) {
         match self.starts_as.take() {
             None | Some(StartRole::Follower) => {}
-            Some(StartRole::Candidate) => self.campaign(now, Occasion::Timeout),
+            Some(StartRole::Candidate) => self.campaign(now, CampaignReason::Timeout),
             // No role is on disk. What comes nearest to "it led" is that the node voted for itself.
             Some(StartRole::Leader) if self.voted_for == Some(self.id) => self.lead(now),
             Some(StartRole::Leader) if self.term == 0 => {

@@ -9,11 +9,9 @@ use super::rules::Rules;
 /// A node's state at one moment.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Status {
-    /// The node.
     pub id: NodeId,
     /// `follower`, `pre_candidate`, `candidate` or `leader`.
     pub role: &'static str,
-    /// Its term.
     pub term: u64,
     /// The leader of that term, as far as it knows.
     pub leader: Option<NodeId>,
@@ -107,12 +105,10 @@ impl Raft {
         &self.log
     }
 
-    /// Its role.
     pub fn role(&self) -> super::trace::Role {
         self.role
     }
 
-    /// Its term.
     pub fn term(&self) -> u64 {
         self.term
     }

@@ -5,7 +5,7 @@
 use std::fmt::Debug;
 
 /// A type whose values can be written in a suite file.
-pub trait Switch: Sized + Clone + Debug + PartialEq {
+pub trait RuleValue: Sized + Clone + Debug + PartialEq {
     /// What may be written, for messages and the reference page.
     fn values() -> Vec<&'static str>;
     /// Reads a value.
@@ -14,7 +14,7 @@ pub trait Switch: Sized + Clone + Debug + PartialEq {
     fn text(&self) -> String;
 }
 
-/// Defines an enum of the values of a rule: words, and behind `or` what holds another value, with the prefix that it is
+/// Defines an enum of the values of a rule: words, and after `or` what holds another value, with the prefix that it is
 /// written with and an example.
 macro_rules! switch {
     ($(#[$doc:meta])* $name:ident { $( $(#[$vdoc:meta])* $variant:ident = $text:literal, )* }
@@ -26,7 +26,7 @@ macro_rules! switch {
             $( $( $(#[$hdoc])* $held($inner), )* )?
         }
 
-        impl Switch for $name {
+        impl RuleValue for $name {
             fn values() -> Vec<&'static str> {
                 vec![ $( $text, )* $( $( concat!($prefix, $example), )* )? ]
             }
@@ -36,7 +36,7 @@ macro_rules! switch {
                     _ => {}
                 }
                 $( $(
-                    if let Some(held) = text.strip_prefix($prefix).and_then(<$inner as Switch>::parse) {
+                    if let Some(held) = text.strip_prefix($prefix).and_then(<$inner as RuleValue>::parse) {
                         return Some(Self::$held(held));
                     }
                 )* )?
@@ -53,7 +53,7 @@ macro_rules! switch {
 }
 pub(crate) use switch;
 
-impl Switch for bool {
+impl RuleValue for bool {
     fn values() -> Vec<&'static str> {
         vec!["true", "false"]
     }
@@ -79,7 +79,7 @@ switch! {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Count(pub usize);
 
-impl Switch for Count {
+impl RuleValue for Count {
     fn values() -> Vec<&'static str> {
         vec!["a number >= 1"]
     }
@@ -98,7 +98,7 @@ pub struct Millis(pub u64);
 /// Durations above an hour are taken for a mistake in the unit.
 const MILLIS_MAX: u64 = 3_600_000;
 
-impl Switch for Millis {
+impl RuleValue for Millis {
     fn values() -> Vec<&'static str> {
         vec!["a duration such as 50ms, at most 1 h"]
     }
@@ -125,7 +125,7 @@ pub struct MillisRange {
     pub max: u64,
 }
 
-impl Switch for MillisRange {
+impl RuleValue for MillisRange {
     fn values() -> Vec<&'static str> {
         vec!["a range such as 150ms..300ms"]
     }
@@ -139,6 +139,10 @@ impl Switch for MillisRange {
         format!("{}ms..{}ms", self.min, self.max)
     }
 }
+
+#[deprecated(note = "renamed to `RuleValue`")]
+#[doc(hidden)]
+pub use self::RuleValue as Switch;
 
 #[cfg(test)]
 mod tests {

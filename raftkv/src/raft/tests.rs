@@ -5,7 +5,7 @@ use super::ids::RequestId;
 use super::io::ReadAsk;
 use super::log::Payload;
 use super::message::{
-    AppendEntries, Ballot, Heartbeat, InstallSnapshot, Occasion, TimeoutNow, VoteReply, VoteRequest,
+    AppendEntries, Ballot, CampaignReason, Heartbeat, InstallSnapshot, TimeoutNow, VoteReply, VoteRequest,
 };
 use super::snapshot_io::SnapshotId;
 use super::*;
@@ -29,7 +29,7 @@ fn config(rules: &[(&str, &str)], snapshot: Option<SnapshotMeta>, log: Vec<Entry
         snapshot,
         log,
         commit: 0,
-        standing: Standing::default(),
+        standing: RecoveryStatus::default(),
         chunk_bytes: 1 << 16,
         apply_max: 1 << 14,
         seed: 7,
@@ -49,7 +49,7 @@ struct Written {
     term: Option<u64>,
     /// The index and the term of each entry.
     entries: Vec<(u64, u64)>,
-    /// How many acknowledgements leave behind it.
+    /// How many acknowledgements leave after it.
     acks: usize,
 }
 
@@ -77,7 +77,7 @@ fn writes(inputs: Vec<Input>) -> Vec<Written> {
 fn an_acknowledgement_shares_no_write_with_what_may_begin_another_term() {
     let apart = [written(None, (1, 1)), written(Some(2), (1, 2))];
     assert_eq!(writes(vec![append(2, 1, 1), append(3, 2, 2)]), apart, "a message of the next term");
-    let order = Input::Order { request: RequestId(1), order: Order::Campaign };
+    let order = Input::Order { request: RequestId(1), order: AdminCommand::Campaign };
     let told = Message::TimeoutNow(TimeoutNow { term: 1 });
     for (input, what) in [
         (Input::Message { from: NodeId(2), message: told }, "its leader lets it stand"),
@@ -92,7 +92,7 @@ fn an_acknowledgement_shares_no_write_with_what_may_begin_another_term() {
 
 #[test]
 fn what_is_kept_for_a_stalled_transfer_is_bounded_in_bytes() {
-    let command = super::log::Command::from(vec![0; 1 << 20]);
+    let command = super::log::CommandBytes::from(vec![0; 1 << 20]);
     let payload = Payload::Command(command);
     let entry = |index| Entry { index, term: 1, payload: payload.clone() };
     let id = SnapshotId { last: Position { index: 100, term: 1 }, checksum: 0 };
@@ -154,8 +154,10 @@ fn a_leader_that_still_applies_an_old_log_answers_no_read_from_half_of_it() {
     let log = (1..=40_000).map(|index| Entry { index, term: 1, payload: Payload::Noop }).collect();
     let alone = Configuration::new(vec![NodeId(1)]);
     let mut raft = Raft::new(Config { members: alone, ..config(&[], None, log) }, NOW).unwrap();
-    let vote =
-        raft.step(NOW, Input::Order { request: RequestId(1), order: Order::Campaign }).persist.unwrap();
+    let vote = raft
+        .step(NOW, Input::Order { request: RequestId(1), order: AdminCommand::Campaign })
+        .persist
+        .unwrap();
     let mut effects = raft.step(NOW, Input::Persisted(vote.id));
     let read = Input::Read { request: RequestId(2), ask: ReadAsk::default() };
     raft.step(NOW, read);
@@ -174,7 +176,7 @@ fn a_leader_that_still_applies_an_old_log_answers_no_read_from_half_of_it() {
 #[test]
 fn an_order_is_not_held_up_by_a_batch() {
     let mut raft = node(&[], None, Vec::new());
-    let order = Input::Order { request: RequestId(1), order: Order::Campaign };
+    let order = Input::Order { request: RequestId(1), order: AdminCommand::Campaign };
     let mut inputs = VecDeque::from([Input::Tick, order]);
     let effects = raft.steps(NOW.plus_millis(1000), &mut inputs);
     assert!(inputs.is_empty(), "nothing was promised, so nothing has to wait");
@@ -183,7 +185,7 @@ fn an_order_is_not_held_up_by_a_batch() {
 
 /// The messages of a node that stands for election once its own vote is on disk.
 fn stand(raft: &mut Raft) -> Vec<(NodeId, Message)> {
-    let order = Input::Order { request: RequestId(1), order: Order::Campaign };
+    let order = Input::Order { request: RequestId(1), order: AdminCommand::Campaign };
     let effects = raft.step(NOW, order);
     raft.step(NOW, Input::Persisted(effects.persist.unwrap().id));
     effects.send_durable
@@ -253,7 +255,7 @@ fn a_promise_outlives_the_term_also_if_the_term_comes_before_the_candidate() {
         };
         step(later, 3, Message::VoteReply(refusal));
         let request =
-            VoteRequest { term: 2, last_index: 1, last_term: 1, occasion: Occasion::Timeout, asker: 0 };
+            VoteRequest { term: 2, last_index: 1, last_term: 1, occasion: CampaignReason::Timeout, asker: 0 };
         let effects = step(later, 3, Message::RequestVote(request));
         let is_vote =
             |(_, message): &(NodeId, Message)| matches!(message, Message::VoteReply(reply) if reply.granted);

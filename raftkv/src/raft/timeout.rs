@@ -14,7 +14,7 @@ pub enum Timer {
 
 /// How long a follower waits for its leader before it asks for votes.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Patience {
+pub(super) struct ElectionTimeout {
     /// From which it is drawn.
     pub(super) range: MillisRange,
     /// What happens at its end.
@@ -22,7 +22,7 @@ pub(super) struct Patience {
     pub(super) drawn: u64,
 }
 
-impl Patience {
+impl ElectionTimeout {
     /// Timeouts are drawn at random so that split votes are rare and resolve (section 5.2 of the paper), from
     /// a range far above the time of a broadcast (section 5.6).
     pub(super) fn of(rules: &Rules) -> Self {

@@ -15,10 +15,9 @@ use super::rules::Rules;
 
 /// One event, in the term that the node had after it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Event {
+pub struct RaftEvent {
     /// The node's term after the event.
     pub term: u64,
-    /// What happened.
     pub kind: EventKind,
 }
 
@@ -51,7 +50,6 @@ pub enum Role {
     PreCandidate,
     /// Asks for votes.
     Candidate,
-    /// Leads.
     Leader,
 }
 
@@ -75,7 +73,7 @@ impl fmt::Display for Role {
 
 /// What a node found on its disk when it started.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Boot {
+pub struct BootEvent {
     /// How often this data directory has been started, from 1.
     pub boot: u64,
     /// The recovered vote.
@@ -96,7 +94,7 @@ pub struct Boot {
 
 /// A raised commit index.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Commit {
+pub struct CommitEvent {
     /// The new commit index.
     pub index: u64,
     /// The term of the entry there.
@@ -154,10 +152,9 @@ impl Handover {
 
 /// A configuration of the log.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Config {
+pub struct ConfigEvent {
     /// Where it stands.
     pub index: u64,
-    /// What it says.
     pub configuration: Configuration,
     /// What became of it.
     pub state: ConfigState,
@@ -167,23 +164,23 @@ pub struct Config {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum EventKind {
     /// The node has recovered its state.
-    Boot(Box<Boot>),
+    Boot(Box<BootEvent>),
     /// The role changed; a new leader names the nodes that voted for it.
     Role(Role, Vec<NodeId>),
     /// The term changed.
     Term,
     /// A vote was given.
-    Vote(Vote),
+    Vote(VoteEvent),
     /// Entries were added to the log.
     Append(Vec<EntryMark>),
     /// All entries with an index >= this were removed.
     Truncate(u64),
     /// A write is durable.
-    Fsync(Fsync),
+    Fsync(FsyncEvent),
     /// A follower told this leader that its log matches up to this index.
     Ack(NodeId, u64),
     /// The commit index rose.
-    Commit(Commit),
+    Commit(CommitEvent),
     /// Entries were applied.
     Apply(Vec<EntryMark>),
     /// Leadership is being handed to this node.
@@ -192,10 +189,10 @@ pub enum EventKind {
     Snapshot(SnapshotState, Position),
     /// A read was answered: the mode, and the index that the answer reflects at least.
     Read(&'static str, u64),
-    /// The hash of the state behind this index, as this node compares it with others.
+    /// The hash of the state after this index, as this node compares it with others.
     State(u64, u64),
     /// A configuration came into the log, was committed, or is the latest again.
-    Config(Box<Config>),
+    Config(Box<ConfigEvent>),
 }
 
 /// What happened to a snapshot.
@@ -222,7 +219,7 @@ impl SnapshotState {
 
 /// A vote that was given.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Vote {
+pub struct VoteEvent {
     /// The candidate.
     pub to: NodeId,
     /// The last index of the voter.
@@ -233,14 +230,14 @@ pub struct Vote {
 
 /// A write that became durable.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Fsync {
+pub struct FsyncEvent {
     /// The highest durable index of the log.
     pub index: u64,
     /// Whether term and vote were in it.
     pub hard_state: bool,
 }
 
-impl Event {
+impl RaftEvent {
     /// The line for this event of `node` at `t` nanoseconds, with its line feed.
     pub fn line(&self, t: u64, node: NodeId) -> String {
         let mut out = String::with_capacity(96);
@@ -258,7 +255,7 @@ impl Event {
 struct Line<'a> {
     t: u64,
     node: NodeId,
-    event: &'a Event,
+    event: &'a RaftEvent,
 }
 
 impl fmt::Display for Line<'_> {
@@ -309,8 +306,8 @@ impl fmt::Display for Line<'_> {
 }
 
 /// What a configuration does not have is left out.
-fn write_config(f: &mut fmt::Formatter<'_>, config: &Config) -> fmt::Result {
-    let Config { index, configuration, state } = config;
+fn write_config(f: &mut fmt::Formatter<'_>, config: &ConfigEvent) -> fmt::Result {
+    let ConfigEvent { index, configuration, state } = config;
     let (members, state) = (Nodes(configuration.voters()), state.as_str());
     write!(f, "config\",\"index\":{index},\"members\":{members},\"state\":\"{state}\"")?;
     let lists = [
@@ -324,7 +321,7 @@ fn write_config(f: &mut fmt::Formatter<'_>, config: &Config) -> fmt::Result {
     Ok(())
 }
 
-fn write_boot(f: &mut fmt::Formatter<'_>, boot: &Boot) -> fmt::Result {
+fn write_boot(f: &mut fmt::Formatter<'_>, boot: &BootEvent) -> fmt::Result {
     write!(f, "boot\",\"boot\":{},\"voted_for\":", boot.boot)?;
     match boot.voted_for {
         Some(node) => write!(f, "\"{node}\"")?,
@@ -368,6 +365,30 @@ impl fmt::Display for Marks<'_> {
     }
 }
 
+#[deprecated(note = "renamed to `BootEvent`")]
+#[doc(hidden)]
+pub type Boot = BootEvent;
+
+#[deprecated(note = "renamed to `CommitEvent`")]
+#[doc(hidden)]
+pub type Commit = CommitEvent;
+
+#[deprecated(note = "renamed to `ConfigEvent`")]
+#[doc(hidden)]
+pub type Config = ConfigEvent;
+
+#[deprecated(note = "renamed to `RaftEvent`")]
+#[doc(hidden)]
+pub type Event = RaftEvent;
+
+#[deprecated(note = "renamed to `FsyncEvent`")]
+#[doc(hidden)]
+pub type Fsync = FsyncEvent;
+
+#[deprecated(note = "renamed to `VoteEvent`")]
+#[doc(hidden)]
+pub type Vote = VoteEvent;
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -375,7 +396,7 @@ mod tests {
     #[test]
     fn every_line_is_json_with_the_documented_fields() {
         let mark = EntryMark(4, 2, 0xabc);
-        let boot = Boot {
+        let boot = BootEvent {
             boot: 2,
             voted_for: None,
             last_index: 7,
@@ -385,14 +406,14 @@ mod tests {
             outgoing: Vec::new(),
             rules: Rules::default(),
         };
-        let in_a_change = Boot { outgoing: vec![NodeId(1)], ..boot.clone() };
-        let commit = |acks| EventKind::Commit(Commit { index: 4, entry_term: 2, acks });
+        let in_a_change = BootEvent { outgoing: vec![NodeId(1)], ..boot.clone() };
+        let commit = |acks| EventKind::Commit(CommitEvent { index: 4, entry_term: 2, acks });
         let plain = Configuration::new(vec![NodeId(1), NodeId(2)]);
         let joint = Configuration::new(vec![NodeId(1)]).with_learner(NodeId(3)).with_witness(NodeId(2));
         let joint = joint.joint_with(&joint.with_voter(NodeId(2)).with_witness(NodeId(2)));
         let config = |configuration: &Configuration| {
             let configuration = configuration.clone();
-            EventKind::Config(Box::new(Config { index: 3, configuration, state: ConfigState::Append }))
+            EventKind::Config(Box::new(ConfigEvent { index: 3, configuration, state: ConfigState::Append }))
         };
         let cases: Vec<(EventKind, &str, &[&str])> = vec![
             (
@@ -418,13 +439,13 @@ mod tests {
             (EventKind::Role(Role::Follower, vec![]), "role", &["role"]),
             (EventKind::Term, "term", &[]),
             (
-                EventKind::Vote(Vote { to: NodeId(3), last_index: 1, last_term: 1 }),
+                EventKind::Vote(VoteEvent { to: NodeId(3), last_index: 1, last_term: 1 }),
                 "vote",
                 &["to", "last_index", "last_term"],
             ),
             (EventKind::Append(vec![mark, mark]), "append", &["entries"]),
             (EventKind::Truncate(3), "truncate", &["from"]),
-            (EventKind::Fsync(Fsync { index: 3, hard_state: true }), "fsync", &["index", "hard_state"]),
+            (EventKind::Fsync(FsyncEvent { index: 3, hard_state: true }), "fsync", &["index", "hard_state"]),
             (EventKind::Ack(NodeId(1), 9), "ack", &["to", "index"]),
             (commit(None), "commit", &["index", "entry_term"]),
             (commit(Some(vec![NodeId(1), NodeId(3)])), "commit", &["index", "entry_term", "acks"]),
@@ -441,7 +462,7 @@ mod tests {
             (config(&joint), "config", &["index", "members", "state", "outgoing", "learners", "witnesses"]),
         ];
         for (kind, name, fields) in cases {
-            let line = Event { term: 5, kind }.line(17, NodeId(2));
+            let line = RaftEvent { term: 5, kind }.line(17, NodeId(2));
             assert!(line.ends_with("}\n"));
             let json: serde_json::Value =
                 serde_json::from_str(&line).unwrap_or_else(|e| panic!("{line}: {e}"));

@@ -11,7 +11,7 @@
 use super::Raft;
 use super::control::OrderOutcome;
 use super::ids::{Micros, NodeId, RequestId};
-use super::message::{Admission, Message, Occasion, TimeoutNow};
+use super::message::{CampaignReason, Message, TermCheck, TimeoutNow};
 use super::rules::LeaderTransfer;
 use super::trace::{EventKind, Handover, Role};
 
@@ -78,7 +78,7 @@ impl Raft {
 
     /// Whether this node is to hand over before it stops in order.
     pub fn hands_over_on_stop(&self) -> bool {
-        // Not a law: "the leader must step down" for maintenance anyway, and a handover spares the cluster the election
+        // Not required: "the leader must step down" for maintenance anyway, and a handover spares the cluster the election
         // timeout (thesis, section 3.10).
         self.rules.vote.leader_transfer_on_stop && self.role == Role::Leader
     }
@@ -105,7 +105,7 @@ impl Raft {
         let leading = self.leading.as_ref()?;
         let heard = |node: &NodeId| {
             let progress = leading.progress.get(node)?;
-            let fresh = now.millis_since(progress.heard) <= self.patience.range.max;
+            let fresh = now.millis_since(progress.heard) <= self.election_timeout.range.max;
             fresh.then_some((self.priority(*node), progress.match_index, *node))
         };
         let voters = self.configuration().voters().iter();
@@ -114,11 +114,11 @@ impl Raft {
 
     /// Begins a handover. There is none under way.
     pub(super) fn begin_transfer(&mut self, now: Micros, target: NodeId, request: Option<RequestId>) {
-        // The honest law: the leader stops taking proposals, brings the target's log up to its own, and only then
+        // Correct rule: the leader stops taking proposals, brings the target's log up to its own, and only then
         // sends TimeoutNow (thesis, section 3.10, steps 1 to 3). A target that lacks entries deposes the leader
         // with its new term and cannot win.
         let manner = self.rules.vote.leader_transfer;
-        let due = now.plus_millis(self.patience.range.max);
+        let due = now.plus_millis(self.election_timeout.range.max);
         let stage = Stage::CatchingUp;
         self.transfers.under_way = Some(Transfer { target, stage, manner, request, due });
         self.trace(EventKind::Transfer(target, Handover::Begun));
@@ -154,8 +154,8 @@ impl Raft {
 
     /// "When the target server receives the TimeoutNow request, it starts a new election" (thesis, section 3.10).
     pub(super) fn on_timeout_now(&mut self, now: Micros, message: &TimeoutNow) {
-        if self.admit_request(now, message.term) == Admission::Current {
-            self.campaign(now, Occasion::Transfer);
+        if self.admit_request(now, message.term) == TermCheck::Current {
+            self.campaign(now, CampaignReason::Transfer);
         }
     }
 

@@ -16,7 +16,7 @@ use crate::raft::io::{Micros, NodeId, RequestId};
 use crate::raft::log::{Entry, Payload};
 use crate::raft::rules::Rules;
 use crate::sessions::{LeaderMemory, SessionCall};
-use crate::store::{Command, Local, Proposal, Reply};
+use crate::store::{Command, CommandReply, Local, Proposal};
 
 /// How many clients count.
 const CLIENTS: usize = 6;
@@ -65,7 +65,7 @@ impl Host {
 
 /// A command that was sent.
 #[derive(Clone, Debug)]
-pub(super) struct Sent {
+pub(super) struct SentCommand {
     pub(super) command: Vec<u8>,
     pub(super) session: Option<SessionCall>,
     /// Answered before it was committed.
@@ -83,12 +83,12 @@ struct Client {
 
 /// All clients.
 #[derive(Debug)]
-pub(super) struct Clients {
+pub(super) struct SimClients {
     all: Vec<Client>,
     sessions: u64,
 }
 
-impl Clients {
+impl SimClients {
     pub(super) fn new() -> Self {
         let client = |session| Client { session, answered: true, ..Client::default() };
         Self { all: (1..=CLIENTS as u64).map(client).collect(), sessions: CLIENTS as u64 }
@@ -101,7 +101,7 @@ impl Clients {
         now: Micros,
         clock_ms: u64,
         request: RequestId,
-    ) -> Sent {
+    ) -> SentCommand {
         let turn = random.random_range(0..3 * CLIENTS);
         let client = self
             .all
@@ -122,15 +122,19 @@ impl Clients {
         };
         let blind = command.is_blind();
         let command = Proposal { stamp_ms: clock_ms, session, command }.encode();
-        Sent { command, session, early: false, blind }
+        SentCommand { command, session, early: false, blind }
     }
 
     /// Takes the answer to a command.
-    pub(super) fn answered(&mut self, sent: &Sent, reply: &Reply) -> Result<(), (Invariant, String)> {
+    pub(super) fn answered(
+        &mut self,
+        sent: &SentCommand,
+        reply: &CommandReply,
+    ) -> Result<(), (Invariant, String)> {
         let Some(call) = sent.session else { return Ok(()) };
         match reply {
-            Reply::Number(number) if *number == call.sequence as i64 => {}
-            Reply::StaleSequence { .. } | Reply::SessionExpired => {}
+            CommandReply::Number(number) if *number == call.sequence as i64 => {}
+            CommandReply::StaleSequence { .. } | CommandReply::SessionExpired => {}
             other => {
                 let detail = format!(
                     "command {} of session {} has the result {other:?}: it did not take effect exactly once",
@@ -144,7 +148,7 @@ impl Clients {
         let open = |client: &&mut Client| (client.session, client.sequence) == (call.client, call.sequence);
         if let Some(client) = self.all.iter_mut().find(open) {
             client.answered = true;
-            if *reply == Reply::SessionExpired {
+            if *reply == CommandReply::SessionExpired {
                 *client = Client { session: fresh, answered: true, ..Client::default() };
             }
         }
@@ -152,7 +156,7 @@ impl Clients {
     }
 }
 
-impl Sent {
+impl SentCommand {
     /// Whether this is what an entry carries.
     pub(super) fn is_in(&self, entry: &Entry) -> bool {
         matches!(&entry.payload, Payload::Command(command) if command.as_bytes() == self.command)

@@ -10,7 +10,7 @@ use crate::raft::rules::LeaseClock;
 
 /// What the clocks of one node show at each moment of true time.
 #[derive(Clone, Debug)]
-pub struct Clocks {
+pub struct SimClocks {
     /// Since this moment of true time the monotonic clock has run on from `shown`.
     since: u64,
     shown: u64,
@@ -22,13 +22,13 @@ pub struct Clocks {
     set: i64,
 }
 
-impl Default for Clocks {
+impl Default for SimClocks {
     fn default() -> Self {
         Self { since: 0, shown: 0, rate_permille: 1000, suspended: 0, set: 0 }
     }
 }
 
-impl Clocks {
+impl SimClocks {
     /// Clocks of this speed, in thousandths of that of true time.
     pub fn at_rate(rate_permille: u64) -> Self {
         Self { rate_permille: rate_permille.max(1), ..Self::default() }
@@ -90,13 +90,17 @@ impl Clocks {
     }
 }
 
+#[deprecated(note = "renamed to `SimClocks`")]
+#[doc(hidden)]
+pub type Clocks = SimClocks;
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
     fn clocks_differ_as_those_of_linux_do() {
-        let mut clocks = Clocks::default();
+        let mut clocks = SimClocks::default();
         clocks.run_at(Micros(1_000), 500);
         clocks.suspend(Micros(3_000), 10_000);
         clocks.set_by(-700);
@@ -110,7 +114,7 @@ mod tests {
 
     #[test]
     fn a_suspended_machine_that_wakes_early_has_lost_no_time() {
-        let mut clocks = Clocks::default();
+        let mut clocks = SimClocks::default();
         clocks.suspend(Micros(3_000), 10_000);
         clocks.wake(Micros(5_000));
         let show = |clock| clocks.now(Micros(6_000), clock).lease.0;
@@ -119,7 +123,7 @@ mod tests {
 
     #[test]
     fn an_alarm_rings_when_the_clock_shows_its_time() {
-        let mut clocks = Clocks::default();
+        let mut clocks = SimClocks::default();
         clocks.run_at(Micros(10), 953);
         clocks.suspend(Micros(500), 77);
         for time in 600..2_000 {

@@ -7,18 +7,18 @@
 
 use std::collections::VecDeque;
 
-use super::snapshot::{Shelf, Snapshot};
+use super::snapshot::{SimSnapshots, Snapshot};
 use crate::raft::io::{Effects, Flush, HardState, Micros, NodeId, Persist, PersistId};
 use crate::raft::log::Entry;
 use crate::raft::message::Message;
-use crate::raft::trace::{Event, EventKind};
+use crate::raft::trace::{EventKind, RaftEvent};
 
 /// A write, or a place in the row of writes, with what waits for it.
 #[derive(Debug)]
-pub(super) struct Write {
+pub(super) struct SimWrite {
     pub(super) due: Micros,
     persist: Option<Persist>,
-    pub(super) events: Vec<Event>,
+    pub(super) events: Vec<RaftEvent>,
     pub(super) messages: Vec<(NodeId, Message)>,
 }
 
@@ -54,14 +54,14 @@ impl Contents {
 
 /// The disk of one node.
 #[derive(Debug, Default)]
-pub(super) struct Disk {
-    pub(super) snapshots: Shelf,
+pub(super) struct SimDisk {
+    pub(super) snapshots: SimSnapshots,
     /// What is on the platter.
     synced: Contents,
     /// What was written since, in order, and by when it has to be synced.
     cached: VecDeque<(Persist, Option<Micros>)>,
     /// What is on its way.
-    open: VecDeque<Write>,
+    open: VecDeque<SimWrite>,
     /// Until when there is no room.
     pub(super) full_until: Micros,
     /// Until when writes vanish although their node was told that there is no room.
@@ -72,14 +72,14 @@ pub(super) struct Disk {
 
 /// How a write ended.
 #[derive(Debug)]
-pub(super) enum Done {
+pub(super) enum WriteResult {
     /// It is as durable as it asked for; what may be said now, and the number to report.
-    Written(Box<Write>, Option<PersistId>),
+    Written(Box<SimWrite>, Option<PersistId>),
     /// The disk refused to sync it.
     Failed,
 }
 
-impl Disk {
+impl SimDisk {
     /// Takes what waits for durability out of `effects`; done `at` the given time and never before earlier
     /// writes.
     pub(super) fn submit(&mut self, effects: &mut Effects, at: Micros) {
@@ -90,7 +90,7 @@ impl Disk {
             return;
         }
         let due = self.open.back().map_or(at, |last| last.due.max(at));
-        self.open.push_back(Write { due, persist, events, messages });
+        self.open.push_back(SimWrite { due, persist, events, messages });
     }
 
     /// Nothing goes wrong with it any more.
@@ -104,25 +104,25 @@ impl Disk {
     }
 
     /// Finishes the next write.
-    pub(super) fn complete(&mut self, now: Micros) -> Option<Done> {
+    pub(super) fn complete(&mut self, now: Micros) -> Option<WriteResult> {
         self.sync_what_is_due(now);
         let mut write = self.open.pop_front()?;
         let id = match write.persist.take() {
             None => None,
             Some(persist) if persist.must_be_synced() && std::mem::take(&mut self.fails_next_sync) => {
-                self.open.push_front(Write { persist: Some(persist), ..write });
-                return Some(Done::Failed);
+                self.open.push_front(SimWrite { persist: Some(persist), ..write });
+                return Some(WriteResult::Failed);
             }
             Some(persist) if self.swallows_until > now => Some(persist.id),
             Some(persist) => Some(self.write(now, persist)),
         };
-        Some(Done::Written(Box::new(write), id))
+        Some(WriteResult::Written(Box::new(write), id))
     }
 
     fn write(&mut self, now: Micros, mut persist: Persist) -> PersistId {
         let id = persist.id;
         if persist.must_be_synced() {
-            // One sync makes everything before it durable. What is only cached is written behind it.
+            // One sync makes everything before it durable. What is only cached is written after it.
             let cached = persist.cached.take();
             self.cached.push_back((persist, None));
             self.sync();
@@ -138,7 +138,7 @@ impl Disk {
 
     /// The disk says that it has written, and has not: the sync failed before, and the kernel took the pages for clean.
     pub(super) fn pretend(&mut self) {
-        if let Some(Write { persist: Some(persist), .. }) = self.open.front_mut() {
+        if let Some(SimWrite { persist: Some(persist), .. }) = self.open.front_mut() {
             persist.flush = Flush::Never;
         }
     }
@@ -184,7 +184,7 @@ impl Disk {
         }
     }
 
-    /// The node ends at `now`; the first `kept` of the writes at stake reach the disk, whoever waited for them.
+    /// The node ends at `now`; the first `kept` of the writes at stake reach the disk, even if a message waited for them.
     pub(super) fn crash(&mut self, now: Micros, crash: Crash, kept: usize) {
         self.sync_what_is_due(now);
         let cached: Vec<Persist> = self.cached.drain(..).map(|(persist, _)| persist).collect();
@@ -212,7 +212,7 @@ impl Disk {
 }
 
 /// The votes among the events.
-pub(super) fn votes(events: &[Event]) -> impl Iterator<Item = (u64, NodeId)> + '_ {
+pub(super) fn votes(events: &[RaftEvent]) -> impl Iterator<Item = (u64, NodeId)> + '_ {
     events.iter().filter_map(|event| match &event.kind {
         EventKind::Vote(vote) => Some((event.term, vote.to)),
         _ => None,

@@ -5,7 +5,7 @@
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
-use super::Shape;
+use super::Scenario;
 use super::storms::Storm;
 use crate::raft::io::NodeId;
 use crate::raft::rules::Rules;
@@ -31,7 +31,7 @@ pub(super) fn apply_max(seed: u64) -> usize {
     [1, 3, 1 << 14, 1 << 14][random.random_range(0..4)]
 }
 
-/// Whether everything that a lease rests on is as the honest rules have it. With `leader_stickiness=off` (the paper's protocol)
+/// Whether everything that a lease rests on is as the correct rules have it. With `leader_stickiness=off` (the paper's protocol)
 /// only reads by lease are unsafe.
 fn leases_are_safe(chosen: &Rules) -> bool {
     let honest = Rules::default();
@@ -87,7 +87,7 @@ fn prefer_short_patience(chosen: &Rules, drawn: &mut Vec<(&'static str, &'static
 }
 
 /// A storm of leaders is about entries that arrive before those that follow them.
-pub(super) fn prefer_one_at_a_time(storm: Storm, shape: &mut Shape) {
+pub(super) fn prefer_one_at_a_time(storm: Storm, shape: &mut Scenario) {
     if storm == Storm::Leaders && !shape.rules.iter().any(|(rule, _)| SLOW.contains(rule)) {
         shape.entries_per_append = 1;
     }

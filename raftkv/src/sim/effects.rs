@@ -4,12 +4,12 @@
 
 use rand::RngExt;
 
-use super::disk::{Crash, Done, votes};
+use super::disk::{Crash, WriteResult, votes};
 use super::invariants::Invariant;
 use super::network::arrivals;
-use super::snapshot::{Outcome, store_of};
+use super::snapshot::{WorkResult, store_of};
 use super::storms::longest_write;
-use super::world::{Event, Node, Waiting, World};
+use super::world::{AwaitedReply, SimEvent, SimNode, World};
 use crate::raft::Raft;
 use crate::raft::control::OrderOutcome;
 use crate::raft::io::{DiskSpace, Effects, Input, Micros, NodeId, RequestId};
@@ -25,7 +25,7 @@ impl World {
         let position = id.0 as usize - 1;
         self.restore(id, &effects);
         let Some(raft) = &self.nodes[position].raft else { return };
-        let leads = |event: &crate::raft::trace::Event| {
+        let leads = |event: &crate::raft::trace::RaftEvent| {
             matches!(event.kind, crate::raft::trace::EventKind::Role(Role::Leader, _))
         };
         self.report.elections += effects.trace.iter().filter(|event| leads(event)).count() as u64;
@@ -48,7 +48,7 @@ impl World {
         let done = Micros(self.now.0 + fsync);
         self.node(id).disk.submit(&mut effects, done);
         self.post(id, effects.send);
-        self.weather.has_sent();
+        self.storm_state.has_sent();
     }
 
     /// Replaces the state of a node by that of a snapshot that it received.
@@ -73,7 +73,7 @@ impl World {
         for work in work {
             let longest = 2 * self.report.shape.fsync_us_max;
             let at = Micros(self.now.0 + self.random.random_range(20..=longest));
-            let Node { disk, state, host, .. } = self.node(id);
+            let SimNode { disk, state, host, .. } = self.node(id);
             let store = match &work {
                 SnapshotWork::Take(take) => Some(store_of(take, host.machine.store())),
                 _ => None,
@@ -87,8 +87,8 @@ impl World {
         let write = self.rules.snapshot.snapshot_write;
         match self.node(id).disk.snapshots.complete(write) {
             None => {}
-            Some(Outcome::Send(to, message)) => self.post(id, vec![(to, message)]),
-            Some(Outcome::Report(report)) => {
+            Some(WorkResult::Send(to, message)) => self.post(id, vec![(to, message)]),
+            Some(WorkResult::Report(report)) => {
                 self.report.snapshots += u64::from(matches!(report, SnapshotReport::Taken(_)));
                 self.step(id, Input::Snapshot(report));
             }
@@ -129,7 +129,7 @@ impl World {
                 let detail = format!("{id} answers the order {request:?}, which does not wait");
                 return self.found(Invariant::RightAnswer, detail);
             };
-            let is_handover = matches!(waiting, Waiting::Handover);
+            let is_handover = matches!(waiting, AwaitedReply::Handover);
             self.report.transfers += u64::from(is_handover && *outcome == OrderOutcome::Done(None));
             self.report.changes += u64::from(matches!(outcome, OrderOutcome::Done(Some(_))));
         }
@@ -146,7 +146,7 @@ impl World {
         for (request, index) in early {
             let entry =
                 self.nodes[id.0 as usize - 1].raft.as_ref().and_then(|raft| raft.log().get(*index)).cloned();
-            let (Some(entry), Some((_, Waiting::Write(sent)))) = (entry, self.waiting.get_mut(request))
+            let (Some(entry), Some((_, AwaitedReply::Write(sent)))) = (entry, self.waiting.get_mut(request))
             else {
                 continue;
             };
@@ -165,7 +165,7 @@ impl World {
         let log = node.raft.as_ref().map(Raft::log);
         let entry = effects.apply.iter().find(|entry| entry.index == index).or_else(|| log?.get(index));
         let result = node.host.machine.take_result(index);
-        let (Some((_, Waiting::Write(sent))), Some(entry), Some(Applied { reply, remember })) =
+        let (Some((_, AwaitedReply::Write(sent))), Some(entry), Some(Applied { reply, remember })) =
             (self.waiting.remove(&request), entry.cloned(), result)
         else {
             return self.found(Invariant::RightAnswer, format!("{id} answers {request:?}, nobody knows why"));
@@ -184,7 +184,7 @@ impl World {
     }
 
     pub(super) fn answer_read(&mut self, id: NodeId, request: RequestId, index: u64) {
-        let Some((_, Waiting::Read(floor))) = self.waiting.remove(&request) else {
+        let Some((_, AwaitedReply::Read(floor))) = self.waiting.remove(&request) else {
             return self
                 .found(Invariant::RightAnswer, format!("{id} answers {request:?}, which does not wait"));
         };
@@ -202,8 +202,8 @@ impl World {
         let now = self.now;
         match self.node(id).disk.complete(now) {
             None => {}
-            Some(Done::Failed) => self.sync_failed(id),
-            Some(Done::Written(write, persisted)) => {
+            Some(WriteResult::Failed) => self.sync_failed(id),
+            Some(WriteResult::Written(write, persisted)) => {
                 for (term, candidate) in votes(&write.events) {
                     let judged = self.witness.saw_vote(id, term, candidate);
                     self.judge(judged);
@@ -223,7 +223,7 @@ impl World {
         match self.rules.storage.on_fsync_error {
             OnFsyncError::Crash => {
                 self.crash(id, Crash::Power);
-                self.schedule(100_000, Event::Restart(id));
+                self.schedule(100_000, SimEvent::Restart(id));
             }
             OnFsyncError::Retry | OnFsyncError::Ignore => {
                 self.node(id).disk.pretend();
@@ -240,11 +240,11 @@ impl World {
             OnDiskFull::StopAccepting => {
                 self.node(id).disk.full_until = self.now.plus_millis(millis);
                 self.step(id, Input::Disk(DiskSpace::Full));
-                self.schedule(millis * 1_000, Event::Room(id));
+                self.schedule(millis * 1_000, SimEvent::Room(id));
             }
             OnDiskFull::Crash => {
                 self.crash(id, Crash::Process);
-                self.schedule(millis * 1_000, Event::Restart(id));
+                self.schedule(millis * 1_000, SimEvent::Restart(id));
             }
             OnDiskFull::Ignore => self.node(id).disk.swallows_until = self.now.plus_millis(millis),
         }
@@ -252,15 +252,15 @@ impl World {
 
     pub(super) fn post(&mut self, from: NodeId, messages: Vec<(NodeId, Message)>) {
         for (to, message) in messages {
-            if let Some(at) = self.weather.haunts(from, &message) {
-                self.schedule_at(at, Event::Deliver { from, to, message });
+            if let Some(at) = self.storm_state.haunts(from, &message) {
+                self.schedule_at(at, SimEvent::Deliver { from, to, message });
                 continue;
             }
             if !self.network.passes(from, to) {
                 continue;
             }
             for at in arrivals(&mut self.random, &self.report.shape, self.now, &message) {
-                self.schedule_at(at, Event::Deliver { from, to, message: message.clone() });
+                self.schedule_at(at, SimEvent::Deliver { from, to, message: message.clone() });
             }
         }
     }

@@ -4,9 +4,9 @@ use rand::RngExt;
 
 use super::disk::Crash;
 use super::drawn;
-use super::nemesis::{self, Fault, Rest};
-use super::world::{Event, World};
-use crate::raft::control::Order;
+use super::nemesis::{self, AfterDesertion, SimFault};
+use super::world::{SimEvent, World};
+use crate::raft::control::AdminCommand;
 use crate::raft::io::NodeId;
 
 /// For so long after it lost everybody, a deserted leader is asked for reads only: about an election.
@@ -17,57 +17,57 @@ impl World {
         let mean = self.report.shape.fault_every_ms * 1_000;
         let pause = self.random.random_range(0..=2 * mean);
         if let Some(calm) = self.lull.and_then(|(_, until)| until.0.checked_sub(self.now.0)) {
-            self.schedule(calm + pause, Event::Fault);
+            self.schedule(calm + pause, SimEvent::Fault);
             return;
         }
-        self.schedule(pause, Event::Fault);
+        self.schedule(pause, SimEvent::Fault);
         match nemesis::draw(&mut self.random) {
-            Fault::Crash(crash, outage) => {
+            SimFault::Crash(crash, outage) => {
                 let ids = self.ids();
                 self.crash_one(&ids, crash, outage);
             }
-            Fault::CrashLeader(crash, outage) => {
+            SimFault::CrashLeader(crash, outage) => {
                 let leaders = self.leaders();
                 self.crash_one(&leaders, crash, outage);
             }
-            Fault::PowerFailure => {
+            SimFault::PowerFailure => {
                 for id in self.ids() {
                     self.crash_one(&[id], Crash::Power, 1);
                 }
             }
-            Fault::DiskFull(millis) => {
+            SimFault::DiskFull(millis) => {
                 let ids = self.ids();
                 if let Some(id) = self.any(&ids) {
                     self.fill_disk(id, millis);
                 }
             }
-            Fault::SyncError => {
+            SimFault::SyncError => {
                 let ids = self.ids();
                 if let Some(id) = self.any(&ids) {
                     self.node(id).disk.fails_next_sync = true;
                 }
             }
-            Fault::Split => self.split(),
-            Fault::IsolateLeader => {
+            SimFault::Split => self.split(),
+            SimFault::IsolateLeader => {
                 let leaders = self.leaders();
                 if let Some(leader) = self.any(&leaders) {
                     self.separate(&[leader]);
                 }
             }
-            Fault::CutOneWay => {
+            SimFault::CutOneWay => {
                 let ids = self.ids();
                 if let (Some(from), Some(to)) = (self.any(&ids), self.any(&ids)) {
                     self.network.cut(from, to);
                     self.report.cuts += 1;
                 }
             }
-            Fault::Pause(millis) => {
+            SimFault::Pause(millis) => {
                 let ids = self.ids();
                 if let Some(id) = self.any(&ids) {
                     self.node(id).paused_until = self.now.plus_millis(millis);
                 }
             }
-            Fault::Suspend(millis) => {
+            SimFault::Suspend(millis) => {
                 let leaders = self.leaders();
                 if let Some(id) = self.any(&leaders) {
                     let now = self.now;
@@ -76,52 +76,55 @@ impl World {
                     node.clocks.suspend(now, millis * 1000);
                 }
             }
-            Fault::Desert(millis, rest) => {
+            SimFault::Desert(millis, rest) => {
                 let (leaders, ids) = (self.leaders(), self.ids());
                 if let (Some(leader), Some(other)) = (self.any(&leaders), self.any(&ids)) {
                     self.network.cut(leader, other);
                     self.network.cut(other, leader);
                     self.report.cuts += 1;
-                    self.schedule(millis * 1000, Event::Desert { leader, other, rest });
+                    self.schedule(millis * 1000, SimEvent::Desert { leader, other, rest });
                     if self.lull.is_none() && self.random.random_range(0..2) == 0 {
                         self.lull = Some((leader, self.now.plus_millis(millis + LULL_MS)));
                     }
                 }
             }
-            Fault::SetClock(millis) => {
+            SimFault::SetClock(millis) => {
                 let ids = self.ids();
                 if let Some(id) = self.any(&ids) {
                     self.node(id).clocks.set_by(millis * 1000);
                 }
             }
-            Fault::Transfer => {
+            SimFault::Transfer => {
                 let leaders = self.leaders();
                 if let Some(leader) = self.any(&leaders) {
                     self.transfer(leader);
                     if self.random.random_range(0..2) == 0 {
                         // The target hears of it and the old leader of nothing more, if the moment is right.
                         let soon = self.random.random_range(0..=2_000 + 2 * self.report.shape.latency_us_max);
-                        self.schedule(soon, Event::Desert { leader, other: leader, rest: Rest::Stays });
+                        self.schedule(
+                            soon,
+                            SimEvent::Desert { leader, other: leader, rest: AfterDesertion::Stays },
+                        );
                     }
                 }
             }
-            Fault::Heal => self.network.heal(),
+            SimFault::Heal => self.network.heal(),
         }
     }
 
     pub(super) fn transfer(&mut self, leader: NodeId) {
         let ids = self.ids();
         let target = drawn::target(&mut self.random, &ids);
-        self.order(leader, Order::Transfer(target));
+        self.order(leader, AdminCommand::Transfer(target));
     }
 
     /// A leader loses everybody.
-    pub(super) fn desert(&mut self, leader: NodeId, other: NodeId, rest: Rest) {
+    pub(super) fn desert(&mut self, leader: NodeId, other: NodeId, rest: AfterDesertion) {
         self.separate(&[leader]);
-        if let Rest::Restarts(outage) = rest {
+        if let AfterDesertion::Restarts(outage) = rest {
             for id in self.ids().into_iter().filter(|&id| id != leader && id != other) {
                 self.crash(id, Crash::Process);
-                self.schedule(outage * 1_000, Event::Restart(id));
+                self.schedule(outage * 1_000, SimEvent::Restart(id));
             }
         }
     }
@@ -129,7 +132,7 @@ impl World {
     pub(super) fn crash_one(&mut self, candidates: &[NodeId], crash: Crash, outage_ms: u64) {
         if let Some(id) = self.any(candidates) {
             self.crash(id, crash);
-            self.schedule(outage_ms * 1_000, Event::Restart(id));
+            self.schedule(outage_ms * 1_000, SimEvent::Restart(id));
         }
     }
 

@@ -11,7 +11,7 @@ use std::fmt;
 use crate::raft::Raft;
 use crate::raft::io::{Micros, NodeId};
 use crate::raft::log::Entry;
-use crate::raft::trace::{EntryMark, Event, EventKind, Role, SnapshotState};
+use crate::raft::trace::{EntryMark, EventKind, RaftEvent, Role, SnapshotState};
 
 /// A property of Raft.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -36,7 +36,7 @@ pub enum Invariant {
     LinearizableReads,
     /// An answer goes to the request that caused it.
     RightAnswer,
-    /// The states of all nodes behind the same entry are equal.
+    /// The states of all nodes after the same entry are equal.
     StateHash,
     /// A client's command takes effect once, however often it was sent.
     ExactlyOnce,
@@ -65,11 +65,8 @@ pub enum Invariant {
 /// An invariant that did not hold.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Finding {
-    /// When.
     pub at: Micros,
-    /// Which.
     pub invariant: Invariant,
-    /// What was seen.
     pub detail: String,
 }
 
@@ -89,7 +86,7 @@ struct Committed {
 
 /// What all nodes together have shown so far.
 #[derive(Debug, Default)]
-pub(super) struct Witness {
+pub(super) struct InvariantChecker {
     leaders: BTreeMap<u64, NodeId>,
     votes: HashMap<(NodeId, u64), NodeId>,
     contents: HashMap<(u64, u64), (u64, u64)>,
@@ -105,8 +102,8 @@ pub(super) struct Witness {
 
 type Judged = Result<(), (Invariant, String)>;
 
-impl Witness {
-    /// A node starts with this state of a snapshot, and its log goes on behind that. A vote that it finds on its disk it has
+impl InvariantChecker {
+    /// A node starts with this state of a snapshot, and its log goes on after that. A vote that it finds on its disk it has
     /// given, whether it had the time to say so or not.
     pub(super) fn saw_start(&mut self, node: NodeId, state: &[EntryMark], raft: &Raft) -> Judged {
         if let Some(candidate) = raft.status().voted_for {
@@ -141,7 +138,7 @@ impl Witness {
         &mut self,
         node: NodeId,
         raft: &Raft,
-        events: &[Event],
+        events: &[RaftEvent],
         apply: &[Entry],
         restored: &[EntryMark],
     ) -> Judged {
@@ -241,7 +238,7 @@ impl Witness {
 
     fn saw_commit(&mut self, node: NodeId, raft: &Raft, commit: u64, term: u64) -> Judged {
         let known = self.committed.last_key_value().map_or(0, |(&index, _)| index);
-        // Entries behind what is known are compared when they are applied.
+        // Entries after what is known are compared when they are applied.
         for entry in raft.log().range(known + 1, commit) {
             let committed = Committed { term: entry.term, hash: entry.hash(), by_term: term };
             self.committed.insert(entry.index, committed);
@@ -249,14 +246,14 @@ impl Witness {
         if raft.status().commit < commit {
             return Err((Invariant::CommitMonotonic, format!("{node} took commit index {commit} back")));
         }
-        // Whoever follows in a term has learned the commit index from a leader of that term or an older one.
+        // A follower in a term has learned the commit index from a leader of that term or an older one.
         for (_, committed) in self.committed.range_mut(..=commit) {
             committed.by_term = committed.by_term.min(term);
         }
         Ok(())
     }
 
-    /// The state of a node behind an entry.
+    /// The state of a node after an entry.
     pub(super) fn saw_state(&mut self, node: NodeId, index: u64, hash: u64) -> Judged {
         let known = *self.states.entry(index).or_insert(hash);
         if known != hash {

@@ -12,17 +12,17 @@ use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
 use super::storms::Storm;
-use super::world::{Event as Happening, World};
+use super::world::{SimEvent, World};
 use crate::raft::Raft;
-use crate::raft::control::{Change, Order, Part};
+use crate::raft::control::{AdminCommand, MemberKind, MembershipChange};
 use crate::raft::io::NodeId;
 use crate::raft::quorum::Configuration;
-use crate::raft::rules::{ConfigEffective, Membership, Rules, Switch, Witness};
-use crate::raft::trace::{ConfigState, Event, EventKind};
+use crate::raft::rules::{ConfigEffective, Membership, RuleValue, Rules, Witness};
+use crate::raft::trace::{ConfigState, EventKind, RaftEvent};
 
 /// What is drawn for a run.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Coming {
+pub struct MembershipPlan {
     /// Nodes that are not among the first members.
     pub spares: u16,
     /// The mean time between orders to change the members, in milliseconds.
@@ -33,7 +33,7 @@ pub struct Coming {
     pub learners: bool,
 }
 
-impl fmt::Display for Coming {
+impl fmt::Display for MembershipPlan {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(
             f,
@@ -50,7 +50,7 @@ impl fmt::Display for Coming {
 pub(super) struct Members {
     random: ChaCha8Rng,
     first: Configuration,
-    coming: Option<Coming>,
+    coming: Option<MembershipPlan>,
     /// The latest configuration that a node knew to be committed.
     agreed: (u64, Configuration),
 }
@@ -83,7 +83,7 @@ impl Members {
             }
             rules.membership.learners &= random.random_range(0..3) > if is_storm { 1 } else { 0 };
             let (way, learners) = (rules.membership.membership, rules.membership.learners);
-            Coming { spares: random.random_range(1..=2), every_ms, way, learners }
+            MembershipPlan { spares: random.random_range(1..=2), every_ms, way, learners }
         });
         Self { random, agreed: (0, first.clone()), first, coming }
     }
@@ -94,7 +94,7 @@ impl Members {
     }
 
     /// What was drawn; nothing in a run without changes.
-    pub(super) fn coming(&self) -> Option<&Coming> {
+    pub(super) fn coming(&self) -> Option<&MembershipPlan> {
         self.coming.as_ref()
     }
 
@@ -115,32 +115,32 @@ impl Members {
     }
 
     /// What is asked of a leader whose configuration is `latest`.
-    pub(super) fn draw_change(&mut self, latest: &Configuration, all: &[NodeId]) -> Change {
+    pub(super) fn draw_change(&mut self, latest: &Configuration, all: &[NodeId]) -> MembershipChange {
         let mut any = |nodes: &[NodeId]| nodes[self.random.random_range(0..nodes.len())];
         let strangers: Vec<NodeId> = all.iter().copied().filter(|&node| !latest.contains(node)).collect();
         let (one, member) = (any(all), any(&latest.members()));
         match self.random.random_range(0..10) {
             0..3 if !strangers.is_empty() => {
                 let node = strangers[self.random.random_range(0..strangers.len())];
-                Change::Add { node, address: String::new(), part: Part::Voter }
+                MembershipChange::Add { node, address: String::new(), part: MemberKind::Voter }
             }
             3 if !strangers.is_empty() => {
                 let node = strangers[self.random.random_range(0..strangers.len())];
-                Change::Add { node, address: String::new(), part: Part::Learner }
+                MembershipChange::Add { node, address: String::new(), part: MemberKind::Learner }
             }
-            4 if !latest.learners().is_empty() => Change::Promote(latest.learners()[0]),
-            0..9 if latest.voters().len() > 1 => Change::Remove(member),
+            4 if !latest.learners().is_empty() => MembershipChange::Promote(latest.learners()[0]),
+            0..9 if latest.voters().len() > 1 => MembershipChange::Remove(member),
             _ => {
                 let mut voters: Vec<NodeId> =
                     all.iter().copied().filter(|_| self.random.random_range(0..2) == 0).collect();
                 voters.push(one);
-                Change::Replace(voters.into_iter().map(|node| (node, None)).collect())
+                MembershipChange::Replace(voters.into_iter().map(|node| (node, None)).collect())
             }
         }
     }
 
     /// Takes notice of what a node traced.
-    pub(super) fn saw(&mut self, events: &[Event]) {
+    pub(super) fn saw(&mut self, events: &[RaftEvent]) {
         for event in events {
             if let EventKind::Config(config) = &event.kind
                 && config.state == ConfigState::Commit
@@ -189,7 +189,7 @@ impl Members {
 impl World {
     pub(super) fn schedule_change(&mut self) {
         if let Some(pause) = self.members.pause_us() {
-            self.schedule(pause, Happening::Change);
+            self.schedule(pause, SimEvent::Change);
         }
     }
 
@@ -212,6 +212,6 @@ impl World {
         }
         let latest = raft.latest().clone();
         let change = self.members.draw_change(&latest, &ids);
-        self.order(leader, Order::Change(change));
+        self.order(leader, AdminCommand::Change(change));
     }
 }

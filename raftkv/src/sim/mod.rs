@@ -31,14 +31,14 @@ use std::fmt;
 
 use crate::raft::rules::Rules;
 pub use invariants::{Finding, Invariant};
-pub use membership::Coming;
+pub use membership::MembershipPlan;
 pub use storms::Storm;
 
 /// How a run ended.
 #[derive(Clone, Debug)]
-pub struct Report {
+pub struct SimReport {
     /// What was drawn from the seed.
-    pub shape: Shape,
+    pub shape: Scenario,
     /// Steps of nodes, each of one or more inputs.
     pub steps: u64,
     /// Leaders that were elected.
@@ -65,7 +65,7 @@ pub struct Report {
 
 /// What is drawn from a seed before anything happens.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Shape {
+pub struct Scenario {
     /// Members of the cluster.
     pub nodes: u16,
     /// Messages lost, of 1000.
@@ -103,14 +103,14 @@ pub struct Shape {
     /// How late votes and requests for them may be, in microseconds; 0: as late as any other message.
     pub votes_us_max: u64,
     /// Who else may become a member, and how.
-    pub coming: Option<Coming>,
-    /// How fast each node's clocks run, in thousandths: apart by less than the honest rules assume.
+    pub coming: Option<MembershipPlan>,
+    /// How fast each node's clocks run, in thousandths: apart by less than the correct rules assume.
     pub clocks_permille: Vec<u64>,
     /// Further rules that were drawn, because they break nothing.
     pub rules: Vec<(&'static str, &'static str)>,
 }
 
-impl fmt::Display for Shape {
+impl fmt::Display for Scenario {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(
             f,
@@ -153,12 +153,12 @@ pub enum Demand {
 }
 
 /// Plays one cluster.
-pub fn run(seed: u64, rules: &Rules, demand: Demand) -> Report {
+pub fn run(seed: u64, rules: &Rules, demand: Demand) -> SimReport {
     world::World::new(seed, rules).run(demand).0
 }
 
 /// Plays one cluster and keeps the trace of all its nodes, in the format of docs/trace.md.
-pub fn tell(seed: u64, rules: &Rules, demand: Demand) -> (Report, String) {
+pub fn tell(seed: u64, rules: &Rules, demand: Demand) -> (SimReport, String) {
     let mut world = world::World::new(seed, rules);
     world.story = story::Story::told();
     let (report, story) = world.run(demand);
@@ -254,3 +254,15 @@ pub fn hunt(preset: &str, rules: &str, first: u64, seeds: u64) -> Option<(u64, F
 /// Those of [`UNSAFE_RULES`] that need a rare order of events. The scripts in `testdata/` show each on its
 /// own.
 pub const NEEDS_MANY_SEEDS: &[&str] = &["membership=single config_requires_current_term_commit=false"];
+
+#[deprecated(note = "renamed to `MembershipPlan`")]
+#[doc(hidden)]
+pub type Coming = MembershipPlan;
+
+#[deprecated(note = "renamed to `SimReport`")]
+#[doc(hidden)]
+pub type Report = SimReport;
+
+#[deprecated(note = "renamed to `Scenario`")]
+#[doc(hidden)]
+pub type Shape = Scenario;

@@ -9,7 +9,7 @@ use super::disk::Crash;
 
 /// A fault, or the end of one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Fault {
+pub(super) enum SimFault {
     /// A random node crashes and comes back after so many milliseconds.
     Crash(Crash, u64),
     /// A leader crashes, if there is one, and comes back after so many milliseconds.
@@ -36,14 +36,14 @@ pub(super) enum Fault {
     Transfer,
     /// A leader, if there is one, and one other node no longer reach each other. After so many milliseconds the leader is cut
     /// off altogether, and then the rest may restart: what they promised it is all that is left.
-    Desert(u64, Rest),
+    Desert(u64, AfterDesertion),
     /// All links work again.
     Heal,
 }
 
 /// What becomes of the nodes that heard a deserted leader to the end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Rest {
+pub(super) enum AfterDesertion {
     /// They go on.
     Stays,
     /// They crash and come back after so many milliseconds.
@@ -51,29 +51,33 @@ pub(super) enum Rest {
 }
 
 /// Draws the next fault.
-pub(super) fn draw(random: &mut ChaCha8Rng) -> Fault {
+pub(super) fn draw(random: &mut ChaCha8Rng) -> SimFault {
     // Short outages come before the followers' patience ends, long ones after it.
     let outage = if random.random_range(0..2) == 0 { 5..60 } else { 60..900 };
     let outage = random.random_range(outage);
     let crash = if random.random_range(0..2) == 0 { Crash::Process } else { Crash::Power };
     match random.random_range(0..130) {
-        0..18 => Fault::Crash(crash, outage),
-        18..36 => Fault::CrashLeader(crash, outage),
-        36..42 => Fault::PowerFailure,
-        42..54 => Fault::Split,
-        54..64 => Fault::IsolateLeader,
-        64..70 => Fault::CutOneWay,
-        70..80 => Fault::Pause(outage),
-        80..86 => Fault::Transfer,
-        86..91 => Fault::DiskFull(outage),
-        91..94 => Fault::SyncError,
-        94..99 => Fault::Suspend(random.random_range(200..900)),
-        99..102 => Fault::SetClock(random.random_range(-3_000..=500)),
+        0..18 => SimFault::Crash(crash, outage),
+        18..36 => SimFault::CrashLeader(crash, outage),
+        36..42 => SimFault::PowerFailure,
+        42..54 => SimFault::Split,
+        54..64 => SimFault::IsolateLeader,
+        64..70 => SimFault::CutOneWay,
+        70..80 => SimFault::Pause(outage),
+        80..86 => SimFault::Transfer,
+        86..91 => SimFault::DiskFull(outage),
+        91..94 => SimFault::SyncError,
+        94..99 => SimFault::Suspend(random.random_range(200..900)),
+        99..102 => SimFault::SetClock(random.random_range(-3_000..=500)),
         102..112 => {
             let restarts = random.random_range(0..2) == 0;
-            let rest = if restarts { Rest::Restarts(random.random_range(1..10)) } else { Rest::Stays };
-            Fault::Desert(random.random_range(100..500), rest)
+            let rest = if restarts {
+                AfterDesertion::Restarts(random.random_range(1..10))
+            } else {
+                AfterDesertion::Stays
+            };
+            SimFault::Desert(random.random_range(100..500), rest)
         }
-        _ => Fault::Heal,
+        _ => SimFault::Heal,
     }
 }

@@ -5,7 +5,7 @@
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 
-use super::Shape;
+use super::Scenario;
 use crate::raft::io::{Micros, NodeId};
 use crate::raft::message::{Ballot, Message};
 
@@ -14,12 +14,12 @@ pub(super) const LATENCY_US_MIN: u64 = 50;
 
 /// The directed links.
 #[derive(Debug)]
-pub(super) struct Network {
+pub(super) struct SimNetwork {
     nodes: usize,
     cut: Vec<bool>,
 }
 
-impl Network {
+impl SimNetwork {
     pub(super) fn new(nodes: usize) -> Self {
         Self { nodes, cut: vec![false; nodes * nodes] }
     }
@@ -47,7 +47,7 @@ impl Network {
 /// When the copies of a message arrive: none, one or two times.
 pub(super) fn arrivals(
     random: &mut ChaCha8Rng,
-    shape: &Shape,
+    shape: &Scenario,
     now: Micros,
     message: &Message,
 ) -> Vec<Micros> {

@@ -1,15 +1,15 @@
 //! What must hold between nodes at one moment, and between a node and its disk.
 //!
-//! [`super::invariants`] judges what nodes showed, one after the other. The laws here need the whole world: the clocks and
+//! [`super::invariants`] judges what nodes showed, one after the other. The rules here need the whole world: the clocks and
 //! disks of several nodes. They hold before anything is lost, so a broken rule shows here although no client was hurt yet.
 //! Invariant of this file: it reads and changes nothing but what it keeps for itself.
-//! What it lacks: the overlap of configurations that stand in the logs of two leaders. Under the honest rules such siblings
+//! What it lacks: the overlap of configurations that stand in the logs of two leaders. Under the correct rules such siblings
 //! exist (the older one can no longer be agreed upon), so only what becomes of them is judged.
 //! Reference: section 10.2.1 of the thesis for the copies that count, 4.1 for adjacent configurations, 6.4.1 for leases.
 
 use std::collections::HashMap;
 
-use super::disk::Disk;
+use super::disk::SimDisk;
 use super::invariants::Invariant;
 use super::world::World;
 use crate::raft::Raft;
@@ -17,15 +17,15 @@ use crate::raft::io::NodeId;
 use crate::raft::log::Payload;
 use crate::raft::quorum::Configuration;
 use crate::raft::rules::{QuorumSize, QuorumSizes};
-use crate::raft::trace::{Commit, ConfigState, Event, EventKind, Role};
+use crate::raft::trace::{CommitEvent, ConfigState, EventKind, RaftEvent, Role};
 
 type Judged = Result<(), (Invariant, String)>;
 
 /// The configuration that each node had latest in its log.
 #[derive(Debug, Default)]
-pub(super) struct Latest(HashMap<NodeId, Configuration>);
+pub(super) struct LatestConfigs(HashMap<NodeId, Configuration>);
 
-impl Latest {
+impl LatestConfigs {
     /// A node starts, or what it had was replaced.
     pub(super) fn saw(&mut self, node: NodeId, raft: &Raft) {
         self.0.insert(node, raft.latest().clone());
@@ -34,7 +34,7 @@ impl Latest {
 
 impl World {
     /// Judges what one step of a node showed against all other nodes.
-    pub(super) fn saw_overlaps(&mut self, id: NodeId, events: &[Event]) -> Judged {
+    pub(super) fn saw_overlaps(&mut self, id: NodeId, events: &[RaftEvent]) -> Judged {
         let is_settled = !events.iter().any(|event| matches!(event.kind, EventKind::Config(_)));
         for event in events {
             match &event.kind {
@@ -101,11 +101,11 @@ impl World {
 
     /// A leader has counted copies: there must be enough, and each must be on its disk. Where the configuration changed in
     /// the same step, what was enough is not known.
-    fn saw_count(&self, id: NodeId, commit: &Commit, settled: Option<()>) -> Judged {
+    fn saw_count(&self, id: NodeId, commit: &CommitEvent, settled: Option<()>) -> Judged {
         let (Some(acks), Some(raft)) = (&commit.acks, &self.nodes[id.0 as usize - 1].raft) else {
             return Ok(());
         };
-        let Commit { index, entry_term, .. } = *commit;
+        let CommitEvent { index, entry_term, .. } = *commit;
         let enough = self.rules.membership.quorum.replication;
         let counts = |node: NodeId| usize::from(acks.contains(&node));
         if settled.is_some() && !raft.configuration().elects(enough, counts) {
@@ -113,7 +113,7 @@ impl World {
             return Err((Invariant::CommitQuorum, detail));
         }
         for &copy in acks {
-            let disk: &Disk = &self.nodes[copy.0 as usize - 1].disk;
+            let disk: &SimDisk = &self.nodes[copy.0 as usize - 1].disk;
             if !disk.holds(index, entry_term) {
                 let detail = format!(
                     "{id} commits {index} of term {entry_term} and counts {copy}, on whose disk it is not"
@@ -124,13 +124,13 @@ impl World {
         Ok(())
     }
 
-    /// A leader has counted copies: whoever lacks the entry cannot win an election among the logs as they are, so that every
+    /// A leader has counted copies: a node that lacks the entry cannot win an election among the logs as they are, so that every
     /// later leader has it (leader completeness, before anybody stands).
-    fn saw_permanence(&self, id: NodeId, commit: &Commit) -> Judged {
+    fn saw_permanence(&self, id: NodeId, commit: &CommitEvent) -> Judged {
         if commit.acks.is_none() {
             return Ok(());
         }
-        let Commit { index, entry_term, .. } = *commit;
+        let CommitEvent { index, entry_term, .. } = *commit;
         let running: Vec<(NodeId, &Raft)> = self
             .ids()
             .into_iter()
@@ -174,7 +174,7 @@ impl World {
     }
 
     /// Acknowledgements are about to leave a node.
-    pub(super) fn saw_acks(&self, id: NodeId, events: &[Event]) -> Judged {
+    pub(super) fn saw_acks(&self, id: NodeId, events: &[RaftEvent]) -> Judged {
         let disk = &self.nodes[id.0 as usize - 1].disk;
         for event in events {
             if let EventKind::Ack(to, index) = event.kind

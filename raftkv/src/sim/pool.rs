@@ -3,18 +3,18 @@
 //! The simulation draws what happens; here a fuzzer chooses. Whatever was sent can be delivered at any later time, any number
 //! of times and in any order, across restarts and terms, and every kind of message comes up because the nodes send it
 //! themselves. Writes end when the fuzzer says so, and a crash keeps as much of them as it says.
-//! Invariant: every message is one that an honest node sent to its addressee, so with honest rules all of
+//! Invariant: every message is one that a correct node sent to its addressee, so with correct rules all of
 //! [`super::invariants`] has to hold; that is judged after every step, and a finding is a panic.
 //! What it lacks: the state machine, clients and their reads' answers, and clocks that differ. The simulation has those.
 
-use super::disk::{Crash, Disk, Done, votes};
-use super::invariants::{Invariant, Witness};
-use super::snapshot::{Outcome, State};
-use crate::raft::control::Order;
+use super::disk::{Crash, SimDisk, WriteResult, votes};
+use super::invariants::{Invariant, InvariantChecker};
+use super::snapshot::{AppliedState, WorkResult};
+use crate::raft::control::AdminCommand;
 use crate::raft::io::{Effects, Input, Micros, NodeId, ReadAsk, RequestId};
 use crate::raft::message::Message;
 use crate::raft::quorum::Configuration;
-use crate::raft::recovery::Standing;
+use crate::raft::recovery::RecoveryStatus;
 use crate::raft::rules::Rules;
 use crate::raft::trace::EntryMark;
 use crate::raft::{Config, Raft};
@@ -22,9 +22,8 @@ use crate::raft::{Config, Raft};
 /// So many messages are kept; the oldest go first.
 const MESSAGES_MAX: usize = 2_000;
 
-/// What happens next.
 #[derive(Clone, Debug)]
-pub(crate) enum Act {
+pub(crate) enum PoolAction {
     /// The message so far back, counted from the latest, arrives; it stays in the pool.
     Deliver(usize),
     /// So many milliseconds pass, and a node looks at its timers.
@@ -34,7 +33,7 @@ pub(crate) enum Act {
     /// A client reads.
     Read(NodeId),
     /// An operator orders something.
-    Order(NodeId, Order),
+    Order(NodeId, AdminCommand),
     /// The next write of a node's log ends.
     Sync(NodeId),
     /// The next work on a node's snapshots ends.
@@ -45,8 +44,8 @@ pub(crate) enum Act {
 
 struct Member {
     raft: Raft,
-    disk: Disk,
-    state: State,
+    disk: SimDisk,
+    state: AppliedState,
 }
 
 /// The cluster.
@@ -56,7 +55,7 @@ pub(crate) struct Pool {
     now: Micros,
     nodes: Vec<Member>,
     sent: Vec<(NodeId, NodeId, Message)>,
-    witness: Witness,
+    witness: InvariantChecker,
     requests: u64,
 }
 
@@ -70,11 +69,11 @@ impl Pool {
             now: Micros(1_000),
             nodes: Vec::new(),
             sent: Vec::new(),
-            witness: Witness::default(),
+            witness: InvariantChecker::default(),
             requests: 0,
         };
         for id in (1..=members + 1).map(NodeId) {
-            let disk = Disk::default();
+            let disk = SimDisk::default();
             let (raft, state) = pool.boot(id, &disk)?;
             judge(pool.witness.saw_start(id, &state, &raft));
             pool.nodes.push(Member { raft, disk, state });
@@ -87,7 +86,7 @@ impl Pool {
         self.nodes.len() as u16
     }
 
-    fn boot(&self, id: NodeId, disk: &Disk) -> Option<(Raft, State)> {
+    fn boot(&self, id: NodeId, disk: &SimDisk) -> Option<(Raft, AppliedState)> {
         let (found, snapshot) =
             disk.recover().unwrap_or_else(|reason| panic!("{id} refuses to start: {reason}"));
         let (snapshot, state) = snapshot.map(|snapshot| (snapshot.meta, snapshot.state)).unzip();
@@ -102,7 +101,7 @@ impl Pool {
             chunk_bytes: 96,
             apply_max: 2,
             commit: found.commit,
-            standing: Standing::Voter,
+            standing: RecoveryStatus::Voter,
             seed: self.now.0 + u64::from(id.0),
         };
         Raft::new(config, self.now).ok().map(|raft| (raft, state.unwrap_or_default()))
@@ -114,39 +113,39 @@ impl Pool {
     }
 
     /// Does what was chosen.
-    pub(crate) fn act(&mut self, act: Act) {
+    pub(crate) fn act(&mut self, act: PoolAction) {
         self.requests += 1;
         let request = RequestId(self.requests);
         match act {
-            Act::Deliver(back) => {
+            PoolAction::Deliver(back) => {
                 if let Some(place) = self.sent.len().checked_sub(1 + back) {
                     let (from, to, message) = self.sent[place].clone();
                     self.step(to, Input::Message { from, message });
                 }
             }
-            Act::Pass(id, millis) => {
+            PoolAction::Pass(id, millis) => {
                 self.now = self.now.plus_millis(millis);
                 self.step(id, Input::Tick);
             }
-            Act::Write(id, byte) => self.step(id, Input::Propose { request, command: vec![byte; 3] }),
-            Act::Read(id) => self.step(id, Input::Read { request, ask: ReadAsk::default() }),
-            Act::Order(id, order) => self.step(id, Input::Order { request, order }),
-            Act::Sync(id) => self.sync(id),
-            Act::Snapshot(id) => {
+            PoolAction::Write(id, byte) => self.step(id, Input::Propose { request, command: vec![byte; 3] }),
+            PoolAction::Read(id) => self.step(id, Input::Read { request, ask: ReadAsk::default() }),
+            PoolAction::Order(id, order) => self.step(id, Input::Order { request, order }),
+            PoolAction::Sync(id) => self.sync(id),
+            PoolAction::Snapshot(id) => {
                 let write = self.rules.snapshot.snapshot_write;
                 match self.node(id).disk.snapshots.complete(write) {
-                    Some(Outcome::Report(report)) => self.step(id, Input::Snapshot(report)),
-                    Some(Outcome::Send(to, message)) => self.post(id, vec![(to, message)]),
+                    Some(WorkResult::Report(report)) => self.step(id, Input::Snapshot(report)),
+                    Some(WorkResult::Send(to, message)) => self.post(id, vec![(to, message)]),
                     None => {}
                 }
             }
-            Act::Restart(id, crash, kept) => self.restart(id, crash, kept),
+            PoolAction::Restart(id, crash, kept) => self.restart(id, crash, kept),
         }
     }
 
     fn sync(&mut self, id: NodeId) {
         let now = self.now;
-        if let Some(Done::Written(write, persisted)) = self.node(id).disk.complete(now) {
+        if let Some(WriteResult::Written(write, persisted)) = self.node(id).disk.complete(now) {
             for (term, candidate) in votes(&write.events) {
                 judge(self.witness.saw_vote(id, term, candidate));
             }
@@ -164,7 +163,7 @@ impl Pool {
         node.disk.crash(now, crash, kept % (at_stake + 1));
         node.disk.snapshots.lose_work();
         let disk = std::mem::take(&mut node.disk);
-        let (raft, state) = self.boot(id, &disk).expect("what an honest node wrote starts again");
+        let (raft, state) = self.boot(id, &disk).expect("what a correct node wrote starts again");
         judge(self.witness.saw_start(id, &state, &raft));
         *self.node(id) = Member { raft, disk, state };
     }

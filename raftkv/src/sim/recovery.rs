@@ -1,6 +1,6 @@
 //! The end of a run: everything is mended, and the cluster has to work again.
 //!
-//! Invariant: what is demanded holds for every cluster that keeps the honest rules: it takes a write, and all its members
+//! Invariant: what is demanded holds for every cluster that keeps the correct rules: it takes a write, and all its members
 //! end with the same log.
 
 use std::cmp::Reverse;
@@ -8,9 +8,9 @@ use std::cmp::Reverse;
 use super::disk::Crash;
 use super::invariants::Invariant;
 use super::network;
-use super::world::{Event, World};
+use super::world::{SimEvent, World};
 use crate::raft::Raft;
-use crate::raft::control::{Order, Timer};
+use crate::raft::control::{AdminCommand, Timer};
 use crate::raft::io::{DiskSpace, Input, Micros};
 use crate::raft::rules::PreVote;
 use crate::raft::trace::Role;
@@ -24,7 +24,7 @@ impl World {
     /// Mends everything and waits until a write was acknowledged and all nodes have applied the same.
     pub(super) fn demand_progress(&mut self) {
         self.network.heal();
-        self.weather.calm_down();
+        self.storm_state.calm_down();
         self.report.shape.slow_disk = None;
         self.report.shape.echo_us_max = 0;
         self.report.shape.overtaken_us_max = 0;
@@ -37,12 +37,12 @@ impl World {
         self.queue.retain(|Reverse(scheduled)| {
             !matches!(
                 scheduled.event,
-                Event::Fault
-                    | Event::Desert { .. }
-                    | Event::Strike(_)
-                    | Event::Change
-                    | Event::Restart(_)
-                    | Event::Room(_)
+                SimEvent::Fault
+                    | SimEvent::Desert { .. }
+                    | SimEvent::Strike(_)
+                    | SimEvent::Change
+                    | SimEvent::Restart(_)
+                    | SimEvent::Room(_)
             )
         });
         for id in self.ids() {
@@ -56,16 +56,16 @@ impl World {
         let writes = self.report.writes;
         if self.members.coming().is_some() {
             // Changes that were begun come to their end first.
-            self.queue.retain(|Reverse(scheduled)| !matches!(scheduled.event, Event::Operation));
+            self.queue.retain(|Reverse(scheduled)| !matches!(scheduled.event, SimEvent::Operation));
             self.run_until(self.now.plus_millis(1_500), |_| false);
-            self.schedule(0, Event::Operation);
+            self.schedule(0, SimEvent::Operation);
         }
         self.tidy = true;
         self.switch_off_the_gone();
         let mut works = self.works_again(writes);
         if !works && self.talks_past_a_candidate() {
             self.elect_in_turn();
-            self.schedule(0, Event::Operation);
+            self.schedule(0, SimEvent::Operation);
             works = self.works_again(writes);
         }
         if self.report.finding.is_none() && !works {
@@ -87,7 +87,7 @@ impl World {
         let end = self.now.plus_millis(RECOVERY_MS);
         self.run_until(end, |world| world.report.writes > writes);
         // Clients stop, so that all nodes can reach the same index.
-        self.queue.retain(|Reverse(scheduled)| !matches!(scheduled.event, Event::Operation));
+        self.queue.retain(|Reverse(scheduled)| !matches!(scheduled.event, SimEvent::Operation));
         self.run_until(end, |world| world.has_converged());
         self.report.writes > writes && self.has_converged()
     }
@@ -107,20 +107,20 @@ impl World {
             && running().any(|raft| raft.role() == Role::Candidate && is_passed_over(raft))
     }
 
-    /// Takes chance out of elections: nobody stands but one after the other, each twice. Whoever can win does so the second time
+    /// Takes chance out of elections: nobody stands but one after the other, each twice. A node that can win does so the second time
     /// at the latest, since it has learned of the latest term the first time, and nobody else has stood since.
     fn elect_in_turn(&mut self) {
-        self.order_all(Order::Timer(Timer::Manual));
+        self.order_all(AdminCommand::Timer(Timer::Manual));
         for id in self.ids().into_iter().flat_map(|id| [id, id]) {
             if self.leaders().is_empty() {
-                self.order(id, Order::Campaign);
+                self.order(id, AdminCommand::Campaign);
                 self.run_until(self.now.plus_millis(TURN_MS), |world| !world.leaders().is_empty());
             }
         }
-        self.order_all(Order::Timer(Timer::Armed));
+        self.order_all(AdminCommand::Timer(Timer::Armed));
     }
 
-    fn order_all(&mut self, order: Order) {
+    fn order_all(&mut self, order: AdminCommand) {
         for id in self.ids() {
             self.order(id, order.clone());
         }

@@ -17,13 +17,14 @@ use crate::raft::message::Message;
 use crate::raft::quorum::Configuration;
 use crate::raft::rules::SnapshotWrite;
 use crate::raft::snapshot::{
-    Chunk, SendChunk, Sessions, SnapshotId, SnapshotMeta, SnapshotReport, SnapshotWork, Take, Verification,
+    Chunk, SendChunk, SnapshotId, SnapshotMeta, SnapshotReport, SnapshotRequest, SnapshotSessions,
+    SnapshotWork, Verification,
 };
 use crate::raft::trace::EntryMark;
 use crate::store::Store;
 
 /// What was applied, in order.
-pub(super) type State = Vec<EntryMark>;
+pub(super) type AppliedState = Vec<EntryMark>;
 
 /// Bytes of one entry in a snapshot.
 const MARK: usize = 24;
@@ -32,14 +33,14 @@ const MARK: usize = 24;
 #[derive(Clone, Debug)]
 pub(super) struct Snapshot {
     pub(super) meta: SnapshotMeta,
-    pub(super) state: State,
+    pub(super) state: AppliedState,
     bytes: Vec<u8>,
 }
 
 type Header = (Position, Option<(u64, Configuration)>);
 
 impl Snapshot {
-    fn of(take: &Take, mut state: State) -> Option<Self> {
+    fn of(take: &SnapshotRequest, mut state: AppliedState) -> Option<Self> {
         state.extend(take.beyond.iter().map(EntryMark::from));
         let header: Header = (take.last, take.configuration.clone());
         let header = postcard::to_stdvec(&header).ok()?;
@@ -72,14 +73,14 @@ impl Snapshot {
 }
 
 /// The store as `take` makes it part of a snapshot.
-pub(super) fn store_of(take: &Take, store: &Store) -> Store {
+pub(super) fn store_of(take: &SnapshotRequest, store: &Store) -> Store {
     let mut store = store.clone();
     for entry in &take.beyond {
         if let Payload::Command(command) = &entry.payload {
             let _ = store.apply(entry.index, command.as_bytes());
         }
     }
-    if take.sessions == Sessions::LeftOut {
+    if take.sessions == SnapshotSessions::LeftOut {
         store.forget_sessions();
     }
     store
@@ -87,7 +88,7 @@ pub(super) fn store_of(take: &Take, store: &Store) -> Store {
 
 /// What came of some work.
 #[derive(Debug)]
-pub(super) enum Outcome {
+pub(super) enum WorkResult {
     Report(SnapshotReport),
     Send(NodeId, Message),
 }
@@ -102,7 +103,7 @@ enum Work {
 
 /// The snapshots of one node.
 #[derive(Debug, Default)]
-pub(super) struct Shelf {
+pub(super) struct SimSnapshots {
     /// The newest that has a name.
     newest: Option<Snapshot>,
     /// The one before, for those who still read it.
@@ -115,10 +116,15 @@ pub(super) struct Shelf {
     work: VecDeque<(Micros, Work)>,
 }
 
-impl Shelf {
+impl SimSnapshots {
     /// Takes work that is done `at` the given time, and never before earlier work.
     /// Of a snapshot that is taken it tells the name.
-    pub(super) fn submit(&mut self, work: SnapshotWork, state: &State, at: Micros) -> Option<SnapshotId> {
+    pub(super) fn submit(
+        &mut self,
+        work: SnapshotWork,
+        state: &AppliedState,
+        at: Micros,
+    ) -> Option<SnapshotId> {
         let due = self.work.back().map_or(at, |(last, _)| at.max(*last));
         let work = match work {
             SnapshotWork::Take(take) => Work::Write(Snapshot::of(&take, state.clone())),
@@ -140,7 +146,7 @@ impl Shelf {
     }
 
     /// Finishes the next work.
-    pub(super) fn complete(&mut self, write: SnapshotWrite) -> Option<Outcome> {
+    pub(super) fn complete(&mut self, write: SnapshotWrite) -> Option<WorkResult> {
         let report = match self.work.pop_front()?.1 {
             Work::Write(Some(snapshot)) if self.newest.as_ref().is_some_and(|n| n.is_beyond(&snapshot)) => {
                 SnapshotReport::NotTaken("a newer one has come from the leader".into())
@@ -165,11 +171,11 @@ impl Shelf {
                 Err(reason) => SnapshotReport::NotReceived(id, reason),
             },
             Work::Send(chunk) => match self.read(&chunk) {
-                Some(data) => return Some(Outcome::Send(chunk.to, chunk.message(data))),
+                Some(data) => return Some(WorkResult::Send(chunk.to, chunk.message(data))),
                 None => SnapshotReport::NotSent(chunk.to, chunk.id),
             },
         };
-        Some(Outcome::Report(report))
+        Some(WorkResult::Report(report))
     }
 
     fn name(&mut self, snapshot: Snapshot, write: SnapshotWrite) {

@@ -5,7 +5,7 @@
 //! of a rule. It is drawn and directed by a generator of its own, so that a seed without one is as it would be without this
 //! file.
 //! Invariant: everything that a storm does to a cluster could also happen by chance: messages are cut, late or repeated,
-//! nodes restart, members change, clocks differ by less than the honest rules allow.
+//! nodes restart, members change, clocks differ by less than the correct rules allow.
 //! What it lacks: learning from what earlier seeds have reached; a seed has to give the same run on its own.
 //! Reference: Ganesan et al., "Redundancy does not imply fault tolerance", FAST 2017, for faults at chosen moments; Ozkan et
 //! al., "Randomized testing of distributed systems with probabilistic guarantees", OOPSLA 2018.
@@ -15,15 +15,15 @@ use std::fmt;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
-use super::Shape;
+use super::Scenario;
 use super::disk::Crash;
-use super::nemesis::Rest;
+use super::nemesis::AfterDesertion;
 use super::network::is_bulk;
-use super::world::{Event as Happening, World};
+use super::world::{SimEvent, World};
 use crate::raft::io::{Effects, Micros, NodeId};
 use crate::raft::message::Message;
 use crate::raft::snapshot::SnapshotWork;
-use crate::raft::trace::{ConfigState, Event, EventKind, Role};
+use crate::raft::trace::{ConfigState, EventKind, RaftEvent, Role};
 
 /// What a seed is about, beside the faults that come at random.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -35,17 +35,17 @@ pub enum Storm {
     Members,
     /// A leader that one node no longer hears loses the others too, which restart within an election timeout.
     Restarts,
-    /// A leader is cut off behind a round of heartbeats; the clocks differ by as much as is promised.
+    /// A leader is cut off after a round of heartbeats; the clocks differ by as much as is promised.
     Leases,
-    /// One disk is much slower than the others; power fails behind elections and appends.
+    /// One disk is much slower than the others; power fails after elections and appends.
     Disks,
     /// Repeated messages arrive seconds later.
     Echoes,
     /// Entries and snapshots are late, heartbeats and votes are not.
     Overtaking,
-    /// Votes and requests for them are late and come twice; power fails behind votes and elections.
+    /// Votes and requests for them are late and come twice; power fails after votes and elections.
     Votes,
-    /// Whoever becomes leader is cut off with some of the others, at once.
+    /// Each new leader is cut off with some of the others, at once.
     Leaders,
     /// A leader is cut off while its last entries are under way, and they arrive when it is back.
     Ghosts,
@@ -95,7 +95,7 @@ const SLOW_DISK: u64 = 20;
 
 /// What a storm does next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Strike {
+pub(super) enum StormAction {
     /// This node is asked to change the members.
     Change(NodeId),
     /// The network falls into two parts; this node is in the smaller one more often than not.
@@ -114,7 +114,7 @@ pub(super) enum Strike {
 
 /// The storm of a run.
 #[derive(Debug)]
-pub(super) struct Weather {
+pub(super) struct StormState {
     pub(super) storm: Storm,
     random: ChaCha8Rng,
     /// Something has been begun that is not over.
@@ -123,9 +123,9 @@ pub(super) struct Weather {
     ghosts: Option<(NodeId, Micros)>,
 }
 
-impl Weather {
+impl StormState {
     /// Draws the storm of a seed and what else it changes in the shape of the run.
-    pub(super) fn draw(seed: u64, shape: &mut Shape) -> Self {
+    pub(super) fn draw(seed: u64, shape: &mut Scenario) -> Self {
         let mut random = ChaCha8Rng::seed_from_u64(seed ^ 0x7374_6f72_6d73_2121);
         let storm = if random.random_range(0..4) == 0 {
             Storm::None
@@ -178,7 +178,7 @@ impl Weather {
 }
 
 /// Where everything else takes its time, no race is close.
-fn be_quick(shape: &mut Shape) {
+fn be_quick(shape: &mut Scenario) {
     shape.latency_us_max = shape.latency_us_max.min(200);
     shape.fsync_us_max = shape.fsync_us_max.min(100);
     shape.batch_us_max = 0;
@@ -186,7 +186,7 @@ fn be_quick(shape: &mut Shape) {
 }
 
 /// One clock is slower than all others, by nearly the factor that is promised.
-fn at_the_edge(random: &mut ChaCha8Rng, shape: &mut Shape) {
+fn at_the_edge(random: &mut ChaCha8Rng, shape: &mut Scenario) {
     let slow = random.random_range(0..shape.nodes) as usize;
     for (node, rate) in shape.clocks_permille.iter_mut().enumerate() {
         *rate = if node == slow { 954 } else { 1049 };
@@ -196,7 +196,7 @@ fn at_the_edge(random: &mut ChaCha8Rng, shape: &mut Shape) {
 impl World {
     /// What a step of a node showed may be a moment to strike at.
     pub(super) fn watch(&mut self, id: NodeId, effects: &Effects) {
-        match self.weather.storm {
+        match self.storm_state.storm {
             Storm::None | Storm::Echoes | Storm::Overtaking => {}
             Storm::Members => self.strike_at_changes(id, effects),
             Storm::Restarts | Storm::Leases => self.strike_at_heartbeats(id, effects),
@@ -213,126 +213,132 @@ impl World {
         let appended = is_leader && effects.trace.iter().any(|event| configures(&event.kind));
         let soon = self.report.shape.latency_us_max;
         if became_leader {
-            if !self.weather.one_in(3) {
-                self.strike(0, Strike::Divide(id));
+            if !self.storm_state.one_in(3) {
+                self.strike(0, StormAction::Divide(id));
             }
-            if !self.weather.one_in(3) {
-                let delay = self.weather.random.random_range(0..=soon);
-                self.strike(delay, Strike::Change(id));
+            if !self.storm_state.one_in(3) {
+                let delay = self.storm_state.random.random_range(0..=soon);
+                self.strike(delay, StormAction::Change(id));
             }
         }
-        if appended && self.weather.one_in(3) {
-            let delay = if self.weather.one_in(2) { 0 } else { self.weather.random.random_range(0..=soon) };
-            self.strike(delay, Strike::Divide(id));
+        if appended && self.storm_state.one_in(3) {
+            let delay =
+                if self.storm_state.one_in(2) { 0 } else { self.storm_state.random.random_range(0..=soon) };
+            self.strike(delay, StormAction::Divide(id));
         }
     }
 
     fn strike_at_heartbeats(&mut self, id: NodeId, effects: &Effects) {
         let beats = effects.send.iter().any(|(_, message)| matches!(message, Message::Heartbeat(_)));
-        if !beats || self.weather.busy || !self.weather.one_in(6) {
+        if !beats || self.storm_state.busy || !self.storm_state.one_in(6) {
             return;
         }
-        self.weather.busy = true;
+        self.storm_state.busy = true;
         let others: Vec<NodeId> = self.ids().into_iter().filter(|&other| other != id).collect();
-        let Some(&other) = others.get(self.weather.random.random_range(0..others.len().max(1))) else {
+        let Some(&other) = others.get(self.storm_state.random.random_range(0..others.len().max(1))) else {
             return;
         };
         let way = 2 * self.report.shape.latency_us_max;
-        let outage = self.weather.random.random_range(400_000..900_000);
-        let (delay, rest) = if self.weather.storm == Storm::Restarts {
+        let outage = self.storm_state.random.random_range(400_000..900_000);
+        let (delay, rest) = if self.storm_state.storm == Storm::Restarts {
             self.network.cut(id, other);
             self.network.cut(other, id);
             (
-                self.weather.random.random_range(100_000..400_000),
-                Rest::Restarts(self.weather.random.random_range(1..10)),
+                self.storm_state.random.random_range(100_000..400_000),
+                AfterDesertion::Restarts(self.storm_state.random.random_range(1..10)),
             )
         } else {
-            match self.weather.random.random_range(0..4) {
-                0 => self.strike(0, Strike::HandOver(id)),
-                1 => self.strike(outage / 8, Strike::SetBack(id)),
+            match self.storm_state.random.random_range(0..4) {
+                0 => self.strike(0, StormAction::HandOver(id)),
+                1 => self.strike(outage / 8, StormAction::SetBack(id)),
                 _ => {}
             }
-            (self.weather.random.random_range(0..=way + 2_000), Rest::Stays)
+            (self.storm_state.random.random_range(0..=way + 2_000), AfterDesertion::Stays)
         };
-        self.schedule(delay, Happening::Desert { leader: id, other, rest });
+        self.schedule(delay, SimEvent::Desert { leader: id, other, rest });
         self.lull = Some((id, Micros(self.now.0 + delay + outage)));
-        self.strike(delay + outage, Strike::Mend);
+        self.strike(delay + outage, StormAction::Mend);
     }
 
     fn strike_at_writes(&mut self, id: NodeId, effects: &Effects) {
         let is_written = |work: &SnapshotWork| matches!(work, SnapshotWork::Take(_));
         let moment = effects.trace.iter().any(|event| leads(&event.kind) || configures(&event.kind))
             || effects.snapshots.iter().any(is_written);
-        if (moment && self.weather.one_in(3)) || (effects.persist.is_some() && self.weather.one_in(400)) {
-            let delay = self.weather.random.random_range(0..=2 * self.report.shape.fsync_us_max);
-            self.strike(delay, Strike::Crash(id));
+        if (moment && self.storm_state.one_in(3))
+            || (effects.persist.is_some() && self.storm_state.one_in(400))
+        {
+            let delay = self.storm_state.random.random_range(0..=2 * self.report.shape.fsync_us_max);
+            self.strike(delay, StormAction::Crash(id));
         }
     }
 
     fn strike_at_votes(&mut self, id: NodeId, effects: &Effects) {
-        let votes = |event: &Event| matches!(&event.kind, EventKind::Vote(vote) if vote.to != id);
+        let votes = |event: &RaftEvent| matches!(&event.kind, EventKind::Vote(vote) if vote.to != id);
         let soon = 2 * self.report.shape.fsync_us_max;
-        if effects.trace_durable.iter().any(votes) && self.weather.one_in(3) {
-            let delay = self.weather.random.random_range(0..=soon + 1_000);
-            self.strike(delay, Strike::Blink(id));
+        if effects.trace_durable.iter().any(votes) && self.storm_state.one_in(3) {
+            let delay = self.storm_state.random.random_range(0..=soon + 1_000);
+            self.strike(delay, StormAction::Blink(id));
         }
-        if effects.trace.iter().any(|event| leads(&event.kind)) && self.weather.one_in(2) {
-            let delay = self.weather.random.random_range(0..=soon + 50_000);
-            self.strike(delay, Strike::Crash(id));
+        if effects.trace.iter().any(|event| leads(&event.kind)) && self.storm_state.one_in(2) {
+            let delay = self.storm_state.random.random_range(0..=soon + 50_000);
+            self.strike(delay, StormAction::Crash(id));
         }
     }
 
     fn strike_at_leaders(&mut self, id: NodeId, effects: &Effects) {
-        if effects.trace.iter().any(|event| leads(&event.kind)) && !self.weather.one_in(4) {
+        if effects.trace.iter().any(|event| leads(&event.kind)) && !self.storm_state.one_in(4) {
             let way = self.report.shape.latency_us_max;
             // What it appends first reaches nobody, or some of the others.
-            let delay =
-                if self.weather.one_in(2) { 0 } else { self.weather.random.random_range(0..=4 * way) };
-            self.strike(delay, Strike::Divide(id));
+            let delay = if self.storm_state.one_in(2) {
+                0
+            } else {
+                self.storm_state.random.random_range(0..=4 * way)
+            };
+            self.strike(delay, StormAction::Divide(id));
         }
     }
 
     fn strike_at_entries(&mut self, id: NodeId, effects: &Effects) {
         let sends = effects.send.iter().any(|(_, message)| is_bulk(message));
-        if !sends || self.weather.busy || !self.weather.one_in(10) {
+        if !sends || self.storm_state.busy || !self.storm_state.one_in(10) {
             return;
         }
-        self.weather.busy = true;
-        let outage = self.weather.random.random_range(300_000..900_000);
-        self.weather.ghosts = Some((id, Micros(self.now.0 + outage)));
+        self.storm_state.busy = true;
+        let outage = self.storm_state.random.random_range(300_000..900_000);
+        self.storm_state.ghosts = Some((id, Micros(self.now.0 + outage)));
         self.separate(&[id]);
-        self.strike(outage, Strike::Mend);
+        self.strike(outage, StormAction::Mend);
     }
 
-    fn strike(&mut self, delay_us: u64, strike: Strike) {
+    fn strike(&mut self, delay_us: u64, strike: StormAction) {
         // Links may be cut in the middle of a step: what it sends is lost. Nodes are left alone until the step is over.
-        if delay_us == 0 && matches!(strike, Strike::Divide(_)) {
+        if delay_us == 0 && matches!(strike, StormAction::Divide(_)) {
             self.carry_out_strike(strike);
         } else {
-            self.schedule(delay_us, Happening::Strike(strike));
+            self.schedule(delay_us, SimEvent::Strike(strike));
         }
     }
 
-    pub(super) fn carry_out_strike(&mut self, strike: Strike) {
+    pub(super) fn carry_out_strike(&mut self, strike: StormAction) {
         match strike {
-            Strike::Change(id) => self.order_change(id),
-            Strike::Divide(id) => self.divide_around(id),
-            Strike::Crash(id) => {
-                let outage = self.weather.random.random_range(5..400);
+            StormAction::Change(id) => self.order_change(id),
+            StormAction::Divide(id) => self.divide_around(id),
+            StormAction::Crash(id) => {
+                let outage = self.storm_state.random.random_range(5..400);
                 self.crash_one(&[id], Crash::Power, outage);
             }
-            Strike::Blink(id) => {
-                let outage = self.weather.random.random_range(5..60);
+            StormAction::Blink(id) => {
+                let outage = self.storm_state.random.random_range(5..60);
                 self.crash_one(&[id], Crash::Power, outage);
             }
-            Strike::HandOver(id) => self.transfer(id),
-            Strike::SetBack(id) => {
-                let millis = self.weather.random.random_range(200..3_000);
+            StormAction::HandOver(id) => self.transfer(id),
+            StormAction::SetBack(id) => {
+                let millis = self.storm_state.random.random_range(200..3_000);
                 self.node(id).clocks.set_by(-millis * 1_000);
             }
-            Strike::Mend => {
+            StormAction::Mend => {
                 self.network.heal();
-                self.weather.busy = false;
+                self.storm_state.busy = false;
             }
         }
     }
@@ -341,10 +347,10 @@ impl World {
     fn divide_around(&mut self, id: NodeId) {
         let mut others: Vec<NodeId> = self.ids().into_iter().filter(|&other| other != id).collect();
         self.network.heal();
-        let companions = [0, 1, 1, 1, 2, 2, others.len()][self.weather.random.random_range(0..7)];
+        let companions = [0, 1, 1, 1, 2, 2, others.len()][self.storm_state.random.random_range(0..7)];
         let mut side = vec![id];
         for _ in 0..companions.min(others.len()) {
-            side.push(others.swap_remove(self.weather.random.random_range(0..others.len())));
+            side.push(others.swap_remove(self.storm_state.random.random_range(0..others.len())));
         }
         self.separate(&side);
     }
@@ -359,6 +365,6 @@ fn configures(kind: &EventKind) -> bool {
 }
 
 /// How long a write takes at most on the disk of a node, in microseconds.
-pub(super) fn longest_write(shape: &Shape, node: NodeId) -> u64 {
+pub(super) fn longest_write(shape: &Scenario, node: NodeId) -> u64 {
     if shape.slow_disk == Some(node.0) { shape.fsync_us_max * SLOW_DISK } else { shape.fsync_us_max }
 }

@@ -1,4 +1,4 @@
-//! What the nodes of a run traced, for whoever asks why a seed ended as it did.
+//! What the nodes of a run traced, for finding out why a seed ended as it did.
 //!
 //! Invariant: whether it is kept changes nothing about the run.
 //! Format: docs/trace.md, one file for all nodes, in the order of virtual time.
@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use crate::raft::Raft;
 use crate::raft::io::{Micros, NodeId};
-use crate::raft::trace::Event;
+use crate::raft::trace::RaftEvent;
 
 /// The lines so far, or nothing where nobody reads them.
 #[derive(Debug, Default)]
@@ -38,7 +38,7 @@ impl Story {
     }
 
     /// `node` traces `events`.
-    pub(super) fn add(&mut self, now: Micros, node: NodeId, events: &[Event]) {
+    pub(super) fn add(&mut self, now: Micros, node: NodeId, events: &[RaftEvent]) {
         if let Self::Told { lines, .. } = self {
             events.iter().for_each(|event| event.write_line(now.0 * 1_000, node, lines));
         }

@@ -8,24 +8,24 @@ use std::collections::{BTreeMap, BinaryHeap, HashMap, VecDeque};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
-use super::clients::{Clients, Host, Sent};
-use super::clock::Clocks;
-use super::disk::{Crash, Disk};
+use super::clients::{Host, SentCommand, SimClients};
+use super::clock::SimClocks;
+use super::disk::{Crash, SimDisk};
 use super::drawn;
-use super::invariants::{Finding, Invariant, Witness};
+use super::invariants::{Finding, Invariant, InvariantChecker};
 use super::membership::Members;
-use super::nemesis::Rest;
-use super::network::Network;
-use super::overlap::Latest;
-use super::snapshot::State;
-use super::storms::{Storm, Strike, Weather};
+use super::nemesis::AfterDesertion;
+use super::network::SimNetwork;
+use super::overlap::LatestConfigs;
+use super::snapshot::AppliedState;
+use super::storms::{Storm, StormAction, StormState};
 use super::story::Story;
-use super::{Demand, Report, Shape};
-use crate::raft::control::Order;
+use super::{Demand, Scenario, SimReport};
+use crate::raft::control::AdminCommand;
 use crate::raft::io::{DiskSpace, Input, Micros, NodeId, Now, ReadAsk, RequestId};
 use crate::raft::log::Entry;
 use crate::raft::message::Message;
-use crate::raft::recovery::Standing;
+use crate::raft::recovery::RecoveryStatus;
 use crate::raft::rules::{Count, Rules};
 use crate::raft::snapshot::SnapshotId;
 use crate::raft::trace::Role;
@@ -33,22 +33,22 @@ use crate::raft::{Config, Raft};
 use crate::store::Store;
 
 #[derive(Debug)]
-pub(super) enum Event {
+pub(super) enum SimEvent {
     Deliver { from: NodeId, to: NodeId, message: Message },
     Restart(NodeId),
     Room(NodeId),
     Operation,
     Fault,
     Change,
-    Desert { leader: NodeId, other: NodeId, rest: Rest },
-    Strike(Strike),
+    Desert { leader: NodeId, other: NodeId, rest: AfterDesertion },
+    Strike(StormAction),
 }
 
 #[derive(Debug)]
 pub(super) struct Scheduled {
     pub(super) at: Micros,
     number: u64,
-    pub(super) event: Event,
+    pub(super) event: SimEvent,
 }
 
 impl PartialEq for Scheduled {
@@ -68,26 +68,26 @@ impl Ord for Scheduled {
     }
 }
 
-pub(super) struct Node {
+pub(super) struct SimNode {
     pub(super) raft: Option<Raft>,
-    pub(super) disk: Disk,
+    pub(super) disk: SimDisk,
     /// What it has been told and not taken in yet.
     pub(super) inbox: VecDeque<Input>,
     /// When it takes that in.
     pub(super) wakes: Option<Micros>,
     pub(super) applied: u64,
     pub(super) host: Host,
-    pub(super) state: State,
+    pub(super) state: AppliedState,
     /// When its core wants to be called, by its own clock.
     pub(super) deadline: Option<Micros>,
     pub(super) paused_until: Micros,
-    pub(super) clocks: Clocks,
+    pub(super) clocks: SimClocks,
 }
 
 /// What a client waits for.
 #[derive(Clone, Debug)]
-pub(super) enum Waiting {
-    Write(Sent),
+pub(super) enum AwaitedReply {
+    Write(SentCommand),
     /// The highest index that clients knew when the read began.
     Read(u64),
     Handover,
@@ -99,31 +99,31 @@ pub(super) struct World {
     pub(super) now: Micros,
     pub(super) random: ChaCha8Rng,
     pub(super) rules: Rules,
-    pub(super) nodes: Vec<Node>,
-    pub(super) network: Network,
+    pub(super) nodes: Vec<SimNode>,
+    pub(super) network: SimNetwork,
     /// What the snapshots of all nodes hold; one that is not here was put together of several.
     pub(super) stores: HashMap<SnapshotId, Store>,
     pub(super) queue: BinaryHeap<Reverse<Scheduled>>,
     pub(super) scheduled: u64,
-    pub(super) waiting: BTreeMap<RequestId, (NodeId, Waiting)>,
+    pub(super) waiting: BTreeMap<RequestId, (NodeId, AwaitedReply)>,
     pub(super) requests: u64,
-    pub(super) witness: Witness,
-    pub(super) clients: Clients,
+    pub(super) witness: InvariantChecker,
+    pub(super) clients: SimClients,
     pub(super) members: Members,
-    pub(super) weather: Weather,
-    pub(super) latest: Latest,
+    pub(super) storm_state: StormState,
+    pub(super) latest: LatestConfigs,
     /// Once in a run: until then nobody writes at this leader that some node no longer hears, and nothing else goes wrong. Else
     /// that node's log is soon too old for it to be elected, and the leader is safe by accident.
     pub(super) lull: Option<(NodeId, Micros)>,
     /// Nodes that are no members any more are switched off.
     pub(super) tidy: bool,
-    pub(super) report: Report,
+    pub(super) report: SimReport,
     pub(super) story: Story,
 }
 
-fn draw_shape(random: &mut ChaCha8Rng, rules: &Rules) -> Shape {
+fn draw_shape(random: &mut ChaCha8Rng, rules: &Rules) -> Scenario {
     let mut pick = |choices: &[u64]| choices[random.random_range(0..choices.len())];
-    let mut shape = Shape {
+    let mut shape = Scenario {
         nodes: pick(&[1, 3, 3, 3, 3, 5, 5, 5]) as u16,
         loss_permille: pick(&[0, 0, 10, 50, 200]) as u32,
         duplicate_permille: pick(&[0, 10, 100]) as u32,
@@ -157,10 +157,10 @@ impl World {
         let mut shape = draw_shape(&mut random, rules);
         let mut rules = rules.clone();
         shape.apply_max = drawn::apply_max(seed);
-        let weather = Weather::draw(seed, &mut shape);
-        drawn::prefer_leases(weather.storm, &rules, &mut shape.rules);
-        drawn::prefer_one_at_a_time(weather.storm, &mut shape);
-        let members = Members::draw(seed, shape.nodes, weather.storm, &mut rules);
+        let storm_state = StormState::draw(seed, &mut shape);
+        drawn::prefer_leases(storm_state.storm, &rules, &mut shape.rules);
+        drawn::prefer_one_at_a_time(storm_state.storm, &mut shape);
+        let members = Members::draw(seed, shape.nodes, storm_state.storm, &mut rules);
         (shape.nodes, shape.coming) = (members.first(), members.coming().cloned());
         let everybody = shape.nodes + shape.coming.as_ref().map_or(0, |coming| coming.spares);
         shape.clocks_permille.resize(everybody as usize, 1000);
@@ -168,20 +168,20 @@ impl World {
             rules.set(name, value).unwrap_or_else(|error| panic!("the simulation draws a rule: {error}"));
         }
         rules.log.max_entries_per_append = Count(shape.entries_per_append);
-        let mut node = |(id, &rate): (NodeId, &u64)| Node {
+        let mut node = |(id, &rate): (NodeId, &u64)| SimNode {
             host: Host::new(id, &rules, &mut random),
             raft: None,
-            disk: Disk::default(),
+            disk: SimDisk::default(),
             inbox: VecDeque::new(),
             wakes: None,
             applied: 0,
-            state: State::new(),
+            state: AppliedState::new(),
             deadline: None,
             paused_until: Micros(0),
-            clocks: Clocks::at_rate(rate),
+            clocks: SimClocks::at_rate(rate),
         };
         let nodes = (1..=everybody).map(NodeId).zip(&shape.clocks_permille).map(&mut node).collect();
-        let report = Report {
+        let report = SimReport {
             shape: shape.clone(),
             steps: 0,
             elections: 0,
@@ -200,17 +200,17 @@ impl World {
             random,
             rules,
             nodes,
-            network: Network::new(everybody as usize),
+            network: SimNetwork::new(everybody as usize),
             stores: HashMap::new(),
             queue: BinaryHeap::new(),
             scheduled: 0,
             waiting: BTreeMap::new(),
             requests: 0,
-            witness: Witness::default(),
-            clients: Clients::new(),
+            witness: InvariantChecker::default(),
+            clients: SimClients::new(),
             members,
-            weather,
-            latest: Latest::default(),
+            storm_state,
+            latest: LatestConfigs::default(),
             lull: None,
             tidy: false,
             report,
@@ -218,12 +218,12 @@ impl World {
         }
     }
 
-    pub(super) fn run(mut self, demand: Demand) -> (Report, Story) {
+    pub(super) fn run(mut self, demand: Demand) -> (SimReport, Story) {
         for id in self.ids() {
             self.start(id);
         }
-        self.schedule(0, Event::Operation);
-        self.schedule(0, Event::Fault);
+        self.schedule(0, SimEvent::Operation);
+        self.schedule(0, SimEvent::Fault);
         self.schedule_change();
         let end_of_faults = self.now.plus_millis(self.report.shape.faults_ms);
         self.run_until(end_of_faults, |_| false);
@@ -280,32 +280,32 @@ impl World {
         next
     }
 
-    pub(super) fn happen(&mut self, event: Event) {
+    pub(super) fn happen(&mut self, event: SimEvent) {
         match event {
-            Event::Deliver { from, to, message } => {
+            SimEvent::Deliver { from, to, message } => {
                 if !self.network.passes(from, to) {
                     return;
                 }
                 let awake = self.node(to).paused_until;
                 if awake > self.now {
                     // Its socket keeps the message.
-                    self.schedule_at(awake, Event::Deliver { from, to, message });
+                    self.schedule_at(awake, SimEvent::Deliver { from, to, message });
                 } else {
                     self.step(to, Input::Message { from, message });
                 }
             }
-            Event::Restart(id) => self.start(id),
-            Event::Room(id) => {
+            SimEvent::Restart(id) => self.start(id),
+            SimEvent::Room(id) => {
                 let full_until = self.node(id).disk.full_until;
                 if full_until <= self.now {
                     self.step(id, Input::Disk(DiskSpace::Free));
                 }
             }
-            Event::Operation => self.begin_operation(),
-            Event::Fault => self.begin_fault(),
-            Event::Change => self.begin_change(),
-            Event::Strike(strike) => self.carry_out_strike(strike),
-            Event::Desert { leader, other, rest } => self.desert(leader, other, rest),
+            SimEvent::Operation => self.begin_operation(),
+            SimEvent::Fault => self.begin_fault(),
+            SimEvent::Change => self.begin_change(),
+            SimEvent::Strike(strike) => self.carry_out_strike(strike),
+            SimEvent::Desert { leader, other, rest } => self.desert(leader, other, rest),
         }
     }
 
@@ -313,7 +313,7 @@ impl World {
         (1..=self.nodes.len() as u16).map(NodeId).collect()
     }
 
-    pub(super) fn node(&mut self, id: NodeId) -> &mut Node {
+    pub(super) fn node(&mut self, id: NodeId) -> &mut SimNode {
         &mut self.nodes[id.0 as usize - 1]
     }
 
@@ -322,11 +322,11 @@ impl World {
         self.nodes[id.0 as usize - 1].clocks.now(self.now, self.rules.read.lease_clock)
     }
 
-    pub(super) fn schedule(&mut self, delay_us: u64, event: Event) {
+    pub(super) fn schedule(&mut self, delay_us: u64, event: SimEvent) {
         self.schedule_at(Micros(self.now.0 + delay_us), event);
     }
 
-    pub(super) fn schedule_at(&mut self, at: Micros, event: Event) {
+    pub(super) fn schedule_at(&mut self, at: Micros, event: SimEvent) {
         self.scheduled += 1;
         self.queue.push(Reverse(Scheduled { at, number: self.scheduled, event }));
     }
@@ -338,7 +338,7 @@ impl World {
         let room = self.node(id).disk.full_until;
         if room > self.now {
             // A start is counted on disk.
-            return self.schedule_at(room, Event::Restart(id));
+            return self.schedule_at(room, SimEvent::Restart(id));
         }
         let (found, snapshot) = match self.node(id).disk.recover() {
             Ok(found) => found,
@@ -365,7 +365,7 @@ impl World {
             chunk_bytes: self.report.shape.chunk_bytes,
             apply_max: self.report.shape.apply_max,
             commit: found.commit,
-            standing: Standing::Voter,
+            standing: RecoveryStatus::Voter,
             seed: self.random.random_range(0..u64::MAX),
         };
         let seed = config.seed;
@@ -468,7 +468,7 @@ impl World {
     pub(super) fn begin_operation(&mut self) {
         let mean = self.report.shape.operation_every_us;
         let pause = self.random.random_range(0..=2 * mean);
-        self.schedule(pause, Event::Operation);
+        self.schedule(pause, SimEvent::Operation);
         let candidates = if self.random.random_range(0..10) < 9 { self.leaders() } else { self.ids() };
         let Some(id) = self.any(&candidates) else { return };
         let now = self.now;
@@ -491,25 +491,29 @@ impl World {
             return self.judge(judged);
         }
         let command = sent.command.clone();
-        self.waiting.insert(request, (id, Waiting::Write(sent)));
+        self.waiting.insert(request, (id, AwaitedReply::Write(sent)));
         self.step(id, Input::Propose { request, command });
     }
 
     pub(super) fn read(&mut self, id: NodeId) {
         self.requests += 1;
         let request = RequestId(self.requests);
-        self.waiting.insert(request, (id, Waiting::Read(self.witness.known_to_clients)));
+        self.waiting.insert(request, (id, AwaitedReply::Read(self.witness.known_to_clients)));
         self.step(id, Input::Read { request, ask: ReadAsk::default() });
     }
 
     /// An operator asks a node, if it runs.
-    pub(super) fn order(&mut self, id: NodeId, order: Order) {
+    pub(super) fn order(&mut self, id: NodeId, order: AdminCommand) {
         if self.node(id).raft.is_none() {
             return;
         }
         self.requests += 1;
         let request = RequestId(self.requests);
-        let waiting = if matches!(order, Order::Transfer(_)) { Waiting::Handover } else { Waiting::Order };
+        let waiting = if matches!(order, AdminCommand::Transfer(_)) {
+            AwaitedReply::Handover
+        } else {
+            AwaitedReply::Order
+        };
         self.waiting.insert(request, (id, waiting));
         self.step(id, Input::Order { request, order });
     }

@@ -1,7 +1,7 @@
 //! The directory of snapshots: writing one so that a crash at any point leaves the old one or the new one, finding the
 //! newest, receiving one in parts.
 //!
-//! Invariant under the honest rule: a file with a snapshot's name is whole and durable, and the one before is removed only
+//! Invariant under the correct rule: a file with a snapshot's name is whole and durable, and the one before is removed only
 //! when the name of the new one is durable too. Temporary files belong to nobody after a crash and are removed at the start.
 
 use std::fs::{self, File, OpenOptions};
@@ -10,11 +10,13 @@ use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
 use super::SnapshotError;
-use super::format::{self, Blocks, Header, Loaded, ReadError};
+use super::format::{self, BlockChecks, Header, LoadedSnapshot, SnapshotReadError};
 use crate::failpoints::{self, Point};
 use crate::raft::log::Position;
 use crate::raft::rules::{Rules, SnapshotWrite};
-use crate::raft::snapshot::{Chunk, Sessions, SnapshotId, SnapshotMeta, Take, Verification};
+use crate::raft::snapshot::{
+    Chunk, SnapshotId, SnapshotMeta, SnapshotRequest, SnapshotSessions, Verification,
+};
 use crate::store::{Frozen, Store};
 
 /// The suffix of snapshots.
@@ -26,7 +28,7 @@ const RECEIVED: &str = "received.tmp";
 
 /// What was just done, for failpoints and for tests that crash there.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Step {
+pub(super) enum SaveStep {
     /// A part of this file was written.
     Wrote(PathBuf),
     /// All of it was.
@@ -43,14 +45,14 @@ pub(super) enum Step {
 
 /// Who is told of each step.
 #[cfg(test)]
-pub(super) type Watch = Box<dyn FnMut(&Step) + Send>;
+pub(super) type SaveObserver = Box<dyn FnMut(&SaveStep) + Send>;
 
 /// The snapshots of one node. Has one owner.
 pub struct Directory {
     path: PathBuf,
     rules: Rules,
     #[cfg(test)]
-    pub(super) watch: Option<Watch>,
+    pub(super) watch: Option<SaveObserver>,
 }
 
 impl Directory {
@@ -74,14 +76,14 @@ impl Directory {
     }
 
     /// The newest snapshot that can be read, with the state in it. A damaged one is passed over only for an older one that
-    /// is whole: whether the log reaches back to that is for whoever joins them to see.
+    /// is whole: whether the log reaches back to that is for the caller to see.
     pub fn load_newest(&self) -> Result<Option<(SnapshotMeta, Store)>, SnapshotError> {
         let mut refused = None;
         for path in self.snapshots()?.into_iter().rev() {
             match self.load(&path) {
                 Ok(loaded) => {
                     failpoints::hit(Point::SnapshotLoad);
-                    let Loaded { header, store, checksum, size } = loaded;
+                    let LoadedSnapshot { header, store, checksum, size } = loaded;
                     let id = SnapshotId { last: header.last, checksum };
                     return Ok(Some((SnapshotMeta { id, size, configuration: header.configuration }, store)));
                 }
@@ -102,8 +104,12 @@ impl Directory {
     }
 
     /// Writes a snapshot of `state` and makes it durable.
-    pub(super) fn write(&mut self, take: Take, mut state: Frozen) -> Result<SnapshotMeta, SnapshotError> {
-        if take.sessions == Sessions::LeftOut {
+    pub(super) fn write(
+        &mut self,
+        take: SnapshotRequest,
+        mut state: Frozen,
+    ) -> Result<SnapshotMeta, SnapshotError> {
+        if take.sessions == SnapshotSessions::LeftOut {
             state.forget_sessions();
         }
         let header = Header::new(take.last, take.configuration.clone());
@@ -113,10 +119,10 @@ impl Directory {
             SnapshotWrite::InPlace => self.newest()?.unwrap_or_else(|| self.path.join(&name)),
         };
         let file = File::create(&path).map_err(SnapshotError::io("create", &path))?;
-        let wrote = || self.did(Step::Wrote(path.clone()));
+        let wrote = || self.did(SaveStep::Wrote(path.clone()));
         let (checksum, size) = format::write(BufWriter::new(file), &header, state, wrote)
             .map_err(SnapshotError::io("write", &path))?;
-        self.did(Step::Whole(path.clone()));
+        self.did(SaveStep::Whole(path.clone()));
         self.publish(&path, &name)?;
         Ok(SnapshotMeta {
             id: SnapshotId { last: take.last, checksum },
@@ -132,7 +138,7 @@ impl Directory {
         let file = OpenOptions::new().write(true).create(true).truncate(begin).open(&path);
         let file = file.map_err(SnapshotError::io("open", &path))?;
         file.write_all_at(&chunk.data, chunk.offset).map_err(SnapshotError::io("write", &path))?;
-        self.did(Step::Wrote(path));
+        self.did(SaveStep::Wrote(path));
         Ok(())
     }
 
@@ -151,14 +157,14 @@ impl Directory {
                 return Err(SnapshotError::damaged(&path, "it is not what the leader named"));
             }
         }
-        let Loaded { header, store, checksum, size } = self.load(&path)?;
-        self.did(Step::Whole(path.clone()));
+        let LoadedSnapshot { header, store, checksum, size } = self.load(&path)?;
+        self.did(SaveStep::Whole(path.clone()));
         match self.discipline() {
             SnapshotWrite::Full | SnapshotWrite::TmpRename => self.publish(&path, &name_of(header.last))?,
             SnapshotWrite::InPlace => {
                 let target = self.newest()?.unwrap_or_else(|| self.path.join(name_of(header.last)));
                 fs::copy(&path, &target).map_err(SnapshotError::io("copy", &path))?;
-                self.did(Step::Wrote(target));
+                self.did(SaveStep::Wrote(target));
                 self.remove(&path)?;
             }
         }
@@ -169,7 +175,7 @@ impl Directory {
 
     /// How a snapshot gets to the disk.
     fn discipline(&self) -> SnapshotWrite {
-        // The honest law: write to a temporary file, sync it, rename it, sync the directory. Without the first sync the
+        // Correct rule: write to a temporary file, sync it, rename it, sync the directory. Without the first sync the
         // name may reach the disk before the contents, without the second not at all; whatever is overwritten in place is
         // gone if the node stops half-way (Pillai et al., OSDI 2014; thesis, section 5.1.3).
         self.rules.snapshot.snapshot_write
@@ -181,10 +187,10 @@ impl Directory {
         match self.discipline() {
             SnapshotWrite::Full => {
                 sync(from)?;
-                self.did(Step::Synced(from.into()));
+                self.did(SaveStep::Synced(from.into()));
                 self.rename(from, &to)?;
                 sync_names(&self.path)?;
-                self.did(Step::SyncedNames);
+                self.did(SaveStep::SyncedNames);
             }
             SnapshotWrite::TmpRename => self.rename(from, &to)?,
             SnapshotWrite::InPlace => return Ok(()),
@@ -197,27 +203,28 @@ impl Directory {
 
     fn rename(&mut self, from: &Path, to: &Path) -> Result<(), SnapshotError> {
         fs::rename(from, to).map_err(SnapshotError::io("rename", from))?;
-        self.did(Step::Renamed(from.into(), to.into()));
+        self.did(SaveStep::Renamed(from.into(), to.into()));
         Ok(())
     }
 
     fn remove(&mut self, path: &Path) -> Result<(), SnapshotError> {
         fs::remove_file(path).map_err(SnapshotError::io("remove", path))?;
-        self.did(Step::Removed(path.into()));
+        self.did(SaveStep::Removed(path.into()));
         Ok(())
     }
 
-    fn load(&self, path: &Path) -> Result<Loaded, SnapshotError> {
+    fn load(&self, path: &Path) -> Result<LoadedSnapshot, SnapshotError> {
         let file = File::open(path).map_err(SnapshotError::io("open", path))?;
         let len = file.metadata().map_err(SnapshotError::io("look at", path))?.len();
-        // The honest law: what is loaded is what was written, which a checksum shows and nothing else does (Ganesan et al.,
+        // Correct rule: what is loaded is what was written, which a checksum shows and nothing else does (Ganesan et al.,
         // "Redundancy Does Not Imply Fault Tolerance", FAST 2017, for what becomes of those who do not look).
-        let blocks = if self.rules.snapshot.snapshot_checksum { Blocks::Verified } else { Blocks::Believed };
+        let blocks =
+            if self.rules.snapshot.snapshot_checksum { BlockChecks::Verified } else { BlockChecks::Believed };
         format::read(BufReader::with_capacity(256 << 10, file), len, blocks, &self.rules).map_err(|error| {
             match error {
-                ReadError::Io(source) => SnapshotError::io("read", path)(source),
-                ReadError::Damaged(what) => SnapshotError::damaged(path, what),
-                ReadError::Newer(newer) => SnapshotError::Newer { path: path.into(), newer },
+                SnapshotReadError::Io(source) => SnapshotError::io("read", path)(source),
+                SnapshotReadError::Damaged(what) => SnapshotError::damaged(path, what),
+                SnapshotReadError::Newer(newer) => SnapshotError::Newer { path: path.into(), newer },
             }
         })
     }
@@ -240,12 +247,12 @@ impl Directory {
         list().map_err(SnapshotError::io("list", &self.path))
     }
 
-    fn did(&mut self, step: Step) {
+    fn did(&mut self, step: SaveStep) {
         match &step {
-            Step::Wrote(_) => failpoints::hit(Point::SnapshotWrite),
-            Step::Whole(_) => failpoints::hit(Point::SnapshotFsync),
-            Step::Synced(_) => failpoints::hit(Point::SnapshotRename),
-            Step::Renamed(..) | Step::SyncedNames | Step::Removed(_) => {}
+            SaveStep::Wrote(_) => failpoints::hit(Point::SnapshotWrite),
+            SaveStep::Whole(_) => failpoints::hit(Point::SnapshotFsync),
+            SaveStep::Synced(_) => failpoints::hit(Point::SnapshotRename),
+            SaveStep::Renamed(..) | SaveStep::SyncedNames | SaveStep::Removed(_) => {}
         }
         #[cfg(test)]
         if let Some(watch) = &mut self.watch {

@@ -19,7 +19,7 @@ use serde::{Deserialize, Serialize};
 use crate::raft::log::Position;
 use crate::raft::quorum::Configuration;
 use crate::raft::rules::Rules;
-use crate::store::{Frozen, Piece, Pieces, Store};
+use crate::store::{Frozen, ImageBuilder, Piece, Store};
 use crate::versions::Newer;
 
 const MAGIC: &[u8; 8] = b"RAFTKVS1";
@@ -115,15 +115,14 @@ pub(super) fn write(
 
 /// Whether the checksums of blocks are verified.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Blocks {
+pub(super) enum BlockChecks {
     /// A block that differs is refused.
     Verified,
     /// It is taken as it is.
     Believed,
 }
 
-/// What was read.
-pub(super) struct Loaded {
+pub(super) struct LoadedSnapshot {
     pub(super) header: Header,
     pub(super) store: Store,
     pub(super) checksum: u32,
@@ -131,13 +130,13 @@ pub(super) struct Loaded {
 }
 
 /// Why a file cannot be read.
-pub(super) enum ReadError {
+pub(super) enum SnapshotReadError {
     Io(io::Error),
     Damaged(String),
     Newer(Newer),
 }
 
-impl From<io::Error> for ReadError {
+impl From<io::Error> for SnapshotReadError {
     fn from(error: io::Error) -> Self {
         match error.kind() {
             io::ErrorKind::UnexpectedEof => Self::Damaged("it ends too early".into()),
@@ -146,8 +145,8 @@ impl From<io::Error> for ReadError {
     }
 }
 
-fn damaged(what: impl Into<String>) -> ReadError {
-    ReadError::Damaged(what.into())
+fn damaged(what: impl Into<String>) -> SnapshotReadError {
+    SnapshotReadError::Damaged(what.into())
 }
 
 struct Blocked<R> {
@@ -155,11 +154,11 @@ struct Blocked<R> {
     left: u64,
     hasher: crc32fast::Hasher,
     size: u64,
-    blocks: Blocks,
+    blocks: BlockChecks,
 }
 
 impl<R: Read> Blocked<R> {
-    fn exactly(&mut self, len: usize) -> Result<Vec<u8>, ReadError> {
+    fn exactly(&mut self, len: usize) -> Result<Vec<u8>, SnapshotReadError> {
         if len as u64 > self.left {
             return Err(damaged(format!("at byte {} it ends too early", self.size)));
         }
@@ -171,19 +170,19 @@ impl<R: Read> Blocked<R> {
         Ok(bytes)
     }
 
-    fn number(&mut self) -> Result<u32, ReadError> {
+    fn number(&mut self) -> Result<u32, SnapshotReadError> {
         let bytes = self.exactly(4)?;
         Ok(bytes.iter().rev().fold(0, |number, &byte| number << 8 | u32::from(byte)))
     }
 
-    fn block(&mut self) -> Result<Vec<u8>, ReadError> {
+    fn block(&mut self) -> Result<Vec<u8>, SnapshotReadError> {
         let at = self.size;
         let (len, crc) = (self.number()? as usize, self.number()?);
         if len == 0 {
             return Err(damaged(format!("at byte {at} stands an empty block")));
         }
         let payload = self.exactly(len)?;
-        if self.blocks == Blocks::Verified && crc32fast::hash(&payload) != crc {
+        if self.blocks == BlockChecks::Verified && crc32fast::hash(&payload) != crc {
             return Err(damaged(format!("the checksum of the block at byte {at} is wrong")));
         }
         Ok(payload)
@@ -191,7 +190,12 @@ impl<R: Read> Blocked<R> {
 }
 
 /// Reads a snapshot of `len` bytes.
-pub(super) fn read(from: impl Read, len: u64, blocks: Blocks, rules: &Rules) -> Result<Loaded, ReadError> {
+pub(super) fn read(
+    from: impl Read,
+    len: u64,
+    blocks: BlockChecks,
+    rules: &Rules,
+) -> Result<LoadedSnapshot, SnapshotReadError> {
     let mut from = Blocked { inner: from, left: len, hasher: crc32fast::Hasher::new(), size: 0, blocks };
     let magic = from.exactly(MAGIC.len())?;
     if magic[..MAGIC.len() - 1] != MAGIC[..MAGIC.len() - 1] {
@@ -200,13 +204,18 @@ pub(super) fn read(from: impl Read, len: u64, blocks: Blocks, rules: &Rules) -> 
     let header = from.block()?;
     match postcard::take_from_bytes::<u32>(&header) {
         Ok((found, _)) if found > FORMAT => {
-            return Err(ReadError::Newer(Newer { what: "a snapshot", found, known: FORMAT, release: None }));
+            return Err(SnapshotReadError::Newer(Newer {
+                what: "a snapshot",
+                found,
+                known: FORMAT,
+                release: None,
+            }));
         }
         Ok((FORMAT, _)) if magic == MAGIC => {}
         _ => return Err(damaged("it begins like none that a release has written")),
     }
     let header: Header = postcard::from_bytes(&header).map_err(|_| damaged("its header is malformed"))?;
-    let (mut state, mut pieces) = (Pieces::new(rules), 0);
+    let (mut state, mut pieces) = (ImageBuilder::new(rules), 0);
     let end = loop {
         let block = from.block()?;
         if from.left == 0 {
@@ -226,10 +235,10 @@ pub(super) fn read(from: impl Read, len: u64, blocks: Blocks, rules: &Rules) -> 
         return Err(damaged(format!("it has {pieces} pieces and should have {}", end.pieces)));
     }
     let store = match blocks {
-        Blocks::Verified => state.verified().map_err(|error| damaged(error.to_string()))?,
-        Blocks::Believed => state.believed(),
+        BlockChecks::Verified => state.verified().map_err(|error| damaged(error.to_string()))?,
+        BlockChecks::Believed => state.believed(),
     };
-    Ok(Loaded { header, store, checksum: from.hasher.finalize(), size: from.size })
+    Ok(LoadedSnapshot { header, store, checksum: from.hasher.finalize(), size: from.size })
 }
 
 /// The checksum and size of a file, whatever it is.

@@ -3,7 +3,7 @@
 //! Invariants: a snapshot that was reported durable is there after any crash, whole, and an older one goes only after that;
 //! a file that is damaged is refused, never loaded in part. At most one part of a file is in memory for each message.
 //! What it lacks on purpose: any choice of what to take, send or install. That is the core's (`raft/snapshot.rs`,
-//! `raft/install.rs`), as is the removal of the log behind a snapshot.
+//! `raft/install.rs`), as is the removal of the log after a snapshot.
 //! Reference: chapter 5 of the thesis; Pillai et al., "All File Systems Are Not Created Equal", OSDI 2014, for what a rename
 //! promises without the two syncs around it.
 
@@ -16,7 +16,7 @@ use std::path::{Path, PathBuf};
 use crate::raft::rules::Rules;
 use crate::versions::Newer;
 pub use directory::Directory;
-pub(crate) use worker::{Done, Job, Worker};
+pub(crate) use worker::{SnapshotJob, SnapshotResult, Worker};
 
 /// Why a snapshot cannot be written or used.
 #[derive(Debug, thiserror::Error)]
@@ -39,7 +39,6 @@ pub enum SnapshotError {
     Damaged {
         /// The file.
         path: PathBuf,
-        /// What is wrong.
         what: String,
     },
     /// A newer release has written it.
@@ -47,7 +46,6 @@ pub enum SnapshotError {
     Newer {
         /// The file.
         path: PathBuf,
-        /// What is newer.
         newer: Newer,
     },
 }
@@ -65,8 +63,8 @@ impl SnapshotError {
 /// Reads the bytes of a file as a start does, and writes what was read again; for fuzzers. Nothing if they are refused.
 pub(crate) fn read_and_write(bytes: &[u8], is_verified: Verified, rules: &Rules) -> Option<(u64, Vec<u8>)> {
     let blocks = match is_verified {
-        Verified::Yes => format::Blocks::Verified,
-        Verified::No => format::Blocks::Believed,
+        Verified::Yes => format::BlockChecks::Verified,
+        Verified::No => format::BlockChecks::Believed,
     };
     let loaded = format::read(bytes, bytes.len() as u64, blocks, rules).ok()?;
     let hash = loaded.store.hash();

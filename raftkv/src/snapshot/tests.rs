@@ -7,17 +7,18 @@ use std::sync::{Arc, Mutex};
 
 use tempfile::TempDir;
 
-use super::directory::Step;
+use super::directory::SaveStep;
 use super::*;
 use crate::raft::io::NodeId;
 use crate::raft::log::Position;
 use crate::raft::quorum::Configuration;
 use crate::raft::rules::Rules;
 use crate::raft::snapshot::{
-    Chunk, SendChunk, Sessions, SnapshotId, SnapshotReport, SnapshotWork, Take, Verification,
+    Chunk, SendChunk, SnapshotId, SnapshotReport, SnapshotRequest, SnapshotSessions, SnapshotWork,
+    Verification,
 };
 use crate::sessions::SessionCall;
-use crate::store::{Command, Proposal, Reply, Store, Value};
+use crate::store::{Command, CommandReply, Proposal, Store, StoredValue};
 
 fn rules(text: &str) -> Rules {
     let mut rules = Rules::default();
@@ -44,9 +45,9 @@ fn state(text: &str) -> Store {
     store
 }
 
-fn take(index: u64, sessions: Sessions) -> Take {
+fn take(index: u64, sessions: SnapshotSessions) -> SnapshotRequest {
     let configuration = Some((3, Configuration::new(vec![NodeId(1), NodeId(2)])));
-    Take { last: Position { index, term: 2 }, beyond: Vec::new(), configuration, sessions }
+    SnapshotRequest { last: Position { index, term: 2 }, beyond: Vec::new(), configuration, sessions }
 }
 
 fn files(dir: &Path) -> usize {
@@ -62,7 +63,7 @@ fn all_of_many_sessions_come_back() {
         for client in 1..=count {
             let _ = store.apply(client, &command(Some((client, 1)), Command::Increment("n".into(), 1)));
         }
-        directory.write(take(1000 + count, Sessions::Kept), store.frozen()).unwrap();
+        directory.write(take(1000 + count, SnapshotSessions::Kept), store.frozen()).unwrap();
         let (_, found) = directory.load_newest().unwrap().unwrap();
         assert_eq!((found.sessions(), found.hash()), (count as usize, store.hash()));
     }
@@ -73,12 +74,12 @@ fn what_was_written_comes_back_and_the_one_before_goes() {
     let dir = TempDir::new().unwrap();
     let mut directory = Directory::open(dir.path(), &Rules::default()).unwrap();
     assert!(directory.load_newest().unwrap().is_none());
-    directory.write(take(1001, Sessions::Kept), state("a").frozen()).unwrap();
-    let written = directory.write(take(2000, Sessions::Kept), state("b").frozen()).unwrap();
+    directory.write(take(1001, SnapshotSessions::Kept), state("a").frozen()).unwrap();
+    let written = directory.write(take(2000, SnapshotSessions::Kept), state("b").frozen()).unwrap();
     assert_eq!(files(dir.path()), 1);
     let (meta, store) = directory.load_newest().unwrap().unwrap();
     assert_eq!((&meta, store.hash()), (&written, state("b").hash()));
-    assert_eq!(meta.configuration, take(0, Sessions::Kept).configuration);
+    assert_eq!(meta.configuration, take(0, SnapshotSessions::Kept).configuration);
     fs::write(dir.path().join("00000000000000003000-00000000000000000002.snap.tmp"), "half").unwrap();
     let again = Directory::open(dir.path(), &Rules::default()).unwrap();
     assert_eq!((files(dir.path()), again.load_newest().unwrap().unwrap().0), (1, written));
@@ -93,20 +94,20 @@ fn without_the_sessions_a_repeated_command_counts_twice() {
         directory.write(take(1001, sessions), state("a").frozen()).unwrap();
         let (_, mut store) = directory.load_newest().unwrap().unwrap();
         let again = command(Some((7, 1)), Command::Append("list".into(), "x".into()));
-        assert_eq!(store.apply(1002, &again).reply, Reply::Done);
+        assert_eq!(store.apply(1002, &again).reply, CommandReply::Done);
         match store.get("list") {
-            Some(Value::List(list)) => list.len(),
+            Some(StoredValue::List(list)) => list.len(),
             other => panic!("{other:?}"),
         }
     };
-    assert_eq!((elements(Sessions::Kept), elements(Sessions::LeftOut)), (1, 2));
+    assert_eq!((elements(SnapshotSessions::Kept), elements(SnapshotSessions::LeftOut)), (1, 2));
 }
 
 #[test]
 fn a_flipped_bit_is_refused_unless_nobody_looks() {
     let dir = TempDir::new().unwrap();
     let mut directory = Directory::open(dir.path(), &Rules::default()).unwrap();
-    directory.write(take(1001, Sessions::Kept), state("a").frozen()).unwrap();
+    directory.write(take(1001, SnapshotSessions::Kept), state("a").frozen()).unwrap();
     let path = directory.newest().unwrap().unwrap();
     let mut bytes = fs::read(&path).unwrap();
     let value = bytes.windows(20).position(|bytes| bytes == [b'a'; 20]).unwrap();
@@ -142,20 +143,20 @@ fn crashes(write: &str) -> (HashSet<String>, HashSet<String>) {
     let dir = TempDir::new().unwrap();
     let rules = rules(&format!("snapshot_write={write}"));
     let mut directory = Directory::open(dir.path(), &rules).unwrap();
-    directory.write(take(1001, Sessions::Kept), state("a").frozen()).unwrap();
+    directory.write(take(1001, SnapshotSessions::Kept), state("a").frozen()).unwrap();
     let synced: HashSet<PathBuf> = HashSet::from([directory.newest().unwrap().unwrap()]);
     let outcomes = Arc::new(Mutex::new((HashSet::new(), HashSet::new())));
     let (from, seen, mut synced) = (dir.path().to_owned(), outcomes.clone(), synced);
     directory.watch = Some(Box::new(move |step| {
         match step {
-            Step::Wrote(path) | Step::Whole(path) => drop(synced.remove(path)),
-            Step::Synced(path) => drop(synced.insert(path.clone())),
-            Step::Renamed(old, new) => {
+            SaveStep::Wrote(path) | SaveStep::Whole(path) => drop(synced.remove(path)),
+            SaveStep::Synced(path) => drop(synced.insert(path.clone())),
+            SaveStep::Renamed(old, new) => {
                 if synced.remove(old) {
                     synced.insert(new.clone());
                 }
             }
-            Step::SyncedNames | Step::Removed(_) => {}
+            SaveStep::SyncedNames | SaveStep::Removed(_) => {}
         }
         let (killed, unpowered) = (TempDir::new().unwrap(), TempDir::new().unwrap());
         for entry in fs::read_dir(&from).unwrap() {
@@ -169,7 +170,7 @@ fn crashes(write: &str) -> (HashSet<String>, HashSet<String>) {
         seen.0.insert(found(killed.path(), &Rules::default()));
         seen.1.insert(found(unpowered.path(), &Rules::default()));
     }));
-    directory.write(take(2000, Sessions::Kept), state("b").frozen()).unwrap();
+    directory.write(take(2000, SnapshotSessions::Kept), state("b").frozen()).unwrap();
     directory.watch = None;
     let outcomes = outcomes.lock().unwrap();
     outcomes.clone()
@@ -189,9 +190,9 @@ fn a_crash_at_any_step_leaves_the_old_snapshot_or_the_new_one() {
     assert!(killed.contains("damage"), "half of the new one where the old one was: {killed:?}");
 }
 
-fn report(done: Option<Done>) -> (SnapshotReport, Option<Box<Store>>) {
+fn report(done: Option<SnapshotResult>) -> (SnapshotReport, Option<Box<Store>>) {
     match done {
-        Some(Done::Report(report, store)) => (report, store),
+        Some(SnapshotResult::Report(report, store)) => (report, store),
         other => panic!("{other:?}"),
     }
 }
@@ -202,8 +203,8 @@ fn parts(worker: &mut Worker, id: SnapshotId, total: u64) -> Vec<Chunk> {
     for offset in (0..total).step_by(50_000) {
         let len = 50_000.min(total - offset) as usize;
         let chunk = SendChunk { to: NodeId(2), term: 2, id, total, offset, len };
-        let Some(Done::Send(_, crate::raft::message::Message::InstallSnapshot(part))) =
-            worker.work(Job::Work(SnapshotWork::Send(chunk)))
+        let Some(SnapshotResult::Send(_, crate::raft::message::Message::InstallSnapshot(part))) =
+            worker.work(SnapshotJob::Work(SnapshotWork::Send(chunk)))
         else {
             panic!("the part at {offset} is not sent")
         };
@@ -219,9 +220,9 @@ fn a_snapshot_travels_in_parts_and_is_what_was_sent() {
         Worker::new(Directory::open(dir.path(), rules).unwrap(), None).unwrap()
     };
     let (mut leader, mut follower) = (worker(&here, &Rules::default()), worker(&there, &Rules::default()));
-    let job = |take, store: Store| Job::Take(Box::new(take), Box::new(store.frozen()), None);
+    let job = |take, store: Store| SnapshotJob::Take(Box::new(take), Box::new(store.frozen()), None);
     let (SnapshotReport::Taken(meta), None) =
-        report(leader.work(job(take(1001, Sessions::Kept), state("a"))))
+        report(leader.work(job(take(1001, SnapshotSessions::Kept), state("a"))))
     else {
         panic!()
     };
@@ -229,38 +230,47 @@ fn a_snapshot_travels_in_parts_and_is_what_was_sent() {
     // One part is damaged on the way.
     sent[1].data[7] ^= 1;
     for part in &sent {
-        assert!(follower.work(Job::Work(SnapshotWork::Store(part.clone()))).is_none());
+        assert!(follower.work(SnapshotJob::Work(SnapshotWork::Store(part.clone()))).is_none());
     }
-    let complete = || Job::Work(SnapshotWork::Complete(meta.id, Verification::Whole));
+    let complete = || SnapshotJob::Work(SnapshotWork::Complete(meta.id, Verification::Whole));
     assert!(
         matches!(report(follower.work(complete())).0, SnapshotReport::NotReceived(id, _) if id == meta.id)
     );
     sent[1].data[7] ^= 1;
     for part in &sent {
-        assert!(follower.work(Job::Work(SnapshotWork::Store(part.clone()))).is_none());
+        assert!(follower.work(SnapshotJob::Work(SnapshotWork::Store(part.clone()))).is_none());
     }
     let (received, store) = report(follower.work(complete()));
     assert_eq!(received, SnapshotReport::Received(meta.clone()));
     assert_eq!(store.unwrap().hash(), state("a").hash());
 
-    // A newer snapshot removes the file, and whoever reads it reads it to its end.
+    // A newer snapshot removes the file, and a reader that has opened it reads it to its end.
     let chunk = |offset| SendChunk { to: NodeId(3), term: 2, id: meta.id, total: meta.size, offset, len: 10 };
-    assert!(matches!(leader.work(Job::Work(SnapshotWork::Send(chunk(0)))), Some(Done::Send(..))));
-    report(leader.work(job(take(2000, Sessions::Kept), state("b"))));
-    assert!(matches!(leader.work(Job::Work(SnapshotWork::Send(chunk(10)))), Some(Done::Send(..))));
+    assert!(matches!(
+        leader.work(SnapshotJob::Work(SnapshotWork::Send(chunk(0)))),
+        Some(SnapshotResult::Send(..))
+    ));
+    report(leader.work(job(take(2000, SnapshotSessions::Kept), state("b"))));
+    assert!(matches!(
+        leader.work(SnapshotJob::Work(SnapshotWork::Send(chunk(10)))),
+        Some(SnapshotResult::Send(..))
+    ));
     // It is let go when nobody has read it from one newer snapshot to the next.
-    report(leader.work(job(take(3000, Sessions::Kept), state("a"))));
-    assert!(matches!(leader.work(Job::Work(SnapshotWork::Send(chunk(20)))), Some(Done::Send(..))));
-    report(leader.work(job(take(4000, Sessions::Kept), state("b"))));
-    report(leader.work(job(take(5000, Sessions::Kept), state("a"))));
-    let refused = report(leader.work(Job::Work(SnapshotWork::Send(chunk(30))))).0;
+    report(leader.work(job(take(3000, SnapshotSessions::Kept), state("a"))));
+    assert!(matches!(
+        leader.work(SnapshotJob::Work(SnapshotWork::Send(chunk(20)))),
+        Some(SnapshotResult::Send(..))
+    ));
+    report(leader.work(job(take(4000, SnapshotSessions::Kept), state("b"))));
+    report(leader.work(job(take(5000, SnapshotSessions::Kept), state("a"))));
+    let refused = report(leader.work(SnapshotJob::Work(SnapshotWork::Send(chunk(30))))).0;
     assert_eq!(refused, SnapshotReport::NotSent(NodeId(3), meta.id));
     let late = SendChunk { to: NodeId(4), ..chunk(0) };
-    let refused = report(leader.work(Job::Work(SnapshotWork::Send(late)))).0;
+    let refused = report(leader.work(SnapshotJob::Work(SnapshotWork::Send(late)))).0;
     assert_eq!(refused, SnapshotReport::NotSent(NodeId(4), meta.id));
 
     // One of the node's own that is older than what the leader sent does not take its place.
-    let older = report(follower.work(job(take(900, Sessions::Kept), state("b")))).0;
+    let older = report(follower.work(job(take(900, SnapshotSessions::Kept), state("b")))).0;
     assert!(matches!(older, SnapshotReport::NotTaken(_)), "{older:?}");
     let left = Directory::open(there.path(), &Rules::default()).unwrap().load_newest().unwrap().unwrap();
     assert_eq!(left.0, meta);
@@ -270,7 +280,7 @@ fn a_snapshot_travels_in_parts_and_is_what_was_sent() {
 fn a_snapshot_of_a_newer_release_is_neither_damaged_nor_passed_over() {
     let dir = TempDir::new().unwrap();
     let mut directory = Directory::open(dir.path(), &Rules::default()).unwrap();
-    directory.write(take(1001, Sessions::Kept), state("a").frozen()).unwrap();
+    directory.write(take(1001, SnapshotSessions::Kept), state("a").frozen()).unwrap();
     let header = postcard::to_stdvec(&(2u32, "whatever comes then")).unwrap();
     let block = [&(header.len() as u32).to_le_bytes()[..], &crc32fast::hash(&header).to_le_bytes(), &header];
     for magic in [b"RAFTKVS1", b"RAFTKVS2"] {

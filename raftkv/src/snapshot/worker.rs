@@ -13,23 +13,24 @@ use rustc_hash::FxHashMap;
 use super::{Directory, SnapshotError};
 use crate::raft::io::NodeId;
 use crate::raft::message::Message;
-use crate::raft::snapshot::{SendChunk, SnapshotId, SnapshotMeta, SnapshotReport, SnapshotWork, Take};
+use crate::raft::snapshot::{
+    SendChunk, SnapshotId, SnapshotMeta, SnapshotReport, SnapshotRequest, SnapshotWork,
+};
 use crate::store::{Frozen, Store};
 
 /// What the thread is asked to do.
 #[derive(Debug)]
-pub(crate) enum Job {
-    /// Write a snapshot of the state as it was. Whoever waits for its end learns of it by the end of the channel.
-    Take(Box<Take>, Box<Frozen>, Option<Sender<()>>),
+pub(crate) enum SnapshotJob {
+    /// Write a snapshot of the state as it was. A caller that waits for its end learns of it by the end of the channel.
+    Take(Box<SnapshotRequest>, Box<Frozen>, Option<Sender<()>>),
     /// Everything else that the core asks for.
     Work(SnapshotWork),
     /// Free a state that was replaced, which takes as long as it is large.
     Free(Box<Store>),
 }
 
-/// What it tells.
 #[derive(Debug)]
-pub(crate) enum Done {
+pub(crate) enum SnapshotResult {
     /// For the core; with a received snapshot the state in it.
     Report(SnapshotReport, Option<Box<Store>>),
     /// A message to be sent.
@@ -71,7 +72,7 @@ impl Worker {
     }
 
     /// Works until no job can come any more.
-    pub(crate) fn run(mut self, jobs: &Receiver<Job>, tell: impl Fn(Done)) {
+    pub(crate) fn run(mut self, jobs: &Receiver<SnapshotJob>, tell: impl Fn(SnapshotResult)) {
         while let Ok(job) = jobs.recv() {
             if let Some(done) = self.work(job) {
                 tell(done);
@@ -80,32 +81,35 @@ impl Worker {
     }
 
     /// Does one thing.
-    pub(crate) fn work(&mut self, job: Job) -> Option<Done> {
+    pub(crate) fn work(&mut self, job: SnapshotJob) -> Option<SnapshotResult> {
         let report = match job {
-            Job::Take(take, state, end) => {
-                let report = self.take(*take, *state);
+            SnapshotJob::Take(take, state, end) => {
+                let report = self.take_snapshot(*take, *state);
                 drop(end);
                 report
             }
             // The driver adds the state to it.
-            Job::Work(SnapshotWork::Take(_)) => return None,
-            Job::Free(state) => {
+            SnapshotJob::Work(SnapshotWork::Take(_)) => return None,
+            SnapshotJob::Free(state) => {
                 drop(state);
                 return None;
             }
-            Job::Work(SnapshotWork::Store(chunk)) => {
+            SnapshotJob::Work(SnapshotWork::Store(chunk)) => {
                 let error = self.directory.store(&chunk).err()?;
                 tracing::warn!("cannot receive a snapshot: {error}");
                 SnapshotReport::NotReceived(chunk.id, error.to_string())
             }
-            Job::Work(SnapshotWork::Complete(id, verification)) => {
+            SnapshotJob::Work(SnapshotWork::Complete(id, verification)) => {
                 let completed = self.directory.complete(id, verification).and_then(|(meta, store)| {
                     self.remember(&meta)?;
                     Ok((meta, store))
                 });
                 match completed {
                     Ok((meta, store)) => {
-                        return Some(Done::Report(SnapshotReport::Received(meta), Some(Box::new(store))));
+                        return Some(SnapshotResult::Report(
+                            SnapshotReport::Received(meta),
+                            Some(Box::new(store)),
+                        ));
                     }
                     Err(error) => {
                         tracing::warn!("cannot use a received snapshot: {error}");
@@ -113,9 +117,9 @@ impl Worker {
                     }
                 }
             }
-            Job::Work(SnapshotWork::Send(chunk)) => match self.read(&chunk) {
+            SnapshotJob::Work(SnapshotWork::Send(chunk)) => match self.read(&chunk) {
                 Ok(data) => {
-                    return Some(Done::Send(chunk.to, chunk.message(data)));
+                    return Some(SnapshotResult::Send(chunk.to, chunk.message(data)));
                 }
                 Err(error) => {
                     tracing::warn!("cannot send a snapshot to {}: {error}", chunk.to);
@@ -124,10 +128,10 @@ impl Worker {
                 }
             },
         };
-        Some(Done::Report(report, None))
+        Some(SnapshotResult::Report(report, None))
     }
 
-    fn take(&mut self, take: Take, state: Frozen) -> SnapshotReport {
+    fn take_snapshot(&mut self, take: SnapshotRequest, state: Frozen) -> SnapshotReport {
         // It was ordered before the core knew of one from the leader, which must not be replaced by an older one.
         if self.newest.as_ref().is_some_and(|(newest, _)| newest.last.index >= take.last.index) {
             return SnapshotReport::NotTaken("a newer snapshot has come from the leader".to_owned());

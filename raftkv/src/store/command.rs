@@ -39,7 +39,7 @@ pub enum Command {
     Tick,
     /// A command whose application panics: what a bug in a state machine looks like. Only an experiment sends it.
     Poison(Poison),
-    /// Bind a key to a text, if a lock is held under a token: a write that whoever has lost the lock cannot make any more.
+    /// Bind a key to a text, if a lock is held under a token: a write that a client that has lost the lock cannot make any more.
     PutFenced(Fenced),
 }
 
@@ -87,7 +87,6 @@ impl Command {
 /// A compare-and-set.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Cas {
-    /// The key.
     pub key: String,
     /// What it must be bound to; `None`: it must not exist.
     pub expected: Option<Arc<str>>,
@@ -98,7 +97,6 @@ pub struct Cas {
 /// A request for a lock.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Lock {
-    /// The key.
     pub key: String,
     /// Who wants it. Who has it already gets the same token again.
     pub owner: Arc<str>,
@@ -106,10 +104,9 @@ pub struct Lock {
     pub ttl_ms: Option<u64>,
 }
 
-/// A put of whoever holds a lock.
+/// A put of the holder of a lock.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Fenced {
-    /// The key.
     pub key: String,
     /// What it is bound to.
     pub value: Arc<str>,
@@ -122,7 +119,6 @@ pub struct Fenced {
 /// A put that some replicas cannot apply.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Poison {
-    /// The key.
     pub key: String,
     /// What the replicas that can apply it bind it to.
     pub value: Arc<str>,
@@ -137,7 +133,6 @@ pub struct Proposal {
     pub stamp_ms: u64,
     /// The place in a session.
     pub session: Option<SessionCall>,
-    /// The command.
     pub command: Command,
 }
 
@@ -155,8 +150,7 @@ impl Proposal {
 
 /// What a key can be bound to.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub enum Value {
-    /// A text.
+pub enum StoredValue {
     Text(Arc<str>),
     /// A list, in the order of the log.
     List(Vec<Arc<str>>),
@@ -166,29 +160,29 @@ pub enum Value {
     Lock(Arc<str>, u64),
 }
 
-impl Value {
+impl StoredValue {
     /// The name of its type.
     pub fn kind(&self) -> &'static str {
         match self {
-            Value::Text(_) => "text",
-            Value::List(_) => "list",
-            Value::Set(_) => "set",
-            Value::Lock(..) => "lock",
+            StoredValue::Text(_) => "text",
+            StoredValue::List(_) => "list",
+            StoredValue::Set(_) => "set",
+            StoredValue::Lock(..) => "lock",
         }
     }
 }
 
 /// What the state machine answers.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub enum Reply {
+pub enum CommandReply {
     /// The write took effect.
     Done,
     /// The key is bound to this.
-    Value(Option<Value>),
+    Value(Option<StoredValue>),
     /// The compare-and-set took effect.
     Swapped,
     /// It did not: the key is bound to this.
-    NotSwapped(Option<Value>),
+    NotSwapped(Option<StoredValue>),
     /// The key is bound to something that the command does not work on. No effect.
     WrongType(String),
     /// The session was forgotten; whether the command took effect earlier is not known any more. No effect now.
@@ -206,7 +200,7 @@ pub enum Reply {
     Locked(u64),
     /// Somebody else has the lock, or, for who wants to give it back or to write under it, this is what its key is bound to.
     /// No effect.
-    NotLocked(Option<Value>),
+    NotLocked(Option<StoredValue>),
     /// Applying the command panicked, and the rules say that the entry is left out.
     Skipped,
 }

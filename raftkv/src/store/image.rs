@@ -9,7 +9,7 @@ use std::borrow::Cow;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Cell, Store, Value};
+use super::{Cell, Store, StoredValue};
 use crate::raft::rules::Rules;
 use crate::sessions::{FrozenSessions, SessionImage};
 use crate::shards::Shards;
@@ -17,7 +17,6 @@ use crate::versions::Newer;
 
 /// What every image begins with, before its version.
 const MAGIC: [u8; 3] = *b"kv\x00";
-/// The version.
 const VERSION: u8 = 2;
 
 /// A part of a state. A state is one [`Piece::Base`], the rest of its sessions, its keys, and one [`Piece::Hash`]; in pieces
@@ -27,7 +26,7 @@ pub(crate) enum Piece<'a> {
     /// The time in the log and the first sessions.
     Base(u64, SessionImage),
     /// A key, what it is bound to, since which entry and until when.
-    Key(Cow<'a, str>, Cow<'a, Value>, u64, Option<u64>),
+    Key(Cow<'a, str>, Cow<'a, StoredValue>, u64, Option<u64>),
     /// The hash of it all.
     Hash(u64),
     /// More sessions.
@@ -35,12 +34,12 @@ pub(crate) enum Piece<'a> {
 }
 
 /// A state that is put together.
-pub(crate) struct Pieces {
+pub(crate) struct ImageBuilder {
     store: Store,
     hash: Option<u64>,
 }
 
-impl Pieces {
+impl ImageBuilder {
     /// Nothing yet.
     pub(crate) fn new(rules: &Rules) -> Self {
         Self { store: Store::new(rules), hash: None }
@@ -91,12 +90,7 @@ pub enum ImageError {
     Damaged(String),
     /// They can be read and are not what was written.
     #[error("the state of the store hashes to {actual:016x}, and {expected:016x} was written: it is damaged")]
-    Hash {
-        /// What was written.
-        expected: u64,
-        /// What it is.
-        actual: u64,
-    },
+    Hash { expected: u64, actual: u64 },
 }
 
 /// A state as it was at one moment, to be written. It shares keys and sessions with the state that goes on, until that
@@ -170,7 +164,7 @@ impl Store {
             }
             _ => return Err(ImageError::Magic),
         }
-        let mut pieces = Pieces::new(rules);
+        let mut pieces = ImageBuilder::new(rules);
         while !rest.is_empty() {
             let taken = postcard::take_from_bytes::<Piece<'static>>(rest);
             let (piece, behind) = taken.map_err(|error| ImageError::Damaged(error.to_string()))?;

@@ -1,6 +1,6 @@
 //! The state machine: a map of keys to texts, lists, sets and locks, driven by the log alone.
 //!
-//! Invariant: under the honest rules `apply` is a function of the state, the index and the bytes of the command: no clock,
+//! Invariant: under the correct rules `apply` is a function of the state, the index and the bytes of the command: no clock,
 //! no randomness, no node identity, and no panic for the bytes of any client. Time is what proposers wrote into their
 //! commands, made to never go back. A command that does not fit changes nothing and says so, on every replica. What
 //! [`Local`] tells of this process is used only where a weakened rule says so.
@@ -14,16 +14,16 @@ mod image;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-pub use command::{Cas, Command, Fenced, Lock, Poison, Proposal, Reply, Value};
+pub use command::{Cas, Command, CommandReply, Fenced, Lock, Poison, Proposal, StoredValue};
 pub(crate) use digest::Digest;
 pub use image::ImageError;
-pub(crate) use image::{Frozen, Piece, Pieces};
+pub(crate) use image::{Frozen, ImageBuilder, Piece};
 
 use crate::raft::rules::{ApplyNondeterminism, DedupSessions, Rules, SessionExpiry, TtlClock};
-use crate::sessions::{Admission, Moment, SESSIONS_MAX, SessionCall, Sessions};
+use crate::sessions::{SESSIONS_MAX, SessionCall, SessionCheck, SessionUse, Sessions};
 use crate::shards::Shards;
 
-/// What differs between the processes that apply the same log. An honest state machine looks at none of it.
+/// What differs between the processes that apply the same log. A correct state machine looks at none of it.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Local {
     /// The clock of this host, in milliseconds since 1970.
@@ -44,7 +44,7 @@ pub fn wall_clock_ms() -> u64 {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Applied {
     /// The answer.
-    pub reply: Reply,
+    pub reply: CommandReply,
     /// The place in a session that a leader is to keep the answer for in its own memory; see `dedup_sessions`.
     pub remember: Option<SessionCall>,
 }
@@ -52,7 +52,7 @@ pub struct Applied {
 /// What a key is bound to, and since when.
 #[derive(Clone, Debug)]
 struct Cell {
-    value: Value,
+    value: StoredValue,
     /// The index of the entry that bound or changed it.
     version: u64,
     /// When it ends, if it does by itself.
@@ -62,12 +62,12 @@ struct Cell {
 }
 
 impl Cell {
-    fn new(value: Value, version: u64, ends_ms: Option<u64>) -> Self {
+    fn new(value: StoredValue, version: u64, ends_ms: Option<u64>) -> Self {
         let contents = match &value {
-            Value::Text(text) => Digest::new(10).bytes(text.as_bytes()).end(),
-            Value::List(list) => list.iter().fold(0, |so_far, element| longer(so_far, element)),
-            Value::Set(set) => set.iter().fold(0, |so_far, element| larger(so_far, element)),
-            Value::Lock(owner, token) => Digest::new(13).bytes(owner.as_bytes()).word(*token).end(),
+            StoredValue::Text(text) => Digest::new(10).bytes(text.as_bytes()).end(),
+            StoredValue::List(list) => list.iter().fold(0, |so_far, element| longer(so_far, element)),
+            StoredValue::Set(set) => set.iter().fold(0, |so_far, element| larger(so_far, element)),
+            StoredValue::Lock(owner, token) => Digest::new(13).bytes(owner.as_bytes()).word(*token).end(),
         };
         Self { value, version, ends_ms, contents }
     }
@@ -142,19 +142,19 @@ impl Store {
     /// Applies the command of the entry at `index`.
     pub fn apply(&mut self, index: u64, bytes: &[u8]) -> Applied {
         let Some(proposal) = Proposal::decode(bytes) else {
-            return Applied { reply: Reply::Malformed, remember: None };
+            return Applied { reply: CommandReply::Malformed, remember: None };
         };
         self.log_time_ms = self.log_time_ms.max(proposal.stamp_ms);
         self.remove_ended();
         let session_ms = self.end_sessions();
         let applied = |reply| Applied { reply, remember: None };
         let Some(call) = proposal.session else { return applied(self.execute(index, proposal.command)) };
-        // The honest law: the state machine itself keeps, for each client, the number and the result of its last command,
+        // Correct rule: the state machine itself keeps, for each client, the number and the result of its last command,
         // and answers a repetition from there without executing it (section 8 of the paper, section 6.3 of the thesis).
-        // Whoever leads next has the same table, because it is driven by the same log.
+        // The next leader has the same table, because it is driven by the same log.
         match self.rules.client.dedup_sessions {
             DedupSessions::Replicated => {
-                let at = Moment { index, time_ms: session_ms };
+                let at = SessionUse { index, time_ms: session_ms };
                 applied(self.apply_once(at, call, proposal.command))
             }
             DedupSessions::LeaderMemory => {
@@ -164,10 +164,10 @@ impl Store {
         }
     }
 
-    fn apply_once(&mut self, at: Moment, call: SessionCall, command: Command) -> Reply {
+    fn apply_once(&mut self, at: SessionUse, call: SessionCall, command: Command) -> CommandReply {
         match self.sessions.admit(at, call) {
-            Admission::Answered(reply) => reply,
-            Admission::Fresh => {
+            SessionCheck::Answered(reply) => reply,
+            SessionCheck::Fresh => {
                 let reply = self.execute(at.index, command);
                 self.sessions.record(at, call, &reply);
                 reply
@@ -176,7 +176,7 @@ impl Store {
     }
 
     /// What a key is bound to.
-    pub fn get(&self, key: &str) -> Option<&Value> {
+    pub fn get(&self, key: &str) -> Option<&StoredValue> {
         let cell = self.map.get(key)?;
         match cell.ends_ms {
             Some(ends) if ends <= self.time_ms() => None,
@@ -206,7 +206,7 @@ impl Store {
 
     /// The time by which keys end.
     fn time_ms(&self) -> u64 {
-        // The honest law: replicas must do the same at the same place of the log, so time is what the leader wrote into the
+        // Correct rule: replicas must do the same at the same place of the log, so time is what the leader wrote into the
         // entries, which never goes back (thesis, section 6.3: "the leader augments each command with its current time").
         match self.rules.client.ttl_clock {
             TtlClock::LogTime => self.log_time_ms,
@@ -216,7 +216,7 @@ impl Store {
 
     /// Ends the sessions that are not used any more; by what time the used ones are kept.
     fn end_sessions(&mut self) -> u64 {
-        // The honest law: "servers must agree on when to expire a client's session", so it is decided by the time in the log
+        // Correct rule: "servers must agree on when to expire a client's session", so it is decided by the time in the log
         // (thesis, section 6.3). A replica that has forgotten a session applies a repetition that others do not.
         let now_ms = match self.rules.client.session_expiry {
             SessionExpiry::None => return self.log_time_ms,
@@ -238,7 +238,7 @@ impl Store {
     /// The version that the entry at `index` gives to the key that it writes.
     fn version(&self, index: u64, key: &str) -> u64 {
         let drawn = |key: &str| Digest::new(self.local.seed).bytes(key.as_bytes()).end();
-        // The honest law: a state machine is deterministic, or replicas that applied the same commands differ (section 2 of
+        // Correct rule: a state machine is deterministic, or replicas that applied the same commands differ (section 2 of
         // the paper: "each state machine processes the same series of commands and thus produces the same results").
         match self.rules.client.apply_nondeterminism {
             ApplyNondeterminism::None => index,
@@ -280,26 +280,26 @@ impl Store {
     }
 
     /// Binds a key, `ttl_ms` from now or for ever.
-    fn write(&mut self, index: u64, key: String, value: Value, ttl_ms: Option<u64>) {
+    fn write(&mut self, index: u64, key: String, value: StoredValue, ttl_ms: Option<u64>) {
         let ends_ms = ttl_ms.map(|ttl| self.time_ms().saturating_add(ttl));
         let version = self.version(index, &key);
         self.bind(key, Cell::new(value, version, ends_ms));
     }
 
-    fn execute(&mut self, index: u64, command: Command) -> Reply {
+    fn execute(&mut self, index: u64, command: Command) -> CommandReply {
         match command {
-            Command::Get(key) => Reply::Value(self.get(&key).cloned()),
+            Command::Get(key) => CommandReply::Value(self.get(&key).cloned()),
             Command::Put(key, value) => {
-                self.write(index, key, Value::Text(value), None);
-                Reply::Done
+                self.write(index, key, StoredValue::Text(value), None);
+                CommandReply::Done
             }
             Command::PutFor(key, value, ttl_ms) => {
-                self.write(index, key, Value::Text(value), Some(ttl_ms));
-                Reply::Done
+                self.write(index, key, StoredValue::Text(value), Some(ttl_ms));
+                CommandReply::Done
             }
             Command::Delete(key) => {
                 self.unbind(&key);
-                Reply::Done
+                CommandReply::Done
             }
             Command::Cas(cas) => self.compare_and_set(index, cas),
             Command::Append(key, element) => self.extend(index, key, element, Collection::List),
@@ -307,114 +307,114 @@ impl Store {
             Command::Increment(key, by) => self.increment(index, key, by),
             Command::Lock(lock) => self.lock(index, lock),
             Command::Unlock(key, owner) => self.unlock(&key, &owner),
-            Command::Tick => Reply::Done,
+            Command::Tick => CommandReply::Done,
             Command::Poison(poison) => self.poison(index, poison),
             Command::PutFenced(fenced) => self.put_fenced(index, fenced),
         }
     }
 
-    fn compare_and_set(&mut self, index: u64, cas: Cas) -> Reply {
+    fn compare_and_set(&mut self, index: u64, cas: Cas) -> CommandReply {
         let actual = self.get(&cas.key);
         let matches = match (actual, &cas.expected) {
             (None, None) => true,
-            (Some(Value::Text(actual)), Some(expected)) => actual == expected,
+            (Some(StoredValue::Text(actual)), Some(expected)) => actual == expected,
             _ => false,
         };
         if !matches {
-            return Reply::NotSwapped(actual.cloned());
+            return CommandReply::NotSwapped(actual.cloned());
         }
-        self.write(index, cas.key, Value::Text(cas.new), None);
-        Reply::Swapped
+        self.write(index, cas.key, StoredValue::Text(cas.new), None);
+        CommandReply::Swapped
     }
 
     /// Adds an element to a list or set, in place: they grow long.
-    fn extend(&mut self, index: u64, key: String, element: Arc<str>, to: Collection) -> Reply {
+    fn extend(&mut self, index: u64, key: String, element: Arc<str>, to: Collection) -> CommandReply {
         let version = self.version(index, &key);
         let Some(cell) = self.map.get_mut(&key) else {
             let value = match to {
-                Collection::List => Value::List(vec![element]),
-                Collection::Set => Value::Set(BTreeSet::from([element])),
+                Collection::List => StoredValue::List(vec![element]),
+                Collection::Set => StoredValue::Set(BTreeSet::from([element])),
             };
             self.bind(key, Cell::new(value, version, None));
-            return Reply::Done;
+            return CommandReply::Done;
         };
         let before = cell.hash(Cell::named(&key));
         match (&mut cell.value, to) {
-            (Value::List(list), Collection::List) => {
+            (StoredValue::List(list), Collection::List) => {
                 cell.contents = longer(cell.contents, &element);
                 list.push(element);
             }
-            (Value::Set(set), Collection::Set) => {
+            (StoredValue::Set(set), Collection::Set) => {
                 if set.contains(&element) {
-                    return Reply::Done;
+                    return CommandReply::Done;
                 }
                 cell.contents = larger(cell.contents, &element);
                 set.insert(element);
             }
-            (other, _) => return Reply::WrongType(other.kind().to_owned()),
+            (other, _) => return CommandReply::WrongType(other.kind().to_owned()),
         }
         cell.version = version;
         self.hash = self.hash.wrapping_sub(before).wrapping_add(cell.hash(Cell::named(&key)));
-        Reply::Done
+        CommandReply::Done
     }
 
-    fn increment(&mut self, index: u64, key: String, by: i64) -> Reply {
+    fn increment(&mut self, index: u64, key: String, by: i64) -> CommandReply {
         let before = match self.get(&key) {
             None => Some(0),
-            Some(Value::Text(text)) => text.parse::<i64>().ok(),
-            Some(other) => return Reply::WrongType(other.kind().to_owned()),
+            Some(StoredValue::Text(text)) => text.parse::<i64>().ok(),
+            Some(other) => return CommandReply::WrongType(other.kind().to_owned()),
         };
         let Some(number) = before.and_then(|before| before.checked_add(by)) else {
-            return Reply::WrongType("text".to_owned());
+            return CommandReply::WrongType("text".to_owned());
         };
         let ends_ms = self.map.get(&key).and_then(|cell| cell.ends_ms);
         let version = self.version(index, &key);
-        self.bind(key, Cell::new(Value::Text(number.to_string().into()), version, ends_ms));
-        Reply::Number(number)
+        self.bind(key, Cell::new(StoredValue::Text(number.to_string().into()), version, ends_ms));
+        CommandReply::Number(number)
     }
 
-    fn lock(&mut self, index: u64, lock: Lock) -> Reply {
+    fn lock(&mut self, index: u64, lock: Lock) -> CommandReply {
         let token = match self.get(&lock.key) {
             None => self.version(index, &lock.key),
-            Some(Value::Lock(owner, token)) if *owner == lock.owner => *token,
-            held @ Some(Value::Lock(..)) => return Reply::NotLocked(held.cloned()),
-            Some(other) => return Reply::WrongType(other.kind().to_owned()),
+            Some(StoredValue::Lock(owner, token)) if *owner == lock.owner => *token,
+            held @ Some(StoredValue::Lock(..)) => return CommandReply::NotLocked(held.cloned()),
+            Some(other) => return CommandReply::WrongType(other.kind().to_owned()),
         };
-        self.write(index, lock.key, Value::Lock(lock.owner, token), lock.ttl_ms);
-        Reply::Locked(token)
+        self.write(index, lock.key, StoredValue::Lock(lock.owner, token), lock.ttl_ms);
+        CommandReply::Locked(token)
     }
 
-    fn unlock(&mut self, key: &str, owner: &str) -> Reply {
+    fn unlock(&mut self, key: &str, owner: &str) -> CommandReply {
         match self.get(key) {
-            Some(Value::Lock(holder, _)) if **holder == *owner => {
+            Some(StoredValue::Lock(holder, _)) if **holder == *owner => {
                 self.unbind(key);
-                Reply::Done
+                CommandReply::Done
             }
-            held @ (None | Some(Value::Lock(..))) => Reply::NotLocked(held.cloned()),
-            Some(other) => Reply::WrongType(other.kind().to_owned()),
+            held @ (None | Some(StoredValue::Lock(..))) => CommandReply::NotLocked(held.cloned()),
+            Some(other) => CommandReply::WrongType(other.kind().to_owned()),
         }
     }
 
     /// The lock and what it protects are in one log, so the token is compared at the very place where the write takes effect,
     /// and also refused when the lock has ended and nobody has it. (A storage that knows no locks remembers the largest token
     /// that it has seen: Kleppmann, How to do distributed locking, 2016.)
-    fn put_fenced(&mut self, index: u64, fenced: Fenced) -> Reply {
+    fn put_fenced(&mut self, index: u64, fenced: Fenced) -> CommandReply {
         match self.get(&fenced.lock) {
-            Some(Value::Lock(_, token)) if *token == fenced.token => {
-                self.write(index, fenced.key, Value::Text(fenced.value), None);
-                Reply::Done
+            Some(StoredValue::Lock(_, token)) if *token == fenced.token => {
+                self.write(index, fenced.key, StoredValue::Text(fenced.value), None);
+                CommandReply::Done
             }
-            held => Reply::NotLocked(held.cloned()),
+            held => CommandReply::NotLocked(held.cloned()),
         }
     }
 
     /// What a bug in a state machine does. The entry comes from an experiment.
-    fn poison(&mut self, index: u64, poison: Poison) -> Reply {
+    fn poison(&mut self, index: u64, poison: Poison) -> CommandReply {
         if poison.only.is_none_or(|node| node == self.local.node) {
             panic!("the command at {index} was made to panic");
         }
-        self.write(index, poison.key, Value::Text(poison.value), None);
-        Reply::Done
+        self.write(index, poison.key, StoredValue::Text(poison.value), None);
+        CommandReply::Done
     }
 }
 
@@ -427,3 +427,11 @@ enum Collection {
 
 #[cfg(test)]
 mod tests;
+
+#[deprecated(note = "renamed to `CommandReply`")]
+#[doc(hidden)]
+pub use self::CommandReply as Reply;
+
+#[deprecated(note = "renamed to `StoredValue`")]
+#[doc(hidden)]
+pub use self::StoredValue as Value;

@@ -7,7 +7,7 @@ fn proposal(stamp_ms: u64, session: Option<(u64, u64)>, command: Command) -> Vec
     Proposal { stamp_ms, session, command }.encode()
 }
 
-fn run(store: &mut Store, command: Command) -> Reply {
+fn run(store: &mut Store, command: Command) -> CommandReply {
     store.apply(1, &proposal(0, None, command)).reply
 }
 
@@ -28,17 +28,17 @@ fn rules(changes: &str) -> Rules {
     rules
 }
 
-fn text(value: &str) -> Option<Value> {
-    Some(Value::Text(value.into()))
+fn text(value: &str) -> Option<StoredValue> {
+    Some(StoredValue::Text(value.into()))
 }
 
 #[test]
 fn put_get_delete() {
     let mut store = Store::default();
-    assert_eq!(run(&mut store, Command::Get("a".into())), Reply::Value(None));
-    assert_eq!(run(&mut store, Command::Put("a".into(), "1".into())), Reply::Done);
-    assert_eq!(run(&mut store, Command::Get("a".into())), Reply::Value(text("1")));
-    assert_eq!(run(&mut store, Command::Delete("a".into())), Reply::Done);
+    assert_eq!(run(&mut store, Command::Get("a".into())), CommandReply::Value(None));
+    assert_eq!(run(&mut store, Command::Put("a".into(), "1".into())), CommandReply::Done);
+    assert_eq!(run(&mut store, Command::Get("a".into())), CommandReply::Value(text("1")));
+    assert_eq!(run(&mut store, Command::Delete("a".into())), CommandReply::Done);
     assert_eq!(store.get("a"), None);
 }
 
@@ -48,10 +48,10 @@ fn compare_and_set_compares() {
     let cas = |expected: Option<&str>, new: &str| {
         Command::Cas(Cas { key: "k".into(), expected: expected.map(Into::into), new: new.into() })
     };
-    assert_eq!(run(&mut store, cas(Some("x"), "y")), Reply::NotSwapped(None));
-    assert_eq!(run(&mut store, cas(None, "a")), Reply::Swapped);
-    assert_eq!(run(&mut store, cas(None, "b")), Reply::NotSwapped(text("a")));
-    assert_eq!(run(&mut store, cas(Some("a"), "b")), Reply::Swapped);
+    assert_eq!(run(&mut store, cas(Some("x"), "y")), CommandReply::NotSwapped(None));
+    assert_eq!(run(&mut store, cas(None, "a")), CommandReply::Swapped);
+    assert_eq!(run(&mut store, cas(None, "b")), CommandReply::NotSwapped(text("a")));
+    assert_eq!(run(&mut store, cas(Some("a"), "b")), CommandReply::Swapped);
     assert_eq!(store.get("k"), text("b").as_ref());
 }
 
@@ -63,10 +63,13 @@ fn lists_keep_order_and_sets_keep_one() {
         run(&mut store, Command::Add("s".into(), element.into()));
     }
     let list = ["b", "a", "b"].map(Arc::from).to_vec();
-    assert_eq!(store.get("l"), Some(&Value::List(list)));
-    assert_eq!(store.get("s"), Some(&Value::Set(["a", "b"].map(Arc::from).into())));
-    assert_eq!(run(&mut store, Command::Append("s".into(), "x".into())), Reply::WrongType("set".into()));
-    assert_eq!(run(&mut store, Command::Add("l".into(), "x".into())), Reply::WrongType("list".into()));
+    assert_eq!(store.get("l"), Some(&StoredValue::List(list)));
+    assert_eq!(store.get("s"), Some(&StoredValue::Set(["a", "b"].map(Arc::from).into())));
+    assert_eq!(
+        run(&mut store, Command::Append("s".into(), "x".into())),
+        CommandReply::WrongType("set".into())
+    );
+    assert_eq!(run(&mut store, Command::Add("l".into(), "x".into())), CommandReply::WrongType("list".into()));
 }
 
 #[test]
@@ -74,12 +77,16 @@ fn a_repeated_append_in_a_session_appends_once_and_gets_the_stored_result() {
     let mut store = Store::default();
     let cas = Command::Cas(Cas { key: "k".into(), expected: None, new: "v".into() });
     let bytes = proposal(0, Some((9, 1)), cas);
-    assert_eq!(store.apply(1, &bytes).reply, Reply::Swapped);
-    assert_eq!(store.apply(2, &bytes).reply, Reply::Swapped, "the stored result, not a second comparison");
+    assert_eq!(store.apply(1, &bytes).reply, CommandReply::Swapped);
+    assert_eq!(
+        store.apply(2, &bytes).reply,
+        CommandReply::Swapped,
+        "the stored result, not a second comparison"
+    );
     let bytes = proposal(0, Some((9, 2)), Command::Append("l".into(), "e".into()));
-    assert_eq!(store.apply(3, &bytes).reply, Reply::Done);
-    assert_eq!(store.apply(4, &bytes).reply, Reply::Done);
-    assert_eq!(store.get("l"), Some(&Value::List(vec!["e".into()])));
+    assert_eq!(store.apply(3, &bytes).reply, CommandReply::Done);
+    assert_eq!(store.apply(4, &bytes).reply, CommandReply::Done);
+    assert_eq!(store.get("l"), Some(&StoredValue::List(vec!["e".into()])));
     assert_eq!(store.sessions(), 1);
 }
 
@@ -89,19 +96,19 @@ fn without_a_session_every_append_counts() {
     let bytes = proposal(0, None, Command::Append("l".into(), "e".into()));
     store.apply(1, &bytes);
     store.apply(2, &bytes);
-    assert_eq!(store.get("l"), Some(&Value::List(vec!["e".into(), "e".into()])));
+    assert_eq!(store.get("l"), Some(&StoredValue::List(vec!["e".into(), "e".into()])));
 }
 
 #[test]
 fn a_counter_counts_and_refuses_what_is_no_number() {
     let mut store = Store::default();
-    assert_eq!(run(&mut store, incr("n")), Reply::Number(1));
-    assert_eq!(run(&mut store, Command::Increment("n".into(), -5)), Reply::Number(-4));
+    assert_eq!(run(&mut store, incr("n")), CommandReply::Number(1));
+    assert_eq!(run(&mut store, Command::Increment("n".into(), -5)), CommandReply::Number(-4));
     assert_eq!(store.get("n"), text("-4").as_ref());
     run(&mut store, put("n", "9223372036854775807"));
-    assert_eq!(run(&mut store, incr("n")), Reply::WrongType("text".into()), "it does not overflow");
+    assert_eq!(run(&mut store, incr("n")), CommandReply::WrongType("text".into()), "it does not overflow");
     run(&mut store, put("n", "seven"));
-    assert_eq!(run(&mut store, incr("n")), Reply::WrongType("text".into()));
+    assert_eq!(run(&mut store, incr("n")), CommandReply::WrongType("text".into()));
 }
 
 #[test]
@@ -114,15 +121,15 @@ fn a_lock_has_one_owner_and_tokens_that_rise() {
     };
     let lock = |owner: &str, ttl_ms| Command::Lock(Lock { key: "m".into(), owner: owner.into(), ttl_ms });
     let unlock = |owner: &str| Command::Unlock("m".into(), owner.into());
-    assert_eq!(apply(0, unlock("a")), Reply::NotLocked(None));
-    assert_eq!(apply(0, lock("a", None)), Reply::Locked(2));
-    assert_eq!(apply(0, lock("a", None)), Reply::Locked(2), "who has it already has the same token");
-    let held = Reply::NotLocked(Some(Value::Lock("a".into(), 2)));
+    assert_eq!(apply(0, unlock("a")), CommandReply::NotLocked(None));
+    assert_eq!(apply(0, lock("a", None)), CommandReply::Locked(2));
+    assert_eq!(apply(0, lock("a", None)), CommandReply::Locked(2), "who has it already has the same token");
+    let held = CommandReply::NotLocked(Some(StoredValue::Lock("a".into(), 2)));
     assert_eq!((apply(0, lock("b", None)), apply(0, unlock("b"))), (held.clone(), held));
-    assert_eq!(apply(0, unlock("a")), Reply::Done);
-    assert_eq!(apply(0, lock("b", Some(50))), Reply::Locked(7));
-    assert!(matches!(apply(49, lock("a", None)), Reply::NotLocked(Some(_))));
-    assert_eq!(apply(50, lock("a", None)), Reply::Locked(9), "b's lock has ended");
+    assert_eq!(apply(0, unlock("a")), CommandReply::Done);
+    assert_eq!(apply(0, lock("b", Some(50))), CommandReply::Locked(7));
+    assert!(matches!(apply(49, lock("a", None)), CommandReply::NotLocked(Some(_))));
+    assert_eq!(apply(50, lock("a", None)), CommandReply::Locked(9), "b's lock has ended");
 }
 
 #[test]
@@ -138,18 +145,18 @@ fn a_fenced_put_takes_the_token_of_the_lock_as_it_is_there() {
     let fenced = |value: &str, lock: &str, token| {
         Command::PutFenced(Fenced { key: "k".into(), value: value.into(), lock: lock.into(), token })
     };
-    assert_eq!(apply(0, fenced("x", "m", 0)), (Reply::NotLocked(None), None), "nobody has the lock");
-    assert_eq!(apply(0, lock("a")).0, Reply::Locked(2));
-    assert_eq!(apply(49, fenced("1", "m", 2)), (Reply::Done, text("1")));
-    let refused = |held| (Reply::NotLocked(held), text("1"));
-    let held = Some(Value::Lock("a".into(), 2));
+    assert_eq!(apply(0, fenced("x", "m", 0)), (CommandReply::NotLocked(None), None), "nobody has the lock");
+    assert_eq!(apply(0, lock("a")).0, CommandReply::Locked(2));
+    assert_eq!(apply(49, fenced("1", "m", 2)), (CommandReply::Done, text("1")));
+    let refused = |held| (CommandReply::NotLocked(held), text("1"));
+    let held = Some(StoredValue::Lock("a".into(), 2));
     assert_eq!(apply(49, fenced("x", "m", 3)), refused(held.clone()), "a token that was not given");
     assert_eq!(apply(49, fenced("x", "k", 2)), refused(text("1")), "a key that is no lock");
     assert_eq!(apply(50, fenced("x", "m", 2)), refused(None), "it has ended, and nobody has it");
-    assert_eq!(apply(51, lock("b")).0, Reply::Locked(7));
-    let held = Some(Value::Lock("b".into(), 7));
+    assert_eq!(apply(51, lock("b")).0, CommandReply::Locked(7));
+    let held = Some(StoredValue::Lock("b".into(), 7));
     assert_eq!(apply(51, fenced("x", "m", 2)), refused(held), "somebody else has it");
-    assert_eq!(apply(52, fenced("2", "m", 7)), (Reply::Done, text("2")));
+    assert_eq!(apply(52, fenced("2", "m", 7)), (CommandReply::Done, text("2")));
 }
 
 #[test]
@@ -232,10 +239,10 @@ fn a_session_that_the_log_has_ended_is_told_so() {
     store.apply(2, &proposal(2_000, None, Command::Tick));
     assert_eq!(store.sessions(), 0);
     let late = store.apply(3, &proposal(2_001, Some((1, 2)), incr("n")));
-    assert_eq!(late.reply, Reply::SessionExpired);
+    assert_eq!(late.reply, CommandReply::SessionExpired);
     let mut store = Store::new(&rules("session_timeout=1s session_expiry=none"));
     store.apply(1, &proposal(1_000, Some((1, 1)), incr("n")));
-    assert_eq!(store.apply(2, &proposal(9_000, Some((1, 2)), incr("n"))).reply, Reply::Number(2));
+    assert_eq!(store.apply(2, &proposal(9_000, Some((1, 2)), incr("n"))).reply, CommandReply::Number(2));
 }
 
 #[test]
@@ -319,9 +326,9 @@ fn an_image_holds_sessions_and_refuses_damage() {
     assert_eq!(restored.encode(), image);
     assert_eq!(restored.next_end_ms(), Some(106));
     let repeated = restored.apply(3, &proposal(0, Some((1, 1)), incr("n")));
-    assert_eq!(repeated.reply, Reply::Number(1), "the stored result");
+    assert_eq!(repeated.reply, CommandReply::Number(1), "the stored result");
     restored.forget_sessions();
-    assert_eq!(restored.apply(4, &proposal(0, Some((1, 1)), incr("n"))).reply, Reply::Number(2));
+    assert_eq!(restored.apply(4, &proposal(0, Some((1, 1)), incr("n"))).reply, CommandReply::Number(2));
 
     for at in 0..image.len() {
         let mut damaged = image.clone();
@@ -340,7 +347,7 @@ fn poison_panics_where_it_is_meant_to() {
     let mut store = Store::default();
     store.observe(Local { node: 2, ..Local::default() });
     let poison = |only| Command::Poison(Poison { key: "k".into(), value: "v".into(), only });
-    assert_eq!(run(&mut store, poison(Some(1))), Reply::Done);
+    assert_eq!(run(&mut store, poison(Some(1))), CommandReply::Done);
     assert_eq!(store.get("k"), text("v").as_ref());
     run(&mut store, poison(Some(2)));
 }

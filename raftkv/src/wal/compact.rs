@@ -65,7 +65,7 @@ impl Spans {
         self.reset(from.saturating_sub(1).min(self.last));
     }
 
-    /// The log goes on behind `index`: older segments hold nothing behind it that counts.
+    /// The log goes on after `index`: older segments hold nothing after it that counts.
     pub(super) fn reset(&mut self, index: u64) {
         self.forget_behind(index);
         self.last = index;
@@ -83,7 +83,7 @@ impl Spans {
         self.closed.push_back(Closed { sequence, last: self.written });
     }
 
-    /// The oldest segment, if it holds nothing behind `index`.
+    /// The oldest segment, if it holds nothing after `index`.
     fn take_covered(&mut self, index: u64) -> Option<u64> {
         let covered = self.closed.pop_front_if(|oldest| oldest.last <= index)?;
         Some(covered.sequence)

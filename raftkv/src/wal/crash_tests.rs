@@ -370,11 +370,11 @@ fn what_was_only_written_survives_the_process_and_not_the_power() {
     let after = |spared| reopened(&Rules::default(), &machine.after_power_failure(spared)).unwrap();
     assert_eq!(after(Spared::Nothing), synced);
     assert_eq!(after(Spared::Everything), written);
-    // Any of the frames may be missing: none was synced, so what is behind it goes too.
+    // Any of the frames may be missing: none was synced, so what is after it goes too.
     let path = segment::path(dir.path(), 1);
     let whole = fs::read(&path).unwrap();
     let mut at = 0;
-    while let frame::Found::Frame { end, ordinal, .. } = frame::read(&Rules::default(), &whole, at) {
+    while let frame::FrameScan::Frame { end, ordinal, .. } = frame::read(&Rules::default(), &whole, at) {
         let mut holed = whole.clone();
         holed[at..end].fill(0);
         if ordinal > 2 {
@@ -503,7 +503,7 @@ fn a_full_disk_under_the_other_rules() {
     assert_eq!(found.entries.len() + 1, promised.entries.len(), "and does not keep it");
 }
 
-/// Five frames with one entry each behind the start; the bytes of the segment, and where frames begin.
+/// Five frames with one entry each after the start; the bytes of the segment, and where frames begin.
 fn five_entries(dir: &TempDir) -> (Vec<u8>, Vec<usize>) {
     let (mut wal, _) = Wal::open(dir.path(), Sizes { first: 16 << 10, max: 16 << 10 }).unwrap();
     let mut model = Model { boot: wal.begin_boot().unwrap(), ..Model::default() };
@@ -516,7 +516,7 @@ fn five_entries(dir: &TempDir) -> (Vec<u8>, Vec<usize>) {
     drop(wal);
     let bytes = fs::read(segment::path(dir.path(), 1)).unwrap();
     let (mut starts, mut at) = (Vec::new(), 0);
-    while let frame::Found::Frame { end, .. } = frame::read(&Rules::default(), &bytes, at) {
+    while let frame::FrameScan::Frame { end, .. } = frame::read(&Rules::default(), &bytes, at) {
         starts.push(at);
         at = end;
     }
@@ -556,7 +556,7 @@ fn truncating_at_the_first_damage_also_drops_later_segments() {
     let (dir, played) = play(&Rules::default());
     let path = segment::path(dir.path(), 2);
     let mut bytes = fs::read(&path).unwrap();
-    let frame::Found::Frame { end, .. } = frame::read(&Rules::default(), &bytes, 0) else {
+    let frame::FrameScan::Frame { end, .. } = frame::read(&Rules::default(), &bytes, 0) else {
         panic!("no head")
     };
     bytes[end + frame::HEADER] ^= 1;
@@ -566,5 +566,5 @@ fn truncating_at_the_first_damage_also_drops_later_segments() {
     let found = reopened(&rules, &dir).unwrap();
     assert!(found.entries.len() < played.durable.last().unwrap().1.entries.len());
     assert_eq!(segment::list(dir.path()).unwrap().last(), Some(&2));
-    assert_eq!(reopened(&Rules::default(), &dir).unwrap(), found, "what is left is an honest log");
+    assert_eq!(reopened(&Rules::default(), &dir).unwrap(), found, "what is left is a correct log");
 }

@@ -7,14 +7,14 @@ use std::fs::{self, OpenOptions};
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
-use super::frame::{self, Found};
-use super::record::Record;
+use super::frame::{self, FrameScan};
+use super::record::WalRecord;
 use super::{WalError, segment};
 use crate::raft::rules::Rules;
 
 /// Where a bit was flipped.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Damage {
+pub struct FlippedBit {
     /// The file.
     pub path: PathBuf,
     /// The byte.
@@ -26,14 +26,14 @@ pub struct Damage {
 /// Flips a bit of the last byte in the record of this entry, which belongs to the value of a command. An entry that was
 /// written more than once is damaged where it was written last. What was damaged before is no obstacle, and stays damaged.
 /// `None` if the log has no record of the entry.
-pub fn damage_entry(directory: &Path, index: u64) -> Result<Option<Damage>, WalError> {
+pub fn damage_entry(directory: &Path, index: u64) -> Result<Option<FlippedBit>, WalError> {
     let mut found = None;
     for sequence in segment::list(directory)? {
         let path = segment::path(directory, sequence);
         let mut bytes = fs::read(&path).map_err(|e| WalError::io("read", &path, e))?;
         if let Some(place) = last_record(&bytes, index) {
             let byte = damaged(&mut bytes, &place);
-            found = Some((Damage { path, offset: place.last as u64, term: place.term }, byte));
+            found = Some((FlippedBit { path, offset: place.last as u64, term: place.term }, byte));
         }
     }
     let Some((damage, byte)) = found else { return Ok(None) };
@@ -57,7 +57,7 @@ fn damaged(segment: &mut [u8], place: &Place) -> u8 {
     let flips = (0..8).map(|bit| whole ^ 1 << bit);
     for byte in flips {
         segment[place.last] = byte;
-        if !matches!(frame::read(&Rules::default(), segment, place.frame), Found::Frame { .. }) {
+        if !matches!(frame::read(&Rules::default(), segment, place.frame), FrameScan::Frame { .. }) {
             return byte;
         }
     }
@@ -69,9 +69,9 @@ fn last_record(segment: &[u8], index: u64) -> Option<Place> {
     let mut found = None;
     for (frame, payload) in frames(segment) {
         let mut rest = payload;
-        while let Ok((record, behind)) = postcard::take_from_bytes::<Record<'static>>(rest) {
+        while let Ok((record, behind)) = postcard::take_from_bytes::<WalRecord<'static>>(rest) {
             let last = frame + frame::HEADER + payload.len() - behind.len() - 1;
-            if let Record::Entry(entry) = record
+            if let WalRecord::Entry(entry) = record
                 && entry.index == index
             {
                 found = Some(Place { frame, last, term: entry.term });
@@ -95,14 +95,14 @@ fn frames(segment: &[u8]) -> Vec<(usize, &[u8])> {
     loop {
         let whole_behind = |ordinal| frame::proof_of(&honest, segment, at, ordinal);
         let (ordinal, payload, end) = match frame::read(&honest, segment, at) {
-            Found::Frame { ordinal, payload, end } => (ordinal, payload, end),
-            Found::Blank => return frames,
-            Found::Bad => {
+            FrameScan::Frame { ordinal, payload, end } => (ordinal, payload, end),
+            FrameScan::Blank => return frames,
+            FrameScan::Bad => {
                 let head = match frame::read(&trusting, segment, at) {
-                    Found::Frame { ordinal, payload, end } => Some((ordinal, payload, end)),
-                    Found::Blank | Found::Bad => None,
+                    FrameScan::Frame { ordinal, payload, end } => Some((ordinal, payload, end)),
+                    FrameScan::Blank | FrameScan::Bad => None,
                 };
-                // What stands behind is the proof that this was more than a torn tail.
+                // The rest is the proof that this was more than a torn tail.
                 let Some(behind) = next.or(head.map(|head| head.0)).and_then(whole_behind) else {
                     return frames;
                 };

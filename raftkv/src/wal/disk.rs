@@ -65,7 +65,7 @@ pub(crate) fn syncs_names(rules: &Rules) -> bool {
 
 /// Makes the names in a directory durable.
 pub(super) fn sync_directory(rules: &Rules, path: &Path) -> Result<(), WalError> {
-    // The honest law: fsync of a file says nothing about its name ("calling fsync() does not necessarily ensure that the
+    // Correct rule: fsync of a file says nothing about its name ("calling fsync() does not necessarily ensure that the
     // entry in the directory containing the file has also reached disk", fsync(2)). A segment whose name is lost in a power
     // failure is lost with everything in it (etcd issue 6368).
     if !syncs_names(rules) {

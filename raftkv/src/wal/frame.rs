@@ -8,7 +8,7 @@
 //! ordinal counts the frames of the whole log, so that a frame cannot be mistaken for one of another place.
 //!
 //! `synced` is the ordinal of the last frame that was known to be on the disk when this one was written; under the honest
-//! rules the one before. The invariant that the reader lives on: a bad frame with a good one behind it that was written
+//! rules the one before. The invariant that the reader lives on: a bad frame with a good one after it that was written
 //! when the bad one was on the disk was damaged later (corruption); any other bad frame was being written when the machine
 //! stopped (a torn tail, which nobody was ever promised).
 //! What this file lacks on purpose: any knowledge of what a payload means.
@@ -49,12 +49,11 @@ fn checksum(frame: &[u8]) -> u32 {
 
 /// What stands at one offset of a segment.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Found<'a> {
+pub(super) enum FrameScan<'a> {
     /// A whole frame.
     Frame {
         /// Its number.
         ordinal: u64,
-        /// What it carries.
         payload: &'a [u8],
         /// Where the next one would start.
         end: usize,
@@ -66,11 +65,11 @@ pub(super) enum Found<'a> {
 }
 
 /// Reads what stands at `offset`.
-pub(super) fn read<'a>(rules: &Rules, segment: &'a [u8], offset: usize) -> Found<'a> {
+pub(super) fn read<'a>(rules: &Rules, segment: &'a [u8], offset: usize) -> FrameScan<'a> {
     match frame_at(rules, segment, offset) {
-        Some((head, payload, end)) => Found::Frame { ordinal: head.ordinal, payload, end },
-        None if segment[offset.min(segment.len())..].iter().all(|&byte| byte == 0) => Found::Blank,
-        None => Found::Bad,
+        Some((head, payload, end)) => FrameScan::Frame { ordinal: head.ordinal, payload, end },
+        None if segment[offset.min(segment.len())..].iter().all(|&byte| byte == 0) => FrameScan::Blank,
+        None => FrameScan::Bad,
     }
 }
 
@@ -96,7 +95,7 @@ fn head_at(segment: &[u8], offset: usize) -> Option<Head> {
 fn frame_at<'a>(rules: &Rules, segment: &'a [u8], offset: usize) -> Option<(Head, &'a [u8], usize)> {
     let head = head_at(segment, offset)?;
     let frame = segment.get(offset..)?.get(..frame_len(head.len))?;
-    // The honest law: disks return what they were not given, silently (Bairavasundaram et al., "An Analysis of Data
+    // Correct rule: disks return what they were not given, silently (Bairavasundaram et al., "An Analysis of Data
     // Corruption in the Storage Stack", FAST 2008). What is read is checked before it is believed.
     let intact = checksum(frame) == head.crc || !rules.storage.wal_checksum;
     let (payload, end) = (&frame[HEADER..HEADER + head.len], offset + frame.len());
@@ -114,7 +113,7 @@ pub(super) fn is_cut_off(segment: &[u8], offset: usize, ordinal: u64) -> bool {
     }
 }
 
-/// The offset of a whole frame somewhere behind `offset` that was written when frame `ordinal` was on the disk: the proof
+/// The offset of a whole frame somewhere after `offset` that was written when frame `ordinal` was on the disk: the proof
 /// that what stands at `offset` was once complete. Only a head whose ordinal is possible there is worth a checksum, or a
 /// torn write of many random bytes would cost a checksum of the rest for each of its words.
 pub(super) fn proof_of(rules: &Rules, segment: &[u8], offset: usize, ordinal: u64) -> Option<usize> {
@@ -149,9 +148,9 @@ mod tests {
             assert_eq!(bytes.len() % ALIGN, 0);
             assert_eq!(
                 read(&honest(), &bytes, 0),
-                Found::Frame { ordinal: 42, payload: &payload, end: bytes.len() }
+                FrameScan::Frame { ordinal: 42, payload: &payload, end: bytes.len() }
             );
-            assert_eq!(read(&honest(), &bytes, bytes.len()), Found::Blank);
+            assert_eq!(read(&honest(), &bytes, bytes.len()), FrameScan::Blank);
         }
     }
 
@@ -161,7 +160,7 @@ mod tests {
         for bit in 0..bytes.len() * 8 {
             let mut damaged = bytes.clone();
             damaged[bit / 8] ^= 1 << (bit % 8);
-            assert_eq!(read(&honest(), &damaged, 0), Found::Bad, "bit {bit}");
+            assert_eq!(read(&honest(), &damaged, 0), FrameScan::Bad, "bit {bit}");
         }
     }
 
@@ -171,7 +170,7 @@ mod tests {
         let second = bytes.len();
         bytes.extend(frame(4, b"second"));
         bytes[1] = 0xff;
-        assert_eq!(read(&honest(), &bytes, 0), Found::Bad);
+        assert_eq!(read(&honest(), &bytes, 0), FrameScan::Bad);
         assert_eq!(proof_of(&honest(), &bytes, 0, 3), Some(second));
         assert_eq!(proof_of(&honest(), &bytes, 0, 4), None, "a frame is not later than itself");
     }
@@ -193,7 +192,10 @@ mod tests {
         rules.set("wal_checksum", "false").unwrap();
         let mut bytes = frame(3, b"seven");
         bytes[HEADER] = b'S';
-        assert_eq!(read(&honest(), &bytes, 0), Found::Bad);
-        assert_eq!(read(&rules, &bytes, 0), Found::Frame { ordinal: 3, payload: b"Seven", end: bytes.len() });
+        assert_eq!(read(&honest(), &bytes, 0), FrameScan::Bad);
+        assert_eq!(
+            read(&rules, &bytes, 0),
+            FrameScan::Frame { ordinal: 3, payload: b"Seven", end: bytes.len() }
+        );
     }
 }

@@ -1,7 +1,7 @@
 //! Term and vote in a file of their own that is overwritten, as `hard_state_write=in_place` wants it.
 //!
 //! Invariant: none, and that is the point. The old value is gone before the new one is there, and no checksum tells half a
-//! value from a whole one: what a crash leaves is read as far as it goes. An honest node has term and vote as records of
+//! value from a whole one: what a crash leaves is read as far as it goes. A correct node has term and vote as records of
 //! its log, in checksummed frames, and never has this file.
 
 use std::fs::{self, File};
@@ -11,7 +11,6 @@ use super::{WalError, disk};
 use crate::failpoints::{self, Point};
 use crate::raft::io::HardState;
 
-/// Where it is.
 pub(super) fn path(directory: &Path) -> PathBuf {
     directory.join("hard-state")
 }

@@ -8,11 +8,11 @@
 //! * After an error of a write or a sync nothing is written any more ([`WalError::Poisoned`]): after a failed `fsync` the
 //!   kernel may have dropped the dirty pages and report success the next time (Rebello et al., "Can applications recover
 //!   from fsync failures?", ATC 2020). The node has to stop.
-//! * Only the tail can be torn; a damaged frame with a whole one behind it is corruption, and the node refuses to start.
+//! * Only the tail can be torn; a damaged frame with a whole one after it is corruption, and the node refuses to start.
 //!
 //! What it lacks on purpose: any way to write less than it was told. A rule that promises more than it keeps is the
 //! core's business, which then does not hand the write out. Damage to the last frame of all cannot be told from a torn
-//! write, here as in any log without a second copy; it is told once another frame stands behind it, which is after the
+//! write, here as in any log without a second copy; it is told once another frame stands after it, which is after the
 //! next start at the latest. Nor can a file that was cut off exactly between two frames be told from a whole one.
 
 mod compact;
@@ -37,15 +37,15 @@ use crate::raft::io::{HardState, Persist};
 use crate::raft::log::Entry;
 use crate::raft::rules::{HardStateWrite, OnDiskFull, OnFsyncError, Rules};
 use crate::versions::Newer;
-use record::{Continuity, FORMAT, Record, SegmentStart};
+use record::{Continuity, FORMAT, SegmentStart, WalRecord};
 
-pub use damage::{Damage, damage_entry};
+pub use damage::{FlippedBit, damage_entry};
 pub(crate) use disk::syncs_names;
 pub use recover::{Recovered, TornTail, read};
 pub use rewrite::rewrite;
 pub use tear::tear_last;
 
-/// The name of a segment's file, for whoever makes one up.
+/// The name of a segment's file, for tests that make one up.
 pub fn segment_name(sequence: u64) -> String {
     segment::path(Path::new(""), sequence).display().to_string()
 }
@@ -53,7 +53,7 @@ pub fn segment_name(sequence: u64) -> String {
 /// Bytes of a frame before its payload.
 pub const FRAME_HEADER: usize = frame::HEADER;
 
-/// A whole frame with this payload, for whoever makes a segment up.
+/// A whole frame with this payload, for tests that make a segment up.
 pub fn frame_of(payload: &[u8], ordinal: u64) -> Vec<u8> {
     let mut frame = vec![0; frame::HEADER];
     frame.extend_from_slice(payload);
@@ -82,7 +82,6 @@ pub enum WalError {
     Corrupt {
         /// The file.
         path: PathBuf,
-        /// Where in it.
         offset: u64,
         /// What is wrong there.
         what: String,
@@ -92,7 +91,6 @@ pub enum WalError {
     Newer {
         /// The file.
         path: PathBuf,
-        /// What is newer.
         newer: Newer,
     },
     /// There is no room. What was staged stays staged.
@@ -226,7 +224,7 @@ impl Wal {
     /// Counts this start of the node and makes the count durable.
     pub fn begin_boot(&mut self) -> Result<u64, WalError> {
         self.boot += 1;
-        record::encode(&Record::Boot(self.boot), &mut self.buffer);
+        record::encode(&WalRecord::Boot(self.boot), &mut self.buffer);
         self.commit()?;
         Ok(self.boot)
     }
@@ -237,16 +235,16 @@ impl Wal {
             self.stage_hard_state(hard_state);
         }
         if let Some(base) = batch.reset {
-            record::encode(&Record::Base(base), &mut self.buffer);
+            record::encode(&WalRecord::Base(base), &mut self.buffer);
         }
         if let Some(from) = batch.truncate_from {
-            record::encode(&Record::Truncate(from), &mut self.buffer);
+            record::encode(&WalRecord::Truncate(from), &mut self.buffer);
         }
         for entry in &batch.entries {
-            record::encode(&Record::Entry(Cow::Borrowed(entry)), &mut self.buffer);
+            record::encode(&WalRecord::Entry(Cow::Borrowed(entry)), &mut self.buffer);
         }
         if let Some(index) = batch.commit {
-            record::encode(&Record::Commit(index), &mut self.buffer);
+            record::encode(&WalRecord::Commit(index), &mut self.buffer);
         }
         self.spans.staged(batch);
     }
@@ -259,12 +257,12 @@ impl Wal {
     /// Adds a hard state.
     pub fn stage_hard_state(&mut self, hard_state: HardState) {
         self.hard_state = hard_state;
-        // The honest law: term and vote change in one piece, and the old ones stay until the new ones are whole. A record
+        // Correct rule: term and vote change in one piece, and the old ones stay until the new ones are whole. A record
         // in a checksummed frame does that, and so would a file that is written beside the old one and renamed over it
         // (Pillai et al., "All File Systems Are Not Created Equal", OSDI 2014). To overwrite them in place destroys the old
         // value first.
         match self.rules.storage.hard_state_write {
-            HardStateWrite::Atomic => record::encode(&Record::HardState(hard_state), &mut self.buffer),
+            HardStateWrite::Atomic => record::encode(&WalRecord::HardState(hard_state), &mut self.buffer),
             HardStateWrite::InPlace => self.separate.staged = Some(hard_state),
         }
     }
@@ -315,7 +313,7 @@ impl Wal {
 
     /// There is no room for what is staged.
     fn give_up_writing(&mut self, error: WalError) -> Result<(), WalError> {
-        // The honest law: what is not on disk was not promised. Nothing of the frame counts before it is whole and synced,
+        // Correct rule: what is not on disk was not promised. Nothing of the frame counts before it is whole and synced,
         // so it may be written again once there is room.
         match self.rules.storage.on_disk_full {
             OnDiskFull::StopAccepting => Err(WalError::Full),
@@ -352,7 +350,7 @@ impl Wal {
 
     /// The disk has refused to sync.
     fn sync_failed(&self, error: std::io::Error, file: &File, path: &Path) -> std::io::Result<()> {
-        // The honest law: after a failed fsync nobody knows what is on the disk. Linux marks the pages as clean, so the
+        // Correct rule: after a failed fsync nobody knows what is on the disk. Linux marks the pages as clean, so the
         // next fsync reports success without having written them (PostgreSQL's "fsyncgate", 2018; Rebello et al., "Can
         // applications recover from fsync failures?", ATC 2020). Only a stop is honest.
         match self.rules.storage.on_fsync_error {
@@ -389,7 +387,7 @@ impl Wal {
         let halved = failpoints::armed(Point::WalMidRecord) || failpoints::armed(Point::HardStateMidWrite);
         let (first, second) = self.buffer.split_at(if halved { self.buffer.len() / 2 } else { 0 });
         disk::write(&self.file, &self.path(), first, self.offset)?;
-        if halved && let frame::Found::Frame { payload, .. } = frame::read(&self.rules, &self.buffer, 0) {
+        if halved && let frame::FrameScan::Frame { payload, .. } = frame::read(&self.rules, &self.buffer, 0) {
             record::hit_points(payload);
         }
         disk::write(&self.file, &self.path(), second, self.offset + first.len() as u64)
@@ -503,11 +501,11 @@ fn head_frame(
     ordinal: u64,
 ) -> Vec<u8> {
     let mut buffer = vec![0; frame::HEADER];
-    record::encode(&Record::Segment(start), &mut buffer);
-    record::encode(&Record::HardState(hard_state), &mut buffer);
-    record::encode(&Record::Boot(boot), &mut buffer);
+    record::encode(&WalRecord::Segment(start), &mut buffer);
+    record::encode(&WalRecord::HardState(hard_state), &mut buffer);
+    record::encode(&WalRecord::Boot(boot), &mut buffer);
     for entry in entries {
-        record::encode(&Record::Entry(Cow::Borrowed(entry)), &mut buffer);
+        record::encode(&WalRecord::Entry(Cow::Borrowed(entry)), &mut buffer);
     }
     frame::seal(&mut buffer, ordinal, ordinal - 1);
     buffer
@@ -517,3 +515,7 @@ fn head_frame(
 mod crash_tests;
 #[cfg(test)]
 mod tests;
+
+#[deprecated(note = "renamed to `FlippedBit`")]
+#[doc(hidden)]
+pub type Damage = FlippedBit;

@@ -17,7 +17,7 @@ pub(super) const FORMAT: u32 = 2;
 
 /// One step of the replay.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub(super) enum Record<'a> {
+pub(super) enum WalRecord<'a> {
     /// The first record of a segment.
     Segment(SegmentStart),
     /// Term and vote from here on.
@@ -28,7 +28,7 @@ pub(super) enum Record<'a> {
     Entry(Cow<'a, Entry>),
     /// The node was started for the n-th time.
     Boot(u64),
-    /// A snapshot that reaches to here replaces all entries before this record; the log goes on behind it.
+    /// A snapshot that reaches to here replaces all entries before this record; the log goes on after it.
     Base(Position),
     /// Entries up to here were committed.
     Commit(u64),
@@ -56,25 +56,25 @@ pub(super) enum Continuity {
 
 /// The format that the first frame of a segment names, whatever else a newer release has written there.
 pub(super) fn format_of(payload: &[u8]) -> Option<u32> {
-    /// The number of [`Record::Segment`].
+    /// The number of [`WalRecord::Segment`].
     const SEGMENT: u32 = 0;
     let ((kind, format), _) = postcard::take_from_bytes::<(u32, u32)>(payload).ok()?;
     (kind == SEGMENT).then_some(format)
 }
 
 /// Appends a record to a frame's payload.
-pub(super) fn encode(record: &Record<'_>, buffer: &mut Vec<u8>) {
+pub(super) fn encode(record: &WalRecord<'_>, buffer: &mut Vec<u8>) {
     let bytes = std::mem::take(buffer);
     *buffer = postcard::to_extend(record, bytes).expect("a record always encodes into memory");
 }
 
 /// Reads the records of a payload. `None` if they do not fill it exactly.
-pub(super) fn decode(payload: &[u8]) -> Option<Vec<Record<'static>>> {
+pub(super) fn decode(payload: &[u8]) -> Option<Vec<WalRecord<'static>>> {
     records(payload).collect()
 }
 
 /// Reads them one after the other. `None` stands for whatever is no record, and is the last.
-pub(super) fn records(mut payload: &[u8]) -> impl Iterator<Item = Option<Record<'static>>> {
+pub(super) fn records(mut payload: &[u8]) -> impl Iterator<Item = Option<WalRecord<'static>>> {
     std::iter::from_fn(move || {
         if payload.is_empty() {
             return None;
@@ -90,8 +90,8 @@ pub(super) fn records(mut payload: &[u8]) -> impl Iterator<Item = Option<Record<
 pub(super) fn hit_points(payload: &[u8]) {
     for record in decode(payload).unwrap_or_default() {
         match record {
-            Record::HardState(_) => failpoints::hit(Point::HardStateMidWrite),
-            Record::Entry(entry) => failpoints::hit_at(Point::WalMidRecord, || entry.as_ref().into()),
+            WalRecord::HardState(_) => failpoints::hit(Point::HardStateMidWrite),
+            WalRecord::Entry(entry) => failpoints::hit_at(Point::WalMidRecord, || entry.as_ref().into()),
             _ => {}
         }
     }

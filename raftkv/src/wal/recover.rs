@@ -8,8 +8,8 @@ use std::io::Read;
 use std::path::{Path, PathBuf};
 
 use super::compact::Spans;
-use super::frame::{self, Found};
-use super::record::{self, Continuity, FORMAT, Record, SegmentStart};
+use super::frame::{self, FrameScan};
+use super::record::{self, Continuity, FORMAT, SegmentStart, WalRecord};
 use super::{WalError, disk, hard_state, head_frame, segment};
 use crate::raft::io::HardState;
 use crate::raft::log::{Entry, Position};
@@ -71,7 +71,7 @@ pub struct TornTail {
 }
 
 /// Where writing goes on.
-pub(super) struct End {
+pub(super) struct WritePosition {
     pub(super) file: File,
     pub(super) sequence: u64,
     pub(super) capacity: u64,
@@ -96,7 +96,10 @@ pub fn read(directory: &Path) -> Result<Option<Recovered>, WalError> {
 }
 
 /// Reads the log and removes what a base segment superseded. `None` if there is none.
-pub(super) fn replay(rules: &Rules, directory: &Path) -> Result<Option<(Recovered, End)>, WalError> {
+pub(super) fn replay(
+    rules: &Rules,
+    directory: &Path,
+) -> Result<Option<(Recovered, WritePosition)>, WalError> {
     let sequences = segment::list(directory)?;
     let Some(base) = find_base(rules, directory, &sequences)? else { return Ok(None) };
     remove_superseded(rules, directory, &sequences[..base])?;
@@ -112,7 +115,7 @@ pub(super) fn remove_superseded(rules: &Rules, directory: &Path, sequences: &[u6
 }
 
 /// Makes the first segment of a new log.
-pub(super) fn create(rules: &Rules, directory: &Path, size: u64) -> Result<End, WalError> {
+pub(super) fn create(rules: &Rules, directory: &Path, size: u64) -> Result<WritePosition, WalError> {
     let sequence = 1;
     let file = segment::create_blank(directory, sequence, size)?;
     let start = SegmentStart { format: FORMAT, sequence, continues: Continuity::Base };
@@ -122,10 +125,10 @@ pub(super) fn create(rules: &Rules, directory: &Path, size: u64) -> Result<End, 
     disk::sync(&file, &path).map_err(|e| WalError::io("sync", &path, e))?;
     segment::publish(rules, directory, sequence)?;
     let (capacity, offset) = (size.max(head.len() as u64), head.len() as u64);
-    Ok(End { file, sequence, capacity, offset, last: 0, ordinal: 2, spans: Spans::default() })
+    Ok(WritePosition { file, sequence, capacity, offset, last: 0, ordinal: 2, spans: Spans::default() })
 }
 
-/// The position of the newest base segment in `sequences`. Without one the front of the log was removed behind a snapshot,
+/// The position of the newest base segment in `sequences`. Without one the front of the log was removed after a snapshot,
 /// and the replay begins with what is left.
 fn find_base(rules: &Rules, directory: &Path, sequences: &[u64]) -> Result<Option<usize>, WalError> {
     for (position, &sequence) in sequences.iter().enumerate().rev() {
@@ -145,7 +148,7 @@ fn read_start(rules: &Rules, path: &Path) -> Result<SegmentStart, WalError> {
     let mut head = Vec::with_capacity(HEAD);
     std::io::Read::read_to_end(&mut std::io::Read::take(file, HEAD as u64), &mut head)
         .map_err(|e| WalError::io("read", path, e))?;
-    let Found::Frame { payload, .. } = frame::read(rules, &head, 0) else {
+    let FrameScan::Frame { payload, .. } = frame::read(rules, &head, 0) else {
         return Err(WalError::corrupt(path, 0, "the first frame is damaged"));
     };
     match record::format_of(payload) {
@@ -160,13 +163,17 @@ fn read_start(rules: &Rules, path: &Path) -> Result<SegmentStart, WalError> {
         _ => {}
     }
     match record::decode(payload).as_deref() {
-        Some([Record::Segment(start), ..]) => Ok(*start),
+        Some([WalRecord::Segment(start), ..]) => Ok(*start),
         _ => Err(WalError::corrupt(path, 0, "the first record is not the start of a segment")),
     }
 }
 
 /// Replays consecutive segments.
-fn replay_from(rules: &Rules, directory: &Path, sequences: &[u64]) -> Result<(Recovered, End), WalError> {
+fn replay_from(
+    rules: &Rules,
+    directory: &Path,
+    sequences: &[u64],
+) -> Result<(Recovered, WritePosition), WalError> {
     let mut replay =
         Replay { rules, recovered: Recovered::default(), ordinal: None, last: 0, spans: Spans::default() };
     let mut end = None;
@@ -197,7 +204,7 @@ fn replay_from(rules: &Rules, directory: &Path, sequences: &[u64]) -> Result<(Re
         OpenOptions::new().read(true).write(true).open(&path).map_err(|e| WalError::io("open", &path, e))?;
     let ordinal = replay.ordinal.expect("a segment has at least one frame") + 1;
     let (last, spans) = (replay.last, replay.spans);
-    Ok((replay.recovered, End { file, sequence, capacity, offset, last, ordinal, spans }))
+    Ok((replay.recovered, WritePosition { file, sequence, capacity, offset, last, ordinal, spans }))
 }
 
 /// What the end of a segment may look like.
@@ -220,12 +227,12 @@ struct Replay<'a> {
 }
 
 impl Replay<'_> {
-    /// Replays one segment. Returns the offset behind its last frame.
+    /// Replays one segment. Returns the offset after its last frame.
     fn segment(&mut self, path: &Path, sequence: u64, bytes: &[u8], tail: Tail) -> Result<usize, WalError> {
         let mut offset = 0;
         loop {
             match frame::read(self.rules, bytes, offset) {
-                Found::Frame { ordinal, payload, end } => {
+                FrameScan::Frame { ordinal, payload, end } => {
                     let corrupt = |what: String| WalError::corrupt(path, offset as u64, what);
                     if ordinal > ORDINAL_MAX {
                         return Err(corrupt(format!("no log has a frame {ordinal}")));
@@ -242,8 +249,8 @@ impl Replay<'_> {
                     (self.ordinal, self.last) = (Some(ordinal), offset as u64);
                     offset = end;
                 }
-                Found::Blank => return Ok(offset),
-                Found::Bad => {
+                FrameScan::Blank => return Ok(offset),
+                FrameScan::Bad => {
                     self.torn(path, bytes, offset, tail)?;
                     return Ok(offset);
                 }
@@ -251,10 +258,10 @@ impl Replay<'_> {
         }
     }
 
-    /// Decides what becomes of the bad frame at `offset` and everything behind it.
+    /// Decides what becomes of the bad frame at `offset` and everything after it.
     fn torn(&mut self, path: &Path, bytes: &[u8], offset: usize, tail: Tail) -> Result<(), WalError> {
         let corruption = self.corruption(bytes, offset, tail);
-        // The honest law: a write that was never synced was never acknowledged and may go; what was synced may have been
+        // Correct rule: a write that was never synced was never acknowledged and may go; what was synced may have been
         // acknowledged, and a node that drops it breaks the promise that made a majority (Alagappan et al.,
         // "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018). It must not start.
         let reason = match (self.rules.storage.wal_tail_repair, corruption) {
@@ -291,27 +298,27 @@ impl Replay<'_> {
     }
 
     /// Replays one record.
-    fn record(&mut self, record: Record<'_>, sequence: u64, is_first: bool) -> Result<(), String> {
+    fn record(&mut self, record: WalRecord<'_>, sequence: u64, is_first: bool) -> Result<(), String> {
         match record {
-            Record::Segment(start) if is_first && start.sequence == sequence => {
+            WalRecord::Segment(start) if is_first && start.sequence == sequence => {
                 if start.continues == Continuity::Base {
                     self.recovered.base = Some(Position::default());
                 }
             }
-            Record::Segment(start) => {
+            WalRecord::Segment(start) => {
                 return Err(format!("the start of segment {} stands here", start.sequence));
             }
             _ if is_first => return Err("the segment does not begin with its start".into()),
-            Record::HardState(hard_state) => self.recovered.hard_state = hard_state,
-            Record::Boot(boot) => self.recovered.boot = boot,
-            Record::Commit(index) => self.recovered.commit = index,
-            Record::Truncate(from) => {
+            WalRecord::HardState(hard_state) => self.recovered.hard_state = hard_state,
+            WalRecord::Boot(boot) => self.recovered.boot = boot,
+            WalRecord::Commit(index) => self.recovered.commit = index,
+            WalRecord::Truncate(from) => {
                 let entries = &mut self.recovered.entries;
                 let kept = entries.partition_point(|entry| entry.index < from);
                 entries.truncate(kept);
                 self.spans.truncated(from);
             }
-            Record::Entry(entry) => {
+            WalRecord::Entry(entry) => {
                 let last = self.recovered.entries.last();
                 let before = last.map(|last| last.index).or(self.recovered.base.map(|base| base.index));
                 let expected = before.map_or(entry.index, |before| before.saturating_add(1));
@@ -321,7 +328,7 @@ impl Replay<'_> {
                 self.spans.appended(entry.index);
                 self.recovered.entries.push(entry.into_owned());
             }
-            Record::Base(base) => {
+            WalRecord::Base(base) => {
                 self.recovered.entries.clear();
                 self.recovered.base = Some(base);
                 self.spans.reset(base.index);

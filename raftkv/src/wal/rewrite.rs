@@ -1,12 +1,12 @@
 //! Replacing a whole log by another one, atomically.
 //!
 //! A new base segment is written beside the old log and takes its place with one rename; the old segments are removed
-//! afterwards, or at the next start if this is interrupted. An honest node never calls this: only the editing of a
+//! afterwards, or at the next start if this is interrupted. A correct node never calls this: only the editing of a
 //! stopped node's files does.
 
 use std::path::Path;
 
-use super::record::{self, Continuity, FORMAT, Record, SegmentStart};
+use super::record::{self, Continuity, FORMAT, SegmentStart, WalRecord};
 use super::recover::{Recovered, remove_superseded};
 use super::{HEAD_ROOM, WalError, disk, frame, hard_state, head_frame, segment};
 use crate::raft::log::Position;
@@ -16,7 +16,7 @@ use crate::raft::rules::Rules;
 pub fn rewrite(directory: &Path, contents: &Recovered) -> Result<(), WalError> {
     /// Entries go into frames of about this size.
     const FRAME: usize = 1 << 20;
-    /// Blank space left behind them.
+    /// Blank space left after them.
     const SPARE: usize = 256 << 10;
     let old = segment::list(directory)?;
     let sequence = old.last().map_or(1, |last| last + 1);
@@ -27,14 +27,14 @@ pub fn rewrite(directory: &Path, contents: &Recovered) -> Result<(), WalError> {
     if let Some(first) = contents.first_index().filter(|&first| first > 1) {
         let known = contents.base.filter(|base| base.index + 1 == first);
         let base = known.unwrap_or(Position { index: first - 1, term: 0 });
-        record::encode(&Record::Base(base), &mut buffer);
+        record::encode(&WalRecord::Base(base), &mut buffer);
         ordinal += 1;
         frame::seal(&mut buffer, ordinal, ordinal - 1);
         bytes.append(&mut buffer);
         buffer.resize(frame::HEADER, 0);
     }
     for (position, entry) in contents.entries.iter().enumerate() {
-        record::encode(&Record::Entry(std::borrow::Cow::Borrowed(entry)), &mut buffer);
+        record::encode(&WalRecord::Entry(std::borrow::Cow::Borrowed(entry)), &mut buffer);
         if buffer.len() >= FRAME || position + 1 == contents.entries.len() {
             ordinal += 1;
             frame::seal(&mut buffer, ordinal, ordinal - 1);
@@ -44,7 +44,7 @@ pub fn rewrite(directory: &Path, contents: &Recovered) -> Result<(), WalError> {
     }
     if contents.commit > 0 {
         // It says how far the log once reached, whatever was taken out of it.
-        record::encode(&Record::Commit(contents.commit), &mut buffer);
+        record::encode(&WalRecord::Commit(contents.commit), &mut buffer);
         ordinal += 1;
         frame::seal(&mut buffer, ordinal, ordinal - 1);
         bytes.append(&mut buffer);

@@ -4,11 +4,11 @@
 use std::fs::{self, OpenOptions};
 use std::path::Path;
 
-use super::frame::{self, Found};
+use super::frame::{self, FrameScan};
 use super::{TornTail, WalError, segment};
 use crate::raft::rules::Rules;
 
-/// Zeroes the last frame of the log behind its first `kept` bytes. Tells where the frame began and how long it was.
+/// Zeroes the last frame of the log after its first `kept` bytes. Tells where the frame began and how long it was.
 pub fn tear_last(directory: &Path, kept: u64) -> Result<TornTail, WalError> {
     let sequences = segment::list(directory)?;
     let Some(&sequence) = sequences.last() else {
@@ -18,7 +18,7 @@ pub fn tear_last(directory: &Path, kept: u64) -> Result<TornTail, WalError> {
     let bytes = fs::read(&path).map_err(|e| WalError::io("read", &path, e))?;
     let mut last = None;
     let mut at = 0;
-    while let Found::Frame { end, .. } = frame::read(&Rules::default(), &bytes, at) {
+    while let FrameScan::Frame { end, .. } = frame::read(&Rules::default(), &bytes, at) {
         last = Some((at as u64, end as u64));
         at = end;
     }

@@ -144,7 +144,7 @@ proptest! {
         let dir = scratch();
         fs::write(segment::path(dir.path(), 1), &segment).unwrap();
         let _ = read(dir.path());
-        // The same bytes as the payload of an honest frame reach the decoder of records.
+        // The same bytes as the payload of a correct frame reach the decoder of records.
         let mut frame = vec![0; frame::HEADER];
         frame.extend(&bytes);
         if !bytes.is_empty() {
@@ -476,21 +476,21 @@ fn files_that_no_release_names_so_are_refused() {
 
 #[test]
 fn numbers_at_the_end_of_their_range_are_read_or_refused() {
-    let payload = |records: &[Record<'_>]| {
+    let payload = |records: &[WalRecord<'_>]| {
         let mut payload = Vec::new();
         records.iter().for_each(|one| record::encode(one, &mut payload));
         payload
     };
     let start = SegmentStart { format: FORMAT, sequence: 1, continues: Continuity::Base };
     let last = Entry { index: u64::MAX, term: u64::MAX, payload: Payload::Noop };
-    let entry = || Record::Entry(Cow::Borrowed(&last));
-    let base = Record::Base(crate::raft::log::Position { index: u64::MAX, term: 1 });
+    let entry = || WalRecord::Entry(Cow::Borrowed(&last));
+    let base = WalRecord::Base(crate::raft::log::Position { index: u64::MAX, term: 1 });
     for (records, ordinal) in [
-        (vec![Record::Segment(start), entry()], 1),
-        (vec![Record::Segment(start), base.clone(), entry()], 1),
-        (vec![Record::Segment(start), base, Record::Truncate(0)], 1),
-        (vec![Record::Segment(start), Record::Truncate(u64::MAX), Record::Commit(u64::MAX)], 1),
-        (vec![Record::Segment(start), Record::Boot(u64::MAX - 1)], u64::MAX - 1),
+        (vec![WalRecord::Segment(start), entry()], 1),
+        (vec![WalRecord::Segment(start), base.clone(), entry()], 1),
+        (vec![WalRecord::Segment(start), base, WalRecord::Truncate(0)], 1),
+        (vec![WalRecord::Segment(start), WalRecord::Truncate(u64::MAX), WalRecord::Commit(u64::MAX)], 1),
+        (vec![WalRecord::Segment(start), WalRecord::Boot(u64::MAX - 1)], u64::MAX - 1),
     ] {
         let dir = scratch();
         let mut bytes = frame_of(&payload(&records), ordinal);

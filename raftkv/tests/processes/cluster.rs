@@ -14,7 +14,7 @@ use serde_json::Value;
 /// The variable that carries a node's arguments, separated by line feeds.
 pub(crate) const NODE_ARGS: &str = "RAFTKV_TEST_NODE_ARGS";
 /// Longer than anything here takes; reached only by a failure.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// How many addresses a cluster has at its disposal.
 const BLOCK: u32 = 16;
@@ -216,7 +216,7 @@ impl Cluster {
         until("a follower knows its leader", || self.ids().find(|id| *id != leader && follows(id)))
     }
 
-    /// Asks whoever leads, until the answer is neither a redirect nor a failure.
+    /// Asks the leader, until the answer is neither a redirect nor a failure.
     pub(crate) fn ask(&self, method: &str, path: &str, headers: &[(&str, &str)], body: &str) -> Response {
         until("an answer", || {
             let address = self.addresses.client(self.leader());
@@ -248,7 +248,7 @@ pub(crate) fn until<T>(what: &str, mut attempt: impl FnMut() -> Option<T>) -> T 
         if let Some(result) = attempt() {
             return result;
         }
-        assert!(began.elapsed() < PATIENCE, "waited in vain: {what}");
+        assert!(began.elapsed() < TIMEOUT, "waited in vain: {what}");
         std::thread::sleep(Duration::from_millis(5));
     }
 }

@@ -143,7 +143,7 @@ fn exactly_k_followers_are_sent_a_command() {
         );
         assert!(put(&cluster, leader, "a").is_none());
         assert_killed(cluster.wait(leader));
-        // Whoever has it wins the election, because its log is the longer one.
+        // The node that has it wins the election, because its log is the longer one.
         assert_eq!(value(&cluster, "a"), json!("1"));
         let received = |id: &u8| {
             trace(&cluster, *id).iter().any(|event| {
@@ -283,7 +283,7 @@ fn a_held_leader_is_replaced_and_steps_down_when_it_is_released() {
     until("it follows", || cluster.status(leader).filter(|status| status["role"] == "follower"));
     assert_eq!(value(&cluster, "a"), json!("1"));
 
-    // A node that is held ends all the same when it is told to.
+    // A node that is held ends anyway when it is told to.
     let follower = cluster.ids().find(|&id| id != cluster.leader()).unwrap();
     arm(&cluster, follower, json!({ "point": "mid_apply", "action": "hold" }));
     assert_eq!(put(&cluster, cluster.leader(), "b").unwrap().status, 200);

@@ -12,7 +12,7 @@ fn leader(cluster: &Cluster) -> Option<u8> {
     cluster.ids().filter_map(leads).max().map(|(_, id)| id)
 }
 
-/// Asks whoever leads until the answer is yes; the members are then as ordered.
+/// Asks the leader until the answer is yes; the members are then as ordered.
 fn change(cluster: &Cluster, order: &Value, members: &[u8]) {
     let names: Vec<String> = members.iter().map(|id| format!("n{id}")).collect();
     until(&format!("{order}"), || {

@@ -64,8 +64,13 @@ fn nodes_go_on_from_what_earlier_releases_have_stored() {
 fn messages() -> Vec<Message> {
     let (term, at) = (7, Position { index: 300, term: 6 });
     let id = SnapshotId { last: at, checksum: 0xdead_beef };
-    let vote =
-        VoteRequest { term, last_index: 300, last_term: 6, occasion: Occasion::Timeout, asker: 1 << 40 };
+    let vote = VoteRequest {
+        term,
+        last_index: 300,
+        last_term: 6,
+        occasion: CampaignReason::Timeout,
+        asker: 1 << 40,
+    };
     let reply = VoteReply { term, ballot: Ballot::PreVote, granted: true, asker: 1 << 40, committed: at };
     let members = Configuration::new(vec![NodeId(1), NodeId(2), NodeId(3)]);
     let payloads = [
@@ -81,7 +86,7 @@ fn messages() -> Vec<Message> {
     let install = |outcome| Message::InstallReply(InstallReply { term, outcome });
     vec![
         Message::RequestPreVote(vote.clone()),
-        Message::RequestVote(VoteRequest { occasion: Occasion::Transfer, ..vote }),
+        Message::RequestVote(VoteRequest { occasion: CampaignReason::Transfer, ..vote }),
         Message::VoteReply(reply.clone()),
         Message::VoteReply(VoteReply { ballot: Ballot::Vote, granted: false, ..reply }),
         Message::AppendEntries(AppendEntries { term, prev_index: 300, prev_term: 6, entries, commit: 299 }),
@@ -114,7 +119,7 @@ fn hello() -> Hello {
     }
 }
 
-/// All of them as frames, in hexadecimal digits, each on a line behind its name.
+/// All of them as frames, in hexadecimal digits, each on a line after its name.
 fn spoken() -> String {
     let line = |name: &str, frame: Vec<u8>| {
         let digits: String = frame.iter().map(|byte| format!("{byte:02x}")).collect();

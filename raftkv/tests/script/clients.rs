@@ -8,7 +8,7 @@ use std::sync::Arc;
 use raftkv::raft::io::{Input, NodeId, RequestId};
 use raftkv::raft::log::{Entry, Payload};
 use raftkv::sessions::SessionCall;
-use raftkv::store::{Applied, Command, Proposal, Reply, Value};
+use raftkv::store::{Applied, Command, CommandReply, Proposal, StoredValue};
 
 use super::{Outcome, Script};
 
@@ -41,19 +41,19 @@ fn command(words: &[&str]) -> Outcome<Command> {
     })
 }
 
-fn text(value: Option<&Value>) -> String {
+fn text(value: Option<&StoredValue>) -> String {
     match value {
         None => "nothing".into(),
-        Some(Value::Text(text)) => text.to_string(),
+        Some(StoredValue::Text(text)) => text.to_string(),
         Some(other) => other.kind().into(),
     }
 }
 
-fn reply(reply: &Reply) -> String {
+fn reply(reply: &CommandReply) -> String {
     match reply {
-        Reply::Done => "done".into(),
-        Reply::Number(number) => number.to_string(),
-        Reply::Value(value) => text(value.as_ref()),
+        CommandReply::Done => "done".into(),
+        CommandReply::Number(number) => number.to_string(),
+        CommandReply::Value(value) => text(value.as_ref()),
         other => format!("{other:?}"),
     }
 }

@@ -1,7 +1,7 @@
 //! Commands about reads and clocks.
 
 use raftkv::raft::io::{Input, Micros, ReadAsk};
-use raftkv::raft::rules::{ReadMode, Switch};
+use raftkv::raft::rules::{ReadMode, RuleValue};
 
 use super::{Outcome, Script, micros};
 

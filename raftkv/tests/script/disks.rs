@@ -4,8 +4,8 @@ use raftkv::machine::Machine;
 use raftkv::raft::io::HardState;
 use raftkv::raft::io::{DiskSpace, Flush, Input, Micros, NodeId, Persist, PersistId};
 use raftkv::raft::log::{Entry, Payload};
-use raftkv::raft::recovery::Standing;
-use raftkv::raft::trace::{Event, EventKind};
+use raftkv::raft::recovery::RecoveryStatus;
+use raftkv::raft::trace::{EventKind, RaftEvent};
 use raftkv::raft::{Config, Raft};
 use raftkv::sessions::LeaderMemory;
 
@@ -61,7 +61,7 @@ impl Script {
             // A start is counted on disk, which syncs what was written before.
             node.synced = node.written.clone();
             let Files { hard_state, log, commit } = node.written.clone();
-            let learner = if node.standing == Standing::Learner { " as a learner" } else { "" };
+            let learner = if node.standing == RecoveryStatus::Learner { " as a learner" } else { "" };
             let (state, terms) = (print::hard_state(hard_state), print::terms(&log));
             let snapshot = node.shelf.start();
             let from = snapshot.as_ref().map(|meta| format!("snapshot up to {}, ", meta.id.last));
@@ -120,8 +120,8 @@ impl Script {
 
     pub(super) fn wipe(&mut self, arguments: &[&str]) -> Outcome {
         let (id, standing) = match arguments {
-            [id] => (id.parse()?, Standing::Voter),
-            [id, "learner"] => (id.parse()?, Standing::Learner),
+            [id] => (id.parse()?, RecoveryStatus::Voter),
+            [id, "learner"] => (id.parse()?, RecoveryStatus::Learner),
             _ => return Err("wipe: whose disk?".into()),
         };
         let node = self.node(id)?;
@@ -152,7 +152,7 @@ impl Script {
             let Some(write) = self.node(id)?.open.pop_front() else { break };
             let synced = write.persist.as_ref().is_none_or(Persist::must_be_synced);
             let persisted = write.persist.map(|persist| self.write(id, persist)).transpose()?;
-            let said = |event: &&Event| synced || !matches!(event.kind, EventKind::Fsync(_));
+            let said = |event: &&RaftEvent| synced || !matches!(event.kind, EventKind::Fsync(_));
             for event in write.events.iter().filter(said) {
                 self.say(format!("{id} {}", print::event(event)));
             }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use raftkv::raft::control::{Change, Order, Part};
+use raftkv::raft::control::{AdminCommand, MemberKind, MembershipChange};
 use raftkv::raft::io::NodeId;
 use raftkv::raft::quorum::Configuration;
 
@@ -30,21 +30,21 @@ impl Script {
     pub(super) fn change(&mut self, arguments: &[&str]) -> Outcome {
         let [id, order @ ..] = arguments else { return Err("change: whom to ask?".into()) };
         let add = |node: &str, part| {
-            Ok::<_, String>(Change::Add { node: node.parse()?, address: String::new(), part })
+            Ok::<_, String>(MembershipChange::Add { node: node.parse()?, address: String::new(), part })
         };
         let change = match order {
-            ["add", "learner", node] => add(node, Part::Learner)?,
-            ["add", "witness", node] => add(node, Part::Witness)?,
-            ["add", node] => add(node, Part::Voter)?,
-            ["promote", node] => Change::Promote(node.parse()?),
-            ["remove", node] => Change::Remove(node.parse()?),
+            ["add", "learner", node] => add(node, MemberKind::Learner)?,
+            ["add", "witness", node] => add(node, MemberKind::Witness)?,
+            ["add", node] => add(node, MemberKind::Voter)?,
+            ["promote", node] => MembershipChange::Promote(node.parse()?),
+            ["remove", node] => MembershipChange::Remove(node.parse()?),
             ["replace", nodes @ ..] => {
                 let voters: Result<Vec<NodeId>, String> = nodes.iter().map(|node| node.parse()).collect();
-                Change::Replace(voters?.into_iter().map(|node| (node, None)).collect())
+                MembershipChange::Replace(voters?.into_iter().map(|node| (node, None)).collect())
             }
             _ => return Err(format!("change: unknown order `{}`", order.join(" "))),
         };
-        self.order(id.parse()?, &order.join(" "), Order::Change(change))
+        self.order(id.parse()?, &order.join(" "), AdminCommand::Change(change))
     }
 
     /// `n1 n4 | n2 n3`: messages between the groups are lost from now on. Who is not named can talk to nobody.

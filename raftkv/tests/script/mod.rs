@@ -59,21 +59,21 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use network::link;
 use raftkv::machine::Machine;
 use raftkv::raft::Raft;
-use raftkv::raft::control::{Order, OrderOutcome, Poke};
+use raftkv::raft::control::{AdminCommand, OrderOutcome, Poke};
 use raftkv::raft::io::{DiskSpace, Effects, HardState, Input, Micros, NodeId, Persist, RequestId};
 use raftkv::raft::log::Entry;
 use raftkv::raft::message::Message;
-use raftkv::raft::recovery::Standing;
+use raftkv::raft::recovery::RecoveryStatus;
 use raftkv::raft::rules::Rules;
 use raftkv::raft::snapshot::SnapshotMeta;
-use raftkv::raft::trace::Event;
+use raftkv::raft::trace::RaftEvent;
 use raftkv::sessions::LeaderMemory;
-use raftkv::sim::clock::Clocks;
+use raftkv::sim::clock::SimClocks;
 use snapshots::Shelf;
 
 struct Write {
     persist: Option<Persist>,
-    events: Vec<Event>,
+    events: Vec<RaftEvent>,
     messages: Vec<(NodeId, Message)>,
 }
 
@@ -94,7 +94,7 @@ struct Node {
     synced: Files,
     /// When the latter becomes the former by itself.
     late: Option<u64>,
-    standing: Standing,
+    standing: RecoveryStatus,
     open: VecDeque<Write>,
     held: bool,
     /// It is not among the initial members and knows nobody.
@@ -102,7 +102,7 @@ struct Node {
     machine: Option<Machine>,
     memory: LeaderMemory,
     shelf: Shelf,
-    clocks: Clocks,
+    clocks: SimClocks,
 }
 
 impl Node {
@@ -175,7 +175,7 @@ impl Script {
             "campaign" => self
                 .targets(arguments)?
                 .into_iter()
-                .try_for_each(|id| self.order(id, "campaign", Order::Campaign)),
+                .try_for_each(|id| self.order(id, "campaign", AdminCommand::Campaign)),
             "transfer" => self.transfer(arguments),
             "poke" => self.poke(arguments),
             "propose" => self.propose(arguments),
@@ -293,7 +293,7 @@ impl Script {
     }
 
     /// Orders are not counted among the requests of clients.
-    fn order(&mut self, id: NodeId, name: &str, order: Order) -> Outcome {
+    fn order(&mut self, id: NodeId, name: &str, order: AdminCommand) -> Outcome {
         let request = RequestId(u64::MAX - self.names.len() as u64);
         self.names.insert(request, name.to_owned());
         self.step(id, Input::Order { request, order })
@@ -329,7 +329,7 @@ impl Script {
     fn transfer(&mut self, arguments: &[&str]) -> Outcome {
         let (id, target) = arguments.split_first().ok_or("transfer: from whom?")?;
         let target = target.first().map(|name| name.parse()).transpose()?;
-        self.order(id.parse()?, "transfer", Order::Transfer(target))
+        self.order(id.parse()?, "transfer", AdminCommand::Transfer(target))
     }
 
     fn poke(&mut self, arguments: &[&str]) -> Outcome {
@@ -340,7 +340,7 @@ impl Script {
             "match" => Poke::MatchIndex(peer, index),
             _ => return Err(format!("poke: `{what}` is neither next nor match")),
         };
-        self.order(id.parse()?, "poke", Order::Poke(poke))
+        self.order(id.parse()?, "poke", AdminCommand::Poke(poke))
     }
 
     fn wait(&mut self, arguments: &[&str]) -> Outcome {

@@ -3,9 +3,9 @@
 use raftkv::raft::Raft;
 use raftkv::raft::io::{HardState, NodeId, Persist, Refusal};
 use raftkv::raft::log::{Entry, Payload};
-use raftkv::raft::message::{AppendOutcome, Ballot, InstallOutcome, Message, Occasion};
+use raftkv::raft::message::{AppendOutcome, Ballot, CampaignReason, InstallOutcome, Message};
 use raftkv::raft::quorum::Configuration;
-use raftkv::raft::trace::{ConfigState, EntryMark, Event, EventKind, Handover, Role, SnapshotState};
+use raftkv::raft::trace::{ConfigState, EntryMark, EventKind, Handover, RaftEvent, Role, SnapshotState};
 
 use super::Files;
 
@@ -13,7 +13,7 @@ fn nodes(nodes: &[NodeId]) -> String {
     nodes.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ")
 }
 
-/// `n1 n2 n3`, behind them C-old, learners and witnesses as far as there are any.
+/// `n1 n2 n3`, after them C-old, learners and witnesses as far as there are any.
 pub(super) fn configuration(configuration: &Configuration) -> String {
     let mut text = nodes(configuration.voters());
     let lists = [
@@ -76,7 +76,7 @@ pub(super) fn refusal(refusal: &Refusal) -> String {
     }
 }
 
-pub(super) fn event(event: &Event) -> String {
+pub(super) fn event(event: &RaftEvent) -> String {
     match &event.kind {
         EventKind::Boot(boot) => format!("boots for the {}. time", boot.boot),
         EventKind::Role(Role::Leader, votes) => {
@@ -120,7 +120,7 @@ pub(super) fn message(message: &Message) -> String {
             format!("RequestPreVote term {} last {}/{}", m.term, m.last_index, m.last_term)
         }
         Message::RequestVote(m) => {
-            let handed = if m.occasion == Occasion::Transfer { " by handover" } else { "" };
+            let handed = if m.occasion == CampaignReason::Transfer { " by handover" } else { "" };
             format!("RequestVote term {} last {}/{}{handed}", m.term, m.last_index, m.last_term)
         }
         Message::VoteReply(m) => {

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use raftkv::raft::control::Order;
+use raftkv::raft::control::AdminCommand;
 use raftkv::raft::io::{Effects, Input, NodeId};
 use raftkv::raft::log::{Entry, Payload};
 use raftkv::raft::snapshot::{
@@ -69,7 +69,9 @@ impl Shelf {
 
 impl Script {
     pub(super) fn order_snapshots(&mut self, arguments: &[&str]) -> Outcome {
-        self.targets(arguments)?.into_iter().try_for_each(|id| self.order(id, "snapshot", Order::Snapshot))
+        self.targets(arguments)?
+            .into_iter()
+            .try_for_each(|id| self.order(id, "snapshot", AdminCommand::Snapshot))
     }
 
     /// The disk loses its snapshots.

@@ -1,31 +1,31 @@
 //! Running the cells of an entry of the catalogue.
 //!
 //! Invariant: each run is one of `raftcheck run`, with a run directory of its own that can be judged again. Cells run one
-//! after another, those that are compared with another behind it.
+//! after another, those that are compared with another after it.
 
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use crate::catalogue::results::{CellResult, Sample};
-use crate::catalogue::{Entry, Runs};
+use crate::catalogue::{CatalogueEntry, Runs};
 use crate::exit::Exit;
 use crate::interrupt;
 use crate::judge::Judged;
 use crate::report::Silent;
-use crate::runs::{self, Run, random_seed};
+use crate::runs::{self, RunRequest, random_seed};
 use crate::shell;
 use crate::suite::Suite;
 
 /// What became of an entry.
-pub(in crate::cli) enum Tried {
+pub(in crate::cli) enum EntryRun {
     /// Nothing was run: its cells, with what they expect.
     Planned(Vec<(String, String)>),
     /// Runs were made.
-    Run(Outcome),
+    Run(EntryOutcome),
 }
 
 /// What came out of the runs of an entry.
-pub(in crate::cli) struct Outcome {
+pub(in crate::cli) struct EntryOutcome {
     /// The worst exit code of all.
     pub(in crate::cli) exit: Exit,
     pub(in crate::cli) cells: Vec<CellResult>,
@@ -34,7 +34,7 @@ pub(in crate::cli) struct Outcome {
 }
 
 /// A cell that was run, for those who watch.
-pub(in crate::cli) struct Watched<'a> {
+pub(in crate::cli) struct FinishedCell<'a> {
     pub(in crate::cli) result: &'a CellResult,
     pub(in crate::cli) exit: Exit,
     /// The directory of a run that did not come out as expected.
@@ -57,11 +57,11 @@ impl<'a> Runner<'a> {
     /// Runs the cells of an entry; all of them if none is named. `Err` says that a named one is not there.
     pub(in crate::cli) fn entry(
         &self,
-        entry: &Entry,
+        entry: &CatalogueEntry,
         runs: &Runs,
         names: &[String],
-        mut watch: impl FnMut(&Watched<'_>),
-    ) -> Result<Tried, String> {
+        mut watch: impl FnMut(&FinishedCell<'_>),
+    ) -> Result<EntryRun, String> {
         let suites = chosen(entry, runs, names)?;
         let mut results = Vec::new();
         let mut exit = Exit::AsExpected;
@@ -78,7 +78,7 @@ impl<'a> Runner<'a> {
                 gap.get_or_insert_with(|| format!("no run of {} came to a verdict", suite.title()));
             }
             let Some(result) = CellResult::of(&cell, &suite.expect.words(), &samples) else { continue };
-            watch(&Watched {
+            watch(&FinishedCell {
                 result: &result,
                 exit: worst,
                 directory: missed.as_ref().map(|judged| judged.directory.clone()),
@@ -91,13 +91,13 @@ impl<'a> Runner<'a> {
             exit = exit.worst(Exit::Interrupted);
             gap = Some("it was interrupted".to_owned());
         }
-        Ok(Tried::Run(Outcome { exit, cells: results, gap }))
+        Ok(EntryRun::Run(EntryOutcome { exit, cells: results, gap }))
     }
 
     /// Runs a cell as often as it is to be run. Returns the first run too that did not come out as expected.
     fn cell(
         &self,
-        entry: &Entry,
+        entry: &CatalogueEntry,
         runs: &Runs,
         suite: &Suite,
         controls: &mut Vec<(String, Judged)>,
@@ -123,7 +123,7 @@ impl<'a> Runner<'a> {
 
     fn one(
         &self,
-        entry: &Entry,
+        entry: &CatalogueEntry,
         runs: &Runs,
         suite: &Suite,
         seed: u64,
@@ -139,10 +139,10 @@ impl<'a> Runner<'a> {
             suite.cell.as_ref().map_or_else(String::new, |cell| format!(" --cell {}", shell::quote(cell)));
         let is_control =
             |(cell, judged): &&(String, Judged)| suite.control() == Some(cell) && judged.seed == seed;
-        let run = Run {
+        let run = RunRequest {
             version: &version,
             control: controls.iter().find(is_control).map(|(_, judged)| judged),
-            ..Run::new(suite, runs.text, format!("raftcheck ask {}{cell}", entry.id), seed)
+            ..RunRequest::new(suite, runs.text, format!("raftcheck ask {}{cell}", entry.id), seed)
         };
         match run.execute(self.out, &Silent) {
             Ok(judged) => (Sample::of(&judged, seconds()), Some(judged)),
@@ -152,15 +152,19 @@ impl<'a> Runner<'a> {
 }
 
 /// What would be run.
-pub(super) fn dry(entry: &Entry, runs: &Runs, names: &[String]) -> Result<Tried, String> {
+pub(super) fn dry(entry: &CatalogueEntry, runs: &Runs, names: &[String]) -> Result<EntryRun, String> {
     let cells = chosen(entry, runs, names)?.into_iter();
-    Ok(Tried::Planned(
+    Ok(EntryRun::Planned(
         cells.map(|suite| (suite.cell.clone().unwrap_or_default(), suite.expect.words())).collect(),
     ))
 }
 
 /// The cells that are meant, with those that they are compared with; all if none is named.
-pub(super) fn chosen<'r>(entry: &Entry, runs: &'r Runs, names: &[String]) -> Result<Vec<&'r Suite>, String> {
+pub(super) fn chosen<'r>(
+    entry: &CatalogueEntry,
+    runs: &'r Runs,
+    names: &[String],
+) -> Result<Vec<&'r Suite>, String> {
     let suites = &runs.suite.suites;
     let cells: Vec<&str> = suites.iter().filter_map(|suite| suite.cell.as_deref()).collect();
     if let Some(unknown) = names.iter().find(|name| !cells.contains(&name.as_str())) {

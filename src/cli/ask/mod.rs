@@ -13,13 +13,13 @@ use clap::ValueEnum;
 use serde_json::json;
 
 use crate::catalogue::results::{EntryResult, Results, digest, host};
-use crate::catalogue::{Answer, Catalogue, Entry, Found, GROUPS, Runs, group_title};
+use crate::catalogue::{Catalogue, CatalogueEntry, EntryAnswer, GROUPS, QueryResult, Runs, group_title};
 use crate::exit::Exit;
 use crate::interrupt;
 use crate::runs::in_order;
 use crate::stdout::print;
 use crate::suite::Language;
-use cells::{Outcome, Runner, Tried};
+use cells::{EntryOutcome, EntryRun, Runner};
 
 /// The arguments of `raftcheck ask`.
 #[derive(Clone, Debug, clap::Args)]
@@ -106,8 +106,8 @@ fn usage(message: &str) -> Exit {
 }
 
 /// Fails, with a message, if the arguments do not fit these entries, or if what is to come could not be written.
-fn possible(args: &Args, entries: &[&Entry]) -> Result<(), Exit> {
-    let unknown = |entry: &&Entry| cells::chosen(entry, entry.runs()?, &args.cell).err();
+fn possible(args: &Args, entries: &[&CatalogueEntry]) -> Result<(), Exit> {
+    let unknown = |entry: &&CatalogueEntry| cells::chosen(entry, entry.runs()?, &args.cell).err();
     if let Some(message) = entries.iter().find_map(unknown) {
         return Err(usage(&message));
     }
@@ -140,9 +140,9 @@ enum Chosen<'c> {
     /// Nothing was asked.
     Nothing,
     /// These entries are meant.
-    Certain(Vec<&'c Entry>),
+    Certain(Vec<&'c CatalogueEntry>),
     /// All of these are about that, the best first. None is worth a minute of runs before somebody has chosen it.
-    Several(Vec<&'c Entry>),
+    Several(Vec<&'c CatalogueEntry>),
 }
 
 fn chosen<'c>(args: &Args, catalogue: &'c Catalogue, language: Language) -> Result<Chosen<'c>, String> {
@@ -161,24 +161,26 @@ fn chosen<'c>(args: &Args, catalogue: &'c Catalogue, language: Language) -> Resu
         return Err(format!("`{query}` is a group: ask --group {}", query.trim().to_uppercase()));
     }
     match catalogue.find(&query) {
-        Found::Entries(entries) => Ok(Chosen::Certain(entries)),
-        Found::Several(near) if wants_runs(args) => Err(show::which(&query, &near, language)),
-        Found::Several(near) => Ok(Chosen::Several(near)),
-        Found::Near(near) => Err(show::nearest(&query, &near, language)),
-        Found::NoNumber(Some((first, last))) => {
+        QueryResult::Entries(entries) => Ok(Chosen::Certain(entries)),
+        QueryResult::Several(near) if wants_runs(args) => Err(show::which(&query, &near, language)),
+        QueryResult::Several(near) => Ok(Chosen::Several(near)),
+        QueryResult::Near(near) => Err(show::nearest(&query, &near, language)),
+        QueryResult::NoNumber(Some((first, last))) => {
             Err(format!("there is no question {query}; that source has {first} to {last}"))
         }
-        Found::NoNumber(None) => Err(format!("there is no question {query}, nor a source of that number")),
+        QueryResult::NoNumber(None) => {
+            Err(format!("there is no question {query}, nor a source of that number"))
+        }
     }
 }
 
-/// Whoever says how to run, or what to do with the results, would take an answer in words for one of runs.
+/// A user who says how to run, or what to do with the results, would take an answer in words for one of runs.
 fn wants_runs(args: &Args) -> bool {
     args.results.is_some() || !args.cell.is_empty() || args.runs > 1 || args.seed.is_some()
 }
 
 /// The entries of a group.
-pub(super) fn of_group<'c>(catalogue: &'c Catalogue, group: &str) -> Result<Vec<&'c Entry>, String> {
+pub(super) fn of_group<'c>(catalogue: &'c Catalogue, group: &str) -> Result<Vec<&'c CatalogueEntry>, String> {
     let letter = group.to_uppercase();
     let mut letters = letter.chars();
     let known = letters.next().filter(|letter| GROUPS.iter().any(|(known, ..)| known == letter));
@@ -198,9 +200,14 @@ pub(super) fn of_group<'c>(catalogue: &'c Catalogue, group: &str) -> Result<Vec<
 }
 
 /// Shows and runs all entries.
-fn answer(args: &Args, catalogue: &Catalogue, entries: &[&Entry], language: Language) -> (Exit, Results) {
+fn answer(
+    args: &Args,
+    catalogue: &Catalogue,
+    entries: &[&CatalogueEntry],
+    language: Language,
+) -> (Exit, Results) {
     let runner = Runner::new(&args.out, args.seed, args.runs);
-    let one = |at: usize, entry: &&Entry, say: &dyn Fn(String)| {
+    let one = |at: usize, entry: &&CatalogueEntry, say: &dyn Fn(String)| {
         let say = |text: &str| {
             if args.json {
             } else {
@@ -210,9 +217,9 @@ fn answer(args: &Args, catalogue: &Catalogue, entries: &[&Entry], language: Lang
         say(if at > 0 { "\n" } else { "" });
         say(&show::question(entry, language));
         match &entry.answer {
-            Answer::Words { text, see } => say(&show::words(text, see, language)),
-            Answer::NotYet => say(&show::not_yet(entry, catalogue, language)),
-            Answer::Runs(runs) => {
+            EntryAnswer::Words { text, see } => say(&show::words(text, see, language)),
+            EntryAnswer::NotYet => say(&show::not_yet(entry, catalogue, language)),
+            EntryAnswer::Runs(runs) => {
                 let run = tried(args, &runner, entry, runs, &say);
                 say(&show::why(runs, language));
                 return run;
@@ -243,7 +250,7 @@ fn answer(args: &Args, catalogue: &Catalogue, entries: &[&Entry], language: Lang
 fn tried(
     args: &Args,
     runner: &Runner<'_>,
-    entry: &Entry,
+    entry: &CatalogueEntry,
     runs: &Runs,
     say: &dyn Fn(&str),
 ) -> (Exit, Option<EntryResult>) {
@@ -252,11 +259,11 @@ fn tried(
         false => runner.entry(entry, runs, &args.cell, |cell| say(&show::cell(cell))),
     };
     match tried {
-        Ok(Tried::Planned(planned)) => {
+        Ok(EntryRun::Planned(planned)) => {
             say(&show::planned(&planned));
             (Exit::AsExpected, None)
         }
-        Ok(Tried::Run(outcome)) => {
+        Ok(EntryRun::Run(outcome)) => {
             let kept = keep(args, entry, runs, &outcome);
             let result = (!outcome.cells.is_empty()).then(|| result(runs, &outcome));
             (outcome.exit.worst(kept), result)
@@ -265,13 +272,13 @@ fn tried(
     }
 }
 
-fn result(runs: &Runs, outcome: &Outcome) -> EntryResult {
+fn result(runs: &Runs, outcome: &EntryOutcome) -> EntryResult {
     let raftcheck = env!("CARGO_PKG_VERSION").to_owned();
     EntryResult { digest: digest(runs.text), raftcheck, host: host(), cells: outcome.cells.clone() }
 }
 
 /// Puts the results of an entry into the file that was asked for, at once. What is not whole leaves there what was there.
-fn keep(args: &Args, entry: &Entry, runs: &Runs, outcome: &Outcome) -> Exit {
+fn keep(args: &Args, entry: &CatalogueEntry, runs: &Runs, outcome: &EntryOutcome) -> Exit {
     let Some(path) = &args.results else { return Exit::AsExpected };
     if let Some(gap) = &outcome.gap {
         eprintln!("note: {} keeps what it had of {}: {gap}", path.display(), entry.id);
@@ -285,7 +292,7 @@ fn keep(args: &Args, entry: &Entry, runs: &Runs, outcome: &Outcome) -> Exit {
 
 /// All questions and their groups as one JSON document.
 fn contents(catalogue: &Catalogue, language: Language) -> String {
-    let entries: Vec<&Entry> = catalogue.entries().collect();
+    let entries: Vec<&CatalogueEntry> = catalogue.entries().collect();
     let group =
         |(letter, ..): (char, &str, &str)| json!({ "group": letter, "title": group_title(letter, language) });
     let groups: Vec<serde_json::Value> = GROUPS.into_iter().map(group).collect();
@@ -295,17 +302,17 @@ fn contents(catalogue: &Catalogue, language: Language) -> String {
 }
 
 /// Everything as one JSON document.
-fn document(entries: &[&Entry], results: &Results, language: Language) -> String {
+fn document(entries: &[&CatalogueEntry], results: &Results, language: Language) -> String {
     let document = value(entries, results, language);
     format!("{}\n", serde_json::to_string_pretty(&document).unwrap_or_default())
 }
 
-fn value(entries: &[&Entry], results: &Results, language: Language) -> serde_json::Value {
-    let entry = |entry: &&Entry| {
+fn value(entries: &[&CatalogueEntry], results: &Results, language: Language) -> serde_json::Value {
+    let entry = |entry: &&CatalogueEntry| {
         let answer = match &entry.answer {
-            Answer::Runs(runs) => runs.suite.question.as_ref().map(|question| &question.answer),
-            Answer::Words { text, .. } => Some(text),
-            Answer::NotYet => None,
+            EntryAnswer::Runs(runs) => runs.suite.question.as_ref().map(|question| &question.answer),
+            EntryAnswer::Words { text, .. } => Some(text),
+            EntryAnswer::NotYet => None,
         };
         json!({
             "id": entry.id,

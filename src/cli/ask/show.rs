@@ -5,12 +5,12 @@ use std::io;
 
 use checker::verdict::counted;
 
-use super::cells::Watched;
+use super::cells::FinishedCell;
 use crate::catalogue::results::Results;
-use crate::catalogue::{Answer, Catalogue, Entry, GROUPS, Runs, group_title};
+use crate::catalogue::{Catalogue, CatalogueEntry, EntryAnswer, GROUPS, Runs, group_title};
 use crate::exit::Exit;
 use crate::report::Style;
-use crate::suite::{Both, Language};
+use crate::suite::{Bilingual, Language};
 
 fn style() -> Style {
     Style::of(&io::stdout())
@@ -54,13 +54,13 @@ pub(super) fn groups(catalogue: &Catalogue, language: Language) -> String {
 }
 
 /// The best of several entries that a query may mean, answered in words, and the others.
-pub(super) fn several(near: &[&Entry], catalogue: &Catalogue, language: Language) -> String {
+pub(super) fn several(near: &[&CatalogueEntry], catalogue: &Catalogue, language: Language) -> String {
     let Some((best, others)) = near.split_first() else { return String::new() };
     let mut text = question(best, language);
     match &best.answer {
-        Answer::Runs(runs) => text.push_str(why(runs, language).trim_start()),
-        Answer::Words { text: answer, see } => text.push_str(&words(answer, see, language)),
-        Answer::NotYet => text.push_str(&not_yet(best, catalogue, language)),
+        EntryAnswer::Runs(runs) => text.push_str(why(runs, language).trim_start()),
+        EntryAnswer::Words { text: answer, see } => text.push_str(&words(answer, see, language)),
+        EntryAnswer::NotYet => text.push_str(&not_yet(best, catalogue, language)),
     }
     if best.runs().is_some() {
         let how = word(language, "在真实进程上运行：", "to see it happen on real processes:");
@@ -72,7 +72,7 @@ pub(super) fn several(near: &[&Entry], catalogue: &Catalogue, language: Language
 }
 
 /// That more than one question is about that, where one has to be chosen.
-pub(super) fn which(query: &str, entries: &[&Entry], language: Language) -> String {
+pub(super) fn which(query: &str, entries: &[&CatalogueEntry], language: Language) -> String {
     let what = word(
         language,
         "有多个问题与此有关，请用名称提问：",
@@ -82,13 +82,13 @@ pub(super) fn which(query: &str, entries: &[&Entry], language: Language) -> Stri
 }
 
 /// That no question has this name, and which have similar ones.
-pub(super) fn nearest(query: &str, near: &[&Entry], language: Language) -> String {
+pub(super) fn nearest(query: &str, near: &[&CatalogueEntry], language: Language) -> String {
     let what = word(language, "没有这个问题；最接近的是：", "there is no such question; the nearest are:");
     let all = word(language, "全部问题：raftcheck ask", "all questions: raftcheck ask");
     format!("`{query}`: {what}{}\n{all}", listed(near, language))
 }
 
-fn listed(entries: &[&Entry], language: Language) -> String {
+fn listed(entries: &[&CatalogueEntry], language: Language) -> String {
     entries
         .iter()
         .map(|entry| format!("\n  {}  {}", entry.id, entry.question.text(language).trim()))
@@ -96,7 +96,7 @@ fn listed(entries: &[&Entry], language: Language) -> String {
 }
 
 /// The head of an entry: its name, the question, the short answer.
-pub(super) fn question(entry: &Entry, language: Language) -> String {
+pub(super) fn question(entry: &CatalogueEntry, language: Language) -> String {
     let style = style();
     let mut text = style.bold(&entry.id);
     if let Some(group) = entry.group {
@@ -113,7 +113,7 @@ pub(super) fn question(entry: &Entry, language: Language) -> String {
 }
 
 /// An answer in words.
-pub(super) fn words(answer: &Both, see: &[String], language: Language) -> String {
+pub(super) fn words(answer: &Bilingual, see: &[String], language: Language) -> String {
     let mut text = format!("\n{}\n", answer.text(language).trim_end());
     if !see.is_empty() {
         let _ = writeln!(text, "\n{}: {}", word(language, "参见", "see"), see.join(", "));
@@ -122,7 +122,7 @@ pub(super) fn words(answer: &Both, see: &[String], language: Language) -> String
 }
 
 /// That there is no answer yet, and which entries share its numbers.
-pub(super) fn not_yet(entry: &Entry, catalogue: &Catalogue, language: Language) -> String {
+pub(super) fn not_yet(entry: &CatalogueEntry, catalogue: &Catalogue, language: Language) -> String {
     let mut text =
         format!("{}\n", word(language, "还没有回答它的套件。", "There is no suite that answers it yet."));
     let numbers = entry.asked.iter().filter_map(|number| catalogue.number(number));
@@ -158,7 +158,7 @@ fn in_short(expected: &str) -> String {
 }
 
 /// The line of a cell, and where to look if it did not come out as expected.
-pub(super) fn cell(watched: &Watched<'_>) -> String {
+pub(super) fn cell(watched: &FinishedCell<'_>) -> String {
     let style = style();
     let result = watched.result;
     let mark = match watched.exit {

@@ -7,7 +7,7 @@
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-use ::checker::generate::{BARS, Bar};
+use ::checker::generate::{BARS, BenchCase};
 use ::checker::history::History;
 use ::checker::linearizability::{FailedCas, check};
 use ::checker::verdict::{Budget, Verdict};
@@ -15,7 +15,7 @@ use nix::sys::resource::{UsageWho, getrusage};
 use serde::{Deserialize, Serialize};
 
 use super::{greedy, large, recorded};
-use crate::cli::child::{self, Complaints};
+use crate::cli::child::{self, StderrMode};
 use crate::exit::Exit;
 use crate::interrupt;
 use crate::stdout::print;
@@ -103,11 +103,11 @@ pub(super) fn main(args: &Args) -> Exit {
 
 fn in_a_process(case: usize, repeat: u32) -> Result<Measured, String> {
     let arguments = ["bench", "checker", "--case", &case.to_string(), "--repeat", &repeat.to_string()];
-    let output = child::run(&arguments, Complaints::Shown).map_err(|error| error.to_string())?;
+    let output = child::run(&arguments, StderrMode::Shown).map_err(|error| error.to_string())?;
     serde_json::from_slice(&output.stdout).map_err(|_| format!("no figure came back ({})", output.status))
 }
 
-fn measure(case: &Bar, repeat: u32) -> Measured {
+fn measure(case: &BenchCase, repeat: u32) -> Measured {
     let history = case.history();
     let mut times = Vec::new();
     let mut verdict = String::new();

@@ -14,7 +14,6 @@ use checker::history::{Key, Op, Operation, Reply, Value};
 /// How a comparison ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Ended {
-    /// It decided.
     Decided,
     /// It took more than it was given.
     GaveUp,

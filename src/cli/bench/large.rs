@@ -13,7 +13,7 @@ use nix::sys::resource::{UsageWho, getrusage};
 use serde::Serialize;
 
 use super::number;
-use crate::cli::child::{self, Complaints};
+use crate::cli::child::{self, StderrMode};
 use crate::exit::Exit;
 use crate::stdout::print;
 
@@ -128,7 +128,7 @@ fn measure(case: &Case, repeat: u32) -> Result<Measured, String> {
 }
 
 fn run(arguments: &[&OsStr]) -> Result<ExitStatus, String> {
-    let output = child::run(arguments, Complaints::Dropped).map_err(|error| error.to_string())?;
+    let output = child::run(arguments, StderrMode::Dropped).map_err(|error| error.to_string())?;
     Ok(output.status)
 }
 

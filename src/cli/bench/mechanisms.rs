@@ -3,14 +3,14 @@
 use std::time::{Duration, Instant};
 
 use cluster::clock::NodeClock;
+use cluster::control::{Endpoint, Link, LinkRule};
 use cluster::hosts::Hosts;
-use cluster::levers::{Endpoint, Link, LinkRule};
 use cluster::sandbox::{self, Entered};
 use cluster::switch::Switch;
 use cluster::system::NodeId;
 
 use super::{CLOCK, CUT, PATCH, SANDBOX, SYNC, Sample, network, victim};
-use crate::cli::child::{self, Complaints};
+use crate::cli::child::{self, StderrMode};
 use crate::exit::Exit;
 
 const NODES: u16 = 5;
@@ -22,7 +22,7 @@ const SYNCS: usize = 2000;
 
 /// Starts the measuring process and reads what it prints.
 pub(super) fn measure() -> Result<Vec<Sample>, String> {
-    let output = child::run(&["bench", "--inside"], Complaints::Shown).map_err(|error| error.to_string())?;
+    let output = child::run(&["bench", "--inside"], StderrMode::Shown).map_err(|error| error.to_string())?;
     let text = String::from_utf8_lossy(&output.stdout);
     let samples: Vec<Sample> = text.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
     if samples.is_empty() {

@@ -8,8 +8,8 @@ use std::net::{SocketAddr, TcpListener, TcpStream, UdpSocket};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
+use cluster::control::{Endpoint, Link, LinkRule};
 use cluster::hosts::{Hosts, node_address};
-use cluster::levers::{Endpoint, Link, LinkRule};
 use cluster::network::{Network, NetworkKind};
 use cluster::system::NodeId;
 
@@ -35,7 +35,7 @@ const SPACING: Duration = Duration::from_micros(20);
 /// How long after a cut the victim is listened to.
 const LISTENING: Duration = Duration::from_millis(10);
 /// How long traffic may take until it flows.
-const PATIENCE: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Measures what this host can do; the kernel's bridge is left out where it does not work, `doctor` says why.
 pub(super) fn figures() -> Result<Vec<Sample>, String> {
@@ -160,7 +160,7 @@ fn one_cut_us(network: &Network, begun: Instant, heard: &AtomicU64) -> io::Resul
     let link = Link { from: Endpoint::Node(FROM), to: Endpoint::Node(TO) };
     let set = |rule| network.set_links(&[(link, rule)]).map_err(io::Error::other);
     let before = heard.load(Ordering::Relaxed);
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     while heard.load(Ordering::Relaxed) == before {
         if Instant::now() > deadline {
             return Err(io::Error::new(

@@ -2,7 +2,7 @@
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use checker::trace::{Role, TraceBuilder, What};
+use checker::trace::{TraceBuilder, TraceEventKind, TracedRole};
 use nix::sys::resource::{UsageWho, getrusage};
 use tempfile::TempDir;
 
@@ -14,7 +14,7 @@ use crate::judge::Judged;
 use crate::records::{RunRecord, Started};
 use crate::report::Silent;
 use crate::rundir::RunDir;
-use crate::runs::Run;
+use crate::runs::RunRequest;
 use crate::suite;
 
 /// Five nodes with default timers, and faults, as in the suites.
@@ -93,7 +93,8 @@ fn first_leader(dir: &RunDir, started: &Started) -> Result<u64, String> {
         builder.read(&node, text.split(|byte| *byte == b'\n')).map_err(|error| error.to_string())?;
     }
     let trace = builder.finish();
-    let leads = trace.events.iter().find(|event| matches!(event.what, What::Role(Role::Leader, _)));
+    let leads =
+        trace.events.iter().find(|event| matches!(event.what, TraceEventKind::Role(TracedRole::Leader, _)));
     leads.map(|event| event.time).ok_or_else(|| "no node ever led".to_owned())
 }
 
@@ -112,7 +113,7 @@ pub(super) fn run(text: &str) -> Result<Measured, String> {
         .map_err(|error| error.to_string())?;
     let suite = suite::read("bench", text.as_bytes(), &[], &suite::vocabulary())
         .map_err(|problems| problems.to_string())?;
-    let judged = Run::new(&suite, text, "raftcheck bench", 1).execute(out.path(), &Silent)?;
+    let judged = RunRequest::new(&suite, text, "raftcheck bench", 1).execute(out.path(), &Silent)?;
     if interrupt::interrupted() {
         return Err("interrupted".to_owned());
     }

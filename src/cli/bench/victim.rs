@@ -7,14 +7,14 @@ use std::path::Path;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use cluster::clock::{ClockFamily, ClockSetting, ClockShift, NodeClock, TRUE_SPEED_PPM};
+use cluster::control::NodeSignal;
 use cluster::hosts::Hosts;
-use cluster::levers::NodeSignal;
-use cluster::process::{NodeProcess, Place, Under};
+use cluster::process::{Interposers, NodeProcess, ProcessHome};
 use cluster::system::{NodeCommand, NodeId};
 
 use super::{SEEN_CLOCK, Sample};
 use crate::exit::Exit;
-use crate::inside::raw_now;
+use crate::recording::raw_now;
 use crate::runs;
 
 /// Changes whose effect is looked for.
@@ -23,7 +23,7 @@ const CHANGES: usize = 40;
 const STEP_NS: i64 = 1_000_000_000;
 const CHANGE_NS: i128 = STEP_NS as i128 / 2;
 /// How long the victim may take to say something.
-const PATIENCE: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 /// Between two changes.
 const APART: Duration = Duration::from_millis(30);
 const LOOK_INTERVAL: Duration = Duration::from_millis(1);
@@ -56,7 +56,7 @@ pub(super) async fn figures() -> Result<Vec<Sample>, String> {
     let (hosts, _ports) = Hosts::build(1).map_err(|error| error.to_string())?;
     let netns = hosts.node(NodeId(1)).ok_or("the host is not there")?;
     let directory = tempfile::tempdir().map_err(|error| error.to_string())?;
-    let place = Place {
+    let place = ProcessHome {
         directory: directory.path().to_owned(),
         stdout: directory.path().join("stdout"),
         stderr: directory.path().join("stderr"),
@@ -64,7 +64,7 @@ pub(super) async fn figures() -> Result<Vec<Sample>, String> {
     let program = runs::executable().map_err(|error| error.to_string())?;
     let command = NodeCommand { program, args: vec!["bench".into(), "--victim".into()], env: Vec::new() };
     let clock = NodeClock::new().map_err(|error| error.to_string())?;
-    let under = Under { clock: Some(&clock), ..Under::default() };
+    let under = Interposers { clock: Some(&clock), ..Interposers::default() };
     let victim = NodeProcess::spawn(&command, netns, &place, under).map_err(|error| error.to_string())?;
     let changes = changes(&clock, &place.stdout).await;
     let _ = victim.signal(NodeSignal::Kill);
@@ -91,7 +91,7 @@ async fn changes(clock: &NodeClock, said: &Path) -> Result<Vec<f64>, String> {
 
 /// The victim's line of this number, as soon as it is there.
 async fn line(said: &Path, number: usize) -> Result<u64, String> {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     loop {
         let text = std::fs::read_to_string(said).unwrap_or_default();
         // A line that is not whole yet does not end.
@@ -100,7 +100,7 @@ async fn line(said: &Path, number: usize) -> Result<u64, String> {
             return line.parse().map_err(|_| format!("the victim said {line:?}"));
         }
         if Instant::now() > deadline {
-            return Err(format!("a program did not see change {number} of its clock within {PATIENCE:?}"));
+            return Err(format!("a program did not see change {number} of its clock within {TIMEOUT:?}"));
         }
         tokio::time::sleep(LOOK_INTERVAL).await;
     }

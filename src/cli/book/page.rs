@@ -5,7 +5,7 @@
 use std::fmt::Write as _;
 
 use crate::catalogue::results::{CellResult, EntryResult, Results, digest};
-use crate::catalogue::{Answer, Catalogue, Entry, GROUPS, Runs, group_title};
+use crate::catalogue::{Catalogue, CatalogueEntry, EntryAnswer, GROUPS, Runs, group_title};
 use crate::suite::Language;
 
 /// Both languages.
@@ -88,7 +88,7 @@ pub(super) fn numbers(catalogue: &Catalogue, language: Language) -> String {
     text
 }
 
-fn link(entry: &Entry, language: Language) -> String {
+fn link(entry: &CatalogueEntry, language: Language) -> String {
     match entry.group {
         Some(group) => format!("[{id}]({}#{id})", file(group), id = entry.id),
         None => format!("{} ({})", entry.id, word(language, "还没有", "not yet")),
@@ -121,25 +121,25 @@ fn line(text: &str) -> String {
     text.trim().replace('\n', " ")
 }
 
-fn one(entry: &Entry, result: Option<&EntryResult>, language: Language) -> String {
+fn one(entry: &CatalogueEntry, result: Option<&EntryResult>, language: Language) -> String {
     let mut text = format!("## {}\n\n**{}**\n\n", entry.id, line(entry.question.text(language)));
     if !entry.asked.is_empty() {
         let _ = writeln!(text, "{}: {}\n", word(language, "编号", "Asked"), entry.asked.join(", "));
     }
     match &entry.answer {
-        Answer::Words { text: answer, see } => {
+        EntryAnswer::Words { text: answer, see } => {
             let _ = writeln!(text, "{}", answer.text(language).trim_end());
             if !see.is_empty() {
                 let _ = writeln!(text, "\n{}: {}", word(language, "参见", "See"), see.join(", "));
             }
         }
-        Answer::NotYet => {}
-        Answer::Runs(runs) => text.push_str(&answered(entry, runs, result, language)),
+        EntryAnswer::NotYet => {}
+        EntryAnswer::Runs(runs) => text.push_str(&answered(entry, runs, result, language)),
     }
     text
 }
 
-fn answered(entry: &Entry, runs: &Runs, result: Option<&EntryResult>, language: Language) -> String {
+fn answered(entry: &CatalogueEntry, runs: &Runs, result: Option<&EntryResult>, language: Language) -> String {
     let mut text = String::new();
     let question = runs.suite.question.as_ref();
     if let Some(question) = question {

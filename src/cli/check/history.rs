@@ -5,25 +5,25 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use checker::history::formats::{
-    self, CasFailure, Clock, Format, Misfit, ReadError, Reading, Recorded, Specification,
+    self, CasFailure, Clock, Format, ReadError, Reading, Recorded, Specification, UnknownFunction,
 };
 use checker::history::{Key, ProcessId, Recording, Tally, Value};
 use checker::linearizability::{self, FailedCas};
 use checker::verdict::{Budget, Evidence, Verdict, counted};
 
 use super::encoding;
-use super::input::{self, Input};
-use super::names::Names;
+use super::input::{self, HistoryInput};
+use super::names::ProcessNames;
 use super::options::Options;
-use super::picture::{self, About};
-use super::show::{self, Shown};
+use super::picture::{self, JudgedOperations};
+use super::show::{self, RenderedHistory};
 use super::transactions;
-use crate::cli::Format as OutputFormat;
+use crate::cli::OutputFormat;
 use crate::exit::Exit;
-use crate::judge::Limits;
+use crate::judge::JudgeLimits;
 
 /// A judged history, and how it was understood.
-pub(super) struct Judged {
+pub(super) struct JudgedHistory {
     pub(super) file: String,
     pub(super) format: Format,
     pub(super) specification: Specification,
@@ -44,11 +44,11 @@ pub(super) struct Judged {
 
 /// Judges the histories and shows the results.
 pub(super) fn check_all(files: &[PathBuf], options: &Options, output: OutputFormat) -> Exit {
-    let company = if files.len() > 1 { Company::Others } else { Company::Alone };
+    let input_count = if files.len() > 1 { InputCount::Others } else { InputCount::Alone };
     let mut all = Vec::new();
     let mut exits = Vec::new();
     for file in files {
-        match check(file, options, company) {
+        match check(file, options, input_count) {
             Ok(shown) => {
                 exits.push(shown.exit);
                 show::judged(&shown, output);
@@ -66,39 +66,40 @@ pub(super) fn check_all(files: &[PathBuf], options: &Options, output: OutputForm
 
 /// Whether the options that were typed are for one history or for several, to some of which they may mean nothing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Company {
+pub(super) enum InputCount {
     /// This is the only one.
     Alone,
     /// It is one of those in a store, or of several that were named.
     Others,
 }
 
-impl Company {
+impl InputCount {
     /// What to note of an option that means nothing for this history; an error if there is no other that it was typed for.
     pub(super) fn left_out(self, name: &str, option: &str, why: &str) -> Result<String, String> {
         match self {
-            Company::Alone => Err(format!("{name}: {option} is for {why}")),
-            Company::Others => Ok(format!("{option} was left out here: it is for {why}")),
+            InputCount::Alone => Err(format!("{name}: {option} is for {why}")),
+            InputCount::Others => Ok(format!("{option} was left out here: it is for {why}")),
         }
     }
 }
 
-fn check(file: &Path, options: &Options, company: Company) -> Result<Shown, String> {
+fn check(file: &Path, options: &Options, input_count: InputCount) -> Result<RenderedHistory, String> {
     let begun = Instant::now();
     let limits = options.limits();
-    // From here on: a text that takes too long to read is no better than a search that does.
+    // The time limit includes reading the file.
     let expired = || limits.timeout.is_some_and(|timeout| begun.elapsed() >= timeout);
     let cost =
         Cost { begun, budget: Budget { expired: &expired, memory_bytes: limits.memory }, limits: &limits };
-    let input = Input::open(file)?;
+    let input = HistoryInput::open(file)?;
     let name = input.name.clone();
     let advice = encoding::advice(&input.head).unwrap_or_default();
     if options.is_transactions(|| checker::transactions::looks_like(&input.head)) {
-        return transactions::check(name, &mut input.into_text(), (&cost, company), options)
+        return transactions::check(name, &mut input.into_text(), (&cost, input_count), options)
             .map_err(|problem| problem + advice);
     }
     let why = "transactions (:txn), and this history has none";
-    let left_out = options.consistency.map(|_| company.left_out(&name, "--consistency", why)).transpose()?;
+    let left_out =
+        options.consistency.map(|_| input_count.left_out(&name, "--consistency", why)).transpose()?;
     let format = options
         .format(formats::detect(&input.head))
         .ok_or_else(|| format!("{name}:1:1: {}", input::strange(&input.head)))?;
@@ -114,8 +115,9 @@ fn check(file: &Path, options: &Options, company: Company) -> Result<Shown, Stri
         Some(named) => named.fits(&recorded.functions).map(|()| named),
         None => Specification::detect(&recorded),
     };
-    let place =
-        |misfit: Misfit| format!("{name}:{}:{}: {misfit}", misfit.function.line, misfit.function.column);
+    let place = |misfit: UnknownFunction| {
+        format!("{name}:{}:{}: {misfit}", misfit.function.line, misfit.function.column)
+    };
     let specification = specification.map_err(place)?;
     specification.settle(&mut recorded, reading.nil_reads).map_err(place)?;
     let initial = match &options.initial {
@@ -135,7 +137,7 @@ pub(super) struct Cost<'b> {
     /// Counts from then on.
     pub(super) budget: Budget<'b>,
     /// Where it comes from.
-    pub(super) limits: &'b Limits,
+    pub(super) limits: &'b JudgeLimits,
 }
 
 /// How a history is understood, and what that may cost.
@@ -152,7 +154,7 @@ fn judge(
     mut recorded: Recorded,
     terms: Terms<'_>,
     options: &Options,
-) -> Result<Judged, String> {
+) -> Result<JudgedHistory, String> {
     let Terms { format, specification, reading, initial, cost: Cost { begun, budget, limits } } = terms;
     let calls = recorded.recording.counts().all();
     let keys = recorded.recording.keys();
@@ -210,8 +212,8 @@ fn judge(
         Verdict::Holds(_) => Exit::AsExpected,
     };
     let took = begun.elapsed();
-    let names = Names(&recorded.names);
-    let about = About {
+    let names = ProcessNames(&recorded.names);
+    let about = JudgedOperations {
         file: &file,
         specification,
         recording: &recorded.recording,
@@ -227,7 +229,7 @@ fn judge(
     };
     let explained = picture::of_operations(&about, &options.showing)?;
     names.in_verdict(&mut verdict);
-    Ok(Judged {
+    Ok(JudgedHistory {
         file,
         format,
         specification,
@@ -287,7 +289,7 @@ fn initial(
     specification.initial(value, &recorded.functions).map_err(|problem| format!("--initial: {problem}"))
 }
 
-/// An initial value is a write that ended before everything else. It is no operation of the history, and whoever reads
+/// An initial value is a write that ended before everything else. It is no operation of the history, and a call that reads
 /// of the history does not meet it as one.
 struct Before {
     /// Who made these writes; nobody else has this name.

@@ -12,7 +12,7 @@ use super::encoding;
 const HEAD: u64 = 1 << 20;
 
 /// An opened history.
-pub(super) struct Input {
+pub(super) struct HistoryInput {
     /// Its name in messages.
     pub(super) name: String,
     /// How it begins.
@@ -20,9 +20,9 @@ pub(super) struct Input {
     rest: Box<dyn Read + Send>,
 }
 
-impl Input {
+impl HistoryInput {
     /// Opens a file, or standard input if it is called `-`. Fails with a message that names it.
-    pub(super) fn open(file: &Path) -> Result<Input, String> {
+    pub(super) fn open(file: &Path) -> Result<HistoryInput, String> {
         let is_stdin = file.as_os_str() == "-";
         let name = if is_stdin { "standard input".to_owned() } else { file.display().to_string() };
         let open = || -> io::Result<(Vec<u8>, Box<dyn Read + Send>)> {
@@ -37,7 +37,7 @@ impl Input {
             Ok((head, rest))
         };
         match open() {
-            Ok((head, rest)) => Ok(Input { name, head, rest }),
+            Ok((head, rest)) => Ok(HistoryInput { name, head, rest }),
             Err(error) => Err(format!("{name}: {error}")),
         }
     }
@@ -81,18 +81,18 @@ const DEPTH: usize = 2;
 
 /// The tests of a Jepsen store.
 #[derive(Default)]
-pub(super) struct Store {
+pub(super) struct JepsenStore {
     /// Their histories, in the order of their names.
     pub(super) histories: Vec<PathBuf>,
     /// Test directories without one.
     pub(super) without: Vec<PathBuf>,
 }
 
-impl Store {
+impl JepsenStore {
     /// What is in a test directory, in a store, or in a part of one. Links in it are not followed, because `latest` and
     /// `current` lead to tests that are there under their own names. Fails with a message if it cannot be looked into.
-    pub(super) fn of(directory: &Path) -> Result<Store, String> {
-        let mut store = Store::default();
+    pub(super) fn of(directory: &Path) -> Result<JepsenStore, String> {
+        let mut store = JepsenStore::default();
         store.collect(directory, DEPTH)?;
         Ok(store)
     }

@@ -18,7 +18,7 @@ use checker::history::formats::{Format, Reading};
 
 use super::Output;
 use crate::exit::Exit;
-use crate::judge::{self, Limits};
+use crate::judge::{self, JudgeLimits};
 use crate::report;
 use crate::rundir::RunDir;
 use options::Options;
@@ -61,7 +61,7 @@ impl Found {
             self.runs.push(path.to_owned());
             return Ok(());
         }
-        let store = input::Store::of(path)?;
+        let store = input::JepsenStore::of(path)?;
         for test in &store.without {
             eprintln!(
                 "note: {}: there is no history.edn or history.txt, so it is not judged",
@@ -103,7 +103,7 @@ pub(super) fn main(args: &Args) -> Exit {
         eprintln!("error: --html and --junit name the same file");
         return Exit::Usage;
     }
-    Limits::explain_their_end();
+    JudgeLimits::explain_their_end();
     let mut found = Found::default();
     let mut exit = Exit::AsExpected;
     for path in &args.paths {

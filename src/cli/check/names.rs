@@ -4,13 +4,13 @@ use checker::history::{ProcessId, visible};
 use checker::verdict::Verdict;
 
 use crate::report::explain::Explanation;
-use crate::report::html::Picture;
+use crate::report::html::Chart;
 
 /// The names of processes.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Names<'n>(pub(super) &'n [(ProcessId, String)]);
+pub(super) struct ProcessNames<'n>(pub(super) &'n [(ProcessId, String)]);
 
-impl Names<'_> {
+impl ProcessNames<'_> {
     /// Puts the name into a text that says who did something: `process 3 via n1`, `T1 process 3`.
     fn put(self, who: &mut String) {
         const PROCESS: &str = "process ";
@@ -38,7 +38,7 @@ impl Names<'_> {
     }
 
     /// The same in a picture.
-    pub(super) fn in_picture(self, picture: &mut Picture) {
+    pub(super) fn in_picture(self, picture: &mut Chart) {
         for tab in &mut picture.tabs {
             tab.lanes.iter_mut().for_each(|lane| self.put(lane));
             tab.items.iter_mut().for_each(|item| self.put(&mut item.who));

@@ -8,8 +8,8 @@ use checker::transactions::Consistency;
 use clap::ValueEnum;
 
 use super::super::amount;
-use crate::cli::model::Model;
-use crate::judge::Limits;
+use crate::cli::model::ModelOption;
+use crate::judge::JudgeLimits;
 
 /// The formats by the names of the tools that write them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -56,7 +56,7 @@ pub(super) enum NilRead {
 
 /// What a failed CAS says.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(super) enum FailedCas {
+pub(super) enum FailedCasOption {
     /// Nothing
     Drop,
     /// That the key did not hold the expected value at some point of the call
@@ -65,7 +65,7 @@ pub(super) enum FailedCas {
 
 /// Yes or no.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(super) enum Answer {
+pub(super) enum YesNo {
     /// They are
     Yes,
     /// They are not
@@ -81,13 +81,13 @@ pub(super) struct Options {
     pub(super) input_format: Option<InputFormat>,
     /// What it is judged against [default: auto]
     #[arg(long, value_enum)]
-    pub(super) model: Option<Model>,
+    pub(super) model: Option<ModelOption>,
     /// What a history of transactions has to be [default: strict-serializable]
     #[arg(long, value_enum, value_name = "LEVEL")]
     pub(super) consistency: Option<Level>,
     /// Whether every value is a pair [key value] of jepsen.independent
     #[arg(long, value_enum, num_args = 0..=1, require_equals = true, default_missing_value = "yes", value_name = "yes|no")]
-    pub(super) independent: Option<Answer>,
+    pub(super) independent: Option<YesNo>,
     /// What every key holds before the history, as EDN [default: nil]
     #[arg(long, value_name = "VALUE", allow_hyphen_values = true)]
     pub(super) initial: Option<String>,
@@ -96,17 +96,17 @@ pub(super) struct Options {
     pub(super) nil_reads: Option<NilRead>,
     /// What a failed CAS says [default: observe for raftcheck and porcupine-etcd, otherwise drop]
     #[arg(long, value_enum)]
-    pub(super) failed_cas: Option<FailedCas>,
+    pub(super) failed_cas: Option<FailedCasOption>,
     #[command(flatten)]
-    budget: Budget,
+    budget: BudgetOptions,
     #[command(flatten)]
-    pub(super) showing: Showing,
+    pub(super) showing: DisplayOptions,
 }
 
 /// What a verdict may cost, of runs and of histories.
 #[derive(Clone, Debug, Default, clap::Args)]
 #[command(next_help_heading = "Limits")]
-pub(super) struct Budget {
+pub(super) struct BudgetOptions {
     /// The longest time for one history or run, its reading included [default: 60s; in a run what its suite gives each check]
     #[arg(long, value_name = "DURATION", value_parser = amount::duration)]
     timeout: Option<Duration>,
@@ -118,7 +118,7 @@ pub(super) struct Budget {
 /// What is shown beside the verdict, of runs and of histories.
 #[derive(Clone, Debug, Default, clap::Args)]
 #[command(next_help_heading = "To understand a verdict")]
-pub(super) struct Showing {
+pub(super) struct DisplayOptions {
     /// Explain the verdict: a small timeline, what contradicts what, what would make it hold
     #[arg(long)]
     pub(super) explain: bool,
@@ -127,9 +127,9 @@ pub(super) struct Showing {
     pub(super) html: Option<PathBuf>,
 }
 
-impl Showing {
-    fn contradiction(&self, paths: &[PathBuf], output: crate::cli::Format) -> Option<String> {
-        if self.explain && output != crate::cli::Format::Human {
+impl DisplayOptions {
+    fn contradiction(&self, paths: &[PathBuf], output: crate::cli::OutputFormat) -> Option<String> {
+        if self.explain && output != crate::cli::OutputFormat::Human {
             return Some(
                 "--explain is text for people: --format json has the same facts without it".to_owned(),
             );
@@ -159,17 +159,21 @@ impl Showing {
 const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The models whose operations include a CAS of the caller.
-const WITH_CAS: [Model; 3] =
-    [Model::Auto, Model::Of(Specification::CasRegister), Model::Of(Specification::Kv)];
+const WITH_CAS: [ModelOption; 3] =
+    [ModelOption::Auto, ModelOption::Of(Specification::CasRegister), ModelOption::Of(Specification::Kv)];
 
 impl Options {
     /// Two arguments that cannot both be meant, or one that means nothing beside the other. `output` is how results are
     /// printed.
-    pub(super) fn contradiction(&self, paths: &[PathBuf], output: crate::cli::Format) -> Option<String> {
-        let model = self.model.unwrap_or(Model::Auto);
-        let transactions = model == Model::ListAppend;
+    pub(super) fn contradiction(
+        &self,
+        paths: &[PathBuf],
+        output: crate::cli::OutputFormat,
+    ) -> Option<String> {
+        let model = self.model.unwrap_or(ModelOption::Auto);
+        let transactions = model == ModelOption::ListAppend;
         let named = model.name();
-        if self.consistency.is_some() && !transactions && model != Model::Auto {
+        if self.consistency.is_some() && !transactions && model != ModelOption::Auto {
             return Some(format!(
                 "--consistency is for transactions, and --model {named} is for single operations"
             ));
@@ -190,7 +194,7 @@ impl Options {
         if self.failed_cas.is_some() && !WITH_CAS.contains(&model) {
             return Some(format!("--failed-cas says nothing for --model {named}, which has no CAS"));
         }
-        if self.independent == Some(Answer::Yes) && self.input_format == Some(InputFormat::Raftcheck) {
+        if self.independent == Some(YesNo::Yes) && self.input_format == Some(InputFormat::Raftcheck) {
             return Some(
                 "--independent is for Jepsen's values, and a history of raftcheck names its keys".to_owned(),
             );
@@ -213,13 +217,13 @@ impl Options {
     }
 
     /// What the judgement of one history may cost.
-    pub(super) fn limits(&self) -> Limits {
-        Limits::of(self.budget.memory, Some(self.budget.timeout.unwrap_or(TIMEOUT)))
+    pub(super) fn limits(&self) -> JudgeLimits {
+        JudgeLimits::of(self.budget.memory, Some(self.budget.timeout.unwrap_or(TIMEOUT)))
     }
 
     /// What the judgement of one run may cost.
-    pub(super) fn limits_of_run(&self) -> Limits {
-        Limits::of(self.budget.memory, self.budget.timeout)
+    pub(super) fn limits_of_run(&self) -> JudgeLimits {
+        JudgeLimits::of(self.budget.memory, self.budget.timeout)
     }
 
     /// The format, if the text need not tell it: `detected` is what it looks like.
@@ -242,16 +246,16 @@ impl Options {
     /// The model, if one was named.
     pub(super) fn specification(&self) -> Option<Specification> {
         match self.model? {
-            Model::Of(specification) => Some(specification),
-            Model::Auto | Model::ListAppend => None,
+            ModelOption::Of(specification) => Some(specification),
+            ModelOption::Auto | ModelOption::ListAppend => None,
         }
     }
 
     /// Whether the history is one of transactions: as the model says, or as it looks.
     pub(super) fn is_transactions(&self, looks_like: impl FnOnce() -> bool) -> bool {
-        match self.model.unwrap_or(Model::Auto) {
-            Model::ListAppend => true,
-            Model::Auto => looks_like(),
+        match self.model.unwrap_or(ModelOption::Auto) {
+            ModelOption::ListAppend => true,
+            ModelOption::Auto => looks_like(),
             _ => false,
         }
     }
@@ -286,13 +290,13 @@ impl Options {
             _ => NilRead::Exact,
         });
         let failed_cas = self.failed_cas.unwrap_or(match format {
-            Format::Raftcheck | Format::PorcupineEtcd => FailedCas::Observe,
-            _ => FailedCas::Drop,
+            Format::Raftcheck | Format::PorcupineEtcd => FailedCasOption::Observe,
+            _ => FailedCasOption::Drop,
         });
         Reading {
             cas_failure: match failed_cas {
-                FailedCas::Drop => CasFailure::NothingHappened,
-                FailedCas::Observe => CasFailure::Mismatch,
+                FailedCasOption::Drop => CasFailure::NothingHappened,
+                FailedCasOption::Observe => CasFailure::Mismatch,
             },
             nil_reads: match nil_reads {
                 NilRead::Any => NilReads::Ignored,
@@ -300,8 +304,8 @@ impl Options {
             },
             keys: match self.independent {
                 None => Keys::Unsaid,
-                Some(Answer::No) => Keys::One,
-                Some(Answer::Yes) => Keys::Independent,
+                Some(YesNo::No) => Keys::One,
+                Some(YesNo::Yes) => Keys::Independent,
             },
         }
     }

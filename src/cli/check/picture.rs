@@ -3,23 +3,23 @@
 use checker::history::Recording;
 use checker::history::formats::{Clock, Specification};
 use checker::linearizability::FailedCas;
-use checker::transactions::{Fate, Recorded};
+use checker::transactions::{Fate, RecordedTransactions};
 use checker::verdict::Verdict;
 
-use super::names::Names;
-use super::options::Showing;
+use super::names::ProcessNames;
+use super::options::DisplayOptions;
 use crate::exit::Exit;
 use crate::judge::Judgement;
-use crate::report::explain::{self, Explanation, Material, Origin};
-use crate::report::html::{self, End, Finding, Page, Picture, Timeline, Tone};
+use crate::report::explain::{self, ExplainContext, Explanation, LineMapping};
+use crate::report::html::{self, CallEnd, Chart, HistoryTimeline, Page, Tone, VerdictCard};
 use crate::rundir::RunDir;
 
 /// A judged history of single operations.
-pub(super) struct About<'a> {
+pub(super) struct JudgedOperations<'a> {
     pub(super) file: &'a str,
     pub(super) specification: Specification,
     pub(super) recording: &'a Recording,
-    pub(super) names: Names<'a>,
+    pub(super) names: ProcessNames<'a>,
     /// Bytes that may be held beside it.
     pub(super) room: usize,
     pub(super) clock: Clock,
@@ -34,16 +34,19 @@ pub(super) struct About<'a> {
 }
 
 /// Explains and draws a history, as far as that is asked for. Returns the text; the error says what could not be written.
-pub(super) fn of_operations(about: &About<'_>, showing: &Showing) -> Result<String, String> {
+pub(super) fn of_operations(
+    about: &JudgedOperations<'_>,
+    showing: &DisplayOptions,
+) -> Result<String, String> {
     if !showing.explain && showing.html.is_none() {
         return Ok(String::new());
     }
-    let material = Material {
+    let material = ExplainContext {
         recording: about.recording,
         specification: about.specification,
         failed_cas: about.failed_cas,
         clock: about.clock,
-        origin: Origin { added: about.added, first_line: about.first_line },
+        origin: LineMapping { added: about.added, first_line: about.first_line },
         room: about.room,
     };
     let mut explanation = explain::explain("linearizable", about.verdict, &material);
@@ -71,7 +74,7 @@ pub(super) fn of_operations(about: &About<'_>, showing: &Showing) -> Result<Stri
                     ),
                 ),
             ],
-            timeline: Timeline::of(|| recorded().map(html::call)),
+            timeline: HistoryTimeline::of(|| recorded().map(html::call)),
             remarks: about.remarks.to_vec(),
             ..page(about.file, about.exit, about.verdict, explanation, shown, picture)
         };
@@ -84,24 +87,24 @@ pub(super) fn of_operations(about: &About<'_>, showing: &Showing) -> Result<Stri
 pub(super) fn of_transactions(
     file: &str,
     level: &str,
-    recorded: &Recorded,
+    recorded: &RecordedTransactions,
     verdict: &Verdict,
     exit: Exit,
-    showing: &Showing,
+    showing: &DisplayOptions,
 ) -> Result<String, String> {
     if !showing.explain && showing.html.is_none() {
         return Ok(String::new());
     }
     let (none, room) = (Recording::default(), 0);
-    let material = Material {
+    let material = ExplainContext {
         recording: &none,
         specification: Specification::Append,
         failed_cas: FailedCas::Drop,
         clock: recorded.clock,
-        origin: Origin::default(),
+        origin: LineMapping::default(),
         room,
     };
-    let (all, names) = (&recorded.transactions, Names(&recorded.names));
+    let (all, names) = (&recorded.transactions, ProcessNames(&recorded.names));
     let mut explanation = explain::explain(level, verdict, &material);
     let draw = || html::picture_of_transactions(all, &explanation.actors, recorded.clock);
     let drawn = showing.html.is_some().then(draw);
@@ -113,9 +116,9 @@ pub(super) fn of_transactions(
         let calls = || {
             all.list.iter().map(|transaction| {
                 let how = match transaction.fate {
-                    Fate::Committed => End::Ok,
-                    Fate::Aborted => End::Failed,
-                    Fate::Unknown => End::Unknown,
+                    Fate::Committed => CallEnd::Ok,
+                    Fate::Aborted => CallEnd::Failed,
+                    Fate::Unknown => CallEnd::Unknown,
                 };
                 (transaction.times.0, transaction.times.1.unwrap_or(transaction.times.0), how)
             })
@@ -136,7 +139,7 @@ pub(super) fn of_transactions(
                     ),
                 ),
             ],
-            timeline: Timeline::of(calls),
+            timeline: HistoryTimeline::of(calls),
             ..page(file, exit, verdict, explanation, shown, picture)
         };
         html::write(path, &page).map_err(|error| error.to_string())?;
@@ -144,8 +147,8 @@ pub(super) fn of_transactions(
     Ok(text)
 }
 
-/// The same for a run. What it says it prints, behind the verdicts.
-pub(super) fn of_run(judgement: &Judgement, showing: &Showing) -> Exit {
+/// The same for a run. What it says it prints, after the verdicts.
+pub(super) fn of_run(judgement: &Judgement, showing: &DisplayOptions) -> Exit {
     if showing.explain {
         let material = html::material_of_run(&judgement.recorded.history, judgement.room);
         for check in &judgement.judged.checks {
@@ -165,7 +168,7 @@ pub(super) fn of_run(judgement: &Judgement, showing: &Showing) -> Exit {
     }
 }
 
-fn text(explanation: &Explanation, showing: &Showing) -> String {
+fn text(explanation: &Explanation, showing: &DisplayOptions) -> String {
     if showing.explain { format!("\n{}", explain::text(explanation)) } else { String::new() }
 }
 
@@ -176,7 +179,7 @@ fn page(
     verdict: &Verdict,
     explanation: Explanation,
     tab: Option<usize>,
-    mut picture: Picture,
+    mut picture: Chart,
 ) -> Page {
     let (word, tone) = match verdict {
         Verdict::Violated(_) => ("VIOLATED", Tone::Bad),
@@ -188,7 +191,7 @@ fn page(
         Verdict::Violated(_) => format!("This history is not {}.", explanation.property),
         _ => explanation.sentence.clone(),
     };
-    let findings = vec![Finding { word: word.to_owned(), tone, note: String::new(), explanation, tab }];
+    let findings = vec![VerdictCard { word: word.to_owned(), tone, note: String::new(), explanation, tab }];
     picture.give_reasons(&findings);
     Page {
         title: file.to_owned(),
@@ -198,7 +201,7 @@ fn page(
         facts: Vec::new(),
         repeat: Some(crate::shell::typed()),
         findings,
-        timeline: Timeline::default(),
+        timeline: HistoryTimeline::default(),
         picture,
         tables: Vec::new(),
         remarks: Vec::new(),

@@ -7,9 +7,9 @@ use checker::history::visible;
 use checker::verdict::{Cause, Counterexample, Verdict, counted, render, render_since};
 use serde_json::json;
 
-use super::history::{Cost, Judged};
+use super::history::{Cost, JudgedHistory};
 use super::options::Options;
-use crate::cli::Format as OutputFormat;
+use crate::cli::OutputFormat;
 use crate::exit::Exit;
 use crate::report::Style;
 use crate::report::explain;
@@ -36,7 +36,7 @@ pub(super) fn remarks(cut_off: Option<usize>, times_back: Option<usize>) -> Vec<
 }
 
 /// A judged history in both forms.
-pub(super) struct Shown {
+pub(super) struct RenderedHistory {
     /// For people.
     pub(super) human: String,
     /// For programs.
@@ -46,12 +46,18 @@ pub(super) struct Shown {
 }
 
 /// A history of single operations.
-pub(super) fn operations(judged: &Judged) -> Shown {
-    Shown { human: human(judged, style()), value: value(judged), exit: judged.exit }
+pub(super) fn operations(judged: &JudgedHistory) -> RenderedHistory {
+    RenderedHistory { human: human(judged, style()), value: value(judged), exit: judged.exit }
 }
 
 /// A history of which the text could not be read within its budget.
-pub(super) fn unread(name: &str, property: &str, cause: Cause, cost: &Cost<'_>, options: &Options) -> Shown {
+pub(super) fn unread(
+    name: &str,
+    property: &str,
+    cause: Cause,
+    cost: &Cost<'_>,
+    options: &Options,
+) -> RenderedHistory {
     let explanation = options.showing.explain.then(|| explain::text(&explain::undecided(property, &cause)));
     let verdict = Verdict::Inconclusive(cause);
     let mut remarks: Vec<String> = cost.limits.advice(&verdict).into_iter().collect();
@@ -75,7 +81,7 @@ pub(super) fn unread(name: &str, property: &str, cause: Cause, cost: &Cost<'_>, 
         "remarks": remarks,
         "exit": exit.code(),
     });
-    Shown { human, value, exit }
+    RenderedHistory { human, value, exit }
 }
 
 /// How standard output is written to.
@@ -84,7 +90,7 @@ pub(super) fn style() -> Style {
 }
 
 /// Shows one history as soon as it is judged.
-pub(super) fn judged(shown: &Shown, output: OutputFormat) {
+pub(super) fn judged(shown: &RenderedHistory, output: OutputFormat) {
     match output {
         OutputFormat::Human => print(&shown.human),
         OutputFormat::Jsonl => {
@@ -125,7 +131,7 @@ fn summary(exits: &[Exit]) -> String {
 }
 
 /// One history for programs.
-fn value(judged: &Judged) -> serde_json::Value {
+fn value(judged: &JudgedHistory) -> serde_json::Value {
     json!({
         "file": judged.file,
         "input_format": format_name(judged.format),
@@ -179,21 +185,21 @@ fn format_name(format: Format) -> &'static str {
     }
 }
 
-fn nil_reads(judged: &Judged) -> &'static str {
+fn nil_reads(judged: &JudgedHistory) -> &'static str {
     match judged.reading.nil_reads {
         NilReads::Exact => "exact",
         NilReads::Ignored => "any",
     }
 }
 
-fn failed_cas(judged: &Judged) -> &'static str {
+fn failed_cas(judged: &JudgedHistory) -> &'static str {
     match judged.reading.cas_failure {
         CasFailure::Mismatch => "observe",
         CasFailure::NothingHappened => "drop",
     }
 }
 
-fn human(judged: &Judged, style: Style) -> String {
+fn human(judged: &JudgedHistory, style: Style) -> String {
     let mut text = String::new();
     let found = if judged.detected { " (detected)" } else { "" };
     let calls = &judged.calls;

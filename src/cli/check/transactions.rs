@@ -5,26 +5,26 @@ use std::io::Read;
 
 use checker::history::formats::ReadError;
 use checker::history::visible;
-use checker::transactions::{self, Fate, Recorded, Step};
+use checker::transactions::{self, Fate, MicroOp, RecordedTransactions};
 use checker::verdict::{Budget, Verdict};
 use serde_json::json;
 
-use super::history::{Company, Cost, unreadable};
-use super::names::Names;
+use super::history::{Cost, InputCount, unreadable};
+use super::names::ProcessNames;
 use super::options::Options;
 use super::picture;
-use super::show::{self, Shown};
+use super::show::{self, RenderedHistory};
 use crate::exit::Exit;
 
 /// Judges the history in `text`.
 pub(super) fn check(
     name: String,
     text: &mut (dyn Read + Send),
-    (cost, company): (&Cost<'_>, Company),
+    (cost, input_count): (&Cost<'_>, InputCount),
     options: &Options,
-) -> Result<Shown, String> {
+) -> Result<RenderedHistory, String> {
     let why = "single operations, and these are transactions";
-    let left_out = options.first_for_operations().map(|option| company.left_out(&name, option, why));
+    let left_out = options.first_for_operations().map(|option| input_count.left_out(&name, option, why));
     let left_out = left_out.transpose()?;
     let level = options.level().name();
     let recorded = match transactions::read_from(text, &cost.budget) {
@@ -49,11 +49,11 @@ pub(super) fn check(
 
 fn shown(
     name: &str,
-    recorded: &Recorded,
+    recorded: &RecordedTransactions,
     (verdict, left_out): (&Verdict, Option<String>),
     options: &Options,
     cost: &Cost<'_>,
-) -> Shown {
+) -> RenderedHistory {
     let took = cost.begun.elapsed();
     let all = &recorded.transactions;
     let count = |fate| all.list.iter().filter(|transaction| transaction.fate == fate).count();
@@ -61,7 +61,7 @@ fn shown(
     let level = options.level().name();
     let mut remarks = show::remarks(recorded.cut_off, recorded.times_back);
     remarks.extend(cost.limits.advice(verdict).into_iter().chain(left_out));
-    let read = |step: &Step| matches!(step, Step::Read { seen: Some(_), .. });
+    let read = |step: &MicroOp| matches!(step, MicroOp::Read { seen: Some(_), .. });
     let exit = match verdict {
         Verdict::Violated(_) => Exit::Differs,
         Verdict::Inconclusive(_) => Exit::Inconclusive,
@@ -77,7 +77,7 @@ fn shown(
         Verdict::Holds(_) => Exit::AsExpected,
     };
     let mut verdict = verdict.clone();
-    Names(&recorded.names).in_verdict(&mut verdict);
+    ProcessNames(&recorded.names).in_verdict(&mut verdict);
     let mut human = String::new();
     // Writing to a String cannot fail.
     let _ = writeln!(
@@ -105,5 +105,5 @@ fn shown(
         "remarks": remarks,
         "exit": exit.code(),
     });
-    Shown { human, value, exit }
+    RenderedHistory { human, value, exit }
 }

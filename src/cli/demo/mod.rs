@@ -6,7 +6,7 @@ use crate::exit::Exit;
 use crate::interrupt;
 use crate::judge::Judged;
 use crate::report;
-use crate::runs::{Run, random_seed};
+use crate::runs::{RunRequest, random_seed};
 use crate::stdout::print;
 use crate::suite;
 
@@ -67,8 +67,9 @@ pub(super) fn main(args: &Args) -> Exit {
 fn side(args: &Args, text: &str, seed: u64) -> Result<Judged, String> {
     let suite = suite::read("demo", text.as_bytes(), &[], &suite::vocabulary())
         .map_err(|problems| problems.to_string())?;
-    let reporter = report::reporter(super::Format::Human, 1);
-    let judged = Run::new(&suite, text, "raftcheck demo", seed).execute(&args.out, reporter.as_ref())?;
+    let reporter = report::reporter(super::OutputFormat::Human, 1);
+    let judged =
+        RunRequest::new(&suite, text, "raftcheck demo", seed).execute(&args.out, reporter.as_ref())?;
     reporter.judged(&judged);
     Ok(judged)
 }

@@ -9,13 +9,13 @@ use std::time::{Duration, Instant};
 use checker::history::{Key, Op, ProcessId, Value};
 use checker::params::Param;
 use cluster::cluster::Cluster;
-use cluster::levers::{Levers, ProcessState};
+use cluster::control::{ClusterControl, ProcessState};
 use cluster::order::Order;
 use cluster::system::{NodeId, Role};
 use nemesis::claims::FaultId;
-use nemesis::fault::{Choice, Injection};
+use nemesis::fault::{Injection, TargetChoice};
 use nemesis::nemesis::Nemesis;
-use nemesis::picture::Picture;
+use nemesis::snapshot::ClusterSnapshot;
 use nemesis::stream::stream;
 use nemesis::target::{Effect, Target, before, effect};
 
@@ -73,8 +73,8 @@ const VOTING: &str = "hard_state_mid_write";
 
 /// Tries them one after the other.
 pub(super) async fn tried(cluster: &Arc<Cluster>, report: &dyn Fn(&Finding)) -> Result<(), String> {
-    let levers: Arc<dyn Levers> = cluster.clone();
-    let nemesis = Nemesis::new(levers, Box::new(std::io::sink())).map_err(|error| error.to_string())?;
+    let control: Arc<dyn ClusterControl> = cluster.clone();
+    let nemesis = Nemesis::new(control, Box::new(std::io::sink())).map_err(|error| error.to_string())?;
     for (number, trial) in (1..).zip(TRIALS) {
         let result = trial.run(FaultId(number), cluster, &nemesis).await;
         report(&Finding::new(&format!("{} ({})", trial.family, trial.fault), false, result));
@@ -108,10 +108,10 @@ impl Trial {
         let text = |value: &str| Param::Text(value.to_owned());
         params.0.extend(self.settings.iter().map(|(name, value)| ((*name).to_owned(), text(value))));
         let fault = (kind.build)(&params, cluster.nodes().len())?;
-        let picture = calm(cluster).await?;
-        let target = match fault.choose(&picture, &mut stream(id.0, "doctor")) {
-            Choice::Target(target) => target,
-            Choice::Skipped(why) => return Ok(Came::Missed(why)),
+        let snapshot = calm(cluster).await?;
+        let target = match fault.choose(&snapshot, &mut stream(id.0, "doctor")) {
+            TargetChoice::Target(target) => target,
+            TargetChoice::Skipped(why) => return Ok(Came::Missed(why)),
         };
         let counters = before(&target, cluster);
         nemesis.begin(id, kind.name, target.clone()).map_err(|error| error.to_string())?;
@@ -120,7 +120,7 @@ impl Trial {
             Injection::Skipped(why) => return Ok(Came::Missed(why)),
             Injection::Indeterminate(why) => Err(why),
         };
-        provoke(&target, &picture, cluster).await;
+        provoke(&target, &snapshot, cluster).await;
         let deadline = Instant::now() + EFFECT_LIMIT;
         while matches!(effect(&target, &counters, cluster), Effect::None(_)) && Instant::now() < deadline {
             tokio::time::sleep(INTERVAL).await;
@@ -136,7 +136,7 @@ impl Trial {
 }
 
 /// Has a node stand for election that is to crash when it does, and gives one more to hold that can get no memory.
-async fn provoke(target: &Target, picture: &Picture, cluster: &Cluster) {
+async fn provoke(target: &Target, snapshot: &ClusterSnapshot, cluster: &Cluster) {
     if let Target::Limited(limited) = target
         && limited.limits.memory.is_some()
     {
@@ -147,14 +147,14 @@ async fn provoke(target: &Target, picture: &Picture, cluster: &Cluster) {
             let _ = cluster.connect(*node, LOOK_LIMIT).call(ProcessId(0), &write).await;
         }
     }
-    if let (Target::Armed(armed), Some(leader)) = (target, picture.leader()) {
+    if let (Target::Armed(armed), Some(leader)) = (target, snapshot.leader()) {
         // Whether it obeyed shows in the effect.
         let _ = cluster.order(leader, Order::Transfer { to: armed.nodes.first().copied() }).await;
     }
 }
 
 /// The cluster once all of its nodes answer and one of them leads.
-async fn calm(cluster: &Cluster) -> Result<Picture, String> {
+async fn calm(cluster: &Cluster) -> Result<ClusterSnapshot, String> {
     let deadline = Instant::now() + CALM_LIMIT;
     loop {
         let mut views = Vec::new();
@@ -165,11 +165,11 @@ async fn calm(cluster: &Cluster) -> Result<Picture, String> {
             let view = views.iter().find(|(of, _)| *of == node).map(|(_, view)| view.clone());
             view.map(|view| (view, Duration::ZERO))
         };
-        let picture = Picture::take(cluster, nemesis::claims::Claims::default(), FRESH, seen);
+        let snapshot = ClusterSnapshot::take(cluster, nemesis::claims::Claims::default(), FRESH, seen);
         let runs = |node: &NodeId| cluster.process(*node) == ProcessState::Running;
         let leaders = views.iter().filter(|(_, view)| view.role == Some(Role::Leader)).count();
         if leaders == 1 && views.len() == cluster.nodes().len() && cluster.nodes().iter().all(runs) {
-            return Ok(picture);
+            return Ok(snapshot);
         }
         if Instant::now() >= deadline {
             return Err(format!("{} nodes answer and {leaders} lead after {CALM_LIMIT:?}", views.len()));

@@ -10,8 +10,8 @@ use std::time::{Duration, Instant};
 
 use checker::params::Params;
 use cluster::clock::NodeClock;
-use cluster::cluster::{Clocks, Cluster, ClusterOptions, Medium};
-use cluster::levers::{Endpoint, Levers, Link, LinkRule, NodeSignal, ProcessState};
+use cluster::cluster::{ClockSource, Cluster, ClusterOptions, Medium};
+use cluster::control::{ClusterControl, Endpoint, Link, LinkRule, NodeSignal, ProcessState};
 use cluster::network::NetworkKind;
 use cluster::programs::Programs;
 use cluster::sandbox::{self, Entered};
@@ -19,7 +19,7 @@ use cluster::system::{NodeId, System};
 use cluster::systems::{self, SystemOptions};
 use serde::{Deserialize, Serialize};
 
-use super::child::{self, Complaints};
+use super::child::{self, StderrMode};
 use crate::exit::Exit;
 use crate::report::Style;
 use crate::{interrupt, stdout};
@@ -121,7 +121,7 @@ fn conclusion(findings: &[Finding]) -> String {
 
 /// Starts this program again, since entering a sandbox cannot be taken back, and reads what it finds.
 fn tried_inside() -> io::Result<Vec<Finding>> {
-    let output = child::run(&["doctor", "--inside"], Complaints::Shown)?;
+    let output = child::run(&["doctor", "--inside"], StderrMode::Shown)?;
     let text = String::from_utf8_lossy(&output.stdout);
     let findings: Vec<Finding> = text.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
     if findings.is_empty() {
@@ -158,7 +158,7 @@ fn inside() -> Exit {
     Exit::AsExpected
 }
 
-/// Starts a small cluster, moves the levers that every run needs, and tries a fault of each family.
+/// Starts a small cluster, tries the controls that every run needs, and tries a fault of each family.
 async fn cluster_trial(report: &dyn Fn(&Finding)) -> Result<(), String> {
     let directory = tempfile::tempdir().map_err(|error| error.to_string())?;
     let begun = Instant::now();
@@ -171,7 +171,7 @@ async fn cluster_trial(report: &dyn Fn(&Finding)) -> Result<(), String> {
         programs: Programs::default(),
         run_dir: directory.path().to_owned(),
         medium: Medium::Memory,
-        clocks: Clocks::Host,
+        clocks: ClockSource::Host,
         seed: 1,
         ready_timeout: Duration::from_secs(20),
     };

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use super::Job;
-use super::sources::Loaded;
+use super::sources::LoadedSuite;
 use crate::judge::Judged;
 
 /// The chosen cells, with the controls that they are compared with; all if none is named.
-pub(super) fn choose(loaded: Vec<Loaded>, names: &[String]) -> Result<Vec<Loaded>, String> {
+pub(super) fn choose(loaded: Vec<LoadedSuite>, names: &[String]) -> Result<Vec<LoadedSuite>, String> {
     if names.is_empty() {
         return Ok(loaded);
     }
@@ -24,13 +24,13 @@ pub(super) fn choose(loaded: Vec<Loaded>, names: &[String]) -> Result<Vec<Loaded
             ),
         });
     }
-    let chosen = |one: &Loaded| one.suite.cell.as_ref().is_some_and(|cell| names.contains(cell));
+    let chosen = |one: &LoadedSuite| one.suite.cell.as_ref().is_some_and(|cell| names.contains(cell));
     let controls: BTreeSet<(String, String)> = loaded
         .iter()
         .filter(|one| chosen(one))
         .filter_map(|one| Some((one.word.clone(), one.suite.control()?.to_owned())))
         .collect();
-    let needed = |one: &Loaded| {
+    let needed = |one: &LoadedSuite| {
         one.suite.cell.as_ref().is_some_and(|cell| controls.contains(&(one.word.clone(), cell.clone())))
     };
     Ok(loaded.into_iter().filter(|one| chosen(one) || needed(one)).collect())

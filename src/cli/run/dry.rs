@@ -6,9 +6,9 @@ use std::fmt::Write as _;
 
 use serde::Serialize;
 
-use super::sources::Loaded;
+use super::sources::LoadedSuite;
 use super::{Args, Job};
-use crate::cli::Format;
+use crate::cli::OutputFormat;
 use crate::exit::Exit;
 use crate::plan::{self, Plan};
 use crate::stdout;
@@ -34,7 +34,7 @@ struct Document<'a> {
 }
 
 /// Prints them.
-pub(super) fn main(args: &Args, loaded: &[Loaded], first_seed: u64) -> Exit {
+pub(super) fn main(args: &Args, loaded: &[LoadedSuite], first_seed: u64) -> Exit {
     let mut exit = Exit::AsExpected;
     for one in loaded {
         if let Some(lack) = plan::network_lacks(&one.suite) {
@@ -43,7 +43,7 @@ pub(super) fn main(args: &Args, loaded: &[Loaded], first_seed: u64) -> Exit {
         }
     }
     // Nobody asks which version of the system is here, or whether it is.
-    let suites: Vec<(&Loaded, String)> = loaded.iter().map(|one| (one, String::new())).collect();
+    let suites: Vec<(&LoadedSuite, String)> = loaded.iter().map(|one| (one, String::new())).collect();
     let mut text = String::new();
     let mut runs = Vec::new();
     for job in super::jobs(&suites, first_seed, args.runs) {
@@ -64,14 +64,14 @@ pub(super) fn main(args: &Args, loaded: &[Loaded], first_seed: u64) -> Exit {
             plan,
         };
         match args.output.format {
-            Format::Human => text.push_str(&line(args, &job)),
-            Format::Json => runs.push(planned),
-            Format::Jsonl => {
+            OutputFormat::Human => text.push_str(&line(args, &job)),
+            OutputFormat::Json => runs.push(planned),
+            OutputFormat::Jsonl => {
                 let _ = writeln!(text, "{}", serde_json::to_string(&planned).unwrap_or_default());
             }
         }
     }
-    if args.output.format == Format::Json {
+    if args.output.format == OutputFormat::Json {
         text = serde_json::to_string_pretty(&Document { format: 1, runs }).unwrap_or_default() + "\n";
     }
     stdout::print(&text);

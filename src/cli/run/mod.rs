@@ -16,9 +16,9 @@ use crate::interrupt;
 use crate::judge::Judged;
 use crate::plan::Packets;
 use crate::report::{self, NotRun, Reporter};
-use crate::runs::{self, After, Run, in_order, random_seed};
+use crate::runs::{self, After, RunRequest, in_order, random_seed};
 use crate::shell;
-use sources::Loaded;
+use sources::LoadedSuite;
 
 /// The arguments of `raftcheck run`.
 #[derive(Clone, Debug, clap::Args)]
@@ -85,7 +85,7 @@ impl From<Net> for NetworkKind {
 
 /// One run to be made.
 struct Job<'a> {
-    loaded: &'a Loaded,
+    loaded: &'a LoadedSuite,
     version: &'a str,
     seed: u64,
 }
@@ -127,11 +127,11 @@ pub(super) fn main(args: &Args) -> Exit {
 }
 
 /// The suites and cells that are asked for, if the other arguments fit them.
-fn wanted(args: &Args) -> Result<Vec<Loaded>, Exit> {
+fn wanted(args: &Args) -> Result<Vec<LoadedSuite>, Exit> {
     let sources = sources::of(&args.paths).map_err(|message| usage(&message))?;
     let loaded = cells::choose(sources::load(&sources, &args.set, args.store.as_deref())?, &args.cell);
     let loaded = connected_by(args.net, loaded.map_err(|message| usage(&message))?);
-    let captureless = |one: &&Loaded| one.suite.system.network == NetworkKind::Kernel;
+    let captureless = |one: &&LoadedSuite| one.suite.system.network == NetworkKind::Kernel;
     if let Some(one) = loaded.iter().find(captureless).filter(|_| args.pcap) {
         return Err(usage(&format!(
             "{}: the kernel's network captures no packets: run it with --net switch, or without --pcap",
@@ -147,15 +147,15 @@ fn wanted(args: &Args) -> Result<Vec<Loaded>, Exit> {
 }
 
 /// The runs of these suites, each with its system's version.
-fn jobs<'a>(suites: &'a [(&'a Loaded, String)], first_seed: u64, runs: u64) -> Vec<Job<'a>> {
-    let of_suite = |(loaded, version): &'a (&'a Loaded, String)| {
+fn jobs<'a>(suites: &'a [(&'a LoadedSuite, String)], first_seed: u64, runs: u64) -> Vec<Job<'a>> {
+    let of_suite = |(loaded, version): &'a (&'a LoadedSuite, String)| {
         (0..runs).map(move |run| Job { loaded, version, seed: first_seed.wrapping_add(run) })
     };
     suites.iter().flat_map(of_suite).collect()
 }
 
 /// The suites with this network, if one was asked for.
-fn connected_by(net: Option<Net>, mut loaded: Vec<Loaded>) -> Vec<Loaded> {
+fn connected_by(net: Option<Net>, mut loaded: Vec<LoadedSuite>) -> Vec<LoadedSuite> {
     if let Some(net) = net {
         loaded.iter_mut().for_each(|one| one.suite.system.network = net.into());
     }
@@ -169,7 +169,7 @@ fn usage(message: &str) -> Exit {
 
 /// Leaves out the suites whose system is not on this host, and says how to get it, and those whose faults the chosen network cannot
 /// make.
-fn probe(loaded: &[Loaded]) -> (Vec<(&Loaded, String)>, Vec<NotRun>) {
+fn probe(loaded: &[LoadedSuite]) -> (Vec<(&LoadedSuite, String)>, Vec<NotRun>) {
     let mut ready = Vec::new();
     let mut not_run = Vec::new();
     for one in loaded {
@@ -195,7 +195,7 @@ fn carry_out(args: &Args, jobs: &[Job<'_>], reporter: &dyn Reporter) -> (Vec<Jud
     for numbers in [first, later] {
         let work = |_, number: &usize, _: &dyn Fn(String)| {
             let job = &jobs[*number];
-            let run = Run { control: cells::control(jobs, *number, &judged), ..job.run(args) };
+            let run = RunRequest { control: cells::control(jobs, *number, &judged), ..job.run(args) };
             let done = run.execute(&args.out, reporter).map_err(|error| NotRun {
                 suite: job.loaded.suite.title(),
                 exit: Exit::Harness,
@@ -217,8 +217,8 @@ fn carry_out(args: &Args, jobs: &[Job<'_>], reporter: &dyn Reporter) -> (Vec<Jud
 }
 
 impl Job<'_> {
-    fn run<'a>(&'a self, args: &'a Args) -> Run<'a> {
-        let Loaded { file, word, suite, text } = self.loaded;
+    fn run<'a>(&'a self, args: &'a Args) -> RunRequest<'a> {
+        let LoadedSuite { file, word, suite, text } = self.loaded;
         let mut command = format!("raftcheck run {word}");
         if let Some(cell) = &suite.cell {
             command.push_str(&format!(" --cell {}", shell::quote(cell)));
@@ -232,13 +232,13 @@ impl Job<'_> {
             Some(Net::Kernel) => " --net kernel",
         });
         command.push_str(if args.pcap { " --pcap" } else { "" });
-        Run {
+        RunRequest {
             file: Some(file),
             overrides: &args.set,
             version: self.version,
             packets: if args.pcap { Packets::Captured } else { Packets::Forgotten },
             after: if args.keep_running { After::Keep } else { After::Stop },
-            ..Run::new(suite, text, command, self.seed)
+            ..RunRequest::new(suite, text, command, self.seed)
         }
     }
 }

@@ -25,7 +25,7 @@ pub(super) enum Source {
 
 /// A suite that was read, or a cell of one, with the text that it was read from.
 #[derive(Clone)]
-pub(super) struct Loaded {
+pub(super) struct LoadedSuite {
     /// The name of its file in messages.
     pub(super) file: String,
     /// What stands for it on a command line. No other file has the same.
@@ -128,7 +128,11 @@ fn with_own_store(vocabulary: Vocabulary, source: &Source, bytes: &[u8]) -> Resu
 }
 
 /// Reads every suite, for this store if one is named; prints all problems of all of them.
-pub(super) fn load(sources: &[Source], sets: &[String], store: Option<&Path>) -> Result<Vec<Loaded>, Exit> {
+pub(super) fn load(
+    sources: &[Source],
+    sets: &[String],
+    store: Option<&Path>,
+) -> Result<Vec<LoadedSuite>, Exit> {
     let store_name = store.map(|path| path.display().to_string());
     let mut vocabulary = suite::vocabulary();
     if let (Some(path), Some(name)) = (store, &store_name) {
@@ -165,8 +169,12 @@ pub(super) fn load(sources: &[Source], sets: &[String], store: Option<&Path>) ->
                     tell(warnings);
                 }
                 let text: Arc<str> = read.source.into();
-                let one =
-                    |suite| Loaded { file: file.clone(), word: word.clone(), text: Arc::clone(&text), suite };
+                let one = |suite| LoadedSuite {
+                    file: file.clone(),
+                    word: word.clone(),
+                    text: Arc::clone(&text),
+                    suite,
+                };
                 loaded.extend(read.suites.into_iter().map(one));
             }
             Err(problems) => {

@@ -1,17 +1,17 @@
 //! The operations of a choreography: how they begin, who sends them again, and when their steps go on.
 
 use checker::history::{Op, Outcome, ProcessId, Reply, Value as Datum};
-use cluster::client::Place;
+use cluster::client::RequestNumber;
 use cluster::system::ReadMode;
 
-use super::deed::{Attempt, Invocation};
-use super::program::{Instruction, What};
-use super::threads::{State, Step};
-use super::{NamedClient, Operation, Player, SESSIONS_FROM, Todo};
-use crate::records::{Came, Nanos};
-use crate::script::eval::{Context, Value, stored};
+use super::action::{Attempt, Invocation};
+use super::program::{Instruction, Opcode};
+use super::threads::{InstructionResult, ThreadState};
+use super::{NamedClient, Operation, Player, SESSIONS_FROM, ScriptCommand};
+use crate::records::{Nanos, StepStatus};
+use crate::script::eval::{EvalContext, ExprValue, stored};
 use crate::script::expr::Text;
-use crate::script::model::{Ground, OpExpect, Operation as Called, Retries, Verb};
+use crate::script::model::{OpExpect, Retries, RunMode, StepOperation as Called, Verb};
 use crate::script::parse::parse;
 use crate::script::scene;
 
@@ -22,9 +22,9 @@ impl Player {
         step: usize,
         called: &Called,
         now: Nanos,
-        out: &mut Vec<Todo>,
-        not_known: impl Fn(&Self, &str) -> Step,
-    ) -> Step {
+        out: &mut Vec<ScriptCommand>,
+        not_known: impl Fn(&Self, &str) -> InstructionResult,
+    ) -> InstructionResult {
         let maker = self.maker(index, step, now);
         let at = called.at.as_ref().map(|at| maker.context.node(&at.expr));
         let (op, write_mode) =
@@ -42,9 +42,9 @@ impl Player {
         let timeout_ns = called.timeout_ns.unwrap_or(self.op_timeout_ns);
         let (client, name) = (called.client.clone(), called.name.clone());
         if let Some(name) = &name {
-            self.scene.operations.insert(name.clone(), scene::Operation::default());
+            self.scene.operations.insert(name.clone(), scene::OperationState::default());
         }
-        out.push(Todo::Invoke(Invocation {
+        out.push(ScriptCommand::Invoke(Invocation {
             number,
             process,
             op: op.clone(),
@@ -71,10 +71,11 @@ impl Player {
         };
         self.operations.insert(number, operation);
         match called.ground {
-            Ground::Foreground => Step::Enter(State::Calling(number)),
-            Ground::Background => {
-                Step::Go(self.threads[index].pc + 1, Some((Came::Done, "has begun".to_owned())))
-            }
+            RunMode::Foreground => InstructionResult::Enter(ThreadState::Calling(number)),
+            RunMode::Background => InstructionResult::Go(
+                self.threads[index].pc + 1,
+                Some((StepStatus::Done, "has begun".to_owned())),
+            ),
         }
     }
 
@@ -94,16 +95,21 @@ impl Player {
 
     /// Under which number an operation is sent: each write of a client with a name under the next one of its session, whatever
     /// node it turns to; any other only if it can be repeated.
-    fn place(&mut self, client: Option<&str>, number: u64, attempt: Attempt, op: &Op) -> Option<Place> {
+    fn place(
+        &mut self,
+        client: Option<&str>,
+        number: u64,
+        attempt: Attempt,
+        op: &Op,
+    ) -> Option<RequestNumber> {
         let named = client.and_then(|client| self.clients.get_mut(client));
         match named.filter(|_| !op.is_read()) {
             Some(client) => {
                 client.written += 1;
-                Some(Place { session: client.session, sequence: client.written })
+                Some(RequestNumber { session: client.session, sequence: client.written })
             }
-            None => {
-                (attempt != Attempt::Only).then_some(Place { session: SESSIONS_FROM + number, sequence: 1 })
-            }
+            None => (attempt != Attempt::Only)
+                .then_some(RequestNumber { session: SESSIONS_FROM + number, sequence: 1 }),
         }
     }
 
@@ -113,24 +119,26 @@ impl Player {
         op: &str,
         at: Option<&Text>,
         now: Nanos,
-        out: &mut Vec<Todo>,
-        not_known: impl Fn(&Self, &str) -> Step,
-    ) -> Step {
+        out: &mut Vec<ScriptCommand>,
+        not_known: impl Fn(&Self, &str) -> InstructionResult,
+    ) -> InstructionResult {
         let to = at.map(|at| self.context(index, now).node(&at.expr));
         if to == Some(None) {
             return not_known(self, "whom to ask again");
         }
         let found = self.operations.iter_mut().rev().find(|(_, one)| one.name.as_deref() == Some(op));
         let Some((number, operation)) = found else {
-            return Step::Miss(format!("the operation {op} has not begun"));
+            return InstructionResult::Miss(format!("the operation {op} has not begun"));
         };
         if operation.attempt == Attempt::Only {
-            return Step::Miss(format!(
+            return InstructionResult::Miss(format!(
                 "the operation {op} is not one to be repeated: it needs `retries: by-hand`"
             ));
         }
         if operation.outcome.is_some() {
-            return Step::Miss(format!("the operation {op} has ended, so that nobody repeats it"));
+            return InstructionResult::Miss(format!(
+                "the operation {op} has ended, so that nobody repeats it"
+            ));
         }
         if !operation.unanswered {
             return not_known(self, &format!("whether the attempt of {op} before would be answered"));
@@ -138,7 +146,7 @@ impl Player {
         operation.attempt = Attempt::Later;
         operation.unanswered = false;
         let number = *number;
-        out.push(Todo::Invoke(Invocation {
+        out.push(ScriptCommand::Invoke(Invocation {
             number,
             process: operation.process,
             op: operation.op.clone(),
@@ -150,8 +158,8 @@ impl Player {
             client: None,
             attempt: Attempt::Later,
         }));
-        self.scene.operations.insert(op.to_owned(), scene::Operation::default());
-        Step::Enter(State::Calling(number))
+        self.scene.operations.insert(op.to_owned(), scene::OperationState::default());
+        InstructionResult::Enter(ThreadState::Calling(number))
     }
 
     /// Whether an open operation lets its step go on.
@@ -161,15 +169,15 @@ impl Player {
         instruction: &Instruction,
         number: u64,
         now: Nanos,
-    ) -> Step {
+    ) -> InstructionResult {
         let next = self.threads[index].pc + 1;
-        let What::Do(verb) = &instruction.what else { return Step::Stay };
+        let Opcode::Do(verb) = &instruction.what else { return InstructionResult::Stay };
         let (expect, sees, pending_ns) = match verb.as_ref() {
             Verb::Operation(called) => (&called.expect, called.sees.as_ref(), called.pending_ns),
             Verb::Retry { expect, .. } => (expect, None, 0),
-            _ => return Step::Stay,
+            _ => return InstructionResult::Stay,
         };
-        let Some(operation) = self.operations.get(&number) else { return Step::Stay };
+        let Some(operation) = self.operations.get(&number) else { return InstructionResult::Stay };
         let seen = operation.outcome.as_ref().map(in_words);
         let wanted = || expect.iter().map(|one| expected(*one)).collect::<Vec<_>>().join(" or ");
         let (class, seen) = match (&operation.outcome, seen) {
@@ -178,13 +186,13 @@ impl Player {
             _ => {
                 let open = now.saturating_sub(self.threads[index].began);
                 if expect.contains(&OpExpect::Pending) && open >= pending_ns {
-                    return Step::Go(next, Some((Came::Done, "still open".to_owned())));
+                    return InstructionResult::Go(next, Some((StepStatus::Done, "still open".to_owned())));
                 }
-                return Step::Stay;
+                return InstructionResult::Stay;
             }
         };
         if !expect.is_empty() && !expect.contains(&class) {
-            return Step::Miss(format!("expected {}, but it was {seen}", wanted()));
+            return InstructionResult::Miss(format!("expected {}, but it was {seen}", wanted()));
         }
         if let Some(sees) = sees {
             let context = self.context(index, now);
@@ -196,27 +204,27 @@ impl Player {
                 .zip(context.value(&sees.expr))
                 .is_some_and(|(found, wanted)| shows(found, wanted, &context))
             {
-                return Step::Miss(format!("expected to see {sees}, but it was {seen}"));
+                return InstructionResult::Miss(format!("expected to see {sees}, but it was {seen}"));
             }
         }
-        Step::Go(next, Some((Came::Done, seen)))
+        InstructionResult::Go(next, Some((StepStatus::Done, seen)))
     }
 }
 
 /// Whether a read has shown what a step wants to see.
-fn shows(found: &Datum, wanted: Value, context: &Context<'_>) -> bool {
+fn shows(found: &Datum, wanted: ExprValue, context: &EvalContext<'_>) -> bool {
     match (found, wanted) {
-        (_, Value::Number(number)) => *found == stored(&number.to_string()),
-        (Datum::List(found), Value::Numbers(items)) => *found == items,
-        (Datum::Nil, Value::Vote(None, None)) => true,
+        (_, ExprValue::Number(number)) => *found == stored(&number.to_string()),
+        (Datum::List(found), ExprValue::Numbers(items)) => *found == items,
+        (Datum::Nil, ExprValue::Vote(None, None)) => true,
         // A list may be written as one text: `"[1, 2]"`.
-        (Datum::List(_), Value::Reply(Datum::Text(text))) => {
+        (Datum::List(_), ExprValue::Reply(Datum::Text(text))) => {
             match parse(&text).ok().and_then(|list| context.value(&list)) {
-                Some(list @ Value::Numbers(_)) => shows(found, list, context),
+                Some(list @ ExprValue::Numbers(_)) => shows(found, list, context),
                 _ => false,
             }
         }
-        (_, Value::Reply(datum)) => *found == datum,
+        (_, ExprValue::Reply(datum)) => *found == datum,
         _ => false,
     }
 }

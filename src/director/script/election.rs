@@ -6,14 +6,14 @@
 
 use std::collections::BTreeSet;
 
-use cluster::levers::{Endpoint, Link, ProcessState};
+use cluster::control::{Endpoint, Link, ProcessState};
 use cluster::system::{NodeId, Role, View};
 
 use super::Player;
-use super::deed::Deed;
+use super::action::Action;
 use crate::records::Nanos;
-use crate::script::eval::Context;
-use crate::script::expr::{Comparison, Expr, Function, Kind};
+use crate::script::eval::EvalContext;
+use crate::script::expr::{Comparison, Expr, ExprKind, Function};
 
 /// What nodes said longer ago than this before a wait began is not used to explain how it ended.
 const RECENT: Nanos = 1_000_000_000;
@@ -28,12 +28,12 @@ pub(super) struct CutLinks {
 
 impl CutLinks {
     /// Takes note of what is being done.
-    pub(super) fn note(&mut self, deed: &Deed) {
-        match deed {
-            Deed::Cut { links, .. } => self.cut.extend(links),
-            Deed::Partition { links, .. } => self.partition = links.iter().copied().collect(),
-            Deed::Heal { links: None } => *self = Self::default(),
-            Deed::Heal { links: Some(links) } => {
+    pub(super) fn note(&mut self, action: &Action) {
+        match action {
+            Action::Cut { links, .. } => self.cut.extend(links),
+            Action::Partition { links, .. } => self.partition = links.iter().copied().collect(),
+            Action::Heal { links: None } => *self = Self::default(),
+            Action::Heal { links: Some(links) } => {
                 for set in [&mut self.cut, &mut self.partition] {
                     set.retain(|link| !links.contains(link));
                 }
@@ -53,16 +53,16 @@ impl CutLinks {
 }
 
 /// The nodes that a condition wants to lead.
-fn wanted(condition: &Expr, context: &Context<'_>) -> Vec<NodeId> {
+fn wanted(condition: &Expr, context: &EvalContext<'_>) -> Vec<NodeId> {
     let mut nodes = Vec::new();
     condition.walk(&mut |expr| {
-        let Kind::Compare(left, Comparison::Equal, right) = &expr.kind else { return };
+        let ExprKind::Compare(left, Comparison::Equal, right) = &expr.kind else { return };
         let role = match &right.kind {
-            Kind::At(role, _) => role,
+            ExprKind::At(role, _) => role,
             _ => right,
         };
-        if let Kind::Call { function: Function::Role, args, .. } = &left.kind
-            && matches!(&role.kind, Kind::Name(name) if name == "leader")
+        if let ExprKind::Call { function: Function::Role, args, .. } = &left.kind
+            && matches!(&role.kind, ExprKind::Name(name) if name == "leader")
         {
             nodes.extend(args.first().and_then(|node| context.node(node)));
         }
@@ -72,7 +72,7 @@ fn wanted(condition: &Expr, context: &Context<'_>) -> Vec<NodeId> {
 
 impl Player {
     /// Why none of the nodes that a condition wants to lead does so.
-    pub(super) fn why_nobody_leads(&self, condition: &Expr, context: &Context<'_>) -> Option<String> {
+    pub(super) fn why_nobody_leads(&self, condition: &Expr, context: &EvalContext<'_>) -> Option<String> {
         let reasons: Vec<String> = wanted(condition, context)
             .into_iter()
             .filter_map(|node| self.why_not_leader(node, context.since.saturating_sub(RECENT)))

@@ -1,42 +1,41 @@
 //! Plays a choreography: what happened, and when -> what to do next. Pure, in virtual time.
 //!
-//! The timeline tells it what it sees ([`News`]) and does what comes back ([`Todo`]). Invariant: a step is taken only after the
+//! The timeline tells it what it sees ([`ScriptEvent`]) and does what comes back ([`ScriptCommand`]). Invariant: a step is taken only after the
 //! one before it is done; a wait is fulfilled only by what was asked for after it began; and whatever does not come about in
-//! time ends the choreography as [`Missed`], with the step and what was known then. Deliberately absent: verdicts.
+//! time ends the choreography as [`StepFailure`], with the step and what was known then. Deliberately absent: verdicts.
 
+mod action;
 mod calls;
-mod deed;
 mod election;
 mod last;
 mod program;
-mod taken;
+mod results;
 mod threads;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use checker::history::{Key, Op, Outcome, ProcessId};
-use cluster::client::Place;
-use cluster::levers::ProcessState;
+use cluster::client::RequestNumber;
+use cluster::control::ProcessState;
 use cluster::system::{NodeId, Role, View, WriteMode};
 use cluster::view::Vote;
 
-pub use deed::{Attempt, Deed, Edit, Invocation, Taken, TakenOutcome};
+pub use action::{Action, ActionResult, ActionStatus, Attempt, Invocation, StorageEdit};
 pub use last::LastClient;
 
-use crate::records::{Missed, Nanos, StoryLine};
+use crate::records::{Nanos, StepFailure, StoryLine};
 use crate::script::model::Script;
-use crate::script::scene::{Scene, Seen, TraceLine};
+use crate::script::scene::{ObservedNode, Scene, TraceLine};
 use election::CutLinks;
 use program::Program;
-use taken::BegunOrder;
+use results::BegunOrder;
 use threads::Thread;
 
 /// What the timeline tells.
 #[derive(Clone, Debug)]
-pub enum News {
+pub enum ScriptEvent {
     /// A node was asked about itself.
     Seen {
-        /// Which.
         node: NodeId,
         /// When it was asked.
         asked: Nanos,
@@ -47,43 +46,37 @@ pub enum News {
     },
     /// The process of a node has changed.
     Process {
-        /// Which.
         node: NodeId,
         /// Its process now.
         process: ProcessState,
     },
-    /// What a deed came to.
-    Taken {
-        /// The number of the deed.
+    /// What an action came to.
+    Executed {
+        /// The number of the action.
         ticket: u64,
         /// How it ended.
-        taken: Taken,
+        taken: ActionResult,
     },
     /// An attempt of an operation has ended.
     Ended {
         /// The number of the operation.
         number: u64,
-        /// How.
         outcome: Outcome,
     },
     /// The traces were read up to now; these lines are new.
-    Traced {
-        /// Which.
-        lines: Vec<(NodeId, TraceLine)>,
-    },
+    Traced { lines: Vec<(NodeId, TraceLine)> },
 }
 
 /// What the timeline has to do.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Todo {
-    /// Do this, and tell [`News::Taken`].
-    Take {
+pub enum ScriptCommand {
+    /// Do this, and tell [`ScriptEvent::Executed`].
+    Execute {
         /// Its number.
         ticket: u64,
-        /// What.
-        deed: Deed,
+        action: Action,
     },
-    /// Call this, and tell [`News::Ended`].
+    /// Call this, and tell [`ScriptEvent::Ended`].
     Invoke(Invocation),
     /// Write this into the story of the run.
     Tell(StoryLine),
@@ -91,7 +84,7 @@ pub enum Todo {
 
 /// How far a choreography is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Progress {
+pub enum ScriptProgress {
     /// Steps are left.
     Going,
     /// All of them are done.
@@ -102,8 +95,7 @@ pub enum Progress {
 
 /// What the timeline should look at as often as it can.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Wants {
-    /// These nodes.
+pub struct WatchList {
     pub nodes: BTreeSet<NodeId>,
     /// Whether the traces, too.
     pub trace: bool,
@@ -124,13 +116,13 @@ pub struct Player {
     scene: Scene,
     threads: Vec<Thread>,
     tickets: u64,
-    /// Orders in the background, by the numbers of their deeds.
+    /// Orders in the background, by the numbers of their actions.
     orders: BTreeMap<u64, BegunOrder>,
     operations: BTreeMap<u64, Operation>,
     clients: BTreeMap<String, NamedClient>,
     cut_links: CutLinks,
     first_process: u64,
-    missed: Option<Missed>,
+    missed: Option<StepFailure>,
 }
 
 /// A client that several operations belong to.
@@ -153,7 +145,7 @@ struct Operation {
     client: Option<String>,
     attempt: Attempt,
     /// Under which number it is sent.
-    place: Option<Place>,
+    place: Option<RequestNumber>,
     write_mode: WriteMode,
     timeout_ns: Nanos,
     /// How it ended.
@@ -168,7 +160,7 @@ impl Player {
         let mut scene = Scene { members: (1..=nodes).map(NodeId).collect(), ..Scene::default() };
         for number in 1..=nodes + spares {
             let process = if number <= nodes { ProcessState::Running } else { ProcessState::Down };
-            scene.nodes.insert(NodeId(number), Seen { process, ..Seen::default() });
+            scene.nodes.insert(NodeId(number), ObservedNode { process, ..ObservedNode::default() });
         }
         Self {
             program: Program::of(script),
@@ -187,20 +179,20 @@ impl Player {
     }
 
     /// Begins, or goes on because a time has come.
-    pub fn tick(&mut self, now: Nanos, out: &mut Vec<Todo>) {
+    pub fn tick(&mut self, now: Nanos, out: &mut Vec<ScriptCommand>) {
         self.go_on(now, out);
     }
 
     /// Takes note of something and goes on.
-    pub fn hear(&mut self, now: Nanos, news: News, out: &mut Vec<Todo>) {
-        self.note(now, news, out);
+    pub fn hear(&mut self, now: Nanos, event: ScriptEvent, out: &mut Vec<ScriptCommand>) {
+        self.note(now, event, out);
         self.go_on(now, out);
     }
 
     /// Takes note of something, and of no step: what is told before the first one begins.
-    pub fn note(&mut self, now: Nanos, news: News, out: &mut Vec<Todo>) {
-        match news {
-            News::Seen { node, asked, view, process } => {
+    pub fn note(&mut self, now: Nanos, event: ScriptEvent, out: &mut Vec<ScriptCommand>) {
+        match event {
+            ScriptEvent::Seen { node, asked, view, process } => {
                 if let Some(seen) = self.scene.nodes.get_mut(&node) {
                     seen.view = view.map(|view| *view);
                     seen.asked = Some(asked);
@@ -211,15 +203,15 @@ impl Player {
                     }
                 }
             }
-            News::Process { node, process } => {
+            ScriptEvent::Process { node, process } => {
                 if let Some(seen) = self.scene.nodes.get_mut(&node) {
                     seen.process = process;
                     seen.process_at = now;
                 }
             }
-            News::Taken { ticket, taken } => self.taken(now, ticket, taken, out),
-            News::Ended { number, outcome } => self.ended(number, outcome),
-            News::Traced { lines } => {
+            ScriptEvent::Executed { ticket, taken } => self.taken(now, ticket, taken, out),
+            ScriptEvent::Ended { number, outcome } => self.ended(number, outcome),
+            ScriptEvent::Traced { lines } => {
                 for (node, line) in lines {
                     self.scene.trace.entry(node).or_default().push(line);
                 }
@@ -229,36 +221,36 @@ impl Player {
     }
 
     /// How far it is.
-    pub fn progress(&self) -> Progress {
+    pub fn progress(&self) -> ScriptProgress {
         match (&self.missed, self.threads.first()) {
-            (Some(_), _) => Progress::Missed,
-            (None, Some(thread)) if !thread.is_over() => Progress::Going,
-            _ => Progress::Done,
+            (Some(_), _) => ScriptProgress::Missed,
+            (None, Some(thread)) if !thread.is_over() => ScriptProgress::Going,
+            _ => ScriptProgress::Done,
         }
     }
 
     /// Why it did not come about, if it did not.
-    pub fn missed(&self) -> Option<&Missed> {
+    pub fn missed(&self) -> Option<&StepFailure> {
         self.missed.as_ref()
     }
 
     /// What an open wait depends on.
-    pub fn wants(&self) -> Wants {
-        let mut wants = Wants::default();
-        if self.progress() == Progress::Going {
+    pub fn wants(&self) -> WatchList {
+        let mut wants = WatchList::default();
+        if self.progress() == ScriptProgress::Going {
             self.threads.iter().for_each(|thread| self.wants_of(thread, &mut wants));
         }
         wants
     }
 
     /// All nodes of the beginning.
-    pub fn everybody(&self) -> Wants {
-        Wants { nodes: self.scene.members.clone(), trace: false }
+    pub fn everybody(&self) -> WatchList {
+        WatchList { nodes: self.scene.members.clone(), trace: false }
     }
 
     /// When to come back if nothing happens.
     pub fn next_due(&self, now: Nanos) -> Option<Nanos> {
-        let open = self.progress() == Progress::Going && self.threads.iter().any(Thread::is_looking);
+        let open = self.progress() == ScriptProgress::Going && self.threads.iter().any(Thread::is_looking);
         open.then_some(now.saturating_add(TICK))
     }
 
@@ -293,7 +285,8 @@ impl Player {
             operation.outcome = Some(outcome.clone());
         }
         operation.unanswered = !ends;
-        let known = crate::script::scene::Operation { outcome: operation.outcome.clone(), unanswered: !ends };
+        let known =
+            crate::script::scene::OperationState { outcome: operation.outcome.clone(), unanswered: !ends };
         let (name, client) = (operation.name.clone(), operation.client.clone());
         if let Some(name) = name {
             self.scene.operations.insert(name, known);
@@ -310,7 +303,7 @@ impl Player {
 
     /// What every node looks like, as far as it is known.
     fn views(&self) -> Vec<String> {
-        let asked = |seen: &Seen| match seen.asked {
+        let asked = |seen: &ObservedNode| match seen.asked {
             // A node that no step has looked at lately may have changed since.
             Some(asked) => format!(" (asked at {:.1} ms)", asked as f64 / 1e6),
             None => String::new(),
@@ -321,7 +314,7 @@ impl Player {
 }
 
 /// What a node looked like last.
-fn in_words(seen: &Seen) -> String {
+fn in_words(seen: &ObservedNode) -> String {
     let process = match seen.process {
         ProcessState::Down => return "down".to_owned(),
         ProcessState::Paused => "paused; ",

@@ -1,9 +1,9 @@
 //! A choreography as a list of instructions, so that any number of threads can stand anywhere in it.
 //!
-//! Invariant: every jump leads to an instruction or just behind the last one, which is the end.
+//! Invariant: every jump leads to an instruction or just after the last one, which is the end.
 
 use crate::script::expr::Text;
-use crate::script::model::{Nodes, Script, Step, Verb};
+use crate::script::model::{Nodes, Script, ScriptStep, Verb};
 
 /// A position in a program.
 pub(super) type Pc = usize;
@@ -22,12 +22,12 @@ pub(super) struct Title {
 #[derive(Clone, Debug)]
 pub(super) struct Instruction {
     pub(super) step: usize,
-    pub(super) what: What,
+    pub(super) what: Opcode,
 }
 
 /// What an instruction does.
 #[derive(Clone, Debug)]
-pub(super) enum What {
+pub(super) enum Opcode {
     /// A verb that holds no steps.
     Do(Box<Verb>),
     /// Goes to `then` when the condition has held for so long, and to `otherwise` when the time is over.
@@ -60,7 +60,6 @@ pub(super) enum What {
     Mark,
 }
 
-/// A program.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Program {
     pub(super) instructions: Vec<Instruction>,
@@ -73,11 +72,11 @@ impl Program {
         let mut program = Self::default();
         program.steps(&script.steps);
         let step = program.titles.len().saturating_sub(1);
-        program.push(step, What::End);
+        program.push(step, Opcode::End);
         program
     }
 
-    fn push(&mut self, step: usize, what: What) -> Pc {
+    fn push(&mut self, step: usize, what: Opcode) -> Pc {
         self.instructions.push(Instruction { step, what });
         self.instructions.len() - 1
     }
@@ -86,11 +85,11 @@ impl Program {
         self.instructions.len()
     }
 
-    fn steps(&mut self, steps: &[Step]) {
+    fn steps(&mut self, steps: &[ScriptStep]) {
         steps.iter().for_each(|step| self.step(step));
     }
 
-    fn step(&mut self, step: &Step) {
+    fn step(&mut self, step: &ScriptStep) {
         let number = self.titles.len();
         self.titles.push(Title {
             line: step.line,
@@ -101,63 +100,67 @@ impl Program {
         });
         match &step.verb {
             Verb::Wait { until, hold_ns, then, otherwise } => {
-                let wait =
-                    |then, otherwise| What::Wait { until: until.clone(), hold_ns: *hold_ns, then, otherwise };
-                let at = self.push(number, What::End);
+                let wait = |then, otherwise| Opcode::Wait {
+                    until: until.clone(),
+                    hold_ns: *hold_ns,
+                    then,
+                    otherwise,
+                };
+                let at = self.push(number, Opcode::End);
                 self.steps(then);
-                let over = self.push(number, What::End);
+                let over = self.push(number, Opcode::End);
                 let other = otherwise.as_ref().map(|steps| {
                     let other = self.here();
                     self.steps(steps);
                     other
                 });
                 self.instructions[at].what = wait(at + 1, other);
-                self.instructions[over].what = What::Jump(self.here());
+                self.instructions[over].what = Opcode::Jump(self.here());
             }
-            Verb::Assert(condition) => drop(self.push(number, What::Demand(condition.clone()))),
+            Verb::Assert(condition) => drop(self.push(number, Opcode::Demand(condition.clone()))),
             Verb::If { condition, then, otherwise } => {
-                let at = self.push(number, What::End);
+                let at = self.push(number, Opcode::End);
                 self.steps(then);
-                let over = self.push(number, What::End);
+                let over = self.push(number, Opcode::End);
                 let other = self.here();
                 self.steps(otherwise);
                 let condition = condition.clone();
-                self.instructions[at].what = What::Decide { condition, then: at + 1, otherwise: other };
-                self.instructions[over].what = What::Jump(self.here());
+                self.instructions[at].what = Opcode::Decide { condition, then: at + 1, otherwise: other };
+                self.instructions[over].what = Opcode::Jump(self.here());
             }
-            Verb::Let(bindings) => drop(self.push(number, What::Let(bindings.clone()))),
+            Verb::Let(bindings) => drop(self.push(number, Opcode::Let(bindings.clone()))),
             Verb::Repeat { times, until, steps } => {
-                let at = self.push(number, What::Repeat { times: *times });
+                let at = self.push(number, Opcode::Repeat { times: *times });
                 self.steps(steps);
-                self.push(number, What::Again { until: until.clone(), body: at + 1 });
-                self.push(number, What::Mark);
+                self.push(number, Opcode::Again { until: until.clone(), body: at + 1 });
+                self.push(number, Opcode::Mark);
             }
             Verb::ForEach { name, nodes, steps } => {
-                self.push(number, What::Each { nodes: nodes.clone() });
-                let next = self.push(number, What::End);
+                self.push(number, Opcode::Each { nodes: nodes.clone() });
+                let next = self.push(number, Opcode::End);
                 self.steps(steps);
-                self.push(number, What::Jump(next));
-                self.instructions[next].what = What::Next { name: name.clone(), end: self.here() };
-                self.push(number, What::Mark);
+                self.push(number, Opcode::Jump(next));
+                self.instructions[next].what = Opcode::Next { name: name.clone(), end: self.here() };
+                self.push(number, Opcode::Mark);
             }
             Verb::Parallel(branches) => {
-                let at = self.push(number, What::End);
+                let at = self.push(number, Opcode::End);
                 let mut starts = Vec::new();
                 for branch in branches {
                     starts.push(self.here());
                     self.steps(branch);
-                    self.push(number, What::End);
+                    self.push(number, Opcode::End);
                 }
-                self.instructions[at].what = What::Fork { branches: starts, join: self.here() };
-                self.push(number, What::Mark);
+                self.instructions[at].what = Opcode::Fork { branches: starts, join: self.here() };
+                self.push(number, Opcode::Mark);
             }
             Verb::Call { with, steps } => {
-                self.push(number, What::Enter { with: with.clone() });
+                self.push(number, Opcode::Enter { with: with.clone() });
                 self.steps(steps);
-                self.push(number, What::Leave);
-                self.push(number, What::Mark);
+                self.push(number, Opcode::Leave);
+                self.push(number, Opcode::Mark);
             }
-            leaf => drop(self.push(number, What::Do(Box::new(leaf.clone())))),
+            leaf => drop(self.push(number, Opcode::Do(Box::new(leaf.clone())))),
         }
     }
 }

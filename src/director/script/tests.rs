@@ -1,13 +1,15 @@
 //! Choreographies in virtual time: the test plays the cluster.
 
 use checker::history::{Key, Op, Outcome, Reply, Value};
-use cluster::levers::ProcessState;
+use cluster::control::ProcessState;
 use cluster::order::Order;
 use cluster::system::{NodeId, Role, View, WriteMode};
 use cluster::view::Membership;
 
-use super::{Attempt, Deed, News, Player, Progress, Taken, TakenOutcome, Todo};
-use crate::records::{Came, Nanos, StoryLine};
+use super::{
+    Action, ActionResult, ActionStatus, Attempt, Player, ScriptCommand, ScriptEvent, ScriptProgress,
+};
+use crate::records::{Nanos, StepStatus, StoryLine};
 
 const MS: Nanos = 1_000_000;
 
@@ -15,7 +17,7 @@ const MS: Nanos = 1_000_000;
 struct Play {
     player: Player,
     now: Nanos,
-    todo: Vec<Todo>,
+    commands: Vec<ScriptCommand>,
     story: Vec<StoryLine>,
 }
 
@@ -25,18 +27,18 @@ impl Play {
         let suite = crate::suite::read("x.yaml", text.as_bytes(), &[], &crate::suite::vocabulary());
         let suite = suite.unwrap_or_else(|problems| panic!("{problems}"));
         let player = Player::new(&suite.script.expect("it has steps"), 3, 0, 1);
-        let mut play = Self { player, now: 0, todo: Vec::new(), story: Vec::new() };
+        let mut play = Self { player, now: 0, commands: Vec::new(), story: Vec::new() };
         play.step(|player, now, out| player.tick(now, out));
         play
     }
 
-    fn step(&mut self, act: impl FnOnce(&mut Player, Nanos, &mut Vec<Todo>)) {
+    fn step(&mut self, act: impl FnOnce(&mut Player, Nanos, &mut Vec<ScriptCommand>)) {
         let mut out = Vec::new();
         act(&mut self.player, self.now, &mut out);
-        for todo in out {
-            match todo {
-                Todo::Tell(line) => self.story.push(line),
-                other => self.todo.push(other),
+        for commands in out {
+            match commands {
+                ScriptCommand::Tell(line) => self.story.push(line),
+                other => self.commands.push(other),
             }
         }
     }
@@ -51,40 +53,40 @@ impl Play {
     fn says(&mut self, node: u16, asked: Nanos, role: Role, term: u64) -> &mut Self {
         let view = View { role: Some(role), term: Some(term), ..View::default() };
         let (node, process) = (NodeId(node), ProcessState::Running);
-        let news = News::Seen { node, asked, view: Some(Box::new(view)), process };
-        self.step(|player, now, out| player.hear(now, news, out));
+        let event = ScriptEvent::Seen { node, asked, view: Some(Box::new(view)), process };
+        self.step(|player, now, out| player.hear(now, event, out));
         self
     }
 
-    /// The next deed, which is done at once.
-    fn deed(&mut self) -> Deed {
-        let Todo::Take { ticket, deed } = self.todo.remove(0) else { panic!("no deed") };
-        self.taken(ticket, TakenOutcome::Done);
-        deed
+    /// The next action, which is done at once.
+    fn action(&mut self) -> Action {
+        let ScriptCommand::Execute { ticket, action } = self.commands.remove(0) else { panic!("no deed") };
+        self.taken(ticket, ActionStatus::Done);
+        action
     }
 
-    fn taken(&mut self, ticket: u64, outcome: TakenOutcome) {
-        let taken = Taken { outcome, said: "so it is".to_owned(), refused: Vec::new() };
-        self.step(|player, now, out| player.hear(now, News::Taken { ticket, taken }, out));
+    fn taken(&mut self, ticket: u64, outcome: ActionStatus) {
+        let taken = ActionResult { outcome, said: "so it is".to_owned(), refused: Vec::new() };
+        self.step(|player, now, out| player.hear(now, ScriptEvent::Executed { ticket, taken }, out));
     }
 
-    /// The node of the next deed, which has to be a campaign.
+    /// The node of the next action, which has to be a campaign.
     fn campaigns(&mut self) -> NodeId {
-        match self.deed() {
-            Deed::Order { orders } if orders[0].1 == Order::Campaign => orders[0].0,
+        match self.action() {
+            Action::Order { orders } if orders[0].1 == Order::Campaign => orders[0].0,
             other => panic!("{other:?}"),
         }
     }
 
     fn call(&mut self) -> super::Invocation {
-        match self.todo.remove(0) {
-            Todo::Invoke(call) => call,
+        match self.commands.remove(0) {
+            ScriptCommand::Invoke(call) => call,
             other => panic!("{other:?}"),
         }
     }
 
     fn ends(&mut self, number: u64, outcome: Outcome) {
-        self.step(|player, now, out| player.hear(now, News::Ended { number, outcome }, out));
+        self.step(|player, now, out| player.hear(now, ScriptEvent::Ended { number, outcome }, out));
     }
 }
 
@@ -99,12 +101,12 @@ fn a_wait_is_fulfilled_only_by_what_was_asked_for_after_it_began() {
     assert_eq!(play.campaigns(), NodeId(1));
     assert_eq!(play.player.wants().nodes, [NodeId(1)].into());
     play.says(1, 9 * MS, Role::Leader, 1);
-    assert!(play.todo.is_empty(), "that was before the wait began");
+    assert!(play.commands.is_empty(), "that was before the wait began");
     play.at(12 * MS).says(1, 11 * MS, Role::Leader, 2);
-    assert!(play.todo.is_empty(), "another term");
+    assert!(play.commands.is_empty(), "another term");
     play.says(1, 12 * MS, Role::Leader, 1);
     assert_eq!(play.campaigns(), NodeId(2));
-    assert_eq!(play.player.progress(), Progress::Done);
+    assert_eq!(play.player.progress(), ScriptProgress::Done);
 }
 
 #[test]
@@ -112,13 +114,13 @@ fn what_does_not_come_about_in_time_ends_it_with_everything_that_is_known() {
     let mut play = Play::new("steps:\n  - wait: role(n1) = leader\n    within: 50ms\n");
     play.says(1, 0, Role::Candidate, 3);
     play.at(49 * MS);
-    assert_eq!(play.player.progress(), Progress::Going);
+    assert_eq!(play.player.progress(), ScriptProgress::Going);
     play.at(50 * MS);
     let missed = play.player.missed().expect("it is missed").clone();
     assert_eq!((missed.line, missed.step.as_str()), (5, "wait: role(n1) = leader"));
     assert!(missed.why.contains("within 50ms: role(n1) is candidate@3"), "{}", missed.why);
     assert!(missed.views[0].starts_with("n1: candidate@3"), "{:?}", missed.views);
-    assert_eq!(play.story.last().map(|line| line.came), Some(Came::Missed));
+    assert_eq!(play.story.last().map(|line| line.came), Some(StepStatus::Missed));
 }
 
 #[test]
@@ -131,7 +133,7 @@ fn a_wait_with_an_else_goes_on_there() {
     let mut play = Play::new(steps);
     play.says(1, 1, Role::Leader, 1);
     assert_eq!((play.campaigns(), play.campaigns()), (NodeId(1), NodeId(3)));
-    assert_eq!(play.player.progress(), Progress::Done);
+    assert_eq!(play.player.progress(), ScriptProgress::Done);
 }
 
 #[test]
@@ -141,17 +143,17 @@ fn a_condition_has_to_hold_without_a_break() {
     play.at(15 * MS).says(1, 15 * MS, Role::Follower, 1);
     play.at(16 * MS).says(1, 16 * MS, Role::Leader, 1);
     play.at(35 * MS).says(1, 35 * MS, Role::Leader, 1);
-    assert_eq!(play.player.progress(), Progress::Going);
+    assert_eq!(play.player.progress(), ScriptProgress::Going);
     play.at(36 * MS);
-    assert_eq!(play.player.progress(), Progress::Done);
+    assert_eq!(play.player.progress(), ScriptProgress::Done);
 }
 
 #[test]
 fn an_assertion_waits_until_it_is_known_and_no_longer() {
     let mut play = Play::new("steps:\n  - assert: role(n1) = leader\n");
-    assert_eq!(play.player.progress(), Progress::Going);
+    assert_eq!(play.player.progress(), ScriptProgress::Going);
     play.at(MS).says(1, MS, Role::Follower, 1);
-    assert_eq!(play.player.progress(), Progress::Missed);
+    assert_eq!(play.player.progress(), ScriptProgress::Missed);
     assert!(play.player.missed().expect("missed").why.contains("role(n1) is follower@1"));
 }
 
@@ -169,9 +171,9 @@ fn procedures_bind_their_arguments_and_loops_end() {
     play.at(12 * MS).says(1, 12 * MS, Role::Leader, 2);
     assert_eq!(play.campaigns(), NodeId(3), "the name means again what it meant before the call");
     for node in [1, 2] {
-        assert!(matches!(play.deed(), Deed::Signal { nodes, .. } if nodes == [NodeId(node)]));
+        assert!(matches!(play.action(), Action::Signal { nodes, .. } if nodes == [NodeId(node)]));
     }
-    assert_eq!(play.player.progress(), Progress::Done);
+    assert_eq!(play.player.progress(), ScriptProgress::Done);
     assert!(play.story.iter().any(|line| line.step == "campaign: n1"), "{:?}", play.story);
 }
 
@@ -179,11 +181,11 @@ fn procedures_bind_their_arguments_and_loops_end() {
 fn parallel_branches_wait_for_one_another_only_at_the_end() {
     let steps = "steps:\n  - parallel:\n      - [{ campaign: n1 }, { kill: n2 }]\n      - [{ campaign: n3 }]\n  - kill: n1\n";
     let mut play = Play::new(steps);
-    assert_eq!(play.todo.len(), 2, "both have begun");
+    assert_eq!(play.commands.len(), 2, "both have begun");
     assert_eq!((play.campaigns(), play.campaigns()), (NodeId(1), NodeId(3)));
-    assert!(matches!(play.deed(), Deed::Signal { nodes, .. } if nodes == [NodeId(2)]));
-    assert!(matches!(play.deed(), Deed::Signal { nodes, .. } if nodes == [NodeId(1)]));
-    assert_eq!(play.player.progress(), Progress::Done);
+    assert!(matches!(play.action(), Action::Signal { nodes, .. } if nodes == [NodeId(2)]));
+    assert!(matches!(play.action(), Action::Signal { nodes, .. } if nodes == [NodeId(1)]));
+    assert_eq!(play.player.progress(), ScriptProgress::Done);
 }
 
 #[test]
@@ -198,13 +200,13 @@ fn an_expectation_that_does_not_hold_is_a_missed_step_and_no_verdict() {
     let mut play = Play::new("steps:\n  - get: { key: k, sees: 2 }\n");
     let number = play.call().number;
     play.ends(number, Outcome::Ok(Reply::Value(Value::Int(1))));
-    assert_eq!(play.player.progress(), Progress::Missed);
+    assert_eq!(play.player.progress(), ScriptProgress::Missed);
 
     let mut play = Play::new("steps:\n  - put: { key: k, value: 1, expect: pending }\n    for: 30ms\n");
     play.at(29 * MS);
-    assert_eq!(play.player.progress(), Progress::Going);
+    assert_eq!(play.player.progress(), ScriptProgress::Going);
     play.at(30 * MS);
-    assert_eq!(play.player.progress(), Progress::Done);
+    assert_eq!(play.player.progress(), ScriptProgress::Done);
 }
 
 #[test]
@@ -222,7 +224,7 @@ fn an_operation_that_is_repeated_ends_with_an_answer_and_not_with_a_later_refusa
     let third = play.call();
     assert_eq!((third.at, third.process), (Some(NodeId(3)), first.process));
     play.ends(third.number, ok());
-    assert_eq!(play.player.progress(), Progress::Done);
+    assert_eq!(play.player.progress(), ScriptProgress::Done);
     assert_eq!(play.player.final_reads().len(), 1);
 }
 
@@ -235,12 +237,12 @@ fn a_write_carries_the_token_that_its_lock_operation_was_given() {
     let acquire =
         Op::Other { key: Key::new("l"), function: "acquire".into(), argument: Value::Text("a".into()) };
     assert_eq!((lock.op, lock.write_mode), (acquire, WriteMode::Expiring { ttl_ms: 300 }));
-    assert_eq!(play.todo, [], "the token is not known yet");
+    assert_eq!(play.commands, [], "the token is not known yet");
     play.ends(lock.number, Outcome::Ok(Reply::Value(Value::Int(7))));
     let put = play.call();
     assert_eq!(put.write_mode, WriteMode::Fenced { lock: "l".to_owned(), token: 7 });
     play.ends(put.number, ok());
-    assert_eq!(play.player.progress(), Progress::Done);
+    assert_eq!(play.player.progress(), ScriptProgress::Done);
     assert_eq!(
         play.player.final_reads(),
         [Op::Read { key: Key::new("x") }],
@@ -250,16 +252,16 @@ fn a_write_carries_the_token_that_its_lock_operation_was_given() {
 
 #[test]
 fn a_step_that_is_refused_is_missed_unless_that_is_expected() {
-    let (refused, not_done) = (TakenOutcome::Refused, TakenOutcome::NotDone);
+    let (refused, not_done) = (ActionStatus::Refused, ActionStatus::NotDone);
     for (steps, outcome, progress) in [
-        ("steps:\n  - campaign: n1\n", refused, Progress::Missed),
-        ("steps:\n  - campaign: { node: n1, expect: refused }\n", refused, Progress::Done),
-        ("steps:\n  - campaign: { node: n1, expect: any }\n", refused, Progress::Done),
+        ("steps:\n  - campaign: n1\n", refused, ScriptProgress::Missed),
+        ("steps:\n  - campaign: { node: n1, expect: refused }\n", refused, ScriptProgress::Done),
+        ("steps:\n  - campaign: { node: n1, expect: any }\n", refused, ScriptProgress::Done),
         // A node that is down has refused nothing.
-        ("steps:\n  - campaign: { node: n1, expect: refused }\n", not_done, Progress::Missed),
+        ("steps:\n  - campaign: { node: n1, expect: refused }\n", not_done, ScriptProgress::Missed),
     ] {
         let mut play = Play::new(steps);
-        let Todo::Take { ticket, .. } = play.todo.remove(0) else { panic!("no deed") };
+        let ScriptCommand::Execute { ticket, .. } = play.commands.remove(0) else { panic!("no deed") };
         play.taken(ticket, outcome);
         assert_eq!(play.player.progress(), progress, "{steps} {outcome:?}");
     }
@@ -288,18 +290,18 @@ fn the_writes_of_a_client_have_one_session_wherever_it_turns() {
 #[test]
 fn an_order_in_the_background_lets_its_step_go_on_and_is_known_when_it_has_ended() {
     for (outcome, condition) in
-        [(TakenOutcome::Done, "acked"), (TakenOutcome::Refused, "failed"), (TakenOutcome::Failed, "unknown")]
+        [(ActionStatus::Done, "acked"), (ActionStatus::Refused, "failed"), (ActionStatus::Failed, "unknown")]
     {
         let steps = format!(
             "steps:\n  - begin: {{ remove-member: {{ at: n1, node: n3 }}, as: x }}\n  - wait: pending(x)\n  - kill: n2\n  - \
              wait: {condition}(x)\n"
         );
         let mut play = Play::new(&steps);
-        let Todo::Take { ticket, .. } = play.todo.remove(0) else { panic!("no deed") };
-        assert!(matches!(play.deed(), Deed::Signal { .. }), "the step has not waited for the order");
-        assert_eq!(play.player.progress(), Progress::Going);
+        let ScriptCommand::Execute { ticket, .. } = play.commands.remove(0) else { panic!("no deed") };
+        assert!(matches!(play.action(), Action::Signal { .. }), "the step has not waited for the order");
+        assert_eq!(play.player.progress(), ScriptProgress::Going);
         play.taken(ticket, outcome);
-        assert_eq!(play.player.progress(), Progress::Done, "{condition}");
+        assert_eq!(play.player.progress(), ScriptProgress::Done, "{condition}");
         let told = play.story.iter().filter(|line| line.step.starts_with("begin:")).count();
         assert_eq!(told, 2, "when it began and when it ended: {:?}", play.story);
     }
@@ -312,7 +314,7 @@ fn a_step_that_holds_steps_begins_with_the_first_of_them() {
     );
     for at in 1..=6 {
         play.at(at * MS);
-        play.deed();
+        play.action();
     }
     let line = |step: &str| play.story.iter().rev().find(|line| line.step.starts_with(step)).unwrap();
     assert_eq!((line("repeat").from, line("repeat").t), (0, 6 * MS));
@@ -324,17 +326,17 @@ fn what_is_not_known_yet_takes_another_turn() {
     let steps =
         "steps:\n  - repeat: 2\n    within: 10ms\n    do:\n      - campaign: n1\n    until: leader() == n1\n";
     let mut play = Play::new(steps);
-    play.deed();
-    assert!(play.at(9 * MS).todo.is_empty(), "it may still become known");
-    play.at(10 * MS).deed();
-    assert_eq!(play.at(19 * MS).player.progress(), Progress::Going);
-    assert_eq!(play.at(20 * MS).player.progress(), Progress::Missed);
+    play.action();
+    assert!(play.at(9 * MS).commands.is_empty(), "it may still become known");
+    play.at(10 * MS).action();
+    assert_eq!(play.at(19 * MS).player.progress(), ScriptProgress::Going);
+    assert_eq!(play.at(20 * MS).player.progress(), ScriptProgress::Missed);
 }
 
 #[test]
 fn a_choreography_that_never_waits_is_stopped() {
     let play = Play::new("steps:\n  - repeat: 1000000\n    do:\n      - let: { x: 1 }\n");
-    assert_eq!(play.player.progress(), Progress::Missed);
+    assert_eq!(play.player.progress(), ScriptProgress::Missed);
 }
 
 /// What a node says that follows n1 and has this entry last.
@@ -352,13 +354,13 @@ fn follows(index: u64, term: u64) -> View {
 /// Why n2 does not lead, after these steps, where the nodes say this of themselves.
 fn why_not_n2(before: &str, said: [(View, ProcessState); 3]) -> String {
     let mut play = Play::new(&format!("steps:\n{before}  - wait: role(n2) = leader\n    within: 50ms\n"));
-    while !play.todo.is_empty() {
-        play.deed();
+    while !play.commands.is_empty() {
+        play.action();
     }
     play.now = 10 * MS;
     for (number, (view, process)) in (1..).zip(said) {
         let (node, asked, view) = (NodeId(number), 10 * MS, Some(Box::new(view)));
-        play.step(|player, now, out| player.hear(now, News::Seen { node, asked, view, process }, out));
+        play.step(|player, now, out| player.hear(now, ScriptEvent::Seen { node, asked, view, process }, out));
     }
     play.at(60 * MS);
     play.player.missed().expect("n2 does not lead").why.clone()

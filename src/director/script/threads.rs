@@ -4,22 +4,21 @@ use std::collections::{BTreeSet, VecDeque};
 
 use cluster::system::NodeId;
 
-use super::deed::Maker;
-use super::program::{Instruction, Pc, Title, What};
-use super::{Player, Todo, Wants};
-use crate::records::{Came, Missed, Nanos, StoryLine};
-use crate::script::eval::{Bindings, Context, Value};
-use crate::script::expr::{Expr, Function, Kind, Text};
-use crate::script::model::{Ground, Verb};
+use super::action::ActionResolver;
+use super::program::{Instruction, Opcode, Pc, Title};
+use super::{Player, ScriptCommand, WatchList};
+use crate::records::{Nanos, StepFailure, StepStatus, StoryLine};
+use crate::script::eval::{Bindings, EvalContext, ExprValue};
+use crate::script::expr::{Expr, ExprKind, Function, Text};
+use crate::script::model::{RunMode, Verb};
 
 /// The most instructions of one thread between two looks at the world.
 const INSTRUCTIONS_MAX: usize = 100_000;
 
-/// One thread.
 #[derive(Debug)]
 pub(super) struct Thread {
     pub(super) pc: Pc,
-    pub(super) state: State,
+    pub(super) state: ThreadState,
     pub(super) bindings: Bindings,
     /// What was bound outside of the procedures that it is in.
     saved: Vec<Bindings>,
@@ -34,12 +33,12 @@ pub(super) struct Thread {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum State {
+pub(super) enum ThreadState {
     /// Its instruction has not been looked at.
     Fresh,
     /// Its instruction waits for what is known to change.
     Looking,
-    /// A deed is being done.
+    /// An action is being done.
     Doing(u64),
     /// An operation is open.
     Calling(u64),
@@ -63,13 +62,13 @@ enum Loop {
 }
 
 /// What came of an instruction.
-pub(super) enum Step {
+pub(super) enum InstructionResult {
     /// Go there at once; the step is done if there is something to tell.
-    Go(Pc, Option<(Came, String)>),
+    Go(Pc, Option<(StepStatus, String)>),
     /// Nothing yet.
     Stay,
     /// Wait in this state.
-    Enter(State),
+    Enter(ThreadState),
     /// The choreography has not come about.
     Miss(String),
 }
@@ -78,7 +77,7 @@ impl Thread {
     pub(super) fn at(pc: Pc, parent: Option<usize>) -> Self {
         Self {
             pc,
-            state: State::Fresh,
+            state: ThreadState::Fresh,
             bindings: Bindings::new(),
             saved: Vec::new(),
             loops: Vec::new(),
@@ -89,24 +88,24 @@ impl Thread {
         }
     }
 
-    /// The present step holds others, which begin now; [`What::Mark`] ends it.
+    /// The present step holds others, which begin now; [`Opcode::Mark`] ends it.
     fn open(&mut self) {
         self.holders.push(self.began);
     }
 
     pub(super) fn is_over(&self) -> bool {
-        self.state == State::Over
+        self.state == ThreadState::Over
     }
 
     /// Whether time alone can let it go on.
     pub(super) fn is_looking(&self) -> bool {
-        matches!(self.state, State::Looking | State::Calling(_))
+        matches!(self.state, ThreadState::Looking | ThreadState::Calling(_))
     }
 }
 
 impl Player {
     /// Lets every thread go as far as it can.
-    pub(super) fn go_on(&mut self, now: Nanos, out: &mut Vec<Todo>) {
+    pub(super) fn go_on(&mut self, now: Nanos, out: &mut Vec<ScriptCommand>) {
         let mut left = INSTRUCTIONS_MAX;
         let mut moved = true;
         while moved && self.missed.is_none() {
@@ -127,41 +126,41 @@ impl Player {
     }
 
     /// Looks at the instruction of a thread once; whether it went on.
-    fn advance(&mut self, index: usize, now: Nanos, out: &mut Vec<Todo>) -> bool {
+    fn advance(&mut self, index: usize, now: Nanos, out: &mut Vec<ScriptCommand>) -> bool {
         let thread = &self.threads[index];
         let instruction = self.program.instructions[thread.pc].clone();
         let step = match thread.state {
-            State::Fresh => {
+            ThreadState::Fresh => {
                 let thread = &mut self.threads[index];
                 thread.began = now;
                 thread.holds_since = None;
-                thread.state = State::Looking;
+                thread.state = ThreadState::Looking;
                 self.attempt(index, &instruction, now, out)
             }
-            State::Looking => self.attempt(index, &instruction, now, out),
-            State::Calling(number) => self.look_at_call(index, &instruction, number, now),
-            State::Joining(0) => match &instruction.what {
-                What::Fork { join, .. } => Step::Go(*join, None),
-                _ => Step::Stay,
+            ThreadState::Looking => self.attempt(index, &instruction, now, out),
+            ThreadState::Calling(number) => self.look_at_call(index, &instruction, number, now),
+            ThreadState::Joining(0) => match &instruction.what {
+                Opcode::Fork { join, .. } => InstructionResult::Go(*join, None),
+                _ => InstructionResult::Stay,
             },
-            State::Doing(_) | State::Joining(_) | State::Over => return false,
+            ThreadState::Doing(_) | ThreadState::Joining(_) | ThreadState::Over => return false,
         };
         match step {
-            Step::Stay => false,
-            Step::Enter(state) => {
+            InstructionResult::Stay => false,
+            InstructionResult::Enter(state) => {
                 self.threads[index].state = state;
-                matches!(state, State::Over | State::Joining(_))
+                matches!(state, ThreadState::Over | ThreadState::Joining(_))
             }
-            Step::Go(pc, told) => {
+            InstructionResult::Go(pc, told) => {
                 if let Some((came, seen)) = told {
                     self.tell(index, instruction.step, now, came, seen, out);
                 }
                 let thread = &mut self.threads[index];
                 thread.pc = pc;
-                thread.state = State::Fresh;
+                thread.state = ThreadState::Fresh;
                 true
             }
-            Step::Miss(why) => {
+            InstructionResult::Miss(why) => {
                 self.miss(index, now, why, out);
                 false
             }
@@ -177,40 +176,41 @@ impl Player {
         index: usize,
         step: usize,
         now: Nanos,
-        came: Came,
+        came: StepStatus,
         seen: String,
-        out: &mut Vec<Todo>,
+        out: &mut Vec<ScriptCommand>,
     ) {
         let from = self.threads[index].began;
         let bindings = &self.threads[index].bindings;
         let mut title = self.title(step).clone();
         // Where names are bound, they are the news.
-        let binds =
-            |instruction: &Instruction| instruction.step == step && matches!(instruction.what, What::Let(_));
+        let binds = |instruction: &Instruction| {
+            instruction.step == step && matches!(instruction.what, Opcode::Let(_))
+        };
         let seen = if self.program.instructions.iter().any(binds) {
             seen
         } else {
             title.text = filled_in(&title.text, bindings);
             filled_in(&seen, bindings)
         };
-        if let Some(label) = title.label.as_ref().filter(|_| came == Came::Done) {
+        if let Some(label) = title.label.as_ref().filter(|_| came == StepStatus::Done) {
             self.scene.labels.insert(label.clone(), now);
         }
         let (line, step, label, note) = (title.line, title.text, title.label, title.note);
-        out.push(Todo::Tell(StoryLine { from, t: now, line, step, label, note, seen, came }));
+        out.push(ScriptCommand::Tell(StoryLine { from, t: now, line, step, label, note, seen, came }));
     }
 
-    pub(super) fn miss(&mut self, index: usize, now: Nanos, why: String, out: &mut Vec<Todo>) {
+    pub(super) fn miss(&mut self, index: usize, now: Nanos, why: String, out: &mut Vec<ScriptCommand>) {
         let step = self.program.instructions[self.threads[index].pc].step;
-        self.tell(index, step, now, Came::Missed, why.clone(), out);
+        self.tell(index, step, now, StepStatus::Missed, why.clone(), out);
         let (title, bindings) = (self.title(step), &self.threads[index].bindings);
         let (line, text, why) = (title.line, filled_in(&title.text, bindings), filled_in(&why, bindings));
-        self.missed = Some(Missed { line, step: text, why, views: self.views() });
+        self.missed = Some(StepFailure { line, step: text, why, views: self.views() });
     }
 
-    pub(super) fn context(&self, index: usize, now: Nanos) -> Context<'_> {
+    pub(super) fn context(&self, index: usize, now: Nanos) -> EvalContext<'_> {
         let thread = &self.threads[index];
-        Context { scene: &self.scene, bindings: &thread.bindings, now, since: thread.began }
+        EvalContext { scene: &self.scene, bindings: &thread.bindings, now, since: thread.began }
     }
 
     fn is_late(&self, index: usize, step: usize, now: Nanos) -> bool {
@@ -222,98 +222,111 @@ impl Player {
         crate::suite::duration_text(self.title(step).within_ns.unwrap_or(self.within_ns))
     }
 
-    fn attempt(&mut self, index: usize, instruction: &Instruction, now: Nanos, out: &mut Vec<Todo>) -> Step {
+    fn attempt(
+        &mut self,
+        index: usize,
+        instruction: &Instruction,
+        now: Nanos,
+        out: &mut Vec<ScriptCommand>,
+    ) -> InstructionResult {
         let next = self.threads[index].pc + 1;
         let (number, late) = (instruction.step, self.is_late(index, instruction.step, now));
         let not_known = |player: &Self, what: &str| {
             let why = format!("within {} it was not known {what}", player.within(number));
-            if late { Step::Miss(why) } else { Step::Stay }
+            if late { InstructionResult::Miss(why) } else { InstructionResult::Stay }
         };
         match &instruction.what {
-            What::Do(verb) => self.take(index, number, verb, now, out, &not_known),
-            What::Wait { until, hold_ns, then, otherwise } => {
+            Opcode::Do(verb) => self.request_action(index, number, verb, now, out, &not_known),
+            Opcode::Wait { until, hold_ns, then, otherwise } => {
                 self.wait(index, instruction, (until, *hold_ns), (*then, *otherwise), now)
             }
-            What::Demand(condition) => match self.context(index, now).holds(&condition.expr) {
-                Some(true) => Step::Go(next, Some((Came::Done, self.observed(index, condition, now)))),
-                Some(false) => {
-                    Step::Miss(format!("it does not hold: {}", self.observed(index, condition, now)))
-                }
+            Opcode::Demand(condition) => match self.context(index, now).holds(&condition.expr) {
+                Some(true) => InstructionResult::Go(
+                    next,
+                    Some((StepStatus::Done, self.observed(index, condition, now))),
+                ),
+                Some(false) => InstructionResult::Miss(format!(
+                    "it does not hold: {}",
+                    self.observed(index, condition, now)
+                )),
                 None => not_known(self, &format!("whether {condition}")),
             },
-            What::Decide { condition, then, otherwise } => {
+            Opcode::Decide { condition, then, otherwise } => {
                 match self.context(index, now).holds(&condition.expr) {
                     Some(truth) => {
                         let seen = self.observed(index, condition, now);
-                        let (pc, came) =
-                            if truth { (*then, Came::Done) } else { (*otherwise, Came::Otherwise) };
-                        Step::Go(pc, Some((came, seen)))
+                        let (pc, came) = if truth {
+                            (*then, StepStatus::Done)
+                        } else {
+                            (*otherwise, StepStatus::Otherwise)
+                        };
+                        InstructionResult::Go(pc, Some((came, seen)))
                     }
                     None => not_known(self, &format!("whether {condition}")),
                 }
             }
-            What::Let(bindings) => match self.bind(index, bindings, now) {
-                Ok(seen) => Step::Go(next, Some((Came::Done, seen))),
+            Opcode::Let(bindings) => match self.bind(index, bindings, now) {
+                Ok(seen) => InstructionResult::Go(next, Some((StepStatus::Done, seen))),
                 Err(None) => not_known(self, "what to bind"),
-                Err(Some(why)) => Step::Miss(why),
+                Err(Some(why)) => InstructionResult::Miss(why),
             },
-            What::Repeat { times } => {
+            Opcode::Repeat { times } => {
                 self.threads[index].open();
                 self.threads[index].loops.push(Loop::Turns { left: *times, unknown: 0 });
-                Step::Go(next, None)
+                InstructionResult::Go(next, None)
             }
-            What::Again { until, body } => self.again(index, until.as_ref(), *body, late, now),
-            What::Each { nodes } => match self.maker(index, number, now).nodes(nodes) {
+            Opcode::Again { until, body } => self.again(index, until.as_ref(), *body, late, now),
+            Opcode::Each { nodes } => match self.maker(index, number, now).nodes(nodes) {
                 Some(nodes) => {
                     self.threads[index].open();
                     self.threads[index].loops.push(Loop::Nodes(nodes.into()));
-                    Step::Go(next, None)
+                    InstructionResult::Go(next, None)
                 }
                 None => not_known(self, "which nodes there are"),
             },
-            What::Next { name, end } => self.next_node(index, name, next, *end),
-            What::Fork { branches, .. } => {
+            Opcode::Next { name, end } => self.next_node(index, name, next, *end),
+            Opcode::Fork { branches, .. } => {
                 self.threads[index].open();
                 for branch in branches {
                     let mut thread = Thread::at(*branch, Some(index));
                     thread.bindings = self.threads[index].bindings.clone();
                     self.threads.push(thread);
                 }
-                Step::Enter(State::Joining(branches.len()))
+                InstructionResult::Enter(ThreadState::Joining(branches.len()))
             }
-            What::End => {
+            Opcode::End => {
                 if let Some(parent) = self.threads[index].parent
-                    && let State::Joining(left) = &mut self.threads[parent].state
+                    && let ThreadState::Joining(left) = &mut self.threads[parent].state
                 {
                     *left -= 1;
                 }
-                Step::Enter(State::Over)
+                InstructionResult::Enter(ThreadState::Over)
             }
-            What::Enter { with } => self.enter(index, with, next, now, &not_known),
-            What::Leave => {
+            Opcode::Enter { with } => self.enter(index, with, next, now, &not_known),
+            Opcode::Leave => {
                 let thread = &mut self.threads[index];
                 thread.bindings = thread.saved.pop().unwrap_or_default();
-                Step::Go(next, None)
+                InstructionResult::Go(next, None)
             }
-            What::Jump(to) => Step::Go(*to, None),
-            What::Mark => {
+            Opcode::Jump(to) => InstructionResult::Go(*to, None),
+            Opcode::Mark => {
                 let thread = &mut self.threads[index];
                 thread.began = thread.holders.pop().unwrap_or(thread.began);
-                Step::Go(next, Some((Came::Done, String::new())))
+                InstructionResult::Go(next, Some((StepStatus::Done, String::new())))
             }
         }
     }
 
-    /// Makes a deed or a call of a verb.
-    fn take(
+    /// Makes an action or a call of a verb.
+    fn request_action(
         &mut self,
         index: usize,
         number: usize,
         verb: &Verb,
         now: Nanos,
-        out: &mut Vec<Todo>,
-        not_known: &dyn Fn(&Self, &str) -> Step,
-    ) -> Step {
+        out: &mut Vec<ScriptCommand>,
+        not_known: &dyn Fn(&Self, &str) -> InstructionResult,
+    ) -> InstructionResult {
         match verb {
             Verb::Operation(called) => return self.call(index, number, called, now, out, not_known),
             Verb::Retry { op, at, .. } => {
@@ -322,8 +335,8 @@ impl Player {
             _ => {}
         }
         let maker = self.maker(index, number, now);
-        let (deed, filter) = (maker.deed(verb), maker.filter(verb));
-        let (Some(deed), label) = (deed, self.title(number).label.clone()) else {
+        let (action, filter) = (maker.action(verb), maker.filter(verb));
+        let (Some(action), label) = (action, self.title(number).label.clone()) else {
             return not_known(self, "which nodes this step is about");
         };
         if let (Verb::Messages { to, .. }, Some(filter), Some(label)) = (verb, filter, label)
@@ -332,20 +345,20 @@ impl Player {
             self.scene.messages.insert(label, (node, filter));
         }
         self.tickets += 1;
-        self.cut_links.note(&deed);
-        out.push(Todo::Take { ticket: self.tickets, deed });
+        self.cut_links.note(&action);
+        out.push(ScriptCommand::Execute { ticket: self.tickets, action });
         match verb {
-            Verb::Order { ground: Ground::Background, name, .. } => {
+            Verb::Order { ground: RunMode::Background, name, .. } => {
                 self.begin_order(index, number, name.clone(), now)
             }
-            _ => Step::Enter(State::Doing(self.tickets)),
+            _ => InstructionResult::Enter(ThreadState::Doing(self.tickets)),
         }
     }
 
-    pub(super) fn maker(&self, index: usize, step: usize, now: Nanos) -> Maker<'_> {
+    pub(super) fn maker(&self, index: usize, step: usize, now: Nanos) -> ActionResolver<'_> {
         let all = self.scene.nodes.keys().copied().collect();
         let label = self.title(step).label.as_deref();
-        Maker { context: self.context(index, now), all, step, label }
+        ActionResolver { context: self.context(index, now), all, step, label }
     }
 
     fn wait(
@@ -355,23 +368,29 @@ impl Player {
         (until, hold_ns): (&Text, Nanos),
         (then, otherwise): (Pc, Option<Pc>),
         now: Nanos,
-    ) -> Step {
+    ) -> InstructionResult {
         let holds = self.context(index, now).holds(&until.expr) == Some(true);
         let thread = &mut self.threads[index];
         thread.holds_since = if holds { thread.holds_since.or(Some(now)) } else { None };
         let since = thread.holds_since;
         if since.is_some_and(|since| now - since >= hold_ns) {
-            return Step::Go(then, Some((Came::Done, self.observed(index, until, now))));
+            return InstructionResult::Go(then, Some((StepStatus::Done, self.observed(index, until, now))));
         }
         // What began to hold in time may take its time.
         if since.is_some() || !self.is_late(index, instruction.step, now) {
-            return Step::Stay;
+            return InstructionResult::Stay;
         }
         match otherwise {
-            Some(otherwise) => Step::Go(otherwise, Some((Came::Otherwise, self.observed(index, until, now)))),
+            Some(otherwise) => InstructionResult::Go(
+                otherwise,
+                Some((StepStatus::Otherwise, self.observed(index, until, now))),
+            ),
             None => {
                 let seen = self.explained(index, until, now);
-                Step::Miss(format!("it did not come about within {}: {seen}", self.within(instruction.step)))
+                InstructionResult::Miss(format!(
+                    "it did not come about within {}: {seen}",
+                    self.within(instruction.step)
+                ))
             }
         }
     }
@@ -391,8 +410,8 @@ impl Player {
         let mut seen: Vec<String> = Vec::new();
         condition.expr.walk(&mut |expr| {
             let told = match &expr.kind {
-                Kind::Compare(left, _, right) => [left, right].into_iter().find(|side| asks(side)),
-                Kind::Call { function, .. } if function.gives() == crate::script::expr::Type::Truth => {
+                ExprKind::Compare(left, _, right) => [left, right].into_iter().find(|side| asks(side)),
+                ExprKind::Call { function, .. } if function.gives() == crate::script::expr::Type::Truth => {
                     return seen.push(shown(condition, expr, &context));
                 }
                 _ => None,
@@ -418,10 +437,10 @@ impl Player {
                 self.threads[index].bindings = before;
                 return Err(None);
             };
-            let values: Vec<Value> = match (&value, names.len()) {
+            let values: Vec<ExprValue> = match (&value, names.len()) {
                 (_, 1) => vec![value],
-                (Value::Nodes(nodes), count) if nodes.len() == count => {
-                    nodes.iter().map(|node| Value::Node(*node)).collect()
+                (ExprValue::Nodes(nodes), count) if nodes.len() == count => {
+                    nodes.iter().map(|node| ExprValue::Node(*node)).collect()
                 }
                 (other, count) => return Err(Some(format!("{text} is {other}, which is not {count} nodes"))),
             };
@@ -433,33 +452,41 @@ impl Player {
         Ok(seen.join(", "))
     }
 
-    fn again(&mut self, index: usize, until: Option<&Text>, body: Pc, late: bool, now: Nanos) -> Step {
+    fn again(
+        &mut self,
+        index: usize,
+        until: Option<&Text>,
+        body: Pc,
+        late: bool,
+        now: Nanos,
+    ) -> InstructionResult {
         let next = self.threads[index].pc + 1;
         let holds = until.map(|until| self.context(index, now).holds(&until.expr));
         if holds == Some(None) && !late {
-            return Step::Stay;
+            return InstructionResult::Stay;
         }
         let done = holds == Some(Some(true));
         let thread = &mut self.threads[index];
         let Some(Loop::Turns { left, unknown }) = thread.loops.last_mut() else {
-            return Step::Go(next, None);
+            return InstructionResult::Go(next, None);
         };
         *left = left.saturating_sub(1);
         // What cannot be known yet, like who leads while nobody does, takes another turn, but not for ever.
         *unknown = if holds == Some(None) { *unknown + 1 } else { 0 };
         if !done && *left > 0 && *unknown < UNKNOWN_TURNS {
-            return Step::Go(body, None);
+            return InstructionResult::Go(body, None);
         }
         thread.loops.pop();
         match until {
-            Some(until) if !done => {
-                Step::Miss(format!("it did not come about: {}", self.explained(index, until, now)))
-            }
-            _ => Step::Go(next, None),
+            Some(until) if !done => InstructionResult::Miss(format!(
+                "it did not come about: {}",
+                self.explained(index, until, now)
+            )),
+            _ => InstructionResult::Go(next, None),
         }
     }
 
-    fn next_node(&mut self, index: usize, name: &str, body: Pc, end: Pc) -> Step {
+    fn next_node(&mut self, index: usize, name: &str, body: Pc, end: Pc) -> InstructionResult {
         let thread = &mut self.threads[index];
         let next = match thread.loops.last_mut() {
             Some(Loop::Nodes(nodes)) => nodes.pop_front(),
@@ -467,12 +494,12 @@ impl Player {
         };
         match next {
             Some(node) => {
-                thread.bindings.insert(name.to_owned(), Value::Node(node));
-                Step::Go(body, None)
+                thread.bindings.insert(name.to_owned(), ExprValue::Node(node));
+                InstructionResult::Go(body, None)
             }
             None => {
                 thread.loops.pop();
-                Step::Go(end, None)
+                InstructionResult::Go(end, None)
             }
         }
     }
@@ -483,8 +510,8 @@ impl Player {
         with: &[(String, Text)],
         next: Pc,
         now: Nanos,
-        not_known: &dyn Fn(&Self, &str) -> Step,
-    ) -> Step {
+        not_known: &dyn Fn(&Self, &str) -> InstructionResult,
+    ) -> InstructionResult {
         let mut bound = Vec::new();
         for (name, text) in with {
             match self.context(index, now).value(&text.expr) {
@@ -496,19 +523,20 @@ impl Player {
         thread.open();
         thread.saved.push(thread.bindings.clone());
         thread.bindings.extend(bound);
-        Step::Go(next, None)
+        InstructionResult::Go(next, None)
     }
 
     /// What a thread waits for.
-    pub(super) fn wants_of(&self, thread: &Thread, wants: &mut Wants) {
-        if thread.state != State::Looking {
+    pub(super) fn wants_of(&self, thread: &Thread, wants: &mut WatchList) {
+        if thread.state != ThreadState::Looking {
             return;
         }
-        let context = Context { scene: &self.scene, bindings: &thread.bindings, now: 0, since: thread.began };
+        let context =
+            EvalContext { scene: &self.scene, bindings: &thread.bindings, now: 0, since: thread.began };
         let all = || self.scene.nodes.keys().copied().collect::<BTreeSet<_>>();
         let mut look = |text: &Text| {
             text.expr.walk(&mut |expr| {
-                let Kind::Call { function, args, .. } = &expr.kind else { return };
+                let ExprKind::Call { function, args, .. } = &expr.kind else { return };
                 wants.trace |= function.reads_trace();
                 if function.asks_nodes() {
                     match about(*function, args, &context) {
@@ -519,22 +547,22 @@ impl Player {
             });
         };
         match &self.program.instructions[thread.pc].what {
-            What::Wait { until, .. } => look(until),
-            What::Demand(condition) | What::Decide { condition, .. } => look(condition),
-            What::Again { until, .. } => until.iter().for_each(look),
-            What::Let(bindings) => bindings.iter().for_each(|(_, text)| look(text)),
-            What::Enter { with } => with.iter().for_each(|(_, text)| look(text)),
+            Opcode::Wait { until, .. } => look(until),
+            Opcode::Demand(condition) | Opcode::Decide { condition, .. } => look(condition),
+            Opcode::Again { until, .. } => until.iter().for_each(look),
+            Opcode::Let(bindings) => bindings.iter().for_each(|(_, text)| look(text)),
+            Opcode::Enter { with } => with.iter().for_each(|(_, text)| look(text)),
             // The nodes of a verb: rarely more than names, which are known at once.
-            What::Do(_) | What::Each { .. } => wants.nodes.extend(all()),
+            Opcode::Do(_) | Opcode::Each { .. } => wants.nodes.extend(all()),
             _ => {}
         }
     }
 }
 
 /// The one node that has to be asked for this, where it is one.
-fn about(function: Function, args: &[Expr], context: &Context<'_>) -> Option<NodeId> {
+fn about(function: Function, args: &[Expr], context: &EvalContext<'_>) -> Option<NodeId> {
     if function == Function::HeldBack {
-        let Kind::Name(label) = &args.first()?.kind else { return None };
+        let ExprKind::Name(label) = &args.first()?.kind else { return None };
         return context.scene.messages.get(label).map(|(node, _)| *node);
     }
     context.node(args.first()?)
@@ -563,11 +591,11 @@ pub(super) fn filled_in(text: &str, bindings: &Bindings) -> String {
 
 fn asks(expr: &Expr) -> bool {
     let mut asks = false;
-    expr.walk(&mut |expr| asks |= matches!(expr.kind, Kind::Call { .. }));
+    expr.walk(&mut |expr| asks |= matches!(expr.kind, ExprKind::Call { .. }));
     asks
 }
 
-fn shown(whole: &Text, expr: &Expr, context: &Context<'_>) -> String {
+fn shown(whole: &Text, expr: &Expr, context: &EvalContext<'_>) -> String {
     let text = whole.text.get(expr.range.clone()).unwrap_or_default();
     match context.value(expr) {
         Some(value) => format!("{text} is {value}"),

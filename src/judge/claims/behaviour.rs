@@ -3,28 +3,28 @@
 //! Invariant: an event that did happen is shown, and one that did not is only said to be absent where the run and every
 //! node's trace are whole.
 
-use checker::trace::{Role, SnapshotState, Trace, What};
+use checker::trace::{SnapshotState, Trace, TraceEventKind, TracedRole};
 use checker::verdict::{Evidence, Verdict};
 
-use super::super::evidence::Recorded;
+use super::super::evidence::RecordedRun;
 use super::{CUT_OFF, holds, seconds, violated};
-use crate::suite::{Behaviour, NodeEvent, When};
+use crate::suite::{Behaviour, ClaimedEvent, When};
 
 /// Two clocks of a host differ by less than one part in so many.
 const SLEW: u64 = 1000;
 
-pub(super) fn judge(claim: &Behaviour, recorded: &Recorded) -> Result<Verdict, String> {
+pub(super) fn judge(claim: &Behaviour, recorded: &RecordedRun) -> Result<Verdict, String> {
     let mut window = super::window(&claim.part, recorded)?;
     if claim.when == When::Occurs {
         // Traces go by a clock that nobody corrects, steps by one that the host may be slowing down or speeding up just now.
         (window.from, window.to) = (window.from - window.from / SLEW, window.to + window.to / SLEW);
     }
-    if claim.event == NodeEvent::Exits && claim.part.until.is_none() {
+    if claim.event == ClaimedEvent::Exits && claim.part.until.is_none() {
         // An exit is on record from when it was noticed, which may be after the last step has seen it.
         window.to = u64::MAX;
     }
     let seen = match claim.event {
-        NodeEvent::Exits => exits(recorded)?,
+        ClaimedEvent::Exits => exits(recorded)?,
         _ if recorded.trace.events.is_empty() => return Err("there is no trace of any node".to_owned()),
         event => traced(event, &recorded.trace),
     };
@@ -68,7 +68,7 @@ pub(super) fn judge(claim: &Behaviour, recorded: &Recorded) -> Result<Verdict, S
 }
 
 /// That all traces were read and none of them holds it.
-fn nothing(recorded: &Recorded) -> Evidence {
+fn nothing(recorded: &RecordedRun) -> Evidence {
     let end = recorded.trace.events.last().map(|event| event.time);
     let what = format!("{} events, none of them meant", recorded.trace_events);
     Evidence { start: 0, end, who: "all nodes".to_owned(), what }
@@ -82,7 +82,7 @@ struct Seen {
     what: String,
 }
 
-fn exits(recorded: &Recorded) -> Result<Vec<Seen>, String> {
+fn exits(recorded: &RecordedRun) -> Result<Vec<Seen>, String> {
     let record = recorded.record.as_ref().ok_or("the run ended without a record of the nodes that ended")?;
     let seen = record.unexpected_exits.iter().map(|exit| Seen {
         at: exit.at,
@@ -93,20 +93,22 @@ fn exits(recorded: &Recorded) -> Result<Vec<Seen>, String> {
     Ok(seen.collect())
 }
 
-fn traced(wanted: NodeEvent, trace: &Trace) -> Vec<Seen> {
+fn traced(wanted: ClaimedEvent, trace: &Trace) -> Vec<Seen> {
     let mut stood = vec![false; trace.nodes.len()];
     let mut seen = Vec::new();
     for event in &trace.events {
         let node = event.node.0 as usize;
         let what = words(wanted, event.what, event.term, stood[node], trace);
         match event.what {
-            What::Role(role, _) => stood[node] = matches!(role, Role::Leader | Role::Candidate),
-            What::Boot(_) => stood[node] = false,
+            TraceEventKind::Role(role, _) => {
+                stood[node] = matches!(role, TracedRole::Leader | TracedRole::Candidate)
+            }
+            TraceEventKind::Boot(_) => stood[node] = false,
             _ => {}
         }
         let name = trace.name(event.node);
         // A vote for oneself says nothing about the others.
-        let own = matches!(event.what, What::Vote(to) if to == event.node);
+        let own = matches!(event.what, TraceEventKind::Vote(to) if to == event.node);
         seen.extend(what.filter(|_| !own).map(|what| Seen {
             at: event.time,
             node: name.to_owned(),
@@ -118,36 +120,46 @@ fn traced(wanted: NodeEvent, trace: &Trace) -> Vec<Seen> {
 }
 
 /// The event in words, if it is the wanted one. `stood` says whether the node led or stood for election before.
-fn words(wanted: NodeEvent, what: What, term: u64, stood: bool, trace: &Trace) -> Option<String> {
+fn words(
+    wanted: ClaimedEvent,
+    what: TraceEventKind,
+    term: u64,
+    stood: bool,
+    trace: &Trace,
+) -> Option<String> {
     let list = |span| {
         let names: Vec<&str> = trace.list(span).iter().map(|node| trace.name(*node)).collect();
         names.join(", ")
     };
     match (wanted, what) {
-        (NodeEvent::Elected, What::Role(Role::Leader, votes)) => {
+        (ClaimedEvent::Elected, TraceEventKind::Role(TracedRole::Leader, votes)) => {
             Some(format!("leads term {term}, voted for by {}", list(votes)))
         }
-        (NodeEvent::Campaigns, What::Role(Role::Candidate, _)) => {
+        (ClaimedEvent::Campaigns, TraceEventKind::Role(TracedRole::Candidate, _)) => {
             Some(format!("asks for votes in term {term}"))
         }
-        (NodeEvent::AsksPreVote, What::Role(Role::PreCandidate, _)) => {
+        (ClaimedEvent::AsksPreVote, TraceEventKind::Role(TracedRole::PreCandidate, _)) => {
             Some(format!("asks for pre-votes in term {term}"))
         }
-        (NodeEvent::Follows, What::Role(Role::Follower, _)) if stood => {
+        (ClaimedEvent::Follows, TraceEventKind::Role(TracedRole::Follower, _)) if stood => {
             Some(format!("follows in term {term}"))
         }
-        (NodeEvent::Votes, What::Vote(to)) => Some(format!("votes for {} in term {term}", trace.name(to))),
-        (NodeEvent::Truncates, What::Truncate(from)) => Some(format!("removes its log from index {from} on")),
-        (NodeEvent::TakesSnapshot, What::Snapshot(SnapshotState::Taken, index, _)) => {
+        (ClaimedEvent::Votes, TraceEventKind::Vote(to)) => {
+            Some(format!("votes for {} in term {term}", trace.name(to)))
+        }
+        (ClaimedEvent::Truncates, TraceEventKind::Truncate(from)) => {
+            Some(format!("removes its log from index {from} on"))
+        }
+        (ClaimedEvent::TakesSnapshot, TraceEventKind::Snapshot(SnapshotState::Taken, index, _)) => {
             Some(format!("takes a snapshot up to entry {index}"))
         }
-        (NodeEvent::InstallsSnapshot, What::Snapshot(SnapshotState::Installed, index, _)) => {
+        (ClaimedEvent::InstallsSnapshot, TraceEventKind::Snapshot(SnapshotState::Installed, index, _)) => {
             Some(format!("installs a snapshot up to entry {index}"))
         }
-        (NodeEvent::Restarts, What::Boot(boot)) if boot.count > 1 => {
+        (ClaimedEvent::Restarts, TraceEventKind::Boot(boot)) if boot.count > 1 => {
             Some(format!("starts again (start {})", boot.count))
         }
-        (NodeEvent::CommitsOldTerm, What::Commit(commit))
+        (ClaimedEvent::CommitsOldTerm, TraceEventKind::Commit(commit))
             if !trace.list(commit.acks).is_empty() && commit.entry_term < term =>
         {
             let acks = list(commit.acks);
@@ -165,20 +177,20 @@ mod tests {
     use checker::trace::TraceBuilder;
 
     use super::*;
-    use crate::events::{Calls, Phase};
+    use crate::events::{CallCounts, Phase};
     use crate::records::{EndRecord, PhaseRecord, RunRecord};
     use crate::rundir::FORMAT;
-    use crate::suite::Part;
+    use crate::suite::RunSection;
 
     /// A run whose steps began at 2 ns and were over at 5.
-    fn recorded(lines: &[&str], end: EndRecord) -> Recorded {
+    fn recorded(lines: &[&str], end: EndRecord) -> RecordedRun {
         let mut builder = TraceBuilder::new(0);
         builder.read("trace", lines).unwrap();
         let phase = |phase, at| PhaseRecord { phase, at, events: 0 };
         let record = RunRecord {
             format: FORMAT,
             end,
-            calls: Calls::default(),
+            calls: CallCounts::default(),
             phases: vec![phase(Phase::Faults, 2), phase(Phase::Healing, 5)],
             peak_memory_bytes: 0,
             unexpected_exits: Vec::new(),
@@ -186,11 +198,11 @@ mod tests {
             recovered_after: None,
             missed: None,
         };
-        Recorded { trace: builder.finish(), record: Some(record), ..Recorded::default() }
+        RecordedRun { trace: builder.finish(), record: Some(record), ..RecordedRun::default() }
     }
 
-    fn claim(when: When, event: NodeEvent) -> Behaviour {
-        Behaviour { when, event, node: None, term: None, part: Part::default() }
+    fn claim(when: When, event: ClaimedEvent) -> Behaviour {
+        Behaviour { when, event, node: None, term: None, part: RunSection::default() }
     }
 
     const LINES: [&str; 6] = [
@@ -205,37 +217,48 @@ mod tests {
     #[test]
     fn events_are_found_by_node_and_term() {
         let run = recorded(&LINES, EndRecord::Complete);
-        let elected = claim(When::Occurs, NodeEvent::Elected);
+        let elected = claim(When::Occurs, ClaimedEvent::Elected);
         assert!(matches!(judge(&elected, &run), Ok(Verdict::Holds(_))));
         let by_another = Behaviour { node: Some("n2".to_owned()), ..elected.clone() };
         assert!(matches!(judge(&by_another, &run), Ok(Verdict::Violated(_))));
         let later = Behaviour { term: Some(2), when: When::Never, ..elected };
         assert!(matches!(judge(&later, &run), Ok(Verdict::Holds(_))));
-        for event in [NodeEvent::Follows, NodeEvent::CommitsOldTerm] {
+        for event in [ClaimedEvent::Follows, ClaimedEvent::CommitsOldTerm] {
             assert!(matches!(judge(&claim(When::Occurs, event), &run), Ok(Verdict::Holds(_))), "{event:?}");
             assert!(matches!(judge(&claim(When::Never, event), &run), Ok(Verdict::Violated(_))), "{event:?}");
         }
-        assert!(matches!(judge(&claim(When::Never, NodeEvent::Votes), &run), Ok(Verdict::Holds(_))));
+        assert!(matches!(judge(&claim(When::Never, ClaimedEvent::Votes), &run), Ok(Verdict::Holds(_))));
     }
 
     #[test]
     fn what_came_before_the_steps_or_after_them_is_not_claimed_about() {
         let run = recorded(&LINES, EndRecord::Complete);
-        assert!(matches!(judge(&claim(When::Never, NodeEvent::Campaigns), &run), Ok(Verdict::Holds(_))));
-        assert!(matches!(judge(&claim(When::Occurs, NodeEvent::Truncates), &run), Ok(Verdict::Violated(_))));
+        assert!(matches!(judge(&claim(When::Never, ClaimedEvent::Campaigns), &run), Ok(Verdict::Holds(_))));
+        assert!(matches!(
+            judge(&claim(When::Occurs, ClaimedEvent::Truncates), &run),
+            Ok(Verdict::Violated(_))
+        ));
     }
 
     #[test]
     fn absence_is_not_concluded_from_a_trace_with_holes_or_a_run_without_an_end() {
         let run = recorded(&LINES, EndRecord::Complete);
-        let holes = Recorded { trace_damage: Some("there is no trace of n3".to_owned()), ..run };
+        let holes = RecordedRun { trace_damage: Some("there is no trace of n3".to_owned()), ..run };
         for run in [holes, recorded(&LINES, EndRecord::Interrupted), recorded(&LINES, EndRecord::Failed)] {
-            assert!(judge(&claim(When::Never, NodeEvent::Truncates), &run).is_err());
-            assert!(judge(&claim(When::Occurs, NodeEvent::Truncates), &run).is_err());
-            assert!(matches!(judge(&claim(When::Occurs, NodeEvent::Elected), &run), Ok(Verdict::Holds(_))));
-            assert!(matches!(judge(&claim(When::Never, NodeEvent::Elected), &run), Ok(Verdict::Violated(_))));
+            assert!(judge(&claim(When::Never, ClaimedEvent::Truncates), &run).is_err());
+            assert!(judge(&claim(When::Occurs, ClaimedEvent::Truncates), &run).is_err());
+            assert!(matches!(
+                judge(&claim(When::Occurs, ClaimedEvent::Elected), &run),
+                Ok(Verdict::Holds(_))
+            ));
+            assert!(matches!(
+                judge(&claim(When::Never, ClaimedEvent::Elected), &run),
+                Ok(Verdict::Violated(_))
+            ));
         }
-        assert!(judge(&claim(When::Never, NodeEvent::Elected), &recorded(&[], EndRecord::Complete)).is_err());
-        assert!(judge(&claim(When::Never, NodeEvent::Exits), &Recorded::default()).is_err());
+        assert!(
+            judge(&claim(When::Never, ClaimedEvent::Elected), &recorded(&[], EndRecord::Complete)).is_err()
+        );
+        assert!(judge(&claim(When::Never, ClaimedEvent::Exits), &RecordedRun::default()).is_err());
     }
 }

@@ -8,19 +8,18 @@ use std::path::PathBuf;
 use checker::verdict::{Evidence, Verdict};
 use serde::{Deserialize, Serialize};
 
-use super::super::evidence::{self, Recorded};
+use super::super::evidence::{self, RecordedRun};
 use super::super::measures;
 use super::{holds, violated};
 use crate::rundir::RunDir;
-use crate::suite::{Claim, Degrades, Direction, Factor, Suite};
+use crate::suite::{Claim, Degrades, Factor, Suite, WorseDirection};
 
 /// The file with what the control measured.
 pub const CONTROL: &str = "control.json";
 
 /// The run that another one is compared with.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Control {
-    /// Its cell.
+pub struct ControlRun {
     pub cell: String,
     /// Its run directory.
     #[serde(serialize_with = "crate::rundir::path_as_text")]
@@ -30,7 +29,7 @@ pub struct Control {
     pub measured: Vec<(String, Option<f64>)>,
 }
 
-impl Control {
+impl ControlRun {
     /// What the run in this directory measured of all that a suite claims about its control.
     pub fn read(suite: &Suite, cell: &str, dir: &RunDir) -> Self {
         let recorded = evidence::read_all(dir);
@@ -50,18 +49,18 @@ impl Control {
 }
 
 /// Whether the measure is worse by the factor.
-pub(super) fn degrades(claim: &Degrades, dir: &RunDir, recorded: &Recorded) -> Result<Verdict, String> {
+pub(super) fn degrades(claim: &Degrades, dir: &RunDir, recorded: &RecordedRun) -> Result<Verdict, String> {
     let Degrades { measure, aggregate, node, control, factor } = claim;
     let name = claim.measured();
     let no_control = || format!("there is no run of the cell `{control}` to compare {name} with");
-    let other: Control = dir.read_json(CONTROL).map_err(|_| no_control())?;
+    let other: ControlRun = dir.read_json(CONTROL).map_err(|_| no_control())?;
     let theirs = other.measured.iter().find(|(measured, _)| *measured == name);
     let theirs = theirs.and_then(|(_, value)| *value).ok_or_else(no_control)?;
     let ours = measures::measure(measure, aggregate, node.as_deref(), recorded);
     let (ours, unit) = ours.ok_or_else(|| format!("{name} was not measured"))?;
     let worse = match measures::direction(measure) {
-        Direction::MoreIsWorse => ratio(ours, theirs),
-        Direction::LessIsWorse => ratio(theirs, ours),
+        WorseDirection::MoreIsWorse => ratio(ours, theirs),
+        WorseDirection::LessIsWorse => ratio(theirs, ours),
     };
     let text = |value| measures::text(value, unit);
     let told =

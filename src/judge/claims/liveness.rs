@@ -6,12 +6,12 @@
 //! a stretch.
 
 use checker::history::Operation;
-use checker::trace::{Role, What};
+use checker::trace::{TraceEventKind, TracedRole};
 use checker::verdict::{Evidence, Verdict};
 
-use super::super::evidence::Recorded;
+use super::super::evidence::RecordedRun;
 use super::{Window, holds, seconds, violated};
-use crate::suite::{Liveness, Progress, duration_text};
+use crate::suite::{Liveness, ProgressKind, duration_text};
 
 /// Time in which clients asked without an answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,8 +31,8 @@ impl Stretch {
 }
 
 /// Whether progress was never missing for longer than the bound.
-pub(super) fn live(claim: &Liveness, window: Window, recorded: &Recorded) -> Result<Verdict, String> {
-    if claim.of == Progress::Elections {
+pub(super) fn live(claim: &Liveness, window: Window, recorded: &RecordedRun) -> Result<Verdict, String> {
+    if claim.of == ProgressKind::Elections {
         return elected_within(claim, window, recorded);
     }
     let stretches = asked(claim, window, recorded);
@@ -64,8 +64,8 @@ pub(super) fn live(claim: &Liveness, window: Window, recorded: &Recorded) -> Res
 }
 
 /// Whether progress was missing for at least the bound.
-pub(super) fn stalls(claim: &Liveness, window: Window, recorded: &Recorded) -> Result<Verdict, String> {
-    if claim.of == Progress::Elections {
+pub(super) fn stalls(claim: &Liveness, window: Window, recorded: &RecordedRun) -> Result<Verdict, String> {
+    if claim.of == ProgressKind::Elections {
         return nobody_elected(claim, window, recorded);
     }
     let stretches = asked(claim, window, recorded);
@@ -110,8 +110,8 @@ fn shown(stretch: Stretch) -> Evidence {
     }
 }
 
-fn asked(claim: &Liveness, window: Window, recorded: &Recorded) -> Vec<Stretch> {
-    let wanted = |one: &Operation<'_>| one.op.is_read() == (claim.of == Progress::Reads);
+fn asked(claim: &Liveness, window: Window, recorded: &RecordedRun) -> Vec<Stretch> {
+    let wanted = |one: &Operation<'_>| one.op.is_read() == (claim.of == ProgressKind::Reads);
     stretches(recorded.history.operations().filter(wanted), window, claim.bound_ns / 4)
 }
 
@@ -207,19 +207,18 @@ impl Sweep {
 }
 
 /// The first election of the window, as time and description.
-fn first_election(window: Window, recorded: &Recorded) -> Result<Option<(u64, String)>, String> {
+fn first_election(window: Window, recorded: &RecordedRun) -> Result<Option<(u64, String)>, String> {
     let trace = &recorded.trace;
     if trace.events.is_empty() {
         return Err("there is no trace of any node".to_owned());
     }
-    let elected = trace
-        .events
-        .iter()
-        .find(|event| window.holds(event.time) && matches!(event.what, What::Role(Role::Leader, _)));
+    let elected = trace.events.iter().find(|event| {
+        window.holds(event.time) && matches!(event.what, TraceEventKind::Role(TracedRole::Leader, _))
+    });
     Ok(elected.map(|event| (event.time, format!("{} leads term {}", trace.name(event.node), event.term))))
 }
 
-fn elected_within(claim: &Liveness, window: Window, recorded: &Recorded) -> Result<Verdict, String> {
+fn elected_within(claim: &Liveness, window: Window, recorded: &RecordedRun) -> Result<Verdict, String> {
     let bound = duration_text(claim.bound_ns);
     match first_election(window, recorded)? {
         Some((at, what)) if at - window.from <= claim.bound_ns => {
@@ -243,7 +242,7 @@ fn elected_within(claim: &Liveness, window: Window, recorded: &Recorded) -> Resu
     }
 }
 
-fn nobody_elected(claim: &Liveness, window: Window, recorded: &Recorded) -> Result<Verdict, String> {
+fn nobody_elected(claim: &Liveness, window: Window, recorded: &RecordedRun) -> Result<Verdict, String> {
     let bound = duration_text(claim.bound_ns);
     match first_election(window, recorded)? {
         Some((at, what)) if at - window.from < claim.bound_ns => {
@@ -267,13 +266,13 @@ mod tests {
     use checker::trace::TraceBuilder;
 
     use super::*;
-    use crate::suite::Part;
+    use crate::suite::RunSection;
 
     const MS: u64 = 1_000_000;
     const WINDOW: Window = Window { from: 1000 * MS, to: 5000 * MS };
 
     /// Writes, each with its begin and end in milliseconds: `+` answered, `-` refused, `?` unknown.
-    fn writes(calls: &[(u64, u64, char)]) -> Recorded {
+    fn writes(calls: &[(u64, u64, char)]) -> RecordedRun {
         let mut ends = Vec::new();
         for (process, &(begin, end, how)) in calls.iter().enumerate() {
             let outcome = match how {
@@ -294,15 +293,15 @@ mod tests {
             }
             .unwrap();
         }
-        Recorded { history: recorder.finish(), ..Recorded::default() }
+        RecordedRun { history: recorder.finish(), ..RecordedRun::default() }
     }
 
-    fn claim(of: Progress, bound_ms: u64) -> Liveness {
-        Liveness { of, bound_ns: bound_ms * MS, part: Part::default() }
+    fn claim(of: ProgressKind, bound_ms: u64) -> Liveness {
+        Liveness { of, bound_ns: bound_ms * MS, part: RunSection::default() }
     }
 
     /// `+` holds, `-` violated, `?` inconclusive: live, then stalls.
-    fn both(recorded: &Recorded, of: Progress, bound_ms: u64) -> String {
+    fn both(recorded: &RecordedRun, of: ProgressKind, bound_ms: u64) -> String {
         let mark = |verdict: Result<Verdict, String>| match verdict {
             Ok(Verdict::Holds(_)) => '+',
             Ok(Verdict::Violated(_)) => '-',
@@ -315,37 +314,37 @@ mod tests {
     #[test]
     fn a_write_that_waits_is_an_outage_and_silence_is_none() {
         let served = writes(&[(1100, 1110, '+'), (2000, 2020, '+'), (4900, 4910, '+')]);
-        assert_eq!(both(&served, Progress::Writes, 1000), "+-");
+        assert_eq!(both(&served, ProgressKind::Writes, 1000), "+-");
         let waits = writes(&[(1100, 1110, '+'), (2000, 4000, '+')]);
-        assert_eq!(both(&waits, Progress::Writes, 1000), "-+");
-        assert_eq!(both(&waits, Progress::Writes, 2500), "+-");
-        assert_eq!(both(&waits, Progress::Reads, 1000), "??");
+        assert_eq!(both(&waits, ProgressKind::Writes, 1000), "-+");
+        assert_eq!(both(&waits, ProgressKind::Writes, 2500), "+-");
+        assert_eq!(both(&waits, ProgressKind::Reads, 1000), "??");
     }
 
     #[test]
     fn attempts_that_are_given_up_go_on_in_the_next_one() {
         let tried = writes(&[(1100, 1600, '?'), (1700, 2200, '-'), (2300, 2800, '?')]);
-        assert_eq!(both(&tried, Progress::Writes, 1500), "-+");
+        assert_eq!(both(&tried, ProgressKind::Writes, 1500), "-+");
         // Two attempts with a second between them: nobody knows what came in between.
         let apart = writes(&[(1100, 1200, '?'), (2300, 2400, '?'), (3500, 3510, '-')]);
-        assert_eq!(both(&apart, Progress::Writes, 1500), "??");
+        assert_eq!(both(&apart, ProgressKind::Writes, 1500), "??");
     }
 
     #[test]
     fn what_was_asked_before_the_window_counts_from_its_begin() {
         let before = writes(&[(500, 3000, '+'), (3100, 3110, '+')]);
-        assert_eq!(both(&before, Progress::Writes, 1900), "-+");
-        assert_eq!(both(&before, Progress::Writes, 2100), "+-");
+        assert_eq!(both(&before, ProgressKind::Writes, 1900), "-+");
+        assert_eq!(both(&before, ProgressKind::Writes, 2100), "+-");
         // An answer after the window does not help within it.
         let after = writes(&[(1500, 6000, '+')]);
-        assert_eq!(both(&after, Progress::Writes, 3000), "-+");
+        assert_eq!(both(&after, ProgressKind::Writes, 3000), "-+");
     }
 
     #[test]
     fn too_short_a_time_decides_nothing() {
         let short = writes(&[(1100, 1200, '?')]);
-        assert_eq!(both(&short, Progress::Writes, 2000), "??");
-        assert_eq!(both(&Recorded::default(), Progress::Writes, 2000), "??");
+        assert_eq!(both(&short, ProgressKind::Writes, 2000), "??");
+        assert_eq!(both(&RecordedRun::default(), ProgressKind::Writes, 2000), "??");
     }
 
     #[test]
@@ -353,17 +352,17 @@ mod tests {
         let traced = |lines: &[&str]| {
             let mut builder = TraceBuilder::new(0);
             builder.read("n1", lines).unwrap();
-            Recorded { trace: builder.finish(), ..Recorded::default() }
+            RecordedRun { trace: builder.finish(), ..RecordedRun::default() }
         };
         let boot = r#"{"t":1,"n":"n1","term":0,"ev":"boot","boot":1}"#;
         let early = r#"{"t":900000000,"n":"n1","term":1,"ev":"role","role":"leader"}"#;
         let late = r#"{"t":3000000000,"n":"n1","term":2,"ev":"role","role":"leader"}"#;
-        assert_eq!(both(&traced(&[boot, early]), Progress::Elections, 1000), "-+");
-        assert_eq!(both(&traced(&[boot, early, late]), Progress::Elections, 1000), "-+");
-        assert_eq!(both(&traced(&[boot, early, late]), Progress::Elections, 2500), "+-");
-        assert_eq!(both(&traced(&[boot]), Progress::Elections, 9000), "??");
-        assert_eq!(both(&Recorded::default(), Progress::Elections, 1000), "??");
-        let damaged = Recorded { trace_damage: Some("cut".to_owned()), ..traced(&[boot, early]) };
-        assert_eq!(both(&damaged, Progress::Elections, 1000), "??");
+        assert_eq!(both(&traced(&[boot, early]), ProgressKind::Elections, 1000), "-+");
+        assert_eq!(both(&traced(&[boot, early, late]), ProgressKind::Elections, 1000), "-+");
+        assert_eq!(both(&traced(&[boot, early, late]), ProgressKind::Elections, 2500), "+-");
+        assert_eq!(both(&traced(&[boot]), ProgressKind::Elections, 9000), "??");
+        assert_eq!(both(&RecordedRun::default(), ProgressKind::Elections, 1000), "??");
+        let damaged = RecordedRun { trace_damage: Some("cut".to_owned()), ..traced(&[boot, early]) };
+        assert_eq!(both(&damaged, ProgressKind::Elections, 1000), "??");
     }
 }

@@ -10,20 +10,20 @@ mod liveness;
 
 use checker::verdict::{Cause, Counterexample, Coverage, Evidence, Verdict};
 
-pub use control::{CONTROL, Control};
+pub use control::{CONTROL, ControlRun};
 
-use super::evidence::Recorded;
+use super::evidence::RecordedRun;
 use super::judged::{Check, Expected};
 use crate::events::Phase;
 use crate::records::StoryLine;
 use crate::rundir::RunDir;
-use crate::suite::{Claim, Part, Progress, Suite};
+use crate::suite::{Claim, ProgressKind, RunSection, Suite};
 
 /// Why nothing follows from what a run does not show.
 const CUT_OFF: &str = "the run was cut off before its end";
 
 /// The verdicts on all claims of the suite.
-pub(super) fn judge(suite: &Suite, dir: &RunDir, recorded: &Recorded) -> Vec<Check> {
+pub(super) fn judge(suite: &Suite, dir: &RunDir, recorded: &RecordedRun) -> Vec<Check> {
     let claims = suite.expect.claims().iter();
     claims
         .map(|claim| Check {
@@ -35,14 +35,14 @@ pub(super) fn judge(suite: &Suite, dir: &RunDir, recorded: &Recorded) -> Vec<Che
         .collect()
 }
 
-fn verdict(claim: &Claim, dir: &RunDir, recorded: &Recorded) -> Verdict {
+fn verdict(claim: &Claim, dir: &RunDir, recorded: &RecordedRun) -> Verdict {
     // Nobody knows who was answered in the part of the history that was not read.
     if let (Claim::Live(liveness) | Claim::Stalls(liveness), Some(cause)) = (claim, &recorded.history_spent)
-        && liveness.of != Progress::Elections
+        && liveness.of != ProgressKind::Elections
     {
         return Verdict::Inconclusive(cause.clone());
     }
-    let part = |part: &Part| window(part, recorded);
+    let part = |part: &RunSection| window(part, recorded);
     let judged = match claim {
         Claim::Behaviour(claim) => behaviour::judge(claim, recorded),
         Claim::Live(claim) => part(&claim.part).and_then(|window| liveness::live(claim, window, recorded)),
@@ -59,7 +59,7 @@ fn verdict(claim: &Claim, dir: &RunDir, recorded: &Recorded) -> Verdict {
         (_, judged) if recorded.is_whole() => judged,
         // What happened did happen, whatever came later; so did that nobody was answered for so long.
         (Claim::Behaviour(_), judged) => judged,
-        (Claim::Live(claim), Ok(Verdict::Violated(found))) if claim.of != Progress::Elections => {
+        (Claim::Live(claim), Ok(Verdict::Violated(found))) if claim.of != ProgressKind::Elections => {
             Ok(Verdict::Violated(found))
         }
         // What else there is to claim needs all that the nodes wrote, or all that came later.
@@ -86,7 +86,7 @@ impl Window {
 }
 
 /// The part of the run between two labels; without them from the first fault or step until healing begins.
-fn window(part: &Part, recorded: &Recorded) -> Result<Window, String> {
+fn window(part: &RunSection, recorded: &RecordedRun) -> Result<Window, String> {
     let phases = recorded.record.as_ref().map_or(&[][..], |record| &record.phases);
     let begin = |phase: Phase| phases.iter().find(|record| record.phase == phase).map(|record| record.at);
     let from = match &part.after {
@@ -107,16 +107,16 @@ fn window(part: &Part, recorded: &Recorded) -> Result<Window, String> {
 }
 
 /// When the step with this label was done.
-fn label_end(label: &str, recorded: &Recorded) -> Result<u64, String> {
+fn label_end(label: &str, recorded: &RecordedRun) -> Result<u64, String> {
     labelled(label, recorded).map(|step| step.t)
 }
 
 /// When the step with this label began.
-fn label_begin(label: &str, recorded: &Recorded) -> Result<u64, String> {
+fn label_begin(label: &str, recorded: &RecordedRun) -> Result<u64, String> {
     labelled(label, recorded).map(|step| step.from)
 }
 
-fn labelled<'r>(label: &str, recorded: &'r Recorded) -> Result<&'r StoryLine, String> {
+fn labelled<'r>(label: &str, recorded: &'r RecordedRun) -> Result<&'r StoryLine, String> {
     let found = recorded.steps.iter().rev().find(|step| step.label.as_deref() == Some(label));
     found.ok_or_else(|| format!("no step called `{label}` is on record"))
 }

@@ -6,11 +6,11 @@
 use std::fs::File;
 use std::io::{self, BufRead, BufReader};
 
-use checker::history::jsonl::{Ending, Reader};
+use checker::history::jsonl::{Ending, JsonlReader};
 use checker::history::{Event, EventBody, Malformed, Recorder};
 use checker::verdict::{Budget, Cause};
 
-use super::Recorded;
+use super::RecordedRun;
 use crate::rundir::{RunDir, named};
 
 /// Lines between two looks at the budget.
@@ -18,7 +18,7 @@ const LOOK: usize = 4096;
 /// Bytes that are read at once.
 const BUFFER: usize = 256 << 10;
 
-pub(super) fn read(dir: &RunDir, recorded: &mut Recorded, budget: &Budget<'_>) {
+pub(super) fn read(dir: &RunDir, recorded: &mut RecordedRun, budget: &Budget<'_>) {
     let path = dir.file("history.jsonl");
     let file = match File::open(&path) {
         Ok(file) => BufReader::with_capacity(BUFFER, file),
@@ -46,7 +46,7 @@ enum End {
 }
 
 fn read_lines(mut text: impl BufRead, recorder: &mut Recorder, budget: &Budget<'_>) -> Result<End, String> {
-    let (mut reader, mut line) = (Reader::default(), Vec::new());
+    let (mut reader, mut line) = (JsonlReader::default(), Vec::new());
     for number in 1.. {
         if number % LOOK == 0
             && let Some(cause) = spent(recorder, budget)

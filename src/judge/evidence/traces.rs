@@ -8,7 +8,7 @@ use checker::trace::{self, PackedTrace, TraceSource};
 use checker::verdict::Budget;
 use cluster::system::NodeId;
 
-use super::Recorded;
+use super::RecordedRun;
 use crate::plan::Plan;
 use crate::records::{Started, trace_file};
 use crate::rundir::{RunDir, named};
@@ -18,7 +18,7 @@ const BUFFER: usize = 256 << 10;
 /// The fault that starts nodes a second time, on spare hosts.
 const TWIN: &str = "twin";
 
-pub(super) fn read(dir: &RunDir, recorded: &mut Recorded, budget: &Budget<'_>) -> PackedTrace {
+pub(super) fn read(dir: &RunDir, recorded: &mut RecordedRun, budget: &Budget<'_>) -> PackedTrace {
     let Ok(Started { clock_origin, .. }) = dir.read_json("started.json") else {
         return PackedTrace::default();
     };
@@ -96,7 +96,7 @@ mod tests {
                     std::fs::write(trace_file(&directory), boot).unwrap();
                 }
             }
-            let mut recorded = Recorded::default();
+            let mut recorded = RecordedRun::default();
             let trace = read(&dir, &mut recorded, &budget());
             (recorded.trace_damage, trace.len())
         };
@@ -121,7 +121,7 @@ mod tests {
         let boot = "{\"t\":1,\"n\":\"n1\",\"term\":0,\"ev\":\"boot\",\"boot\":1}\n";
         std::fs::write(trace_file(&dir.file("nodes").join("n1")), boot).unwrap();
         let damage = || {
-            let mut recorded = Recorded::default();
+            let mut recorded = RecordedRun::default();
             read(&dir, &mut recorded, &budget());
             recorded.trace_damage
         };

@@ -4,7 +4,7 @@
 //! killed, until the last line that it wrote before, so that an idle leader's last time may count as leaderless.
 //! Several leaders of different terms at once are possible, and then somebody leads.
 
-use checker::trace::{Node, Role, Trace, What};
+use checker::trace::{Trace, TraceEventKind, TracedNode, TracedRole};
 
 use super::Window;
 
@@ -28,7 +28,7 @@ impl Leadership {
             return None;
         }
         let mut found = Self { leaderless: leaderless(trace, window), ..Self::default() };
-        let mut last: Option<Node> = None;
+        let mut last: Option<TracedNode> = None;
         let (mut before, mut highest) = (0, 0);
         for event in &trace.events {
             let within = (window.from..=window.to).contains(&event.time);
@@ -38,7 +38,7 @@ impl Leadership {
             if event.time < window.from {
                 before = highest;
             }
-            if !matches!(event.what, What::Role(Role::Leader, _)) {
+            if !matches!(event.what, TraceEventKind::Role(TracedRole::Leader, _)) {
                 continue;
             }
             found.elections += u64::from(within);
@@ -68,16 +68,16 @@ fn leaderless(trace: &Trace, window: Window) -> Vec<u64> {
 }
 
 /// When this node led.
-fn reigns(trace: &Trace, node: Node) -> Vec<(u64, u64)> {
+fn reigns(trace: &Trace, node: TracedNode) -> Vec<(u64, u64)> {
     let mut reigns = Vec::new();
     let mut since = None;
     let mut last = 0;
     for position in trace.of(node) {
         let event = &trace.events[position];
         match event.what {
-            What::Boot(_) => reigns.extend(since.take().map(|since| (since, last))),
-            What::Role(Role::Leader, _) => since = since.or(Some(event.time)),
-            What::Role(..) => reigns.extend(since.take().map(|since| (since, event.time))),
+            TraceEventKind::Boot(_) => reigns.extend(since.take().map(|since| (since, last))),
+            TraceEventKind::Role(TracedRole::Leader, _) => since = since.or(Some(event.time)),
+            TraceEventKind::Role(..) => reigns.extend(since.take().map(|since| (since, event.time))),
             _ => {}
         }
         last = event.time;

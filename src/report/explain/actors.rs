@@ -4,7 +4,7 @@ use checker::history::Operation;
 use checker::linearizability::describe;
 use checker::verdict::Evidence;
 
-use super::Material;
+use super::ExplainContext;
 
 /// One operation or event of a counterexample.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,14 +29,14 @@ pub struct Actor {
 
 /// How the positions of events map to lines of the file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Origin {
+pub struct LineMapping {
     /// Events in front of the recorded ones: the writes that stand for initial values.
     pub added: usize,
     /// The line of the first recorded event, if every event has a line of its own from there on.
     pub first_line: Option<u64>,
 }
 
-impl Origin {
+impl LineMapping {
     /// The line of the event at this position.
     pub fn line(&self, event: usize) -> Option<u64> {
         Some(self.first_line? + event.checked_sub(self.added)? as u64)
@@ -55,7 +55,7 @@ impl Origin {
 }
 
 /// The actors behind this evidence.
-pub(super) fn actors(evidence: &[Evidence], material: &Material<'_>) -> Vec<Actor> {
+pub(super) fn actors(evidence: &[Evidence], material: &ExplainContext<'_>) -> Vec<Actor> {
     let actor = |(position, evidence): (usize, &Evidence)| {
         let operation = find(evidence, material);
         let (letter, who) = match evidence.who.split_once(' ') {
@@ -95,7 +95,7 @@ fn letter(position: usize) -> String {
 }
 
 /// The operation behind this evidence: a process has one call open at a time.
-fn find(evidence: &Evidence, material: &Material<'_>) -> Option<usize> {
+fn find(evidence: &Evidence, material: &ExplainContext<'_>) -> Option<usize> {
     let recording = material.recording;
     if evidence.who == "initially" {
         let words = |operation: &Operation<'_>| describe(operation.op, operation.reply()) == evidence.what;

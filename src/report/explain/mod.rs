@@ -16,8 +16,8 @@ use checker::properties;
 use checker::transactions::{self, Dependency};
 use checker::verdict::{Cause, Counterexample, Coverage, Verdict, counted, milliseconds};
 
-pub use actors::{Actor, Origin};
-pub use sketch::{Bar, Sketch};
+pub use actors::{Actor, LineMapping};
+pub use sketch::{OperationBar, Sketch};
 pub use text::{text, when};
 
 /// As many operations of a counterexample as a person looks at: the last ones, where the contradiction comes out.
@@ -25,17 +25,16 @@ pub const SHOWN: usize = 40;
 
 /// What is known beside the verdict.
 #[derive(Clone, Copy)]
-pub struct Material<'m> {
+pub struct ExplainContext<'m> {
     /// The operations of the history; none for transactions.
     pub recording: &'m Recording,
     /// What the history was judged against.
     pub specification: Specification,
     /// How a refused CAS was judged.
     pub failed_cas: FailedCas,
-    /// What times are.
     pub clock: Clock,
     /// Where operations stand in their file.
-    pub origin: Origin,
+    pub origin: LineMapping,
     /// Bytes that may be held beside the operations, about.
     pub room: usize,
 }
@@ -56,28 +55,26 @@ pub struct Explanation {
     /// The dependencies of transactions that close a circle.
     pub cycle: Vec<Dependency>,
     /// What there is to say, by heading.
-    pub points: Vec<Point>,
-    /// What times are.
+    pub points: Vec<Section>,
     pub clock: Clock,
 }
 
 /// A few statements under a heading.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Point {
+pub struct Section {
     /// The heading, without a colon.
     pub heading: &'static str,
     /// The statements, a sentence each.
     pub lines: Vec<String>,
 }
 
-impl Point {
+impl Section {
     fn new(heading: &'static str, lines: Vec<String>) -> Option<Self> {
         (!lines.is_empty()).then_some(Self { heading, lines })
     }
 }
 
-/// Explains a verdict.
-pub fn explain(property: &str, verdict: &Verdict, material: &Material<'_>) -> Explanation {
+pub fn explain(property: &str, verdict: &Verdict, material: &ExplainContext<'_>) -> Explanation {
     let explanation = match verdict {
         Verdict::Violated(counterexample) => violated(property, counterexample, material),
         Verdict::Holds(coverage) => holds(property, coverage, material),
@@ -96,12 +93,12 @@ fn about(property: &str, mut explanation: Explanation) -> Explanation {
     if let Some(kind) = properties::find(property) {
         explanation
             .points
-            .insert(0, Point { heading: "What it demands", lines: vec![kind.summary.to_owned()] });
+            .insert(0, Section { heading: "What it demands", lines: vec![kind.summary.to_owned()] });
     }
     explanation
 }
 
-fn plain(sentence: String, points: Vec<Option<Point>>) -> Explanation {
+fn plain(sentence: String, points: Vec<Option<Section>>) -> Explanation {
     Explanation {
         property: String::new(),
         sentence,
@@ -114,7 +111,7 @@ fn plain(sentence: String, points: Vec<Option<Point>>) -> Explanation {
     }
 }
 
-fn violated(property: &str, counterexample: &Counterexample, material: &Material<'_>) -> Explanation {
+fn violated(property: &str, counterexample: &Counterexample, material: &ExplainContext<'_>) -> Explanation {
     let left_out = counterexample.evidence.len().saturating_sub(SHOWN);
     let actors = actors::actors(&counterexample.evidence[left_out..], material);
     let complete = left_out == 0;
@@ -132,9 +129,9 @@ fn violated(property: &str, counterexample: &Counterexample, material: &Material
     }
 }
 
-fn holds(property: &str, coverage: &Coverage, material: &Material<'_>) -> Explanation {
+fn holds(property: &str, coverage: &Coverage, material: &ExplainContext<'_>) -> Explanation {
     let sentence = format!("no violation found in {}", counted(coverage.examined, &coverage.unit));
-    let of_history = |kind: &properties::PropertyKind| kind.needs != properties::Needs::Trace;
+    let of_history = |kind: &properties::PropertyKind| kind.needs != properties::PropertyInput::Trace;
     let mut examined = match properties::find(property).is_some_and(of_history) {
         true => operations::examined(material),
         false => Vec::new(),
@@ -151,7 +148,7 @@ fn holds(property: &str, coverage: &Coverage, material: &Material<'_>) -> Explan
     ];
     plain(
         sentence,
-        vec![Point::new("What was examined", examined), Point::new("What it does not say", limits)],
+        vec![Section::new("What was examined", examined), Section::new("What it does not say", limits)],
     )
 }
 
@@ -190,9 +187,9 @@ fn inconclusive(cause: &Cause) -> Explanation {
     plain(
         format!("inconclusive: {sentence}"),
         vec![
-            Point::new("How far it came", vec![reached.to_owned()]),
-            Point::new("What would help", help),
-            Point::new(
+            Section::new("How far it came", vec![reached.to_owned()]),
+            Section::new("What would help", help),
+            Section::new(
                 "What it says of the store",
                 vec!["Nothing: it is neither a violation nor the absence of one.".to_owned()],
             ),

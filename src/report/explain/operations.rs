@@ -7,7 +7,7 @@ use checker::history::{Event, EventBody, History, Op, Operation, Outcome, Reply,
 use checker::linearizability;
 use checker::verdict::{Budget, Verdict, counted};
 
-use super::{Actor, Material, Point, time};
+use super::{Actor, ExplainContext, Section, time};
 
 /// The longest list of sentences under one heading.
 const LINES: usize = 12;
@@ -18,7 +18,11 @@ const LOOKS: u32 = 64;
 const MEMORY: usize = 1 << 26;
 
 /// What forces the contradiction, and what would resolve it. `complete`: these are all its operations.
-pub(super) fn points(actors: &[Actor], complete: bool, material: &Material<'_>) -> Vec<Option<Point>> {
+pub(super) fn points(
+    actors: &[Actor],
+    complete: bool,
+    material: &ExplainContext<'_>,
+) -> Vec<Option<Section>> {
     let found: Option<Vec<Operation<'_>>> =
         actors.iter().map(|actor| actor.operation.map(|at| material.recording.operation(at))).collect();
     let Some(core) = found.filter(|core| !core.is_empty()) else { return Vec::new() };
@@ -32,14 +36,14 @@ pub(super) fn points(actors: &[Actor], complete: bool, material: &Material<'_>) 
         resolve.extend(other_answers(&core, actors, material));
     }
     vec![
-        Point::new("What the order of time says", precedences(&core, actors, material)),
-        Point::new("What the answers say", values),
-        Point::new("What would make it hold", resolve),
+        Section::new("What the order of time says", precedences(&core, actors, material)),
+        Section::new("What the answers say", values),
+        Section::new("What would make it hold", resolve),
     ]
 }
 
 /// What of the history was looked at.
-pub(super) fn examined(material: &Material<'_>) -> Vec<String> {
+pub(super) fn examined(material: &ExplainContext<'_>) -> Vec<String> {
     let recorded = || material.recording.operations().filter(|o| !material.origin.is_added(o));
     let count = |keep: &dyn Fn(&Operation<'_>) -> bool| recorded().filter(keep).count();
     let answered = count(&|o| o.reply().is_some());
@@ -85,7 +89,7 @@ fn shorten(lines: &mut Vec<String>) {
 }
 
 /// Who ended before whom began, without what follows from the rest.
-fn precedences(core: &[Operation<'_>], actors: &[Actor], material: &Material<'_>) -> Vec<String> {
+fn precedences(core: &[Operation<'_>], actors: &[Actor], material: &ExplainContext<'_>) -> Vec<String> {
     let before =
         |a: usize, b: usize| core[a].acknowledged().is_some_and(|end| end.index < core[b].invoked.index);
     let mut lines = Vec::new();
@@ -209,7 +213,7 @@ fn history<'h>(core: impl Iterator<Item = (Operation<'h>, Option<Outcome>)>) -> 
     History { events: events.into_iter().map(|(_, event)| event).collect() }
 }
 
-fn can_be_explained(history: &History, material: &Material<'_>) -> bool {
+fn can_be_explained(history: &History, material: &ExplainContext<'_>) -> bool {
     let looks = std::sync::atomic::AtomicU32::new(0);
     let expired = || looks.fetch_add(1, std::sync::atomic::Ordering::Relaxed) > LOOKS;
     let budget = Budget { expired: &expired, memory_bytes: MEMORY };
@@ -219,7 +223,11 @@ fn can_be_explained(history: &History, material: &Material<'_>) -> bool {
 }
 
 /// Which failures must have been unknown outcomes.
-fn unknown_instead(core: &[Operation<'_>], actors: &[Actor], material: &Material<'_>) -> Option<String> {
+fn unknown_instead(
+    core: &[Operation<'_>],
+    actors: &[Actor],
+    material: &ExplainContext<'_>,
+) -> Option<String> {
     let unknown = |operation: &Operation<'_>| operation.failed().then(|| Outcome::Unknown(String::new()));
     let failed: Vec<&str> = core
         .iter()
@@ -233,7 +241,7 @@ fn unknown_instead(core: &[Operation<'_>], actors: &[Actor], material: &Material
 }
 
 /// Which operation must not have been there.
-fn leaving_out(core: &[Operation<'_>], actors: &[Actor], material: &Material<'_>) -> Option<String> {
+fn leaving_out(core: &[Operation<'_>], actors: &[Actor], material: &ExplainContext<'_>) -> Option<String> {
     let without = |out: usize| {
         let others = core.iter().enumerate().filter(|(at, _)| *at != out);
         can_be_explained(&history(others.map(|(_, o)| (*o, None))), material)
@@ -250,7 +258,7 @@ fn leaving_out(core: &[Operation<'_>], actors: &[Actor], material: &Material<'_>
 }
 
 /// What the reads would have had to see.
-fn other_answers(core: &[Operation<'_>], actors: &[Actor], material: &Material<'_>) -> Vec<String> {
+fn other_answers(core: &[Operation<'_>], actors: &[Actor], material: &ExplainContext<'_>) -> Vec<String> {
     let mut values: Vec<Value> = vec![Value::Nil];
     for operation in core {
         match operation.op {

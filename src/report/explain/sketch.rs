@@ -10,19 +10,17 @@ pub struct Sketch {
     /// The names of the rows.
     pub rows: Vec<String>,
     /// A bar for each of the last actors, in their order.
-    pub bars: Vec<Bar>,
+    pub bars: Vec<OperationBar>,
     /// How many columns there are.
     pub columns: usize,
     /// Earlier actors, which have no bar.
     pub skipped: usize,
 }
 
-/// One operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Bar {
+pub struct OperationBar {
     /// Its name.
     pub letter: String,
-    /// Its row.
     pub row: usize,
     /// The column in which it begins.
     pub from: usize,
@@ -67,9 +65,9 @@ impl Sketch {
             ends.extend(ended.filter(|_| !is_instant(actor)).map(|ended| (ended, 1, at)));
         }
         ends.sort_unstable();
-        let mut bars: Vec<Bar> = actors
+        let mut bars: Vec<OperationBar> = actors
             .iter()
-            .map(|actor| Bar {
+            .map(|actor| OperationBar {
                 letter: actor.letter.clone(),
                 row: rows.iter().position(|name| name == row(actor)).unwrap_or(0),
                 from: 0,
@@ -114,7 +112,7 @@ impl Sketch {
     }
 }
 
-fn put(line: &mut [char], bar: &Bar, step: usize, columns: usize) {
+fn put(line: &mut [char], bar: &OperationBar, step: usize, columns: usize) {
     let from = bar.from * step;
     let letters: Vec<char> = bar.letter.chars().collect();
     if bar.to == Some(bar.from) {

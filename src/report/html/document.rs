@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 
 use super::escape::{clip, html, script};
 use super::figures;
-use super::page::{Finding, Page, Table, Tone};
+use super::page::{Page, Table, Tone, VerdictCard};
 use crate::report::explain::Explanation;
 
 const STYLE: &str = include_str!("style.css");
@@ -33,7 +33,7 @@ pub fn render(page: &Page) -> String {
     );
     head(&mut text, page);
     text.push_str("<main>\n");
-    let (found, others): (Vec<&Finding>, Vec<&Finding>) =
+    let (found, others): (Vec<&VerdictCard>, Vec<&VerdictCard>) =
         page.findings.iter().partition(|finding| !finding.explanation.actors.is_empty());
     found.iter().for_each(|finding| counterexample(&mut text, finding));
     viewer(&mut text, page);
@@ -89,7 +89,7 @@ fn head(text: &mut String, page: &Page) {
     text.push_str("</header>\n");
 }
 
-fn counterexample(text: &mut String, finding: &Finding) {
+fn counterexample(text: &mut String, finding: &VerdictCard) {
     let explanation = &finding.explanation;
     let _ = write!(
         text,
@@ -226,7 +226,7 @@ fn over_time(text: &mut String, page: &Page) {
     text.push_str("</p></section>\n");
 }
 
-fn verdicts(text: &mut String, findings: &[&Finding]) {
+fn verdicts(text: &mut String, findings: &[&VerdictCard]) {
     if findings.is_empty() {
         return;
     }

@@ -5,8 +5,8 @@ use std::fmt::Write as _;
 use checker::history::formats::Clock;
 
 use super::escape::{clip, html};
-use super::page::{Band, Mark, Picture};
-use super::timeline::{Bucket, Timeline};
+use super::page::{Band, Chart, Mark};
+use super::timeline::{Bucket, HistoryTimeline};
 use crate::report::explain::{Actor, Explanation, time};
 
 /// The sketch of a counterexample: bars in the order of their ends, not to scale. Empty if there is nothing to draw.
@@ -80,7 +80,7 @@ pub(super) fn sketch(explanation: &Explanation) -> String {
 /// The width that is free below a bar, up to the next one of its row.
 fn room(
     sketch: &crate::report::explain::Sketch,
-    bar: &crate::report::explain::Bar,
+    bar: &crate::report::explain::OperationBar,
     step: usize,
     width: usize,
 ) -> usize {
@@ -115,7 +115,7 @@ impl Scale {
 }
 
 /// The whole history over time: answers, latencies, faults, phases.
-pub(super) fn timeline(timeline: &Timeline, picture: &Picture) -> String {
+pub(super) fn timeline(timeline: &HistoryTimeline, picture: &Chart) -> String {
     if timeline.buckets.is_empty() {
         return String::new();
     }
@@ -159,7 +159,7 @@ fn bands(text: &mut String, scale: &Scale, bands: &[Band], end: u64) {
     }
 }
 
-fn rates(text: &mut String, scale: &Scale, timeline: &Timeline, lines: bool) {
+fn rates(text: &mut String, scale: &Scale, timeline: &HistoryTimeline, lines: bool) {
     let all = |bucket: &Bucket| bucket.ended.iter().sum::<u64>();
     let most = timeline.buckets.iter().map(all).max().unwrap_or(0).max(1);
     let width = (WIDTH - LEFT - 6.0) / timeline.buckets.len() as f64;
@@ -206,7 +206,7 @@ fn rounded(value: f64) -> String {
 }
 
 /// Median and 99th percentile on a logarithmic scale.
-fn latencies(text: &mut String, scale: &Scale, timeline: &Timeline) {
+fn latencies(text: &mut String, scale: &Scale, timeline: &HistoryTimeline) {
     let known = || timeline.buckets.iter().flat_map(|bucket| [bucket.median, bucket.p99]).flatten();
     let (Some(low), Some(high)) = (known().min(), known().max()) else { return };
     let (low, high) = ((low.max(1) as f64).log10(), (high.max(1) as f64).log10());
@@ -276,7 +276,7 @@ fn marks(text: &mut String, scale: &Scale, marks: &[Mark]) {
     }
 }
 
-fn axis(text: &mut String, scale: &Scale, timeline: &Timeline, clock: Clock) {
+fn axis(text: &mut String, scale: &Scale, timeline: &HistoryTimeline, clock: Clock) {
     let _ = write!(text, "<line class=\"rule\" x1=\"{LEFT}\" x2=\"{WIDTH}\" y1=\"212\" y2=\"212\"/>");
     let digits = match scale.length / 8e9 {
         part if part >= 0.2 => 1,

@@ -5,14 +5,19 @@
 use std::collections::BinaryHeap;
 
 /// A bar on the way to the page: its beginning and its end, `None` if it is open.
-pub(super) type Span = (u64, Option<u64>);
+pub(super) type TimeSpan = (u64, Option<u64>);
 
 /// How many parts the density of a tab has.
 const PARTS: usize = 240;
 
 /// The positions of at most `limit` bars to draw, in their order: those of `core`, and the nearest to their ends. Without
 /// a core it is the first ones.
-pub(super) fn pick(count: usize, span: impl Fn(usize) -> Span, core: &[usize], limit: usize) -> Vec<usize> {
+pub(super) fn pick(
+    count: usize,
+    span: impl Fn(usize) -> TimeSpan,
+    core: &[usize],
+    limit: usize,
+) -> Vec<usize> {
     if count <= limit {
         return (0..count).collect();
     }

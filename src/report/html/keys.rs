@@ -9,8 +9,8 @@ use checker::verdict::Budget;
 
 use super::escape::{clip, cost};
 use super::items;
-use super::page::{Item, Picture, Shape, Tab};
-use crate::report::explain::{Actor, Material, time};
+use super::page::{BarShape, Chart, Item, Tab};
+use crate::report::explain::{Actor, ExplainContext, time};
 
 /// Bars on the tab of a violated key.
 const BARS_VIOLATED: usize = 3_000;
@@ -24,7 +24,7 @@ const NAMED: usize = 1_000;
 const ROWS: usize = 20;
 /// Bytes of text that all bars together may bring.
 const TEXT: usize = 1_000_000;
-/// Characters of a text on a bar and behind it.
+/// Characters of a text on a bar and after it.
 const SHORT: usize = 24;
 const LONG: usize = 240;
 /// The longest time for finding orders, over all keys.
@@ -47,7 +47,7 @@ struct KeyOf<'m> {
 }
 
 /// The picture of a history, and for each list of actors the tab that shows them.
-pub fn picture(material: &Material<'_>, cores: &[&[Actor]]) -> (Picture, Vec<Option<usize>>) {
+pub fn picture(material: &ExplainContext<'_>, cores: &[&[Actor]]) -> (Chart, Vec<Option<usize>>) {
     let mut keys = keys(material, cores);
     let rest = keys.split_off(keys.len().min(TABS));
     own_operations(&mut keys, material);
@@ -62,17 +62,17 @@ pub fn picture(material: &Material<'_>, cores: &[&[Actor]]) -> (Picture, Vec<Opt
     };
     let shown = cores.iter().map(shown).collect();
     let named = rest.iter().take(NAMED).map(|key| (clip(&key.key.to_string(), SHORT), key.total)).collect();
-    let picture = Picture {
+    let picture = Chart {
         tabs,
         others: named,
         more: rest.len().saturating_sub(NAMED) as u64,
-        ..Picture::of(material.clock)
+        ..Chart::of(material.clock)
     };
     (picture, shown)
 }
 
 /// The keys, the violated ones first, then the largest.
-fn keys<'m>(material: &Material<'m>, cores: &[&[Actor]]) -> Vec<KeyOf<'m>> {
+fn keys<'m>(material: &ExplainContext<'m>, cores: &[&[Actor]]) -> Vec<KeyOf<'m>> {
     let mut at: HashMap<&Key, usize> = HashMap::new();
     let mut keys: Vec<KeyOf<'m>> = Vec::new();
     for operation in material.recording.operations().filter(|o| !material.origin.is_added(o)) {
@@ -98,7 +98,7 @@ fn keys<'m>(material: &Material<'m>, cores: &[&[Actor]]) -> Vec<KeyOf<'m>> {
     keys
 }
 
-fn own_operations(keys: &mut [KeyOf<'_>], material: &Material<'_>) {
+fn own_operations(keys: &mut [KeyOf<'_>], material: &ExplainContext<'_>) {
     let at: HashMap<&Key, usize> = keys.iter().enumerate().map(|(at, key)| (key.key, at)).collect();
     for (position, operation) in material.recording.operations().enumerate() {
         if let Some(&slot) = at.get(operation.op.key())
@@ -109,7 +109,7 @@ fn own_operations(keys: &mut [KeyOf<'_>], material: &Material<'_>) {
     }
 }
 
-fn tab(key: &KeyOf<'_>, material: &Material<'_>, budget: &Budget<'_>, left: &mut usize) -> Tab {
+fn tab(key: &KeyOf<'_>, material: &ExplainContext<'_>, budget: &Budget<'_>, left: &mut usize) -> Tab {
     let position = |own: usize| key.own[own] as usize;
     let at = |own: usize| material.recording.operation(position(own));
     let span = |own: usize| (at(own).invoked.time, at(own).completed.map(|point| point.time));
@@ -165,7 +165,11 @@ fn tab(key: &KeyOf<'_>, material: &Material<'_>, budget: &Budget<'_>, left: &mut
 }
 
 /// An order of a key, if there is room to look for one.
-fn order(key: &KeyOf<'_>, material: &Material<'_>, budget: &Budget<'_>) -> Option<linearizability::Order> {
+fn order(
+    key: &KeyOf<'_>,
+    material: &ExplainContext<'_>,
+    budget: &Budget<'_>,
+) -> Option<linearizability::KeyOrder> {
     if !has_room(key, material) {
         return None;
     }
@@ -175,13 +179,13 @@ fn order(key: &KeyOf<'_>, material: &Material<'_>, budget: &Budget<'_>) -> Optio
     let specification = (material.specification, material.failed_cas);
     let found = linearizability::order(&operations, key.key, specification, budget)?;
     let breaks_at = found.breaks_at.map(|breaks| Break { operation: position(breaks.operation), ..breaks });
-    Some(linearizability::Order {
+    Some(linearizability::KeyOrder {
         operations: found.operations.into_iter().map(position).collect(),
         breaks_at,
     })
 }
 
-fn has_room(key: &KeyOf<'_>, material: &Material<'_>) -> bool {
+fn has_room(key: &KeyOf<'_>, material: &ExplainContext<'_>) -> bool {
     key.own.len() * ORDERED <= ORDERS_MEMORY.min(material.room)
 }
 
@@ -196,7 +200,7 @@ fn whole<'h>(operations: impl Iterator<Item = Operation<'h>>) -> (u64, u64) {
 }
 
 /// The place of each operation in an order, and the earliest moment at which its effect keeps that order.
-fn places(order: &[usize], material: &Material<'_>) -> HashMap<usize, (usize, u64)> {
+fn places(order: &[usize], material: &ExplainContext<'_>) -> HashMap<usize, (usize, u64)> {
     let mut moment = 0;
     let place = |(number, &at): (usize, &usize)| {
         moment = moment.max(material.recording.operation(at).invoked.time);
@@ -207,8 +211,8 @@ fn places(order: &[usize], material: &Material<'_>) -> HashMap<usize, (usize, u6
 
 fn note(
     key: &KeyOf<'_>,
-    order: Option<&linearizability::Order>,
-    material: &Material<'_>,
+    order: Option<&linearizability::KeyOrder>,
+    material: &ExplainContext<'_>,
     letter: impl Fn(usize) -> String,
 ) -> String {
     let Some(order) = order else {
@@ -236,12 +240,12 @@ fn note(
 }
 
 /// One operation as a bar, without its place in an order.
-fn item(operation: &Operation<'_>, material: &Material<'_>) -> Item {
+fn item(operation: &Operation<'_>, material: &ExplainContext<'_>) -> Item {
     let (shape, why) = match operation.outcome {
-        Some(Outcome::Ok(_)) => (Shape::Ok, None),
-        Some(Outcome::Failed(why)) => (Shape::Failed, Some(format!("failed, no effect: {why}"))),
-        Some(Outcome::Unknown(why)) => (Shape::Unknown, Some(format!("outcome unknown: {why}"))),
-        None => (Shape::Unknown, Some("outcome unknown: it never ended".to_owned())),
+        Some(Outcome::Ok(_)) => (BarShape::Ok, None),
+        Some(Outcome::Failed(why)) => (BarShape::Failed, Some(format!("failed, no effect: {why}"))),
+        Some(Outcome::Unknown(why)) => (BarShape::Unknown, Some(format!("outcome unknown: {why}"))),
+        None => (BarShape::Unknown, Some("outcome unknown: it never ended".to_owned())),
     };
     let mut words = describe(operation.op, operation.reply());
     if let Some(why) = why {

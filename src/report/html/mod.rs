@@ -26,10 +26,10 @@ use std::path::Path;
 
 pub use document::render;
 pub use keys::picture as picture_of_operations;
-pub use page::{Band, Finding, Mark, Page, Picture, Tab, Table, Tone};
+pub use page::{Band, Chart, Mark, Page, Tab, Table, Tone, VerdictCard};
 pub use run::page as page_of_run;
 pub(crate) use run::{call, material as material_of_run};
-pub use timeline::{Call, End, Timeline};
+pub use timeline::{CallEnd, HistoryTimeline, TimedCall};
 pub use transactions::picture as picture_of_transactions;
 
 /// The name of the page in a run directory.

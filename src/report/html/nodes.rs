@@ -3,11 +3,11 @@
 //!
 //! A node is down from the last thing that it told until it starts again: its trace knows no more, and no less.
 
-use checker::trace::{Event, Node, Role, Trace, What};
+use checker::trace::{Trace, TraceEvent, TraceEventKind, TracedNode, TracedRole};
 
 use super::escape::clip;
 use super::items;
-use super::page::{Item, Mark, Shape, Tab};
+use super::page::{BarShape, Item, Mark, Tab};
 use crate::records::ExitRecord;
 use crate::report::explain::Actor;
 
@@ -24,7 +24,7 @@ pub(super) fn tab(trace: &Trace, exits: &[ExitRecord], label: &str, core: &[Acto
     all.extend(trace.events.iter().filter_map(|event| instant(trace, event)));
     // The events that are told in the counterexample's words need not be told twice.
     let told = |item: &Item| {
-        item.shape == Shape::Instant
+        item.shape == BarShape::Instant
             && core
                 .iter()
                 .any(|actor| actor.start == item.start && lane(trace, &actor.who) == Some(item.lane))
@@ -40,7 +40,7 @@ pub(super) fn tab(trace: &Trace, exits: &[ExitRecord], label: &str, core: &[Acto
     let span = whole(&all);
     let density = items::density(all.iter().map(|item| item.start), span);
     let mut items: Vec<Item> = picked.into_iter().map(|at| all[at].clone()).collect();
-    items.sort_by_key(|item| (item.start, item.shape == Shape::Instant));
+    items.sort_by_key(|item| (item.start, item.shape == BarShape::Instant));
     // The trace has its nodes in the order in which they were met.
     let mut names: Vec<&String> = trace.nodes.iter().collect();
     names.sort_by_key(|name| (name.len(), name.as_str()));
@@ -67,8 +67,9 @@ pub(super) fn tab(trace: &Trace, exits: &[ExitRecord], label: &str, core: &[Acto
 
 /// When leadership changed hands.
 pub(super) fn changes(trace: &Trace) -> Vec<Mark> {
-    let leads = trace.events.iter().filter(|event| matches!(event.what, What::Role(Role::Leader, _)));
-    let mark = |event: &Event| Mark {
+    let leads =
+        trace.events.iter().filter(|event| matches!(event.what, TraceEventKind::Role(TracedRole::Leader, _)));
+    let mark = |event: &TraceEvent| Mark {
         at: event.time,
         label: format!("{} leads term {}", trace.name(event.node), event.term),
         kind: "leader",
@@ -92,12 +93,12 @@ fn roles(trace: &Trace, exits: &[ExitRecord]) -> Vec<Item> {
         let lane = event.node.0 as usize;
         let last_sign = std::mem::replace(&mut told[lane], event.time);
         let next = match event.what {
-            What::Role(role, votes) => Some(segment(trace, event, role, votes)),
+            TraceEventKind::Role(role, votes) => Some(segment(trace, event, role, votes)),
             // It begins as a follower of its term, and says so by starting.
-            What::Boot(_) => Some(Item {
+            TraceEventKind::Boot(_) => Some(Item {
                 lane,
                 start: event.time,
-                shape: Shape::Follower,
+                shape: BarShape::Follower,
                 label: String::new(),
                 words: format!("follows in term {}", event.term),
                 who: trace.name(event.node).to_owned(),
@@ -106,7 +107,7 @@ fn roles(trace: &Trace, exits: &[ExitRecord]) -> Vec<Item> {
             _ => None,
         };
         let Some(next) = next else { continue };
-        let starts = matches!(event.what, What::Boot(_));
+        let starts = matches!(event.what, TraceEventKind::Boot(_));
         if let Some(last) = current[lane].replace(next) {
             let until = if starts { last_sign } else { event.time };
             items.push(Item { end: Some(until), ..last });
@@ -123,39 +124,41 @@ fn roles(trace: &Trace, exits: &[ExitRecord]) -> Vec<Item> {
         let ended = gone.map(|exit| exit.at).max();
         items.push(Item { end: Some(ended.unwrap_or(end)), ..last });
         if let Some(ended) = ended.filter(|ended| *ended < end) {
-            items.push(down(trace, Node(lane as u16), (ended, end)));
+            items.push(down(trace, TracedNode(lane as u16), (ended, end)));
         }
     }
     items
 }
 
 /// A node tells nothing from the end of its process on; when exactly that was its trace cannot say.
-fn down(trace: &Trace, node: Node, (from, to): (u64, u64)) -> Item {
+fn down(trace: &Trace, node: TracedNode, (from, to): (u64, u64)) -> Item {
     Item {
         lane: node.0 as usize,
         start: from,
         end: Some(to),
-        shape: Shape::Down,
+        shape: BarShape::Down,
         words: "down: nothing is told by it from here until it starts again, or until the end".to_owned(),
         who: clip(trace.name(node), LONG),
         ..Item::default()
     }
 }
 
-fn segment(trace: &Trace, event: &Event, role: Role, votes: checker::trace::Span) -> Item {
+fn segment(trace: &Trace, event: &TraceEvent, role: TracedRole, votes: checker::trace::Span) -> Item {
     let (shape, label, mut words) = match role {
-        Role::Leader => {
-            (Shape::Leader, format!("leads {}", event.term), format!("leads term {}", event.term))
+        TracedRole::Leader => {
+            (BarShape::Leader, format!("leads {}", event.term), format!("leads term {}", event.term))
         }
-        Role::Candidate => (
-            Shape::Candidate,
+        TracedRole::Candidate => (
+            BarShape::Candidate,
             format!("{}", event.term),
             format!("stands for election in term {}", event.term),
         ),
-        Role::PreCandidate => {
-            (Shape::Candidate, String::new(), format!("asks whether it could win term {}", event.term + 1))
+        TracedRole::PreCandidate => {
+            (BarShape::Candidate, String::new(), format!("asks whether it could win term {}", event.term + 1))
         }
-        Role::Follower => (Shape::Follower, String::new(), format!("follows in term {}", event.term)),
+        TracedRole::Follower => {
+            (BarShape::Follower, String::new(), format!("follows in term {}", event.term))
+        }
     };
     let voters: Vec<&str> = trace.list(votes).iter().map(|&node| trace.name(node)).collect();
     if !voters.is_empty() {
@@ -173,18 +176,18 @@ fn segment(trace: &Trace, event: &Event, role: Role, votes: checker::trace::Span
 }
 
 /// An event that helps to read the others.
-fn instant(trace: &Trace, event: &Event) -> Option<Item> {
+fn instant(trace: &Trace, event: &TraceEvent) -> Option<Item> {
     let words = match event.what {
-        What::Boot(boot) => format!("starts (start {}) in term {}", boot.count, event.term),
-        What::Vote(to) => format!("votes for {} in term {}", trace.name(to), event.term),
-        What::Truncate(from) => format!("removes its log from index {from} on"),
+        TraceEventKind::Boot(boot) => format!("starts (start {}) in term {}", boot.count, event.term),
+        TraceEventKind::Vote(to) => format!("votes for {} in term {}", trace.name(to), event.term),
+        TraceEventKind::Truncate(from) => format!("removes its log from index {from} on"),
         _ => return None,
     };
     Some(Item {
         lane: event.node.0 as usize,
         start: event.time,
         end: Some(event.time),
-        shape: Shape::Instant,
+        shape: BarShape::Instant,
         words: clip(&words, LONG),
         who: clip(trace.name(event.node), LONG),
         ..Item::default()
@@ -200,7 +203,7 @@ fn actor_item(trace: &Trace, actor: &Actor) -> Option<Item> {
         lane: lane(trace, &actor.who)?,
         start: actor.start,
         end: actor.end,
-        shape: Shape::Instant,
+        shape: BarShape::Instant,
         label: String::new(),
         letter: actor.letter.clone(),
         words: clip(&actor.what, LONG),
@@ -233,7 +236,7 @@ mod tests {
     const LEADS: &str = r#""role","role":"leader","votes":["n1","n2"]"#;
     const FSYNC: &str = r#""fsync","index":1,"hard_state":false"#;
 
-    fn spans(items: &[Item]) -> Vec<(Shape, u64, Option<u64>)> {
+    fn spans(items: &[Item]) -> Vec<(BarShape, u64, Option<u64>)> {
         let mut spans: Vec<_> = items.iter().map(|item| (item.shape, item.start, item.end)).collect();
         spans.sort_by_key(|span| span.1);
         spans
@@ -243,10 +246,10 @@ mod tests {
     fn a_node_is_down_from_its_last_word_until_it_starts_again() {
         let trace = trace(&[(10, BOOT), (20, LEADS), (30, FSYNC), (90, BOOT), (100, FSYNC)]);
         let expected = [
-            (Shape::Follower, 10, Some(20)),
-            (Shape::Leader, 20, Some(30)),
-            (Shape::Down, 30, Some(90)),
-            (Shape::Follower, 90, Some(100)),
+            (BarShape::Follower, 10, Some(20)),
+            (BarShape::Leader, 20, Some(30)),
+            (BarShape::Down, 30, Some(90)),
+            (BarShape::Follower, 90, Some(100)),
         ];
         assert_eq!(spans(&roles(&trace, &[])), expected);
     }
@@ -258,6 +261,6 @@ mod tests {
             |at| ExitRecord { node: "n1".to_owned(), at, status: "signal 6".to_owned(), last: String::new() };
         assert_eq!(spans(&roles(&two, &[exit(50)])).len(), 2, "it said more after that");
         let one = trace(&[(10, BOOT), (20, LEADS)]);
-        assert_eq!(spans(&roles(&one, &[exit(50)]))[1], (Shape::Leader, 20, Some(50)));
+        assert_eq!(spans(&roles(&one, &[exit(50)]))[1], (BarShape::Leader, 20, Some(50)));
     }
 }

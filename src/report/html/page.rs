@@ -3,7 +3,7 @@
 use checker::history::formats::Clock;
 use serde::{Serialize, Serializer};
 
-use super::Timeline;
+use super::HistoryTimeline;
 use super::escape::clip;
 use crate::report::explain::Explanation;
 
@@ -23,11 +23,11 @@ pub struct Page {
     /// The command that does it again.
     pub repeat: Option<String>,
     /// The verdicts, the violated ones first.
-    pub findings: Vec<Finding>,
+    pub findings: Vec<VerdictCard>,
     /// The whole of it over time.
-    pub timeline: Timeline,
+    pub timeline: HistoryTimeline,
     /// The operations around what was found.
-    pub picture: Picture,
+    pub picture: Chart,
     /// Whatever else there is.
     pub tables: Vec<Table>,
     /// What a reader should know.
@@ -45,9 +45,8 @@ pub enum Tone {
     Unclear,
 }
 
-/// One verdict.
 #[derive(Debug)]
-pub struct Finding {
+pub struct VerdictCard {
     /// The verdict in a word: "VIOLATED".
     pub word: String,
     /// How the word is coloured.
@@ -63,17 +62,15 @@ pub struct Finding {
 /// A table of texts.
 #[derive(Debug)]
 pub struct Table {
-    /// Its title.
     pub title: &'static str,
     /// The names of the columns.
     pub head: Vec<&'static str>,
-    /// The rows.
     pub rows: Vec<Vec<String>>,
 }
 
 /// What the script draws.
 #[derive(Debug, Default, Serialize)]
-pub struct Picture {
+pub struct Chart {
     /// A tab for each key, or for the nodes.
     pub tabs: Vec<Tab>,
     /// Keys that are not drawn, with their number of operations, the largest first.
@@ -127,7 +124,7 @@ pub struct Item {
     /// To; `None` if it never ended.
     pub end: Option<u64>,
     /// What it looks like.
-    pub shape: Shape,
+    pub shape: BarShape,
     /// What stands on it.
     pub label: String,
     /// The letter of the counterexample's actor; `!` where the longest order breaks; empty for others.
@@ -136,7 +133,6 @@ pub struct Item {
     pub order: Option<(usize, u64)>,
     /// The whole of it, in words.
     pub words: String,
-    /// Who.
     pub who: String,
     /// Where it stands in the file.
     pub place: String,
@@ -144,7 +140,7 @@ pub struct Item {
 
 /// How a bar looks; never told by colour alone. The numbers are known to the script.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Shape {
+pub enum BarShape {
     /// It took effect.
     #[default]
     Ok = 0,
@@ -164,10 +160,10 @@ pub enum Shape {
     Down = 7,
 }
 
-impl Picture {
+impl Chart {
     /// A picture without anything, for times of this clock.
     pub fn of(clock: Clock) -> Self {
-        Picture { lines: clock == Clock::Lines, zero: clock.told(0), ..Picture::default() }
+        Chart { lines: clock == Clock::Lines, zero: clock.told(0), ..Chart::default() }
     }
 
     /// What its times are.
@@ -180,7 +176,7 @@ impl Picture {
     }
 
     /// Tells each tab why what it shows is a violation.
-    pub fn give_reasons(&mut self, findings: &[Finding]) {
+    pub fn give_reasons(&mut self, findings: &[VerdictCard]) {
         for finding in findings {
             if let Some(tab) = finding.tab.and_then(|tab| self.tabs.get_mut(tab)) {
                 tab.reason = clip(&finding.explanation.sentence, 1_000);
@@ -214,9 +210,7 @@ pub struct Band {
 /// Something that happened at one time.
 #[derive(Debug, Serialize)]
 pub struct Mark {
-    /// When.
     pub at: u64,
-    /// What.
     pub label: String,
     /// `phase` or `leader`.
     pub kind: &'static str,

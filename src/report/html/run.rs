@@ -5,19 +5,19 @@ use std::collections::BTreeMap;
 use checker::history::formats::{Clock, Specification};
 use checker::history::{Operation, Outcome, Recording};
 use checker::linearizability::FailedCas;
-use checker::properties::{self, Needs};
+use checker::properties::{self, PropertyInput};
 use checker::trace::Trace;
 use checker::verdict::Verdict;
 use nemesis::target::Effect;
 
 use super::escape::clip;
-use super::page::{Band, Finding, Mark, Page, Picture, Table, Tone};
-use super::{End, Timeline, keys, nodes, story};
+use super::page::{Band, Chart, Mark, Page, Table, Tone, VerdictCard};
+use super::{CallEnd, HistoryTimeline, keys, nodes, story};
 use crate::exit::Exit;
-use crate::judge::{Check, Expected, Judged, Judgement, Meaning};
+use crate::judge::{Check, Expected, Judged, Judgement, ThresholdMeaning};
 use crate::plan::Plan;
 use crate::records::{ExitRecord, FaultEvent, FaultLine, PhaseRecord};
-use crate::report::explain::{Actor, Material, Origin, explain};
+use crate::report::explain::{Actor, ExplainContext, LineMapping, explain};
 use crate::rundir::RunDir;
 
 /// Rows of the table of faults, and bands of the picture.
@@ -61,14 +61,14 @@ pub fn page(dir: &RunDir, judgement: &Judgement) -> Page {
 }
 
 /// How the operations of a run are to be understood.
-pub(crate) fn material(recording: &Recording, room: usize) -> Material<'_> {
-    Material {
+pub(crate) fn material(recording: &Recording, room: usize) -> ExplainContext<'_> {
+    ExplainContext {
         recording,
         // What a key of a run is, its operations tell.
         specification: Specification::Kv,
         failed_cas: FailedCas::Observe,
         clock: Clock::Nanoseconds,
-        origin: Origin { added: 0, first_line: Some(FIRST_LINE) },
+        origin: LineMapping { added: 0, first_line: Some(FIRST_LINE) },
         room,
     }
 }
@@ -76,7 +76,8 @@ pub(crate) fn material(recording: &Recording, room: usize) -> Material<'_> {
 fn of(ran: &Ran<'_>) -> Page {
     let judged = ran.judged;
     let material = material(ran.recording, ran.room);
-    let mut findings: Vec<Finding> = judged.checks.iter().map(|check| finding(check, &material)).collect();
+    let mut findings: Vec<VerdictCard> =
+        judged.checks.iter().map(|check| finding(check, &material)).collect();
     findings.sort_by_key(|finding| finding.explanation.actors.is_empty());
     let picture = picture(ran, &material, &mut findings);
     let calls = || ran.recording.operations().map(call);
@@ -91,7 +92,7 @@ fn of(ran: &Ran<'_>) -> Page {
         headline: clip(&judged.headline, LONG),
         facts: facts(ran),
         repeat: Some(judged.reproduce.trim_start_matches("REPRODUCE WITH: ").to_owned()),
-        timeline: Timeline::of(calls),
+        timeline: HistoryTimeline::of(calls),
         picture,
         findings,
         tables: [
@@ -108,12 +109,12 @@ fn of(ran: &Ran<'_>) -> Page {
 }
 
 /// How an operation ended, for a timeline.
-pub(crate) fn call(operation: Operation<'_>) -> (u64, u64, End) {
+pub(crate) fn call(operation: Operation<'_>) -> (u64, u64, CallEnd) {
     let ended = operation.completed.map_or(operation.invoked.time, |point| point.time);
     let how = match operation.outcome {
-        Some(Outcome::Ok(_)) => End::Ok,
-        Some(Outcome::Failed(_)) => End::Failed,
-        Some(Outcome::Unknown(_)) | None => End::Unknown,
+        Some(Outcome::Ok(_)) => CallEnd::Ok,
+        Some(Outcome::Failed(_)) => CallEnd::Failed,
+        Some(Outcome::Unknown(_)) | None => CallEnd::Unknown,
     };
     (operation.invoked.time, ended, how)
 }
@@ -131,7 +132,7 @@ fn word(exit: Exit) -> &'static str {
     }
 }
 
-fn finding(check: &Check, material: &Material<'_>) -> Finding {
+fn finding(check: &Check, material: &ExplainContext<'_>) -> VerdictCard {
     let (word, tone) = match (&check.verdict, check.expected) {
         (Verdict::Violated(_), _) => ("VIOLATED", Tone::Bad),
         (Verdict::Holds(_), Expected::Violated) => ("no violation found", Tone::Unclear),
@@ -143,7 +144,7 @@ fn finding(check: &Check, material: &Material<'_>) -> Finding {
         Expected::Violated => "the suite expects a violation",
         Expected::Tolerated => "not what the suite asks about",
     };
-    Finding {
+    VerdictCard {
         word: word.to_owned(),
         tone,
         note: note.to_owned(),
@@ -153,9 +154,9 @@ fn finding(check: &Check, material: &Material<'_>) -> Finding {
 }
 
 /// The picture; findings learn which tab shows them.
-fn picture(ran: &Ran<'_>, material: &Material<'_>, findings: &mut [Finding]) -> Picture {
-    let of_trace = |finding: &Finding| {
-        properties::find(&finding.explanation.property).is_some_and(|kind| kind.needs == Needs::Trace)
+fn picture(ran: &Ran<'_>, material: &ExplainContext<'_>, findings: &mut [VerdictCard]) -> Chart {
+    let of_trace = |finding: &VerdictCard| {
+        properties::find(&finding.explanation.property).is_some_and(|kind| kind.needs == PropertyInput::Trace)
     };
     let cores: Vec<&[Actor]> = findings
         .iter()
@@ -166,7 +167,8 @@ fn picture(ran: &Ran<'_>, material: &Material<'_>, findings: &mut [Finding]) -> 
         finding.tab = tab;
     }
     if !ran.trace.events.is_empty() {
-        let violated = |finding: &&mut Finding| of_trace(finding) && !finding.explanation.actors.is_empty();
+        let violated =
+            |finding: &&mut VerdictCard| of_trace(finding) && !finding.explanation.actors.is_empty();
         for finding in findings.iter_mut().filter(violated) {
             let explanation = &finding.explanation;
             finding.tab = Some(picture.tabs.len());
@@ -251,15 +253,15 @@ fn facts(ran: &Ran<'_>) -> Vec<(&'static str, String)> {
 }
 
 fn thresholds(judged: &Judged) -> Option<Table> {
-    let row = |threshold: &crate::judge::Threshold| {
+    let row = |threshold: &crate::judge::JudgedThreshold| {
         vec![
             if threshold.kept { "kept" } else { "missed" }.to_owned(),
             threshold.measure.clone(),
             threshold.bound.clone(),
             threshold.measured.clone(),
             match threshold.meaning {
-                Meaning::Coverage => "coverage",
-                Meaning::Performance => "performance",
+                ThresholdMeaning::Coverage => "coverage",
+                ThresholdMeaning::Performance => "performance",
             }
             .to_owned(),
         ]

@@ -4,7 +4,7 @@
 
 use super::escape::clip;
 use super::page::Table;
-use crate::records::{Came, StoryLine};
+use crate::records::{StepStatus, StoryLine};
 
 /// Rows of the table.
 const STEPS: usize = 400;
@@ -29,9 +29,9 @@ const HEAD: [&str; 6] = ["line", "step", "began", "done", "seen", "label, note"]
 fn row(step: &StoryLine) -> Vec<String> {
     let at = |time: u64| format!("{:.1} ms", time as f64 / 1e6);
     let seen = match step.came {
-        Came::Done => step.seen.clone(),
-        Came::Otherwise => format!("did not come about: {}", step.seen),
-        Came::Missed => format!("MISSED: {}", step.seen),
+        StepStatus::Done => step.seen.clone(),
+        StepStatus::Otherwise => format!("did not come about: {}", step.seen),
+        StepStatus::Missed => format!("MISSED: {}", step.seen),
     };
     let notes: Vec<&str> = [&step.label, &step.note].into_iter().flatten().map(String::as_str).collect();
     vec![
@@ -48,7 +48,7 @@ fn row(step: &StoryLine) -> Vec<String> {
 mod tests {
     use super::*;
 
-    fn step(line: usize, came: Came) -> StoryLine {
+    fn step(line: usize, came: StepStatus) -> StoryLine {
         StoryLine {
             from: 1_500_000,
             t: 2_000_000,
@@ -64,7 +64,8 @@ mod tests {
     #[test]
     fn a_step_has_its_times_and_what_was_seen() {
         assert!(table(&[]).is_none());
-        let table = table(&[step(7, Came::Done), step(8, Came::Missed)]).expect("there are steps");
+        let table =
+            table(&[step(7, StepStatus::Done), step(8, StepStatus::Missed)]).expect("there are steps");
         assert_eq!(
             table.rows[0],
             ["7", "wait: role(n1) = leader", "1.5 ms", "2.0 ms", "role(n1) is follower@1", "led"]
@@ -75,8 +76,8 @@ mod tests {
 
     #[test]
     fn of_many_steps_the_last_one_is_there() {
-        let mut steps: Vec<StoryLine> = (0..900).map(|line| step(line, Came::Done)).collect();
-        steps.push(step(900, Came::Missed));
+        let mut steps: Vec<StoryLine> = (0..900).map(|line| step(line, StepStatus::Done)).collect();
+        steps.push(step(900, StepStatus::Missed));
         let table = table(&steps).expect("there are steps");
         assert_eq!(table.rows.len(), STEPS + 1);
         assert_eq!(table.rows[STEPS - 1][1], "501 more");

@@ -6,7 +6,7 @@ use checker::linearizability::{FailedCas, describe};
 use checker::verdict::{Counterexample, Evidence, Verdict};
 
 use super::*;
-use crate::report::explain::{Explanation, Material, Origin, explain};
+use crate::report::explain::{ExplainContext, Explanation, LineMapping, explain};
 
 /// The most that a page may take.
 const LARGEST: usize = 2_000_000;
@@ -54,7 +54,7 @@ fn evidence(operation: Operation<'_>) -> Evidence {
     }
 }
 
-fn explained(material: &Material<'_>, core: &[usize], summary: &str) -> Explanation {
+fn explained(material: &ExplainContext<'_>, core: &[usize], summary: &str) -> Explanation {
     let evidence = core.iter().map(|&at| evidence(material.recording.operation(at))).collect();
     let verdict = Verdict::Violated(Counterexample { summary: summary.to_owned(), evidence });
     explain("linearizable", &verdict, material)
@@ -62,8 +62,8 @@ fn explained(material: &Material<'_>, core: &[usize], summary: &str) -> Explanat
 
 /// The page of these operations, of which some contradict each other.
 fn page(recording: &Recording, core: &[usize], summary: &str) -> (Page, String) {
-    let origin = Origin { added: 0, first_line: Some(2) };
-    let material = Material {
+    let origin = LineMapping { added: 0, first_line: Some(2) };
+    let material = ExplainContext {
         recording,
         specification: Specification::Kv,
         failed_cas: FailedCas::Observe,
@@ -74,8 +74,13 @@ fn page(recording: &Recording, core: &[usize], summary: &str) -> (Page, String) 
     let explanation = explained(&material, core, summary);
     let (mut picture, shown) = picture_of_operations(&material, &[&explanation.actors]);
     let tab = shown[0];
-    let finding =
-        Finding { word: "VIOLATED".to_owned(), tone: Tone::Bad, note: summary.to_owned(), explanation, tab };
+    let finding = VerdictCard {
+        word: "VIOLATED".to_owned(),
+        tone: Tone::Bad,
+        note: summary.to_owned(),
+        explanation,
+        tab,
+    };
     let findings = vec![finding];
     picture.give_reasons(&findings);
     picture.bands.push(Band { from: 5, to: None, label: summary.to_owned(), detail: summary.to_owned() });
@@ -88,7 +93,7 @@ fn page(recording: &Recording, core: &[usize], summary: &str) -> (Page, String) 
         facts: vec![("fact", summary.to_owned())],
         repeat: Some(summary.to_owned()),
         findings,
-        timeline: Timeline::of(|| recording.operations().map(call)),
+        timeline: HistoryTimeline::of(|| recording.operations().map(call)),
         picture,
         tables: vec![Table { title: "Faults", head: vec!["what"], rows: vec![vec![summary.to_owned()]] }],
         remarks: vec![summary.to_owned()],

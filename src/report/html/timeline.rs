@@ -18,7 +18,7 @@ const GAPS: usize = 50;
 
 /// How an operation ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum End {
+pub enum CallEnd {
     /// It took effect.
     Ok,
     /// It provably had no effect.
@@ -28,7 +28,7 @@ pub enum End {
 }
 
 /// One operation: when it began and ended, and how.
-pub type Call = (u64, u64, End);
+pub type TimedCall = (u64, u64, CallEnd);
 
 /// What happened in a part of the time.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -43,7 +43,7 @@ pub struct Bucket {
 
 /// A history over time.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Timeline {
+pub struct HistoryTimeline {
     /// The parts, of equal length.
     pub buckets: Vec<Bucket>,
     /// From and to.
@@ -52,11 +52,12 @@ pub struct Timeline {
     pub gaps: Vec<(u64, u64)>,
 }
 
-impl Timeline {
+impl HistoryTimeline {
     /// The timeline of these operations, which come in the order of their beginnings. They are gone through twice.
-    pub fn of<I: Iterator<Item = Call>>(calls: impl Fn() -> I) -> Self {
-        let whole =
-            |(from, to): (u64, u64), (begun, ended, _): Call| (from.min(begun).min(ended), to.max(ended));
+    pub fn of<I: Iterator<Item = TimedCall>>(calls: impl Fn() -> I) -> Self {
+        let whole = |(from, to): (u64, u64), (begun, ended, _): TimedCall| {
+            (from.min(begun).min(ended), to.max(ended))
+        };
         let (from, to) = calls().fold((u64::MAX, 0), whole);
         if from > to {
             return Self::default();
@@ -70,7 +71,7 @@ impl Timeline {
         for (begun, ended, how) in calls() {
             let at = bucket(ended);
             buckets[at].ended[how as usize] += 1;
-            if how == End::Ok {
+            if how == CallEnd::Ok {
                 latencies[at][step(ended.saturating_sub(begun))] += 1;
                 answers.add(begun, ended);
             }
@@ -94,8 +95,8 @@ struct Answers {
 
 impl Answers {
     /// Those of these calls, none of which was added so far.
-    fn of(calls: impl Iterator<Item = Call>) -> Self {
-        let ends = calls.filter(|(.., how)| *how == End::Ok).map(|(_, ended, _)| ended);
+    fn of(calls: impl Iterator<Item = TimedCall>) -> Self {
+        let ends = calls.filter(|(.., how)| *how == CallEnd::Ok).map(|(_, ended, _)| ended);
         let whole =
             |(count, first, last): (u64, u64, u64), end: u64| (count + 1, first.min(end), last.max(end));
         let (count, first, last) = ends.fold((0, u64::MAX, 0), whole);
@@ -171,8 +172,8 @@ mod tests {
     #[test]
     fn every_operation_is_counted_where_it_ended() {
         let ms = 1_000_000;
-        let calls = || (0..1000_u64).map(|at| (at * ms, at * ms + ms / 2, End::Ok));
-        let timeline = Timeline::of(calls);
+        let calls = || (0..1000_u64).map(|at| (at * ms, at * ms + ms / 2, CallEnd::Ok));
+        let timeline = HistoryTimeline::of(calls);
         assert_eq!(timeline.buckets.len(), BUCKETS);
         assert_eq!(timeline.buckets.iter().map(|bucket| bucket.ended[0]).sum::<u64>(), 1000);
         assert!(timeline.buckets.iter().all(|bucket| bucket.ended[0] == 5));
@@ -185,11 +186,12 @@ mod tests {
     fn a_late_answer_ends_the_gap_in_which_it_comes() {
         let second = 1_000_000_000;
         // The first call is answered between the others, although it was made before them.
-        let late = [(0, 5 * second, End::Ok), (1, second, End::Ok), (second + 1, 8 * second, End::Ok)];
-        let many = (0..50_u64).map(move |at| (9 * second, 9 * second + at, End::Ok));
+        let late =
+            [(0, 5 * second, CallEnd::Ok), (1, second, CallEnd::Ok), (second + 1, 8 * second, CallEnd::Ok)];
+        let many = (0..50_u64).map(move |at| (9 * second, 9 * second + at, CallEnd::Ok));
         let calls = || late.into_iter().chain(many.clone());
         assert_eq!(
-            Timeline::of(calls).gaps,
+            HistoryTimeline::of(calls).gaps,
             [(second, 5 * second), (5 * second, 8 * second), (8 * second, 9 * second)]
         );
     }
@@ -197,12 +199,12 @@ mod tests {
     #[test]
     fn a_gap_is_a_time_without_any_answer() {
         let second = 1_000_000_000;
-        let steady = |from: u64| (0..50_u64).map(move |at| (from, from + at, End::Ok));
-        let calls = || steady(0).chain([(2, second, End::Unknown)]).chain(steady(2 * second));
-        assert_eq!(Timeline::of(calls).gaps, [(49, 2 * second)]);
+        let steady = |from: u64| (0..50_u64).map(move |at| (from, from + at, CallEnd::Ok));
+        let calls = || steady(0).chain([(2, second, CallEnd::Unknown)]).chain(steady(2 * second));
+        assert_eq!(HistoryTimeline::of(calls).gaps, [(49, 2 * second)]);
         // Where answers are rare, their absence says nothing.
-        let rare = || (0..50_u64).map(|at| (at * second, at * second, End::Ok));
-        assert!(Timeline::of(rare).gaps.is_empty());
-        assert_eq!(Timeline::of(std::iter::empty).buckets.len(), 0);
+        let rare = || (0..50_u64).map(|at| (at * second, at * second, CallEnd::Ok));
+        assert!(HistoryTimeline::of(rare).gaps.is_empty());
+        assert_eq!(HistoryTimeline::of(std::iter::empty).buckets.len(), 0);
     }
 }

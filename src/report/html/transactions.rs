@@ -6,19 +6,19 @@ use checker::transactions::{Fate, Transactions, describe};
 use super::escape::{clip, cost};
 use super::items;
 use super::keys::into_lanes;
-use super::page::{Item, Picture, Shape, Tab};
+use super::page::{BarShape, Chart, Item, Tab};
 use crate::report::explain::Actor;
 
 /// Bars that are drawn.
 const BARS: usize = 2_500;
 /// Bytes of text that all bars together may bring.
 const TEXT: usize = 1_000_000;
-/// Characters of a text on a bar and behind it.
+/// Characters of a text on a bar and after it.
 const SHORT: usize = 32;
 const LONG: usize = 320;
 
 /// The picture of the transactions around these actors, and the tab that shows them.
-pub fn picture(transactions: &Transactions, core: &[Actor], clock: Clock) -> (Picture, Option<usize>) {
+pub fn picture(transactions: &Transactions, core: &[Actor], clock: Clock) -> (Chart, Option<usize>) {
     let list = &transactions.list;
     let found: Vec<(usize, &str)> =
         core.iter().filter_map(|actor| Some((find(transactions, actor)?, actor.letter.as_str()))).collect();
@@ -33,9 +33,9 @@ pub fn picture(transactions: &Transactions, core: &[Actor], clock: Clock) -> (Pi
                 start: list[at].times.0,
                 end: list[at].times.1,
                 shape: match list[at].fate {
-                    Fate::Committed => Shape::Ok,
-                    Fate::Aborted => Shape::Failed,
-                    Fate::Unknown => Shape::Unknown,
+                    Fate::Committed => BarShape::Ok,
+                    Fate::Aborted => BarShape::Failed,
+                    Fate::Unknown => BarShape::Unknown,
                 },
                 label: clip(&words, SHORT),
                 letter: letter.to_owned(),
@@ -79,7 +79,7 @@ pub fn picture(transactions: &Transactions, core: &[Actor], clock: Clock) -> (Pi
         span: (span.0.min(span.1), span.1),
     };
     let shown = tab.violated.then_some(0);
-    let picture = Picture { tabs: vec![tab], ..Picture::of(clock) };
+    let picture = Chart { tabs: vec![tab], ..Chart::of(clock) };
     (picture, shown)
 }
 

@@ -6,11 +6,11 @@
 
 use std::collections::BTreeSet;
 
-use super::super::tree::{Entry, Node, Value};
+use super::super::tree::{MapEntry, YamlNode, YamlValue};
 use super::matrix::entry;
 
 /// Removes, from every root, the procedures that only other roots call.
-pub(super) fn keep_called(roots: &mut [&mut Node]) {
+pub(super) fn keep_called(roots: &mut [&mut YamlNode]) {
     let called: Vec<BTreeSet<String>> = roots.iter().map(|root| called(root)).collect();
     let by_any: BTreeSet<&String> = called.iter().flatten().collect();
     for (root, own) in roots.iter_mut().zip(&called) {
@@ -19,17 +19,17 @@ pub(super) fn keep_called(roots: &mut [&mut Node]) {
     }
 }
 
-fn procedures(root: &mut Node) -> Option<&mut Vec<Entry>> {
-    let Value::Map(entries) = &mut root.value else { return None };
+fn procedures(root: &mut YamlNode) -> Option<&mut Vec<MapEntry>> {
+    let YamlValue::Map(entries) = &mut root.value else { return None };
     let found = entries.iter_mut().find(|entry| entry.key == "procedures")?;
     match &mut found.value.value {
-        Value::Map(procedures) => Some(procedures),
+        YamlValue::Map(procedures) => Some(procedures),
         _ => None,
     }
 }
 
 /// The procedures that the steps call, and those that these call in turn.
-fn called(root: &Node) -> BTreeSet<String> {
+fn called(root: &YamlNode) -> BTreeSet<String> {
     let mut found = BTreeSet::new();
     let mut open = Vec::new();
     if let Some(steps) = entry(root, "steps") {
@@ -46,18 +46,18 @@ fn called(root: &Node) -> BTreeSet<String> {
     found
 }
 
-/// The names behind every `call` in this part of the file.
-fn calls(node: &Node, out: &mut Vec<String>) {
+/// The names after every `call` in this part of the file.
+fn calls(node: &YamlNode, out: &mut Vec<String>) {
     match &node.value {
-        Value::List(items) => items.iter().for_each(|item| calls(item, out)),
-        Value::Map(entries) => {
+        YamlValue::List(items) => items.iter().for_each(|item| calls(item, out)),
+        YamlValue::Map(entries) => {
             for entry in entries {
                 match &entry.value.value {
-                    Value::Scalar(name) if entry.key == "call" => out.push(name.text.clone()),
+                    YamlValue::Scalar(name) if entry.key == "call" => out.push(name.text.clone()),
                     _ => calls(&entry.value, out),
                 }
             }
         }
-        Value::Null | Value::Scalar(_) => {}
+        YamlValue::Null | YamlValue::Scalar(_) => {}
     }
 }

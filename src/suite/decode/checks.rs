@@ -3,11 +3,11 @@
 use super::super::diagnostics::{Diagnostic, Diagnostics};
 use super::super::fields::{Fields, items};
 use super::super::model::{CheckUse, Expect};
-use super::super::settings::{self, Read, Scope};
-use super::super::tree::{Node, Value};
-use super::super::vocabulary::{CheckEntry, Evidence, Vocabulary, WorkloadEntry};
-use super::steps::Scripted;
-use super::system::System;
+use super::super::settings::{self, LocatedSettings, Scope};
+use super::super::tree::{YamlNode, YamlValue};
+use super::super::vocabulary::{CheckEntry, EvidenceSource, Vocabulary, WorkloadEntry};
+use super::steps::HasSteps;
+use super::system::SystemSection;
 use super::{named, unknown};
 use crate::script::model::{Finish, Script};
 
@@ -16,20 +16,20 @@ pub(in super::super) const TIMEOUT: &str = "60s";
 
 pub(super) fn read(
     suite: &mut Fields<'_>,
-    (scripted, finish): (Scripted, Finish),
-    system: &System<'_>,
+    (scripted, finish): (HasSteps, Finish),
+    system: &SystemSection<'_>,
     workload: Option<&WorkloadEntry>,
     vocabulary: &Vocabulary,
     out: &mut Diagnostics,
 ) -> Option<Vec<CheckUse>> {
     // What steps call is any function of a store; the operations tell which model they are of.
     let fits = |check: &str| {
-        scripted == Scripted::Yes || workload.is_some_and(|workload| workload.checks.contains(&check))
+        scripted == HasSteps::Yes || workload.is_some_and(|workload| workload.checks.contains(&check))
     };
-    let workload = workload.filter(|_| scripted == Scripted::No);
+    let workload = workload.filter(|_| scripted == HasSteps::No);
     let Some(entry) = suite.take("checks") else {
         return all_that_fit(system, finish, &fits, vocabulary, out)
-            .filter(|_| workload.is_some() || scripted == Scripted::Yes);
+            .filter(|_| workload.is_some() || scripted == HasSteps::Yes);
     };
     let before = out.len();
     let list = items(&entry.value);
@@ -59,13 +59,17 @@ struct Misfit<'w> {
     unknown: &'w str,
     /// What they would make of it.
     label: &'w str,
-    /// What to do.
     help: &'w str,
 }
 
 /// Refuses checks of the history that would misjudge what the steps do: where a key ends by itself that looks like a lost
 /// write, and a lock among keys is not linearizable as any of them.
-pub(super) fn refuse_misfits(root: &Node, script: &Script, vocabulary: &Vocabulary, out: &mut Diagnostics) {
+pub(super) fn refuse_misfits(
+    root: &YamlNode,
+    script: &Script,
+    vocabulary: &Vocabulary,
+    out: &mut Diagnostics,
+) {
     if script.expires() {
         let misfit = Misfit {
             does: "a step writes with a `ttl`",
@@ -87,7 +91,7 @@ pub(super) fn refuse_misfits(root: &Node, script: &Script, vocabulary: &Vocabula
     }
 }
 
-fn refuse(root: &Node, misfit: &Misfit<'_>, judges: &dyn Fn(&str) -> bool, out: &mut Diagnostics) {
+fn refuse(root: &YamlNode, misfit: &Misfit<'_>, judges: &dyn Fn(&str) -> bool, out: &mut Diagnostics) {
     let help = misfit.help;
     let Some(entry) = super::matrix::entry(root, "checks") else {
         let message = format!("{}, so that not every check fits", misfit.does);
@@ -105,7 +109,7 @@ fn refuse(root: &Node, misfit: &Misfit<'_>, judges: &dyn Fn(&str) -> bool, out: 
 
 /// Warns of a check that a run which ends as it is can never decide, unless an expected violation decides the run.
 pub(super) fn warn_of_undecided(
-    root: &Node,
+    root: &YamlNode,
     script: &Script,
     expect: &Expect,
     vocabulary: &Vocabulary,
@@ -114,7 +118,8 @@ pub(super) fn warn_of_undecided(
     let (Some(entry), Finish::AsIs) = (super::matrix::entry(root, "checks"), script.finish) else { return };
     for item in items(&entry.value) {
         let Some(name) = name_of(item) else { continue };
-        let needs_reads = vocabulary.check(name).is_some_and(|check| check.evidence == Evidence::FinalReads);
+        let needs_reads =
+            vocabulary.check(name).is_some_and(|check| check.evidence == EvidenceSource::FinalReads);
         let decides =
             matches!(expect, Expect::Violates(names) if names.iter().all(|violated| violated != name));
         if needs_reads && !decides {
@@ -128,17 +133,17 @@ pub(super) fn warn_of_undecided(
 }
 
 /// The name of an entry of `checks`.
-fn name_of(item: &Node) -> Option<&str> {
+fn name_of(item: &YamlNode) -> Option<&str> {
     match &item.value {
-        Value::Scalar(scalar) => Some(&scalar.text),
-        Value::Map(entries) => entries.first().map(|entry| entry.key.as_str()),
+        YamlValue::Scalar(scalar) => Some(&scalar.text),
+        YamlValue::Map(entries) => entries.first().map(|entry| entry.key.as_str()),
         _ => None,
     }
 }
 
 /// What applies where the suite names no checks.
 fn all_that_fit(
-    system: &System<'_>,
+    system: &SystemSection<'_>,
     finish: Finish,
     fits_model: &dyn Fn(&str) -> bool,
     vocabulary: &Vocabulary,
@@ -146,14 +151,14 @@ fn all_that_fit(
 ) -> Option<Vec<CheckUse>> {
     let system = system.entry?;
     let fits = |check: &&CheckEntry| match check.evidence {
-        Evidence::Any => true,
-        Evidence::Model => fits_model(check.entry.name),
-        Evidence::FinalReads => finish == Finish::Heal && fits_model(check.entry.name),
-        Evidence::Trace => system.capabilities.trace,
+        EvidenceSource::Any => true,
+        EvidenceSource::Model => fits_model(check.entry.name),
+        EvidenceSource::FinalReads => finish == Finish::Heal && fits_model(check.entry.name),
+        EvidenceSource::Trace => system.capabilities.trace,
     };
     let mut checks = Vec::new();
     for check in vocabulary.checks.iter().filter(fits) {
-        let place = super::Place::file(0..0);
+        let place = super::SourceSpan::file(0..0);
         let mut fields = Fields::none(format!("`{}`", check.entry.name), place);
         let settings = settings::read(check.entry.settings, &mut fields, &Scope::default(), out)?.params;
         let timeout_ns = super::known(TIMEOUT);
@@ -163,8 +168,8 @@ fn all_that_fit(
 }
 
 fn check(
-    node: &Node,
-    system: &System<'_>,
+    node: &YamlNode,
+    system: &SystemSection<'_>,
     workload: Option<&WorkloadEntry>,
     vocabulary: &Vocabulary,
     out: &mut Diagnostics,
@@ -175,17 +180,17 @@ fn check(
         return None;
     };
     let misfit = match found.evidence {
-        Evidence::Trace => system.entry.filter(|system| !system.capabilities.trace).map(|system| {
+        EvidenceSource::Trace => system.entry.filter(|system| !system.capabilities.trace).map(|system| {
             let name = system.entry.name;
             format!("`{}` is judged from the traces of the nodes, and `{name}` writes none", named.name)
         }),
-        Evidence::Model | Evidence::FinalReads => {
+        EvidenceSource::Model | EvidenceSource::FinalReads => {
             workload.filter(|workload| !workload.checks.contains(&named.name)).map(|workload| {
                 let name = workload.entry.name;
                 format!("`{}` cannot judge the workload `{name}`", named.name)
             })
         }
-        Evidence::Any => None,
+        EvidenceSource::Any => None,
     };
     if let Some(message) = misfit {
         out.push(Diagnostic::new(named.place.clone(), message).label("remove this check"));
@@ -198,7 +203,7 @@ fn check(
     let timeout = super::time(&mut fields, "timeout", Some(TIMEOUT), out);
     let read = settings::read(found.entry.settings, &mut fields, &system.scope(), out);
     fields.finish(out);
-    let Read { params, .. } = read?;
+    let LocatedSettings { params, .. } = read?;
     Some(CheckUse { check: named.name.to_owned(), named: true, timeout_ns: timeout?.ns, settings: params })
 }
 

@@ -2,15 +2,17 @@
 
 use std::collections::BTreeSet;
 
-use super::super::claim::{Behaviour, Claim, Degrades, Factor, Liveness, NodeEvent, Part, Progress, When};
+use super::super::claim::{
+    Behaviour, Claim, ClaimedEvent, Degrades, Factor, Liveness, ProgressKind, RunSection, When,
+};
 use super::super::diagnostics::{Diagnostic, Diagnostics};
 use super::super::fields::{Fields, items, scalar};
 use super::super::model::{CheckUse, Expect};
 use super::super::scalars;
 use super::super::settings::{self, malformed};
-use super::super::tree::{Entry, Node, Value};
+use super::super::tree::{MapEntry, YamlNode, YamlValue};
 use super::super::vocabulary::Vocabulary;
-use super::system::System;
+use super::system::SystemSection;
 use super::{checks, unknown};
 use crate::suggest;
 
@@ -18,9 +20,9 @@ use crate::suggest;
 const FACTOR_MAX: f64 = 1e6;
 
 /// What an expectation is read against.
-pub(super) struct Context<'c> {
+pub(super) struct ExpectContext<'c> {
     pub(super) checks: Option<&'c [CheckUse]>,
-    pub(super) system: &'c System<'c>,
+    pub(super) system: &'c SystemSection<'c>,
     pub(super) vocabulary: &'c Vocabulary,
     /// The other cells of the matrix; none outside of one.
     pub(super) others: &'c [&'c str],
@@ -29,19 +31,23 @@ pub(super) struct Context<'c> {
 }
 
 /// `expect: safe`, `expect: { violates: [property, ...] }`, or claims: `expect: { stalls: { for: 2s } }`.
-pub(super) fn read(suite: &mut Fields<'_>, context: &Context<'_>, out: &mut Diagnostics) -> Option<Expect> {
+pub(super) fn read(
+    suite: &mut Fields<'_>,
+    context: &ExpectContext<'_>,
+    out: &mut Diagnostics,
+) -> Option<Expect> {
     let Some(entry) = suite.take("expect") else { return Some(Expect::Safe) };
     match &entry.value.value {
-        Value::Scalar(scalar) if scalar.text == "safe" => Some(Expect::Safe),
-        Value::Map(_) => map(entry, context, out),
+        YamlValue::Scalar(scalar) if scalar.text == "safe" => Some(Expect::Safe),
+        YamlValue::Map(_) => map(entry, context, out),
         found => {
             let message = match found {
-                Value::Scalar(scalar) => format!("`expect` cannot be `{}`", scalar.text),
+                YamlValue::Scalar(scalar) => format!("`expect` cannot be `{}`", scalar.text),
                 _ => format!("`expect` cannot be {}", entry.value.kind()),
             };
             let help = "write `expect: safe` or `expect: { violates: [linearizable] }`";
             let mut diagnostic = Diagnostic::new(entry.value.place.clone(), message);
-            if let Value::Scalar(scalar) = found
+            if let YamlValue::Scalar(scalar) = found
                 && context.vocabulary.check(&scalar.text).is_some()
             {
                 diagnostic = diagnostic.label("this is a check: `checks` names what is judged");
@@ -52,7 +58,7 @@ pub(super) fn read(suite: &mut Fields<'_>, context: &Context<'_>, out: &mut Diag
     }
 }
 
-fn map(entry: &Entry, context: &Context<'_>, out: &mut Diagnostics) -> Option<Expect> {
+fn map(entry: &MapEntry, context: &ExpectContext<'_>, out: &mut Diagnostics) -> Option<Expect> {
     let before = out.len();
     let mut fields = Fields::of(&entry.value, "`expect`", out)?.at(entry.key_place.clone());
     let violates = fields.take("violates");
@@ -76,7 +82,7 @@ fn map(entry: &Entry, context: &Context<'_>, out: &mut Diagnostics) -> Option<Ex
             claims.extend(behaviour(item, context, out).map(Claim::Behaviour));
         }
     }
-    if let Value::Map(entries) = &entry.value.value
+    if let YamlValue::Map(entries) = &entry.value.value
         && let Some(safe) = entries.iter().find(|entry| entry.key == "safe")
     {
         let message = "`safe` is a word of its own";
@@ -109,19 +115,19 @@ fn map(entry: &Entry, context: &Context<'_>, out: &mut Diagnostics) -> Option<Ex
 
 /// `live: { within: 2s }`, `stalls: { for: 2s, of: elections }`.
 fn liveness(
-    entry: &Entry,
+    entry: &MapEntry,
     bound: &'static str,
-    context: &Context<'_>,
+    context: &ExpectContext<'_>,
     out: &mut Diagnostics,
 ) -> Option<Liveness> {
     let owner = format!("`{}`", entry.key);
     let mut fields = Fields::of(&entry.value, owner, out)?.at(entry.key_place.clone());
     let bound_ns = fields.require(bound, &format!("{bound}: 2s"), out).and_then(|entry| time(entry, out));
     let of = match fields.take("of") {
-        None => Some(Progress::Writes),
+        None => Some(ProgressKind::Writes),
         Some(entry) => {
-            let found = choose(entry, &Progress::ALL, out);
-            if found == Some(Progress::Elections) {
+            let found = choose(entry, &ProgressKind::ALL, out);
+            if found == Some(ProgressKind::Elections) {
                 needs_trace(&entry.value, "elections are", context, out);
             }
             found
@@ -133,7 +139,7 @@ fn liveness(
 }
 
 /// A duration above 0.
-fn time(entry: &Entry, out: &mut Diagnostics) -> Option<u64> {
+fn time(entry: &MapEntry, out: &mut Diagnostics) -> Option<u64> {
     let text = &scalar(&entry.value, "a duration such as `2s`", out)?.text;
     let place = entry.value.place.clone();
     match scalars::duration(text) {
@@ -153,7 +159,7 @@ fn time(entry: &Entry, out: &mut Diagnostics) -> Option<u64> {
 
 /// One of some named values.
 fn choose<T: Copy, const N: usize>(
-    entry: &Entry,
+    entry: &MapEntry,
     named: &[(&'static str, T); N],
     out: &mut Diagnostics,
 ) -> Option<T> {
@@ -163,7 +169,7 @@ fn choose<T: Copy, const N: usize>(
     named.iter().find(|(name, _)| *name == word).map(|(_, value)| *value)
 }
 
-fn needs_trace(node: &Node, what: &str, context: &Context<'_>, out: &mut Diagnostics) {
+fn needs_trace(node: &YamlNode, what: &str, context: &ExpectContext<'_>, out: &mut Diagnostics) {
     if let Some(system) = context.system.entry.filter(|system| !system.capabilities.trace) {
         let name = system.entry.name;
         let message = format!("{what} read from the traces of the nodes, and `{name}` writes none");
@@ -172,17 +178,17 @@ fn needs_trace(node: &Node, what: &str, context: &Context<'_>, out: &mut Diagnos
 }
 
 /// The labels that bound the part of the run that is looked at.
-fn part(fields: &mut Fields<'_>, context: &Context<'_>, out: &mut Diagnostics) -> Option<Part> {
+fn part(fields: &mut Fields<'_>, context: &ExpectContext<'_>, out: &mut Diagnostics) -> Option<RunSection> {
     let mut label = |name| match fields.take(name) {
         None => Some(None),
         Some(entry) => self::label(&entry.value, context, out).map(Some),
     };
     let (after, until) = (label("after"), label("until"));
-    Some(Part { after: after?, until: until? })
+    Some(RunSection { after: after?, until: until? })
 }
 
 /// The label of a step. Whether a run comes to that step only the run tells.
-fn label(node: &Node, context: &Context<'_>, out: &mut Diagnostics) -> Option<String> {
+fn label(node: &YamlNode, context: &ExpectContext<'_>, out: &mut Diagnostics) -> Option<String> {
     let text = &scalar(node, "the label of a step", out)?.text;
     if let Some(labels) = context.labels.as_ref().filter(|labels| !labels.contains(text.as_str())) {
         let known: Vec<&str> = labels.iter().copied().collect();
@@ -205,7 +211,7 @@ fn label(node: &Node, context: &Context<'_>, out: &mut Diagnostics) -> Option<St
 }
 
 /// `degrades: { measure: latency.p99, at-least: 2x, control: cell }`.
-fn degrades(entry: &Entry, context: &Context<'_>, out: &mut Diagnostics) -> Option<Degrades> {
+fn degrades(entry: &MapEntry, context: &ExpectContext<'_>, out: &mut Diagnostics) -> Option<Degrades> {
     let mut fields = Fields::of(&entry.value, "`degrades`", out)?.at(entry.key_place.clone());
     let measure = fields.require("measure", "measure: latency.p99", out);
     let measure = measure.and_then(|entry| measured(entry, context, out));
@@ -233,7 +239,12 @@ fn degrades(entry: &Entry, context: &Context<'_>, out: &mut Diagnostics) -> Opti
 }
 
 /// The node of a measure.
-fn of_node(entry: &Entry, measure: &str, context: &Context<'_>, out: &mut Diagnostics) -> Option<String> {
+fn of_node(
+    entry: &MapEntry,
+    measure: &str,
+    context: &ExpectContext<'_>,
+    out: &mut Diagnostics,
+) -> Option<String> {
     let text = &scalar(&entry.value, "a node such as `n1`", out)?.text;
     let measures = &context.vocabulary.measures;
     if context.vocabulary.measure(measure).is_some_and(|measure| !measure.of_nodes) {
@@ -247,7 +258,11 @@ fn of_node(entry: &Entry, measure: &str, context: &Context<'_>, out: &mut Diagno
     settings::is_node(&entry.value, text, &context.system.scope_of_hosts(), out).then(|| text.clone())
 }
 
-fn measured(entry: &Entry, context: &Context<'_>, out: &mut Diagnostics) -> Option<(String, String)> {
+fn measured(
+    entry: &MapEntry,
+    context: &ExpectContext<'_>,
+    out: &mut Diagnostics,
+) -> Option<(String, String)> {
     let text = &scalar(&entry.value, "a measure such as `latency.p99`", out)?.text;
     let named = |name: &str, aggregate: &str| format!("{name}.{aggregate}");
     let measures = context.vocabulary.measures.iter();
@@ -265,7 +280,7 @@ fn measured(entry: &Entry, context: &Context<'_>, out: &mut Diagnostics) -> Opti
 }
 
 /// `2x`: from 1 on.
-fn factor(entry: &Entry, out: &mut Diagnostics) -> Option<f64> {
+fn factor(entry: &MapEntry, out: &mut Diagnostics) -> Option<f64> {
     let text = &scalar(&entry.value, "a factor such as `2x`", out)?.text;
     let number = text.strip_suffix('x').and_then(|number| number.parse::<f64>().ok());
     let found = number.filter(|number| (1.0..=FACTOR_MAX).contains(number));
@@ -277,7 +292,7 @@ fn factor(entry: &Entry, out: &mut Diagnostics) -> Option<f64> {
     found
 }
 
-fn cell(entry: &Entry, context: &Context<'_>, out: &mut Diagnostics) -> Option<String> {
+fn cell(entry: &MapEntry, context: &ExpectContext<'_>, out: &mut Diagnostics) -> Option<String> {
     let text = &scalar(&entry.value, "the name of a cell", out)?.text;
     if context.others.contains(&text.as_str()) {
         return Some(text.clone());
@@ -292,13 +307,13 @@ fn cell(entry: &Entry, context: &Context<'_>, out: &mut Diagnostics) -> Option<S
 }
 
 /// `behaviour: { occurs: elected, node: n3, term: 2 }`, `behaviour: { never: truncates }`.
-fn behaviour(node: &Node, context: &Context<'_>, out: &mut Diagnostics) -> Option<Behaviour> {
+fn behaviour(node: &YamlNode, context: &ExpectContext<'_>, out: &mut Diagnostics) -> Option<Behaviour> {
     let before = out.len();
     let mut fields = Fields::of(node, "`behaviour`", out)?;
     let (occurs, never) = (fields.take("occurs"), fields.take("never"));
     let event = match (occurs, never) {
-        (Some(entry), None) => choose(entry, &NodeEvent::ALL, out).map(|event| (When::Occurs, event)),
-        (None, Some(entry)) => choose(entry, &NodeEvent::ALL, out).map(|event| (When::Never, event)),
+        (Some(entry), None) => choose(entry, &ClaimedEvent::ALL, out).map(|event| (When::Occurs, event)),
+        (None, Some(entry)) => choose(entry, &ClaimedEvent::ALL, out).map(|event| (When::Never, event)),
         _ => {
             let message = "a behaviour names one event that `occurs`, or one that does `never`";
             let help = "write for example `behaviour: { never: elected, node: n3 }`";
@@ -317,7 +332,7 @@ fn behaviour(node: &Node, context: &Context<'_>, out: &mut Diagnostics) -> Optio
     });
     let part = part(&mut fields, context, out);
     fields.finish(out);
-    if event.is_some_and(|(_, event)| event != NodeEvent::Exits) {
+    if event.is_some_and(|(_, event)| event != ClaimedEvent::Exits) {
         needs_trace(node, "events are", context, out);
     }
     let (when, event) = event?;
@@ -331,7 +346,7 @@ fn behaviour(node: &Node, context: &Context<'_>, out: &mut Diagnostics) -> Optio
 }
 
 fn violated(
-    node: &Node,
+    node: &YamlNode,
     checks: Option<&[CheckUse]>,
     vocabulary: &Vocabulary,
     out: &mut Diagnostics,

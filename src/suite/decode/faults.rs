@@ -5,14 +5,14 @@ use std::collections::BTreeSet;
 use nemesis::fault::Spare;
 use nemesis::schedule::EVERY_NS_MIN;
 
-use super::super::diagnostics::{Diagnostic, Diagnostics, Place};
+use super::super::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use super::super::fields::{Fields, scalar};
 use super::super::model::{FaultPlan, FaultUse};
 use super::super::scalars;
 use super::super::settings::{self, malformed};
-use super::super::tree::{Node, Value};
+use super::super::tree::{YamlNode, YamlValue};
 use super::super::vocabulary::Vocabulary;
-use super::system::System;
+use super::system::SystemSection;
 use super::{misfit, named, unknown};
 
 /// The highest weight of a fault.
@@ -20,36 +20,36 @@ pub(in super::super) const WEIGHT_MAX: u64 = 1000;
 
 /// Whether the suite has a section of faults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in super::super) enum Given {
+pub(in super::super) enum SectionPresence {
     Yes,
     No,
 }
 
 /// What could be read of the faults. The inner `None` of `value` is a suite without any.
-pub(in super::super) struct Faults {
+pub(in super::super) struct FaultsSection {
     pub(in super::super) value: Option<Option<FaultPlan>>,
-    pub(in super::super) given: Given,
+    pub(in super::super) given: SectionPresence,
     /// The time between two injections, with its place.
-    pub(in super::super) every: Option<((u64, u64), Place)>,
+    pub(in super::super) every: Option<((u64, u64), SourceSpan)>,
 }
 
-impl Faults {
+impl FaultsSection {
     /// Those of a suite that cannot have any.
     pub(super) fn none() -> Self {
-        Self { value: Some(None), given: Given::No, every: None }
+        Self { value: Some(None), given: SectionPresence::No, every: None }
     }
 }
 
 pub(super) fn read(
     suite: &mut Fields<'_>,
-    system: &System<'_>,
+    system: &SystemSection<'_>,
     vocabulary: &Vocabulary,
     out: &mut Diagnostics,
-) -> Faults {
+) -> FaultsSection {
     let Some(entry) = suite.take("faults") else {
-        return Faults { value: Some(None), given: Given::No, every: None };
+        return FaultsSection { value: Some(None), given: SectionPresence::No, every: None };
     };
-    let mut faults = Faults { value: None, given: Given::Yes, every: None };
+    let mut faults = FaultsSection { value: None, given: SectionPresence::Yes, every: None };
     let Some(fields) = Fields::of(&entry.value, "`faults`", out) else { return faults };
     let mut fields = fields.at(entry.key_place.clone());
     faults.every = fields.require("every", "every: 2s..5s", out).and_then(|entry| every(&entry.value, out));
@@ -62,7 +62,7 @@ pub(super) fn read(
     faults
 }
 
-fn every(node: &Node, out: &mut Diagnostics) -> Option<((u64, u64), Place)> {
+fn every(node: &YamlNode, out: &mut Diagnostics) -> Option<((u64, u64), SourceSpan)> {
     let text = &scalar(node, "a duration or a range such as `2s..5s`", out)?.text;
     match scalars::duration_range(text) {
         Ok((shortest_ns, _)) if shortest_ns < EVERY_NS_MIN => {
@@ -80,12 +80,12 @@ fn every(node: &Node, out: &mut Diagnostics) -> Option<((u64, u64), Place)> {
 }
 
 fn mix_of(
-    node: &Node,
-    system: &System<'_>,
+    node: &YamlNode,
+    system: &SystemSection<'_>,
     vocabulary: &Vocabulary,
     out: &mut Diagnostics,
 ) -> Option<Vec<FaultUse>> {
-    let Value::List(items) = &node.value else {
+    let YamlValue::List(items) = &node.value else {
         let message = format!("`mix` is a list of faults, not {}", node.kind());
         out.push(
             Diagnostic::new(node.place.clone(), message)
@@ -114,8 +114,8 @@ fn mix_of(
 
 /// One fault of a mix.
 pub(in super::super) fn fault(
-    node: &Node,
-    system: &System<'_>,
+    node: &YamlNode,
+    system: &SystemSection<'_>,
     vocabulary: &Vocabulary,
     out: &mut Diagnostics,
 ) -> Option<FaultUse> {
@@ -165,7 +165,7 @@ pub(in super::super) fn fault(
     (out.len() == before).then(|| FaultUse { fault: named.name.to_owned(), weight, settings: read.params })
 }
 
-fn weight(node: &Node, out: &mut Diagnostics) -> Option<u64> {
+fn weight(node: &YamlNode, out: &mut Diagnostics) -> Option<u64> {
     let text = &scalar(node, "a weight", out)?.text;
     scalars::count(text, 1, WEIGHT_MAX)
         .map_err(|error| out.push(malformed(node.place.clone(), "weight", text, error)))

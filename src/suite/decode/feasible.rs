@@ -7,10 +7,10 @@
 use nemesis::schedule::FAULTS_MAX;
 use units::duration_text;
 
-use super::{Bound, Faults, Given, Rate, Timed};
+use super::{Bound, FaultsSection, Rate, SectionPresence, Timed};
 use crate::suite::diagnostics::{Diagnostic, Diagnostics};
-use crate::suite::model::Comparison;
-use crate::suite::vocabulary::{Ceiling, Vocabulary};
+use crate::suite::model::BoundComparison;
+use crate::suite::vocabulary::{CountCeiling, Vocabulary};
 
 /// What could be read of a suite, as far as its parts have to fit together.
 pub(super) struct Draft<'d> {
@@ -20,7 +20,7 @@ pub(super) struct Draft<'d> {
     pub(super) warm_up: Option<&'d Timed>,
     pub(super) duration: Option<&'d Timed>,
     pub(super) quiesce: Option<&'d Timed>,
-    pub(super) faults: &'d Faults,
+    pub(super) faults: &'d FaultsSection,
     pub(super) bounds: &'d [Bound],
     pub(super) vocabulary: &'d Vocabulary,
 }
@@ -32,9 +32,9 @@ pub(super) fn judge(draft: &Draft<'_>, out: &mut Diagnostics) {
     for bound in draft.bounds.iter().filter(|bound| bound.threshold.aggregate == "count") {
         let measure = draft.vocabulary.measure(&bound.threshold.measure);
         let reachable = match measure.map(|measure| measure.ceiling) {
-            Some(Ceiling::Calls) => calls(draft),
-            Some(Ceiling::Faults) => faults(draft),
-            Some(Ceiling::Open) | None => None,
+            Some(CountCeiling::Calls) => calls(draft),
+            Some(CountCeiling::Faults) => faults(draft),
+            Some(CountCeiling::Open) | None => None,
         };
         if let Some(reachable) = reachable {
             within(bound, &reachable, out);
@@ -63,7 +63,7 @@ fn calls(draft: &Draft<'_>) -> Option<Reachable> {
 }
 
 fn faults(draft: &Draft<'_>) -> Option<Reachable> {
-    if draft.faults.given == Given::No {
+    if draft.faults.given == SectionPresence::No {
         return Some(Reachable { most: 0, because: "the suite has no `faults`".to_owned() });
     }
     let ((shortest_ns, _), _) = draft.faults.every.as_ref()?;
@@ -86,18 +86,18 @@ fn within(bound: &Bound, reachable: &Reachable, out: &mut Diagnostics) {
 }
 
 /// The least whole number that passes, if there is one.
-fn least(comparison: Comparison, value: f64) -> Option<f64> {
+fn least(comparison: BoundComparison, value: f64) -> Option<f64> {
     match comparison {
-        Comparison::AtLeast | Comparison::Exactly => Some(value),
-        Comparison::Above => Some(value + 1.0),
-        Comparison::AtMost | Comparison::Below => None,
+        BoundComparison::AtLeast | BoundComparison::Exactly => Some(value),
+        BoundComparison::Above => Some(value + 1.0),
+        BoundComparison::AtMost | BoundComparison::Below => None,
     }
 }
 
 /// Two bounds on the same number that exclude each other, or one that excludes everything.
 fn contradiction(bound: &Bound, earlier: &[Bound], out: &mut Diagnostics) {
     let this = &bound.threshold;
-    if this.comparison == Comparison::Below && this.value == 0.0 {
+    if this.comparison == BoundComparison::Below && this.value == 0.0 {
         let message = format!("no run can fulfil `{}` of `{}`", this.text, this.measure);
         out.push(Diagnostic::new(bound.place.clone(), message).label("nothing measured lies below 0"));
         return;
@@ -115,13 +115,13 @@ fn contradiction(bound: &Bound, earlier: &[Bound], out: &mut Diagnostics) {
 }
 
 /// Whether no number passes both.
-fn exclude(a: Comparison, a_value: f64, b: Comparison, b_value: f64) -> bool {
+fn exclude(a: BoundComparison, a_value: f64, b: BoundComparison, b_value: f64) -> bool {
     let interval = |comparison, value| match comparison {
-        Comparison::AtLeast => (value, false, f64::INFINITY, false),
-        Comparison::Above => (value, true, f64::INFINITY, false),
-        Comparison::AtMost => (f64::NEG_INFINITY, false, value, false),
-        Comparison::Below => (f64::NEG_INFINITY, false, value, true),
-        Comparison::Exactly => (value, false, value, false),
+        BoundComparison::AtLeast => (value, false, f64::INFINITY, false),
+        BoundComparison::Above => (value, true, f64::INFINITY, false),
+        BoundComparison::AtMost => (f64::NEG_INFINITY, false, value, false),
+        BoundComparison::Below => (f64::NEG_INFINITY, false, value, true),
+        BoundComparison::Exactly => (value, false, value, false),
     };
     let below = |(_, _, high, high_open): (f64, bool, f64, bool),
                  (low, low_open, ..): (f64, bool, f64, bool)| {
@@ -164,7 +164,7 @@ fn faults_fit(draft: &Draft<'_>, out: &mut Diagnostics) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use Comparison::{Above, AtLeast, AtMost, Below, Exactly};
+    use BoundComparison::{Above, AtLeast, AtMost, Below, Exactly};
 
     /// Compared with trying numbers.
     #[test]

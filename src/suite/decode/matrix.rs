@@ -5,12 +5,12 @@
 //! problem points at where the cell or the suite says so. Invariant: what comes out for a cell could have been written
 //! as a suite of its own.
 
-use super::super::diagnostics::{Diagnostic, Diagnostics, Place};
+use super::super::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use super::super::fields::{Fields, scalar};
 use super::super::model::Suite;
-use super::super::tree::{Entry, Node, Value};
+use super::super::tree::{MapEntry, YamlNode, YamlValue};
 use super::called;
-use super::template::Values;
+use super::template::CellValues;
 use crate::suggest;
 
 /// The most cells of a matrix.
@@ -39,14 +39,14 @@ const SECTIONS: [&str; 12] = [
 pub(super) struct Cell {
     pub(super) name: String,
     /// The suite's tree with this cell's changes.
-    pub(super) root: Node,
+    pub(super) root: YamlNode,
     /// What each template stands for here.
-    pub(super) notes: Vec<(Place, String)>,
+    pub(super) notes: Vec<(SourceSpan, String)>,
 }
 
 /// The cells of a suite file; those with errors of their own are left out.
-pub(super) fn read(root: &Node, matrix: &Entry, out: &mut Diagnostics) -> Vec<Cell> {
-    let Value::List(list) = &matrix.value.value else {
+pub(super) fn read(root: &YamlNode, matrix: &MapEntry, out: &mut Diagnostics) -> Vec<Cell> {
+    let YamlValue::List(list) = &matrix.value.value else {
         let message = format!("`matrix` is a list of cells, not {}", matrix.value.kind());
         let help = "write `matrix:` and below it for example `- { cell: durable, expect: safe }`";
         out.push(Diagnostic::new(matrix.value.place.clone(), message).help(help));
@@ -62,7 +62,7 @@ pub(super) fn read(root: &Node, matrix: &Entry, out: &mut Diagnostics) -> Vec<Ce
         let diagnostic = Diagnostic::new(expect.key_place.clone(), message);
         out.push(diagnostic.help("move `expect` into the cells"));
     }
-    let mut cells: Vec<(Cell, Place)> = Vec::new();
+    let mut cells: Vec<(Cell, SourceSpan)> = Vec::new();
     for item in list {
         let Some((cell, place)) = cell(root, item, out) else { continue };
         match cells.iter().find(|(other, _)| other.name == cell.name && cell.name != NAMELESS) {
@@ -75,14 +75,14 @@ pub(super) fn read(root: &Node, matrix: &Entry, out: &mut Diagnostics) -> Vec<Ce
         }
     }
     let mut cells: Vec<Cell> = cells.into_iter().map(|(cell, _)| cell).collect();
-    let mut roots: Vec<&mut Node> = cells.iter_mut().map(|cell| &mut cell.root).collect();
+    let mut roots: Vec<&mut YamlNode> = cells.iter_mut().map(|cell| &mut cell.root).collect();
     called::keep_called(&mut roots);
     cells
 }
 
-fn cell(root: &Node, item: &Node, out: &mut Diagnostics) -> Option<(Cell, Place)> {
+fn cell(root: &YamlNode, item: &YamlNode, out: &mut Diagnostics) -> Option<(Cell, SourceSpan)> {
     let owner = match entry(item, "cell").map(|entry| &entry.value.value) {
-        Some(Value::Scalar(name)) => format!("the cell `{}`", name.text),
+        Some(YamlValue::Scalar(name)) => format!("the cell `{}`", name.text),
         _ => "the cell".to_owned(),
     };
     let mut fields = Fields::of(item, owner, out)?.at(item.place.clone());
@@ -91,15 +91,15 @@ fn cell(root: &Node, item: &Node, out: &mut Diagnostics) -> Option<(Cell, Place)
     let nodes = fields.take("nodes");
     let values = fields.take("values");
     let expect = fields.require("expect", "expect: safe", out);
-    let sections: Vec<&Entry> = SECTIONS.into_iter().filter_map(|section| fields.take(section)).collect();
+    let sections: Vec<&MapEntry> = SECTIONS.into_iter().filter_map(|section| fields.take(section)).collect();
     fields.finish(out);
-    // One without a name is read all the same, so that all problems are told at once.
+    // One without a name is read anyway, so that all problems are told at once.
     let (name, place) = match name {
         Some(name) => (cell_name(&name.value, out)?, name.value.place.clone()),
         None => (NAMELESS.to_owned(), item.place.clone()),
     };
     let mut entries = match &root.value {
-        Value::Map(entries) => entries.clone(),
+        YamlValue::Map(entries) => entries.clone(),
         _ => return None,
     };
     entries.retain(|entry| !matches!(entry.key.as_str(), "matrix" | "question" | "expect"));
@@ -109,15 +109,15 @@ fn cell(root: &Node, item: &Node, out: &mut Diagnostics) -> Option<(Cell, Place)
     if let Some(system) = entries.iter_mut().find(|entry| entry.key == "system") {
         change_system(&mut system.value, nodes, rules, out);
     }
-    let root = Node { place: root.place.clone(), value: Value::Map(entries) };
-    let values = Values::read(values, &name, out)?;
+    let root = YamlNode { place: root.place.clone(), value: YamlValue::Map(entries) };
+    let values = CellValues::read(values, &name, out)?;
     let (root, notes) = values.fill_in(&root, out)?;
     expect?;
     Some((Cell { name, root, notes }, place))
 }
 
 /// The name is also that of a directory.
-fn cell_name(node: &Node, out: &mut Diagnostics) -> Option<String> {
+fn cell_name(node: &YamlNode, out: &mut Diagnostics) -> Option<String> {
     let text = &scalar(node, "the name of a cell", out)?.text;
     if super::names_a_directory(text) {
         return Some(text.clone());
@@ -128,28 +128,33 @@ fn cell_name(node: &Node, out: &mut Diagnostics) -> Option<String> {
 }
 
 /// Nodes and rules of the cell in place of those of the suite, the other rules as they are.
-fn change_system(system: &mut Node, nodes: Option<&Entry>, rules: Option<&Entry>, out: &mut Diagnostics) {
-    let Value::Map(entries) = &mut system.value else { return };
+fn change_system(
+    system: &mut YamlNode,
+    nodes: Option<&MapEntry>,
+    rules: Option<&MapEntry>,
+    out: &mut Diagnostics,
+) {
+    let YamlValue::Map(entries) = &mut system.value else { return };
     if let Some(nodes) = nodes {
         put(entries, nodes);
     }
     let Some(rules) = rules else { return };
-    let Value::Map(more) = &rules.value.value else {
-        if rules.value.value != Value::Null {
+    let YamlValue::Map(more) = &rules.value.value else {
+        if rules.value.value != YamlValue::Null {
             let message = format!("`rules` is a map from rules to values, not {}", rules.value.kind());
             out.push(Diagnostic::new(rules.value.place.clone(), message));
         }
         return;
     };
     match entries.iter_mut().find(|entry| entry.key == "rules") {
-        Some(Entry { value: Node { value: Value::Map(present), .. }, .. }) => {
+        Some(MapEntry { value: YamlNode { value: YamlValue::Map(present), .. }, .. }) => {
             more.iter().for_each(|rule| put(present, rule));
         }
         _ => put(entries, rules),
     }
 }
 
-fn put(entries: &mut Vec<Entry>, new: &Entry) {
+fn put(entries: &mut Vec<MapEntry>, new: &MapEntry) {
     match entries.iter_mut().find(|entry| entry.key == new.key) {
         Some(entry) => *entry = new.clone(),
         None => entries.push(new.clone()),
@@ -157,26 +162,26 @@ fn put(entries: &mut Vec<Entry>, new: &Entry) {
 }
 
 /// The entry of a map with this key.
-pub(super) fn entry<'n>(node: &'n Node, key: &str) -> Option<&'n Entry> {
+pub(super) fn entry<'n>(node: &'n YamlNode, key: &str) -> Option<&'n MapEntry> {
     match &node.value {
-        Value::Map(entries) => entries.iter().find(|entry| entry.key == key),
+        YamlValue::Map(entries) => entries.iter().find(|entry| entry.key == key),
         _ => None,
     }
 }
 
 /// The names of all cells, also of those with problems.
-pub(super) fn names(matrix: &Entry) -> Vec<&str> {
-    let Value::List(list) = &matrix.value.value else { return Vec::new() };
+pub(super) fn names(matrix: &MapEntry) -> Vec<&str> {
+    let YamlValue::List(list) = &matrix.value.value else { return Vec::new() };
     let name = |cell| match &entry(cell, "cell")?.value.value {
-        Value::Scalar(scalar) => Some(scalar.text.as_str()),
+        YamlValue::Scalar(scalar) => Some(scalar.text.as_str()),
         _ => None,
     };
     list.iter().filter_map(name).collect()
 }
 
 /// Refuses `--set` of a rule that the cells set themselves: their expected verdicts speak of their own values.
-pub(super) fn refuse_sets(matrix: &Entry, sets: &[String], out: &mut Diagnostics) {
-    let Value::List(list) = &matrix.value.value else { return };
+pub(super) fn refuse_sets(matrix: &MapEntry, sets: &[String], out: &mut Diagnostics) {
+    let YamlValue::List(list) = &matrix.value.value else { return };
     for (index, set) in sets.iter().enumerate() {
         let name = set.split('=').next().unwrap_or_default();
         let setting = list
@@ -184,21 +189,21 @@ pub(super) fn refuse_sets(matrix: &Entry, sets: &[String], out: &mut Diagnostics
             .filter(|cell| entry(cell, "rules").is_some_and(|rules| entry(&rules.value, name).is_some()));
         let cells: Vec<String> = setting
             .filter_map(|cell| match &entry(cell, "cell")?.value.value {
-                Value::Scalar(scalar) => Some(scalar.text.clone()),
+                YamlValue::Scalar(scalar) => Some(scalar.text.clone()),
                 _ => None,
             })
             .collect();
         if !cells.is_empty() {
             let cells: Vec<&str> = cells.iter().map(String::as_str).collect();
             let message = format!("`{name}` is what the cells of the matrix differ in");
-            let diagnostic = Diagnostic::new(Place::set(index, 0..set.len()), message);
+            let diagnostic = Diagnostic::new(SourceSpan::set(index, 0..set.len()), message);
             out.push(diagnostic.help(format!("choose a cell: `--cell` {}", suggest::one_of(&cells))));
         }
     }
 }
 
 /// Refuses a control that is compared with a third cell itself.
-pub(super) fn controls(suites: &[Suite], matrix: &Entry, out: &mut Diagnostics) {
+pub(super) fn controls(suites: &[Suite], matrix: &MapEntry, out: &mut Diagnostics) {
     let find = |name: &str| suites.iter().find(|suite| suite.cell.as_deref() == Some(name));
     for suite in suites {
         let Some(control) = suite.control().and_then(find) else { continue };

@@ -19,25 +19,25 @@ mod thresholds;
 mod workload;
 
 pub(super) use checks::TIMEOUT;
-pub(super) use faults::{Faults, Given, WEIGHT_MAX, fault};
+pub(super) use faults::{FaultsSection, SectionPresence, WEIGHT_MAX, fault};
 pub(super) use question::GROUPS;
 pub(super) use steps::{BESIDE, OP_TIMEOUT as STEP_TIMEOUT, VERBS, WITHIN};
-pub(super) use system::{NODES, NODES_MAX, System};
+pub(super) use system::{NODES, NODES_MAX, SystemSection};
 pub(super) use thresholds::Bound;
 pub(super) use workload::{CLIENTS, CLIENTS_MAX, OP_TIMEOUT, RATE, RATE_MAX, Rate};
 
-use super::diagnostics::{Diagnostic, Diagnostics, Place};
+use super::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use super::fields::{Fields, scalar};
 use super::model::Suite;
 use super::question::Question;
 use super::settings::{self, malformed};
-use super::tree::Node;
+use super::tree::YamlNode;
 use super::vocabulary::Vocabulary;
 use super::{scalars, tree};
 use crate::script::model::Finish;
 use crate::suggest;
 use feasible::Draft;
-use steps::Scripted;
+use steps::HasSteps;
 
 /// The version of the format that this reader knows.
 pub(super) const VERSION: u64 = 1;
@@ -55,22 +55,22 @@ pub(super) const STEPS_QUIESCE: &str = "2s";
 #[derive(Clone, Debug)]
 pub(super) struct Timed {
     pub(super) ns: u64,
-    pub(super) place: Place,
+    pub(super) place: SourceSpan,
 }
 
 /// What stands in a file: the question, and one suite, or one per cell of its matrix.
-pub(super) type Read = (Option<Question>, Vec<Suite>);
+pub(super) type DecodedFile = (Option<Question>, Vec<Suite>);
 
 /// Reads the whole file.
 pub(super) fn file(
-    root: &Node,
+    root: &YamlNode,
     sets: &[String],
     vocabulary: &Vocabulary,
     out: &mut Diagnostics,
-) -> Option<Read> {
+) -> Option<DecodedFile> {
     let question = question::read(matrix::entry(root, "question"), out);
     let Some(matrix) = matrix::entry(root, "matrix") else {
-        let filled = template::Values::none().fill_in(root, out).map(|(filled, _)| filled);
+        let filled = template::CellValues::none().fill_in(root, out).map(|(filled, _)| filled);
         let suite = suite(filled.as_ref().unwrap_or(root), sets, &[], vocabulary, out);
         return Some((question?, vec![suite?]));
     };
@@ -88,7 +88,7 @@ pub(super) fn file(
         out.annotate(mark, &cell.notes);
         suite.map(|suite| Suite { cell: Some(cell.name.clone()), ..suite })
     };
-    // Every cell is read, also behind one with problems.
+    // Every cell is read, also after one with problems.
     let suites: Vec<Option<Suite>> = cells.iter().map(read).collect();
     let suites: Vec<Suite> = suites.into_iter().collect::<Option<_>>()?;
     matrix::controls(&suites, matrix, out);
@@ -97,7 +97,7 @@ pub(super) fn file(
 
 /// Reads one suite; `others` are the other cells of its matrix.
 fn suite(
-    root: &Node,
+    root: &YamlNode,
     sets: &[String],
     others: &[&str],
     vocabulary: &Vocabulary,
@@ -111,21 +111,21 @@ fn suite(
     let steps = steps::read(&mut fields, scripted, &system, vocabulary, out);
     let mut workload = workload::read(&mut fields, scripted, &system, vocabulary, out);
     let (warm_up, quiesce) = match scripted {
-        Scripted::Yes => (STEPS_WARM_UP, STEPS_QUIESCE),
-        Scripted::No => (WARM_UP, QUIESCE),
+        HasSteps::Yes => (STEPS_WARM_UP, STEPS_QUIESCE),
+        HasSteps::No => (WARM_UP, QUIESCE),
     };
     let quiesce = system.entry.and_then(|system| system.quiesce).unwrap_or(quiesce);
     let warm_up = time(&mut fields, "warm-up", Some(warm_up), out);
     let (duration, faults) = match scripted {
-        Scripted::No => {
+        HasSteps::No => {
             let duration = time(&mut fields, "duration", None, out);
             (duration, faults::read(&mut fields, &system, vocabulary, out))
         }
-        Scripted::Yes => {
+        HasSteps::Yes => {
             steps::refuse(root, out);
             fields.take("duration");
             fields.take("faults");
-            (Some(Timed { ns: 0, place: fields.place().clone() }), Faults::none())
+            (Some(Timed { ns: 0, place: fields.place().clone() }), FaultsSection::none())
         }
     };
     let quiesce = time(&mut fields, "quiesce", Some(quiesce), out);
@@ -139,7 +139,8 @@ fn suite(
     }
     let thresholds = thresholds::read(&mut fields, scripted, faults.given, vocabulary, out);
     let labels = steps.labels();
-    let context = expect::Context { checks: checks.as_deref(), system: &system, vocabulary, others, labels };
+    let context =
+        expect::ExpectContext { checks: checks.as_deref(), system: &system, vocabulary, others, labels };
     let expect = expect::read(&mut fields, &context, out);
     if let (Some(Some(script)), Some(expect)) = (&steps.value, &expect) {
         checks::warn_of_undecided(root, script, expect, vocabulary, out);
@@ -160,7 +161,7 @@ fn suite(
         bounds: thresholds.as_deref().unwrap_or_default(),
         vocabulary,
     };
-    if scripted == Scripted::No {
+    if scripted == HasSteps::No {
         feasible::judge(&draft, out);
     }
 
@@ -268,16 +269,18 @@ fn known(text: &str) -> u64 {
 /// An entry of a list that is a name, or a map from one name to settings: `kill`, `kill: { target: leader }`.
 struct Named<'n> {
     name: &'n str,
-    place: &'n Place,
-    settings: Option<&'n Node>,
+    place: &'n SourceSpan,
+    settings: Option<&'n YamlNode>,
 }
 
-fn named<'n>(node: &'n Node, what: &str, example: &str, out: &mut Diagnostics) -> Option<Named<'n>> {
+fn named<'n>(node: &'n YamlNode, what: &str, example: &str, out: &mut Diagnostics) -> Option<Named<'n>> {
     match &node.value {
-        tree::Value::Scalar(scalar) => Some(Named { name: &scalar.text, place: &node.place, settings: None }),
-        tree::Value::Map(entries) => match entries.as_slice() {
+        tree::YamlValue::Scalar(scalar) => {
+            Some(Named { name: &scalar.text, place: &node.place, settings: None })
+        }
+        tree::YamlValue::Map(entries) => match entries.as_slice() {
             [only] => {
-                let settings = (only.value.value != tree::Value::Null).then_some(&only.value);
+                let settings = (only.value.value != tree::YamlValue::Null).then_some(&only.value);
                 Some(Named { name: &only.key, place: &only.key_place, settings })
             }
             [first, second, ..] => {
@@ -286,7 +289,7 @@ fn named<'n>(node: &'n Node, what: &str, example: &str, out: &mut Diagnostics) -
                     first.key, second.key
                 );
                 let help = match first.value.value {
-                    tree::Value::Null => {
+                    tree::YamlValue::Null => {
                         format!("indent `{}` so that it belongs to `{}:`", second.key, first.key)
                     }
                     _ => format!("write `{example}`, and begin the next {what} with a `-` of its own"),
@@ -313,7 +316,7 @@ fn named<'n>(node: &'n Node, what: &str, example: &str, out: &mut Diagnostics) -
 }
 
 /// A name that the vocabulary does not have.
-fn unknown(place: &Place, what: &str, name: &str, known: &[&str]) -> Diagnostic {
+fn unknown(place: &SourceSpan, what: &str, name: &str, known: &[&str]) -> Diagnostic {
     if name.contains(',') && name.split(',').all(|name| known.contains(&name.trim())) {
         let message = format!("this is one text, and no list of {what}s");
         return Diagnostic::new(place.clone(), message).label(format!("write `[{name}]`"));
@@ -327,7 +330,7 @@ fn unknown(place: &Place, what: &str, name: &str, known: &[&str]) -> Diagnostic 
 }
 
 /// What an entry says of its own settings, shown at the setting that it names first.
-fn misfit(why: &str, read: &settings::Read, place: &Place) -> Diagnostic {
+fn misfit(why: &str, read: &settings::LocatedSettings, place: &SourceSpan) -> Diagnostic {
     let bare = why.strip_prefix('`').unwrap_or(why);
     let name = bare.split([':', '`', ' ']).next().unwrap_or("");
     Diagnostic::new(read.places.get(name).unwrap_or(place).clone(), why)

@@ -10,7 +10,7 @@ use super::super::diagnostics::{Diagnostic, Diagnostics};
 use super::super::fields::{Fields, scalar};
 use super::super::programs::ProgramUse;
 use super::super::settings::{self, Scope};
-use super::super::tree::{Entry, Node, Value};
+use super::super::tree::{MapEntry, YamlNode, YamlValue};
 use super::unknown;
 
 type Programs = BTreeMap<String, ProgramUse>;
@@ -35,8 +35,8 @@ pub(super) fn read(
 }
 
 /// `{ old: PATH, older: { path: PATH, get: COMMAND } }`
-fn others(node: &Node, out: &mut Diagnostics) -> Option<Programs> {
-    let Value::Map(entries) = &node.value else {
+fn others(node: &YamlNode, out: &mut Diagnostics) -> Option<Programs> {
+    let YamlValue::Map(entries) = &node.value else {
         let message = format!("`programs` is a map from names to executables, not {}", node.kind());
         out.push(Diagnostic::new(node.place.clone(), message).help("write `programs: { old: PATH }`"));
         return None;
@@ -45,7 +45,7 @@ fn others(node: &Node, out: &mut Diagnostics) -> Option<Programs> {
     read.into_iter().collect()
 }
 
-fn other(entry: &Entry, out: &mut Diagnostics) -> Option<(String, ProgramUse)> {
+fn other(entry: &MapEntry, out: &mut Diagnostics) -> Option<(String, ProgramUse)> {
     let plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');
     if entry.key == OWN || entry.key.is_empty() || !entry.key.chars().all(plain) {
         let message = format!("`{}` cannot name a program", entry.key);
@@ -53,7 +53,7 @@ fn other(entry: &Entry, out: &mut Diagnostics) -> Option<(String, ProgramUse)> {
         out.push(Diagnostic::new(entry.key_place.clone(), message).help(help));
         return None;
     }
-    let path = |node: &Node, out: &mut Diagnostics| -> Option<PathBuf> {
+    let path = |node: &YamlNode, out: &mut Diagnostics| -> Option<PathBuf> {
         let text = &scalar(node, "the path of an executable", out)?.text;
         if text.is_empty() {
             out.push(Diagnostic::new(node.place.clone(), "this is no path"));
@@ -61,7 +61,7 @@ fn other(entry: &Entry, out: &mut Diagnostics) -> Option<(String, ProgramUse)> {
         (!text.is_empty()).then(|| text.into())
     };
     let program = match &entry.value.value {
-        Value::Map(_) => {
+        YamlValue::Map(_) => {
             let owner = format!("the program `{}`", entry.key);
             let mut fields = Fields::of(&entry.value, owner, out)?.at(entry.key_place.clone());
             let executable = fields.require("path", "path: builds/store-1.0", out);
@@ -80,19 +80,19 @@ fn other(entry: &Entry, out: &mut Diagnostics) -> Option<(String, ProgramUse)> {
 
 /// `old`, or `{ n1: old, n3: old }`
 fn first_of(
-    node: &Node,
+    node: &YamlNode,
     programs: &Programs,
     scope: &Scope,
     out: &mut Diagnostics,
 ) -> Option<BTreeMap<NodeId, String>> {
-    let Value::Map(entries) = &node.value else {
+    let YamlValue::Map(entries) = &node.value else {
         let program = named(node, programs, out)?;
         return Some((1..=scope.nodes?).map(|id| (NodeId(id), program.clone())).collect());
     };
     let before = out.len();
     let mut first = BTreeMap::new();
     for entry in entries {
-        let key = Node { value: Value::Null, place: entry.key_place.clone() };
+        let key = YamlNode { value: YamlValue::Null, place: entry.key_place.clone() };
         let is_node = settings::is_node(&key, &entry.key, scope, out);
         if let (true, Some(program)) = (is_node, named(&entry.value, programs, out)) {
             first.extend(entry.key[1..].parse().map(|id| (NodeId(id), program)));
@@ -102,7 +102,7 @@ fn first_of(
 }
 
 /// The name of a program that a node can run.
-pub(super) fn named(node: &Node, programs: &Programs, out: &mut Diagnostics) -> Option<String> {
+pub(super) fn named(node: &YamlNode, programs: &Programs, out: &mut Diagnostics) -> Option<String> {
     let name = &scalar(node, "the name of a program", out)?.text;
     if name == OWN || programs.contains_key(name) {
         return Some(name.clone());

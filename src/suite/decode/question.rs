@@ -2,14 +2,14 @@
 
 use super::super::diagnostics::{Diagnostic, Diagnostics};
 use super::super::fields::{Fields, items, scalar};
-use super::super::question::{Both, Question};
-use super::super::tree::{Entry, Node};
+use super::super::question::{Bilingual, Question};
+use super::super::tree::{MapEntry, YamlNode};
 
 /// The groups of the catalogue.
 pub(in super::super) const GROUPS: &str = "ABCDEFGHIJP";
 
 /// Reads the section. The outer `None` stands for one with errors, the inner one for a suite without.
-pub(super) fn read(entry: Option<&Entry>, out: &mut Diagnostics) -> Option<Option<Question>> {
+pub(super) fn read(entry: Option<&MapEntry>, out: &mut Diagnostics) -> Option<Option<Question>> {
     let Some(entry) = entry else { return Some(None) };
     let before = out.len();
     let mut fields = Fields::of(&entry.value, "`question`", out)?.at(entry.key_place.clone());
@@ -80,7 +80,7 @@ pub(in super::super) fn is_number(text: &str) -> bool {
         && bytes[3..].iter().all(u8::is_ascii_digit)
 }
 
-fn nested(fields: &mut Fields<'_>, name: &'static str, out: &mut Diagnostics) -> Option<Both> {
+fn nested(fields: &mut Fields<'_>, name: &'static str, out: &mut Diagnostics) -> Option<Bilingual> {
     let entry = fields.require(name, &format!("{name}: {{ zh: ..., en: ... }}"), out)?;
     let mut fields = Fields::of(&entry.value, format!("`{name}`"), out)?.at(entry.key_place.clone());
     let read = both(&mut fields, out);
@@ -88,7 +88,7 @@ fn nested(fields: &mut Fields<'_>, name: &'static str, out: &mut Diagnostics) ->
     read
 }
 
-fn both(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<Both> {
+fn both(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<Bilingual> {
     let mut text = |name| {
         let entry = fields.require(name, &format!("{name}: ..."), out)?;
         let text = scalar(&entry.value, "text", out)?.text.trim().to_owned();
@@ -99,9 +99,9 @@ fn both(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<Both> {
         Some(text)
     };
     let (zh, en) = (text("zh"), text("en"));
-    Some(Both { zh: zh?, en: en? })
+    Some(Bilingual { zh: zh?, en: en? })
 }
 
-fn texts(node: &Node, what: &str, out: &mut Diagnostics) -> Vec<String> {
+fn texts(node: &YamlNode, what: &str, out: &mut Diagnostics) -> Vec<String> {
     items(node).iter().filter_map(|item| scalar(item, what, out).map(|scalar| scalar.text.clone())).collect()
 }

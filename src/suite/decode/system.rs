@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use cluster::network::NetworkKind;
 
-use super::super::diagnostics::{Diagnostic, Diagnostics, Place};
+use super::super::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use super::super::fields::{Fields, scalar};
 use super::super::model::{DataPlace, RuleUse, SystemUse};
 use super::super::scalars;
 use super::super::settings::{self, Scope, malformed};
-use super::super::tree::{Node, Value};
+use super::super::tree::{YamlNode, YamlValue};
 use super::super::vocabulary::{RuleBook, SystemEntry, Vocabulary};
 use super::{misfit, programs, unknown};
 use crate::suggest;
@@ -21,14 +21,14 @@ pub(in super::super) const NODES: u16 = 5;
 
 /// What could be read of the system.
 #[derive(Default)]
-pub(in super::super) struct System<'v> {
+pub(in super::super) struct SystemSection<'v> {
     pub(super) value: Option<SystemUse>,
     pub(super) entry: Option<&'v SystemEntry>,
     pub(super) nodes: Option<u16>,
     pub(super) spares: u16,
 }
 
-impl System<'_> {
+impl SystemSection<'_> {
     /// The hosts: nodes, and those that may come later.
     pub(super) fn hosts(&self) -> Option<u16> {
         self.nodes.map(|nodes| nodes + self.spares)
@@ -40,7 +40,7 @@ impl System<'_> {
     }
 
     /// The name of a program that a node is to run.
-    pub(super) fn program(&self, node: &Node, out: &mut Diagnostics) -> Option<String> {
+    pub(super) fn program(&self, node: &YamlNode, out: &mut Diagnostics) -> Option<String> {
         // Where the system could not be read, that was said.
         programs::named(node, &self.value.as_ref()?.programs, out)
     }
@@ -56,8 +56,8 @@ pub(super) fn read<'v>(
     sets: &[String],
     vocabulary: &'v Vocabulary,
     out: &mut Diagnostics,
-) -> System<'v> {
-    let mut system = System::default();
+) -> SystemSection<'v> {
+    let mut system = SystemSection::default();
     let Some(entry) = suite.require("system", "system: { use: raftkv, nodes: 5 }", out) else {
         return system;
     };
@@ -103,7 +103,7 @@ pub(super) fn read<'v>(
     system
 }
 
-fn lookup<'v>(node: &Node, vocabulary: &'v Vocabulary, out: &mut Diagnostics) -> Option<&'v SystemEntry> {
+fn lookup<'v>(node: &YamlNode, vocabulary: &'v Vocabulary, out: &mut Diagnostics) -> Option<&'v SystemEntry> {
     let name = &scalar(node, "the name of a system", out)?.text;
     let found = vocabulary.system(name);
     if found.is_none() {
@@ -173,14 +173,14 @@ fn rules(
             out.push(Diagnostic::new(given.key_place.clone(), message.clone()));
         }
         for (index, set) in sets.iter().enumerate() {
-            out.push(Diagnostic::new(Place::set(index, 0..set.len()), message.clone()));
+            out.push(Diagnostic::new(SourceSpan::set(index, 0..set.len()), message.clone()));
         }
         return (out.len() == before).then_some(None);
     };
     let mut rules = RuleUse { preset: book.default_preset.clone(), set: BTreeMap::new() };
     match given.map(|given| (&given.value.value, given)) {
-        None | Some((Value::Null, _)) => {}
-        Some((Value::Map(entries), _)) => {
+        None | Some((YamlValue::Null, _)) => {}
+        Some((YamlValue::Map(entries), _)) => {
             for entry in entries {
                 let Some(value) = scalar(&entry.value, "the value of a rule", out) else { continue };
                 let text = RuleText {
@@ -199,15 +199,15 @@ fn rules(
     }
     for (index, set) in sets.iter().enumerate() {
         let Some((name, value)) = set.split_once('=') else {
-            let place = Place::set(index, 0..set.len());
+            let place = SourceSpan::set(index, 0..set.len());
             out.push(Diagnostic::new(place, "`--set` takes `rule=value`").label("there is no `=`"));
             continue;
         };
         let text = RuleText {
             name,
-            name_place: Place::set(index, 0..name.len()),
+            name_place: SourceSpan::set(index, 0..name.len()),
             value,
-            value_place: Place::set(index, name.len() + 1..set.len()),
+            value_place: SourceSpan::set(index, name.len() + 1..set.len()),
         };
         rule(book, &text, &mut rules, out);
     }
@@ -223,9 +223,9 @@ fn rules(
 /// One rule as it is written, in the file or in a `--set` argument.
 struct RuleText<'t> {
     name: &'t str,
-    name_place: Place,
+    name_place: SourceSpan,
     value: &'t str,
-    value_place: Place,
+    value_place: SourceSpan,
 }
 
 fn rule(book: &RuleBook, text: &RuleText<'_>, rules: &mut RuleUse, out: &mut Diagnostics) {

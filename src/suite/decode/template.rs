@@ -4,8 +4,8 @@
 //! scalar. Invariant: filling in keeps every place, and a suite grows only up to a limit, however often a template stands
 //! in it. Deliberately absent: expressions, defaults, and templates in keys.
 
-use super::super::diagnostics::{Diagnostic, Diagnostics, Place};
-use super::super::tree::{Entry, Node, Scalar, Value};
+use super::super::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
+use super::super::tree::{MapEntry, YamlNode, YamlScalar, YamlValue};
 use crate::suggest;
 
 const OPEN: &str = "${{";
@@ -16,27 +16,27 @@ const NODES_MAX: usize = 20_000;
 const TEXT_MAX: usize = 64 * 1024;
 
 /// The values of a cell.
-pub(super) struct Values<'n> {
+pub(super) struct CellValues<'n> {
     /// The cell's name; `None` for a suite without a matrix.
     cell: Option<&'n str>,
-    entries: &'n [Entry],
+    entries: &'n [MapEntry],
 }
 
 /// The work on one suite.
 struct Filling<'v, 'o> {
-    values: &'v Values<'v>,
+    values: &'v CellValues<'v>,
     used: Vec<bool>,
     nodes: usize,
-    notes: Vec<(Place, String)>,
+    notes: Vec<(SourceSpan, String)>,
     out: &'o mut Diagnostics,
 }
 
-impl<'n> Values<'n> {
+impl<'n> CellValues<'n> {
     /// The values of a cell; `None` if they are no map.
-    pub(super) fn read(entry: Option<&'n Entry>, cell: &'n str, out: &mut Diagnostics) -> Option<Self> {
+    pub(super) fn read(entry: Option<&'n MapEntry>, cell: &'n str, out: &mut Diagnostics) -> Option<Self> {
         let entries = match entry.map(|entry| &entry.value) {
             None => &[][..],
-            Some(Node { value: Value::Map(entries), .. }) => entries,
+            Some(YamlNode { value: YamlValue::Map(entries), .. }) => entries,
             Some(node) => {
                 let message = format!("`values` is a map from names to values, not {}", node.kind());
                 out.push(Diagnostic::new(node.place.clone(), message));
@@ -52,7 +52,11 @@ impl<'n> Values<'n> {
     }
 
     /// The tree with every template filled in, and what each stands for; `None` if one has no value.
-    pub(super) fn fill_in(&self, root: &Node, out: &mut Diagnostics) -> Option<(Node, Vec<(Place, String)>)> {
+    pub(super) fn fill_in(
+        &self,
+        root: &YamlNode,
+        out: &mut Diagnostics,
+    ) -> Option<(YamlNode, Vec<(SourceSpan, String)>)> {
         let before = out.len();
         let used = vec![false; self.entries.len()];
         let mut filling = Filling { values: self, used, nodes: 0, notes: Vec::new(), out };
@@ -67,7 +71,7 @@ impl<'n> Values<'n> {
 }
 
 impl<'v> Filling<'v, '_> {
-    fn node(&mut self, node: &Node) -> Node {
+    fn node(&mut self, node: &YamlNode) -> YamlNode {
         self.nodes += 1;
         if self.nodes > NODES_MAX {
             let message = format!("the suite has more than {NODES_MAX} values, templates filled in");
@@ -75,21 +79,21 @@ impl<'v> Filling<'v, '_> {
             return node.clone();
         }
         let value = match &node.value {
-            Value::Null => Value::Null,
-            Value::Scalar(scalar) if scalar.text.contains(OPEN) => return self.scalar(node, scalar),
-            Value::Scalar(scalar) => Value::Scalar(scalar.clone()),
-            Value::List(items) => Value::List(items.iter().map(|item| self.node(item)).collect()),
-            Value::Map(entries) => Value::Map(
+            YamlValue::Null => YamlValue::Null,
+            YamlValue::Scalar(scalar) if scalar.text.contains(OPEN) => return self.scalar(node, scalar),
+            YamlValue::Scalar(scalar) => YamlValue::Scalar(scalar.clone()),
+            YamlValue::List(items) => YamlValue::List(items.iter().map(|item| self.node(item)).collect()),
+            YamlValue::Map(entries) => YamlValue::Map(
                 entries
                     .iter()
-                    .map(|entry| Entry { value: self.node(&entry.value), ..entry.clone() })
+                    .map(|entry| MapEntry { value: self.node(&entry.value), ..entry.clone() })
                     .collect(),
             ),
         };
-        Node { place: node.place.clone(), value }
+        YamlNode { place: node.place.clone(), value }
     }
 
-    fn scalar(&mut self, node: &Node, scalar: &Scalar) -> Node {
+    fn scalar(&mut self, node: &YamlNode, scalar: &YamlScalar) -> YamlNode {
         let mut text = String::new();
         let mut rest = scalar.text.as_str();
         while let Some((before, behind)) = rest.split_once(OPEN) {
@@ -102,7 +106,7 @@ impl<'v> Filling<'v, '_> {
             if text.is_empty() && before.is_empty() && after.is_empty() {
                 return self.whole(node, name.trim(), value);
             }
-            let Value::Scalar(inner) = &value.value else {
+            let YamlValue::Scalar(inner) = &value.value else {
                 let message = format!("`{}` is {}, and stands within a text here", name.trim(), value.kind());
                 self.out.push(Diagnostic::new(node.place.clone(), message));
                 return node.clone();
@@ -118,28 +122,31 @@ impl<'v> Filling<'v, '_> {
             rest = after;
         }
         text.push_str(rest);
-        Node { place: node.place.clone(), value: Value::Scalar(Scalar { text, style: scalar.style }) }
+        YamlNode {
+            place: node.place.clone(),
+            value: YamlValue::Scalar(YamlScalar { text, style: scalar.style }),
+        }
     }
 
     /// The value in place of a scalar that is nothing but the template.
-    fn whole(&mut self, node: &Node, name: &str, value: &Node) -> Node {
+    fn whole(&mut self, node: &YamlNode, name: &str, value: &YamlNode) -> YamlNode {
         self.nodes += size(value);
         match &value.value {
-            Value::Scalar(scalar) => {
+            YamlValue::Scalar(scalar) => {
                 self.note(&node.place, name, &scalar.text);
-                Node { place: node.place.clone(), value: value.value.clone() }
+                YamlNode { place: node.place.clone(), value: value.value.clone() }
             }
             // Its parts are shown where they were written.
             _ => value.clone(),
         }
     }
 
-    fn note(&mut self, place: &Place, name: &str, text: &str) {
+    fn note(&mut self, place: &SourceSpan, name: &str, text: &str) {
         let cell = self.values.cell.unwrap_or_default();
         self.notes.push((place.clone(), format!("`{OPEN} {name} {CLOSE}` is `{text}` in the cell `{cell}`")));
     }
 
-    fn value(&mut self, name: &str, place: &Place) -> Option<&'v Node> {
+    fn value(&mut self, name: &str, place: &SourceSpan) -> Option<&'v YamlNode> {
         let entries = self.values.entries;
         if let Some(at) = entries.iter().position(|entry| entry.key == name) {
             self.used[at] = true;
@@ -164,10 +171,10 @@ impl<'v> Filling<'v, '_> {
     }
 }
 
-fn size(node: &Node) -> usize {
+fn size(node: &YamlNode) -> usize {
     1 + match &node.value {
-        Value::Null | Value::Scalar(_) => 0,
-        Value::List(items) => items.iter().map(size).sum(),
-        Value::Map(entries) => entries.iter().map(|entry| size(&entry.value)).sum(),
+        YamlValue::Null | YamlValue::Scalar(_) => 0,
+        YamlValue::List(items) => items.iter().map(size).sum(),
+        YamlValue::Map(entries) => entries.iter().map(|entry| size(&entry.value)).sum(),
     }
 }

@@ -1,30 +1,30 @@
 //! `thresholds:` bounds on what was measured.
 
-use super::super::diagnostics::{Diagnostic, Diagnostics, Place};
+use super::super::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use super::super::fields::{Fields, items, scalar};
 use super::super::model::Threshold;
 use super::super::scalars;
 use super::super::settings::malformed;
-use super::super::tree::{Node, Value};
+use super::super::tree::{YamlNode, YamlValue};
 use super::super::vocabulary::{MeasureEntry, Unit, Vocabulary};
-use super::faults::Given;
-use super::steps::Scripted;
+use super::faults::SectionPresence;
+use super::steps::HasSteps;
 use super::unknown;
 use crate::suggest;
 
 /// A threshold with its place.
 pub(in super::super) struct Bound {
     pub(in super::super) threshold: Threshold,
-    pub(in super::super) place: Place,
+    pub(in super::super) place: SourceSpan,
 }
 
 /// The measure that a suite without faults is not held to.
-const OF_FAULTS: super::super::vocabulary::Ceiling = super::super::vocabulary::Ceiling::Faults;
+const OF_FAULTS: super::super::vocabulary::CountCeiling = super::super::vocabulary::CountCeiling::Faults;
 
 pub(super) fn read(
     suite: &mut Fields<'_>,
-    scripted: Scripted,
-    faults: Given,
+    scripted: HasSteps,
+    faults: SectionPresence,
     vocabulary: &Vocabulary,
     out: &mut Diagnostics,
 ) -> Option<Vec<Bound>> {
@@ -32,7 +32,7 @@ pub(super) fn read(
     let mut bounds = Vec::new();
     let mut given: Vec<&str> = Vec::new();
     if let Some(entry) = suite.take("thresholds") {
-        let Value::Map(entries) = &entry.value.value else {
+        let YamlValue::Map(entries) = &entry.value.value else {
             let message =
                 format!("`thresholds` is a map from measures to bounds, not {}", entry.value.kind());
             let help = "write for example `thresholds: { ops_ok: [count>=5000] }`";
@@ -52,7 +52,8 @@ pub(super) fn read(
     }
     for measure in vocabulary.measures.iter().filter(|measure| !given.contains(&measure.name)) {
         // Where the steps came about, enough has happened.
-        let held = scripted == Scripted::No && (faults == Given::Yes || measure.ceiling != OF_FAULTS);
+        let held =
+            scripted == HasSteps::No && (faults == SectionPresence::Yes || measure.ceiling != OF_FAULTS);
         if let Some(threshold) =
             measure.default.filter(|_| held).and_then(|text| threshold(text, measure).ok())
         {
@@ -62,7 +63,7 @@ pub(super) fn read(
     (out.len() == before).then_some(bounds)
 }
 
-fn bound(node: &Node, measure: &MeasureEntry, out: &mut Diagnostics) -> Option<Bound> {
+fn bound(node: &YamlNode, measure: &MeasureEntry, out: &mut Diagnostics) -> Option<Bound> {
     let text = &scalar(node, "a bound such as `count>=5000`", out)?.text;
     match threshold(text, measure) {
         Ok(threshold) => Some(Bound { threshold, place: node.place.clone() }),
@@ -85,7 +86,7 @@ fn bound(node: &Node, measure: &MeasureEntry, out: &mut Diagnostics) -> Option<B
 }
 
 enum Problem {
-    Form(scalars::Malformed),
+    Form(scalars::UnitError),
     Aggregate(String),
 }
 

@@ -2,14 +2,14 @@
 
 use checker::params::Params;
 
-use super::super::diagnostics::{Diagnostic, Diagnostics, Place};
+use super::super::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use super::super::fields::{Fields, scalar};
 use super::super::model::{SCRIPTED, WorkloadUse};
 use super::super::scalars;
 use super::super::settings::{self, malformed};
 use super::super::vocabulary::{Vocabulary, WorkloadEntry};
-use super::steps::Scripted;
-use super::system::System;
+use super::steps::HasSteps;
+use super::system::SystemSection;
 use super::{Timed, known, misfit, unknown};
 use crate::script::model::Script;
 use crate::suggest;
@@ -35,7 +35,7 @@ pub(in super::super) struct Rate {
 
 /// What could be read of the workload.
 #[derive(Default)]
-pub(super) struct Workload<'v> {
+pub(super) struct WorkloadSection<'v> {
     pub(super) value: Option<WorkloadUse>,
     pub(super) entry: Option<&'v WorkloadEntry>,
     pub(super) clients: Option<usize>,
@@ -43,7 +43,7 @@ pub(super) struct Workload<'v> {
     pub(super) op_timeout: Option<Timed>,
 }
 
-impl Workload<'_> {
+impl WorkloadSection<'_> {
     /// Gives a choreography without clients what a run has to have.
     pub(super) fn come_after(&mut self, script: &Script) {
         if self.value.is_none() && self.entry.is_none() {
@@ -60,15 +60,15 @@ impl Workload<'_> {
 
 pub(super) fn read<'v>(
     suite: &mut Fields<'_>,
-    scripted: Scripted,
-    system: &System<'_>,
+    scripted: HasSteps,
+    system: &SystemSection<'_>,
     vocabulary: &'v Vocabulary,
     out: &mut Diagnostics,
-) -> Workload<'v> {
-    let mut workload = Workload::default();
+) -> WorkloadSection<'v> {
+    let mut workload = WorkloadSection::default();
     let given = match scripted {
-        Scripted::Yes => suite.take("workload"),
-        Scripted::No => suite.require("workload", "workload: { kind: register }", out),
+        HasSteps::Yes => suite.take("workload"),
+        HasSteps::No => suite.require("workload", "workload: { kind: register }", out),
     };
     let Some(entry) = given else { return workload };
     let Some(fields) = Fields::of(&entry.value, "`workload`", out) else { return workload };
@@ -95,7 +95,7 @@ pub(super) fn read<'v>(
     }
     functions(found, &read, system, &kind.value.place, out);
     let called = (found.functions)(&read.params);
-    if scripted == Scripted::No && called.iter().all(|function| READS.contains(function)) {
+    if scripted == HasSteps::No && called.iter().all(|function| READS.contains(function)) {
         let message = "these clients only read, and where nobody writes no answer can be wrong";
         out.push(
             Diagnostic::new(kind.value.place.clone(), message)
@@ -168,9 +168,9 @@ fn op_timeout(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<Timed> {
 /// Whether the system can perform what the workload calls.
 fn functions(
     workload: &WorkloadEntry,
-    read: &settings::Read,
-    system: &System<'_>,
-    place: &Place,
+    read: &settings::LocatedSettings,
+    system: &SystemSection<'_>,
+    place: &SourceSpan,
     out: &mut Diagnostics,
 ) {
     let Some(system) = system.entry else { return };

@@ -2,7 +2,7 @@
 
 use serde_json::{Map, Value, json};
 
-use super::super::claim::{NodeEvent, Progress};
+use super::super::claim::{ClaimedEvent, ProgressKind};
 use super::super::vocabulary::Vocabulary;
 use super::{count, duration, node, object, one_or_more, words};
 
@@ -40,7 +40,7 @@ fn part(properties: &mut Map<String, Value>) {
 }
 
 fn liveness(description: &str, bound: &str) -> Value {
-    let of = words(Progress::ALL.iter().map(|(name, _)| *name));
+    let of = words(ProgressKind::ALL.iter().map(|(name, _)| *name));
     let mut properties = Map::from_iter([
         (bound.to_owned(), duration("The bound.", None)),
         ("of".to_owned(), described("What counts as progress; `writes` where this is left out.", of)),
@@ -69,7 +69,7 @@ fn degrades(vocabulary: &Vocabulary) -> Value {
 }
 
 fn behaviour() -> Value {
-    let events = || words(NodeEvent::ALL.iter().map(|(name, _)| *name));
+    let events = || words(ClaimedEvent::ALL.iter().map(|(name, _)| *name));
     let mut properties = Map::from_iter([
         ("occurs".to_owned(), described("This happens.", events())),
         ("never".to_owned(), described("This does not happen.", events())),

@@ -4,10 +4,10 @@
 //! do (faults and calls that it lacks) and what was said about the other store: its rules, its bounds, the checks of its traces.
 //! Deliberately absent: suites of steps and matrices. Their point is one store.
 
-use super::super::decode::{self, System};
-use super::super::diagnostics::{Diagnostics, Place};
+use super::super::decode::{self, SystemSection};
+use super::super::diagnostics::{Diagnostics, SourceSpan};
 use super::super::settings;
-use super::super::tree::{Entry, Node, Scalar, Style, Value};
+use super::super::tree::{MapEntry, Quoting, YamlNode, YamlScalar, YamlValue};
 use super::super::vocabulary::{SystemEntry, Vocabulary};
 
 /// What of `system` says nothing about the store itself.
@@ -16,10 +16,14 @@ const KEPT: [&str; 4] = ["nodes", "spares", "data", "network"];
 const CLIENTS: [&str; 4] = ["clients", "rate", "keys", "op-timeout"];
 
 /// Changes the tree of a suite so that it runs on this store. Returns what was changed.
-pub(in super::super) fn adapt(root: &mut Node, store: &SystemEntry, vocabulary: &Vocabulary) -> Vec<String> {
+pub(in super::super) fn adapt(
+    root: &mut YamlNode,
+    store: &SystemEntry,
+    vocabulary: &Vocabulary,
+) -> Vec<String> {
     let mut notes = Vec::new();
     let name = store.entry.name;
-    let Value::Map(suite) = &mut root.value else { return notes };
+    let YamlValue::Map(suite) = &mut root.value else { return notes };
     for (key, why) in [
         ("checks", "all checks that fit are made"),
         ("thresholds", "the usual bounds apply"),
@@ -32,12 +36,14 @@ pub(in super::super) fn adapt(root: &mut Node, store: &SystemEntry, vocabulary: 
         }
     }
     if let Some(system) = suite.iter_mut().find(|entry| entry.key == "system")
-        && let Value::Map(entries) = &mut system.value.value
+        && let YamlValue::Map(entries) = &mut system.value.value
     {
         entries.retain(|entry| KEPT.contains(&entry.key.as_str()));
         let place = system.key_place.clone();
-        entries
-            .insert(0, Entry { key: "use".to_owned(), key_place: place.clone(), value: text(name, &place) });
+        entries.insert(
+            0,
+            MapEntry { key: "use".to_owned(), key_place: place.clone(), value: text(name, &place) },
+        );
     }
     if let Some(workload) = suite.iter_mut().find(|entry| entry.key == "workload") {
         calls(&mut workload.value, store, vocabulary, &workload.key_place, &mut notes);
@@ -48,16 +54,16 @@ pub(in super::super) fn adapt(root: &mut Node, store: &SystemEntry, vocabulary: 
 
 /// Lets the clients read and write registers if the store does not know what the suite calls.
 fn calls(
-    workload: &mut Node,
+    workload: &mut YamlNode,
     store: &SystemEntry,
     vocabulary: &Vocabulary,
-    place: &Place,
+    place: &SourceSpan,
     notes: &mut Vec<String>,
 ) {
     let ops = store.capabilities.ops;
-    let Value::Map(entries) = &mut workload.value else { return };
+    let YamlValue::Map(entries) = &mut workload.value else { return };
     let kind = entries.iter().find(|entry| entry.key == "kind").map(|entry| &entry.value.value);
-    let Some(Value::Scalar(kind)) = kind else { return };
+    let Some(YamlValue::Scalar(kind)) = kind else { return };
     let Some(found) = vocabulary.workload(&kind.text) else { return };
     let called = (found.functions)(&settings::defaults(found.entry.settings));
     let Some(missing) = called.into_iter().find(|function| !ops.contains(function)) else { return };
@@ -66,26 +72,27 @@ fn calls(
         store.entry.name
     ));
     entries.retain(|entry| CLIENTS.contains(&entry.key.as_str()));
-    let entry = |key: &str, value: Node| Entry { key: key.to_owned(), key_place: place.clone(), value };
+    let entry =
+        |key: &str, value: YamlNode| MapEntry { key: key.to_owned(), key_place: place.clone(), value };
     let mix = [("read", "5"), ("write", "4"), ("cas", "1")].into_iter().filter(|(op, _)| ops.contains(op));
     let mix = mix.map(|(op, weight)| entry(op, text(weight, place))).collect();
     entries.push(entry("kind", text("register", place)));
-    entries.push(entry("mix", Node { place: place.clone(), value: Value::Map(mix) }));
+    entries.push(entry("mix", YamlNode { place: place.clone(), value: YamlValue::Map(mix) }));
 }
 
 /// Leaves faults out that cannot be done to the store.
-fn faults(suite: &mut Vec<Entry>, store: &SystemEntry, vocabulary: &Vocabulary, notes: &mut Vec<String>) {
+fn faults(suite: &mut Vec<MapEntry>, store: &SystemEntry, vocabulary: &Vocabulary, notes: &mut Vec<String>) {
     let Some(faults) = suite.iter_mut().find(|entry| entry.key == "faults") else { return };
-    let Value::Map(entries) = &mut faults.value.value else { return };
+    let YamlValue::Map(entries) = &mut faults.value.value else { return };
     let Some(mix) = entries.iter_mut().find(|entry| entry.key == "mix") else { return };
-    let Value::List(items) = &mut mix.value.value else { return };
+    let YamlValue::List(items) = &mut mix.value.value else { return };
     if !store.capabilities.roles {
         notes.push(format!("{} does not tell which node leads: faults strike any node", store.entry.name));
         items.iter_mut().for_each(strike_any);
     }
     items.retain(|item| {
         // What is wrong with the fault itself is for the reader to show.
-        let used = decode::fault(item, &System::default(), vocabulary, &mut Diagnostics::default());
+        let used = decode::fault(item, &SystemSection::default(), vocabulary, &mut Diagnostics::default());
         let Some((kind, used)) = used.and_then(|used| Some((vocabulary.fault(&used.fault)?, used))) else {
             return true;
         };
@@ -106,24 +113,24 @@ fn faults(suite: &mut Vec<Entry>, store: &SystemEntry, vocabulary: &Vocabulary, 
 }
 
 /// Aims a fault at any node where it would need to know who leads.
-fn strike_any(node: &mut Node) {
+fn strike_any(node: &mut YamlNode) {
     const OF_ROLES: [&str; 3] = ["leader", "follower", "isolate-leader"];
     match &mut node.value {
-        Value::Map(entries) => entries.iter_mut().for_each(|entry| strike_any(&mut entry.value)),
-        Value::List(items) => {
-            let needs_role = |item: &Node| matches!(&item.value, Value::Scalar(word) if OF_ROLES.contains(&word.text.as_str()));
+        YamlValue::Map(entries) => entries.iter_mut().for_each(|entry| strike_any(&mut entry.value)),
+        YamlValue::List(items) => {
+            let needs_role = |item: &YamlNode| matches!(&item.value, YamlValue::Scalar(word) if OF_ROLES.contains(&word.text.as_str()));
             items.retain(|item| !needs_role(item));
             items.iter_mut().for_each(strike_any);
         }
-        Value::Scalar(word) if matches!(word.text.as_str(), "leader" | "follower") => {
+        YamlValue::Scalar(word) if matches!(word.text.as_str(), "leader" | "follower") => {
             "any".clone_into(&mut word.text)
         }
-        Value::Scalar(word) if word.text == "isolate-leader" => "isolate".clone_into(&mut word.text),
-        Value::Scalar(_) | Value::Null => {}
+        YamlValue::Scalar(word) if word.text == "isolate-leader" => "isolate".clone_into(&mut word.text),
+        YamlValue::Scalar(_) | YamlValue::Null => {}
     }
 }
 
-fn text(text: &str, place: &Place) -> Node {
-    let scalar = Scalar { text: text.to_owned(), style: Style::Plain };
-    Node { place: place.clone(), value: Value::Scalar(scalar) }
+fn text(text: &str, place: &SourceSpan) -> YamlNode {
+    let scalar = YamlScalar { text: text.to_owned(), style: Quoting::Plain };
+    YamlNode { place: place.clone(), value: YamlValue::Scalar(scalar) }
 }

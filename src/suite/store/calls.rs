@@ -1,11 +1,11 @@
 //! `client:` of a store file: how a client speaks to the store, and what the answers mean.
 
 use stores::described::outcome::{Meanings, Pattern};
-use stores::described::{Call, Client, How, OPS, Step};
+use stores::described::{CallStep, CallTemplate, ClientDescription, OPS, Transport};
 
 use super::super::diagnostics::{Diagnostic, Diagnostics};
 use super::super::fields::{Fields, items, scalar};
-use super::super::tree::{Node, Value};
+use super::super::tree::{YamlNode, YamlValue};
 use super::requests::{port, request};
 use super::{Known, command};
 use crate::suggest;
@@ -16,7 +16,11 @@ pub(super) const OF_CALLS: [&str; 4] = ["key", "value", "expected", "new"];
 /// Statuses that servers also send after they have begun to change something.
 const NEVER_SURE: [&str; 4] = ["500", "502", "503", "504"];
 
-pub(super) fn read(store: &mut Fields<'_>, known: &Known, out: &mut Diagnostics) -> Option<Client> {
+pub(super) fn read(
+    store: &mut Fields<'_>,
+    known: &Known,
+    out: &mut Diagnostics,
+) -> Option<ClientDescription> {
     let example = "client: { port: 8000, read: { get: \"/kv/{key}\" }, write: { put: \"/kv/{key}\", body: \"{value}\" } }";
     let entry = store.require("client", example, out)?;
     let mut fields = Fields::of(&entry.value, "`client`", out)?.at(entry.key_place.clone());
@@ -32,14 +36,14 @@ pub(super) fn read(store: &mut Fields<'_>, known: &Known, out: &mut Diagnostics)
             continue;
         }
         if let Some(steps) = steps(&entry.value, op, known, &shared, out) {
-            calls.push(Call { op: op.to_owned(), steps });
+            calls.push(CallTemplate { op: op.to_owned(), steps });
         }
     }
     if let Some(entry) = fields.take("calls") {
         for item in items(&entry.value) {
             let Some(name) = scalar(item, "the name of a call", out) else { continue };
             if OPS.contains(&name.text.as_str()) {
-                calls.push(Call { op: name.text.clone(), steps: Vec::new() });
+                calls.push(CallTemplate { op: name.text.clone(), steps: Vec::new() });
             } else {
                 let message = format!("there is no call `{}`", name.text);
                 let label = suggest::did_you_mean(&name.text, &OPS).unwrap_or_default();
@@ -58,7 +62,7 @@ pub(super) fn read(store: &mut Fields<'_>, known: &Known, out: &mut Diagnostics)
             );
         }
     } else if !program.is_empty() {
-        calls.extend(["read", "write"].map(|op| Call { op: op.to_owned(), steps: Vec::new() }));
+        calls.extend(["read", "write"].map(|op| CallTemplate { op: op.to_owned(), steps: Vec::new() }));
     }
     fields.finish(out);
     let has = |op: &str| calls.iter().any(|call| call.op == op);
@@ -68,17 +72,17 @@ pub(super) fn read(store: &mut Fields<'_>, known: &Known, out: &mut Diagnostics)
             Diagnostic::new(entry.key_place.clone(), message).help("add `read: { get: \"/kv/{key}\" }`"),
         );
     }
-    Some(Client { port: port?, program, calls })
+    Some(ClientDescription { port: port?, program, calls })
 }
 
 /// One request, or several of which only the last changes anything.
 fn steps(
-    node: &Node,
+    node: &YamlNode,
     op: &str,
     known: &Known,
     shared: &Meanings,
     out: &mut Diagnostics,
-) -> Option<Vec<Step>> {
+) -> Option<Vec<CallStep>> {
     let own: &[&str] = match op {
         "write" | "append" | "add" => &["key", "value"],
         "cas" => &["key", "expected", "new"],
@@ -98,17 +102,23 @@ fn steps(
     Some(steps)
 }
 
-fn step(node: &Node, op: &str, known: &Known, shared: &Meanings, out: &mut Diagnostics) -> Option<Step> {
+fn step(
+    node: &YamlNode,
+    op: &str,
+    known: &Known,
+    shared: &Meanings,
+    out: &mut Diagnostics,
+) -> Option<CallStep> {
     // In a list of commands of Redis, each may stand alone.
-    if let Value::Scalar(_) = node.value {
-        let how = How::Resp(super::words(node, known, out));
-        let request = stores::described::Request { how, port: 0 };
-        return Some(Step { request, meanings: shared.clone(), ..Step::default() });
+    if let YamlValue::Scalar(_) = node.value {
+        let how = Transport::Resp(super::words(node, known, out));
+        let request = stores::described::RequestTemplate { how, port: 0 };
+        return Some(CallStep { request, meanings: shared.clone(), ..CallStep::default() });
     }
     let mut fields = Fields::of(node, format!("`{op}`"), out)?;
     let request = request(&mut fields, known, out);
     let meanings = meanings(&mut fields, out);
-    let pointer = |node: &Node, out: &mut Diagnostics| {
+    let pointer = |node: &YamlNode, out: &mut Diagnostics| {
         let text = scalar(node, "a pointer into JSON such as `/kv/value`", out)?.text.clone();
         if !text.starts_with('/') {
             let message = format!("`{text}` is no pointer into JSON");
@@ -120,7 +130,7 @@ fn step(node: &Node, op: &str, known: &Known, shared: &Meanings, out: &mut Diagn
     let mut take = Vec::new();
     if let Some(entry) = fields.take("take") {
         match &entry.value.value {
-            Value::Map(entries) => {
+            YamlValue::Map(entries) => {
                 take = entries
                     .iter()
                     .filter_map(|entry| Some((entry.key.clone(), pointer(&entry.value, out)?)))
@@ -148,7 +158,7 @@ fn step(node: &Node, op: &str, known: &Known, shared: &Meanings, out: &mut Diagn
         mismatch: own(meanings.mismatch, &shared.mismatch),
         failed: [meanings.failed, shared.failed.clone()].concat(),
     };
-    Some(Step { request: request?, meanings, value: value.unwrap_or_default(), take, equals })
+    Some(CallStep { request: request?, meanings, value: value.unwrap_or_default(), take, equals })
 }
 
 /// `failed: 421`, `failed: [421, { has: ForwardToLeader }]`, and the same for the other rows.
@@ -161,8 +171,8 @@ fn meanings(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Meanings {
     Meanings { ok, missing, mismatch, failed }
 }
 
-fn pattern(node: &Node, row: &str, out: &mut Diagnostics) -> Option<Pattern> {
-    if let Value::Map(_) = node.value {
+fn pattern(node: &YamlNode, row: &str, out: &mut Diagnostics) -> Option<Pattern> {
+    if let YamlValue::Map(_) = node.value {
         let mut fields = Fields::of(node, format!("`{row}`"), out)?;
         let mut text = |name: &'static str, out: &mut Diagnostics| {
             let entry = fields.take(name)?;

@@ -11,12 +11,14 @@ mod requests;
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use stores::described::{Choice, Description, Keeps, MemberList, NodeFile, Of, Written, placeholders};
+use stores::described::{
+    Description, Keeps, MemberList, MemberScope, NodeFile, StoreSetting, WriteTime, placeholders,
+};
 
-use super::diagnostics::{Diagnostic, Diagnostics, Place, Problems};
+use super::diagnostics::{Diagnostic, Diagnostics, Problems, SourceSpan};
 use super::fields::{Fields, items, scalar};
 use super::settings::{malformed, word};
-use super::tree::{self, Node, Value};
+use super::tree::{self, YamlNode, YamlValue};
 use super::{characters, encoding, scalars};
 use crate::suggest;
 
@@ -40,7 +42,7 @@ pub fn read_store(file: &str, bytes: &[u8], folder: &Path) -> Result<Description
         Some(description) if out.is_empty() => Ok(description),
         _ => {
             if out.is_empty() {
-                out.push(Diagnostic::new(Place::file(0..0), "the store file cannot be read"));
+                out.push(Diagnostic::new(SourceSpan::file(0..0), "the store file cannot be read"));
             }
             Err(out.into_problems(file, source, &[]))
         }
@@ -59,7 +61,7 @@ impl Known {
     }
 
     /// Reports the placeholders of a text that are unknown. What only looks like one stays as it is.
-    fn check(&self, text: &str, place: &Place, out: &mut Diagnostics) {
+    fn check(&self, text: &str, place: &SourceSpan, out: &mut Diagnostics) {
         for found in placeholders(text) {
             let known = self.0.contains(found.name);
             let message = match found.form {
@@ -78,7 +80,7 @@ impl Known {
     }
 }
 
-fn store(root: &Node, folder: &Path, out: &mut Diagnostics) -> Option<Description> {
+fn store(root: &YamlNode, folder: &Path, out: &mut Diagnostics) -> Option<Description> {
     let mut fields = Fields::of(root, "the store file", out)?;
     let name = fields.require("name", "name: my-kv", out).and_then(|entry| {
         let text = &scalar(&entry.value, "a name", out)?.text;
@@ -142,9 +144,9 @@ fn store(root: &Node, folder: &Path, out: &mut Diagnostics) -> Option<Descriptio
 }
 
 /// `settings: { reads: [verify, local] }`.
-fn settings(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Vec<Choice> {
+fn settings(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Vec<StoreSetting> {
     let Some(entry) = fields.take("settings") else { return Vec::new() };
-    let Value::Map(entries) = &entry.value.value else {
+    let YamlValue::Map(entries) = &entry.value.value else {
         let message = "`settings` is a map from names to lists of values";
         out.push(
             Diagnostic::new(entry.value.place.clone(), message)
@@ -170,7 +172,7 @@ fn settings(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Vec<Choice> {
         if values.is_empty() {
             out.push(Diagnostic::new(entry.key_place.clone(), format!("`{}` has no value", entry.key)));
         }
-        choices.push(Choice { name: entry.key.clone(), values });
+        choices.push(StoreSetting { name: entry.key.clone(), values });
     }
     choices
 }
@@ -192,12 +194,12 @@ fn lists(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Vec<MemberList> {
     });
     let each = each.unwrap_or_else(|| "{address}".to_owned());
     let mut lists = vec![
-        list("members", Of::Members, &each, ","),
-        list("others", Of::Others, &each, ","),
-        list("first", Of::First, &each, ","),
+        list("members", MemberScope::Members, &each, ","),
+        list("others", MemberScope::Others, &each, ","),
+        list("first", MemberScope::First, &each, ","),
     ];
     let Some(entry) = fields.take("lists") else { return lists };
-    let Value::Map(entries) = &entry.value.value else {
+    let YamlValue::Map(entries) = &entry.value.value else {
         let help = "write `lists: { peers: { of: others, each: \"{address}:7000\", between: \",\" } }`";
         out.push(
             Diagnostic::new(entry.value.place.clone(), "`lists` is a map from names to lists of members")
@@ -214,7 +216,7 @@ fn lists(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Vec<MemberList> {
         let mut text = |name: &'static str, out: &mut Diagnostics| {
             let entry = fields.take(name)?;
             let text = match entry.value.value {
-                Value::Null => String::new(),
+                YamlValue::Null => String::new(),
                 _ => scalar(&entry.value, "a text", out)?.text.clone(),
             };
             known.check(&text, &entry.value.place, out);
@@ -223,9 +225,9 @@ fn lists(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Vec<MemberList> {
         let (each, between) = (text("each", out), text("between", out));
         fields.finish(out);
         let of = match of {
-            Some("others") => Of::Others,
-            Some("first") => Of::First,
-            _ => Of::Members,
+            Some("others") => MemberScope::Others,
+            Some("first") => MemberScope::First,
+            _ => MemberScope::Members,
         };
         let each = each.unwrap_or_else(|| "{address}".to_owned());
         lists.retain(|known| known.name != entry.key);
@@ -238,7 +240,7 @@ fn lists(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Vec<MemberList> {
 fn starts(fields: &mut Fields<'_>, known: &Known, out: &mut Diagnostics) -> (Vec<String>, Vec<String>) {
     let example = "start: ./kv -id {name} -addr {address} -peers {members} -data {data}";
     let Some(entry) = fields.require("start", example, out) else { return Default::default() };
-    if !matches!(entry.value.value, Value::Map(_)) {
+    if !matches!(entry.value.value, YamlValue::Map(_)) {
         return (Vec::new(), words(&entry.value, known, out));
     }
     let Some(mut both) = Fields::of(&entry.value, "`start`", out) else { return Default::default() };
@@ -250,9 +252,9 @@ fn starts(fields: &mut Fields<'_>, known: &Known, out: &mut Diagnostics) -> (Vec
 }
 
 /// A command: a list is taken word for word, a text is split as a shell would.
-fn words(node: &Node, known: &Known, out: &mut Diagnostics) -> Vec<String> {
+fn words(node: &YamlNode, known: &Known, out: &mut Diagnostics) -> Vec<String> {
     let split = match &node.value {
-        Value::List(items) => items
+        YamlValue::List(items) => items
             .iter()
             .filter_map(|item| Some(scalar(item, "a word of the command", out)?.text.clone()))
             .collect(),
@@ -281,7 +283,7 @@ fn command(fields: &mut Fields<'_>, name: &'static str, known: &Known, out: &mut
 /// `files: { zoo.cfg: "text" }`, or `{ redis.conf: { once: "text" } }` for a file that the store rewrites.
 fn files(fields: &mut Fields<'_>, known: &Known, out: &mut Diagnostics) -> Vec<NodeFile> {
     let Some(entry) = fields.take("files") else { return Vec::new() };
-    let Value::Map(entries) = &entry.value.value else {
+    let YamlValue::Map(entries) = &entry.value.value else {
         out.push(Diagnostic::new(entry.value.place.clone(), "`files` is a map from names to texts"));
         return Vec::new();
     };
@@ -297,8 +299,10 @@ fn files(fields: &mut Fields<'_>, known: &Known, out: &mut Diagnostics) -> Vec<N
             );
         }
         let (node, written) = match &entry.value.value {
-            Value::Map(only) if only.len() == 1 && only[0].key == "once" => (&only[0].value, Written::Once),
-            _ => (&entry.value, Written::AtEachStart),
+            YamlValue::Map(only) if only.len() == 1 && only[0].key == "once" => {
+                (&only[0].value, WriteTime::Once)
+            }
+            _ => (&entry.value, WriteTime::AtEachStart),
         };
         let Some(text) = scalar(node, "the text of the file, or `{ once: text }`", out) else { continue };
         known.check(&text.text, &node.place, out);
@@ -314,14 +318,14 @@ fn pairs(
     out: &mut Diagnostics,
 ) -> Vec<(String, String)> {
     let Some(entry) = fields.take(name) else { return Vec::new() };
-    let Value::Map(entries) = &entry.value.value else {
+    let YamlValue::Map(entries) = &entry.value.value else {
         out.push(Diagnostic::new(
             entry.value.place.clone(),
             format!("`{name}` is a map from names to texts"),
         ));
         return Vec::new();
     };
-    let pair = |entry: &tree::Entry| {
+    let pair = |entry: &tree::MapEntry| {
         let text = &scalar(&entry.value, "a text", out)?.text;
         known.check(text, &entry.value.place, out);
         Some((entry.key.clone(), text.clone()))

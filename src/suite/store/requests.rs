@@ -1,12 +1,12 @@
 //! Requests of a store file: `{ get: /status }`, `{ resp: PING }`, `{ line: srvr }`, `{ run: status --json }`.
 
-use stores::described::{How, Probe, Request};
+use stores::described::{Probe, RequestTemplate, Transport};
 
 use super::super::diagnostics::{Diagnostic, Diagnostics};
 use super::super::fields::{Fields, scalar};
 use super::super::scalars;
 use super::super::settings::malformed;
-use super::super::tree::{Node, Value};
+use super::super::tree::{YamlNode, YamlValue};
 use super::{Known, pairs, words};
 
 /// The methods of HTTP, as keys.
@@ -14,7 +14,11 @@ const METHODS: [&str; 5] = ["get", "put", "post", "delete", "patch"];
 const EXAMPLE: &str = "write for example `{ get: /status }`, `{ resp: PING }`, `{ line: ruok, port: 2181 }` or `{ run: ./status }`";
 
 /// The request among the keys of a map.
-pub(super) fn request(fields: &mut Fields<'_>, known: &Known, out: &mut Diagnostics) -> Option<Request> {
+pub(super) fn request(
+    fields: &mut Fields<'_>,
+    known: &Known,
+    out: &mut Diagnostics,
+) -> Option<RequestTemplate> {
     let before = out.len();
     let mut found = Vec::new();
     for method in METHODS {
@@ -31,23 +35,23 @@ pub(super) fn request(fields: &mut Fields<'_>, known: &Known, out: &mut Diagnost
             }
             known.check(&path, &entry.value.place, out);
             let (body, headers) = (String::new(), Vec::new());
-            found.push((entry, How::Http { method: method.to_uppercase(), path, body, headers }));
+            found.push((entry, Transport::Http { method: method.to_uppercase(), path, body, headers }));
         }
     }
     if let Some(entry) = fields.take("resp") {
-        found.push((entry, How::Resp(words(&entry.value, known, out))));
+        found.push((entry, Transport::Resp(words(&entry.value, known, out))));
     }
     if let Some(entry) = fields.take("line") {
         let line = scalar(&entry.value, "a line", out).map(|scalar| scalar.text.clone()).unwrap_or_default();
         known.check(&line, &entry.value.place, out);
-        found.push((entry, How::Line(line)));
+        found.push((entry, Transport::Line(line)));
     }
     if let Some(entry) = fields.take("run") {
-        found.push((entry, How::Run(words(&entry.value, known, out))));
+        found.push((entry, Transport::Run(words(&entry.value, known, out))));
     }
     let body = fields.take("body").and_then(|entry| {
         let text = match entry.value.value {
-            Value::Null => String::new(),
+            YamlValue::Null => String::new(),
             _ => scalar(&entry.value, "the body of the request, as text", out)?.text.clone(),
         };
         known.check(&text, &entry.value.place, out);
@@ -70,14 +74,14 @@ pub(super) fn request(fields: &mut Fields<'_>, known: &Known, out: &mut Diagnost
         }
         return None;
     };
-    if let How::Http { body: text, headers: list, .. } = &mut how {
+    if let Transport::Http { body: text, headers: list, .. } = &mut how {
         (*text, *list) = (body.unwrap_or_default(), headers);
     }
-    Some(Request { how, port: port.unwrap_or(0) })
+    Some(RequestTemplate { how, port: port.unwrap_or(0) })
 }
 
 /// The number of a port.
-pub(super) fn port(node: &Node, out: &mut Diagnostics) -> Option<u16> {
+pub(super) fn port(node: &YamlNode, out: &mut Diagnostics) -> Option<u16> {
     let text = &scalar(node, "the number of a port", out)?.text;
     match scalars::count(text, 1, u16::MAX.into()) {
         Ok(port) => u16::try_from(port).ok(),
@@ -89,7 +93,7 @@ pub(super) fn port(node: &Node, out: &mut Diagnostics) -> Option<u16> {
 }
 
 /// `ready: { get: /health }`, `leader: { get: /status, has: '"leader"', term: /term }`.
-pub(super) fn probe(node: &Node, name: &str, known: &Known, out: &mut Diagnostics) -> Option<Probe> {
+pub(super) fn probe(node: &YamlNode, name: &str, known: &Known, out: &mut Diagnostics) -> Option<Probe> {
     let mut fields = Fields::of(node, format!("`{name}`"), out)?;
     let request = request(&mut fields, known, out);
     let mut text = |name: &'static str, out: &mut Diagnostics| {
@@ -115,9 +119,9 @@ pub(super) fn probe(node: &Node, name: &str, known: &Known, out: &mut Diagnostic
 }
 
 /// `prepare: { post: /init, body: '...' }`, or `prepare: client`.
-pub(super) fn prepare(node: &Node, known: &Known, out: &mut Diagnostics) -> Option<Probe> {
-    if matches!(&node.value, Value::Scalar(text) if text.text == "client") {
-        let request = Request { how: How::Client, port: 0 };
+pub(super) fn prepare(node: &YamlNode, known: &Known, out: &mut Diagnostics) -> Option<Probe> {
+    if matches!(&node.value, YamlValue::Scalar(text) if text.text == "client") {
+        let request = RequestTemplate { how: Transport::Client, port: 0 };
         return Some(Probe { request, value: String::new(), has: String::new(), term: String::new() });
     }
     probe(node, "prepare", known, out)

@@ -5,7 +5,7 @@ use rand_chacha::ChaCha8Rng;
 
 use super::reading::PARTITION;
 use super::vocabulary::vocabulary;
-use crate::suite::{Colour, Origin, Problems, read};
+use crate::suite::{Colour, Problems, SourceText, read};
 
 /// Reads bytes, and looks at what comes back. True for a suite.
 fn survives(bytes: &[u8]) -> bool {
@@ -22,7 +22,7 @@ fn well_formed(problems: &Problems) {
     assert!(!problems.all().is_empty(), "neither a suite nor a problem");
     for (problem, located) in problems.all().iter().zip(problems.located()) {
         assert!(!problem.message.is_empty());
-        assert_eq!(problem.place.origin, Origin::File);
+        assert_eq!(problem.place.origin, SourceText::File);
         assert!(located.line >= 1 && located.column >= 1);
     }
     assert!(problems.render(Colour::Plain).contains("error"));
@@ -131,7 +131,7 @@ fn strange_set_arguments() {
         let problems =
             read("suite.yaml", PARTITION.as_bytes(), &[set.to_owned()], &vocabulary()).unwrap_err();
         assert_eq!(problems.all().len(), 1, "{set:?}: {problems}");
-        assert_eq!(problems.all()[0].place.origin, Origin::Set(0));
+        assert_eq!(problems.all()[0].place.origin, SourceText::Set(0));
         assert!(problems.render(Colour::Ansi).contains("--set"), "{set:?}");
     }
 }

@@ -4,7 +4,8 @@ use super::reading::PARTITION;
 use super::schema::{invalid, yaml};
 use super::vocabulary::vocabulary;
 use crate::suite::{
-    Behaviour, Claim, Expect, Factor, NodeEvent, Part, Progress, SuiteFile, When, read_file, schema,
+    Behaviour, Claim, ClaimedEvent, Expect, Factor, ProgressKind, RunSection, SuiteFile, When, read_file,
+    schema,
 };
 
 const MATRIX: &str = "\
@@ -79,24 +80,24 @@ fn claims_keep_their_bounds() {
     };
     assert_eq!(
         (stalls.of, stalls.bound_ns, &stalls.part),
-        (Progress::Writes, 2_000_000_000, &Part::default())
+        (ProgressKind::Writes, 2_000_000_000, &RunSection::default())
     );
     let expected = Behaviour {
         when: When::Never,
-        event: NodeEvent::Elected,
+        event: ClaimedEvent::Elected,
         node: Some("n4".to_owned()),
         term: Some(3),
-        part: Part::default(),
+        part: RunSection::default(),
     };
     assert_eq!(*never, expected);
     assert_eq!(
         (occurs.when, occurs.event, occurs.part.after.as_deref()),
-        (When::Occurs, NodeEvent::Exits, None)
+        (When::Occurs, ClaimedEvent::Exits, None)
     );
     let [Claim::Live(live), Claim::Degrades(degrades)] = file.suites[3].expect.claims() else {
         panic!("{:?}", file.suites[3].expect)
     };
-    assert_eq!((live.of, &live.part), (Progress::Elections, &Part::default()));
+    assert_eq!((live.of, &live.part), (ProgressKind::Elections, &RunSection::default()));
     assert_eq!((degrades.factor, degrades.aggregate.as_str()), (Factor::AtLeast(1.5), "p99"));
     let words: Vec<String> = file.suites.iter().map(|suite| suite.expect.words()).collect();
     assert_eq!(words[2], "safe, stalls (no writes for 2s), n4: never elected in term 3, a node: exits");

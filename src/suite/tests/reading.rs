@@ -3,7 +3,7 @@
 use checker::params::Param;
 
 use super::vocabulary::vocabulary;
-use crate::suite::{Comparison, DataPlace, Expect, Suite, read};
+use crate::suite::{BoundComparison, DataPlace, Expect, Suite, read};
 
 const SECOND: u64 = 1_000_000_000;
 
@@ -61,7 +61,10 @@ fn the_example_of_the_manual() {
     assert_eq!(faults.mix[1].settings.0["target"], Param::Text("leader".to_owned()));
     assert_eq!(suite.checks[0].timeout_ns, 60 * SECOND);
     let bounds: Vec<_> = suite.thresholds.iter().map(|bound| (bound.comparison, bound.value)).collect();
-    assert_eq!(bounds, [(Comparison::AtLeast, 5000.0), (Comparison::AtLeast, 5.0), (Comparison::Below, 8e9)]);
+    assert_eq!(
+        bounds,
+        [(BoundComparison::AtLeast, 5000.0), (BoundComparison::AtLeast, 5.0), (BoundComparison::Below, 8e9)]
+    );
     assert_eq!(suite.expect, Expect::Safe);
 }
 

@@ -6,18 +6,18 @@ use super::reading::{PARTITION, accept};
 use super::vocabulary::vocabulary;
 use crate::suite::diagnostics::Diagnostics;
 use crate::suite::schema;
-use crate::suite::tree::{self, Node, Style};
+use crate::suite::tree::{self, Quoting, YamlNode};
 
 /// YAML as JSON, with plain scalars typed as an editor would type them.
-fn json_of(node: &Node) -> Value {
+fn json_of(node: &YamlNode) -> Value {
     match &node.value {
-        tree::Value::Null => Value::Null,
-        tree::Value::Scalar(scalar) => match serde_json::from_str::<Value>(&scalar.text) {
-            Ok(typed @ (Value::Bool(_) | Value::Number(_))) if scalar.style == Style::Plain => typed,
+        tree::YamlValue::Null => Value::Null,
+        tree::YamlValue::Scalar(scalar) => match serde_json::from_str::<Value>(&scalar.text) {
+            Ok(typed @ (Value::Bool(_) | Value::Number(_))) if scalar.style == Quoting::Plain => typed,
             _ => Value::from(scalar.text.as_str()),
         },
-        tree::Value::List(items) => items.iter().map(json_of).collect(),
-        tree::Value::Map(entries) => {
+        tree::YamlValue::List(items) => items.iter().map(json_of).collect(),
+        tree::YamlValue::Map(entries) => {
             Value::Object(entries.iter().map(|entry| (entry.key.clone(), json_of(&entry.value))).collect())
         }
     }

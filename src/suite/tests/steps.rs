@@ -102,7 +102,7 @@ fn writes_that_end_by_themselves_are_not_judged_by_the_history() {
     }
 }
 
-/// A suite that ends with these steps, behind one that takes a lock and one that takes none.
+/// A suite that ends with these steps, after one that takes a lock and one that takes none.
 fn with_lock(steps: &str, checks: &str) -> String {
     let head = "version: 1\nname: x\nsystem: { use: raftkv, nodes: 3 }\nsteps:\n  - lock: { at: n1, key: l, client: a, ttl: 300ms, \
                 as: first }\n  - put: { at: n1, key: x, value: 1, client: b, as: w }\n";

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use stores::described::{Description, How, Written};
+use stores::described::{Description, Transport, WriteTime};
 
 use crate::suite::{read_file_for, read_store, store_file_of, vocabulary, with_store};
 
@@ -44,13 +44,13 @@ fn a_store_file_is_read() {
         store.start,
         ["./kv", "-id", "{name}", "-peers", "{members}", "-data", "{data}", "-reads", "{reads}"]
     );
-    assert_eq!(store.files[1].written, Written::Once);
+    assert_eq!(store.files[1].written, WriteTime::Once);
     let write = store.client.calls.iter().find(|call| call.op == "write").expect("it writes");
     assert_eq!(
         write.steps[0].meanings.failed[0].code, "421",
         "what stands under `client` holds for each call"
     );
-    assert!(matches!(&write.steps[0].request.how, How::Http { method, .. } if method == "PUT"));
+    assert!(matches!(&write.steps[0].request.how, Transport::Http { method, .. } if method == "PUT"));
 }
 
 #[test]

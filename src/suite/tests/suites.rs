@@ -4,14 +4,14 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use checker::params::{Kind, Param, Setting};
+use checker::params::{Param, Setting, SettingType};
 use cluster::systems::SystemKind;
 use cluster::view::ViewField;
 use stores::intern;
 
 use super::schema::{invalid, yaml};
 use crate::suite::registries::vocabulary_of;
-use crate::suite::{Evidence, Suite, is_suite, read, read_file, schema, vocabulary};
+use crate::suite::{EvidenceSource, Suite, is_suite, read, read_file, schema, vocabulary};
 
 fn suites(directory: &Path, found: &mut Vec<PathBuf>) {
     for entry in fs::read_dir(directory).expect("the suites can be listed") {
@@ -81,7 +81,7 @@ fn every_example_is_read_and_its_own() {
     let of_steps = "version: 1\nname: example\nsystem: { use: raftkv }\nsteps: [{ campaign: n1 }]\n";
     for check in &words.checks {
         let fits = words.workloads.iter().any(|workload| workload.checks.contains(&check.entry.name));
-        let head = if fits || check.evidence != Evidence::Model { &of_workload } else { of_steps };
+        let head = if fits || check.evidence != EvidenceSource::Model { &of_workload } else { of_steps };
         let suite = accept(&format!("{head}{}\n", check.entry.example));
         assert!(suite.checks.iter().any(|used| used.check == check.entry.name), "{}", check.entry.example);
     }
@@ -150,7 +150,7 @@ fn every_fault_is_used_by_a_suite_and_those_for_any_process_by_one_of_etcd() {
 fn a_system_that_is_made_while_the_program_runs_has_words_of_its_own() {
     let reads = Setting {
         name: intern::text(&String::from("reads")),
-        kind: Kind::Word(intern::texts(["local", "log"])),
+        kind: SettingType::Word(intern::texts(["local", "log"])),
         default: Some("log"),
         doc: "Where reads are answered.",
     };

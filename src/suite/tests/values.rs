@@ -2,7 +2,7 @@
 
 use super::vocabulary::vocabulary;
 use crate::script::expr::Text;
-use crate::script::model::{Operation, Verb};
+use crate::script::model::{StepOperation, Verb};
 use crate::suite::{Colour, SuiteFile, read_file};
 
 const HEAD: &str = "version: 1\nname: x\nsystem: { use: raftkv, nodes: 3 }\nchecks: [linearizable]\nsteps:\n";
@@ -18,7 +18,7 @@ fn written(steps: &str) -> (Text, String) {
     let warnings = file.warnings.map(|warnings| warnings.to_string()).unwrap_or_default();
     let mut steps = file.suites.remove(0).script.expect("there are steps").steps;
     match steps.pop().expect("there is one").verb {
-        Verb::Operation(Operation { call, sees, .. }) => {
+        Verb::Operation(StepOperation { call, sees, .. }) => {
             (call.value.or(sees).expect("it has a value"), warnings)
         }
         other => panic!("{other:?}"),

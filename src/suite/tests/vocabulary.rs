@@ -5,33 +5,45 @@
 use std::borrow::Cow;
 use std::sync::Arc;
 
-use checker::params::{Kind, Param, Params, Setting};
+use checker::params::{Param, Params, Setting, SettingType};
 use cluster::order::OrderKind;
 use cluster::system::{Capabilities, System};
 use cluster::systems::SystemOptions;
-use nemesis::fault::{Fault, Needs};
+use nemesis::fault::{Fault, Requirements};
 
 use crate::script::expr::Function;
 use crate::suite::{
-    CheckEntry, Entry, Evidence, FaultEntry, RuleBook, RuleEntry, SystemEntry, Vocabulary, measures,
+    CheckEntry, EvidenceSource, FaultEntry, RegistryEntry, RuleBook, RuleEntry, SystemEntry, Vocabulary,
+    measures,
 };
 
-const FOR: Setting =
-    Setting { name: "for", kind: Kind::DurationRange, default: Some("1s..3s"), doc: "How long it lasts." };
+const FOR: Setting = Setting {
+    name: "for",
+    kind: SettingType::DurationRange,
+    default: Some("1s..3s"),
+    doc: "How long it lasts.",
+};
 const TARGET: Setting =
-    Setting { name: "target", kind: Kind::Target, default: Some("any"), doc: "Which nodes." };
+    Setting { name: "target", kind: SettingType::Target, default: Some("any"), doc: "Which nodes." };
 
 /// The settings of `partition`.
 const PARTITION: [Setting; 3] = [
     Setting {
         name: "shape",
-        kind: Kind::List(&Kind::Word(&["majority", "isolate-leader", "bridge", "one-way", "ring", "groups"])),
+        kind: SettingType::List(&SettingType::Word(&[
+            "majority",
+            "isolate-leader",
+            "bridge",
+            "one-way",
+            "ring",
+            "groups",
+        ])),
         default: None,
         doc: "Which links are cut.",
     },
     Setting {
         name: "groups",
-        kind: Kind::Groups,
+        kind: SettingType::Groups,
         default: Some("[[n1], [n2, n3]]"),
         doc: "For the shape `groups`.",
     },
@@ -49,11 +61,11 @@ pub(super) fn vocabulary() -> Vocabulary {
             FaultEntry { needs: needs_edits, build: entries_below_nodes, ..fault("truncate-log", TRUNCATE) },
         ],
         checks: vec![
-            check("linearizable", Evidence::Model, &[]),
-            check("lost-commits", Evidence::Model, &[]),
-            check("progress", Evidence::Any, &[]),
-            check("election-safety", Evidence::Trace, &[]),
-            check("vote-once", Evidence::Trace, &[]),
+            check("linearizable", EvidenceSource::Model, &[]),
+            check("lost-commits", EvidenceSource::Model, &[]),
+            check("progress", EvidenceSource::Any, &[]),
+            check("election-safety", EvidenceSource::Trace, &[]),
+            check("vote-once", EvidenceSource::Trace, &[]),
         ],
         measures: measures(),
     }
@@ -63,19 +75,19 @@ const TRUNCATE: &[Setting] = &[
     TARGET,
     Setting {
         name: "entries",
-        kind: Kind::Count { min: 1, max: 1000 },
+        kind: SettingType::Count { min: 1, max: 1000 },
         default: Some("3"),
         doc: "How many entries.",
     },
-    Setting { name: "share", kind: Kind::Ratio, default: Some("25%"), doc: "How often." },
+    Setting { name: "share", kind: SettingType::Ratio, default: Some("25%"), doc: "How often." },
     Setting {
         name: "torn",
-        kind: Kind::Flag,
+        kind: SettingType::Flag,
         default: Some("false"),
         doc: "Whether the last entry is torn.",
     },
-    Setting { name: "pace", kind: Kind::Rate, default: Some("10/s"), doc: "How fast." },
-    Setting { name: "note", kind: Kind::Text, default: Some("none"), doc: "For the report." },
+    Setting { name: "pace", kind: SettingType::Rate, default: Some("10/s"), doc: "How fast." },
+    Setting { name: "note", kind: SettingType::Text, default: Some("none"), doc: "For the report." },
     FOR,
 ];
 
@@ -103,24 +115,24 @@ fn any_system(_: &SystemOptions) -> Result<Arc<dyn System>, String> {
     (kind.build)(&SystemOptions::default())
 }
 
-fn needs_edits(_: &Params) -> Needs {
-    Needs { edits: true, ..Needs::default() }
+fn needs_edits(_: &Params) -> Requirements {
+    Requirements { edits: true, ..Requirements::default() }
 }
 
-fn needs_roles(params: &Params) -> Needs {
+fn needs_roles(params: &Params) -> Requirements {
     let leader = params.0.get("target") == Some(&Param::Text("leader".to_owned()));
-    Needs { roles: leader, ..Needs::default() }
+    Requirements { roles: leader, ..Requirements::default() }
 }
 
-fn entry(name: &'static str, settings: &'static [Setting]) -> Entry {
-    Entry { name, summary: "An entry of the tests.", example: Cow::Borrowed(""), settings }
+fn entry(name: &'static str, settings: &'static [Setting]) -> RegistryEntry {
+    RegistryEntry { name, summary: "An entry of the tests.", example: Cow::Borrowed(""), settings }
 }
 
 fn fault(name: &'static str, settings: &'static [Setting]) -> FaultEntry {
     FaultEntry { entry: entry(name, settings), needs: needs_roles, build: any_fault }
 }
 
-fn check(name: &'static str, evidence: Evidence, settings: &'static [Setting]) -> CheckEntry {
+fn check(name: &'static str, evidence: EvidenceSource, settings: &'static [Setting]) -> CheckEntry {
     CheckEntry { entry: entry(name, settings), evidence }
 }
 
@@ -150,7 +162,7 @@ fn raftkv() -> SystemEntry {
 fn etcd() -> SystemEntry {
     const SNAPSHOTS: Setting = Setting {
         name: "snapshot-count",
-        kind: Kind::Count { min: 1, max: u64::MAX },
+        kind: SettingType::Count { min: 1, max: u64::MAX },
         default: Some("100000"),
         doc: "Entries until a snapshot.",
     };

@@ -10,21 +10,21 @@ use std::time::{Duration, Instant};
 use checker::history::{Op, Outcome, ProcessId, Reply, Value};
 use serde_json::Value as Json;
 
-use super::fill::{Names, Spelling, fill};
+use super::fill::{Escaping, PlaceholderValues, fill};
 use super::outcome::Meaning;
-use super::wire::{Answer, Wire};
-use super::{Call, Description, Step};
+use super::wire::{StoreAnswer, Wire};
+use super::{CallStep, CallTemplate, Description};
 use crate::client::{Client, Completion};
-use crate::drivers::http::Trouble;
+use crate::drivers::http::HttpError;
 use crate::drivers::route::Route;
 use crate::drivers::values;
 use crate::ids::{BoxFuture, NodeId};
 
 /// A client that speaks by the requests of a description.
-pub(super) struct Calls {
+pub(super) struct TemplateClient {
     description: Arc<Description>,
     /// The settings of the suite.
-    settings: Names,
+    settings: PlaceholderValues,
     wire: Wire,
     route: Route,
     addresses: Vec<(NodeId, IpAddr)>,
@@ -42,10 +42,10 @@ enum Ending {
     Unclear(String),
 }
 
-impl Calls {
+impl TemplateClient {
     pub(super) fn new(
         description: Arc<Description>,
-        settings: Names,
+        settings: PlaceholderValues,
         members: &[(NodeId, IpAddr)],
         home: NodeId,
         op_timeout: Duration,
@@ -57,7 +57,7 @@ impl Calls {
 
     async fn perform(&self, op: &Op) -> Completion {
         let deadline = Instant::now() + self.op_timeout;
-        let mut tour = self.route.tour();
+        let mut call_route = self.route.call_route();
         let call = self.description.client.calls.iter().find(|call| call.op == op.name());
         let (call, names) = match (call, self.names(op)) {
             (Some(call), Ok(names)) => (call, names),
@@ -68,24 +68,24 @@ impl Calls {
             (_, Err(why)) => return Completion { outcome: Outcome::Failed(why), node: None },
         };
         loop {
-            let node = Some(tour.node());
-            let outcome = match self.at(tour.node(), call, names.clone(), op, deadline).await {
+            let node = Some(call_route.node());
+            let outcome = match self.at(call_route.node(), call, names.clone(), op, deadline).await {
                 Ending::Reply(reply) => {
-                    tour.succeeded();
+                    call_route.succeeded();
                     return Completion { outcome: Outcome::Ok(reply), node };
                 }
-                Ending::NoEffect(_) if tour.go_on() => continue,
+                Ending::NoEffect(_) if call_route.go_on() => continue,
                 Ending::NoEffect(why) | Ending::Refused(why) => Outcome::Failed(why),
                 Ending::Unclear(why) if op.is_read() => Outcome::Failed(why),
                 Ending::Unclear(why) => Outcome::Unknown(why),
             };
-            tour.failed();
+            call_route.failed();
             return Completion { outcome, node };
         }
     }
 
     /// What the placeholders of a call stand for.
-    fn names(&self, op: &Op) -> Result<Names, String> {
+    fn names(&self, op: &Op) -> Result<PlaceholderValues, String> {
         let mut names = self.settings.clone();
         let mut put = |name: &str, text: String| drop(names.insert(name.to_owned(), text));
         put("key", op.key().to_string());
@@ -103,7 +103,14 @@ impl Calls {
     }
 
     /// Carries a call out at one node.
-    async fn at(&self, node: NodeId, call: &Call, mut names: Names, op: &Op, deadline: Instant) -> Ending {
+    async fn at(
+        &self,
+        node: NodeId,
+        call: &CallTemplate,
+        mut names: PlaceholderValues,
+        op: &Op,
+        deadline: Instant,
+    ) -> Ending {
         let address = self.addresses.iter().find(|(id, _)| *id == node).map(|(_, address)| *address);
         let Some(address) = address else { return Ending::NoEffect(format!("{node} has no address")) };
         let node = SocketAddr::new(address, self.description.client.port);
@@ -118,7 +125,7 @@ impl Calls {
                     Meaning::Missing | Meaning::Mismatch => Some(other_value()),
                     Meaning::Failed | Meaning::Unknown => Some(Ending::NoEffect(said(&answer))),
                 },
-                Err(Trouble::NotSent(why) | Trouble::Unclear(why)) => Some(Ending::NoEffect(why)),
+                Err(HttpError::NotSent(why) | HttpError::Unclear(why)) => Some(Ending::NoEffect(why)),
             };
             if let Some(ended) = ended {
                 // A command may have opened a transaction on the connection.
@@ -128,20 +135,20 @@ impl Calls {
         }
         match self.wire.ask(node, &last.request, &names, deadline).await {
             Ok(answer) => meant(last, &answer, op),
-            Err(Trouble::NotSent(why)) => Ending::NoEffect(why),
-            Err(Trouble::Unclear(why)) => Ending::Unclear(why),
+            Err(HttpError::NotSent(why)) => Ending::NoEffect(why),
+            Err(HttpError::Unclear(why)) => Ending::Unclear(why),
         }
     }
 }
 
-impl Client for Calls {
+impl Client for TemplateClient {
     fn call<'a>(&'a self, _: ProcessId, op: &'a Op) -> BoxFuture<'a, Completion> {
         Box::pin(self.perform(op))
     }
 }
 
 /// Takes from the answer of an early request what later ones need. `Err` if the call ends here.
-fn take(step: &Step, answer: &Answer, names: &mut Names) -> Result<(), Ending> {
+fn take(step: &CallStep, answer: &StoreAnswer, names: &mut PlaceholderValues) -> Result<(), Ending> {
     for (name, pointer) in &step.take {
         let Some(part) = answer.part(pointer) else {
             return Err(Ending::NoEffect(format!("the answer has no {pointer}: {}", short(&answer.text))));
@@ -149,7 +156,7 @@ fn take(step: &Step, answer: &Answer, names: &mut Names) -> Result<(), Ending> {
         names.insert(name.clone(), text_of(&part));
     }
     if let Some(wanted) = &step.equals {
-        let wanted = values::value(&fill(wanted, names, Spelling::Plain));
+        let wanted = values::value(&fill(wanted, names, Escaping::Plain));
         if found(step, answer).is_none_or(|found| found != wanted) {
             return Err(other_value());
         }
@@ -164,7 +171,7 @@ fn other_value() -> Ending {
 }
 
 /// What the answer to the last request means.
-fn meant(step: &Step, answer: &Answer, op: &Op) -> Ending {
+fn meant(step: &CallStep, answer: &StoreAnswer, op: &Op) -> Ending {
     let nothing = || match op.name() {
         "members" => Value::List(Vec::new()),
         _ => Value::Nil,
@@ -186,7 +193,7 @@ fn meant(step: &Step, answer: &Answer, op: &Op) -> Ending {
 }
 
 /// The value in an answer; `None` if it has no such part.
-fn found(step: &Step, answer: &Answer) -> Option<Value> {
+fn found(step: &CallStep, answer: &StoreAnswer) -> Option<Value> {
     if !step.value.is_empty() {
         return Some(value_of(&answer.part(&step.value)?));
     }
@@ -217,7 +224,7 @@ fn text_of(json: &Json) -> String {
 }
 
 /// The store's own words.
-fn said(answer: &Answer) -> String {
+fn said(answer: &StoreAnswer) -> String {
     let text = short(&answer.text);
     match (answer.code.as_str(), text.is_empty()) {
         ("", _) => text,

@@ -11,14 +11,13 @@ use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 
 /// What the placeholders stand for.
-pub(super) type Names = BTreeMap<String, String>;
+pub(super) type PlaceholderValues = BTreeMap<String, String>;
 
 /// A placeholder in a text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Placeholder<'t> {
     /// The bytes of the text that it takes, braces included.
     pub range: Range<usize>,
-    /// Its name.
     pub name: &'t str,
     /// What follows the colon.
     pub form: Option<&'t str>,
@@ -43,15 +42,14 @@ pub fn placeholders(text: &str) -> impl Iterator<Item = Placeholder<'_>> {
 
 /// How a value is written at its place.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Spelling {
-    /// As it is.
+pub(super) enum Escaping {
     Plain,
     /// As a part of a URL.
     Url,
 }
 
 /// The text with its placeholders replaced. One without a value stays: the reader of the file has refused those that are unknown.
-pub(super) fn fill(text: &str, names: &Names, spelling: Spelling) -> String {
+pub(super) fn fill(text: &str, names: &PlaceholderValues, spelling: Escaping) -> String {
     let mut filled = String::with_capacity(text.len());
     let mut done = 0;
     for place in placeholders(text) {
@@ -62,8 +60,8 @@ pub(super) fn fill(text: &str, names: &Names, spelling: Spelling) -> String {
             _ => Cow::Borrowed(value.as_str()),
         };
         match spelling {
-            Spelling::Plain => filled.push_str(&value),
-            Spelling::Url => value.bytes().for_each(|byte| escape(byte, &mut filled)),
+            Escaping::Plain => filled.push_str(&value),
+            Escaping::Url => value.bytes().for_each(|byte| escape(byte, &mut filled)),
         }
         done = place.range.end;
     }
@@ -72,8 +70,8 @@ pub(super) fn fill(text: &str, names: &Names, spelling: Spelling) -> String {
 }
 
 /// All texts filled in.
-pub(super) fn fill_all(texts: &[String], names: &Names) -> Vec<String> {
-    texts.iter().map(|text| fill(text, names, Spelling::Plain)).collect()
+pub(super) fn fill_all(texts: &[String], names: &PlaceholderValues) -> Vec<String> {
+    texts.iter().map(|text| fill(text, names, Escaping::Plain)).collect()
 }
 
 fn escape(byte: u8, out: &mut String) {
@@ -89,7 +87,7 @@ mod tests {
 
     fn filled(text: &str) -> String {
         let names = [("key", "a/b"), ("value", "7")].map(|(name, value)| (name.to_owned(), value.to_owned()));
-        fill(text, &names.into(), Spelling::Plain)
+        fill(text, &names.into(), Escaping::Plain)
     }
 
     #[test]
@@ -104,6 +102,6 @@ mod tests {
     #[test]
     fn a_value_in_a_path_is_one_segment() {
         let names = [("key".to_owned(), "a/b ü".to_owned())].into();
-        assert_eq!(fill("/kv/{key}", &names, Spelling::Url), "/kv/a%2Fb%20%C3%BC");
+        assert_eq!(fill("/kv/{key}", &names, Escaping::Url), "/kv/a%2Fb%20%C3%BC");
     }
 }

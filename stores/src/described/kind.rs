@@ -41,7 +41,7 @@ pub fn kind(description: &'static Description) -> SystemKind {
 
 /// The settings of a description, as rules: `--set` and matrices know those.
 fn rules(description: &'static Description) -> RuleBook {
-    let entry = |choice: &super::Choice| {
+    let entry = |choice: &super::StoreSetting| {
         let values: Vec<&str> = choice.values.iter().map(String::as_str).collect();
         RuleEntry::new(&choice.name, "", &values, values.first().copied().unwrap_or_default())
     };

@@ -29,14 +29,13 @@ use outcome::Meanings;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
 pub struct Description {
-    /// Its name.
     pub name: String,
     /// What it is, in one sentence.
     pub about: String,
     /// The folder of the file: names of files in the description are relative to it.
     pub folder: PathBuf,
     /// What a suite can choose.
-    pub settings: Vec<Choice>,
+    pub settings: Vec<StoreSetting>,
     /// Lists of members, in the spelling of the store.
     pub lists: Vec<MemberList>,
     /// Files that a node needs.
@@ -58,7 +57,7 @@ pub struct Description {
     /// Whether a node leads.
     pub leader: Option<Probe>,
     /// How a client speaks to the store.
-    pub client: Client,
+    pub client: ClientDescription,
     /// How long the store may take until it acknowledges writes again, in nanoseconds; 0: the usual.
     pub recovery_ns: u64,
     /// How long a new cluster may take until all nodes are ready, in nanoseconds; 0: the usual.
@@ -71,7 +70,7 @@ pub struct Description {
 
 /// What a suite can choose: `reads: [verify, local]`. The first value applies where it says nothing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Choice {
+pub struct StoreSetting {
     /// The name, also that of a placeholder.
     pub name: String,
     /// The values; at least one.
@@ -84,7 +83,7 @@ pub struct MemberList {
     /// The name of its placeholder.
     pub name: String,
     /// Which members are in it.
-    pub of: Of,
+    pub of: MemberScope,
     /// What stands there for each of them.
     pub each: String,
     /// What stands between two.
@@ -94,12 +93,11 @@ pub struct MemberList {
 /// Which members are in a list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Of {
+pub enum MemberScope {
     /// All of them.
     Members,
     /// All but the node itself.
     Others,
-    /// The first one.
     First,
 }
 
@@ -111,13 +109,13 @@ pub struct NodeFile {
     /// Its content.
     pub text: String,
     /// When it is written.
-    pub written: Written,
+    pub written: WriteTime,
 }
 
 /// When a file is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Written {
+pub enum WriteTime {
     /// Before each start.
     AtEachStart,
     /// If it is not there: the store rewrites it.
@@ -139,8 +137,7 @@ pub enum Keeps {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Probe {
-    /// What is asked.
-    pub request: Request,
+    pub request: RequestTemplate,
     /// Where in the answer's JSON to look (`/cluster/leader`). Empty: in all of the answer's text.
     #[serde(default)]
     pub value: String,
@@ -154,9 +151,9 @@ pub struct Probe {
 /// One request to one node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
-pub struct Request {
+pub struct RequestTemplate {
     /// How it travels.
-    pub how: How,
+    pub how: Transport,
     /// The port; 0: that of the clients.
     pub port: u16,
 }
@@ -164,14 +161,12 @@ pub struct Request {
 /// How a request travels.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum How {
+pub enum Transport {
     /// By HTTP.
     Http {
-        /// The method.
         method: String,
         /// The path, with its query.
         path: String,
-        /// The body.
         body: String,
         /// Header fields.
         headers: Vec<(String, String)>,
@@ -186,40 +181,39 @@ pub enum How {
     Client,
 }
 
-impl Default for How {
+impl Default for Transport {
     fn default() -> Self {
-        How::Http { method: "GET".into(), path: "/".into(), body: String::new(), headers: Vec::new() }
+        Transport::Http { method: "GET".into(), path: "/".into(), body: String::new(), headers: Vec::new() }
     }
 }
 
 /// How a client speaks to the store.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
-pub struct Client {
+pub struct ClientDescription {
     /// The port of the nodes for clients.
     pub port: u16,
     /// The command of a program that speaks for the client. Empty: the calls below do.
     pub program: Vec<String>,
     /// What it can be asked for, with the requests of each.
-    pub calls: Vec<Call>,
+    pub calls: Vec<CallTemplate>,
 }
 
 /// One function of the store.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub struct Call {
+pub struct CallTemplate {
     /// Its name in histories: `read`, `write`, `cas`...
     pub op: String,
     /// Its requests, one after the other, to the same node. Only the last one may change anything. A program has none.
-    pub steps: Vec<Step>,
+    pub steps: Vec<CallStep>,
 }
 
 /// One request of a call.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
-pub struct Step {
-    /// The request.
-    pub request: Request,
+pub struct CallStep {
+    pub request: RequestTemplate,
     /// What its answers mean.
     pub meanings: Meanings,
     /// Where the value stands in the answer: a pointer into its JSON (`/kv/value`). Empty: the whole answer, as text.

@@ -12,16 +12,16 @@ use std::time::{Duration, Instant};
 
 use serde_json::json;
 
-use super::calls::Calls;
-use super::fill::{Names, Spelling, fill, fill_all};
+use super::calls::TemplateClient;
+use super::fill::{Escaping, PlaceholderValues, fill, fill_all};
 use super::probe::{Watcher, run, says_yes};
 use super::program::{NoAnswer, ProgramClient};
 use super::wire::Wire;
-use super::{Description, How, Of, Written};
+use super::{Description, MemberScope, Transport, WriteTime};
 use crate::client::Client;
-use crate::drivers::http::Trouble;
+use crate::drivers::http::HttpError;
 use crate::edit::FileEdit;
-use crate::error::LeverError;
+use crate::error::ControlError;
 use crate::ids::{BoxFuture, CONTROL, NodeId};
 use crate::intern;
 use crate::system::{
@@ -39,7 +39,7 @@ const PREPARE_INTERVAL: Duration = Duration::from_millis(100);
 pub struct Described {
     description: Arc<Description>,
     /// What the suite has chosen, by name.
-    settings: Names,
+    settings: PlaceholderValues,
     ops: &'static [&'static str],
     watcher: Watcher,
 }
@@ -47,7 +47,7 @@ pub struct Described {
 impl Described {
     /// The store with these settings; the first value of each applies where the suite says nothing.
     pub fn new(description: Description, chosen: &[(String, String)]) -> Result<Self, String> {
-        let mut settings = Names::new();
+        let mut settings = PlaceholderValues::new();
         for choice in &description.settings {
             settings.insert(choice.name.clone(), choice.values.first().cloned().unwrap_or_default());
         }
@@ -65,25 +65,25 @@ impl Described {
     }
 
     /// What the placeholders of a node stand for.
-    fn names(&self, node: &NodeSpec) -> Names {
+    fn names(&self, node: &NodeSpec) -> PlaceholderValues {
         let mut names = self.settings.clone();
         names.extend(self.member(node.id, node.address));
         names.insert("count".to_owned(), node.members.len().to_string());
         names.insert("data".to_owned(), node.data_dir.display().to_string());
         names.insert("folder".to_owned(), self.description.folder.display().to_string());
         for list in &self.description.lists {
-            let count = if list.of == Of::First { 1 } else { node.members.len() };
+            let count = if list.of == MemberScope::First { 1 } else { node.members.len() };
             let members = node.members.iter().take(count);
-            let members = members.filter(|(id, _)| list.of != Of::Others || *id != node.id);
+            let members = members.filter(|(id, _)| list.of != MemberScope::Others || *id != node.id);
             let texts: Vec<String> = members
-                .map(|(id, address)| fill(&list.each, &self.member(*id, *address), Spelling::Plain))
+                .map(|(id, address)| fill(&list.each, &self.member(*id, *address), Escaping::Plain))
                 .collect();
             names.insert(list.name.clone(), texts.join(&list.between));
         }
         names
     }
 
-    fn member(&self, node: NodeId, address: IpAddr) -> Names {
+    fn member(&self, node: NodeId, address: IpAddr) -> PlaceholderValues {
         let port = self.description.client.port.to_string();
         [
             ("name", node.to_string()),
@@ -189,14 +189,14 @@ impl System for Described {
         fs::create_dir_all(own.join("home"))?;
         let names = self.names(node);
         for file in &self.description.files {
-            let path = node.data_dir.join(fill(&file.path, &names, Spelling::Plain));
-            if file.written == Written::Once && path.exists() {
+            let path = node.data_dir.join(fill(&file.path, &names, Escaping::Plain));
+            if file.written == WriteTime::Once && path.exists() {
                 continue;
             }
             if let Some(folder) = path.parent() {
                 fs::create_dir_all(folder)?;
             }
-            fs::write(&path, fill(&file.text, &names, Spelling::Plain))?;
+            fs::write(&path, fill(&file.text, &names, Escaping::Plain))?;
         }
         Ok(())
     }
@@ -212,7 +212,7 @@ impl System for Described {
         let mut env =
             vec![("TMPDIR".into(), own.join("tmp").into()), ("HOME".into(), own.join("home").into())];
         let given = description.environment.iter();
-        env.extend(given.map(|(name, value)| (name.into(), fill(value, &names, Spelling::Plain).into())));
+        env.extend(given.map(|(name, value)| (name.into(), fill(value, &names, Escaping::Plain).into())));
         NodeCommand { program, args: words.map(Into::into).collect(), env }
     }
 
@@ -238,7 +238,7 @@ impl System for Described {
             let program = self.program_client(&members, first.id, PREPARE_LIMIT);
             loop {
                 let why = match &probe.request.how {
-                    How::Client => match program.ask(&json!({ "op": "prepare" })).await {
+                    Transport::Client => match program.ask(&json!({ "op": "prepare" })).await {
                         Ok(answer) if answer.get("ok").is_some() => return Ok(()),
                         Ok(answer) => answer.to_string(),
                         Err(NoAnswer::NotAsked(why) | NoAnswer::Unclear(why)) => why,
@@ -246,7 +246,7 @@ impl System for Described {
                     _ => match wire.ask(address, &probe.request, &names, deadline).await {
                         Ok(answer) if says_yes(probe, &answer, &names) => return Ok(()),
                         Ok(answer) => answer.text,
-                        Err(Trouble::NotSent(why) | Trouble::Unclear(why)) => why,
+                        Err(HttpError::NotSent(why) | HttpError::Unclear(why)) => why,
                     },
                 };
                 if Instant::now() + PREPARE_INTERVAL >= deadline {
@@ -262,13 +262,13 @@ impl System for Described {
             return Arc::new(self.program_client(members, home, op_timeout));
         }
         let (description, settings) = (Arc::clone(&self.description), self.settings.clone());
-        Arc::new(Calls::new(description, settings, members, home, op_timeout))
+        Arc::new(TemplateClient::new(description, settings, members, home, op_timeout))
     }
 
-    fn connect_to(&self, node: &NodeSpec, direct: Direct) -> Result<Arc<dyn Client>, LeverError> {
+    fn connect_to(&self, node: &NodeSpec, direct: Direct) -> Result<Arc<dyn Client>, ControlError> {
         if direct.read_mode != ReadMode::ByRules || direct.write_mode != WriteMode::Plain {
             let why = format!("a step cannot choose how {} reads or writes", self.description.name);
-            return Err(LeverError::Unsupported(why));
+            return Err(ControlError::Unsupported(why));
         }
         Ok(self.connect(&[(node.id, node.address)], node.id, direct.op_timeout))
     }

@@ -5,7 +5,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::wire::Answer;
+use super::wire::StoreAnswer;
 
 /// The rows of one request, each a list of answers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -47,14 +47,14 @@ pub enum Meaning {
 }
 
 impl Pattern {
-    fn fits(&self, answer: &Answer) -> bool {
+    fn fits(&self, answer: &StoreAnswer) -> bool {
         (self.code.is_empty() || self.code == answer.code) && answer.text.contains(&self.has)
     }
 }
 
 impl Meanings {
     /// What the answer means. Refusals come first: some stores send them with a status that looks good.
-    pub(super) fn of(&self, answer: &Answer) -> Meaning {
+    pub(super) fn of(&self, answer: &StoreAnswer) -> Meaning {
         let rows = [
             (&self.failed, Meaning::Failed),
             (&self.mismatch, Meaning::Mismatch),
@@ -74,8 +74,8 @@ impl Meanings {
 mod tests {
     use super::*;
 
-    fn answer(code: &str, good: bool, text: &str) -> Answer {
-        Answer { code: code.to_owned(), good, text: text.to_owned(), json: None }
+    fn answer(code: &str, good: bool, text: &str) -> StoreAnswer {
+        StoreAnswer { code: code.to_owned(), good, text: text.to_owned(), json: None }
     }
 
     fn pattern(code: &str, has: &str) -> Vec<Pattern> {

@@ -10,10 +10,10 @@ use std::process::{Command, Stdio};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use super::fill::{Names, Spelling, fill, fill_all};
+use super::fill::{Escaping, PlaceholderValues, fill, fill_all};
 use super::resp::connect;
-use super::wire::{Answer, Wire};
-use super::{Description, How, Probe, Request};
+use super::wire::{StoreAnswer, Wire};
+use super::{Description, Probe, RequestTemplate, Transport};
 use crate::ids::{CONTROL, NodeId};
 use crate::view::{Role, View};
 
@@ -34,7 +34,7 @@ type Asked = (NodeId, Vec<String>);
 /// What a command said last.
 #[derive(Default)]
 struct Seen {
-    answer: Option<(Instant, Option<Answer>)>,
+    answer: Option<(Instant, Option<StoreAnswer>)>,
     running: bool,
 }
 
@@ -48,7 +48,7 @@ impl Watcher {
         &self,
         description: &Description,
         (node, address): (NodeId, SocketAddr),
-        names: &Names,
+        names: &PlaceholderValues,
         timeout: Duration,
     ) -> Option<View> {
         let deadline = Instant::now() + timeout;
@@ -81,18 +81,18 @@ impl Watcher {
     async fn ask(
         &self,
         (node, address): (NodeId, SocketAddr),
-        request: &Request,
-        names: &Names,
+        request: &RequestTemplate,
+        names: &PlaceholderValues,
         deadline: Instant,
-    ) -> Option<Answer> {
+    ) -> Option<StoreAnswer> {
         match &request.how {
-            How::Run(words) => self.last_said(node, fill_all(words, names)),
+            Transport::Run(words) => self.last_said(node, fill_all(words, names)),
             _ => self.wire.ask(address, request, names, deadline).await.ok(),
         }
     }
 
     /// What a command said last. Starts it again if it is not running.
-    fn last_said(&self, node: NodeId, words: Vec<String>) -> Option<Answer> {
+    fn last_said(&self, node: NodeId, words: Vec<String>) -> Option<StoreAnswer> {
         let mut commands = self.commands.lock().unwrap_or_else(PoisonError::into_inner);
         let place = Arc::clone(commands.entry((node, words.clone())).or_default());
         drop(commands);
@@ -112,7 +112,7 @@ impl Watcher {
 }
 
 /// Runs a command; `None` unless it ends well, in time.
-pub(super) fn run(words: &[String]) -> Option<Answer> {
+pub(super) fn run(words: &[String]) -> Option<StoreAnswer> {
     let (program, arguments) = words.split_first()?;
     let mut command = Command::new(program);
     command.args(arguments).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null());
@@ -136,22 +136,22 @@ pub(super) fn run(words: &[String]) -> Option<Answer> {
         }
     };
     let text = String::from_utf8_lossy(&reader.join().ok()?).into_owned();
-    status.success().then_some(Answer { good: true, text, ..Answer::default() })
+    status.success().then_some(StoreAnswer { good: true, text, ..StoreAnswer::default() })
 }
 
 /// Whether the answer is a yes.
-pub(super) fn says_yes(probe: &Probe, answer: &Answer, names: &Names) -> bool {
+pub(super) fn says_yes(probe: &Probe, answer: &StoreAnswer, names: &PlaceholderValues) -> bool {
     let part = match probe.value.as_str() {
         "" => Some(answer.text.clone()),
         pointer => {
             answer.part(pointer).map(|part| part.as_str().map_or_else(|| part.to_string(), str::to_owned))
         }
     };
-    answer.good && part.is_some_and(|part| part.contains(&fill(&probe.has, names, Spelling::Plain)))
+    answer.good && part.is_some_and(|part| part.contains(&fill(&probe.has, names, Escaping::Plain)))
 }
 
 /// The term in an answer: at a pointer into its JSON, or the number after a text, which may be hexadecimal.
-fn term(place: &str, answer: &Answer) -> Option<u64> {
+fn term(place: &str, answer: &StoreAnswer) -> Option<u64> {
     if place.is_empty() {
         return None;
     }
@@ -179,7 +179,7 @@ mod tests {
 
     #[test]
     fn a_term_is_read_from_json_and_from_text() {
-        let answer = |text: &str| Answer { good: true, text: text.to_owned(), ..Answer::default() };
+        let answer = |text: &str| StoreAnswer { good: true, text: text.to_owned(), ..StoreAnswer::default() };
         assert_eq!(term("/raft/term", &answer(r#"{"raft":{"term":7}}"#)), Some(7));
         assert_eq!(term("/term", &answer(r#"{"term":"7"}"#)), Some(7));
         assert_eq!(

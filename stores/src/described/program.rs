@@ -16,7 +16,7 @@ use tokio::sync::Mutex;
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 
 use super::calls::value_of;
-use super::fill::Names;
+use super::fill::PlaceholderValues;
 use crate::client::{Client, Completion};
 use crate::ids::{BoxFuture, NodeId};
 
@@ -101,7 +101,7 @@ impl Running {
 impl ProgramClient {
     pub(super) fn new(
         command: Vec<String>,
-        (port, settings): (u16, &Names),
+        (port, settings): (u16, &PlaceholderValues),
         members: &[(NodeId, IpAddr)],
         home: NodeId,
         op_timeout: Duration,
@@ -227,7 +227,7 @@ mod tests {
 
     fn client(script: &str, timeout: Duration) -> ProgramClient {
         let program = ["sh", "-c", script].map(str::to_owned).to_vec();
-        ProgramClient::new(program, (0, &Names::new()), &[], NodeId(1), timeout)
+        ProgramClient::new(program, (0, &PlaceholderValues::new()), &[], NodeId(1), timeout)
     }
 
     async fn write(client: &ProgramClient, value: i64) -> Outcome {

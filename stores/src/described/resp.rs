@@ -12,8 +12,8 @@ use serde_json::Value as Json;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpSocket, TcpStream};
 
-use super::wire::Answer;
-use crate::drivers::http::{Trouble, note_lack};
+use super::wire::StoreAnswer;
+use crate::drivers::http::{HttpError, note_lack};
 
 /// The longest text of a reply, in bytes: what Redis itself allows.
 const TEXT_MAX: usize = 512 << 20;
@@ -23,7 +23,7 @@ pub(super) async fn connect(
     node: SocketAddr,
     own: Option<IpAddr>,
     deadline: Instant,
-) -> Result<TcpStream, Trouble> {
+) -> Result<TcpStream, HttpError> {
     let attempt = async {
         let socket = if node.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? };
         if let Some(own) = own {
@@ -36,9 +36,9 @@ pub(super) async fn connect(
     match tokio::time::timeout_at(deadline.into(), attempt).await {
         Ok(connected) => connected.map_err(|error: std::io::Error| {
             note_lack(&error);
-            Trouble::NotSent(error.to_string())
+            HttpError::NotSent(error.to_string())
         }),
-        Err(_) => Err(Trouble::NotSent("no connection in time".to_owned())),
+        Err(_) => Err(HttpError::NotSent("no connection in time".to_owned())),
     }
 }
 
@@ -61,7 +61,7 @@ impl Connection {
     }
 
     /// Sends a command and reads its reply.
-    pub(super) async fn ask(&mut self, words: &[String]) -> Result<Answer, String> {
+    pub(super) async fn ask(&mut self, words: &[String]) -> Result<StoreAnswer, String> {
         let mut command = format!("*{}\r\n", words.len()).into_bytes();
         for word in words {
             command.extend_from_slice(format!("${}\r\n", word.len()).as_bytes());
@@ -141,7 +141,7 @@ impl Reply {
     }
 }
 
-fn answer(reply: Reply) -> Answer {
+fn answer(reply: Reply) -> StoreAnswer {
     let (json, good) = (reply.json(), reply.is_good());
     let (code, text) = match reply {
         Reply::Error(text) => (text.split(' ').next().unwrap_or_default().to_owned(), text),
@@ -151,7 +151,7 @@ fn answer(reply: Reply) -> Answer {
         Reply::Nil => ("nil".to_owned(), String::new()),
         Reply::List(_) => (String::new(), json.to_string()),
     };
-    Answer { code, good, text, json: Some(json) }
+    StoreAnswer { code, good, text, json: Some(json) }
 }
 
 #[cfg(test)]
@@ -166,7 +166,7 @@ mod tests {
     const COMMAND: &[u8] = b"*2\r\n$3\r\nGET\r\n$3\r\nkey\r\n";
 
     /// What the client makes of a reply of these bytes.
-    async fn replied(bytes: &'static str) -> Result<Answer, String> {
+    async fn replied(bytes: &'static str) -> Result<StoreAnswer, String> {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let node = listener.local_addr().unwrap();
         let server = tokio::spawn(async move {
@@ -189,7 +189,7 @@ mod tests {
     #[tokio::test]
     async fn replies_are_told_apart() {
         let answer = |code: &str, good, text: &str, json| {
-            Ok(Answer { code: code.to_owned(), good, text: text.to_owned(), json: Some(json) })
+            Ok(StoreAnswer { code: code.to_owned(), good, text: text.to_owned(), json: Some(json) })
         };
         assert_eq!(replied("+OK\r\n").await, answer("OK", true, "OK", json!("OK")));
         assert_eq!(replied(":0\r\n").await, answer("0", true, "0", json!(0)));

@@ -1,6 +1,6 @@
 //! HTTP as a recorded client needs it: one request, one answer, and an honest word about what became of it.
 //!
-//! Invariant: a request is put on the wire at most once, and [`Trouble::NotSent`] is said only if none of it ever was.
+//! Invariant: a request is put on the wire at most once, and [`HttpError::NotSent`] is said only if none of it ever was.
 //! Redirects, proxies and retries by answer are off. The connection pool below reqwest may take another connection
 //! when the one it had picked was closed before it took the request up; nothing was sent by then, so this stays within
 //! the invariant.
@@ -18,14 +18,14 @@ pub(crate) struct Http {
 }
 
 /// A request to one node.
-pub(crate) struct Request {
+pub(crate) struct HttpRequest {
     pub(crate) method: Method,
     pub(crate) url: String,
     pub(crate) headers: HeaderMap,
     pub(crate) body: Vec<u8>,
 }
 
-impl Request {
+impl HttpRequest {
     pub(crate) fn new(method: Method, url: String, body: impl Into<Vec<u8>>) -> Self {
         Self { method, url, headers: HeaderMap::new(), body: body.into() }
     }
@@ -38,7 +38,7 @@ impl Request {
 
 /// A complete answer.
 #[derive(Debug)]
-pub(crate) struct Answer {
+pub(crate) struct HttpResponse {
     pub(crate) status: u16,
     pub(crate) headers: HeaderMap,
     pub(crate) body: Vec<u8>,
@@ -46,7 +46,7 @@ pub(crate) struct Answer {
 
 /// Why there is no complete answer.
 #[derive(Debug)]
-pub(crate) enum Trouble {
+pub(crate) enum HttpError {
     /// Nothing of the request reached the node.
     NotSent(String),
     /// It may have reached the node.
@@ -80,11 +80,15 @@ impl Http {
     }
 
     /// Sends a request and reads the whole answer, until `deadline` at the latest.
-    pub(crate) async fn send(&self, request: Request, deadline: Instant) -> Result<Answer, Trouble> {
-        let client = self.client.as_ref().map_err(|why| Trouble::NotSent(why.clone()))?;
+    pub(crate) async fn send(
+        &self,
+        request: HttpRequest,
+        deadline: Instant,
+    ) -> Result<HttpResponse, HttpError> {
+        let client = self.client.as_ref().map_err(|why| HttpError::NotSent(why.clone()))?;
         let left = deadline.saturating_duration_since(Instant::now());
         if left.is_zero() {
-            return Err(Trouble::NotSent("no time was left to send it".into()));
+            return Err(HttpError::NotSent("no time was left to send it".into()));
         }
         let sent = client
             .request(request.method, request.url)
@@ -97,8 +101,8 @@ impl Http {
         let status = answer.status().as_u16();
         let headers = answer.headers().clone();
         // Whatever happens from here on, the node has seen the request.
-        let body = answer.bytes().await.map_err(|error| Trouble::Unclear(describe(&error)))?;
-        Ok(Answer { status, headers, body: body.into() })
+        let body = answer.bytes().await.map_err(|error| HttpError::Unclear(describe(&error)))?;
+        Ok(HttpResponse { status, headers, body: body.into() })
     }
 }
 
@@ -128,13 +132,13 @@ pub(crate) fn note_lack(error: &std::io::Error) {
 }
 
 /// A request that found no connection, or was no request, was not sent. Of everything else nobody can be sure.
-fn classify(error: reqwest::Error) -> Trouble {
+fn classify(error: reqwest::Error) -> HttpError {
     let why = describe(&error);
     let causes = std::iter::successors(std::error::Error::source(&error), |cause| cause.source());
     if error.is_connect() && causes.into_iter().any(is_lack) {
         LACK.get_or_init(|| why.clone());
     }
-    if error.is_connect() || error.is_builder() { Trouble::NotSent(why) } else { Trouble::Unclear(why) }
+    if error.is_connect() || error.is_builder() { HttpError::NotSent(why) } else { HttpError::Unclear(why) }
 }
 
 /// The cause at the bottom, which names what happened; the layers above only say that something did.

@@ -2,11 +2,11 @@
 //!
 //! Invariant: "did nothing" is said only where the node said so, or the request never left.
 
-use crate::error::LeverError;
+use crate::error::ControlError;
 use crate::order::Order;
 use crate::system::NodeSpec;
 
-use super::http::{Answer, Trouble};
+use super::http::{HttpError, HttpResponse};
 
 /// The root of a node's own HTTP interface at this port.
 pub(crate) fn own_url(node: &NodeSpec, port: u16) -> String {
@@ -14,31 +14,31 @@ pub(crate) fn own_url(node: &NodeSpec, port: u16) -> String {
 }
 
 /// What became of an order.
-pub(crate) fn told(order: &Order, answer: Result<Answer, Trouble>) -> Result<String, LeverError> {
+pub(crate) fn told(order: &Order, answer: Result<HttpResponse, HttpError>) -> Result<String, ControlError> {
     match answer {
         Ok(answer) if answer.status == 200 => {
             Ok(format!("told to {order}, which it has begun{}", details(&answer)))
         }
         // 403: it takes no orders; 409: it refuses this one; 412: etcd's word for a target that cannot lead.
         Ok(answer) if matches!(answer.status, 400 | 403 | 404 | 409 | 412) => {
-            Err(LeverError::Refused(format!("told to {order}, it refused: {}", said(&answer))))
+            Err(ControlError::Refused(format!("told to {order}, it refused: {}", said(&answer))))
         }
-        Ok(answer) => Err(LeverError::Failed(format!(
+        Ok(answer) => Err(ControlError::Failed(format!(
             "told to {order}, it answered with status {}: {}",
             answer.status,
             said(&answer)
         ))),
-        Err(Trouble::NotSent(why)) => {
-            Err(LeverError::WrongState(format!("it could not be told to {order}: {why}")))
+        Err(HttpError::NotSent(why)) => {
+            Err(ControlError::WrongState(format!("it could not be told to {order}: {why}")))
         }
-        Err(Trouble::Unclear(why)) => {
-            Err(LeverError::Failed(format!("told to {order}, it gave no answer: {why}")))
+        Err(HttpError::Unclear(why)) => {
+            Err(ControlError::Failed(format!("told to {order}, it gave no answer: {why}")))
         }
     }
 }
 
 /// What an answer says beside yes.
-fn details(answer: &Answer) -> String {
+fn details(answer: &HttpResponse) -> String {
     match serde_json::from_slice(&answer.body) {
         Ok(serde_json::Value::Object(details)) if details.values().any(serde_json::Value::is_number) => {
             let details = details.iter().filter(|(_, value)| value.is_number());
@@ -50,7 +50,7 @@ fn details(answer: &Answer) -> String {
 }
 
 /// The reason in an answer, as far as it gives one.
-pub(crate) fn said(answer: &Answer) -> String {
+pub(crate) fn said(answer: &HttpResponse) -> String {
     let body = String::from_utf8_lossy(&answer.body);
     let json = serde_json::from_str(&body).unwrap_or(serde_json::Value::Null);
     reason(&json).map_or_else(|| body.trim().chars().take(200).collect(), str::to_owned)
@@ -67,8 +67,8 @@ mod tests {
     use super::*;
     use crate::system::NodeId;
 
-    fn answer(status: u16, body: &str) -> Result<Answer, Trouble> {
-        Ok(Answer { status, headers: Default::default(), body: body.as_bytes().to_vec() })
+    fn answer(status: u16, body: &str) -> Result<HttpResponse, HttpError> {
+        Ok(HttpResponse { status, headers: Default::default(), body: body.as_bytes().to_vec() })
     }
 
     #[test]
@@ -77,10 +77,13 @@ mod tests {
         assert!(told(order, answer(200, "{}")).unwrap().ends_with("begun"));
         assert!(told(order, answer(200, r#"{"index":7}"#)).unwrap().ends_with("begun (index 7)"));
         let refused = told(order, answer(409, r#"{"error":"refused","reason":"n2 lags"}"#));
-        assert!(matches!(&refused, Err(LeverError::Refused(why)) if why.contains("n2 lags")), "{refused:?}");
-        assert!(matches!(told(order, Err(Trouble::NotSent("x".into()))), Err(LeverError::WrongState(_))));
-        assert!(matches!(told(order, Err(Trouble::Unclear("x".into()))), Err(LeverError::Failed(_))));
-        assert!(matches!(told(order, answer(504, "timeout")), Err(LeverError::Failed(_))));
+        assert!(
+            matches!(&refused, Err(ControlError::Refused(why)) if why.contains("n2 lags")),
+            "{refused:?}"
+        );
+        assert!(matches!(told(order, Err(HttpError::NotSent("x".into()))), Err(ControlError::WrongState(_))));
+        assert!(matches!(told(order, Err(HttpError::Unclear("x".into()))), Err(ControlError::Failed(_))));
+        assert!(matches!(told(order, answer(504, "timeout")), Err(ControlError::Failed(_))));
     }
 
     #[test]

@@ -21,7 +21,7 @@ pub(crate) struct Route {
 
 /// The way of one call.
 #[derive(Debug)]
-pub(crate) struct Tour<'a> {
+pub(crate) struct CallRoute<'a> {
     route: &'a Route,
     at: usize,
     visited: Vec<bool>,
@@ -38,25 +38,25 @@ impl Route {
     }
 
     /// The way of a new call, from where the last one was answered.
-    pub(crate) fn tour(&self) -> Tour<'_> {
+    pub(crate) fn call_route(&self) -> CallRoute<'_> {
         self.tour_from(self.first.load(Ordering::Relaxed))
     }
 
-    /// The way of a new call that begins at home, whoever answered the last one.
-    pub(crate) fn tour_from_home(&self) -> Tour<'_> {
+    /// The way of a new call that begins at home, no matter which node answered the last one.
+    pub(crate) fn tour_from_home(&self) -> CallRoute<'_> {
         self.tour_from(self.home)
     }
 
-    fn tour_from(&self, at: usize) -> Tour<'_> {
+    fn tour_from(&self, at: usize) -> CallRoute<'_> {
         let mut visited = vec![false; self.members.len()];
         if let Some(visited) = visited.get_mut(at) {
             *visited = true;
         }
-        Tour { route: self, at, visited, hints_left: HINTS_MAX }
+        CallRoute { route: self, at, visited, hints_left: HINTS_MAX }
     }
 }
 
-impl Tour<'_> {
+impl CallRoute<'_> {
     /// Where the call is now.
     pub(crate) fn node(&self) -> NodeId {
         self.route.members[self.at].0
@@ -113,33 +113,34 @@ mod tests {
     #[test]
     fn a_tour_begins_at_home_and_visits_everybody_once() {
         let route = route(2);
-        let mut tour = route.tour();
-        assert_eq!((tour.node(), tour.base()), (NodeId(2), "http://10.77.0.2:7001"));
-        assert!(tour.go_on());
-        assert_eq!(tour.node(), NodeId(3));
-        assert!(tour.go_on());
-        assert_eq!(tour.node(), NodeId(1));
-        assert!(!tour.go_on());
+        let mut call_route = route.call_route();
+        assert_eq!((call_route.node(), call_route.base()), (NodeId(2), "http://10.77.0.2:7001"));
+        assert!(call_route.go_on());
+        assert_eq!(call_route.node(), NodeId(3));
+        assert!(call_route.go_on());
+        assert_eq!(call_route.node(), NodeId(1));
+        assert!(!call_route.go_on());
     }
 
     #[test]
     fn the_leader_is_remembered_until_it_fails() {
         let route = route(1);
-        let mut tour = route.tour();
-        assert!(tour.follow(NodeId(3)));
-        tour.succeeded();
-        assert_eq!(route.tour().node(), NodeId(3));
-        route.tour().failed();
-        assert_eq!(route.tour().node(), NodeId(1));
+        let mut call_route = route.call_route();
+        assert!(call_route.follow(NodeId(3)));
+        call_route.succeeded();
+        assert_eq!(route.call_route().node(), NodeId(3));
+        route.call_route().failed();
+        assert_eq!(route.call_route().node(), NodeId(1));
     }
 
     #[test]
     fn hints_in_a_circle_end() {
         let route = route(1);
-        let mut tour = route.tour();
-        let hints = (0..100).take_while(|i| tour.follow(NodeId(if i % 2 == 0 { 2 } else { 1 }))).count();
+        let mut call_route = route.call_route();
+        let hints =
+            (0..100).take_while(|i| call_route.follow(NodeId(if i % 2 == 0 { 2 } else { 1 }))).count();
         assert_eq!(hints, HINTS_MAX as usize);
-        assert!(!route.tour().follow(NodeId(9)));
-        assert!(!route.tour().follow(NodeId(1)));
+        assert!(!route.call_route().follow(NodeId(9)));
+        assert!(!route.call_route().follow(NodeId(1)));
     }
 }

@@ -14,21 +14,21 @@ use serde_json::Value as Json;
 use crate::client::{Client, Completion};
 use crate::system::{BoxFuture, NodeId};
 
-use super::gateway::{self, Expected, KeyValue, Refusal};
-use crate::drivers::http::{Http, Request, Trouble};
-use crate::drivers::route::{Route, Tour};
+use super::gateway::{self, CompareTarget, GatewayError, KeyValue};
+use crate::drivers::http::{Http, HttpError, HttpRequest};
+use crate::drivers::route::{CallRoute, Route};
 use crate::drivers::values::{escape, text, value};
 
 pub(super) struct EtcdClient {
     http: Http,
     route: Route,
-    reads: Reads,
+    reads: EtcdReads,
     op_timeout: Duration,
 }
 
 /// How reads are answered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Reads {
+pub(super) enum EtcdReads {
     /// Once a majority confirmed the leader.
     Linearizable,
     /// With what the node has.
@@ -48,22 +48,22 @@ type Step<T> = Result<T, Ending>;
 impl EtcdClient {
     pub(super) fn new(members: &[(NodeId, IpAddr)], home: NodeId, op_timeout: Duration, port: u16) -> Self {
         let route = Route::new(members, home, port);
-        Self { http: Http::for_client(op_timeout), route, reads: Reads::Linearizable, op_timeout }
+        Self { http: Http::for_client(op_timeout), route, reads: EtcdReads::Linearizable, op_timeout }
     }
 
-    pub(super) fn reading(self, reads: Reads) -> Self {
+    pub(super) fn reading(self, reads: EtcdReads) -> Self {
         Self { reads, ..self }
     }
 
     async fn perform(&self, op: &Op) -> Completion {
-        let (tour, deadline) = (self.route.tour(), Instant::now() + self.op_timeout);
-        let mut call = Call { http: &self.http, tour, reads: self.reads, deadline };
+        let (call_route, deadline) = (self.route.call_route(), Instant::now() + self.op_timeout);
+        let mut call = Call { http: &self.http, call_route, reads: self.reads, deadline };
         let outcome = match call.run(op).await {
             Ok(reply) => Outcome::Ok(reply),
             Err(Ending::Unclear(why)) if !op.is_read() => Outcome::Unknown(why),
             Err(Ending::NoEffect(why) | Ending::Unclear(why)) => Outcome::Failed(why),
         };
-        Completion { outcome, node: Some(call.tour.node()) }
+        Completion { outcome, node: Some(call.call_route.node()) }
     }
 }
 
@@ -76,8 +76,8 @@ impl Client for EtcdClient {
 /// One call under way.
 struct Call<'a> {
     http: &'a Http,
-    tour: Tour<'a>,
-    reads: Reads,
+    call_route: CallRoute<'a>,
+    reads: EtcdReads,
     deadline: Instant,
 }
 
@@ -111,8 +111,8 @@ impl Call<'_> {
     async fn cas(&mut self, key: &Key, expected: &Value, new: &str) -> Step<Reply> {
         let key = register(key);
         let request = match expected {
-            Value::Nil => gateway::txn(&key, &Expected::Absent, new),
-            other => gateway::txn(&key, &Expected::Value(&held(other)?), new),
+            Value::Nil => gateway::txn(&key, &CompareTarget::Absent, new),
+            other => gateway::txn(&key, &CompareTarget::Value(&held(other)?), new),
         };
         let answer = self.ask("txn", &request).await?;
         let transaction = gateway::transaction(&answer).ok_or_else(|| unreadable("txn"))?;
@@ -131,7 +131,7 @@ impl Call<'_> {
             let (revision, old) = found.first().map_or((0, ""), |kv| (kv.mod_revision, &kv.value));
             let longer = gateway::list_text(old, element)
                 .ok_or_else(|| Ending::NoEffect(format!("what {key} holds is no list: {old}")))?;
-            let request = gateway::txn(&key, &Expected::ModRevision(revision), &longer);
+            let request = gateway::txn(&key, &CompareTarget::ModRevision(revision), &longer);
             let answer = self.ask("txn", &request).await?;
             let transaction = gateway::transaction(&answer).ok_or_else(|| unreadable("txn"))?;
             if transaction.succeeded {
@@ -143,7 +143,7 @@ impl Call<'_> {
 
     async fn range(&mut self, request: &Json) -> Step<Vec<KeyValue>> {
         let mut request = request.clone();
-        if self.reads == Reads::Serializable {
+        if self.reads == EtcdReads::Serializable {
             request["serializable"] = true.into();
         }
         let answer = self.ask("range", &request).await?;
@@ -160,21 +160,21 @@ impl Call<'_> {
     async fn ask(&mut self, method: &str, request: &Json) -> Step<Json> {
         let body = request.to_string();
         loop {
-            let url = format!("{}/v3/kv/{method}", self.tour.base());
-            match self.http.send(Request::new(Method::POST, url, body.clone()), self.deadline).await {
+            let url = format!("{}/v3/kv/{method}", self.call_route.base());
+            match self.http.send(HttpRequest::new(Method::POST, url, body.clone()), self.deadline).await {
                 Ok(answer) if answer.status == 200 => {
                     let parsed = serde_json::from_slice(&answer.body);
                     return parsed.map_err(|_| unreadable(method));
                 }
                 Ok(answer) => {
                     return Err(match gateway::refusal(answer.status, &answer.body) {
-                        Refusal::NoEffect(why) => Ending::NoEffect(why),
-                        Refusal::Unclear(why) => Ending::Unclear(why),
+                        GatewayError::NoEffect(why) => Ending::NoEffect(why),
+                        GatewayError::Unclear(why) => Ending::Unclear(why),
                     });
                 }
-                Err(Trouble::NotSent(_)) if self.tour.go_on() => {}
-                Err(Trouble::NotSent(why)) => return Err(Ending::NoEffect(why)),
-                Err(Trouble::Unclear(why)) => return Err(Ending::Unclear(why)),
+                Err(HttpError::NotSent(_)) if self.call_route.go_on() => {}
+                Err(HttpError::NotSent(why)) => return Err(Ending::NoEffect(why)),
+                Err(HttpError::Unclear(why)) => return Err(Ending::Unclear(why)),
             }
         }
     }

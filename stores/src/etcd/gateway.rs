@@ -20,7 +20,7 @@ pub(super) struct KeyValue {
 
 /// What a transaction answered.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Transaction {
+pub(super) struct TxnResponse {
     pub(super) succeeded: bool,
     /// What its failure branch read.
     pub(super) found: Vec<KeyValue>,
@@ -28,7 +28,7 @@ pub(super) struct Transaction {
 
 /// What a status other than 200 says of an effect.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Refusal {
+pub(super) enum GatewayError {
     /// The request was no request that etcd would take.
     NoEffect(String),
     /// It may have been proposed: a lost leader, a timeout, an overload.
@@ -68,7 +68,7 @@ pub(super) fn put(key: &str, value: &str) -> Json {
 }
 
 /// What a transaction compares the key with.
-pub(super) enum Expected<'a> {
+pub(super) enum CompareTarget<'a> {
     Absent,
     Value(&'a str),
     /// The revision of its last change; 0 for a key that is absent.
@@ -76,12 +76,12 @@ pub(super) enum Expected<'a> {
 }
 
 /// Writes `new` if the key is as expected, otherwise reads it.
-pub(super) fn txn(key: &str, expected: &Expected<'_>, new: &str) -> Json {
+pub(super) fn txn(key: &str, expected: &CompareTarget<'_>, new: &str) -> Json {
     let mut compare = json!({ "key": base64(key), "result": "EQUAL" });
     let (target, field, operand) = match expected {
-        Expected::Absent => ("VERSION", "version", "0".to_owned()),
-        Expected::Value(value) => ("VALUE", "value", base64(value)),
-        Expected::ModRevision(revision) => ("MOD", "mod_revision", revision.to_string()),
+        CompareTarget::Absent => ("VERSION", "version", "0".to_owned()),
+        CompareTarget::Value(value) => ("VALUE", "value", base64(value)),
+        CompareTarget::ModRevision(revision) => ("MOD", "mod_revision", revision.to_string()),
     };
     compare["target"] = target.into();
     compare[field] = operand.into();
@@ -101,10 +101,10 @@ pub(super) fn key_values(answer: &Json) -> Option<Vec<KeyValue>> {
 }
 
 /// Reads the answer to a transaction; `None` if it is none.
-pub(super) fn transaction(answer: &Json) -> Option<Transaction> {
+pub(super) fn transaction(answer: &Json) -> Option<TxnResponse> {
     answer.get("header")?;
     if answer.get("succeeded").and_then(Json::as_bool).unwrap_or(false) {
-        return Some(Transaction { succeeded: true, found: Vec::new() });
+        return Some(TxnResponse { succeeded: true, found: Vec::new() });
     }
     let response = answer.pointer("/responses/0")?;
     let range = response.get("response_range").or_else(|| response.get("responseRange"))?;
@@ -112,18 +112,18 @@ pub(super) fn transaction(answer: &Json) -> Option<Transaction> {
         Some(found) => found.as_array()?.iter().map(key_value).collect::<Option<_>>()?,
         None => Vec::new(),
     };
-    Some(Transaction { succeeded: false, found })
+    Some(TxnResponse { succeeded: false, found })
 }
 
 /// Reads the status and the body of an answer other than 200.
-pub(super) fn refusal(status: u16, body: &[u8]) -> Refusal {
+pub(super) fn refusal(status: u16, body: &[u8]) -> GatewayError {
     let body: Json = serde_json::from_slice(body).unwrap_or(Json::Null);
     let why = format!("HTTP {status}: {}", reason(&body).unwrap_or("no reason given"));
     match status {
         // Invalid, unauthenticated, forbidden, no such path, no such method. Not 408, which the gateway makes of a
         // call that was cancelled half-way, nor 412 and 429, whose meaning has changed between versions.
-        400 | 401 | 403 | 404 | 405 => Refusal::NoEffect(why),
-        _ => Refusal::Unclear(why),
+        400 | 401 | 403 | 404 | 405 => GatewayError::NoEffect(why),
+        _ => GatewayError::Unclear(why),
     }
 }
 
@@ -176,17 +176,17 @@ mod tests {
         assert_eq!(range("foo"), json!({ "key": "Zm9v" }));
         assert_eq!(range_prefix("a/"), json!({ "key": "YS8=", "range_end": "YTA=" }));
         assert_eq!(put("foo", "bar"), json!({ "key": "Zm9v", "value": "YmFy" }));
-        let cas = txn("foo", &Expected::Value("bar"), "bar");
+        let cas = txn("foo", &CompareTarget::Value("bar"), "bar");
         assert_eq!(
             cas["compare"],
             json!([{ "key": "Zm9v", "target": "VALUE", "result": "EQUAL", "value": "YmFy" }])
         );
-        let create = txn("foo", &Expected::Absent, "bar");
+        let create = txn("foo", &CompareTarget::Absent, "bar");
         assert_eq!(
             create["compare"],
             json!([{ "key": "Zm9v", "target": "VERSION", "result": "EQUAL", "version": "0" }])
         );
-        let append = txn("foo", &Expected::ModRevision(17), "bar");
+        let append = txn("foo", &CompareTarget::ModRevision(17), "bar");
         assert_eq!(append["compare"][0]["mod_revision"], "17");
     }
 
@@ -210,12 +210,15 @@ mod tests {
     #[test]
     fn only_what_is_no_request_had_no_effect() {
         let leader = br#"{"error":"etcdserver: leader changed","code":14}"#;
-        assert_eq!(refusal(503, leader), Refusal::Unclear("HTTP 503: etcdserver: leader changed".into()));
+        assert_eq!(
+            refusal(503, leader),
+            GatewayError::Unclear("HTTP 503: etcdserver: leader changed".into())
+        );
         for status in [408, 412, 429, 500, 502, 503, 504, 302] {
-            assert!(matches!(refusal(status, b""), Refusal::Unclear(_)), "{status}");
+            assert!(matches!(refusal(status, b""), GatewayError::Unclear(_)), "{status}");
         }
         for status in [400, 404] {
-            assert!(matches!(refusal(status, b"<html>"), Refusal::NoEffect(_)), "{status}");
+            assert!(matches!(refusal(status, b"<html>"), GatewayError::NoEffect(_)), "{status}");
         }
     }
 

@@ -14,23 +14,23 @@ use std::process::{Command, Stdio};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use checker::params::{Kind, Param, Setting};
+use checker::params::{Param, Setting, SettingType};
 use serde_json::{Value as Json, json};
 
 use crate::client::Client;
-use crate::error::LeverError;
+use crate::error::ControlError;
 use crate::ids::CONTROL;
-use crate::order::{MemberChange, Order, OrderKind, Part};
+use crate::order::{MemberChange, MemberRole, Order, OrderKind};
 use crate::system::{
-    AfterRemoval, BoxFuture, Capabilities, Direct, Entry, FileEdit, NodeCommand, NodeId, NodeSpec, ReadMode,
-    Role, System, Unavailable, View,
+    AfterRemoval, BoxFuture, Capabilities, Direct, FileEdit, JoinMode, NodeCommand, NodeId, NodeSpec,
+    ReadMode, Role, System, Unavailable, View,
 };
 use crate::view::ViewField;
 
-use crate::drivers::http::{Http, Request};
+use crate::drivers::http::{Http, HttpRequest};
 use crate::drivers::orders::{own_url, said, told};
 use crate::registry::{SystemKind, SystemOptions};
-use client::{EtcdClient, Reads};
+use client::{EtcdClient, EtcdReads};
 
 /// The entry of the registry.
 pub const KIND: SystemKind = SystemKind {
@@ -39,13 +39,13 @@ pub const KIND: SystemKind = SystemKind {
     settings: &[
         Setting {
             name: HEARTBEAT_INTERVAL,
-            kind: Kind::Duration,
+            kind: SettingType::Duration,
             default: Some("100ms"),
             doc: "How often a leader tells its followers that it is there.",
         },
         Setting {
             name: ELECTION_TIMEOUT,
-            kind: Kind::Duration,
+            kind: SettingType::Duration,
             default: Some("1s"),
             doc: "How long a follower waits for the leader before it stands for election; at least five heartbeats.",
         },
@@ -148,7 +148,7 @@ impl System for Etcd {
         let url = |address: &IpAddr, port: u16| format!("http://{address}:{port}");
         let own = node.address;
         // One that joins has been added before it is started, and counts itself among the members.
-        let joins = node.start.entry == Entry::Joins;
+        let joins = node.start.entry == JoinMode::Joins;
         let itself = joins.then_some((node.id, own));
         let cluster: Vec<String> = (node.members.iter().chain(&itself))
             .map(|(id, address)| format!("{id}={}", url(address, PEER_PORT)))
@@ -192,12 +192,12 @@ impl System for Etcd {
         Arc::new(EtcdClient::new(members, home, op_timeout, CLIENT_PORT))
     }
 
-    fn connect_to(&self, node: &NodeSpec, direct: Direct) -> Result<Arc<dyn Client>, LeverError> {
+    fn connect_to(&self, node: &NodeSpec, direct: Direct) -> Result<Arc<dyn Client>, ControlError> {
         let reads = match direct.read_mode {
-            ReadMode::ByRules | ReadMode::ReadIndex => Reads::Linearizable,
-            ReadMode::Local => Reads::Serializable,
+            ReadMode::ByRules | ReadMode::ReadIndex => EtcdReads::Linearizable,
+            ReadMode::Local => EtcdReads::Serializable,
             mode @ (ReadMode::Log | ReadMode::Lease) => {
-                return Err(LeverError::Unsupported(format!("etcd has no reads of the mode {mode:?}")));
+                return Err(ControlError::Unsupported(format!("etcd has no reads of the mode {mode:?}")));
             }
         };
         let only = [(node.id, node.address)];
@@ -207,7 +207,7 @@ impl System for Etcd {
     fn observe<'a>(&'a self, node: &'a NodeSpec, timeout: Duration) -> BoxFuture<'a, Option<View>> {
         Box::pin(async move {
             let url = format!("{}/v3/maintenance/status", own_url(node, CLIENT_PORT));
-            let request = Request::new(reqwest::Method::POST, url, json!({}).to_string());
+            let request = HttpRequest::new(reqwest::Method::POST, url, json!({}).to_string());
             let answer = self.observer.send(request, Instant::now() + timeout).await.ok()?;
             let status: Json = serde_json::from_slice(&answer.body).ok()?;
             if answer.status != 200 {
@@ -223,17 +223,17 @@ impl System for Etcd {
         node: &'a NodeSpec,
         order: Order,
         timeout: Duration,
-    ) -> BoxFuture<'a, Result<String, LeverError>> {
+    ) -> BoxFuture<'a, Result<String, ControlError>> {
         Box::pin(async move {
             let (path, body) = self.request(node, &order)?;
             let url = format!("{}/v3/{path}", own_url(node, CLIENT_PORT));
-            let request = Request::new(reqwest::Method::POST, url, body.to_string());
+            let request = HttpRequest::new(reqwest::Method::POST, url, body.to_string());
             let answer = self.observer.send(request, Instant::now() + timeout).await;
             if let Ok(answer) = &answer
                 && said(answer) == gateway::UNHEALTHY
             {
                 let why = format!("told to {order}, it refused: {}", gateway::UNHEALTHY);
-                return Err(LeverError::Refused(why));
+                return Err(ControlError::Refused(why));
             }
             told(&order, answer)
         })
@@ -242,20 +242,23 @@ impl System for Etcd {
 
 impl Etcd {
     /// The request for an order: its path below `/v3/`, and its body.
-    fn request(&self, node: &NodeSpec, order: &Order) -> Result<(&'static str, Json), LeverError> {
+    fn request(&self, node: &NodeSpec, order: &Order) -> Result<(&'static str, Json), ControlError> {
         match order {
             Order::Transfer { to: Some(to) } => {
                 let target = self.number_of(*to)?.to_string();
                 Ok(("maintenance/transfer-leadership", json!({ "targetID": target })))
             }
-            Order::Members(MemberChange::Add { node: added, part: part @ (Part::Voter | Part::Learner) }) => {
+            Order::Members(MemberChange::Add {
+                node: added,
+                part: part @ (MemberRole::Voter | MemberRole::Learner),
+            }) => {
                 let host = node.hosts.iter().find(|(id, _)| id == added);
                 let (_, address) = host.ok_or_else(|| {
-                    LeverError::WrongState(format!("there is no host {added} that could be a member"))
+                    ControlError::WrongState(format!("there is no host {added} that could be a member"))
                 })?;
                 let body = json!({
                     "peerURLs": [format!("http://{address}:{PEER_PORT}")],
-                    "isLearner": *part == Part::Learner,
+                    "isLearner": *part == MemberRole::Learner,
                 });
                 Ok(("cluster/member/add", body))
             }
@@ -265,17 +268,17 @@ impl Etcd {
             Order::Members(MemberChange::Remove { node }) => {
                 Ok(("cluster/member/remove", json!({ "ID": self.number_of(*node)?.to_string() })))
             }
-            _ => Err(LeverError::Unsupported(format!("etcd cannot be told to {order}"))),
+            _ => Err(ControlError::Unsupported(format!("etcd cannot be told to {order}"))),
         }
     }
 
     /// etcd's own number for a member.
-    fn number_of(&self, node: NodeId) -> Result<u64, LeverError> {
+    fn number_of(&self, node: NodeId) -> Result<u64, ControlError> {
         let names = self.names.lock().unwrap_or_else(PoisonError::into_inner);
         let known = names.iter().find(|(_, name)| **name == node).map(|(number, _)| *number);
         known.ok_or_else(|| {
             let what = "has not told its number yet, and etcd knows it by no other name";
-            LeverError::WrongState(format!("{node} {what}"))
+            ControlError::WrongState(format!("{node} {what}"))
         })
     }
 }
@@ -301,7 +304,7 @@ fn view(status: &Json, node: NodeId, names: &mut BTreeMap<u64, NodeId>) -> View 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::system::Start;
+    use crate::system::StartOptions;
     use checker::params::Params;
 
     fn options(settings: &[(&str, u64)]) -> SystemOptions {
@@ -351,7 +354,7 @@ mod tests {
             data_dir: "/d".into(),
             trace_file: "/t".into(),
             seed: 1,
-            start: Start::default(),
+            start: StartOptions::default(),
         }
     }
 
@@ -365,20 +368,20 @@ mod tests {
         };
         let request = |change| etcd.request(&spec(), &Order::Members(change));
         assert_eq!(
-            request(MemberChange::Add { node: NodeId(4), part: Part::Learner }),
+            request(MemberChange::Add { node: NodeId(4), part: MemberRole::Learner }),
             Ok(("cluster/member/add", json!({ "peerURLs": ["http://10.77.0.4:2380"], "isLearner": true })))
         );
         let removed = request(MemberChange::Remove { node: NodeId(3) });
         assert_eq!(removed, Ok(("cluster/member/remove", json!({ "ID": "77" }))));
         let stranger = request(MemberChange::Promote { node: NodeId(4) });
-        assert!(matches!(stranger, Err(LeverError::WrongState(_))), "{stranger:?}");
-        let witness = request(MemberChange::Add { node: NodeId(4), part: Part::Witness });
-        assert!(matches!(witness, Err(LeverError::Unsupported(_))), "{witness:?}");
+        assert!(matches!(stranger, Err(ControlError::WrongState(_))), "{stranger:?}");
+        let witness = request(MemberChange::Add { node: NodeId(4), part: MemberRole::Witness });
+        assert!(matches!(witness, Err(ControlError::Unsupported(_))), "{witness:?}");
     }
 
     #[test]
     fn one_that_joins_counts_itself() {
-        let start = Start { entry: Entry::Joins, ..Start::default() };
+        let start = StartOptions { entry: JoinMode::Joins, ..StartOptions::default() };
         let spec = NodeSpec { id: NodeId(4), address: spec().hosts[3].1, start, ..spec() };
         let command = build(&options(&[])).unwrap().command(&spec);
         let args: Vec<&str> = command.args.iter().map(|arg| arg.to_str().unwrap()).collect();

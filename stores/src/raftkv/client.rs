@@ -16,12 +16,12 @@ use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
 use reqwest::Method;
 use serde_json::{Value as Json, json};
 
-use crate::client::{Client, Completion, Place};
+use crate::client::{Client, Completion, RequestNumber};
 use crate::system::{BoxFuture, NodeId, WriteMode};
 
 use super::node_named;
-use crate::drivers::http::{Answer, Http, Request, Trouble};
-use crate::drivers::route::{Route, Tour};
+use crate::drivers::http::{Http, HttpError, HttpRequest, HttpResponse};
+use crate::drivers::route::{CallRoute, Route};
 use crate::drivers::values::{escape, list, text, value};
 
 /// The operations of a lock, as histories name them.
@@ -30,7 +30,7 @@ const RELEASE: &str = "release";
 
 /// Where a client's reads begin.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Reading {
+pub(super) enum ReadStart {
     /// At the node that answered the last one.
     WhereAnswered,
     /// At its home node, each of them.
@@ -38,10 +38,10 @@ pub(super) enum Reading {
 }
 
 /// What the rules make of it: the last one of a name counts.
-pub(super) fn reading(rules: &[(String, String)]) -> Reading {
+pub(super) fn reading(rules: &[(String, String)]) -> ReadStart {
     match rules.iter().rev().find(|(name, _)| name == "read_mode") {
-        Some((_, mode)) if mode.starts_with("follower_") => Reading::AtHome,
-        _ => Reading::WhereAnswered,
+        Some((_, mode)) if mode.starts_with("follower_") => ReadStart::AtHome,
+        _ => ReadStart::WhereAnswered,
     }
 }
 
@@ -49,7 +49,7 @@ pub(super) struct RaftKvClient {
     http: Http,
     reads: Route,
     writes: Route,
-    reading: Reading,
+    reading: ReadStart,
     /// How the node is told to answer reads; by its rules if absent.
     mode: Option<&'static str>,
     /// What its writes are beside that.
@@ -76,13 +76,13 @@ struct Session {
 
 impl Session {
     /// The session and the number of the next write of this process.
-    fn next(&mut self, process: ProcessId) -> Place {
+    fn next(&mut self, process: ProcessId) -> RequestNumber {
         if self.process != Some(process) {
             let id = SESSIONS.fetch_add(1, Ordering::Relaxed) + 1;
             *self = Self { process: Some(process), id, sequence: 0 };
         }
         self.sequence += 1;
-        Place { session: self.id, sequence: self.sequence }
+        RequestNumber { session: self.id, sequence: self.sequence }
     }
 }
 
@@ -92,7 +92,7 @@ impl RaftKvClient {
             http: Http::for_client(op_timeout),
             reads: Route::new(members, home, port),
             writes: Route::new(members, home, port),
-            reading: Reading::WhereAnswered,
+            reading: ReadStart::WhereAnswered,
             mode: None,
             write_mode: WriteMode::Plain,
             seen: AtomicU64::new(0),
@@ -101,7 +101,7 @@ impl RaftKvClient {
         }
     }
 
-    pub(super) fn reading(self, reading: Reading) -> Self {
+    pub(super) fn reading(self, reading: ReadStart) -> Self {
         Self { reading, ..self }
     }
 
@@ -114,33 +114,33 @@ impl RaftKvClient {
     }
 
     /// The way of a call.
-    fn tour(&self, op: &Op) -> Tour<'_> {
+    fn call_route(&self, op: &Op) -> CallRoute<'_> {
         match self.reading {
-            _ if !op.is_read() => self.writes.tour(),
-            Reading::WhereAnswered => self.reads.tour(),
-            Reading::AtHome => self.reads.tour_from_home(),
+            _ if !op.is_read() => self.writes.call_route(),
+            ReadStart::WhereAnswered => self.reads.call_route(),
+            ReadStart::AtHome => self.reads.tour_from_home(),
         }
     }
 
     /// Remembers the index of an answer.
-    fn saw(&self, answer: &Answer) {
+    fn saw(&self, answer: &HttpResponse) {
         let index = answer.headers.get("raft-index").and_then(|index| index.to_str().ok()?.parse().ok());
         self.seen.fetch_max(index.unwrap_or(0), Ordering::Relaxed);
     }
 
     /// The session and the number of a call of this process.
-    fn place(&self, process: ProcessId) -> Place {
+    fn place(&self, process: ProcessId) -> RequestNumber {
         self.session.lock().unwrap_or_else(PoisonError::into_inner).next(process)
     }
 
     /// Performs a call; a write has one place, also when it goes on to another node.
-    async fn perform(&self, op: &Op, place: Option<Place>) -> Completion {
+    async fn perform(&self, op: &Op, place: Option<RequestNumber>) -> Completion {
         let deadline = Instant::now() + self.op_timeout;
-        let mut tour = self.tour(op);
+        let mut call_route = self.call_route(op);
         loop {
-            let node = Some(tour.node());
+            let node = Some(call_route.node());
             let done = |outcome| Completion { outcome, node };
-            let request = match (request(tour.base(), op, self.mode, &self.write_mode), place) {
+            let request = match (request(call_route.base(), op, self.mode, &self.write_mode), place) {
                 (Ok(request), None) => match self.seen.load(Ordering::Relaxed) {
                     0 => request,
                     seen => request.header("raft-session-index", seen),
@@ -153,29 +153,29 @@ impl RaftKvClient {
             let why = match self.http.send(request, deadline).await {
                 Ok(answer) => match interpret(op, &answer) {
                     Meaning::Done(reply) => {
-                        tour.succeeded();
+                        call_route.succeeded();
                         self.saw(&answer);
                         return done(Outcome::Ok(reply));
                     }
-                    Meaning::NotLeader(Some(hint)) if tour.follow(hint) => continue,
-                    Meaning::NotLeader(hint) => not_leading(tour.node(), hint),
+                    Meaning::NotLeader(Some(hint)) if call_route.follow(hint) => continue,
+                    Meaning::NotLeader(hint) => not_leading(call_route.node(), hint),
                     Meaning::Refused(why) => {
-                        tour.failed();
+                        call_route.failed();
                         return done(Outcome::Failed(why));
                     }
                     Meaning::Unclear(why) => {
-                        tour.failed();
+                        call_route.failed();
                         return done(unclear(op, why));
                     }
                 },
-                Err(Trouble::Unclear(why)) => {
-                    tour.failed();
+                Err(HttpError::Unclear(why)) => {
+                    call_route.failed();
                     return done(unclear(op, why));
                 }
-                Err(Trouble::NotSent(why)) => why,
+                Err(HttpError::NotSent(why)) => why,
             };
-            tour.failed();
-            if !tour.go_on() {
+            call_route.failed();
+            if !call_route.go_on() {
                 return done(Outcome::Failed(why));
             }
         }
@@ -189,7 +189,7 @@ impl Client for RaftKvClient {
         Box::pin(self.perform(op, place))
     }
 
-    fn call_as<'a>(&'a self, _: ProcessId, op: &'a Op, place: Place) -> BoxFuture<'a, Completion> {
+    fn call_as<'a>(&'a self, _: ProcessId, op: &'a Op, place: RequestNumber) -> BoxFuture<'a, Completion> {
         Box::pin(self.perform(op, (!op.is_read()).then_some(place)))
     }
 
@@ -215,44 +215,46 @@ fn unclear(op: &Op, why: String) -> Outcome {
 }
 
 /// The request for a call; an error if the store has no such value.
-fn request(base: &str, op: &Op, mode: Option<&str>, write_mode: &WriteMode) -> Result<Request, String> {
+fn request(base: &str, op: &Op, mode: Option<&str>, write_mode: &WriteMode) -> Result<HttpRequest, String> {
     let kv = |key: &Key| format!("{base}/kv/{}", escape(key));
     let set = |key: &Key| format!("{base}/set/{}", escape(key));
     Ok(match op {
-        Op::Read { key } => Request::new(Method::GET, kv(key) + &query(mode), Vec::new()),
+        Op::Read { key } => HttpRequest::new(Method::GET, kv(key) + &query(mode), Vec::new()),
         Op::Write { key, value } => match write_mode {
-            WriteMode::Plain => Request::new(Method::PUT, kv(key), text(value)?),
+            WriteMode::Plain => HttpRequest::new(Method::PUT, kv(key), text(value)?),
             WriteMode::Expiring { ttl_ms } => {
-                Request::new(Method::PUT, format!("{}?ttl={ttl_ms}ms", kv(key)), text(value)?)
+                HttpRequest::new(Method::PUT, format!("{}?ttl={ttl_ms}ms", kv(key)), text(value)?)
             }
             WriteMode::Fenced { lock, token } => {
                 let fence = format!("lock={}&token={token}", escape(&Key::new(lock)));
-                Request::new(Method::PUT, format!("{}?{fence}", kv(key)), text(value)?)
+                HttpRequest::new(Method::PUT, format!("{}?{fence}", kv(key)), text(value)?)
             }
             WriteMode::Poison { only } => {
                 let only = only.map_or_else(String::new, |node| format!("?only={node}"));
-                Request::new(Method::POST, format!("{}/poison{only}", kv(key)), text(value)?)
+                HttpRequest::new(Method::POST, format!("{}/poison{only}", kv(key)), text(value)?)
             }
         },
-        Op::Delete { key } => Request::new(Method::DELETE, kv(key), Vec::new()),
-        Op::Append { key, value } => Request::new(Method::POST, format!("{}/append", kv(key)), text(value)?),
-        Op::Add { key, value } => Request::new(Method::POST, set(key), text(value)?),
-        Op::Members { key } => Request::new(Method::GET, set(key) + &query(mode), Vec::new()),
+        Op::Delete { key } => HttpRequest::new(Method::DELETE, kv(key), Vec::new()),
+        Op::Append { key, value } => {
+            HttpRequest::new(Method::POST, format!("{}/append", kv(key)), text(value)?)
+        }
+        Op::Add { key, value } => HttpRequest::new(Method::POST, set(key), text(value)?),
+        Op::Members { key } => HttpRequest::new(Method::GET, set(key) + &query(mode), Vec::new()),
         Op::Other { key, function, argument: owner } => match &**function {
             ACQUIRE => {
                 let ttl = match write_mode {
                     WriteMode::Expiring { ttl_ms } => format!("?ttl={ttl_ms}ms"),
                     _ => String::new(),
                 };
-                Request::new(Method::POST, format!("{}/lock{ttl}", kv(key)), text(owner)?)
+                HttpRequest::new(Method::POST, format!("{}/lock{ttl}", kv(key)), text(owner)?)
             }
-            RELEASE => Request::new(Method::POST, format!("{}/unlock", kv(key)), text(owner)?),
+            RELEASE => HttpRequest::new(Method::POST, format!("{}/unlock", kv(key)), text(owner)?),
             _ => return Err(format!("the store has no {function}")),
         },
         Op::Cas { key, expected, new } => {
             let expected = if *expected == Value::Nil { Json::Null } else { text(expected)?.into() };
             let body = json!({ "expected": expected, "new": text(new)? });
-            Request::new(Method::POST, format!("{}/cas", kv(key)), body.to_string())
+            HttpRequest::new(Method::POST, format!("{}/cas", kv(key)), body.to_string())
         }
     })
 }
@@ -272,7 +274,7 @@ enum Meaning {
     Unclear(String),
 }
 
-fn interpret(op: &Op, answer: &Answer) -> Meaning {
+fn interpret(op: &Op, answer: &HttpResponse) -> Meaning {
     let body: Json = serde_json::from_slice(&answer.body).unwrap_or(Json::Null);
     let error = || body.get("error").and_then(Json::as_str).unwrap_or("no reason given").to_owned();
     match answer.status {

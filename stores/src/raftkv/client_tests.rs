@@ -302,7 +302,7 @@ async fn reads_go_home_every_time_where_followers_answer_them() {
     calls(&servers, &[read(), read()]).await;
     assert_eq!(servers.visited(), [1, 2, 2], "where the leader answers them, it is remembered");
     let twice = ["follower_local", "log"].map(|mode| ("read_mode".to_owned(), mode.to_owned()));
-    assert_eq!((reading(&[]), reading(&twice)), (Reading::WhereAnswered, Reading::WhereAnswered));
+    assert_eq!((reading(&[]), reading(&twice)), (ReadStart::WhereAnswered, ReadStart::WhereAnswered));
 }
 
 #[tokio::test]

@@ -3,7 +3,7 @@
 use crate::edit::{FileEdit, SeedEntry};
 use crate::view::Vote;
 
-/// The words behind `node-edit --data-dir DIR`.
+/// The words after `node-edit --data-dir DIR`.
 pub(super) fn arguments(edit: &FileEdit) -> Vec<String> {
     let words = |words: &[&str]| -> Vec<String> { words.iter().map(|word| (*word).to_owned()).collect() };
     match edit {

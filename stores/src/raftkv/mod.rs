@@ -20,16 +20,16 @@ use reqwest::Method;
 use serde_json::Value as Json;
 
 use crate::client::Client;
-use crate::error::LeverError;
+use crate::error::ControlError;
 use crate::ids::CONTROL;
 use crate::order::Order;
 use crate::system::{
-    Bootstrap, BoxFuture, Capabilities, Direct, Entry, FileEdit, NodeCommand, NodeId, NodeSpec, ReadMode,
+    Bootstrap, BoxFuture, Capabilities, Direct, FileEdit, JoinMode, NodeCommand, NodeId, NodeSpec, ReadMode,
     System, Unavailable, View,
 };
 use crate::view::ViewField;
 
-use crate::drivers::http::{Http, Request};
+use crate::drivers::http::{Http, HttpRequest};
 use crate::drivers::orders::{own_url, told};
 use crate::registry::{SystemKind, SystemOptions};
 use client::{RaftKvClient, reading};
@@ -74,7 +74,7 @@ impl RaftKv {
         Self { program, rules, observer: Http::for_observer(IpAddr::V4(CONTROL)) }
     }
 
-    /// The rules of a node: those of the suite, and its own behind them.
+    /// The rules of a node: those of the suite, and its own after them.
     fn rules_of<'a>(&'a self, node: &'a NodeSpec) -> impl DoubleEndedIterator<Item = &'a (String, String)> {
         self.rules.iter().chain(&node.start.rules)
     }
@@ -121,7 +121,7 @@ impl System for RaftKv {
         if let Some(cluster) = &node.start.cluster {
             flag("--cluster", cluster.into());
         }
-        // The last preset counts, and rules stand behind it wherever they came from.
+        // The last preset counts, and rules stand after it wherever they came from.
         if let Some((_, preset)) = self.rules_of(node).rfind(|(name, _)| name == PRESET) {
             flag("--preset", preset.into());
         }
@@ -135,7 +135,7 @@ impl System for RaftKv {
         if !node.members.contains(&(node.id, node.address)) {
             flag("--bind", node.address.to_string().into());
         }
-        if node.start.entry == Entry::Joins {
+        if node.start.entry == JoinMode::Joins {
             args.push("--join".into());
         }
         // The trace lies outside of the data directory and is written from the first start on. A node whose directory was
@@ -163,7 +163,7 @@ impl System for RaftKv {
         Arc::new(RaftKvClient::new(members, home, op_timeout, CLIENT_PORT).reading(reading(&self.rules)))
     }
 
-    fn connect_to(&self, node: &NodeSpec, direct: Direct) -> Result<Arc<dyn Client>, LeverError> {
+    fn connect_to(&self, node: &NodeSpec, direct: Direct) -> Result<Arc<dyn Client>, ControlError> {
         let only = [(node.id, node.address)];
         let client = RaftKvClient::new(&only, node.id, direct.op_timeout, CLIENT_PORT);
         Ok(Arc::new(client.reading_by(mode_name(direct.read_mode)).writing_by(direct.write_mode)))
@@ -172,7 +172,7 @@ impl System for RaftKv {
     fn observe<'a>(&'a self, node: &'a NodeSpec, timeout: Duration) -> BoxFuture<'a, Option<View>> {
         Box::pin(async move {
             let url = format!("{}/status", own_url(node, CONTROL_PORT));
-            let request = Request::new(Method::GET, url, Vec::new());
+            let request = HttpRequest::new(Method::GET, url, Vec::new());
             let answer = self.observer.send(request, Instant::now() + timeout).await.ok()?;
             let status: Json = serde_json::from_slice(&answer.body).ok()?;
             // 503: its core is held, and only what lies outside of that can be told.
@@ -186,12 +186,12 @@ impl System for RaftKv {
         node: &'a NodeSpec,
         order: Order,
         timeout: Duration,
-    ) -> BoxFuture<'a, Result<String, LeverError>> {
+    ) -> BoxFuture<'a, Result<String, ControlError>> {
         Box::pin(async move {
             let control = orders::control(node, &order)?;
             let url = format!("{}/control/{}", own_url(node, CONTROL_PORT), control.path);
             let body = if control.body.is_null() { String::new() } else { control.body.to_string() };
-            let request = Request::new(control.method, url, body);
+            let request = HttpRequest::new(control.method, url, body);
             told(&order, self.observer.send(request, Instant::now() + timeout).await)
         })
     }
@@ -212,7 +212,7 @@ fn mode_name(mode: ReadMode) -> Option<&'static str> {
 mod tests {
     use super::*;
     use crate::order::{Failpoint, FailpointAction};
-    use crate::system::Start;
+    use crate::system::StartOptions;
 
     /// n1 of a cluster of two, with two spare hosts.
     pub(super) fn spec() -> NodeSpec {
@@ -225,7 +225,7 @@ mod tests {
             data_dir: "/d".into(),
             trace_file: "/t".into(),
             seed: 9,
-            start: Start::default(),
+            start: StartOptions::default(),
         }
     }
 
@@ -250,11 +250,11 @@ mod tests {
     #[test]
     fn a_start_of_its_own() {
         let system = RaftKv::new("/bin/raftcheck".into(), vec![("preset".into(), "paper".into())]);
-        let start = Start {
+        let start = StartOptions {
             rules: vec![("preset".into(), "thesis".into()), ("pre_vote".into(), "off".into())],
             failpoints: vec![Failpoint::new("snapshot_load", FailpointAction::Crash)],
             bootstrap: Bootstrap::NotAnnounced,
-            entry: Entry::Joins,
+            entry: JoinMode::Joins,
             cluster: Some("other".into()),
         };
         let joining = NodeSpec { id: NodeId(4), address: IpAddr::from([10, 77, 0, 4]), start, ..spec() };

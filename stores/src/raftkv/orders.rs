@@ -8,9 +8,9 @@ use std::net::IpAddr;
 use reqwest::Method;
 use serde_json::{Value as Json, json};
 
-use crate::error::LeverError;
+use crate::error::ControlError;
 use crate::order::{
-    Belief, Elections, Failpoint, FailpointAction, Fsync, MemberChange, Order, OrderKind, Part,
+    Belief, Elections, Failpoint, FailpointAction, Fsync, MemberChange, MemberRole, Order, OrderKind,
 };
 use crate::system::{NodeId, NodeSpec};
 
@@ -28,15 +28,15 @@ pub(super) const ORDERS: &[OrderKind] = &[
 ];
 
 /// A request below `/control/`.
-pub(super) struct Control {
+pub(super) struct ControlRequest {
     pub(super) method: Method,
     pub(super) path: String,
     pub(super) body: Json,
 }
 
 /// The request for an order. Members are named with the addresses that `node` knows.
-pub(super) fn control(node: &NodeSpec, order: &Order) -> Result<Control, LeverError> {
-    let post = |path: &str, body: Json| Ok(Control { method: Method::POST, path: path.into(), body });
+pub(super) fn control(node: &NodeSpec, order: &Order) -> Result<ControlRequest, ControlError> {
+    let post = |path: &str, body: Json| Ok(ControlRequest { method: Method::POST, path: path.into(), body });
     match order {
         Order::Campaign => post("campaign", json!({})),
         Order::Transfer { to } => post("transfer", json!({ "to": to.map(|to| to.to_string()) })),
@@ -53,15 +53,17 @@ pub(super) fn control(node: &NodeSpec, order: &Order) -> Result<Control, LeverEr
             post("poke", json!({ "node": of.to_string(), "match_index": index }))
         }
         Order::Failpoint(failpoint) => {
-            Ok(Control { method: Method::PUT, path: "failpoints".into(), body: armed(failpoint) })
+            Ok(ControlRequest { method: Method::PUT, path: "failpoints".into(), body: armed(failpoint) })
         }
         Order::ReleaseFailpoint { point } => {
             let path = point.as_ref().map_or("failpoints".into(), |point| format!("failpoints/{point}"));
-            Ok(Control { method: Method::DELETE, path, body: Json::Null })
+            Ok(ControlRequest { method: Method::DELETE, path, body: Json::Null })
         }
-        Order::Messages(order) => {
-            Ok(Control { method: Method::POST, path: "messages".into(), body: super::messages::body(order) })
-        }
+        Order::Messages(order) => Ok(ControlRequest {
+            method: Method::POST,
+            path: "messages".into(),
+            body: super::messages::body(order),
+        }),
     }
 }
 
@@ -92,18 +94,19 @@ fn action_name(action: FailpointAction) -> &'static str {
     }
 }
 
-fn members(node: &NodeSpec, change: &MemberChange) -> Result<Json, LeverError> {
-    let address = |wanted: NodeId| -> Result<IpAddr, LeverError> {
+fn members(node: &NodeSpec, change: &MemberChange) -> Result<Json, ControlError> {
+    let address = |wanted: NodeId| -> Result<IpAddr, ControlError> {
         let host = node.hosts.iter().find(|(id, _)| *id == wanted);
-        let unknown = || LeverError::WrongState(format!("there is no host {wanted} that could be a member"));
+        let unknown =
+            || ControlError::WrongState(format!("there is no host {wanted} that could be a member"));
         host.map(|(_, address)| *address).ok_or_else(unknown)
     };
     Ok(match change {
         MemberChange::Add { node, part } => {
             let part = match part {
-                Part::Voter => "voter",
-                Part::Learner => "learner",
-                Part::Witness => "witness",
+                MemberRole::Voter => "voter",
+                MemberRole::Learner => "learner",
+                MemberRole::Witness => "witness",
             };
             json!({ "add": { "node": node.to_string(), "address": address(*node)?, "part": part } })
         }
@@ -111,7 +114,7 @@ fn members(node: &NodeSpec, change: &MemberChange) -> Result<Json, LeverError> {
         MemberChange::Remove { node } => json!({ "remove": node.to_string() }),
         MemberChange::Replace { voters } => {
             let voter = |node: &NodeId| Ok(json!({ "node": node.to_string(), "address": address(*node)? }));
-            json!({ "replace": voters.iter().map(voter).collect::<Result<Vec<_>, LeverError>>()? })
+            json!({ "replace": voters.iter().map(voter).collect::<Result<Vec<_>, ControlError>>()? })
         }
     })
 }
@@ -122,7 +125,7 @@ mod tests {
     use super::*;
 
     fn said(order: &Order) -> String {
-        let Control { method, path, body } = control(&spec(), order).unwrap();
+        let ControlRequest { method, path, body } = control(&spec(), order).unwrap();
         format!("{method} {path} {body}")
     }
 
@@ -136,7 +139,7 @@ mod tests {
             (Order::Transfer { to: None }, r#"POST transfer {"to":null}"#),
             (Order::Elections(Elections::Manual), r#"POST timer {"elections":"manual"}"#),
             (
-                Order::Members(MemberChange::Add { node: NodeId(4), part: Part::Learner }),
+                Order::Members(MemberChange::Add { node: NodeId(4), part: MemberRole::Learner }),
                 r#"POST members {"add":{"address":"10.77.0.4","node":"n4","part":"learner"}}"#,
             ),
             (
@@ -153,6 +156,6 @@ mod tests {
             assert_eq!(said(&order), expected);
         }
         let nowhere = Order::Members(MemberChange::Replace { voters: vec![NodeId(1), NodeId(9)] });
-        assert!(matches!(control(&spec(), &nowhere), Err(LeverError::WrongState(_))));
+        assert!(matches!(control(&spec(), &nowhere), Err(ControlError::WrongState(_))));
     }
 }

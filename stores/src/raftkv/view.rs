@@ -6,7 +6,7 @@ use serde_json::{Map, Value as Json};
 
 use crate::system::NodeId;
 use crate::view::{
-    EntryKind, HeldThread, LOG_TAIL_MAX, Lease, LogEntry, Membership, Progress, Role, View, Vote,
+    EntryKind, HeldThread, LOG_TAIL_MAX, Lease, LogEntry, Membership, PeerProgress, Role, View, Vote,
 };
 
 /// The view in a status.
@@ -68,11 +68,11 @@ fn log(entries: &Json) -> Option<Vec<LogEntry>> {
     entries.iter().skip(entries.len().saturating_sub(LOG_TAIL_MAX)).map(entry).collect()
 }
 
-fn progress(members: &Json) -> Option<Vec<Progress>> {
+fn progress(members: &Json) -> Option<Vec<PeerProgress>> {
     let member = |member: &Json| {
         let number = |name: &str| member.get(name).and_then(Json::as_u64);
         let node = node_named(member.get("id")?)?;
-        Some(Progress { node, match_index: number("match_index")?, next_index: number("next_index")? })
+        Some(PeerProgress { node, match_index: number("match_index")?, next_index: number("next_index")? })
     };
     members.as_array()?.iter().map(member).collect()
 }
@@ -120,7 +120,7 @@ mod tests {
         assert_eq!((view.commit_index, view.last_applied, view.last_log_index), (Some(9), Some(8), Some(10)));
         let last = LogEntry { index: 10, term: 4, kind: EntryKind::Command };
         assert_eq!(view.log.as_ref().and_then(|log| log.last()), Some(&last));
-        let progress = Progress { node: NodeId(1), match_index: 9, next_index: 10 };
+        let progress = PeerProgress { node: NodeId(1), match_index: 9, next_index: 10 };
         assert_eq!(view.progress, Some(vec![progress]));
         let config = view.config.clone().unwrap();
         assert_eq!((config.voters, config.learners), (vec![NodeId(1), NodeId(2)], vec![NodeId(3)]));

@@ -18,14 +18,14 @@
 //! Anomalies from Experimental Observations" (VLDB 2020), on why appends say so much.
 
 use checker::history::{Op, Outcome, ProcessId};
-use checker::params::{Kind, Params, Setting};
+use checker::params::{Params, Setting, SettingType};
 
 use super::WorkloadKind;
-use crate::draw::{Draws, Mix};
-use crate::keys::Keys;
+use crate::draw::{Draws, FunctionMix};
+use crate::keys::KeyPool;
 use crate::settings;
 use crate::step::{Context, Step, Workload};
-use crate::values::Values;
+use crate::values::UniqueValues;
 
 pub(super) const KIND: WorkloadKind = WorkloadKind {
     name: "append",
@@ -39,7 +39,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
         settings::ops_per_key("150"),
         Setting {
             name: "mix",
-            kind: Kind::Weights(&WORDS),
+            kind: SettingType::Weights(&WORDS),
             default: Some("{ append: 3, read: 2 }"),
             doc: "How often each function is called, relative to the other.",
         },
@@ -69,18 +69,18 @@ fn functions(params: &Params) -> Vec<&'static str> {
 
 fn build(params: &Params, clients: usize, seed: u64) -> Result<Box<dyn Workload>, String> {
     let slots = settings::count(params, "keys")? as usize;
-    let mix = Mix::new(&WORDS, settings::weights(params, "mix")?)?;
+    let mix = FunctionMix::new(&WORDS, settings::weights(params, "mix")?)?;
     Ok(Box::new(Append {
         draws: Draws::new(seed, clients, slots, mix),
-        keys: Keys::new('l', slots, settings::count(params, "ops-per-key")?),
-        values: Values::new(clients)?,
+        keys: KeyPool::new('l', slots, settings::count(params, "ops-per-key")?),
+        values: UniqueValues::new(clients)?,
     }))
 }
 
 struct Append {
     draws: Draws,
-    keys: Keys,
-    values: Values,
+    keys: KeyPool,
+    values: UniqueValues,
 }
 
 impl Workload for Append {

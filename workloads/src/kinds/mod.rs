@@ -12,7 +12,7 @@ use checker::params::{Params, Setting};
 use crate::step::Workload;
 
 /// Makes a workload from its settings, for so many clients and a seed.
-pub type Build = fn(&Params, usize, u64) -> Result<Box<dyn Workload>, String>;
+pub type WorkloadBuilder = fn(&Params, usize, u64) -> Result<Box<dyn Workload>, String>;
 
 /// One kind of workload.
 #[derive(Clone, Copy)]
@@ -34,7 +34,7 @@ pub struct WorkloadKind {
     /// The checks of client histories, by name, that make sense for it.
     pub checks: &'static [&'static str],
     /// Builds it for so many clients.
-    pub build: Build,
+    pub build: WorkloadBuilder,
 }
 
 /// All kinds, in the order of the reference pages.
@@ -46,6 +46,10 @@ pub fn registry() -> &'static [WorkloadKind] {
 pub fn find(name: &str) -> Option<&'static WorkloadKind> {
     registry().iter().find(|kind| kind.name == name)
 }
+
+#[deprecated(note = "renamed to `WorkloadBuilder`")]
+#[doc(hidden)]
+pub type Build = WorkloadBuilder;
 
 #[cfg(test)]
 mod tests {

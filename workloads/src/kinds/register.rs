@@ -20,14 +20,14 @@
 use std::collections::BTreeMap;
 
 use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
-use checker::params::{Kind, Params, Setting};
+use checker::params::{Params, Setting, SettingType};
 
 use super::WorkloadKind;
-use crate::draw::{Draws, Mix};
-use crate::keys::Keys;
+use crate::draw::{Draws, FunctionMix};
+use crate::keys::KeyPool;
 use crate::settings;
 use crate::step::{Context, Step, Workload};
-use crate::values::Values;
+use crate::values::UniqueValues;
 
 pub(super) const KIND: WorkloadKind = WorkloadKind {
     name: "register",
@@ -40,7 +40,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
         settings::ops_per_key("300"),
         Setting {
             name: "mix",
-            kind: Kind::Weights(&WORDS),
+            kind: SettingType::Weights(&WORDS),
             default: Some("{ read: 5, write: 4, cas: 1 }"),
             doc: "How often each function is called, relative to the others. A function that is not listed is not called.",
         },
@@ -69,11 +69,11 @@ fn functions(params: &Params) -> Vec<&'static str> {
 
 fn build(params: &Params, clients: usize, seed: u64) -> Result<Box<dyn Workload>, String> {
     let slots = settings::count(params, "keys")? as usize;
-    let mix = Mix::new(&WORDS, settings::weights(params, "mix")?)?;
+    let mix = FunctionMix::new(&WORDS, settings::weights(params, "mix")?)?;
     Ok(Box::new(Register {
         draws: Draws::new(seed, clients, slots, mix),
-        keys: Keys::new('r', slots, settings::count(params, "ops-per-key")?),
-        values: Values::new(clients)?,
+        keys: KeyPool::new('r', slots, settings::count(params, "ops-per-key")?),
+        values: UniqueValues::new(clients)?,
         known: BTreeMap::new(),
         clients: BTreeMap::new(),
     }))
@@ -81,8 +81,8 @@ fn build(params: &Params, clients: usize, seed: u64) -> Result<Box<dyn Workload>
 
 struct Register {
     draws: Draws,
-    keys: Keys,
-    values: Values,
+    keys: KeyPool,
+    values: UniqueValues,
     /// What was seen of the keys in use.
     known: BTreeMap<Key, Known>,
     /// Which client a process id belongs to, for those with an open call.

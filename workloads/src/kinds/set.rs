@@ -17,14 +17,14 @@
 //! Deliberately absent: removal, which would turn the question "was it lost" into a search.
 
 use checker::history::{Op, Outcome, ProcessId};
-use checker::params::{Kind, Params, Setting};
+use checker::params::{Params, Setting, SettingType};
 
 use super::WorkloadKind;
-use crate::draw::{Draws, Mix};
-use crate::keys::Keys;
+use crate::draw::{Draws, FunctionMix};
+use crate::keys::KeyPool;
 use crate::settings;
 use crate::step::{Context, Step, Workload};
-use crate::values::Values;
+use crate::values::UniqueValues;
 
 pub(super) const KIND: WorkloadKind = WorkloadKind {
     name: "set",
@@ -37,7 +37,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
         settings::ops_per_key("300"),
         Setting {
             name: "mix",
-            kind: Kind::Weights(&WORDS),
+            kind: SettingType::Weights(&WORDS),
             default: Some("{ add: 9, members: 1 }"),
             doc: "How often each function is called, relative to the other.",
         },
@@ -60,18 +60,18 @@ fn functions(params: &Params) -> Vec<&'static str> {
 
 fn build(params: &Params, clients: usize, seed: u64) -> Result<Box<dyn Workload>, String> {
     let slots = settings::count(params, "keys")? as usize;
-    let mix = Mix::new(&WORDS, settings::weights(params, "mix")?)?;
+    let mix = FunctionMix::new(&WORDS, settings::weights(params, "mix")?)?;
     Ok(Box::new(Set {
         draws: Draws::new(seed, clients, slots, mix),
-        keys: Keys::new('s', slots, settings::count(params, "ops-per-key")?),
-        values: Values::new(clients)?,
+        keys: KeyPool::new('s', slots, settings::count(params, "ops-per-key")?),
+        values: UniqueValues::new(clients)?,
     }))
 }
 
 struct Set {
     draws: Draws,
-    keys: Keys,
-    values: Values,
+    keys: KeyPool,
+    values: UniqueValues,
 }
 
 impl Workload for Set {

@@ -4,22 +4,22 @@
 //! the same text between two entries. Most lines are read by their [layout](super::layout), all others in the general way.
 
 use super::FormatError;
-use super::edn::Reader;
-use super::entry::{Entry, Place, Sink};
+use super::edn::EdnReader;
+use super::entry::{HistoryEntry, Sink, TextPosition};
 use super::layout::{Layouts, Line};
-use super::stream::{More, Notation, State, Step, Stop, scan, step};
+use super::stream::{MoreInput, Notation, Stop, StreamState, StreamStep, scan, step};
 
 /// What a block consists of.
 pub(super) struct Parsed<'a> {
     items: Vec<Item>,
     /// Those that have no layout, each with its place in this text.
-    entries: Vec<(Entry<'a>, Place)>,
+    entries: Vec<(HistoryEntry<'a>, TextPosition)>,
     layouts: Layouts,
     /// What follows them is the beginning of an entry.
     pub(super) consumed: usize,
     /// Where that begins.
-    pub(super) end: Place,
-    /// What is wrong behind them.
+    pub(super) end: TextPosition,
+    /// What is wrong after them.
     pub(super) error: Option<FormatError>,
 }
 
@@ -31,7 +31,7 @@ enum Item {
 
 impl Parsed<'_> {
     /// Hands over the entries of a text that begins here.
-    pub(super) fn hand_over(&self, base: Place, sink: &mut dyn Sink) -> Result<(), FormatError> {
+    pub(super) fn hand_over(&self, base: TextPosition, sink: &mut dyn Sink) -> Result<(), FormatError> {
         let mut entries = self.entries.iter();
         for item in &self.items {
             let (place, taken) = match item {
@@ -42,7 +42,7 @@ impl Parsed<'_> {
                 Item::Entry => {
                     let Some((entry, place)) = entries.next() else { break };
                     let place = base.then(*place);
-                    (place, sink.take(entry, place))
+                    (place, sink.accept(entry, place))
                 }
             };
             taken.map_err(|problem| FormatError::of(place, problem))?;
@@ -56,7 +56,7 @@ pub(super) fn parse(notation: Notation, text: &[u8]) -> Parsed<'_> {
     let mut block = Block::default();
     let consumed = match notation {
         Notation::Json | Notation::Lines | Notation::Log => {
-            scan(notation, &mut State::Plain, text, More::Comes, &mut |entry, offset| {
+            scan(notation, &mut StreamState::Plain, text, MoreInput::Comes, &mut |entry, offset| {
                 block.entry(text, entry, offset);
                 Ok(())
             })
@@ -65,7 +65,7 @@ pub(super) fn parse(notation: Notation, text: &[u8]) -> Parsed<'_> {
     };
     let (consumed, end, error) = match consumed {
         Ok(consumed) => (consumed, block.place_at(text, consumed), None),
-        Err(stop) => (0, block.place, Some(stop.error(Place::START))),
+        Err(stop) => (0, block.place, Some(stop.error(TextPosition::START))),
     };
     let Block { items, entries, layouts, .. } = block;
     Parsed { items, entries, layouts, consumed, end, error }
@@ -74,11 +74,11 @@ pub(super) fn parse(notation: Notation, text: &[u8]) -> Parsed<'_> {
 /// What was read so far.
 struct Block<'a> {
     items: Vec<Item>,
-    entries: Vec<(Entry<'a>, Place)>,
+    entries: Vec<(HistoryEntry<'a>, TextPosition)>,
     layouts: Layouts,
     /// An offset that was reached, and its place.
     seen: usize,
-    place: Place,
+    place: TextPosition,
 }
 
 impl Default for Block<'_> {
@@ -88,20 +88,20 @@ impl Default for Block<'_> {
             entries: Vec::new(),
             layouts: Layouts::default(),
             seen: 0,
-            place: Place::START,
+            place: TextPosition::START,
         }
     }
 }
 
 impl<'a> Block<'a> {
     /// The place of an offset that is not before the last one.
-    fn place_at(&mut self, text: &[u8], offset: usize) -> Place {
+    fn place_at(&mut self, text: &[u8], offset: usize) -> TextPosition {
         self.place = self.place.behind(&text[self.seen..offset]);
         self.seen = offset;
         self.place
     }
 
-    fn entry(&mut self, text: &[u8], entry: Entry<'a>, offset: usize) {
+    fn entry(&mut self, text: &[u8], entry: HistoryEntry<'a>, offset: usize) {
         let place = self.place_at(text, offset);
         self.entries.push((entry, place));
         self.items.push(Item::Entry);
@@ -109,7 +109,7 @@ impl<'a> Block<'a> {
 
     /// Reads entries in EDN, and says how much of the text they took.
     fn edn(&mut self, text: &'a [u8]) -> Result<usize, FormatError> {
-        let mut reader = Reader::new(text);
+        let mut reader = EdnReader::new(text);
         while reader.space() {
             let mark = reader.offset();
             let place = self.place_at(text, mark);
@@ -121,11 +121,11 @@ impl<'a> Block<'a> {
                 self.seen = end;
                 continue;
             }
-            let step = step(&mut reader, text, State::Plain);
+            let step = step(&mut reader, text, StreamState::Plain);
             if reader.starved() {
                 return Ok(mark);
             }
-            let Step::Entry(entry, offset) = step? else { break };
+            let StreamStep::Entry(entry, offset) = step? else { break };
             self.layouts.learn(&text[offset..]);
             self.entry(text, entry, offset);
         }
@@ -139,13 +139,13 @@ mod tests {
     use crate::generate::Random;
 
     /// What was read, as text, with its places; how much of the text it took, or what is wrong.
-    type Seen = (Vec<(String, Place)>, Result<usize, FormatError>);
+    type Seen = (Vec<(String, TextPosition)>, Result<usize, FormatError>);
 
     #[derive(Default)]
-    struct Listener(Vec<(String, Place)>);
+    struct Listener(Vec<(String, TextPosition)>);
 
     impl Sink for Listener {
-        fn take(&mut self, entry: &Entry<'_>, place: Place) -> Result<(), String> {
+        fn accept(&mut self, entry: &HistoryEntry<'_>, place: TextPosition) -> Result<(), String> {
             self.0.push((format!("{entry:?}"), place));
             Ok(())
         }
@@ -158,23 +158,24 @@ mod tests {
     /// In the general way.
     fn plainly(text: &[u8]) -> Seen {
         let mut entries = Vec::new();
-        let consumed = scan(Notation::Edn, &mut State::Plain, text, More::Comes, &mut |entry, offset| {
-            entries.push((format!("{entry:?}"), Place::START.behind(&text[..offset])));
-            Ok(())
-        });
-        (entries, consumed.map_err(|stop| stop.error(Place::START)))
+        let consumed =
+            scan(Notation::Edn, &mut StreamState::Plain, text, MoreInput::Comes, &mut |entry, offset| {
+                entries.push((format!("{entry:?}"), TextPosition::START.behind(&text[..offset])));
+                Ok(())
+            });
+        (entries, consumed.map_err(|stop| stop.error(TextPosition::START)))
     }
 
     /// By layouts; and how many lines were read by one.
     fn shortly(text: &[u8]) -> (Seen, usize) {
         let parsed = parse(Notation::Edn, text);
         let mut listener = Listener::default();
-        parsed.hand_over(Place::START, &mut listener).expect("it takes everything");
+        parsed.hand_over(TextPosition::START, &mut listener).expect("it takes everything");
         let by_layout = parsed.items.iter().filter(|item| matches!(item, Item::Line(_))).count();
         let consumed = match parsed.error {
             Some(error) => Err(error),
             None => {
-                assert_eq!(parsed.end, Place::START.behind(&text[..parsed.consumed]));
+                assert_eq!(parsed.end, TextPosition::START.behind(&text[..parsed.consumed]));
                 Ok(parsed.consumed)
             }
         };
@@ -233,7 +234,7 @@ mod tests {
                     ],
                 };
                 let value = of(random, values);
-                // A value that closes itself needs nothing behind it.
+                // A value that closes itself needs nothing after it.
                 let glue = if at == 0 { "" } else { between };
                 text.extend([glue, key, " ", value]);
             }
@@ -247,7 +248,7 @@ mod tests {
         let (mut by_layout, mut all) = (0, 0);
         for seed in 0..20_000 {
             let mut random = Random::new(seed);
-            // The window of a gap needs something behind it.
+            // The window of a gap needs something after it.
             let mut text =
                 (lines(&mut random) + "{:process 0, :type :ok, :f :read, :error :none}\n").into_bytes();
             if seed % 2 == 1 {

@@ -1,41 +1,41 @@
 //! An entry without a word of its own: numbers, `nil`, and the few keywords that nearly all histories are made of.
 //!
-//! Invariant: it says what its [`Brief::entry`] says, and whoever takes the one in a shorter way has to come to the same
-//! result as with the other. It costs no allocation. What it lacks: texts, errors, nodes, and negative numbers.
+//! `Brief` is the fast path of an entry. A reader of it must get the same
+//! result as from [`Brief::entry`]. It costs no allocation. What it lacks: texts, errors, nodes, and negative numbers.
 
 use super::edn::Edn;
-use super::entry::{Entry, Field};
+use super::entry::{Field, HistoryEntry};
 
 /// What an entry is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Kind {
+pub(crate) enum BriefKind {
     Invoke,
     Ok,
     Fail,
     Info,
 }
 
-impl Kind {
-    const ALL: [Kind; 4] = [Kind::Invoke, Kind::Ok, Kind::Fail, Kind::Info];
+impl BriefKind {
+    const ALL: [BriefKind; 4] = [BriefKind::Invoke, BriefKind::Ok, BriefKind::Fail, BriefKind::Info];
 
     /// The keyword without its colon.
     pub(crate) fn name(self) -> &'static str {
         match self {
-            Kind::Invoke => "invoke",
-            Kind::Ok => "ok",
-            Kind::Fail => "fail",
-            Kind::Info => "info",
+            BriefKind::Invoke => "invoke",
+            BriefKind::Ok => "ok",
+            BriefKind::Fail => "fail",
+            BriefKind::Info => "info",
         }
     }
 
-    pub(super) fn of(name: &[u8]) -> Option<Kind> {
+    pub(super) fn of(name: &[u8]) -> Option<BriefKind> {
         Self::ALL.into_iter().find(|kind| kind.name().as_bytes() == name)
     }
 }
 
 /// A function that is called often.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Call {
+pub(crate) enum BriefCall {
     Read,
     Write,
     Cas,
@@ -44,22 +44,29 @@ pub(crate) enum Call {
     Txn,
 }
 
-impl Call {
-    const ALL: [Call; 6] = [Call::Read, Call::Write, Call::Cas, Call::Append, Call::Add, Call::Txn];
+impl BriefCall {
+    const ALL: [BriefCall; 6] = [
+        BriefCall::Read,
+        BriefCall::Write,
+        BriefCall::Cas,
+        BriefCall::Append,
+        BriefCall::Add,
+        BriefCall::Txn,
+    ];
 
     /// The keyword without its colon.
     pub(crate) fn name(self) -> &'static str {
         match self {
-            Call::Read => "read",
-            Call::Write => "write",
-            Call::Cas => "cas",
-            Call::Append => "append",
-            Call::Add => "add",
-            Call::Txn => "txn",
+            BriefCall::Read => "read",
+            BriefCall::Write => "write",
+            BriefCall::Cas => "cas",
+            BriefCall::Append => "append",
+            BriefCall::Add => "add",
+            BriefCall::Txn => "txn",
         }
     }
 
-    pub(super) fn of(name: &[u8]) -> Option<Call> {
+    pub(super) fn of(name: &[u8]) -> Option<BriefCall> {
         Self::ALL.into_iter().find(|call| call.name().as_bytes() == name)
     }
 }
@@ -83,16 +90,16 @@ pub(crate) struct Brief<'p> {
     pub(crate) process: u64,
     pub(crate) time: Option<u64>,
     pub(crate) index: Option<u64>,
-    pub(crate) kind: Kind,
-    pub(crate) call: Call,
+    pub(crate) kind: BriefKind,
+    pub(crate) call: BriefCall,
     /// One value, or nothing if there is none.
     pub(crate) value: &'p [Atom],
 }
 
 impl Brief<'_> {
     /// The same in the form that every entry has.
-    pub(crate) fn entry(&self) -> Entry<'static> {
-        let mut entry = Entry::map();
+    pub(crate) fn entry(&self) -> HistoryEntry<'static> {
+        let mut entry = HistoryEntry::map();
         entry.put(Field::Process, Edn::Int(self.process as i64));
         entry.put(Field::Type, Edn::Keyword(self.kind.name()));
         entry.put(Field::Function, Edn::Keyword(self.call.name()));

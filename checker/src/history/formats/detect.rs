@@ -2,13 +2,13 @@
 //!
 //! The beginning of the text is enough if it holds that entry.
 
-use super::edn::{Edn, Reader};
+use super::edn::{Edn, EdnReader};
 use super::entry::Field;
 use super::{Format, json, lines};
 
 /// The format, or `None` if the text begins like none of them.
 pub fn detect(text: &[u8]) -> Option<Format> {
-    let mut reader = Reader::new(text);
+    let mut reader = EdnReader::new(text);
     let first = match reader.blank() {
         Ok(()) => text.get(reader.offset()).copied(),
         Err(_) => None,
@@ -28,7 +28,7 @@ pub fn detect(text: &[u8]) -> Option<Format> {
 }
 
 /// Whether the first entry is a call on a store of strings, as in Porcupine's test data.
-fn is_text_store(mut reader: Reader<'_>) -> bool {
+fn is_text_store(mut reader: EdnReader<'_>) -> bool {
     let Ok(entry) = reader.entry() else { return false };
     matches!(entry.get(Field::Key), Some(Edn::Text(_)))
         && matches!(entry.get(Field::Function), Some(Edn::Keyword("put" | "append" | "get")))

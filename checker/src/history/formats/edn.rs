@@ -1,7 +1,7 @@
 //! EDN, and what Clojure prints beside it: regular expressions, vars, maps of one namespace, objects without a reader.
 //!
 //! Invariant: any input gives a value or an error with its place, and a text that ends too early is told from one that is
-//! wrong ([`Reader::starved`]). Two scalars that Clojure calls equal are the same value here, and no others are. Metadata are
+//! wrong ([`EdnReader::starved`]). Two scalars that Clojure calls equal are the same value here, and no others are. Metadata are
 //! skipped, and so are the tags of collections. Reference: github.com/edn-format/edn.
 
 mod rare;
@@ -13,7 +13,7 @@ use std::borrow::Cow;
 use std::ops::Range;
 
 use super::FormatError;
-use super::entry::{Entry, Field};
+use super::entry::{Field, HistoryEntry};
 
 /// A value.
 #[derive(Clone, Debug, PartialEq)]
@@ -49,25 +49,25 @@ pub(super) const ENDS: [bool; 256] = {
 };
 
 /// Reads value after value.
-pub(crate) struct Reader<'a> {
+pub(crate) struct EdnReader<'a> {
     text: &'a [u8],
     at: usize,
     /// How many values are open within each other, discarded ones too.
     depth: usize,
-    /// Whether it looked for a byte behind the last one.
+    /// Whether it looked for a byte after the last one.
     starved: bool,
 }
 
-impl<'a> Reader<'a> {
+impl<'a> EdnReader<'a> {
     pub(crate) fn new(text: &'a [u8]) -> Self {
-        Reader { text, at: 0, depth: 0, starved: false }
+        EdnReader { text, at: 0, depth: 0, starved: false }
     }
 
     pub(crate) fn offset(&self) -> usize {
         self.at
     }
 
-    /// Goes on behind something that was read in another way.
+    /// Goes on after something that was read in another way.
     pub(super) fn skip_to(&mut self, offset: usize) {
         self.at = offset;
     }
@@ -168,15 +168,15 @@ impl<'a> Reader<'a> {
 
     /// The next value, as an entry of a history if it is a map, tagged or not. There has to be one, and it lies in no other.
     #[inline]
-    pub(crate) fn entry(&mut self) -> Result<Entry<'a>, FormatError> {
-        let mut entry = Entry::map();
+    pub(crate) fn entry(&mut self) -> Result<HistoryEntry<'a>, FormatError> {
+        let mut entry = HistoryEntry::map();
         let is_map = self.fields(|field, value, _| {
             // All others are read and forgotten.
             if let Some(field) = field {
                 entry.put(field, value);
             }
         })?;
-        Ok(if is_map { entry } else { Entry::default() })
+        Ok(if is_map { entry } else { HistoryEntry::default() })
     }
 
     /// Hands out the fields of the next value, if it is a map; whether it is. `out` takes which field it is, if it is one

@@ -6,11 +6,9 @@ use super::edn::Edn;
 /// A field that counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Field {
-    /// Who.
     Process,
     /// `:invoke`, `:ok`, `:fail` or `:info`.
     Type,
-    /// Which function.
     Function,
     /// Its argument or its answer.
     Value,
@@ -18,7 +16,6 @@ pub(crate) enum Field {
     Time,
     /// Which key, where the value does not say it.
     Key,
-    /// Which node answered.
     Node,
     /// Why it failed.
     Error,
@@ -49,16 +46,16 @@ impl Field {
 
 /// An entry. A field that is named twice counts as it stands first.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct Entry<'a> {
+pub(crate) struct HistoryEntry<'a> {
     /// Whether it is a map at all.
     pub(crate) is_map: bool,
     fields: [Option<Edn<'a>>; 10],
 }
 
-impl<'a> Entry<'a> {
+impl<'a> HistoryEntry<'a> {
     /// A map without fields. The default is no map.
     pub(crate) fn map() -> Self {
-        Entry { is_map: true, ..Entry::default() }
+        HistoryEntry { is_map: true, ..HistoryEntry::default() }
     }
 
     /// Sets a field that is not there yet.
@@ -74,22 +71,20 @@ impl<'a> Entry<'a> {
 
 /// Where an entry begins. Both count from 1, the column in bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Place {
-    /// The line.
+pub(crate) struct TextPosition {
     pub(crate) line: usize,
-    /// The column.
     pub(crate) column: usize,
 }
 
-impl Place {
+impl TextPosition {
     /// Where a text begins.
-    pub(crate) const START: Place = Place { line: 1, column: 1 };
+    pub(crate) const START: TextPosition = TextPosition { line: 1, column: 1 };
 
-    /// The place behind this text, which begins here.
-    pub(crate) fn behind(self, text: &[u8]) -> Place {
+    /// The place after this text, which begins here.
+    pub(crate) fn behind(self, text: &[u8]) -> TextPosition {
         match text.iter().rposition(|&byte| byte == b'\n') {
-            None => Place { line: self.line, column: self.column + text.len() },
-            Some(last) => Place {
+            None => TextPosition { line: self.line, column: self.column + text.len() },
+            Some(last) => TextPosition {
                 line: self.line + text.iter().filter(|&&byte| byte == b'\n').count(),
                 column: text.len() - last,
             },
@@ -97,10 +92,10 @@ impl Place {
     }
 
     /// A place in a text as one in the whole, of which that text begins here.
-    pub(crate) fn then(self, inner: Place) -> Place {
+    pub(crate) fn then(self, inner: TextPosition) -> TextPosition {
         match inner.line {
-            1 => Place { line: self.line, column: self.column + inner.column - 1 },
-            line => Place { line: self.line + line - 1, column: inner.column },
+            1 => TextPosition { line: self.line, column: self.column + inner.column - 1 },
+            line => TextPosition { line: self.line + line - 1, column: inner.column },
         }
     }
 }
@@ -108,11 +103,11 @@ impl Place {
 /// Takes entries, oldest first.
 pub(crate) trait Sink {
     /// Takes the entry at this place; or says what is wrong with it.
-    fn take(&mut self, entry: &Entry<'_>, place: Place) -> Result<(), String>;
+    fn accept(&mut self, entry: &HistoryEntry<'_>, place: TextPosition) -> Result<(), String>;
 
     /// Takes an entry of the plainest kind. A sink that has a shorter way for some of them comes to the same result.
-    fn take_brief(&mut self, brief: &Brief<'_>, place: Place) -> Result<(), String> {
-        self.take(&brief.entry(), place)
+    fn take_brief(&mut self, brief: &Brief<'_>, place: TextPosition) -> Result<(), String> {
+        self.accept(&brief.entry(), place)
     }
 
     /// About how many bytes it holds of what it has taken.

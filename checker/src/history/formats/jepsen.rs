@@ -11,8 +11,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::brief::Brief;
 use super::edn::Edn;
-use super::entry::{Entry, Field, Place, Sink};
-use super::times::{Side, Times};
+use super::entry::{Field, HistoryEntry, Sink, TextPosition};
+use super::times::{CallSide, Times};
 use super::{CasFailure, Clock, Function, Keys, NilReads, Reading, Recorded};
 use crate::history::processes::Processes;
 use crate::history::recording::Idle;
@@ -148,7 +148,7 @@ impl<'r> Builder<'r> {
 }
 
 impl Sink for Builder<'_> {
-    fn take(&mut self, entry: &Entry<'_>, place: Place) -> Result<(), String> {
+    fn accept(&mut self, entry: &HistoryEntry<'_>, place: TextPosition) -> Result<(), String> {
         if !entry.is_map {
             return Err("an operation is a map".to_owned());
         }
@@ -161,7 +161,7 @@ impl Sink for Builder<'_> {
         if kind == "info" && !open && self.processes.notes(process, place.line) {
             return Ok(());
         }
-        let side = if kind == "invoke" { Side::Call } else { Side::End };
+        let side = if kind == "invoke" { CallSide::Call } else { CallSide::End };
         let time = self.times.take(entry, side, place);
         let node = match entry.get(Field::Node) {
             Some(Edn::Text(node)) => Some(&**node),
@@ -187,11 +187,11 @@ impl Sink for Builder<'_> {
         }
     }
 
-    fn take_brief(&mut self, brief: &Brief<'_>, place: Place) -> Result<(), String> {
+    fn take_brief(&mut self, brief: &Brief<'_>, place: TextPosition) -> Result<(), String> {
         match self.record(brief, place) {
             Some(()) => Ok(()),
             // Whatever is special about it, or wrong.
-            None => self.take(&brief.entry(), place),
+            None => self.accept(&brief.entry(), place),
         }
     }
 
@@ -204,8 +204,8 @@ impl Builder<'_> {
     fn invoke(
         &mut self,
         (time, process, node): (u64, ProcessId, Option<&str>),
-        entry: &Entry<'_>,
-        place: Place,
+        entry: &HistoryEntry<'_>,
+        place: TextPosition,
     ) -> Result<(), String> {
         self.processes.calls(process)?;
         let op = self.op(entry)?;
@@ -227,13 +227,13 @@ impl Builder<'_> {
     }
 
     /// Notes that the open call of a process is a last look, if its entry says so.
-    fn note_final(&mut self, process: ProcessId, entry: &Entry<'_>) {
+    fn note_final(&mut self, process: ProcessId, entry: &HistoryEntry<'_>) {
         if matches!(entry.get(Field::Final), Some(Edn::Bool(true))) {
             self.finals.extend(self.recorder.busy(process).map(|call| call.operation()));
         }
     }
 
-    fn note_line(&mut self, process: Idle, place: Place) {
+    fn note_line(&mut self, process: Idle, place: TextPosition) {
         match self.lines.get_mut(process.number()) {
             Some(line) => *line = place.line,
             // Each process gets the next number at its first call.
@@ -241,7 +241,7 @@ impl Builder<'_> {
         }
     }
 
-    fn note_function(&mut self, entry: &Entry<'_>, Place { line, column }: Place) {
+    fn note_function(&mut self, entry: &HistoryEntry<'_>, TextPosition { line, column }: TextPosition) {
         if let Some(name) = entry.get(Field::Function).and_then(Edn::word)
             && self.functions.iter().all(|known| known.name != name)
         {
@@ -249,7 +249,7 @@ impl Builder<'_> {
         }
     }
 
-    fn op(&mut self, entry: &Entry<'_>) -> Result<Op, String> {
+    fn op(&mut self, entry: &HistoryEntry<'_>) -> Result<Op, String> {
         let Some(f) = entry.get(Field::Function).and_then(Edn::word) else {
             return Err("an operation without :f".to_owned());
         };
@@ -279,7 +279,7 @@ impl Builder<'_> {
         &mut self,
         kind: &str,
         (process, asked): (ProcessId, Asked),
-        entry: &Entry<'_>,
+        entry: &HistoryEntry<'_>,
     ) -> Result<Outcome, String> {
         let why = || match entry.get(Field::Error) {
             None => String::new(),
@@ -318,7 +318,7 @@ impl Builder<'_> {
         })
     }
 
-    fn key_and_value<'e, 'a>(&mut self, entry: &'e Entry<'a>) -> Result<(Key, &'e Edn<'a>), String> {
+    fn key_and_value<'e, 'a>(&mut self, entry: &'e HistoryEntry<'a>) -> Result<(Key, &'e Edn<'a>), String> {
         let argument = entry.get(Field::Value).unwrap_or(&Edn::Nil);
         match (self.reading.keys, argument, entry.get(Field::Key)) {
             (Keys::Independent, Edn::List(pair), _) if pair.len() == 2 => Ok((self.key(&pair[0])?, &pair[1])),

@@ -4,8 +4,8 @@ use std::borrow::Cow;
 
 use super::FormatError;
 use super::edn::Edn;
-use super::entry::{Entry, Field};
-use super::stream::{More, Out, State, Stop, is_cut, unfinished};
+use super::entry::{Field, HistoryEntry};
+use super::stream::{EntrySink, MoreInput, Stop, StreamState, is_cut, unfinished};
 
 /// Whether a text is JSON rather than EDN, by its first bytes; `None` if there are too few.
 pub(super) fn looks_like(text: &[u8]) -> Option<bool> {
@@ -19,21 +19,21 @@ pub(super) fn looks_like(text: &[u8]) -> Option<bool> {
 
 /// Hands out the objects of a text, and says how much of the text they took.
 pub(super) fn scan<'a>(
-    state: &mut State,
+    state: &mut StreamState,
     text: &'a [u8],
-    more: More,
-    out: Out<'_, 'a>,
+    more: MoreInput,
+    out: EntrySink<'_, 'a>,
 ) -> Result<usize, Stop> {
     let mut at = 0;
     loop {
         at += text[at..].iter().take_while(|byte| byte.is_ascii_whitespace()).count();
         let Some(&byte) = text.get(at) else { return Ok(at) };
         match (*state, byte) {
-            (State::Before, b'[') => (*state, at) = (State::Listed(b']'), at + 1),
-            (State::Before, _) => *state = State::Plain,
-            (State::Listed(close), _) if byte == close => (*state, at) = (State::After, at + 1),
-            (State::Listed(_), b',') => at += 1,
-            (State::After, _) => {
+            (StreamState::Before, b'[') => (*state, at) = (StreamState::Listed(b']'), at + 1),
+            (StreamState::Before, _) => *state = StreamState::Plain,
+            (StreamState::Listed(close), _) if byte == close => (*state, at) = (StreamState::After, at + 1),
+            (StreamState::Listed(_), b',') => at += 1,
+            (StreamState::After, _) => {
                 let error = FormatError::at(text, at, "something follows the list of operations");
                 return Err(Stop::Here(error));
             }
@@ -61,7 +61,7 @@ enum Wrong {
 }
 
 /// The value that begins here and where it ends; `None` if more text could change it.
-fn object(text: &[u8], start: usize, more: More) -> Result<Option<(serde_json::Value, usize)>, Wrong> {
+fn object(text: &[u8], start: usize, more: MoreInput) -> Result<Option<(serde_json::Value, usize)>, Wrong> {
     let rest = &text[start..];
     let mut values = serde_json::Deserializer::from_slice(rest).into_iter::<serde_json::Value>();
     let value = values.next();
@@ -69,17 +69,17 @@ fn object(text: &[u8], start: usize, more: More) -> Result<Option<(serde_json::V
     match value {
         None => Ok(None),
         // What is no object, such as a number, might go on.
-        Some(Ok(value)) if value.is_object() || end < rest.len() || more == More::Never => {
+        Some(Ok(value)) if value.is_object() || end < rest.len() || more == MoreInput::Never => {
             Ok(Some((value, start + end)))
         }
         Some(Ok(_)) => Ok(None),
-        Some(Err(error)) if error.is_eof() && more == More::Comes => Ok(None),
+        Some(Err(error)) if error.is_eof() && more == MoreInput::Comes => Ok(None),
         Some(Err(error)) => {
             let message = error.to_string();
             let message = message.rfind(" at line ").map_or(message.as_str(), |at| &message[..at]);
             let at = start + offset_of(rest, &error);
-            // A number that is already too large may have more digits, and the error is behind the last of them.
-            if more == More::Comes && at + 1 >= text.len() {
+            // A number that is already too large may have more digits, and the error is after the last of them.
+            if more == MoreInput::Comes && at + 1 >= text.len() {
                 return Ok(None);
             }
             let wrong = |at| FormatError::at(text, at, format!("no JSON: {message}"));
@@ -101,9 +101,9 @@ fn offset_of(text: &[u8], error: &serde_json::Error) -> usize {
     (before + error.column().saturating_sub(1)).min(text.len())
 }
 
-fn entry<'a>(value: serde_json::Value) -> Result<Entry<'a>, String> {
-    let serde_json::Value::Object(fields) = value else { return Ok(Entry::default()) };
-    let mut entry = Entry::map();
+fn entry<'a>(value: serde_json::Value) -> Result<HistoryEntry<'a>, String> {
+    let serde_json::Value::Object(fields) = value else { return Ok(HistoryEntry::default()) };
+    let mut entry = HistoryEntry::map();
     for (name, value) in fields {
         if let Some(field) = Field::of(name.as_bytes()) {
             entry.put(field, edn(value)?);

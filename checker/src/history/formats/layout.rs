@@ -1,13 +1,13 @@
 //! The layout of lines: a program that writes a history writes the same keys in the same order again and again.
 //!
 //! What stands between the values of a line is remembered, and where the next line has the same bytes there, only its
-//! values are read. Invariant: a line is read as [`Reader`] reads it, or not at all. That reader goes from the end of one
+//! values are read. Invariant: a line is read as [`EdnReader`] reads it, or not at all. That reader goes from the end of one
 //! value to the beginning of the next by what stands between them alone; this holds as long as the next byte begins a
 //! value, and the bytes before it end in a blank, so that no word goes on. What it lacks: values that are no [`Atom`]s.
 
-use super::brief::{Atom, Brief, Call, Kind};
-use super::edn::{ENDS, Reader};
-use super::entry::{Field, Place};
+use super::brief::{Atom, Brief, BriefCall, BriefKind};
+use super::edn::{ENDS, EdnReader};
+use super::entry::{Field, TextPosition};
 
 /// As many layouts are remembered: calls, answers and errors may have one each.
 const MOST: usize = 4;
@@ -21,12 +21,12 @@ const DEPTH: usize = 4;
 /// A line that was read.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Line {
-    pub(super) place: Place,
+    pub(super) place: TextPosition,
     process: u64,
     time: Option<u64>,
     index: Option<u64>,
-    kind: Kind,
-    call: Call,
+    kind: BriefKind,
+    call: BriefCall,
     /// Where its value begins and ends in [`Layouts::atoms`].
     value: (usize, usize),
 }
@@ -40,7 +40,7 @@ pub(super) struct Layouts {
 
 impl Layouts {
     /// The line at this offset, which is at this place, and where it ends; nothing if it is unlike those before.
-    pub(super) fn read(&mut self, text: &[u8], at: usize, place: Place) -> Option<(Line, usize)> {
+    pub(super) fn read(&mut self, text: &[u8], at: usize, place: TextPosition) -> Option<(Line, usize)> {
         let from = self.atoms.len();
         for layout in &self.known {
             if let Some(read) = layout.read(text, at, place, &mut self.atoms) {
@@ -68,7 +68,7 @@ impl Layouts {
     }
 }
 
-/// Whose the values are, each with what stands before it; and what stands behind the last.
+/// Whose the values are, each with what stands before it; and what stands after the last.
 #[derive(Debug, PartialEq, Eq)]
 struct Layout {
     values: Vec<(Gap, Option<Field>)>,
@@ -78,7 +78,7 @@ struct Layout {
 impl Layout {
     fn of(text: &[u8]) -> Option<Layout> {
         let (mut values, mut behind, mut usable) = (Vec::new(), 0, true);
-        let mut reader = Reader::new(text);
+        let mut reader = EdnReader::new(text);
         let is_map = reader.fields(|field, _, range| {
             let known = values.iter().any(|(_, known)| field.is_some() && *known == field);
             let gap = Gap::of(&text[behind..range.start]);
@@ -95,10 +95,16 @@ impl Layout {
         (is_map == Ok(true) && usable && whole && !strange).then_some(Layout { values, end })
     }
 
-    fn read(&self, text: &[u8], mut at: usize, place: Place, atoms: &mut Vec<Atom>) -> Option<(Line, usize)> {
+    fn read(
+        &self,
+        text: &[u8],
+        mut at: usize,
+        place: TextPosition,
+        atoms: &mut Vec<Atom>,
+    ) -> Option<(Line, usize)> {
         let from = atoms.len();
         let (mut process, mut time, mut index) = (0, None, None);
-        let (mut kind, mut call) = (Kind::Invoke, Call::Read);
+        let (mut kind, mut call) = (BriefKind::Invoke, BriefCall::Read);
         for (gap, field) in &self.values {
             at = gap.pass(text, at)?;
             at = match field {
@@ -119,12 +125,12 @@ impl Layout {
                 }
                 Some(Field::Type) => {
                     let (name, end) = keyword(text, at)?;
-                    kind = Kind::of(name)?;
+                    kind = BriefKind::of(name)?;
                     end
                 }
                 Some(Field::Function) => {
                     let (name, end) = keyword(text, at)?;
-                    call = Call::of(name)?;
+                    call = BriefCall::of(name)?;
                     end
                 }
                 Some(_) => value(text, at, atoms, DEPTH)?,
@@ -161,7 +167,7 @@ impl Gap {
         matches!(last, Some(b' ' | b'\t' | b','))
     }
 
-    /// The offset behind it, if it stands here. It is not looked for at the very end of a text.
+    /// The offset after it, if it stands here. It is not looked for at the very end of a text.
     #[inline]
     fn pass(&self, text: &[u8], at: usize) -> Option<usize> {
         let [low, high] = halves(text.get(at..at + LONGEST)?.try_into().ok()?);

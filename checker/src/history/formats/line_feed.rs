@@ -1,11 +1,11 @@
 //! Lines of a text that comes in pieces.
 
 use super::FormatError;
-use super::entry::Place;
+use super::entry::TextPosition;
 use super::stream::{LONGEST, too_long};
 
 /// Takes the number of a line, and the line.
-pub(super) type Out<'o> = &'o mut dyn FnMut(usize, &[u8]) -> Result<(), FormatError>;
+pub(super) type LineSink<'o> = &'o mut dyn FnMut(usize, &[u8]) -> Result<(), FormatError>;
 
 /// Splits a text into lines. What follows the last newline is a line, too, even if it is empty.
 #[derive(Default)]
@@ -16,7 +16,7 @@ pub(super) struct LineFeed {
 
 impl LineFeed {
     /// Takes more of the text and hands out its lines, with their newlines and numbered from 1.
-    pub(super) fn push(&mut self, mut text: &[u8], out: Out<'_>) -> Result<(), FormatError> {
+    pub(super) fn push(&mut self, mut text: &[u8], out: LineSink<'_>) -> Result<(), FormatError> {
         while let Some(end) = text.iter().position(|&byte| byte == b'\n') {
             self.number += 1;
             match self.pending.is_empty() {
@@ -31,13 +31,13 @@ impl LineFeed {
         }
         self.pending.extend_from_slice(text);
         match self.pending.len() > LONGEST {
-            true => Err(too_long(Place { line: self.number + 1, column: 1 })),
+            true => Err(too_long(TextPosition { line: self.number + 1, column: 1 })),
             false => Ok(()),
         }
     }
 
     /// The text is over.
-    pub(super) fn finish(self, out: Out<'_>) -> Result<(), FormatError> {
+    pub(super) fn finish(self, out: LineSink<'_>) -> Result<(), FormatError> {
         out(self.number + 1, &self.pending)
     }
 }

@@ -10,14 +10,14 @@
 //! Between the fields are tabs, or blanks where somebody has pasted the lines. An error is a text like any other: it may go on
 //! in the next lines, up to one that begins like an operation.
 
-use super::edn::{Edn, Reader};
-use super::entry::{Entry, Field};
-use super::stream::{More, Out, State, Stop, is_cut};
+use super::edn::{Edn, EdnReader};
+use super::entry::{Field, HistoryEntry};
+use super::stream::{EntrySink, MoreInput, Stop, StreamState, is_cut};
 use super::{Format, FormatError};
 
 /// What becomes of lines that are no operations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Others {
+pub(super) enum OtherLines {
     /// They are an error: the file should hold nothing else.
     Refused,
     /// They are the other messages of a log.
@@ -27,7 +27,7 @@ pub(super) enum Others {
 /// Who writes the operations of a log.
 const WRITER: &str = "jepsen.util";
 
-/// Where a line of a log goes on behind the name of its writer, and which log has such lines.
+/// Where a line of a log goes on after the name of its writer, and which log has such lines.
 fn message(line: &str) -> Option<(usize, Format)> {
     let behind = line.find(WRITER)? + WRITER.len();
     let layouts = [(" - ", Format::PorcupineEtcd), (": ", Format::JepsenLog), (" ", Format::JepsenLog)];
@@ -40,18 +40,18 @@ const TYPES: [&str; 4] = [":invoke", ":ok", ":fail", ":info"];
 
 /// Hands out the operations of a text, and says how much of the text they took.
 pub(super) fn scan<'a>(
-    others: Others,
-    state: &mut State,
-    (text, more): (&'a [u8], More),
-    out: Out<'_, 'a>,
+    others: OtherLines,
+    state: &mut StreamState,
+    (text, more): (&'a [u8], MoreInput),
+    out: EntrySink<'_, 'a>,
 ) -> Result<usize, Stop> {
-    if *state == State::Before {
-        *state = State::Plain;
+    if *state == StreamState::Before {
+        *state = StreamState::Plain;
     }
     let begins = |line: &[u8]| begins_like_one(&String::from_utf8_lossy(line));
     let mut at = 0;
     for line in text.split_inclusive(|&byte| byte == b'\n') {
-        if more == More::Comes && !line.ends_with(b"\n") {
+        if more == MoreInput::Comes && !line.ends_with(b"\n") {
             break;
         }
         match read(others, *state, line) {
@@ -69,18 +69,18 @@ pub(super) fn scan<'a>(
 }
 
 /// An operation, where in its line it begins, and what may follow it.
-type Found<'a> = (Entry<'a>, usize, State);
+type Found<'a> = (HistoryEntry<'a>, usize, StreamState);
 
 /// Reads a line; nothing if there is no operation in it. The error has its place in the line.
-fn read(others: Others, state: State, line: &[u8]) -> Result<Option<Found<'_>>, (usize, String)> {
+fn read(others: OtherLines, state: StreamState, line: &[u8]) -> Result<Option<Found<'_>>, (usize, String)> {
     let words = match std::str::from_utf8(line) {
         Ok(words) => words,
-        Err(_) if others == Others::Skipped => return Ok(None),
+        Err(_) if others == OtherLines::Skipped => return Ok(None),
         Err(_) => return Err((0, "this line is not UTF-8".to_owned())),
     };
     let column = match message(words) {
         Some((column, _)) => column,
-        None if others == Others::Skipped => return Ok(None),
+        None if others == OtherLines::Skipped => return Ok(None),
         None => words.len() - words.trim_start().len(),
     };
     let rest = words[column..].trim_end();
@@ -92,8 +92,8 @@ fn read(others: Others, state: State, line: &[u8]) -> Result<Option<Found<'_>>, 
             Ok((entry, next)) => Ok(Some((entry, column, next))),
             Err(problem) => Err((column, problem)),
         },
-        None if others == Others::Skipped && !begins_like_one(rest) => Ok(None),
-        None if state == State::Told && !begins_like_one(rest) => Ok(None),
+        None if others == OtherLines::Skipped && !begins_like_one(rest) => Ok(None),
+        None if state == StreamState::Told && !begins_like_one(rest) => Ok(None),
         None => {
             Err((column, "this is no operation: process, :type, :function and value between tabs".to_owned()))
         }
@@ -124,7 +124,7 @@ fn begins_like_one(line: &str) -> bool {
     words.next().is_some_and(is_number_or_keyword) && words.next().is_none_or(|kind| kind.starts_with(':'))
 }
 
-/// The first word of a text, and what follows the blanks behind it.
+/// The first word of a text, and what follows the blanks after it.
 fn word(text: &str) -> (&str, &str) {
     let (word, rest) = text.split_at(text.find(char::is_whitespace).unwrap_or(text.len()));
     (word, rest.trim_start())
@@ -145,8 +145,8 @@ fn fields(line: &str) -> Option<[&str; 4]> {
     (keyword(kind) && keyword(function)).then_some([process.trim(), kind, function, rest])
 }
 
-fn entry<'a>([process, kind, f, rest]: [&'a str; 4]) -> Result<(Entry<'a>, State), String> {
-    let mut entry = Entry::map();
+fn entry<'a>([process, kind, f, rest]: [&'a str; 4]) -> Result<(HistoryEntry<'a>, StreamState), String> {
+    let mut entry = HistoryEntry::map();
     let process = match (process.parse(), process.strip_prefix(':')) {
         (Ok(number), _) => Edn::Int(number),
         (_, Some(name)) => Edn::Keyword(name),
@@ -174,17 +174,17 @@ fn entry<'a>([process, kind, f, rest]: [&'a str; 4]) -> Result<(Entry<'a>, State
         None => {}
     }
     if error.is_empty() {
-        return Ok((entry, State::Plain));
+        return Ok((entry, StreamState::Plain));
     }
     entry.put(Field::Error, Edn::Word(error.into()));
     // A keyword is whole.
     let is_whole = error.starts_with(':') && !error.contains(char::is_whitespace);
-    Ok((entry, if is_whole { State::Plain } else { State::Told }))
+    Ok((entry, if is_whole { StreamState::Plain } else { StreamState::Told }))
 }
 
 /// The value that a text begins with, and what follows it.
 fn value(rest: &str) -> Result<(Option<Edn<'_>>, &str), String> {
-    let mut reader = Reader::new(rest.as_bytes());
+    let mut reader = EdnReader::new(rest.as_bytes());
     let value = reader.next().map_err(|error| error.problem)?;
     Ok((value, rest[reader.offset()..].trim()))
 }

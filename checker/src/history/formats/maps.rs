@@ -5,7 +5,7 @@
 
 use rustc_hash::FxHashSet;
 
-use super::{Misfit, Recorded, Specification, usual};
+use super::{Recorded, Specification, UnknownFunction, usual};
 use crate::history::{Op, Outcome, Reply, Value};
 
 /// The map that an answer shows.
@@ -17,7 +17,7 @@ fn map_of(outcome: Option<&Outcome>) -> Option<&Value> {
 }
 
 /// What a history is judged as if its functions are those of a register.
-pub(super) fn tell(recorded: &Recorded, otherwise: Specification) -> Result<Specification, Misfit> {
+pub(super) fn tell(recorded: &Recorded, otherwise: Specification) -> Result<Specification, UnknownFunction> {
     let read = || recorded.recording.operations().filter_map(|operation| map_of(operation.outcome));
     if read().next().is_none() {
         return Ok(otherwise);
@@ -47,5 +47,5 @@ pub(super) fn tell(recorded: &Recorded, otherwise: Specification) -> Result<Spec
          register, --model register if a map is one value; add --initial '{map}' if it was there at first. There is no model for \
          the accounts of a bank"
     );
-    Err(Misfit { function: function.clone(), against })
+    Err(UnknownFunction { function: function.clone(), against })
 }

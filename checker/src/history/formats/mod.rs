@@ -35,13 +35,12 @@ mod usual;
 pub use detect::detect;
 pub(crate) use pump::pump;
 pub use reader::{Reader, read, read_from};
-pub use specification::{Misfit, Specification};
+pub use specification::{Specification, UnknownFunction};
 
 use super::{History, ProcessId, Recording, Value};
 use crate::verdict::Cause;
-use entry::Place;
+use entry::TextPosition;
 
-/// Which format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Format {
     /// `history.jsonl` of raftcheck.
@@ -119,7 +118,7 @@ pub struct Recorded {
     pub cut_off: Option<usize>,
     /// The first line of which the time contradicts the order of the lines.
     pub times_back: Option<usize>,
-    /// The line of the first event, if each event has the line behind the one before.
+    /// The line of the first event, if each event has the line after the one before.
     pub first_line: Option<usize>,
     /// The processes that have names in the text.
     pub names: Vec<(ProcessId, String)>,
@@ -169,7 +168,6 @@ impl Clock {
 pub struct Function {
     /// As the text spells it, without a colon.
     pub name: String,
-    /// The line.
     pub line: usize,
     /// The column, in bytes.
     pub column: usize,
@@ -179,26 +177,24 @@ pub struct Function {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("line {line}, column {column}: {problem}")]
 pub struct FormatError {
-    /// The line.
     pub line: usize,
     /// The column, in bytes.
     pub column: usize,
-    /// What is wrong.
     pub problem: String,
 }
 
 impl FormatError {
     pub(crate) fn at(text: &[u8], offset: usize, problem: impl Into<String>) -> Self {
-        Self::of(Place::START.behind(&text[..offset.min(text.len())]), problem.into())
+        Self::of(TextPosition::START.behind(&text[..offset.min(text.len())]), problem.into())
     }
 
-    pub(crate) fn of(place: Place, problem: String) -> Self {
+    pub(crate) fn of(place: TextPosition, problem: String) -> Self {
         FormatError { line: place.line, column: place.column, problem }
     }
 
     /// An error in a part of a text as one in the whole, where the part begins at this place.
-    fn within(self, base: Place) -> Self {
-        Self::of(base.then(Place { line: self.line, column: self.column }), self.problem)
+    fn within(self, base: TextPosition) -> Self {
+        Self::of(base.then(TextPosition { line: self.line, column: self.column }), self.problem)
     }
 }
 
@@ -218,7 +214,7 @@ pub enum ReadError {
 
 /// Reads one value, written as EDN: `0`, `nil`, `"text"`, `[1 2]`.
 pub fn value(text: &str) -> Result<Value, FormatError> {
-    let mut reader = edn::Reader::new(text.as_bytes());
+    let mut reader = edn::EdnReader::new(text.as_bytes());
     let problem = |problem: &str| FormatError { line: 1, column: 1, problem: problem.to_owned() };
     let first = reader.next()?.ok_or_else(|| problem("a value was expected"))?;
     match reader.next()? {
@@ -226,3 +222,7 @@ pub fn value(text: &str) -> Result<Value, FormatError> {
         None => Ok(first.value()),
     }
 }
+
+#[deprecated(note = "renamed to `UnknownFunction`")]
+#[doc(hidden)]
+pub type Misfit = UnknownFunction;

@@ -1,16 +1,16 @@
 //! Our own `history.jsonl`, seen as one of the formats: the reader is [`jsonl`], and here are places and options.
 
 use super::{Clock, FormatError, Function, Keys, NilReads, Reading, Recorded};
-use crate::history::jsonl::{self, Ending, ReadError};
+use crate::history::jsonl::{self, Ending, JsonlError};
 use crate::history::{Event, EventBody, Op, Outcome, Recorder, Reply, Value};
 
 /// Reads line after line.
 pub(super) struct Own {
     nil_reads: NilReads,
-    reader: jsonl::Reader,
+    reader: jsonl::JsonlReader,
     recorder: Recorder,
     functions: Vec<Function>,
-    /// The line of the first event, and whether each has the line behind the one before.
+    /// The line of the first event, and whether each has the line after the one before.
     lines: Option<(usize, bool)>,
 }
 
@@ -24,7 +24,7 @@ impl Own {
         }
         Ok(Own {
             nil_reads: reading.nil_reads,
-            reader: jsonl::Reader::default(),
+            reader: jsonl::JsonlReader::default(),
             recorder: Recorder::default(),
             functions: Vec::new(),
             lines: None,
@@ -68,7 +68,6 @@ impl Own {
         self.recorder.held()
     }
 
-    /// What was read.
     pub(super) fn finish(self) -> Result<Recorded, FormatError> {
         let mut reader = self.reader;
         let cut_off = match reader.end().map_err(place)? {
@@ -89,14 +88,14 @@ impl Own {
     }
 }
 
-fn place(error: ReadError) -> FormatError {
+fn place(error: JsonlError) -> FormatError {
     let whole = error.to_string();
     let (line, column, problem) = match error {
-        ReadError::NotAHistory(line) | ReadError::Version(line, _) => {
+        JsonlError::NotAHistory(line) | JsonlError::Version(line, _) => {
             (line, 1, whole.split_once(": ").map_or(whole.clone(), |(_, problem)| problem.to_owned()))
         }
-        ReadError::Line(line, column, problem) => (line, column, problem),
-        ReadError::Order(line, problem) => (line, 1, problem),
+        JsonlError::Line(line, column, problem) => (line, column, problem),
+        JsonlError::Order(line, problem) => (line, 1, problem),
     };
     FormatError { line, column: column.max(1), problem }
 }

@@ -1,7 +1,7 @@
 //! A large text, read by two threads.
 //!
 //! Each takes the next block of whole lines and reads its entries, and hands them over when its turn comes, so that the
-//! order is that of the text. A block that turns out to begin in the middle of an entry is read again behind the rest of
+//! order is that of the text. A block that turns out to begin in the middle of an entry is read again after the rest of
 //! that entry. Invariant: the result is that of reading the text in one piece. What it lacks: a gain for entries of many
 //! lines, and for lists; both are read by one thread.
 
@@ -158,7 +158,7 @@ impl Source<'_> {
                 }
                 looked_at = block.len();
                 if looked_at > LONGEST {
-                    // It has no lines; whoever reads it says where it is too long.
+                    // It has no lines; the reader says where it is too long.
                     break;
                 }
             }

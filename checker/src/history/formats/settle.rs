@@ -10,7 +10,7 @@ use super::{NilReads, Recorded, Specification, jepsen, usual};
 use crate::history::{Event, EventBody, Key, Op, Outcome, ProcessId, Recording, Reply, Value};
 
 /// Something that the model has no words for.
-pub(super) struct Strange {
+pub(super) struct Unmodelled {
     pub(super) function: String,
     pub(super) why: String,
 }
@@ -20,7 +20,7 @@ pub(super) fn settle(
     specification: Specification,
     recorded: &mut Recorded,
     nil_reads: NilReads,
-) -> Result<(), Strange> {
+) -> Result<(), Unmodelled> {
     use Specification as S;
     usual::rename(recorded, nil_reads)?;
     match specification {
@@ -38,7 +38,7 @@ pub(super) fn settle(
                 let why = format!(
                     "it shows {set}, and a set does not tell in which order its elements were appended"
                 );
-                Err(Strange { function: "read".to_owned(), why })
+                Err(Unmodelled { function: "read".to_owned(), why })
             })
         }
         S::Set => {
@@ -90,13 +90,13 @@ pub(super) fn settle(
 /// Hands out the events one by one, which takes several times the memory of the recording, and records them again.
 pub(super) fn by_event(
     recorded: &mut Recorded,
-    spell: impl FnOnce(&mut Vec<Event>) -> Result<(), Strange>,
-) -> Result<(), Strange> {
+    spell: impl FnOnce(&mut Vec<Event>) -> Result<(), Unmodelled>,
+) -> Result<(), Unmodelled> {
     let mut history = recorded.recording.history();
     spell(&mut history.events)?;
     // Only drains add events, and so only they can become too many.
     recorded.recording = Recording::of(history)
-        .map_err(|malformed| Strange { function: "drain".to_owned(), why: malformed.to_string() })?;
+        .map_err(|malformed| Unmodelled { function: "drain".to_owned(), why: malformed.to_string() })?;
     Ok(())
 }
 
@@ -105,13 +105,13 @@ pub(super) fn respell(
     events: &mut [Event],
     call: impl Fn(&Op, ProcessId) -> Result<Op, String>,
     answer: impl Fn(&Op, Reply) -> Result<Outcome, String>,
-) -> Result<(), Strange> {
+) -> Result<(), Unmodelled> {
     let mut open: FxHashMap<ProcessId, Op> = FxHashMap::default();
     for event in events {
         match &mut event.body {
             EventBody::Invoke(op) => {
-                let spelled =
-                    call(op, event.process).map_err(|why| Strange { function: op.name().to_owned(), why })?;
+                let spelled = call(op, event.process)
+                    .map_err(|why| Unmodelled { function: op.name().to_owned(), why })?;
                 *op = spelled;
                 open.insert(event.process, op.clone());
             }
@@ -121,7 +121,7 @@ pub(super) fn respell(
                 };
                 let reply = std::mem::replace(reply, Reply::Done);
                 *outcome =
-                    answer(&op, reply).map_err(|why| Strange { function: op.name().to_owned(), why })?;
+                    answer(&op, reply).map_err(|why| Unmodelled { function: op.name().to_owned(), why })?;
             }
         }
     }
@@ -218,7 +218,7 @@ const MOST_GUESSED: usize = 5_000_000;
 
 /// A drain is as many dequeues as it answered elements; they overlap, each in a process of its own. One of unknown outcome
 /// took at most all that anybody ever tried to enqueue.
-fn expand_drains(events: &mut Vec<Event>) -> Result<(), Strange> {
+fn expand_drains(events: &mut Vec<Event>) -> Result<(), Unmodelled> {
     let calls = |name: &'static str| move |event: &&Event| matches!(&event.body, EventBody::Invoke(op) if op.name() == name);
     if !events.iter().any(|event| calls("drain")(&event)) {
         return Ok(());
@@ -265,7 +265,7 @@ fn expand_drains(events: &mut Vec<Event>) -> Result<(), Strange> {
                     let why = format!(
                         "a drain answers the elements that it took, such as [1 2], or nil for none, and not {told}"
                     );
-                    return Err(Strange { function: "drain".to_owned(), why });
+                    return Err(Unmodelled { function: "drain".to_owned(), why });
                 }
             },
             Some(Outcome::Unknown(_)) | None => {
@@ -275,7 +275,7 @@ fn expand_drains(events: &mut Vec<Event>) -> Result<(), Strange> {
                         "its drains of unknown outcome may each have taken any of {enqueued} elements, which are more than \
                          {MOST_GUESSED} dequeues together"
                     );
-                    return Err(Strange { function: "drain".to_owned(), why });
+                    return Err(Unmodelled { function: "drain".to_owned(), why });
                 }
                 vec![None; enqueued]
             }

@@ -42,8 +42,7 @@ pub enum Specification {
 /// A function that the specification does not know, or a value that it makes no sense of.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("this history has :{} at line {}, and {against}", function.name, function.line)]
-pub struct Misfit {
-    /// The function.
+pub struct UnknownFunction {
     pub function: Function,
     /// What it does not go with, and what may help.
     pub against: String,
@@ -133,15 +132,15 @@ impl Specification {
     }
 
     /// Whether it knows all functions.
-    pub fn fits(self, functions: &[Function]) -> Result<(), Misfit> {
+    pub fn fits(self, functions: &[Function]) -> Result<(), UnknownFunction> {
         let strange = functions.iter().find(|function| !self.knows_one(function));
         let Some(function) = strange else { return Ok(()) };
         let against = format!("the model is {self}{}", advice(functions));
-        Err(Misfit { function: function.clone(), against })
+        Err(UnknownFunction { function: function.clone(), against })
     }
 
     /// The narrowest one that knows all functions, and of several such the weakest that the values allow.
-    pub fn detect(recorded: &Recorded) -> Result<Specification, Misfit> {
+    pub fn detect(recorded: &Recorded) -> Result<Specification, UnknownFunction> {
         let functions = &recorded.functions;
         match Self::ALL.into_iter().find(|spec| spec.knows(functions)) {
             Some(Specification::Set) if adds_up(recorded) => Ok(Specification::Counter),
@@ -157,7 +156,7 @@ impl Specification {
     }
 
     /// Why no model knows these functions.
-    fn strangers(functions: &[Function]) -> Misfit {
+    fn strangers(functions: &[Function]) -> UnknownFunction {
         // Of the functions before it one exists that no model knows together with it.
         let known = |upto: usize| Self::ALL.iter().any(|spec| spec.knows(&functions[..upto]));
         let upto = (1..functions.len()).find(|&upto| !known(upto)).unwrap_or(functions.len());
@@ -169,7 +168,7 @@ impl Specification {
             true => "no model knows it".to_owned(),
             false => format!("no model knows it together with {}", before.join(", ")),
         };
-        Misfit { function: functions[upto - 1].clone(), against }
+        UnknownFunction { function: functions[upto - 1].clone(), against }
     }
 
     /// Whether the answer of an operation could have contradicted others. A history without such an answer shows nothing.
@@ -221,12 +220,12 @@ impl Specification {
     }
 
     /// Spells a history in the words that the specification is decided in: a `read` of a set is one of its members, an
-    /// empty list is what an absent one reads as, `inc` is an add of 1, whoever acquires is the owner.
-    pub fn settle(self, recorded: &mut Recorded, nil_reads: NilReads) -> Result<(), Misfit> {
+    /// empty list is what an absent one reads as, `inc` is an add of 1, the process that acquires is the owner.
+    pub fn settle(self, recorded: &mut Recorded, nil_reads: NilReads) -> Result<(), UnknownFunction> {
         settle::settle(self, recorded, nil_reads).map_err(|strange| {
             let first = recorded.functions.iter().find(|function| function.name == strange.function);
             let function = first.cloned().unwrap_or(Function { name: strange.function, line: 1, column: 1 });
-            Misfit { function, against: strange.why }
+            UnknownFunction { function, against: strange.why }
         })
     }
 

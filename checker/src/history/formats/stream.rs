@@ -5,10 +5,10 @@
 //! refused above [`LONGEST`] bytes.
 
 use super::block::{Parsed, parse};
-use super::edn::Reader;
-use super::entry::{Entry, Place, Sink};
+use super::edn::EdnReader;
+use super::entry::{HistoryEntry, Sink, TextPosition};
 use super::json;
-use super::lines::{self, Others};
+use super::lines::{self, OtherLines};
 use super::{Format, FormatError};
 
 /// The most bytes of one entry or one line.
@@ -32,7 +32,7 @@ pub(super) enum Notation {
 
 impl Notation {
     /// The notation of a text that begins like this; nothing if there are too few bytes.
-    fn of(text: &[u8], more: More) -> Option<Notation> {
+    fn of(text: &[u8], more: MoreInput) -> Option<Notation> {
         let text = text.trim_ascii_start();
         match text.first()? {
             b'{' | b'[' => {
@@ -41,13 +41,13 @@ impl Notation {
             b'(' | b'#' | b';' | b'^' | b',' => Some(Notation::Edn),
             // No entry is a word, so it is the name of a process, or there is a log.
             _ => {
-                let whole = |line: &&[u8]| more == More::Never || line.ends_with(b"\n");
+                let whole = |line: &&[u8]| more == MoreInput::Never || line.ends_with(b"\n");
                 let mut lines = text.split_inclusive(|&byte| byte == b'\n').filter(whole);
                 let told = lines.find_map(|line| lines::format(std::str::from_utf8(line).ok()?));
                 match told {
                     Some(Format::JepsenText) => Some(Notation::Lines),
                     Some(_) => Some(Notation::Log),
-                    None => (more == More::Never).then_some(Notation::Edn),
+                    None => (more == MoreInput::Never).then_some(Notation::Edn),
                 }
             }
         }
@@ -56,12 +56,12 @@ impl Notation {
 
 /// Where in the text the next entry is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum State {
+pub(super) enum StreamState {
     /// Nothing was read yet.
     Before,
     /// One follows the other.
     Plain,
-    /// The same behind a line that ends in a text of any length, which may go on.
+    /// The same after a line that ends in a text of any length, which may go on.
     Told,
     /// In a list that this byte closes.
     Listed(u8),
@@ -72,10 +72,10 @@ pub(super) enum State {
 /// Splits a text into entries.
 pub(crate) struct Stream {
     notation: Notation,
-    state: State,
+    state: StreamState,
     /// What was not taken yet, and where it begins.
     pending: Vec<u8>,
-    place: Place,
+    place: TextPosition,
     /// Fewer bytes than this hold no whole entry.
     wanted: usize,
     /// Whether there was an entry.
@@ -87,9 +87,9 @@ impl Stream {
     pub(crate) fn edn() -> Stream {
         Stream {
             notation: Notation::Edn,
-            state: State::Before,
+            state: StreamState::Before,
             pending: Vec::new(),
-            place: Place::START,
+            place: TextPosition::START,
             wanted: 0,
             begun: false,
         }
@@ -110,7 +110,7 @@ impl Stream {
         for piece in text.chunks(PIECE) {
             self.pending.extend_from_slice(piece);
             if self.pending.len() >= self.wanted.min(LONGEST + 1) {
-                self.take(sink, More::Comes)?;
+                self.take(sink, MoreInput::Comes)?;
             }
         }
         Ok(())
@@ -118,9 +118,9 @@ impl Stream {
 
     /// The text is over. Returns the last line if it is cut off; what it says is left out.
     pub(crate) fn finish(&mut self, sink: &mut dyn Sink) -> Result<Option<usize>, FormatError> {
-        self.take(sink, More::Never)?;
+        self.take(sink, MoreInput::Never)?;
         let problem = match self.state {
-            State::Listed(_) => "the list of operations has no end",
+            StreamState::Listed(_) => "the list of operations has no end",
             _ if self.pending.trim_ascii().is_empty() => return Ok(None),
             _ if self.begun => return Ok(Some(self.place.line)),
             _ => "the text ends in the middle of its first entry",
@@ -128,11 +128,11 @@ impl Stream {
         Err(FormatError::of(self.place, problem.to_owned()))
     }
 
-    fn take(&mut self, sink: &mut dyn Sink, more: More) -> Result<(), FormatError> {
+    fn take(&mut self, sink: &mut dyn Sink, more: MoreInput) -> Result<(), FormatError> {
         let mut text = std::mem::take(&mut self.pending);
         if self.notation == Notation::Any {
             match Notation::of(&text, more) {
-                None if more == More::Comes => {
+                None if more == MoreInput::Comes => {
                     self.wanted = text.len() * 2;
                     self.pending = text;
                     return self.bounded();
@@ -144,7 +144,7 @@ impl Stream {
         let consumed = scan(self.notation, &mut self.state, &text, more, &mut |entry, offset| {
             place = place.behind(&text[seen..offset]);
             (seen, entries) = (offset, true);
-            sink.take(&entry, place).map_err(|problem| Stop::At(FormatError::of(place, problem)))
+            sink.accept(&entry, place).map_err(|problem| Stop::At(FormatError::of(place, problem)))
         });
         let consumed = consumed.map_err(|stop| stop.error(base))?;
         self.begun |= entries;
@@ -167,7 +167,7 @@ impl Stream {
 
     /// Whether a text that follows can be read by [`Stream::parse`] before it is known what stands before it.
     pub(super) fn is_plain(&self) -> bool {
-        self.state == State::Plain && !matches!(self.notation, Notation::Lines | Notation::Log)
+        self.state == StreamState::Plain && !matches!(self.notation, Notation::Lines | Notation::Log)
     }
 
     /// How to read such a text.
@@ -208,7 +208,7 @@ impl Stream {
 
 /// Whether more text will follow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum More {
+pub(super) enum MoreInput {
     Comes,
     Never,
 }
@@ -222,7 +222,7 @@ pub(super) enum Stop {
 }
 
 impl Stop {
-    pub(super) fn error(self, base: Place) -> FormatError {
+    pub(super) fn error(self, base: TextPosition) -> FormatError {
         match self {
             Stop::Here(error) => error.within(base),
             Stop::At(error) => error,
@@ -231,81 +231,91 @@ impl Stop {
 }
 
 /// Takes an entry and the offset at which it begins.
-pub(super) type Out<'o, 'a> = &'o mut dyn FnMut(Entry<'a>, usize) -> Result<(), Stop>;
+pub(super) type EntrySink<'o, 'a> = &'o mut dyn FnMut(HistoryEntry<'a>, usize) -> Result<(), Stop>;
 
 /// Hands out the entries of a text, and says how much of the text they took.
 pub(super) fn scan<'a>(
     notation: Notation,
-    state: &mut State,
+    state: &mut StreamState,
     text: &'a [u8],
-    more: More,
-    out: Out<'_, 'a>,
+    more: MoreInput,
+    out: EntrySink<'_, 'a>,
 ) -> Result<usize, Stop> {
     match notation {
         Notation::Json => json::scan(state, text, more, out),
-        Notation::Lines => lines::scan(Others::Refused, state, (text, more), out),
-        Notation::Log => lines::scan(Others::Skipped, state, (text, more), out),
+        Notation::Lines => lines::scan(OtherLines::Refused, state, (text, more), out),
+        Notation::Log => lines::scan(OtherLines::Skipped, state, (text, more), out),
         Notation::Edn | Notation::Any => edn(state, text, more, out),
     }
 }
 
 /// Whether a text that ends in the middle of an entry is one of lines of which the last is cut off. Where more than a line
 /// is missing, something else is wrong.
-pub(super) fn is_cut(state: State, rest: &[u8]) -> bool {
-    matches!(state, State::Plain | State::Told) && !rest.contains(&b'\n')
+pub(super) fn is_cut(state: StreamState, rest: &[u8]) -> bool {
+    matches!(state, StreamState::Plain | StreamState::Told) && !rest.contains(&b'\n')
 }
 
 /// An error at the very end of a text is one of the entry that begins here and has no end.
 pub(super) fn unfinished(text: &[u8], begin: usize, error: FormatError) -> FormatError {
-    let end = Place::START.behind(text);
+    let end = TextPosition::START.behind(text);
     match (error.line, error.column) == (end.line, end.column) {
         true => FormatError::at(text, begin, "the text ends in the middle of what begins here"),
         false => error,
     }
 }
 
-fn edn<'a>(state: &mut State, text: &'a [u8], more: More, out: Out<'_, 'a>) -> Result<usize, Stop> {
-    let mut reader = Reader::new(text);
+fn edn<'a>(
+    state: &mut StreamState,
+    text: &'a [u8],
+    more: MoreInput,
+    out: EntrySink<'_, 'a>,
+) -> Result<usize, Stop> {
+    let mut reader = EdnReader::new(text);
     while reader.space() {
         let mark = reader.offset();
         let step = step(&mut reader, text, *state);
         let is_cut = || step.is_err() && is_cut(*state, &text[mark..]);
-        if reader.starved() && (more == More::Comes || is_cut()) {
+        if reader.starved() && (more == MoreInput::Comes || is_cut()) {
             return Ok(mark);
         }
         match step.map_err(|error| Stop::Here(unfinished(text, mark, error)))? {
-            Step::To(next) => *state = next,
-            Step::Entry(entry, offset) => out(entry, offset)?,
-            Step::End => break,
+            StreamStep::To(next) => *state = next,
+            StreamStep::Entry(entry, offset) => out(entry, offset)?,
+            StreamStep::End => break,
         }
     }
     Ok(text.len())
 }
 
-/// What came next.
 #[expect(clippy::large_enum_variant, reason = "nearly all of them are entries")]
-pub(super) enum Step<'a> {
-    To(State),
-    Entry(Entry<'a>, usize),
+pub(super) enum StreamStep<'a> {
+    To(StreamState),
+    Entry(HistoryEntry<'a>, usize),
     End,
 }
 
-pub(super) fn step<'a>(reader: &mut Reader<'a>, text: &[u8], state: State) -> Result<Step<'a>, FormatError> {
+pub(super) fn step<'a>(
+    reader: &mut EdnReader<'a>,
+    text: &[u8],
+    state: StreamState,
+) -> Result<StreamStep<'a>, FormatError> {
     reader.blank()?;
     let offset = reader.offset();
     if offset == text.len() {
-        return Ok(Step::End);
+        return Ok(StreamStep::End);
     }
     Ok(match state {
-        State::Before => Step::To(reader.enter().map_or(State::Plain, State::Listed)),
-        State::Listed(close) if reader.leave(close) => Step::To(State::After),
-        State::Plain | State::Told | State::Listed(_) => Step::Entry(reader.entry()?, offset),
-        State::After => {
+        StreamState::Before => StreamStep::To(reader.enter().map_or(StreamState::Plain, StreamState::Listed)),
+        StreamState::Listed(close) if reader.leave(close) => StreamStep::To(StreamState::After),
+        StreamState::Plain | StreamState::Told | StreamState::Listed(_) => {
+            StreamStep::Entry(reader.entry()?, offset)
+        }
+        StreamState::After => {
             return Err(FormatError::at(text, offset, "something follows the list of operations"));
         }
     })
 }
 
-pub(super) fn too_long(place: Place) -> FormatError {
+pub(super) fn too_long(place: TextPosition) -> FormatError {
     FormatError::of(place, format!("this goes on for more than {} MiB without an end", LONGEST >> 20))
 }

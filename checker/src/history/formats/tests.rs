@@ -170,7 +170,7 @@ fn damage_is_named_and_nothing_panics() {
     assert_eq!((error.line, error.column), (2, 3), "{error}");
 }
 
-fn spec(text: &str) -> Result<Specification, Misfit> {
+fn spec(text: &str) -> Result<Specification, UnknownFunction> {
     let recorded = read(detect(text.as_bytes()).expect("a format"), text.as_bytes(), &Reading::default());
     Specification::detect(&recorded.unwrap_or_else(|error| panic!("{text}: {error}")))
 }

@@ -5,9 +5,9 @@
 //! order, and took the times a moment earlier. Clocks may begin anywhere, also before zero.
 
 use super::Clock;
-use super::brief::{Brief, Kind};
+use super::brief::{Brief, BriefKind};
 use super::edn::Edn;
-use super::entry::{Entry, Field, Place};
+use super::entry::{Field, HistoryEntry, TextPosition};
 
 /// Takes the time of one entry after the other.
 pub(crate) struct Times {
@@ -23,7 +23,7 @@ pub(crate) struct Times {
 
 /// Whether a call begins or ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Side {
+pub(crate) enum CallSide {
     Call,
     End,
 }
@@ -41,7 +41,7 @@ impl Times {
     }
 
     /// The time of an entry. Before [`Times::finish`] it is a signed number in the bits of this one.
-    pub(crate) fn take(&mut self, entry: &Entry<'_>, side: Side, place: Place) -> u64 {
+    pub(crate) fn take(&mut self, entry: &HistoryEntry<'_>, side: CallSide, place: TextPosition) -> u64 {
         let number = |field| match entry.get(field) {
             Some(Edn::Int(number)) => Some(*number),
             _ => None,
@@ -54,21 +54,26 @@ impl Times {
 
     /// The same once it is known what the times are; nothing before.
     #[inline]
-    pub(crate) fn brief(&mut self, brief: &Brief<'_>, place: Place) -> Option<u64> {
-        let side = if brief.kind == Kind::Invoke { Side::Call } else { Side::End };
+    pub(crate) fn brief(&mut self, brief: &Brief<'_>, place: TextPosition) -> Option<u64> {
+        let side = if brief.kind == BriefKind::Invoke { CallSide::Call } else { CallSide::End };
         let (time, index) = (brief.time.map(|time| time as i64), brief.index.map(|index| index as i64));
         self.known((time, index), side, place)
     }
 
     #[inline]
-    fn known(&mut self, (time, index): (Option<i64>, Option<i64>), side: Side, place: Place) -> Option<u64> {
+    fn known(
+        &mut self,
+        (time, index): (Option<i64>, Option<i64>),
+        side: CallSide,
+        place: TextPosition,
+    ) -> Option<u64> {
         if self.clock? == Clock::Lines {
             return Some(place.line as u64);
         }
         let time = time.unwrap_or(self.last);
         let (own, other) = match side {
-            Side::Call => (&mut self.called, self.ended),
-            Side::End => (&mut self.ended, self.called),
+            CallSide::Call => (&mut self.called, self.ended),
+            CallSide::End => (&mut self.ended, self.called),
         };
         *own = time.max(*own);
         // An entry may be looked at twice.

@@ -3,7 +3,7 @@
 //! Invariant: only what a model of this crate is asked about is renamed. A reader keeps the names, because somebody's own model may
 //! know them.
 
-use super::settle::{Strange, by_event, respell};
+use super::settle::{Unmodelled, by_event, respell};
 use super::{NilReads, Recorded, Specification, jepsen};
 use crate::history::{Key, Op, Outcome, Reply, Value};
 
@@ -26,7 +26,7 @@ pub(super) fn name(function: &str) -> Option<&'static str> {
 }
 
 /// Gives all functions their usual names.
-pub(super) fn rename(recorded: &mut Recorded, nil_reads: NilReads) -> Result<(), Strange> {
+pub(super) fn rename(recorded: &mut Recorded, nil_reads: NilReads) -> Result<(), Unmodelled> {
     if recorded.functions.iter().all(|function| name(&function.name).is_none()) {
         return Ok(());
     }

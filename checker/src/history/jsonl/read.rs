@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use rustc_hash::FxHashMap;
 use serde::Deserialize;
 
-use super::scalar::{Name, Scalar, Seen, present};
+use super::scalar::{CasFound, JsonName, JsonScalar, present};
 use super::{FORMAT, VERSION};
 use crate::history::operations::Problem;
 use crate::history::processes::Processes;
@@ -22,7 +22,7 @@ pub enum Ending {
 
 /// Why a history file could not be read. Lines and columns count from 1.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum ReadError {
+pub enum JsonlError {
     /// There is no header line, or one of another format.
     #[error(
         "line {0}: this is not a raftcheck history: it must start with {{\"format\":\"raftcheck-history\",\"version\":1}}"
@@ -42,8 +42,8 @@ pub enum ReadError {
 }
 
 /// Reads a whole history from its lines (with or without their newlines). Empty lines are skipped.
-pub fn read<L: AsRef<[u8]>>(lines: impl IntoIterator<Item = L>) -> Result<(History, Ending), ReadError> {
-    let mut reader = Reader::default();
+pub fn read<L: AsRef<[u8]>>(lines: impl IntoIterator<Item = L>) -> Result<(History, Ending), JsonlError> {
+    let mut reader = JsonlReader::default();
     let mut events = Vec::new();
     for (at, line) in lines.into_iter().enumerate() {
         events.extend(reader.line(at + 1, line.as_ref())?);
@@ -54,7 +54,7 @@ pub fn read<L: AsRef<[u8]>>(lines: impl IntoIterator<Item = L>) -> Result<(Histo
 enum LineError {
     /// It ends before it is whole.
     Unfinished(usize, String),
-    Fatal(ReadError),
+    Fatal(JsonlError),
 }
 
 /// The name of the only key, where none is named.
@@ -62,10 +62,10 @@ const ONLY: &str = "x";
 
 /// Reads a history line by line.
 #[derive(Default)]
-pub struct Reader {
+pub struct JsonlReader {
     headed: bool,
     /// The end of the last line is missing, which is no damage if no line follows.
-    held: Option<ReadError>,
+    held: Option<JsonlError>,
     number: usize,
     latest: u64,
     /// Whether events have times; unknown before the first one.
@@ -76,9 +76,9 @@ pub struct Reader {
     keys: FxHashMap<Box<str>, (Key, bool)>,
 }
 
-impl Reader {
+impl JsonlReader {
     /// Takes the line of this number, with or without its newline. Empty lines are skipped.
-    pub fn line(&mut self, number: usize, line: &[u8]) -> Result<Option<Event>, ReadError> {
+    pub fn line(&mut self, number: usize, line: &[u8]) -> Result<Option<Event>, JsonlError> {
         self.number = number;
         if line.trim_ascii().is_empty() {
             return Ok(None);
@@ -90,10 +90,10 @@ impl Reader {
             Ok(event) => Ok(event),
             // Only the last line may be cut off, and only then is it known which line is the last.
             Err(LineError::Unfinished(column, why)) if !line.ends_with(b"\n") => {
-                self.held = Some(ReadError::Line(number, column, why));
+                self.held = Some(JsonlError::Line(number, column, why));
                 Ok(None)
             }
-            Err(LineError::Unfinished(column, why)) => Err(ReadError::Line(number, column, why)),
+            Err(LineError::Unfinished(column, why)) => Err(JsonlError::Line(number, column, why)),
             Err(LineError::Fatal(error)) => Err(error),
         }
     }
@@ -109,18 +109,18 @@ impl Reader {
     }
 
     /// There are no more lines.
-    pub fn finish(mut self) -> Result<Ending, ReadError> {
+    pub fn finish(mut self) -> Result<Ending, JsonlError> {
         self.end()
     }
 
     /// The same, for those who want to know more.
-    pub(crate) fn end(&mut self) -> Result<Ending, ReadError> {
+    pub(crate) fn end(&mut self) -> Result<Ending, JsonlError> {
         match self.held.take() {
             None if self.headed => Ok(Ending::Complete),
-            None => Err(ReadError::NotAHistory(self.number.max(1))),
+            None => Err(JsonlError::NotAHistory(self.number.max(1))),
             // A cut header is no history at all.
-            Some(ReadError::Line(number, ..)) if self.headed => Ok(Ending::Truncated(number)),
-            Some(ReadError::Line(number, ..)) => Err(ReadError::NotAHistory(number)),
+            Some(JsonlError::Line(number, ..)) if self.headed => Ok(Ending::Truncated(number)),
+            Some(JsonlError::Line(number, ..)) => Err(JsonlError::NotAHistory(number)),
             Some(error) => Err(error),
         }
     }
@@ -129,15 +129,15 @@ impl Reader {
         let line = line.trim_ascii_end();
         let damaged = |e: serde_json::Error| match e.is_eof() {
             true => LineError::Unfinished(e.column(), plain_message(&e)),
-            false => LineError::Fatal(ReadError::Line(number, e.column(), plain_message(&e))),
+            false => LineError::Fatal(JsonlError::Line(number, e.column(), plain_message(&e))),
         };
         if !self.headed {
             let header: Header<'_> = serde_json::from_slice(line).map_err(damaged)?;
             if header.format != FORMAT {
-                return Err(LineError::Fatal(ReadError::NotAHistory(number)));
+                return Err(LineError::Fatal(JsonlError::NotAHistory(number)));
             }
             if header.version != VERSION {
-                return Err(LineError::Fatal(ReadError::Version(number, header.version)));
+                return Err(LineError::Fatal(JsonlError::Version(number, header.version)));
             }
             self.headed = true;
             return Ok(None);
@@ -162,7 +162,7 @@ impl Reader {
         if time < self.latest {
             let why = Problem::TimeBackward(time, self.latest);
             let why = format!("{why}; if logs of several clients were joined, sort their lines by \"t\"");
-            return Err(LineError::Fatal(ReadError::Order(number, why)));
+            return Err(LineError::Fatal(JsonlError::Order(number, why)));
         }
         self.latest = time;
         if call {
@@ -174,7 +174,7 @@ impl Reader {
                 if let Some((since, _)) = self.open.insert(process, (number, op.clone())) {
                     let who = self.processes.called(process);
                     let why = format!("{who} invokes a call while its call of line {since} is still open");
-                    return Err(LineError::Fatal(ReadError::Order(number, why)));
+                    return Err(LineError::Fatal(JsonlError::Order(number, why)));
                 }
                 EventBody::Invoke(op)
             }
@@ -193,17 +193,17 @@ impl Reader {
     fn process(&mut self, line: &Line<'_>) -> Result<Option<ProcessId>, String> {
         self.processes.of(match &line.p {
             None => Value::Nil,
-            Some(Name::Number(number)) => Value::Int(*number),
-            Some(Name::Text(name)) => Value::Text(name.as_ref().into()),
+            Some(JsonName::Number(number)) => Value::Int(*number),
+            Some(JsonName::Text(name)) => Value::Text(name.as_ref().into()),
         })
     }
 
     /// The key of this name, one allocation for all its operations.
-    fn key(&mut self, name: Option<&Name<'_>>) -> Result<Key, String> {
+    fn key(&mut self, name: Option<&JsonName<'_>>) -> Result<Key, String> {
         let (name, is_number) = match name {
             None => (Cow::Borrowed(ONLY), false),
-            Some(Name::Number(number)) => (Cow::Owned(number.to_string()), true),
-            Some(Name::Text(name)) => (Cow::Borrowed(name.as_ref()), false),
+            Some(JsonName::Number(number)) => (Cow::Owned(number.to_string()), true),
+            Some(JsonName::Text(name)) => (Cow::Borrowed(name.as_ref()), false),
         };
         match self.keys.get(name.as_ref()) {
             Some((key, as_number)) if *as_number == is_number => Ok(key.clone()),
@@ -255,8 +255,8 @@ fn outcome(number: usize, kind: Type, op: &Op, line: &Line<'_>) -> Result<Outcom
         f => f == op.name(),
     });
     let same_key = line.key.as_ref().is_none_or(|key| match key {
-        Name::Number(number) => number.to_string() == *op.key().0,
-        Name::Text(name) => name.as_ref() == &*op.key().0,
+        JsonName::Number(number) => number.to_string() == *op.key().0,
+        JsonName::Text(name) => name.as_ref() == &*op.key().0,
     });
     if !same_f || !same_key {
         let why = format!("this completes another call than the open one, {} {}", op.name(), op.key());
@@ -270,8 +270,8 @@ fn outcome(number: usize, kind: Type, op: &Op, line: &Line<'_>) -> Result<Outcom
             Outcome::Ok(line.value.as_ref().map_or(Reply::Done, |value| Reply::Value(value.0.clone())))
         }
         Type::Ok | Type::Invoke => Outcome::Ok(match (&line.mismatch, op.is_read()) {
-            (Some(Seen::Told(value)), false) => Reply::Mismatch(Some(value.0.clone())),
-            (Some(Seen::Untold), false) => Reply::Mismatch(None),
+            (Some(CasFound::Told(value)), false) => Reply::Mismatch(Some(value.0.clone())),
+            (Some(CasFound::Untold), false) => Reply::Mismatch(None),
             (_, true) => match &line.value {
                 Some(value) => Reply::Value(value.0.clone()),
                 None => return Err(missing(number, "an ok read needs the \"value\" that it saw")),
@@ -282,11 +282,11 @@ fn outcome(number: usize, kind: Type, op: &Op, line: &Line<'_>) -> Result<Outcom
 }
 
 fn order(number: usize, problem: Problem) -> LineError {
-    LineError::Fatal(ReadError::Order(number, problem.to_string()))
+    LineError::Fatal(JsonlError::Order(number, problem.to_string()))
 }
 
 fn missing(number: usize, why: &str) -> LineError {
-    LineError::Fatal(ReadError::Line(number, 1, why.to_owned()))
+    LineError::Fatal(JsonlError::Line(number, 1, why.to_owned()))
 }
 
 /// The message without serde_json's own position, which counts lines within our line.
@@ -310,17 +310,17 @@ struct Header<'a> {
 struct Line<'a> {
     t: Option<u64>,
     #[serde(borrow)]
-    p: Option<Name<'a>>,
+    p: Option<JsonName<'a>>,
     #[serde(rename = "type")]
     kind: Type,
     #[serde(borrow)]
     f: Option<Cow<'a, str>>,
     #[serde(borrow)]
-    key: Option<Name<'a>>,
+    key: Option<JsonName<'a>>,
     #[serde(default, deserialize_with = "present")]
-    value: Option<Scalar>,
+    value: Option<JsonScalar>,
     #[serde(default, deserialize_with = "present")]
-    mismatch: Option<Seen>,
+    mismatch: Option<CasFound>,
     #[serde(borrow)]
     node: Option<Cow<'a, str>>,
     #[serde(borrow)]

@@ -16,12 +16,12 @@ pub(super) fn present<'de, D: de::Deserializer<'de>, T: Deserialize<'de>>(
 }
 
 /// What a process or a key is called.
-pub(super) enum Name<'a> {
+pub(super) enum JsonName<'a> {
     Number(i64),
     Text(Cow<'a, str>),
 }
 
-impl<'de: 'a, 'a> Deserialize<'de> for Name<'a> {
+impl<'de: 'a, 'a> Deserialize<'de> for JsonName<'a> {
     fn deserialize<D: de::Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
         from.deserialize_any(NameVisitor)
     }
@@ -30,46 +30,48 @@ impl<'de: 'a, 'a> Deserialize<'de> for Name<'a> {
 struct NameVisitor;
 
 impl<'de> Visitor<'de> for NameVisitor {
-    type Value = Name<'de>;
+    type Value = JsonName<'de>;
 
     fn expecting(&self, f: &mut Formatter<'_>) -> std::fmt::Result {
         f.write_str("a string or an integer")
     }
 
-    fn visit_i64<E: de::Error>(self, n: i64) -> Result<Name<'de>, E> {
-        Ok(Name::Number(n))
+    fn visit_i64<E: de::Error>(self, n: i64) -> Result<JsonName<'de>, E> {
+        Ok(JsonName::Number(n))
     }
 
-    fn visit_u64<E: de::Error>(self, n: u64) -> Result<Name<'de>, E> {
-        i64::try_from(n).map(Name::Number).map_err(|_| E::invalid_value(de::Unexpected::Unsigned(n), &self))
+    fn visit_u64<E: de::Error>(self, n: u64) -> Result<JsonName<'de>, E> {
+        i64::try_from(n)
+            .map(JsonName::Number)
+            .map_err(|_| E::invalid_value(de::Unexpected::Unsigned(n), &self))
     }
 
-    fn visit_borrowed_str<E: de::Error>(self, text: &'de str) -> Result<Name<'de>, E> {
-        Ok(Name::Text(Cow::Borrowed(text)))
+    fn visit_borrowed_str<E: de::Error>(self, text: &'de str) -> Result<JsonName<'de>, E> {
+        Ok(JsonName::Text(Cow::Borrowed(text)))
     }
 
-    fn visit_str<E: de::Error>(self, text: &str) -> Result<Name<'de>, E> {
-        Ok(Name::Text(Cow::Owned(text.to_owned())))
+    fn visit_str<E: de::Error>(self, text: &str) -> Result<JsonName<'de>, E> {
+        Ok(JsonName::Text(Cow::Owned(text.to_owned())))
     }
 }
 
-/// A value. Of a CAS that found one, `true` is told apart by [`Seen`].
+/// A value. Of a CAS that found one, `true` is told apart by [`CasFound`].
 #[derive(Clone)]
-pub(super) struct Scalar(pub(super) Value);
+pub(super) struct JsonScalar(pub(super) Value);
 
 /// What a CAS found.
-pub(super) enum Seen {
-    Told(Scalar),
+pub(super) enum CasFound {
+    Told(JsonScalar),
     Untold,
 }
 
-impl<'de> Deserialize<'de> for Scalar {
+impl<'de> Deserialize<'de> for JsonScalar {
     fn deserialize<D: de::Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        from.deserialize_any(ValueVisitor).map(Scalar)
+        from.deserialize_any(ValueVisitor).map(JsonScalar)
     }
 }
 
-impl<'de> Deserialize<'de> for Seen {
+impl<'de> Deserialize<'de> for CasFound {
     fn deserialize<D: de::Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
         from.deserialize_any(SeenVisitor)
     }
@@ -106,7 +108,7 @@ impl<'de> Visitor<'de> for ValueVisitor {
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<Value, A::Error> {
         let mut list = Vec::new();
-        while let Some(item) = items.next_element::<Scalar>()? {
+        while let Some(item) = items.next_element::<JsonScalar>()? {
             list.push(item.0);
         }
         Ok(Value::List(list))
@@ -114,7 +116,7 @@ impl<'de> Visitor<'de> for ValueVisitor {
 
     fn visit_map<A: MapAccess<'de>>(self, mut fields: A) -> Result<Value, A::Error> {
         let mut entries = Vec::new();
-        while let Some((name, value)) = fields.next_entry::<String, Scalar>()? {
+        while let Some((name, value)) = fields.next_entry::<String, JsonScalar>()? {
             entries.push((Value::Text(name.into()), value.0));
         }
         Ok(match entries.as_slice() {
@@ -148,36 +150,36 @@ fn strange(name: &str, value: &Value) -> Option<Value> {
 struct SeenVisitor;
 
 impl<'de> Visitor<'de> for SeenVisitor {
-    type Value = Seen;
+    type Value = CasFound;
 
     fn expecting(&self, f: &mut Formatter<'_>) -> std::fmt::Result {
         f.write_str("true, or the value that was found")
     }
 
-    fn visit_bool<E: de::Error>(self, told: bool) -> Result<Seen, E> {
-        Ok(if told { Seen::Untold } else { Seen::Told(Scalar(Value::boolean(false))) })
+    fn visit_bool<E: de::Error>(self, told: bool) -> Result<CasFound, E> {
+        Ok(if told { CasFound::Untold } else { CasFound::Told(JsonScalar(Value::boolean(false))) })
     }
 
-    fn visit_unit<E: de::Error>(self) -> Result<Seen, E> {
-        ValueVisitor.visit_unit().map(Scalar).map(Seen::Told)
+    fn visit_unit<E: de::Error>(self) -> Result<CasFound, E> {
+        ValueVisitor.visit_unit().map(JsonScalar).map(CasFound::Told)
     }
 
-    fn visit_i64<E: de::Error>(self, n: i64) -> Result<Seen, E> {
-        ValueVisitor.visit_i64(n).map(Scalar).map(Seen::Told)
+    fn visit_i64<E: de::Error>(self, n: i64) -> Result<CasFound, E> {
+        ValueVisitor.visit_i64(n).map(JsonScalar).map(CasFound::Told)
     }
 
-    fn visit_u64<E: de::Error>(self, n: u64) -> Result<Seen, E> {
-        ValueVisitor.visit_u64(n).map(Scalar).map(Seen::Told)
+    fn visit_u64<E: de::Error>(self, n: u64) -> Result<CasFound, E> {
+        ValueVisitor.visit_u64(n).map(JsonScalar).map(CasFound::Told)
     }
 
-    fn visit_str<E: de::Error>(self, text: &str) -> Result<Seen, E> {
-        ValueVisitor.visit_str(text).map(Scalar).map(Seen::Told)
+    fn visit_str<E: de::Error>(self, text: &str) -> Result<CasFound, E> {
+        ValueVisitor.visit_str(text).map(JsonScalar).map(CasFound::Told)
     }
 
-    fn visit_seq<A: SeqAccess<'de>>(self, items: A) -> Result<Seen, A::Error> {
-        ValueVisitor.visit_seq(items).map(Scalar).map(Seen::Told)
+    fn visit_seq<A: SeqAccess<'de>>(self, items: A) -> Result<CasFound, A::Error> {
+        ValueVisitor.visit_seq(items).map(JsonScalar).map(CasFound::Told)
     }
-    fn visit_map<A: MapAccess<'de>>(self, fields: A) -> Result<Seen, A::Error> {
-        ValueVisitor.visit_map(fields).map(Scalar).map(Seen::Told)
+    fn visit_map<A: MapAccess<'de>>(self, fields: A) -> Result<CasFound, A::Error> {
+        ValueVisitor.visit_map(fields).map(JsonScalar).map(CasFound::Told)
     }
 }

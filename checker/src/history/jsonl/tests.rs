@@ -79,7 +79,7 @@ fn written(history: &History) -> String {
     text
 }
 
-fn parse(text: &str) -> Result<(History, Ending), ReadError> {
+fn parse(text: &str) -> Result<(History, Ending), JsonlError> {
     read(text.split_inclusive('\n'))
 }
 
@@ -99,7 +99,7 @@ proptest! {
         match read(bytes.split_inclusive(|&b| b == b'\n')) {
             // A line may be whole but for its newline.
             Ok((back, _)) => prop_assert!(back.events.len() + 1 == whole || back.events.len() == whole),
-            Err(error) => prop_assert!(matches!(error, ReadError::NotAHistory(_)) && whole == 0, "{}", error),
+            Err(error) => prop_assert!(matches!(error, JsonlError::NotAHistory(_)) && whole == 0, "{}", error),
         }
     }
 
@@ -159,10 +159,10 @@ fn damage_is_named_with_line_and_column() {
     );
     let other = "{\"t\":6,\"p\":1,\"type\":\"ok\",\"f\":\"write\",\"key\":\"r\"}\n";
     assert!(error(&format!("{INVOKE}{other}")).contains("completes another call"));
-    assert!(matches!(parse("[]\n[]\n"), Err(ReadError::NotAHistory(1)) | Err(ReadError::Line(1, ..))));
-    assert!(matches!(parse(""), Err(ReadError::NotAHistory(1))));
+    assert!(matches!(parse("[]\n[]\n"), Err(JsonlError::NotAHistory(1)) | Err(JsonlError::Line(1, ..))));
+    assert!(matches!(parse(""), Err(JsonlError::NotAHistory(1))));
     let newer = "{\"format\":\"raftcheck-history\",\"version\":2}\n";
-    assert!(matches!(parse(newer), Err(ReadError::Version(1, 2))));
+    assert!(matches!(parse(newer), Err(JsonlError::Version(1, 2))));
 }
 
 #[test]

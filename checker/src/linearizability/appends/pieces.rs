@@ -14,36 +14,36 @@ pub(super) const NIL: &Value = &Value::Nil;
 
 /// What a key holds: a text, or what stands in a list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) enum Content<'h> {
+pub(super) enum KeyContent<'h> {
     Text(&'h str),
     Items(&'h [Value]),
 }
 
-impl<'h> Content<'h> {
+impl<'h> KeyContent<'h> {
     /// In bytes, or in elements.
     fn len(self) -> usize {
         match self {
-            Content::Text(text) => text.len(),
-            Content::Items(items) => items.len(),
+            KeyContent::Text(text) => text.len(),
+            KeyContent::Items(items) => items.len(),
         }
     }
 
     /// What stands here; nothing, if that would tear a letter apart.
-    fn part(self, range: Range<usize>) -> Option<Content<'h>> {
+    fn part(self, range: Range<usize>) -> Option<KeyContent<'h>> {
         match self {
-            Content::Text(text) => text.get(range).map(Content::Text),
-            Content::Items(items) => items.get(range).map(Content::Items),
+            KeyContent::Text(text) => text.get(range).map(KeyContent::Text),
+            KeyContent::Items(items) => items.get(range).map(KeyContent::Items),
         }
     }
 
     /// How long the two are the same.
-    fn common(self, other: Content<'_>) -> usize {
+    fn common(self, other: KeyContent<'_>) -> usize {
         fn count<T: PartialEq>(a: &[T], b: &[T]) -> usize {
             a.iter().zip(b).take_while(|(a, b)| a == b).count()
         }
         match (self, other) {
-            (Content::Text(a), Content::Text(b)) => count(a.as_bytes(), b.as_bytes()),
-            (Content::Items(a), Content::Items(b)) => count(a, b),
+            (KeyContent::Text(a), KeyContent::Text(b)) => count(a.as_bytes(), b.as_bytes()),
+            (KeyContent::Items(a), KeyContent::Items(b)) => count(a, b),
             _ => 0,
         }
     }
@@ -57,13 +57,12 @@ pub(super) struct Append<'h> {
 }
 
 /// How a state came about.
-pub(super) enum Origin<'h> {
+pub(super) enum StateOrigin<'h> {
     /// It was there at first, or something removed what was there.
     Empty,
-    /// This was put.
     Put(&'h Value),
     /// This was appended to that.
-    Appended(Append<'h>, Content<'h>),
+    Appended(Append<'h>, KeyContent<'h>),
     /// No calls make it.
     Nowhere,
     /// There are several ways.
@@ -85,14 +84,14 @@ enum Way {
 pub(super) struct Pieces<'h> {
     /// Whether keys hold texts; otherwise they hold lists.
     texts: bool,
-    appended: FxHashMap<Content<'h>, Append<'h>>,
+    appended: FxHashMap<KeyContent<'h>, Append<'h>>,
     /// The lengths of what was appended, the smallest first.
     ends: Vec<usize>,
-    put: FxHashMap<Content<'h>, &'h Value>,
+    put: FxHashMap<KeyContent<'h>, &'h Value>,
     put_lengths: FxHashSet<usize>,
     /// The last state that was taken apart, and how each of its beginnings can have come about, by their lengths. States mostly
     /// go on from one another, and then only what is new is looked at.
-    state: Content<'h>,
+    state: KeyContent<'h>,
     ways: Vec<Way>,
 }
 
@@ -111,7 +110,7 @@ impl<'h> Pieces<'h> {
             ends: Vec::new(),
             put: FxHashMap::default(),
             put_lengths: FxHashSet::default(),
-            state: Content::Text(""),
+            state: KeyContent::Text(""),
             ways: vec![Way::Empty],
         };
         for (at, call) in calls.iter().enumerate() {
@@ -141,11 +140,11 @@ impl<'h> Pieces<'h> {
         apart.then_some(known)
     }
 
-    pub(super) fn content(&self, value: &'h Value) -> Content<'h> {
+    pub(super) fn content(&self, value: &'h Value) -> KeyContent<'h> {
         match value {
-            Value::Text(text) if self.texts => Content::Text(text),
-            Value::Nil if self.texts => Content::Text(""),
-            value => Content::Items(pieces(value)),
+            Value::Text(text) if self.texts => KeyContent::Text(text),
+            Value::Nil if self.texts => KeyContent::Text(""),
+            value => KeyContent::Items(pieces(value)),
         }
     }
 
@@ -155,35 +154,37 @@ impl<'h> Pieces<'h> {
     }
 
     /// How a state came about, if it ever was.
-    pub(super) fn origin(&mut self, state: Content<'h>) -> Origin<'h> {
+    pub(super) fn origin(&mut self, state: KeyContent<'h>) -> StateOrigin<'h> {
         self.take_apart(state);
         let len = state.len();
         let origin = match self.ways[len] {
-            Way::Empty => Some(Origin::Empty),
-            Way::Put => self.put.get(&state).map(|value| Origin::Put(value)),
+            Way::Empty => Some(StateOrigin::Empty),
+            Way::Put => self.put.get(&state).map(|value| StateOrigin::Put(value)),
             Way::Appended(end) => {
                 let before = len - end as usize;
                 let append = state.part(before..len).and_then(|end| self.appended.get(&end));
-                append.zip(state.part(0..before)).map(|(&append, before)| Origin::Appended(append, before))
+                append
+                    .zip(state.part(0..before))
+                    .map(|(&append, before)| StateOrigin::Appended(append, before))
             }
             Way::No => None,
-            Way::Several => Some(Origin::Unclear),
+            Way::Several => Some(StateOrigin::Unclear),
         };
-        origin.unwrap_or(Origin::Nowhere)
+        origin.unwrap_or(StateOrigin::Nowhere)
     }
 
-    /// Of a state from nowhere what stands behind the longest beginning that something explains.
-    pub(super) fn strange(&mut self, state: Content<'h>) -> String {
+    /// Of a state from nowhere what stands after the longest beginning that something explains.
+    pub(super) fn strange(&mut self, state: KeyContent<'h>) -> String {
         self.take_apart(state);
         let known = (0..state.len()).rev().find(|&len| self.ways[len] != Way::No).unwrap_or(0);
         match state.part(known..state.len()).unwrap_or(state) {
-            Content::Text(text) => format!("{text:?}"),
-            Content::Items(items) => items.first().unwrap_or(NIL).to_string(),
+            KeyContent::Text(text) => format!("{text:?}"),
+            KeyContent::Items(items) => items.first().unwrap_or(NIL).to_string(),
         }
     }
 
     /// Finds out how the beginnings of a state can have come about.
-    fn take_apart(&mut self, state: Content<'h>) {
+    fn take_apart(&mut self, state: KeyContent<'h>) {
         let common = self.state.common(state);
         if common == state.len() {
             return;

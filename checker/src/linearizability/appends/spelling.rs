@@ -4,11 +4,11 @@
 //! one that nobody saw is a write of something that nobody looks for.
 //!
 //! Invariant: an order of the key is one of the register, as long as the register is told no more than is certain
-//! ([`Told::Certain`]). What only a refused CAS, or one of unknown outcome, speaks of may never have been there.
+//! ([`ToldStates::Certain`]). What only a refused CAS, or one of unknown outcome, speaks of may never have been there.
 
 use rustc_hash::FxHashMap;
 
-use super::pieces::{Append, Content, NIL, Origin, Pieces};
+use super::pieces::{Append, KeyContent, NIL, Pieces, StateOrigin};
 use crate::history::{Op, Reply, Value};
 use crate::linearizability::{Call, Contradiction, OPEN};
 
@@ -21,8 +21,7 @@ pub(super) enum Unclear {
 /// An append that somebody saw.
 #[derive(Clone, Copy)]
 struct Seen<'h> {
-    /// What it left.
-    left: Content<'h>,
+    left: KeyContent<'h>,
     /// The name of the state before it.
     before: &'h Value,
     /// Who saw it.
@@ -40,7 +39,7 @@ enum Name<'h> {
 
 /// What the register is told of states that were perhaps never there.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Told {
+pub(super) enum ToldStates {
     /// That a refused CAS did not find them, whatever was before; and that no CAS of unknown outcome did. An order of this
     /// register mostly is one of the key.
     Guesses,
@@ -48,7 +47,6 @@ pub(super) enum Told {
     Certain,
 }
 
-/// See the module.
 pub(super) struct Spelling<'h> {
     pieces: Pieces<'h>,
     /// By position of the append.
@@ -97,15 +95,15 @@ impl<'h> Spelling<'h> {
         let mut above: Option<usize> = None;
         loop {
             let (name, below) = match self.pieces.origin(state) {
-                Origin::Empty => (NIL, None),
-                Origin::Put(value) => (value, None),
-                Origin::Appended(append, before) => match self.seen.get(&append.at) {
+                StateOrigin::Empty => (NIL, None),
+                StateOrigin::Put(value) => (value, None),
+                StateOrigin::Appended(append, before) => match self.seen.get(&append.at) {
                     Some(known) if known.left == state => (append.element, None),
                     Some(known) => return Err(disagree(calls, (by, known.by), append)),
                     None => (append.element, Some((append.at, before))),
                 },
-                Origin::Unclear => return Err(Unclear::NotCovered),
-                Origin::Nowhere => {
+                StateOrigin::Unclear => return Err(Unclear::NotCovered),
+                StateOrigin::Nowhere => {
                     let strange = self.pieces.strange(state);
                     let why = format!("{} shows {strange}, which nobody ever tried to put there", calls[by]);
                     return Err(Unclear::Contradiction(Contradiction { calls: vec![by], why }));
@@ -122,7 +120,7 @@ impl<'h> Spelling<'h> {
     }
 
     /// The calls in the words of a register, in their places. Without guesses there is only one way to tell them.
-    pub(super) fn words(&mut self, calls: &[Call<'h>], told: Told) -> Words {
+    pub(super) fn words(&mut self, calls: &[Call<'h>], told: ToldStates) -> Words {
         let mut words = Words { acts: Vec::with_capacity(calls.len()), guesses: false };
         for (at, call) in calls.iter().enumerate() {
             let act = self.word(at, call, told, &mut words.guesses);
@@ -131,7 +129,13 @@ impl<'h> Spelling<'h> {
         words
     }
 
-    fn word(&mut self, at: usize, call: &Call<'h>, told: Told, guesses: &mut bool) -> (Op, Option<Reply>) {
+    fn word(
+        &mut self,
+        at: usize,
+        call: &Call<'h>,
+        told: ToldStates,
+        guesses: &mut bool,
+    ) -> (Op, Option<Reply>) {
         let key = call.op.key().clone();
         let reply = call.reply.cloned();
         let put = || call.puts().map_or(NIL, |value| self.pieces.put(value)).clone();
@@ -149,7 +153,7 @@ impl<'h> Spelling<'h> {
                     Name::Is(name) => name.clone(),
                     Name::Perhaps(name) => {
                         *guesses = true;
-                        if told == Told::Guesses { name.clone() } else { nothing(expected) }
+                        if told == ToldStates::Guesses { name.clone() } else { nothing(expected) }
                     }
                     Name::None => nothing(expected),
                 };
@@ -160,7 +164,7 @@ impl<'h> Spelling<'h> {
                 let new = put();
                 match self.name_of(expected) {
                     Name::Is(name) => (Op::Cas { key, expected: name.clone(), new }, reply),
-                    Name::Perhaps(_) if told == Told::Certain => (Op::Write { key, value: new }, reply),
+                    Name::Perhaps(_) if told == ToldStates::Certain => (Op::Write { key, value: new }, reply),
                     name => {
                         *guesses |= matches!(name, Name::Perhaps(_));
                         (Op::Cas { key, expected: nothing(expected), new }, reply)
@@ -175,16 +179,16 @@ impl<'h> Spelling<'h> {
     fn name_of(&mut self, value: &'h Value) -> Name<'h> {
         let state = self.pieces.content(value);
         match self.pieces.origin(state) {
-            Origin::Empty => Name::Is(NIL),
-            Origin::Put(value) => Name::Is(value),
-            Origin::Appended(append, _) => match self.seen.get(&append.at) {
+            StateOrigin::Empty => Name::Is(NIL),
+            StateOrigin::Put(value) => Name::Is(value),
+            StateOrigin::Appended(append, _) => match self.seen.get(&append.at) {
                 Some(seen) if seen.left == state => Name::Is(append.element),
                 Some(_) => Name::None,
                 None => Name::Perhaps(append.element),
             },
-            Origin::Nowhere => Name::None,
+            StateOrigin::Nowhere => Name::None,
             // It has several, so any will do.
-            Origin::Unclear => Name::Perhaps(value),
+            StateOrigin::Unclear => Name::Perhaps(value),
         }
     }
 }

@@ -1,9 +1,9 @@
 //! What clients of a course's key-value store can see of a key that they put, append to and get.
 
 use super::*;
-use crate::generate::{BARS, Bar};
+use crate::generate::{BARS, BenchCase};
 use crate::history::{Key, Op, Reply, Value};
-use crate::linearizability::kinds::Against;
+use crate::linearizability::kinds::JudgedAgainst;
 use crate::linearizability::tests::{Owned, unlimited, view};
 use crate::linearizability::{FailedCas, OPEN, check_specification, explained};
 use crate::verdict::Verdict;
@@ -32,12 +32,12 @@ fn get(seen: Value, from: u32, to: u32) -> Owned {
     call(Op::Read { key: key() }, Reply::Value(seen), from, to)
 }
 
-fn judged(owned: &[Owned]) -> Ruling {
+fn judged(owned: &[Owned]) -> KeyResult {
     let calls = view(owned);
-    let decision = crate::linearizability::decide(&calls, Against::Store, &unlimited());
-    let ruling = explained(&calls, decision, Against::Store, &unlimited());
+    let decision = crate::linearizability::decide(&calls, JudgedAgainst::Store, &unlimited());
+    let ruling = explained(&calls, decision, JudgedAgainst::Store, &unlimited());
     assert_eq!(
-        matches!(ruling, Ruling::Holds(_)),
+        matches!(ruling, KeyResult::Holds(_)),
         crate::linearizability::brute::linearizable(&calls, &List)
     );
     ruling
@@ -45,7 +45,7 @@ fn judged(owned: &[Owned]) -> Ruling {
 
 fn why(owned: &[Owned]) -> String {
     match judged(owned) {
-        Ruling::Violated(found) => found.why,
+        KeyResult::Violated(found) => found.why,
         other => panic!("{other:?}"),
     }
 }
@@ -53,7 +53,8 @@ fn why(owned: &[Owned]) -> String {
 #[test]
 fn an_append_goes_on_from_what_was_put() {
     let start = [put("a.", 1, 2), append("b.", 3, 4)];
-    let held = |seen: Value| matches!(judged(&[&start[..], &[get(seen, 5, 6)]].concat()), Ruling::Holds(_));
+    let held =
+        |seen: Value| matches!(judged(&[&start[..], &[get(seen, 5, 6)]].concat()), KeyResult::Holds(_));
     assert!(held(text("a.b.")));
     assert!(held(Value::List(vec![text("a."), text("b.")])), "a store of lists shows both");
     assert!(!held(text("b.")) && !held(text("a.")) && !held(text("b.a.")) && !held(Value::Nil));
@@ -63,8 +64,8 @@ fn an_append_goes_on_from_what_was_put() {
 fn an_append_after_a_delete_stands_alone() {
     let delete = call(Op::Delete { key: key() }, Reply::Done, 3, 4);
     let start = [put("a.", 1, 2), delete, append("b.", 5, 6)];
-    assert!(matches!(judged(&[&start[..], &[get(text("b."), 7, 8)]].concat()), Ruling::Holds(_)));
-    assert!(matches!(judged(&[&start[..], &[get(text("a.b."), 7, 8)]].concat()), Ruling::Violated(_)));
+    assert!(matches!(judged(&[&start[..], &[get(text("b."), 7, 8)]].concat()), KeyResult::Holds(_)));
+    assert!(matches!(judged(&[&start[..], &[get(text("a.b."), 7, 8)]].concat()), KeyResult::Violated(_)));
 }
 
 #[test]
@@ -98,9 +99,9 @@ fn numbered_pieces_need_no_search() {
         owned.push(get(text(&seen), now, now + 1));
         now += 2;
     }
-    assert!(matches!(judge(&view(&owned), &unlimited()), Ruling::Holds(_)));
+    assert!(matches!(judge(&view(&owned), &unlimited()), KeyResult::Holds(_)));
     owned.push(get(text("29."), now, now + 1));
-    assert!(matches!(judge(&view(&owned), &unlimited()), Ruling::Violated(_)));
+    assert!(matches!(judge(&view(&owned), &unlimited()), KeyResult::Violated(_)));
 }
 
 /// What is appended twice, or can be read in two ways, is searched for an order.
@@ -108,14 +109,16 @@ fn numbered_pieces_need_no_search() {
 fn ambiguous_pieces_are_searched() {
     let twice = [append("a", 1, 2), append("a", 1, 3), put("aa", 4, 5), append("a", 4, 5)];
     let held =
-        |seen: &str| matches!(judged(&[&twice[..], &[get(text(seen), 6, 7)]].concat()), Ruling::Holds(_));
+        |seen: &str| matches!(judged(&[&twice[..], &[get(text(seen), 6, 7)]].concat()), KeyResult::Holds(_));
     assert!(held("aaa") && held("aa") && !held("aaaa") && !held("a"));
 }
 
 /// So many times may the judgement look at its budget, which does not depend on the machine.
 #[test]
 fn ten_thousand_puts_and_appends_are_decided_soon() {
-    let Some(bar) = BARS.iter().find(|bar: &&Bar| bar.name.starts_with("put, append")) else { panic!() };
+    let Some(bar) = BARS.iter().find(|bar: &&BenchCase| bar.name.starts_with("put, append")) else {
+        panic!()
+    };
     let looks = std::sync::atomic::AtomicUsize::new(0);
     let expired = || looks.fetch_add(1, std::sync::atomic::Ordering::Relaxed) > 200;
     let budget = Budget { expired: &expired, memory_bytes: 1 << 28 };

@@ -3,8 +3,8 @@
 //! Invariant: it is a function of the number of events that happened, and it can go back as it came. So a sweep that
 //! lost its way starts again in the middle, and pays for the way back only.
 
-use super::configuration::Open;
-use super::plan::{Act, Happening, Plan};
+use super::configuration::OpenCalls;
+use super::plan::{CallEvent, RegisterEffect, SweepPlan};
 use super::slots::Slots;
 
 /// Who makes a value and who looks for it.
@@ -27,16 +27,15 @@ pub(super) struct Traffic<const W: usize> {
     pub(super) swapped_from_by: Vec<u32>,
 }
 
-/// See the module.
 pub(super) struct Board<'p, const W: usize> {
-    plan: &'p Plan,
+    plan: &'p SweepPlan,
     /// By number of the value.
     pub(super) traffic: Vec<Traffic<W>>,
     /// How many of each kind of unknown calls have begun.
     pub(super) begun: Vec<u32>,
     /// Which call each slot is for, by position; meant only where the slot is in use.
     pub(super) calls: Vec<usize>,
-    pub(super) open: Open<W>,
+    pub(super) open: OpenCalls<W>,
     pub(super) refusals: Slots<W>,
     /// Refused CAS that have not returned, open or not.
     pub(super) refusals_left: u32,
@@ -48,27 +47,27 @@ pub(super) struct Board<'p, const W: usize> {
 
 /// The direction of time.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Way {
+enum TimeDirection {
     On,
     Back,
 }
 
 impl<'p, const W: usize> Board<'p, W> {
-    pub(super) fn new(plan: &'p Plan) -> Self {
+    pub(super) fn new(plan: &'p SweepPlan) -> Self {
         let mut traffic = vec![Traffic::default(); plan.values];
         let mut refusals_left = 0;
         for (at, act) in plan.acts.iter().enumerate() {
             let Some(act) = *act else { continue };
             let unknown = plan.kin_of[at] != usize::MAX;
             match act {
-                Act::Read(value) => traffic[value as usize].observers += 1,
-                Act::Cas(value, _) if unknown => traffic[value as usize].lasting += 1,
-                Act::Cas(value, _) => traffic[value as usize].observers += 1,
-                Act::Differs(value) => {
+                RegisterEffect::Read(value) => traffic[value as usize].observers += 1,
+                RegisterEffect::Cas(value, _) if unknown => traffic[value as usize].lasting += 1,
+                RegisterEffect::Cas(value, _) => traffic[value as usize].observers += 1,
+                RegisterEffect::Differs(value) => {
                     traffic[value as usize].lasting += 1;
                     refusals_left += 1;
                 }
-                Act::Write(_) => {}
+                RegisterEffect::Write(_) => {}
             }
             if let Some(value) = act.makes() {
                 traffic[value as usize].makers_to_come += 1;
@@ -79,7 +78,7 @@ impl<'p, const W: usize> Board<'p, W> {
             traffic,
             begun: vec![0; plan.kins.len()],
             calls: vec![0; plan.width],
-            open: Open::default(),
+            open: OpenCalls::default(),
             refusals: Slots::default(),
             refusals_left,
             happened: 0,
@@ -88,9 +87,9 @@ impl<'p, const W: usize> Board<'p, W> {
     }
 
     /// What the call in this slot does.
-    pub(super) fn act(&self, slot: usize) -> Act {
+    pub(super) fn act(&self, slot: usize) -> RegisterEffect {
         // A slot is given to calls that do something.
-        self.plan.acts[self.calls[slot]].unwrap_or(Act::Write(0))
+        self.plan.acts[self.calls[slot]].unwrap_or(RegisterEffect::Write(0))
     }
 
     /// When the call in this slot returns.
@@ -100,24 +99,24 @@ impl<'p, const W: usize> Board<'p, W> {
 
     /// Goes past the next event.
     pub(super) fn step(&mut self) {
-        let (_, happening, at) = self.plan.events[self.happened];
+        let (_, event, at) = self.plan.events[self.happened];
         self.happened += 1;
-        self.pass(happening, at, Way::On);
+        self.pass(event, at, TimeDirection::On);
     }
 
     /// Goes back to where so many events had happened.
     pub(super) fn go_back(&mut self, happened: usize) {
         while self.happened > happened {
             self.happened -= 1;
-            let (_, happening, at) = self.plan.events[self.happened];
-            self.pass(happening, at, Way::Back);
+            let (_, event, at) = self.plan.events[self.happened];
+            self.pass(event, at, TimeDirection::Back);
         }
     }
 
-    fn pass(&mut self, happening: Happening, at: usize, way: Way) {
+    fn pass(&mut self, event: CallEvent, at: usize, way: TimeDirection) {
         let Some(act) = self.plan.acts[at] else { return };
-        match happening {
-            Happening::Begins => {
+        match event {
+            CallEvent::Begins => {
                 if let Some(value) = act.makes() {
                     count(&mut self.traffic[value as usize].makers_to_come, -1, way);
                 }
@@ -129,40 +128,44 @@ impl<'p, const W: usize> Board<'p, W> {
                     kin => self.kin_begins(act, kin, way),
                 }
             }
-            Happening::Returns => {
+            CallEvent::Returns => {
                 let slot = self.plan.slot_of[at] as usize;
                 self.calls[slot] = at;
                 self.toggle(act, slot);
                 match act {
-                    Act::Read(value) | Act::Cas(value, _) => {
+                    RegisterEffect::Read(value) | RegisterEffect::Cas(value, _) => {
                         count(&mut self.traffic[value as usize].observers, -1, way);
                     }
-                    Act::Differs(value) => {
+                    RegisterEffect::Differs(value) => {
                         count(&mut self.traffic[value as usize].lasting, -1, way);
                         count(&mut self.refusals_left, -1, way);
                     }
-                    Act::Write(_) => {}
+                    RegisterEffect::Write(_) => {}
                 }
                 match way {
-                    Way::On => self.returned += 1,
-                    Way::Back => self.returned -= 1,
+                    TimeDirection::On => self.returned += 1,
+                    TimeDirection::Back => self.returned -= 1,
                 }
             }
         }
     }
 
-    fn kin_begins(&mut self, act: Act, kin: usize, way: Way) {
+    fn kin_begins(&mut self, act: RegisterEffect, kin: usize, way: TimeDirection) {
         count(&mut self.begun[kin], 1, way);
         let number = kin as u32;
         match (way, self.begun[kin], act) {
-            (Way::On, 1, Act::Write(value)) => self.traffic[value as usize].written_by = Some(number),
-            (Way::On, 1, Act::Cas(from, to)) => {
+            (TimeDirection::On, 1, RegisterEffect::Write(value)) => {
+                self.traffic[value as usize].written_by = Some(number)
+            }
+            (TimeDirection::On, 1, RegisterEffect::Cas(from, to)) => {
                 self.traffic[to as usize].swapped_to_by.push(number);
                 self.traffic[from as usize].swapped_from_by.push(number);
             }
-            (Way::Back, 0, Act::Write(value)) => self.traffic[value as usize].written_by = None,
+            (TimeDirection::Back, 0, RegisterEffect::Write(value)) => {
+                self.traffic[value as usize].written_by = None
+            }
             // What came last goes first.
-            (Way::Back, 0, Act::Cas(from, to)) => {
+            (TimeDirection::Back, 0, RegisterEffect::Cas(from, to)) => {
                 self.traffic[to as usize].swapped_to_by.pop();
                 self.traffic[from as usize].swapped_from_by.pop();
             }
@@ -171,20 +174,20 @@ impl<'p, const W: usize> Board<'p, W> {
     }
 
     /// Notes that the call in this slot is open, or that it is not any more.
-    fn toggle(&mut self, act: Act, slot: usize) {
+    fn toggle(&mut self, act: RegisterEffect, slot: usize) {
         let bit = Slots::one(slot);
         match act {
-            Act::Read(value) => {
+            RegisterEffect::Read(value) => {
                 self.open.reads ^= bit;
                 self.traffic[value as usize].reads ^= bit;
             }
-            Act::Differs(value) => {
+            RegisterEffect::Differs(value) => {
                 self.open.reads ^= bit;
                 self.refusals ^= bit;
                 self.traffic[value as usize].refusals ^= bit;
             }
-            Act::Write(_) => self.open.writes ^= bit,
-            Act::Cas(value, _) => {
+            RegisterEffect::Write(_) => self.open.writes ^= bit,
+            RegisterEffect::Cas(value, _) => {
                 self.open.swaps ^= bit;
                 self.traffic[value as usize].swaps_from ^= bit;
             }
@@ -201,7 +204,7 @@ impl<'p, const W: usize> Board<'p, W> {
     }
 }
 
-fn count(of: &mut u32, step: i32, way: Way) {
-    let step = if way == Way::On { step } else { -step };
+fn count(of: &mut u32, step: i32, way: TimeDirection) {
+    let step = if way == TimeDirection::On { step } else { -step };
     *of = of.wrapping_add_signed(step);
 }

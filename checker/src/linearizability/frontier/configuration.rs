@@ -10,7 +10,7 @@ use super::slots::Slots;
 
 /// The calls that are open, one slot for each.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Open<const W: usize> {
+pub(super) struct OpenCalls<const W: usize> {
     /// Calls that only look.
     pub(super) reads: Slots<W>,
     /// Blind writes.
@@ -22,9 +22,9 @@ pub(super) struct Open<const W: usize> {
 /// How many unknown calls of each kind took effect: by kind, without zeros. Most configurations share theirs with the
 /// one that they came from.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Used(Option<Rc<[(u32, u32)]>>);
+pub(super) struct UsedUnknowns(Option<Rc<[(u32, u32)]>>);
 
-impl Used {
+impl UsedUnknowns {
     fn counts(&self) -> &[(u32, u32)] {
         self.0.as_deref().unwrap_or_default()
     }
@@ -36,13 +36,13 @@ impl Used {
     }
 
     /// With one more of this kind.
-    pub(super) fn plus(&self, kin: u32) -> Used {
+    pub(super) fn plus(&self, kin: u32) -> UsedUnknowns {
         let mut counts = self.counts().to_vec();
         match counts.binary_search_by_key(&kin, |entry| entry.0) {
             Ok(at) => counts[at].1 += 1,
             Err(at) => counts.insert(at, (kin, 1)),
         }
-        Used(Some(counts.into()))
+        UsedUnknowns(Some(counts.into()))
     }
 
     /// How many altogether.
@@ -51,7 +51,7 @@ impl Used {
     }
 
     /// Whether it is no more of any kind.
-    fn within(&self, other: &Used) -> bool {
+    fn within(&self, other: &UsedUnknowns) -> bool {
         match (&self.0, &other.0) {
             (None, _) => true,
             (Some(own), Some(others)) if Rc::ptr_eq(own, others) => true,
@@ -68,7 +68,7 @@ impl Used {
 
 /// One way in which things may stand at an instant.
 #[derive(Clone, Debug)]
-pub(super) struct Configuration<const W: usize> {
+pub(super) struct SearchState<const W: usize> {
     /// The number of the value, or [`UNSEEN`](super::plan::UNSEEN).
     pub(super) state: u32,
     /// The end of its [`Trail`](super::trail::Trail).
@@ -77,14 +77,14 @@ pub(super) struct Configuration<const W: usize> {
     pub(super) placed: Slots<W>,
     /// Open writes that did not, and that may have, unseen, just before the last write.
     pub(super) hideable: Slots<W>,
-    pub(super) used: Used,
+    pub(super) used: UsedUnknowns,
 }
 
-impl<const W: usize> Configuration<W> {
+impl<const W: usize> SearchState<W> {
     /// Whether all that can follow `other` can follow this one as well: it did the same swaps and at least the same
     /// reads, has all the writes left that the other has, can hide what it has beyond that, and used no more unknown
     /// calls of any kind.
-    fn dominates(&self, other: &Self, open: &Open<W>) -> bool {
+    fn dominates(&self, other: &Self, open: &OpenCalls<W>) -> bool {
         let (left, left_there) = (open.writes & !self.placed, open.writes & !other.placed);
         let must_hide = (other.hideable & left_there) | (left & !left_there);
         (other.placed & open.reads & !self.placed).is_empty()
@@ -100,8 +100,8 @@ impl<const W: usize> Configuration<W> {
 }
 
 /// Configurations none of which dominates another.
-pub(super) struct Best<const W: usize> {
-    items: Vec<Option<Configuration<W>>>,
+pub(super) struct Antichain<const W: usize> {
+    items: Vec<Option<SearchState<W>>>,
     /// The next one in the same group.
     next: Vec<u32>,
     /// Only those of equal state and swaps can dominate each other: the first one of each such group.
@@ -115,9 +115,9 @@ pub(super) struct Best<const W: usize> {
 /// The end of a group.
 const NONE: u32 = u32::MAX;
 
-impl<const W: usize> Default for Best<W> {
+impl<const W: usize> Default for Antichain<W> {
     fn default() -> Self {
-        Best {
+        Antichain {
             items: Vec::new(),
             next: Vec::new(),
             groups: FxHashMap::default(),
@@ -128,7 +128,7 @@ impl<const W: usize> Default for Best<W> {
     }
 }
 
-impl<const W: usize> Best<W> {
+impl<const W: usize> Antichain<W> {
     pub(super) fn len(&self) -> usize {
         self.len
     }
@@ -144,7 +144,7 @@ impl<const W: usize> Best<W> {
     }
 
     /// Adds it if none dominates it, and drops those that it dominates. Returns whether it was added.
-    pub(super) fn insert(&mut self, new: Configuration<W>, open: &Open<W>) -> bool {
+    pub(super) fn insert(&mut self, new: SearchState<W>, open: &OpenCalls<W>) -> bool {
         let group = self.groups.entry((new.state, new.placed & open.swaps)).or_insert(NONE);
         let mut at = *group;
         while at != NONE {
@@ -159,7 +159,7 @@ impl<const W: usize> Best<W> {
         while at != NONE {
             let after = self.next[at as usize];
             let old = &mut self.items[at as usize];
-            match old.as_ref().filter(|old| new.dominates(old, open)).map(Configuration::bytes) {
+            match old.as_ref().filter(|old| new.dominates(old, open)).map(SearchState::bytes) {
                 Some(bytes) => {
                     *old = None;
                     self.len -= 1;
@@ -182,7 +182,7 @@ impl<const W: usize> Best<W> {
     }
 
     /// Empties it, and hands out what it held.
-    pub(super) fn drain(&mut self, into: &mut Vec<Configuration<W>>) {
+    pub(super) fn drain(&mut self, into: &mut Vec<SearchState<W>>) {
         into.extend(self.items.drain(..).flatten());
         self.next.clear();
         self.groups.clear();

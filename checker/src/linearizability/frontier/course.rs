@@ -7,10 +7,10 @@
 //!
 //! Invariant: what arrives is an order; being lost says nothing, unless nothing was ever dropped.
 
-use super::configuration::Configuration;
-use super::plan::Plan;
+use super::configuration::SearchState;
+use super::plan::SweepPlan;
 use super::sweep::Sweep;
-use super::{Ended, Manner, Start, Taste, Width};
+use super::{Ended, InitialValue, Manner, Taste, Width};
 use crate::linearizability::search::Unknowns;
 use crate::verdict::Budget;
 
@@ -28,12 +28,11 @@ const CALM: usize = 64;
 /// A point to go back to.
 struct Mark<const W: usize> {
     happened: usize,
-    live: Vec<Configuration<W>>,
+    live: Vec<SearchState<W>>,
     dropped: bool,
     bytes: usize,
 }
 
-/// See the module.
 pub(super) struct Course<'a, 'b, const W: usize> {
     sweep: Sweep<'a, 'b, W>,
     /// The oldest one first; the first one is the start.
@@ -45,9 +44,9 @@ pub(super) struct Course<'a, 'b, const W: usize> {
 }
 
 impl<'a, 'b, const W: usize> Course<'a, 'b, W> {
-    pub(super) fn new(plan: &'a Plan, budget: &'a Budget<'b>) -> Self {
+    pub(super) fn new(plan: &'a SweepPlan, budget: &'a Budget<'b>) -> Self {
         let manner = Manner { width: width(0), unknowns: Unknowns::Counted, lacking: None };
-        let sweep = Sweep::new(plan, manner, Start::Initially, budget);
+        let sweep = Sweep::new(plan, manner, InitialValue::Initially, budget);
         let mut course = Course { sweep, marks: Vec::new(), hardest: 0, attempts: 0 };
         course.mark();
         course
@@ -105,7 +104,7 @@ impl<'a, 'b, const W: usize> Course<'a, 'b, W> {
 
     fn mark(&mut self) {
         let live = self.sweep.live.clone();
-        let bytes = live.iter().map(Configuration::bytes).sum();
+        let bytes = live.iter().map(SearchState::bytes).sum();
         let mark = Mark { happened: self.sweep.board.happened, live, dropped: self.sweep.dropped, bytes };
         self.marks.push(mark);
         self.thin_out();

@@ -34,16 +34,16 @@ mod tests;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::facts::{Facts, Tight};
+use super::facts::{Facts, ShortestCalls};
 use super::kinds::Kind;
 use super::search::Unknowns;
-use super::shrink::{self, Kept};
+use super::shrink::{self, KeptCall};
 use super::{Call, OPEN, witness};
 use crate::history::Value;
 use crate::model::Register;
 use crate::verdict::{Budget, Cause};
 use course::Course;
-use plan::Plan;
+use plan::SweepPlan;
 use sweep::Sweep;
 #[cfg(test)]
 pub(super) use window::cut;
@@ -54,7 +54,7 @@ pub(super) use window::is_contradiction;
 pub(super) enum Condition {
     /// No write is absorbed while a refused CAS is still to find the state different from something.
     AbsorbOnlyWithoutRefusals,
-    /// A write of the value that is there already takes effect all the same: it hides others.
+    /// A write of the value that is there already takes effect anyway: it hides others.
     RewriteHides,
     /// Of open calls that are alike it is the one that returns first that goes first.
     EarliestLikeFirst,
@@ -80,7 +80,7 @@ enum Taste {
 
 /// What the register holds before everything.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Start {
+pub(super) enum InitialValue {
     /// Its initial value.
     Initially,
     /// Anything.
@@ -116,7 +116,7 @@ pub(super) enum Decided<'h> {
     /// An order.
     Holds(Vec<usize>),
     /// These calls have no order, if the register starts like this.
-    Violated(Vec<Kept<'h>>, Start),
+    Violated(Vec<KeptCall<'h>>, InitialValue),
     /// The budget ran out.
     Undecided(Cause),
 }
@@ -139,8 +139,8 @@ macro_rules! by_width {
 /// Decides the calls of one register; `None` where that is beyond this procedure.
 pub(super) fn decide<'h>(calls: &[Call<'h>], budget: &Budget<'_>) -> Option<Decided<'h>> {
     let facts = Facts::of_one(calls);
-    let tight = facts.tightened(calls).unwrap_or_else(|| Tight::loose(calls));
-    let plan = Plan::new(&tight.calls, &facts)?;
+    let tight = facts.tightened(calls).unwrap_or_else(|| ShortestCalls::loose(calls));
+    let plan = SweepPlan::new(&tight.calls, &facts)?;
     match by_width!(plan, beam((calls, &tight), &plan, budget), None) {
         None | Some(Decided::Undecided(Cause::Memory { .. })) => {}
         decided => return decided,
@@ -149,7 +149,7 @@ pub(super) fn decide<'h>(calls: &[Call<'h>], budget: &Budget<'_>) -> Option<Deci
     let relaxed = (!plan.kins.is_empty()).then_some(Manner { unknowns: Unknowns::Unlimited, ..exact });
     let mut last = None;
     for manner in relaxed.into_iter().chain([exact]) {
-        last = match sweep_all(&plan, manner, Start::Initially, budget) {
+        last = match sweep_all(&plan, manner, InitialValue::Initially, budget) {
             // What does not replay would be a mistake of ours: others shall decide then.
             (Ended::Arrived(order), _) if witness::replay(calls, &Register, &order) => {
                 Some(Decided::Holds(order))
@@ -168,8 +168,8 @@ pub(super) fn decide<'h>(calls: &[Call<'h>], budget: &Budget<'_>) -> Option<Deci
 /// The beam; wherever it is lost for the second and the last time, the stretch before is asked whether it is a
 /// contradiction. `None` if neither knows.
 fn beam<'h, const W: usize>(
-    (calls, tight): (&[Call<'h>], &Tight<'h>),
-    plan: &Plan,
+    (calls, tight): (&[Call<'h>], &ShortestCalls<'h>),
+    plan: &SweepPlan,
     budget: &Budget<'_>,
 ) -> Option<Decided<'h>> {
     let mut course = Course::<W>::new(plan, budget);
@@ -186,7 +186,7 @@ fn beam<'h, const W: usize>(
         if matches!(course.attempts, 1 | 3)
             && let Some(stretch) = window::find(calls, plan, course.happened(), budget)
         {
-            return Some(Decided::Violated(stretch, Start::Whatever));
+            return Some(Decided::Violated(stretch, InitialValue::Whatever));
         }
         if (budget.expired)() || !course.retry() {
             return None;
@@ -196,23 +196,23 @@ fn beam<'h, const W: usize>(
 
 /// The calls up to the event at which there was no way any more; fewer, where a stretch is enough.
 fn located<'h>(
-    (calls, tight): (&[Call<'h>], &Tight<'h>),
-    plan: &Plan,
+    (calls, tight): (&[Call<'h>], &ShortestCalls<'h>),
+    plan: &SweepPlan,
     at: usize,
     budget: &Budget<'_>,
 ) -> Decided<'h> {
     match (window::find(calls, plan, at, budget), window::last_return(plan, at)) {
-        (Some(stretch), _) => Decided::Violated(stretch, Start::Whatever),
-        (None, Some(until)) => Decided::Violated(up_to(calls, tight, until), Start::Initially),
+        (Some(stretch), _) => Decided::Violated(stretch, InitialValue::Whatever),
+        (None, Some(until)) => Decided::Violated(up_to(calls, tight, until), InitialValue::Initially),
         (None, None) => {
-            Decided::Violated(shrink::prefix(calls, &Kind::Register, u32::MAX - 1), Start::Initially)
+            Decided::Violated(shrink::prefix(calls, &Kind::Register, u32::MAX - 1), InitialValue::Initially)
         }
     }
 }
 
 /// The calls that were made up to an instant, and of those that come later one for each value that they look for and that no
 /// call makes any more: a configuration ends also where such a value is gone.
-fn up_to<'h>(calls: &[Call<'h>], tight: &Tight<'h>, until: u32) -> Vec<Kept<'h>> {
+fn up_to<'h>(calls: &[Call<'h>], tight: &ShortestCalls<'h>, until: u32) -> Vec<KeptCall<'h>> {
     let later = || tight.calls.iter().enumerate().filter(|(_, call)| call.call > until);
     // A CAS from a value to itself makes nothing.
     let makes = |call: &Call<'h>| call.puts().filter(|value| call.observes() != Some(*value));
@@ -232,14 +232,14 @@ fn up_to<'h>(calls: &[Call<'h>], tight: &Tight<'h>, until: u32) -> Vec<Kept<'h>>
 }
 
 /// One sweep over everything, and the event at which it ended.
-fn sweep_all(plan: &Plan, manner: Manner, start: Start, budget: &Budget<'_>) -> (Ended, usize) {
+fn sweep_all(plan: &SweepPlan, manner: Manner, start: InitialValue, budget: &Budget<'_>) -> (Ended, usize) {
     by_width!(plan, sweep_with(plan, manner, start, budget), (Ended::Lost, 0))
 }
 
 fn sweep_with<const W: usize>(
-    plan: &Plan,
+    plan: &SweepPlan,
     manner: Manner,
-    start: Start,
+    start: InitialValue,
     budget: &Budget<'_>,
 ) -> (Ended, usize) {
     let mut sweep = Sweep::<W>::new(plan, manner, start, budget);

@@ -19,7 +19,7 @@ pub(super) const UNSEEN: u32 = u32::MAX;
 
 /// What a call does to the register, if it takes effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) enum Act {
+pub(super) enum RegisterEffect {
     /// It finds this value and leaves it.
     Read(u32),
     /// It finds any other value than this, and leaves it.
@@ -30,38 +30,37 @@ pub(super) enum Act {
     Cas(u32, u32),
 }
 
-impl Act {
+impl RegisterEffect {
     /// The value that it makes.
     pub(super) fn makes(self) -> Option<u32> {
         match self {
-            Act::Write(value) | Act::Cas(_, value) => Some(value),
-            Act::Read(_) | Act::Differs(_) => None,
+            RegisterEffect::Write(value) | RegisterEffect::Cas(_, value) => Some(value),
+            RegisterEffect::Read(_) | RegisterEffect::Differs(_) => None,
         }
     }
 }
 
 /// A call begins or returns.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Happening {
+pub(super) enum CallEvent {
     Begins,
     Returns,
 }
 
 /// Unknown calls that are alike, by the instant of their call.
-pub(super) struct Kin {
-    pub(super) act: Act,
+pub(super) struct SimilarCalls {
+    pub(super) act: RegisterEffect,
     pub(super) members: Vec<usize>,
 }
 
-/// See the module.
-pub(super) struct Plan {
+pub(super) struct SweepPlan {
     /// By position of the call; `None` for what plays no part.
-    pub(super) acts: Vec<Option<Act>>,
+    pub(super) acts: Vec<Option<RegisterEffect>>,
     pub(super) returns: Vec<u32>,
-    /// By position of the call: which [`Kin`] an unknown one belongs to.
+    /// By position of the call: which [`SimilarCalls`] an unknown one belongs to.
     pub(super) kin_of: Vec<usize>,
-    pub(super) kins: Vec<Kin>,
-    pub(super) events: Vec<(u32, Happening, usize)>,
+    pub(super) kins: Vec<SimilarCalls>,
+    pub(super) events: Vec<(u32, CallEvent, usize)>,
     /// By position of the call: the slot that a completed one has while it is open.
     pub(super) slot_of: Vec<u32>,
     /// How many slots there are: the most completed calls that are open at once.
@@ -70,9 +69,9 @@ pub(super) struct Plan {
     pub(super) values: usize,
 }
 
-impl Plan {
+impl SweepPlan {
     /// `None` if a call is none that a register knows.
-    pub(super) fn new(calls: &[Call<'_>], facts: &Facts) -> Option<Plan> {
+    pub(super) fn new(calls: &[Call<'_>], facts: &Facts) -> Option<SweepPlan> {
         let unknowns = useful_unknowns(calls, facts);
         let mut numbers = Numbers::new(calls, &unknowns);
         let mut acts = Vec::with_capacity(calls.len());
@@ -82,7 +81,7 @@ impl Plan {
                 _ => Some(numbers.act(call)?),
             });
         }
-        let mut kins: Vec<Kin> = Vec::new();
+        let mut kins: Vec<SimilarCalls> = Vec::new();
         let mut kin_of = vec![usize::MAX; calls.len()];
         let mut known = FxHashMap::default();
         for at in unknowns {
@@ -94,7 +93,7 @@ impl Plan {
             acts[at] = Some(act);
             let kin = *known.entry(act).or_insert(kins.len());
             if kin == kins.len() {
-                kins.push(Kin { act, members: Vec::new() });
+                kins.push(SimilarCalls { act, members: Vec::new() });
             }
             kins[kin].members.push(at);
             kin_of[at] = kin;
@@ -102,15 +101,15 @@ impl Plan {
         kins.iter_mut().for_each(|kin| kin.members.sort_by_key(|&at| calls[at].call));
         let mut events = Vec::with_capacity(calls.len() * 2);
         for (at, call) in calls.iter().enumerate().filter(|(at, _)| acts[*at].is_some()) {
-            events.push((call.call, Happening::Begins, at));
+            events.push((call.call, CallEvent::Begins, at));
             if call.ret != OPEN {
-                events.push((call.ret, Happening::Returns, at));
+                events.push((call.ret, CallEvent::Returns, at));
             }
         }
         events.sort_unstable();
         let returns = calls.iter().map(|call| call.ret).collect();
         let (slot_of, width) = seats(&events, calls);
-        Some(Plan { acts, returns, kin_of, kins, events, slot_of, width, values: numbers.next as usize })
+        Some(SweepPlan { acts, returns, kin_of, kins, events, slot_of, width, values: numbers.next as usize })
     }
 
     /// How many unknown calls are in play.
@@ -120,16 +119,16 @@ impl Plan {
 }
 
 /// Gives every completed call a slot that no other has while it is open.
-fn seats(events: &[(u32, Happening, usize)], calls: &[Call<'_>]) -> (Vec<u32>, usize) {
+fn seats(events: &[(u32, CallEvent, usize)], calls: &[Call<'_>]) -> (Vec<u32>, usize) {
     let mut slot_of = vec![0; calls.len()];
     let (mut free, mut width) = (Vec::new(), 0);
-    for &(_, happening, at) in events.iter().filter(|event| calls[event.2].ret != OPEN) {
-        match happening {
-            Happening::Begins => {
+    for &(_, event, at) in events.iter().filter(|event| calls[event.2].ret != OPEN) {
+        match event {
+            CallEvent::Begins => {
                 slot_of[at] = free.pop().unwrap_or(width);
                 width = width.max(slot_of[at] + 1);
             }
-            Happening::Returns => free.push(slot_of[at]),
+            CallEvent::Returns => free.push(slot_of[at]),
         }
     }
     (slot_of, width as usize)
@@ -164,24 +163,26 @@ impl<'h> Numbers<'h> {
         number
     }
 
-    fn act(&mut self, call: &Call<'h>) -> Option<Act> {
+    fn act(&mut self, call: &Call<'h>) -> Option<RegisterEffect> {
         const NOTHING: &Value = &Value::Nil;
         Some(match (call.op, call.reply) {
-            (Op::Read { .. }, Some(Reply::Value(seen))) => Act::Read(self.of(seen)),
-            (Op::Cas { expected, .. }, Some(Reply::Mismatch(None))) => Act::Differs(self.of(expected)),
+            (Op::Read { .. }, Some(Reply::Value(seen))) => RegisterEffect::Read(self.of(seen)),
+            (Op::Cas { expected, .. }, Some(Reply::Mismatch(None))) => {
+                RegisterEffect::Differs(self.of(expected))
+            }
             // It says that it found what it did not find: a value that nobody makes.
             (Op::Cas { expected, .. }, Some(Reply::Mismatch(Some(told)))) if told == expected => {
                 self.next += 1;
-                Act::Read(self.next - 1)
+                RegisterEffect::Read(self.next - 1)
             }
-            (Op::Cas { .. }, Some(Reply::Mismatch(Some(told)))) => Act::Read(self.of(told)),
-            (Op::Write { value, .. }, None | Some(Reply::Done)) => Act::Write(self.put(value)),
-            (Op::Delete { .. }, None | Some(Reply::Done)) => Act::Write(self.put(NOTHING)),
+            (Op::Cas { .. }, Some(Reply::Mismatch(Some(told)))) => RegisterEffect::Read(self.of(told)),
+            (Op::Write { value, .. }, None | Some(Reply::Done)) => RegisterEffect::Write(self.put(value)),
+            (Op::Delete { .. }, None | Some(Reply::Done)) => RegisterEffect::Write(self.put(NOTHING)),
             (Op::Cas { expected, new, .. }, None | Some(Reply::Done)) if expected == new => {
-                Act::Read(self.of(expected))
+                RegisterEffect::Read(self.of(expected))
             }
             (Op::Cas { expected, new, .. }, None | Some(Reply::Done)) => {
-                Act::Cas(self.of(expected), self.put(new))
+                RegisterEffect::Cas(self.of(expected), self.put(new))
             }
             _ => return None,
         })

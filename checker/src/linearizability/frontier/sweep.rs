@@ -4,11 +4,11 @@
 //! can have taken effect.
 
 use super::board::Board;
-use super::configuration::{Best, Configuration, Used};
-use super::plan::{Act, Happening, NIL, Plan, UNSEEN};
+use super::configuration::{Antichain, SearchState, UsedUnknowns};
+use super::plan::{CallEvent, NIL, RegisterEffect, SweepPlan, UNSEEN};
 use super::slots::Slots;
-use super::trail::{Entry, START, Trail};
-use super::{Condition, Ended, Manner, Start, Taste, Width};
+use super::trail::{START, Trail, TrailEntry};
+use super::{Condition, Ended, InitialValue, Manner, Taste, Width};
 use crate::linearizability::search::Unknowns;
 use crate::verdict::{Budget, Cause};
 
@@ -28,13 +28,12 @@ enum Actor {
     Kin(u32),
 }
 
-/// See the module.
 pub(super) struct Sweep<'a, 'b, const W: usize> {
-    plan: &'a Plan,
+    plan: &'a SweepPlan,
     pub(super) manner: Manner,
     budget: &'a Budget<'b>,
     pub(super) board: Board<'a, W>,
-    pub(super) live: Vec<Configuration<W>>,
+    pub(super) live: Vec<SearchState<W>>,
     pub(super) trail: Trail,
     /// Whether anything was dropped that might have been a way.
     pub(super) dropped: bool,
@@ -42,23 +41,28 @@ pub(super) struct Sweep<'a, 'b, const W: usize> {
     pub(super) set_aside: usize,
     work: u64,
     next_look: u64,
-    ready: Best<W>,
-    seen: Best<W>,
+    ready: Antichain<W>,
+    seen: Antichain<W>,
     needs: Needs,
 }
 
 impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
-    pub(super) fn new(plan: &'a Plan, manner: Manner, start: Start, budget: &'a Budget<'b>) -> Self {
-        let at = |state| Configuration {
+    pub(super) fn new(
+        plan: &'a SweepPlan,
+        manner: Manner,
+        start: InitialValue,
+        budget: &'a Budget<'b>,
+    ) -> Self {
+        let at = |state| SearchState {
             state,
             trail: START,
             placed: Slots::default(),
             hideable: Slots::default(),
-            used: Used::default(),
+            used: UsedUnknowns::default(),
         };
         let live = match start {
-            Start::Initially => vec![at(NIL)],
-            Start::Whatever => (0..plan.values as u32).chain([UNSEEN]).map(at).collect(),
+            InitialValue::Initially => vec![at(NIL)],
+            InitialValue::Whatever => (0..plan.values as u32).chain([UNSEEN]).map(at).collect(),
         };
         Sweep {
             plan,
@@ -71,24 +75,24 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
             set_aside: 0,
             work: 0,
             next_look: STRIDE,
-            ready: Best::default(),
-            seen: Best::default(),
+            ready: Antichain::default(),
+            seen: Antichain::default(),
             needs: Needs::default(),
         }
     }
 
     /// Goes past the next event. Where no configuration is left the event has not happened.
     pub(super) fn step(&mut self) -> Result<(), Cause> {
-        let (_, happening, at) = self.plan.events[self.board.happened];
+        let (_, event, at) = self.plan.events[self.board.happened];
         let slot = self.plan.slot_of[at] as usize;
-        match happening {
-            Happening::Begins => {
+        match event {
+            CallEvent::Begins => {
                 self.board.step();
                 if self.plan.kin_of[at] == usize::MAX {
                     self.look(slot);
                 }
             }
-            Happening::Returns => {
+            CallEvent::Returns => {
                 self.complete(slot)?;
                 if !self.live.is_empty() {
                     self.board.step();
@@ -111,12 +115,12 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
     /// A call that only looks takes effect as soon as it has begun, where it finds what it saw.
     fn look(&mut self, slot: usize) {
         let act = self.board.act(slot);
-        let entry = Entry::Call(self.board.calls[slot] as u32);
+        let entry = TrailEntry::Call(self.board.calls[slot] as u32);
         for configuration in &mut self.live {
             let legal = match act {
-                Act::Read(value) => configuration.state == value,
-                Act::Differs(value) => configuration.state != value,
-                Act::Write(_) | Act::Cas(..) => return,
+                RegisterEffect::Read(value) => configuration.state == value,
+                RegisterEffect::Differs(value) => configuration.state != value,
+                RegisterEffect::Write(_) | RegisterEffect::Cas(..) => return,
             };
             if legal {
                 configuration.trail = self.trail.extend(configuration.trail, entry);
@@ -129,7 +133,7 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
     /// The call in this slot has returned and taken effect everywhere.
     fn close(&mut self, slot: usize) {
         let gone = !Slots::one(slot);
-        let refusal = matches!(self.board.act(slot), Act::Differs(_));
+        let refusal = matches!(self.board.act(slot), RegisterEffect::Differs(_));
         for configuration in &mut self.live {
             configuration.placed = configuration.placed & gone;
             configuration.hideable = configuration.hideable & gone;
@@ -147,7 +151,7 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
         self.ready.clear();
         self.seen.clear();
         // By how many unknown calls took effect for the sake of this one; what took fewer steps stands first.
-        let mut levels: Vec<Vec<Configuration<W>>> = vec![Vec::new()];
+        let mut levels: Vec<Vec<SearchState<W>>> = vec![Vec::new()];
         for configuration in std::mem::take(&mut self.live) {
             self.sort_in(configuration, slot, 0, &mut levels);
         }
@@ -168,7 +172,7 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
                     continue;
                 }
                 extended += 1;
-                let queued = levels.iter().map(Vec::len).sum::<usize>() * size_of::<Configuration<W>>();
+                let queued = levels.iter().map(Vec::len).sum::<usize>() * size_of::<SearchState<W>>();
                 self.spend(queued)?;
                 self.extend(&configuration, slot, level, &mut levels);
             }
@@ -187,10 +191,10 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
 
     fn sort_in(
         &mut self,
-        configuration: Configuration<W>,
+        configuration: SearchState<W>,
         slot: usize,
         level: usize,
-        levels: &mut Vec<Vec<Configuration<W>>>,
+        levels: &mut Vec<Vec<SearchState<W>>>,
     ) {
         if configuration.placed.has(slot) {
             self.ready.insert(configuration, &self.board.open);
@@ -222,29 +226,29 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
     /// All that may happen next.
     fn extend(
         &mut self,
-        from: &Configuration<W>,
+        from: &SearchState<W>,
         slot: usize,
         level: usize,
-        levels: &mut Vec<Vec<Configuration<W>>>,
+        levels: &mut Vec<Vec<SearchState<W>>>,
     ) {
         let mut needs = std::mem::take(&mut self.needs);
         self.find_needs(from, &mut needs);
         if from.hideable.has(slot) {
-            let trail = self.trail.extend(from.trail, Entry::Hidden(self.board.calls[slot] as u32));
+            let trail = self.trail.extend(from.trail, TrailEntry::Hidden(self.board.calls[slot] as u32));
             let placed = from.placed | Slots::one(slot);
-            self.sort_in(Configuration { placed, trail, ..from.clone() }, slot, level, levels);
+            self.sort_in(SearchState { placed, trail, ..from.clone() }, slot, level, levels);
         }
         let candidates = (self.board.open.writes | self.board.open.swaps) & !from.placed;
         for other in candidates.iter() {
             let act = self.board.act(other);
             let useful = match act {
-                Act::Write(value) => {
+                RegisterEffect::Write(value) => {
                     other == slot
                         || (needs.covers(value)
                             && (self.requires(Condition::RewriteHides) || value != from.state))
                 }
-                Act::Cas(expected, _) => expected == from.state,
-                Act::Read(_) | Act::Differs(_) => false,
+                RegisterEffect::Cas(expected, _) => expected == from.state,
+                RegisterEffect::Read(_) | RegisterEffect::Differs(_) => false,
             };
             if useful
                 && (other == slot || !self.after_its_like(candidates, other))
@@ -280,9 +284,9 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
     /// The unknown calls that may take effect now and could be of use.
     fn use_unknowns(
         &mut self,
-        from: &Configuration<W>,
+        from: &SearchState<W>,
         needs: &Needs,
-        place: &mut dyn FnMut(&mut Self, u32, Act),
+        place: &mut dyn FnMut(&mut Self, u32, RegisterEffect),
     ) {
         let mut consider = |sweep: &mut Self, kin: u32| {
             let act = sweep.plan.kins[kin as usize].act;
@@ -296,7 +300,7 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
         match needs.anything {
             true => {
                 for kin in 0..self.plan.kins.len() {
-                    if matches!(self.plan.kins[kin].act, Act::Write(_)) {
+                    if matches!(self.plan.kins[kin].act, RegisterEffect::Write(_)) {
                         consider(self, kin as u32);
                     }
                 }
@@ -320,7 +324,7 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
         }
     }
 
-    fn available(&self, from: &Configuration<W>, kin: u32) -> bool {
+    fn available(&self, from: &SearchState<W>, kin: u32) -> bool {
         let begun = self.board.begun[kin as usize];
         match self.manner.unknowns {
             Unknowns::Unlimited => begun > 0,
@@ -329,18 +333,18 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
     }
 
     /// What the open calls that have not taken effect wait for.
-    fn find_needs(&self, from: &Configuration<W>, needs: &mut Needs) {
+    fn find_needs(&self, from: &SearchState<W>, needs: &mut Needs) {
         needs.anything = !(self.board.refusals & !from.placed).is_empty();
         needs.values.clear();
         for slot in ((self.board.open.reads | self.board.open.swaps) & !from.placed).iter() {
-            if let Act::Read(value) | Act::Cas(value, _) = self.board.act(slot) {
+            if let RegisterEffect::Read(value) | RegisterEffect::Cas(value, _) = self.board.act(slot) {
                 needs.add(value);
             }
         }
         let mut next = 0;
         while let Some(&value) = needs.values.get(next) {
             for &kin in &self.board.traffic[value as usize].swapped_to_by {
-                if let Act::Cas(from, _) = self.plan.kins[kin as usize].act {
+                if let RegisterEffect::Cas(from, _) = self.plan.kins[kin as usize].act {
                     needs.add(from);
                 }
             }
@@ -349,13 +353,13 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
     }
 
     /// What follows if this act takes effect; `None` if that leads nowhere.
-    fn place(&mut self, from: &Configuration<W>, act: Act, actor: Actor) -> Option<Configuration<W>> {
+    fn place(&mut self, from: &SearchState<W>, act: RegisterEffect, actor: Actor) -> Option<SearchState<W>> {
         let state = act.makes()?;
         let mut next = from.clone();
         let entry = match (actor, act) {
-            (Actor::Slot(slot), Act::Write(_)) => Entry::Write(self.board.calls[slot] as u32),
-            (Actor::Slot(slot), _) => Entry::Call(self.board.calls[slot] as u32),
-            (Actor::Kin(kin), _) => Entry::Unknown(kin),
+            (Actor::Slot(slot), RegisterEffect::Write(_)) => TrailEntry::Write(self.board.calls[slot] as u32),
+            (Actor::Slot(slot), _) => TrailEntry::Call(self.board.calls[slot] as u32),
+            (Actor::Kin(kin), _) => TrailEntry::Unknown(kin),
         };
         match actor {
             Actor::Slot(slot) => next.placed |= Slots::one(slot),
@@ -366,7 +370,7 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
             return None;
         }
         let hides = self.requires(Condition::RewriteHides) || state != from.state;
-        if matches!(act, Act::Write(_)) && hides {
+        if matches!(act, RegisterEffect::Write(_)) && hides {
             self.absorb(&mut next, state);
             next.hideable = self.board.open.writes;
         }
@@ -380,34 +384,34 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
         Some(next)
     }
 
-    fn serve(&mut self, next: &mut Configuration<W>, readers: Slots<W>) {
+    fn serve(&mut self, next: &mut SearchState<W>, readers: Slots<W>) {
         for slot in (readers & !next.placed).iter() {
-            next.trail = self.trail.extend(next.trail, Entry::Call(self.board.calls[slot] as u32));
+            next.trail = self.trail.extend(next.trail, TrailEntry::Call(self.board.calls[slot] as u32));
         }
         next.placed |= readers;
     }
 
     /// Puts every open write whose remaining readers are all open, with these, before the blind write to come.
-    fn absorb(&mut self, next: &mut Configuration<W>, to_come: u32) {
+    fn absorb(&mut self, next: &mut SearchState<W>, to_come: u32) {
         if self.board.refusals_left > 0 && self.requires(Condition::AbsorbOnlyWithoutRefusals) {
             return;
         }
         for slot in (self.board.open.writes & !next.placed).iter() {
-            let Act::Write(value) = self.board.act(slot) else { continue };
+            let RegisterEffect::Write(value) = self.board.act(slot) else { continue };
             let traffic = &self.board.traffic[value as usize];
             let readers = traffic.reads & !next.placed;
             let all_open = traffic.lasting == 0 && self.board.wanted(value, next.placed) == 0;
             if value == to_come || readers.is_empty() || !all_open {
                 continue;
             }
-            next.trail = self.trail.extend(next.trail, Entry::Call(self.board.calls[slot] as u32));
+            next.trail = self.trail.extend(next.trail, TrailEntry::Call(self.board.calls[slot] as u32));
             next.placed |= Slots::one(slot);
             self.serve(next, readers);
         }
     }
 
     /// Whether a value that is gone in `next` is still wanted there, and can never come back.
-    fn is_stranded(&self, value: u32, next: &Configuration<W>) -> bool {
+    fn is_stranded(&self, value: u32, next: &SearchState<W>) -> bool {
         if value == UNSEEN || self.board.wanted(value, next.placed) == 0 {
             return false;
         }
@@ -435,7 +439,7 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
     }
 
     fn reached(&self) -> String {
-        let returns = self.plan.events.iter().filter(|event| event.1 == Happening::Returns).count();
+        let returns = self.plan.events.iter().filter(|event| event.1 == CallEvent::Returns).count();
         format!(
             "after {} of {returns} completed operations, {} configurations, {} operations of unknown outcome in play",
             self.board.returned,
@@ -454,22 +458,22 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
         let Some(best) = best else { return Ended::Lost };
         for entry in self.trail.entries(best.trail) {
             match entry {
-                Entry::Call(at) => order.push(at as usize),
-                Entry::Write(at) => {
+                TrailEntry::Call(at) => order.push(at as usize),
+                TrailEntry::Write(at) => {
                     last_write = order.len();
                     order.push(at as usize);
                 }
-                Entry::Hidden(at) => {
+                TrailEntry::Hidden(at) => {
                     order.insert(last_write, at as usize);
                     last_write += 1;
                 }
-                Entry::Unknown(kin) => {
+                TrailEntry::Unknown(kin) => {
                     let kin = kin as usize;
                     let Some(&at) = self.plan.kins[kin].members.get(uses[kin]) else {
                         return Ended::Overdrawn;
                     };
                     uses[kin] += 1;
-                    if matches!(self.plan.kins[kin].act, Act::Write(_)) {
+                    if matches!(self.plan.kins[kin].act, RegisterEffect::Write(_)) {
                         last_write = order.len();
                     }
                     order.push(at);

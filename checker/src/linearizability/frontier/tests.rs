@@ -115,7 +115,7 @@ const EXACT: Manner = Manner { width: Width::Whole, unknowns: Unknowns::Counted,
 fn compare(owned: &[Owned], context: &dyn Fn() -> String) -> bool {
     let calls = view(owned);
     let truth = brute::linearizable(&calls, &Register);
-    let plan = Plan::new(&calls, &Facts::of_one(&calls)).expect("a register");
+    let plan = SweepPlan::new(&calls, &Facts::of_one(&calls)).expect("a register");
     let manners = [
         Manner { width: Width::Beam(1, Taste::FewUnknowns), ..EXACT },
         Manner { width: Width::Beam(3, Taste::FewWrites), ..EXACT },
@@ -124,7 +124,7 @@ fn compare(owned: &[Owned], context: &dyn Fn() -> String) -> bool {
     ];
     for manner in manners {
         let about = || format!("{:?} {:?}, {}", manner.width, manner.unknowns, context());
-        match sweep_all(&plan, manner, Start::Initially, &unlimited()).0 {
+        match sweep_all(&plan, manner, InitialValue::Initially, &unlimited()).0 {
             Ended::Arrived(order) if manner.unknowns == Unknowns::Counted => {
                 assert!(truth, "holds: {}", about());
                 assert!(witness::replay(&calls, &Register, &order), "bad witness {order:?}: {}", about());
@@ -145,7 +145,7 @@ fn compare(owned: &[Owned], context: &dyn Fn() -> String) -> bool {
         Some(Decided::Violated(kept, start)) => {
             assert!(!truth, "violated: {}", context());
             let small = shrink::calls_of(&kept);
-            let proof = start == Start::Initially && !brute::linearizable(&small, &Register);
+            let proof = start == InitialValue::Initially && !brute::linearizable(&small, &Register);
             assert!(proof, "{small:?} proves nothing: {}", context());
         }
         _ => panic!("undecided: {}", context()),
@@ -191,10 +191,12 @@ fn assert_needed(condition: Condition, mix: Mix) {
     let caught = (0..1_000_000).find(|_| {
         let owned = crowded(&mut rng, mix);
         let calls = view(&owned);
-        let plan = Plan::new(&calls, &Facts::of_one(&calls)).expect("a register");
+        let plan = SweepPlan::new(&calls, &Facts::of_one(&calls)).expect("a register");
         // Only where the two frontiers differ can the twin see a mistake, and it is the slower one.
-        let sound = matches!(sweep_all(&plan, EXACT, Start::Initially, &unlimited()).0, Ended::Arrived(_));
-        let found = matches!(sweep_all(&plan, lacking, Start::Initially, &unlimited()).0, Ended::Arrived(_));
+        let sound =
+            matches!(sweep_all(&plan, EXACT, InitialValue::Initially, &unlimited()).0, Ended::Arrived(_));
+        let found =
+            matches!(sweep_all(&plan, lacking, InitialValue::Initially, &unlimited()).0, Ended::Arrived(_));
         found != sound && brute::linearizable(&calls, &Register) == sound
     });
     println!("{condition:?}: caught at history {caught:?}");

@@ -2,7 +2,7 @@
 
 /// A call that took effect.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Entry {
+pub(super) enum TrailEntry {
     /// A call that is not a blind write, by position.
     Call(u32),
     /// A blind write, by position.
@@ -13,10 +13,9 @@ pub(super) enum Entry {
     Hidden(u32),
 }
 
-/// See the module.
 #[derive(Default)]
 pub(super) struct Trail {
-    nodes: Vec<(Entry, u32)>,
+    nodes: Vec<(TrailEntry, u32)>,
     /// At which size it is next worth it to look for branches that nobody stands on any more.
     next_sweep: usize,
 }
@@ -27,13 +26,13 @@ const FIRST_SWEEP: usize = 1 << 16;
 
 impl Trail {
     /// The end of a trail with one more entry.
-    pub(super) fn extend(&mut self, from: u32, entry: Entry) -> u32 {
+    pub(super) fn extend(&mut self, from: u32, entry: TrailEntry) -> u32 {
         self.nodes.push((entry, from));
         (self.nodes.len() - 1) as u32
     }
 
     /// The entries up to this end, the first one first.
-    pub(super) fn entries(&self, mut end: u32) -> Vec<Entry> {
+    pub(super) fn entries(&self, mut end: u32) -> Vec<TrailEntry> {
         let mut entries = Vec::new();
         while end != START {
             let (entry, before) = self.nodes[end as usize];
@@ -45,7 +44,7 @@ impl Trail {
     }
 
     pub(super) fn bytes(&self) -> usize {
-        self.nodes.capacity() * size_of::<(Entry, u32)>()
+        self.nodes.capacity() * size_of::<(TrailEntry, u32)>()
     }
 
     /// Whether it has doubled since it was last swept.
@@ -66,7 +65,7 @@ impl Trail {
         let mut len = 0;
         for at in (0..self.nodes.len()).filter(|&at| kept[at]) {
             let (entry, before) = self.nodes[at];
-            // A node stands behind the one before it, which has moved already.
+            // A node stands after the one before it, which has moved already.
             let before = if before == START { START } else { moved[before as usize] };
             self.nodes[len] = (entry, before);
             moved[at] = len as u32;

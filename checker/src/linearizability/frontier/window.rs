@@ -5,12 +5,12 @@
 //! only allows more. So if even then there is no way, there is none in the whole history; and the stretch is all that
 //! a reader has to look at.
 
-use super::plan::{Happening, Plan};
-use super::{Ended, Manner, Start, Width, sweep_all};
+use super::plan::{CallEvent, SweepPlan};
+use super::{Ended, InitialValue, Manner, Width, sweep_all};
 use crate::linearizability::facts::Facts;
 use crate::linearizability::ration::with_ration;
 use crate::linearizability::search::Unknowns;
-use crate::linearizability::shrink::Kept;
+use crate::linearizability::shrink::KeptCall;
 use crate::linearizability::{Call, OPEN};
 use crate::verdict::Budget;
 
@@ -22,10 +22,10 @@ const LOOKS: u64 = 24;
 /// The shortest stretch up to the event of this number that is a contradiction.
 pub(super) fn find<'h>(
     calls: &[Call<'h>],
-    plan: &Plan,
+    plan: &SweepPlan,
     last: usize,
     budget: &Budget<'_>,
-) -> Option<Vec<Kept<'h>>> {
+) -> Option<Vec<KeptCall<'h>>> {
     let until = plan.events[last].0;
     LENGTHS.iter().take_while(|&&length| length < last).find_map(|length| {
         let stretch = cut(calls, plan.events[last - length].0, until);
@@ -34,21 +34,21 @@ pub(super) fn find<'h>(
 }
 
 /// Whether these calls have no order, whatever the register held at first.
-pub(in crate::linearizability) fn is_contradiction(stretch: &[Kept<'_>], budget: &Budget<'_>) -> bool {
+pub(in crate::linearizability) fn is_contradiction(stretch: &[KeptCall<'_>], budget: &Budget<'_>) -> bool {
     let calls: Vec<Call<'_>> = stretch.iter().map(|kept| kept.call).collect();
-    let Some(plan) = Plan::new(&calls, &Facts::of_one(&calls)) else { return false };
+    let Some(plan) = SweepPlan::new(&calls, &Facts::of_one(&calls)) else { return false };
     let free = Manner { width: Width::Whole, unknowns: Unknowns::Unlimited, lacking: None };
     let manners = [free, Manner { unknowns: Unknowns::Counted, ..free }];
     let needed = if plan.kins.is_empty() { 1 } else { 2 };
     manners.into_iter().take(needed).any(|manner| {
         with_ration(budget, LOOKS, |budget| {
-            matches!(sweep_all(&plan, manner, Start::Whatever, budget), (Ended::NoWay, _))
+            matches!(sweep_all(&plan, manner, InitialValue::Whatever, budget), (Ended::NoWay, _))
         })
     })
 }
 
 /// The calls of the events in these instants, both included. What reaches out of them is unknown, or says nothing.
-pub(in crate::linearizability) fn cut<'h>(calls: &[Call<'h>], from: u32, until: u32) -> Vec<Kept<'h>> {
+pub(in crate::linearizability) fn cut<'h>(calls: &[Call<'h>], from: u32, until: u32) -> Vec<KeptCall<'h>> {
     let inside = |call: &Call<'_>| call.call >= from && call.ret <= until;
     calls
         .iter()
@@ -56,14 +56,14 @@ pub(in crate::linearizability) fn cut<'h>(calls: &[Call<'h>], from: u32, until: 
         .filter(|(_, call)| call.call <= until && call.ret >= from)
         .filter(|(_, call)| inside(call) || !call.is_read_only())
         .map(|(position, call)| match inside(call) {
-            true => Kept { call: *call, position },
-            false => Kept { call: Call { ret: OPEN, reply: None, ..*call }, position },
+            true => KeptCall { call: *call, position },
+            false => KeptCall { call: Call { ret: OPEN, reply: None, ..*call }, position },
         })
         .collect()
 }
 
 /// The instant of the last return among so many events.
-pub(super) fn last_return(plan: &Plan, happened: usize) -> Option<u32> {
+pub(super) fn last_return(plan: &SweepPlan, happened: usize) -> Option<u32> {
     let until = plan.events.get(..=happened).unwrap_or(&plan.events);
-    until.iter().rev().find(|event| event.1 == Happening::Returns).map(|event| event.0)
+    until.iter().rev().find(|event| event.1 == CallEvent::Returns).map(|event| event.0)
 }

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use rustc_hash::FxHashMap;
 
 use crate::history::Value;
-use crate::linearizability::{Call, Contradiction, OPEN, Ruling};
+use crate::linearizability::{Call, Contradiction, KeyResult, OPEN};
 use crate::model::Passing;
 
 /// After every return, also after those of unknown calls: when an element is taken that never is.
@@ -13,27 +13,27 @@ const NEVER: u64 = OPEN as u64 + 1;
 
 /// When an element is put, or taken, and by which call.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Side {
+pub(super) struct ElementSide {
     pub(super) call: u64,
     pub(super) ret: u64,
     /// `None` for a take that never comes.
     pub(super) by: Option<usize>,
 }
 
-impl Side {
-    fn of(calls: &[Call<'_>], at: usize) -> Side {
-        Side { call: calls[at].call.into(), ret: calls[at].ret.into(), by: Some(at) }
+impl ElementSide {
+    fn of(calls: &[Call<'_>], at: usize) -> ElementSide {
+        ElementSide { call: calls[at].call.into(), ret: calls[at].ret.into(), by: Some(at) }
     }
 }
 
 /// One element; or a dequeue that found nothing, whose two sides are the same.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Element {
-    pub(super) put: Side,
-    pub(super) take: Side,
+pub(super) struct QueueElement {
+    pub(super) put: ElementSide,
+    pub(super) take: ElementSide,
 }
 
-impl Element {
+impl QueueElement {
     fn is_left(&self) -> bool {
         self.take.by.is_none()
     }
@@ -54,7 +54,7 @@ pub(super) enum Discipline {
 pub(super) struct Elements<'c, 'h> {
     calls: &'c [Call<'h>],
     /// Those that were put for certain, or taken.
-    known: Vec<Element>,
+    known: Vec<QueueElement>,
     /// Dequeues that found nothing.
     empty: Vec<usize>,
     /// Dequeues of unknown outcome, by call.
@@ -63,7 +63,7 @@ pub(super) struct Elements<'c, 'h> {
 
 impl<'c, 'h> Elements<'c, 'h> {
     /// Sorts the calls; refuses what the rule does not cover.
-    pub(super) fn collect(calls: &'c [Call<'h>]) -> Result<Self, Ruling> {
+    pub(super) fn collect(calls: &'c [Call<'h>]) -> Result<Self, KeyResult> {
         let mut sides: FxHashMap<&Value, (Vec<usize>, Vec<usize>)> = FxHashMap::default();
         let (mut empty, mut unseen) = (Vec::new(), Vec::new());
         for (at, call) in calls.iter().enumerate() {
@@ -72,16 +72,16 @@ impl<'c, 'h> Elements<'c, 'h> {
                 Some(Passing::Dequeue(value)) => sides.entry(value).or_default().1.push(at),
                 Some(Passing::Empty) => empty.push(at),
                 Some(Passing::Unseen) => unseen.push(at),
-                None => return Err(Ruling::NotCovered),
+                None => return Err(KeyResult::NotCovered),
             }
         }
         unseen.sort_by_key(|&at| calls[at].call);
         let mut elements = Elements { calls, known: Vec::new(), empty, unseen };
         if sides.values().any(|(puts, _)| puts.len() > 1) {
-            return Err(Ruling::NotCovered);
+            return Err(KeyResult::NotCovered);
         }
         for (puts, takes) in sides.values() {
-            elements.add(puts.first().copied(), takes).map_err(Ruling::Violated)?;
+            elements.add(puts.first().copied(), takes).map_err(KeyResult::Violated)?;
         }
         // The order of a hash map is nobody's business.
         elements.known.sort_by_key(|element| (element.put.call, element.put.by));
@@ -106,14 +106,17 @@ impl<'c, 'h> Elements<'c, 'h> {
                 refuse(vec![put, take], why)
             }
             (Some(put), &[take]) => {
-                self.known.push(Element { put: Side::of(calls, put), take: Side::of(calls, take) });
+                self.known.push(QueueElement {
+                    put: ElementSide::of(calls, put),
+                    take: ElementSide::of(calls, take),
+                });
                 Ok(())
             }
             // Of what nobody saw, only what was put for certain counts.
             (Some(put), []) if calls[put].ret == OPEN => Ok(()),
             (Some(put), []) => {
-                let take = Side { call: NEVER, ret: NEVER, by: None };
-                self.known.push(Element { put: Side::of(calls, put), take });
+                let take = ElementSide { call: NEVER, ret: NEVER, by: None };
+                self.known.push(QueueElement { put: ElementSide::of(calls, put), take });
                 Ok(())
             }
         }
@@ -121,12 +124,12 @@ impl<'c, 'h> Elements<'c, 'h> {
 
     /// Two elements that were put in one order and taken in the other.
     pub(super) fn overtaken(&self) -> Option<Contradiction> {
-        let mut by_put: Vec<&Element> = self.known.iter().filter(|e| !e.is_left()).collect();
+        let mut by_put: Vec<&QueueElement> = self.known.iter().filter(|e| !e.is_left()).collect();
         by_put.sort_by_key(|e| e.put.ret);
         let mut by_call = by_put.clone();
         by_call.sort_by_key(|e| e.put.call);
         let mut earlier = by_put.into_iter().peekable();
-        let mut latest: Option<&Element> = None;
+        let mut latest: Option<&QueueElement> = None;
         for b in by_call {
             while let Some(a) = earlier.next_if(|a| a.put.ret < b.put.call) {
                 if latest.is_none_or(|latest| latest.take.call < a.take.call) {
@@ -140,7 +143,7 @@ impl<'c, 'h> Elements<'c, 'h> {
         None
     }
 
-    fn wrong_way(&self, a: &Element, b: &Element) -> Contradiction {
+    fn wrong_way(&self, a: &QueueElement, b: &QueueElement) -> Contradiction {
         let sides = [a.put.by, b.put.by, b.take.by, a.take.by];
         let mut picked: Vec<usize> = sides.into_iter().flatten().collect();
         picked.dedup();
@@ -175,13 +178,13 @@ impl<'c, 'h> Elements<'c, 'h> {
     /// before what was put after it is taken.
     pub(super) fn assign(&mut self, discipline: Discipline) -> Option<Contradiction> {
         let taken = self.known.iter().filter(|e| !e.is_left() && discipline == Discipline::FirstInFirstOut);
-        let mut behind: Vec<Element> = taken.copied().chain(self.found_nothing()).collect();
+        let mut behind: Vec<QueueElement> = taken.copied().chain(self.found_nothing()).collect();
         behind.sort_by_key(|e| Reverse(e.put.call));
         let mut left: Vec<usize> = (0..self.known.len()).filter(|&at| self.known[at].is_left()).collect();
         left.sort_by_key(|&at| Reverse(self.known[at].put.ret));
         // By element: the first of those that it must be gone for.
-        let mut needed: Vec<(usize, Element)> = Vec::new();
-        let mut first: Option<Element> = None;
+        let mut needed: Vec<(usize, QueueElement)> = Vec::new();
+        let mut first: Option<QueueElement> = None;
         let mut behind = behind.into_iter().peekable();
         for at in left {
             while let Some(b) = behind.next_if(|b| b.put.call > self.known[at].put.ret) {
@@ -195,7 +198,7 @@ impl<'c, 'h> Elements<'c, 'h> {
         // leaves something too late, so does every other choice.
         needed.sort_by_key(|&(at, _)| self.known[at].put.ret);
         for (position, &(at, b)) in needed.iter().enumerate() {
-            match self.unseen.get(position).map(|&unseen| Side::of(self.calls, unseen)) {
+            match self.unseen.get(position).map(|&unseen| ElementSide::of(self.calls, unseen)) {
                 Some(side) if side.call <= b.take.ret => self.known[at].take = side,
                 _ => return Some(self.unexplained(&needed[..=position])),
             }
@@ -203,7 +206,7 @@ impl<'c, 'h> Elements<'c, 'h> {
         None
     }
 
-    fn unexplained(&self, needed: &[(usize, Element)]) -> Contradiction {
+    fn unexplained(&self, needed: &[(usize, QueueElement)]) -> Contradiction {
         let last = needed[needed.len() - 1];
         let mut lonely = self.known[last.0];
         lonely.take.by = None;
@@ -211,7 +214,7 @@ impl<'c, 'h> Elements<'c, 'h> {
             return self.wrong_way(&lonely, &last.1);
         }
         let helpers = self.unseen[..needed.len() - 1].iter().copied();
-        let sides = |(at, b): &(usize, Element)| [self.known[*at].put.by, b.put.by, b.take.by];
+        let sides = |(at, b): &(usize, QueueElement)| [self.known[*at].put.by, b.put.by, b.take.by];
         let mut picked: Vec<usize> = needed.iter().flat_map(sides).flatten().chain(helpers).collect();
         picked.sort_unstable();
         picked.dedup();
@@ -301,22 +304,22 @@ impl<'c, 'h> Elements<'c, 'h> {
     fn count_unseen(&self, picked: &mut Vec<usize>, until: u32) {
         picked.retain(|&at| !self.is_unseen(at));
         picked.extend(self.unseen.iter().filter(|&&at| self.calls[at].call <= until));
-        let taken = |e: &&Element| e.take.by.is_some_and(|take| self.is_unseen(take));
-        let before = |e: &&Element| e.put.ret <= u64::from(until);
+        let taken = |e: &&QueueElement| e.take.by.is_some_and(|take| self.is_unseen(take));
+        let before = |e: &&QueueElement| e.put.ret <= u64::from(until);
         picked.extend(self.known.iter().filter(taken).filter(before).filter_map(|e| e.put.by));
         picked.sort_unstable();
         picked.dedup();
     }
 
-    fn found_nothing(&self) -> impl Iterator<Item = Element> {
+    fn found_nothing(&self) -> impl Iterator<Item = QueueElement> {
         self.empty.iter().map(|&at| {
-            let side = Side::of(self.calls, at);
-            Element { put: side, take: side }
+            let side = ElementSide::of(self.calls, at);
+            QueueElement { put: side, take: side }
         })
     }
 
     /// All elements, and the dequeues that found nothing.
-    pub(super) fn settled(&self) -> Vec<Element> {
+    pub(super) fn settled(&self) -> Vec<QueueElement> {
         self.known.iter().copied().chain(self.found_nothing()).collect()
     }
 

@@ -1,13 +1,13 @@
 //! Elements in an order that both their puts and their takes allow, and the two sequences merged into one.
 //!
-//! Invariant: what comes out respects the intervals of the calls; it is replayed elsewhere all the same. Where no order is
+//! Invariant: what comes out respects the intervals of the calls; it is replayed elsewhere anyway. Where no order is
 //! found nothing is concluded.
 
-use super::Element;
-use super::Side;
+use super::ElementSide;
+use super::QueueElement;
 
 /// An order of the elements in which no put and no take stands before one that had returned before it began.
-pub(super) fn order(elements: &[Element]) -> Option<Vec<usize>> {
+pub(super) fn order(elements: &[QueueElement]) -> Option<Vec<usize>> {
     let mut sides = [Waiting::new(elements, |e| e.put), Waiting::new(elements, |e| e.take)];
     let mut allowed = vec![0; elements.len()];
     let mut gone = vec![false; elements.len()];
@@ -39,8 +39,8 @@ struct Waiting {
 }
 
 impl Waiting {
-    fn new(elements: &[Element], side: impl Fn(&Element) -> Side) -> Waiting {
-        let sorted = |instant: &dyn Fn(&Element) -> u64| {
+    fn new(elements: &[QueueElement], side: impl Fn(&QueueElement) -> ElementSide) -> Waiting {
+        let sorted = |instant: &dyn Fn(&QueueElement) -> u64| {
             let mut all: Vec<(u64, usize)> =
                 elements.iter().enumerate().map(|(at, element)| (instant(element), at)).collect();
             all.sort_unstable();
@@ -63,7 +63,7 @@ impl Waiting {
 }
 
 /// The puts and the takes of the elements in this order, as one sequence of calls.
-pub(super) fn merge(elements: &[Element], order: &[usize]) -> Option<Vec<usize>> {
+pub(super) fn merge(elements: &[QueueElement], order: &[usize]) -> Option<Vec<usize>> {
     let puts = earliest_returns(elements, order, |e| e.put);
     let takes = earliest_returns(elements, order, |e| e.take);
     let (mut put, mut take) = (0, 0);
@@ -97,7 +97,11 @@ pub(super) fn merge(elements: &[Element], order: &[usize]) -> Option<Vec<usize>>
 }
 
 /// By position: the smallest return of this side from there on.
-fn earliest_returns(elements: &[Element], order: &[usize], side: impl Fn(&Element) -> Side) -> Vec<u64> {
+fn earliest_returns(
+    elements: &[QueueElement],
+    order: &[usize],
+    side: impl Fn(&QueueElement) -> ElementSide,
+) -> Vec<u64> {
     let mut earliest = vec![u64::MAX; order.len() + 1];
     for (position, &at) in order.iter().enumerate().rev() {
         earliest[position] = earliest[position + 1].min(side(&elements[at]).ret);

@@ -63,13 +63,13 @@ fn nothing_more_can_be_left_out_of_a_core() {
             return;
         }
         cores += 1;
-        let violated = |kept: &[Kept<'_>], budget: &Budget<'_>| {
+        let violated = |kept: &[KeptCall<'_>], budget: &Budget<'_>| {
             let calls: Vec<Call<'_>> = kept.iter().map(|kept| kept.call).collect();
-            decide(&calls, budget) == Found::Violated
+            decide(&calls, budget) == SearchResult::Violated
         };
         let all = shrink::prefix(calls, &Kind::Register, OPEN - 1);
         let core = shrink::shrink_from(all, calls, &Kind::Register, &violated, &unlimited());
-        let holds = |kept: &[Kept<'_>]| {
+        let holds = |kept: &[KeptCall<'_>]| {
             let calls: Vec<Call<'_>> = kept.iter().map(|kept| kept.call).collect();
             brute::linearizable(&calls, &Register)
         };
@@ -140,20 +140,20 @@ fn a_tiny_budget_ends_every_stage() {
         assert!((limit..limit + 8).contains(&looks), "frontier: {looks} looks for {limit}");
         let looks = looks_with(limit, |budget| {
             let found = search::search(&calls, &Register, budget);
-            assert!(matches!(found, Found::Undecided(Cause::Time { .. })), "{found:?}");
+            assert!(matches!(found, SearchResult::Undecided(Cause::Time { .. })), "{found:?}");
         });
         assert!((limit..limit + 8).contains(&looks), "search: {looks} looks for {limit}");
         let looks = looks_with(limit, |budget| assert!(!frontier::is_contradiction(&kept, budget)));
         assert!((limit..limit + 8).contains(&looks), "stretch: {looks} looks for {limit}");
         let looks = looks_with(limit, |budget| {
             let found = decide(&calls, budget);
-            assert!(matches!(found, Found::Undecided(Cause::Time { .. })), "{found:?}");
+            assert!(matches!(found, SearchResult::Undecided(Cause::Time { .. })), "{found:?}");
         });
         assert!((limit..limit + 8).contains(&looks), "all stages: {looks} looks for {limit}");
         let looks = looks_with(limit, |budget| {
-            let violated = |kept: &[Kept<'_>], budget: &Budget<'_>| {
+            let violated = |kept: &[KeptCall<'_>], budget: &Budget<'_>| {
                 let calls: Vec<Call<'_>> = kept.iter().map(|kept| kept.call).collect();
-                decide(&calls, budget) == Found::Violated
+                decide(&calls, budget) == SearchResult::Violated
             };
             shrink::shrink_from(kept.clone(), &calls, &Kind::Register, &violated, budget);
         });
@@ -170,7 +170,7 @@ fn little_memory_ends_every_stage() {
     let expired = || looks.fetch_add(1, Ordering::Relaxed) > 2_000;
     let budget = Budget { expired: &expired, memory_bytes: 1 << 16 };
     let found = decide(&calls, &budget);
-    assert!(matches!(found, Found::Undecided(Cause::Memory { .. })), "{found:?}");
+    assert!(matches!(found, SearchResult::Undecided(Cause::Memory { .. })), "{found:?}");
 }
 
 /// So many writes of a few values at once, then reads.
@@ -245,7 +245,8 @@ fn a_value_that_is_gone_is_shown_with_the_call_that_looks_for_it() {
         read(3, 29, 31),
     ];
     let calls = view(&owned);
-    let Some(Decided::Violated(kept, Start::Initially)) = frontier::decide(&calls, &unlimited()) else {
+    let Some(Decided::Violated(kept, InitialValue::Initially)) = frontier::decide(&calls, &unlimited())
+    else {
         panic!("it is violated")
     };
     assert!(!brute::linearizable(&shrink::calls_of(&kept), &Register), "{kept:?}");
@@ -257,7 +258,7 @@ fn a_cas_that_contradicts_itself_is_all_the_evidence() {
     let op = Op::Cas { key: Key::new(KEY), expected: Value::Int(2), new: Value::Int(1) };
     let owned = [write(2, 2, 4), owned(op, told, 8, 12), swap(1, 2, 10, 13)];
     match crate::linearizability::judge_key(&view(&owned), &unlimited()) {
-        Ruling::Violated(found) => assert_eq!(found.calls, [1], "{}", found.why),
+        KeyResult::Violated(found) => assert_eq!(found.calls, [1], "{}", found.why),
         other => panic!("{other:?}"),
     }
 }

@@ -5,22 +5,22 @@
 
 use std::collections::BTreeSet;
 
-use super::Kept;
+use super::KeptCall;
 use crate::history::Value;
 use crate::linearizability::kinds::Judge;
 
 /// Leaves out the observers of this range, and all parts of which a call is in it.
 pub(super) fn without<'h>(
-    kept: &[Kept<'h>],
+    kept: &[KeptCall<'h>],
     judge: &dyn Judge,
     range: std::ops::Range<usize>,
-) -> Vec<Kept<'h>> {
-    let part = |kept: &Kept<'h>| match judge.is_read_only(&kept.call) {
+) -> Vec<KeptCall<'h>> {
+    let part = |kept: &KeptCall<'h>| match judge.is_read_only(&kept.call) {
         true => None,
         false => judge.part(&kept.call),
     };
     let dropped: BTreeSet<Value> = kept[range.clone()].iter().filter_map(part).collect();
-    let stays = |(at, kept): &(usize, &Kept<'h>)| match judge.is_read_only(&kept.call) {
+    let stays = |(at, kept): &(usize, &KeptCall<'h>)| match judge.is_read_only(&kept.call) {
         true => !range.contains(at),
         false => part(kept).is_none_or(|part| !dropped.contains(&part)),
     };

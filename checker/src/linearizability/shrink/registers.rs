@@ -5,16 +5,16 @@
 
 use rustc_hash::FxHashSet;
 
-use super::Kept;
+use super::KeptCall;
 use crate::history::Value;
 use crate::linearizability::Call;
-use crate::linearizability::projections::{Effect, effects};
+use crate::linearizability::projections::{ProjectedEffect, effects};
 
 /// Leaves out what may be left out of this range.
-pub(super) fn without<'h>(kept: &[Kept<'h>], range: std::ops::Range<usize>) -> Vec<Kept<'h>> {
+pub(super) fn without<'h>(kept: &[KeptCall<'h>], range: std::ops::Range<usize>) -> Vec<KeptCall<'h>> {
     let writes = |call: &Call<'_>| of(call).any(|(_, effect)| effect.put.is_some());
-    let stays = |at: usize, kept: &Kept<'h>| !range.contains(&at) || writes(&kept.call);
-    let mut rest: Vec<Kept<'h>> =
+    let stays = |at: usize, kept: &KeptCall<'h>| !range.contains(&at) || writes(&kept.call);
+    let mut rest: Vec<KeptCall<'h>> =
         kept.iter().enumerate().filter(|(at, kept)| stays(*at, kept)).map(|(_, kept)| *kept).collect();
     let chosen: FxHashSet<usize> = kept[range.clone()].iter().map(|kept| kept.position).collect();
     loop {
@@ -55,6 +55,6 @@ pub(super) fn makers(calls: &[Call<'_>], mut picked: Vec<usize>) -> Vec<usize> {
 }
 
 /// What a call does to each register; nothing, if that makes no sense.
-fn of<'h>(call: &Call<'h>) -> impl Iterator<Item = (&'h Value, Effect<'h>)> {
+fn of<'h>(call: &Call<'h>) -> impl Iterator<Item = (&'h Value, ProjectedEffect<'h>)> {
     effects(call).into_iter().flatten()
 }

@@ -18,18 +18,17 @@ pub(super) fn parts(value: &Value) -> impl Iterator<Item = &Value> + Clone {
 }
 
 /// The pieces that texts are made of, if any text is appended.
-pub(super) struct Sight<'h> {
+pub(super) struct TextPieces<'h> {
     pieces: FxHashMap<&'h str, &'h Value>,
-    /// Their lengths.
     lengths: Vec<usize>,
 }
 
-impl<'h> Sight<'h> {
+impl<'h> TextPieces<'h> {
     pub(super) fn new<'c>(calls: impl Iterator<Item = &'c Call<'h>> + Clone) -> Self
     where
         'h: 'c,
     {
-        let mut sight = Sight { pieces: FxHashMap::default(), lengths: Vec::new() };
+        let mut sight = TextPieces { pieces: FxHashMap::default(), lengths: Vec::new() };
         let appends = |call: &Call<'_>| matches!(call.op, Op::Append { value: Value::Text(_), .. });
         if calls.clone().any(appends) {
             for value in calls.filter_map(Call::puts) {

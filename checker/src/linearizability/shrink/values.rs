@@ -8,15 +8,15 @@
 
 use rustc_hash::FxHashSet;
 
-use super::{Kept, Sight};
+use super::{KeptCall, TextPieces};
 use crate::history::{Op, Value};
 use crate::linearizability::{Call, OPEN};
 use crate::model::pieces;
 
 /// Leaves out what may be left out of this range.
-pub(super) fn without<'h>(kept: &[Kept<'h>], range: std::ops::Range<usize>) -> Vec<Kept<'h>> {
-    let stays = |at: usize, k: &Kept<'h>| !range.contains(&at) || !k.call.is_read_only();
-    let mut rest: Vec<Kept<'h>> =
+pub(super) fn without<'h>(kept: &[KeptCall<'h>], range: std::ops::Range<usize>) -> Vec<KeptCall<'h>> {
+    let stays = |at: usize, k: &KeptCall<'h>| !range.contains(&at) || !k.call.is_read_only();
+    let mut rest: Vec<KeptCall<'h>> =
         kept.iter().enumerate().filter(|(at, k)| stays(*at, k)).map(|(_, k)| *k).collect();
     if rest.iter().any(|k| k.call.differs_from().is_some()) {
         return rest;
@@ -39,8 +39,8 @@ pub(super) fn without<'h>(kept: &[Kept<'h>], range: std::ops::Range<usize>) -> V
 const SMALL: usize = 512;
 
 /// Leaves out the chosen updates of values that nobody saw.
-fn drop_unseen(rest: &mut Vec<Kept<'_>>, chosen: &FxHashSet<usize>) {
-    let sight = Sight::new(rest.iter().map(|kept| &kept.call));
+fn drop_unseen(rest: &mut Vec<KeptCall<'_>>, chosen: &FxHashSet<usize>) {
+    let sight = TextPieces::new(rest.iter().map(|kept| &kept.call));
     let mut seen: FxHashSet<&Value> = FxHashSet::default();
     for kept in rest.iter() {
         sight.seen_by(&kept.call, &mut |value| {
@@ -57,7 +57,7 @@ fn drop_unseen(rest: &mut Vec<Kept<'_>>, chosen: &FxHashSet<usize>) {
 
 /// Leaves out, one by one, the chosen updates of a register that nobody who saw their value can have seen. One that put
 /// the value stays.
-fn drop_divided(rest: &mut Vec<Kept<'_>>, chosen: &FxHashSet<usize>) {
+fn drop_divided(rest: &mut Vec<KeptCall<'_>>, chosen: &FxHashSet<usize>) {
     if rest.iter().any(|k| !is_of_a_register(&k.call)) {
         return;
     }

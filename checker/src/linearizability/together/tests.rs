@@ -38,15 +38,15 @@ fn halves_of_two_writes_are_a_circle() {
     let calls = view(&torn);
     assert_eq!(
         projections::judge(&calls, &unlimited()),
-        Ruling::NotCovered,
+        KeyResult::NotCovered,
         "each register alone can be explained"
     );
     match judge(&calls, &unlimited()) {
-        Ruling::Violated(found) => assert!(found.why.ends_with(", and after it"), "{}", found.why),
+        KeyResult::Violated(found) => assert!(found.why.ends_with(", and after it"), "{}", found.why),
         other => panic!("{other:?}"),
     }
     let whole = [write(1, 1, 10), write(2, 1, 10), read(2, 2, 11, 12), read(2, 2, 11, 12)];
-    assert_eq!(judge(&view(&whole), &unlimited()), Ruling::NotCovered);
+    assert_eq!(judge(&view(&whole), &unlimited()), KeyResult::NotCovered);
 }
 
 /// A write of unknown outcome happened if somebody saw it, and then it has an end like any other.

@@ -8,11 +8,11 @@
 
 mod stories;
 
-use super::kinds::{Against, Judge, Kind, OfModel, Ties};
+use super::kinds::{CallTies, Judge, JudgedAgainst, Kind, OfModel};
 use super::ration::with_ration;
-use super::search::{self, Found};
-use super::shrink::{self, Kept};
-use super::{Call, Decision, OPEN, Ruling, brute, decide, explained, orders, witness};
+use super::search::{self, SearchResult};
+use super::shrink::{self, KeptCall};
+use super::{Call, Decision, KeyResult, OPEN, brute, decide, explained, orders, witness};
 use crate::generate::Random;
 use crate::history::formats::Specification;
 use crate::history::{Op, Reply, Value};
@@ -21,11 +21,11 @@ use crate::model::{
     UnorderedQueue,
 };
 use crate::verdict::{Budget, Cause};
-use stories::{Appends, Extent, Scalar, Told, story};
+use stories::{Appends, CallGenerator, Extent, RegisterKind, story};
 
 /// What the comparison of many histories came to.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Report {
+pub struct TwinReport {
     /// How many hold; of large ones each is judged twice.
     pub hold: u64,
     /// How many are violated.
@@ -46,11 +46,11 @@ pub struct Report {
     pub undecided: u64,
 }
 
-impl std::ops::Add for Report {
-    type Output = Report;
+impl std::ops::Add for TwinReport {
+    type Output = TwinReport;
 
-    fn add(self, other: Report) -> Report {
-        Report {
+    fn add(self, other: TwinReport) -> TwinReport {
+        TwinReport {
             hold: self.hold + other.hold,
             violated: self.violated + other.violated,
             rule_holds: self.rule_holds + other.rule_holds,
@@ -68,31 +68,31 @@ impl std::ops::Add for Report {
 pub const MODELS: [Specification; 12] = Specification::ALL;
 
 /// Compares so many small histories with the twin. Panics at the first disagreement, with the history.
-pub fn compare(specification: Specification, seed: u64, rounds: u64) -> Report {
+pub fn compare(specification: Specification, seed: u64, rounds: u64) -> TwinReport {
     run(specification, seed, rounds, Extent::Small)
 }
 
 /// Judges so many histories of up to a hundred calls and more that hold because of how they are made: the order that
 /// they were made in is replayed first. Panics at the first one that is said to be violated.
-pub fn compare_large(specification: Specification, seed: u64, rounds: u64) -> Report {
+pub fn compare_large(specification: Specification, seed: u64, rounds: u64) -> TwinReport {
     run(specification, seed, rounds, Extent::LargeAndHonest)
 }
 
 /// Asks the exact rule alone about so many histories that hold, in which it matters which call of unknown outcome did what.
 /// Panics at the first one that it says to be violated.
-pub fn compare_guesses(specification: Specification, seed: u64, rounds: u64) -> Report {
+pub fn compare_guesses(specification: Specification, seed: u64, rounds: u64) -> TwinReport {
     run(specification, seed, rounds, Extent::Guesses)
 }
 
-fn run(specification: Specification, seed: u64, rounds: u64, extent: Extent) -> Report {
-    let mut trial = Trial { extent, random: Random::new(seed), report: Report::default() };
+fn run(specification: Specification, seed: u64, rounds: u64, extent: Extent) -> TwinReport {
+    let mut trial = Trial { extent, random: Random::new(seed), report: TwinReport::default() };
     for round in 0..rounds {
         let about = || format!("{specification}, seed {seed}, round {round}");
         match specification {
-            Specification::Register => trial.one(&Register, Kind::Register, Scalar::NoCas, &about),
-            Specification::CasRegister => trial.one(&Register, Kind::Register, Scalar::Cas, &about),
+            Specification::Register => trial.one(&Register, Kind::Register, RegisterKind::NoCas, &about),
+            Specification::CasRegister => trial.one(&Register, Kind::Register, RegisterKind::Cas, &about),
             Specification::Kv => match round % 3 {
-                0 => trial.one(&Register, Kind::Register, Scalar::Deletes, &about),
+                0 => trial.one(&Register, Kind::Register, RegisterKind::Deletes, &about),
                 1 => trial.one(&List, Kind::List, Appends::ToTexts, &about),
                 _ => trial.one(&List, Kind::List, Appends::ToLists, &about),
             },
@@ -114,11 +114,17 @@ fn run(specification: Specification, seed: u64, rounds: u64, extent: Extent) -> 
 struct Trial {
     extent: Extent,
     random: Random,
-    report: Report,
+    report: TwinReport,
 }
 
 impl Trial {
-    fn one<M: Told<T>, T: Copy>(&mut self, model: &M, kind: Kind, taste: T, about: &dyn Fn() -> String) {
+    fn one<M: CallGenerator<T>, T: Copy>(
+        &mut self,
+        model: &M,
+        kind: Kind,
+        taste: T,
+        about: &dyn Fn() -> String,
+    ) {
         let (owned, order) = story(model, taste, self.extent, &mut self.random);
         let calls = view(&owned);
         let about = || format!("{}: {owned:#?}", about());
@@ -164,16 +170,16 @@ fn honest_rule<M: Model>(
     calls: &[Call<'_>],
     model: &M,
     kind: Kind,
-    report: &mut Report,
+    report: &mut TwinReport,
     about: &dyn Fn() -> String,
 ) {
     let budget = Budget { expired: &|| false, memory_bytes: 64 << 20 };
     match kind.rule(calls, &budget) {
-        Ruling::Holds(order) => {
+        KeyResult::Holds(order) => {
             report.rule_holds += 1;
             assert!(witness::replay(calls, model, &order), "bad order {order:?}: {}", about());
         }
-        Ruling::NotCovered => {}
+        KeyResult::NotCovered => {}
         other => panic!("the rule says {other:?}: {}", about()),
     }
 }
@@ -183,12 +189,12 @@ fn large<M: Model>(
     calls: &[Call<'_>],
     model: &M,
     kind: Kind,
-    report: &mut Report,
+    report: &mut TwinReport,
     about: &dyn Fn() -> String,
 ) {
     let budget = Budget { expired: &|| false, memory_bytes: 64 << 20 };
     honest_rule(calls, model, kind, report, about);
-    for against in [Against::Kind(kind), Against::Model(&OfModel(&Strange(model)))] {
+    for against in [JudgedAgainst::Kind(kind), JudgedAgainst::Model(&OfModel(&Strange(model)))] {
         match with_ration(&budget, LOOKS, |budget| decide(calls, against, budget)) {
             Decision::Holds(_) => report.hold += 1,
             Decision::Undecided(Cause::Time { .. } | Cause::Memory { .. }) => report.undecided += 1,
@@ -204,43 +210,48 @@ fn small<M: Model>(
     calls: &[Call<'_>],
     model: &M,
     kind: Kind,
-    report: &mut Report,
+    report: &mut TwinReport,
     about: &dyn Fn() -> String,
 ) {
     let truth = brute::linearizable(calls, model);
     let budget = Budget { expired: &|| false, memory_bytes: usize::MAX };
     match kind.rule(calls, &budget) {
-        Ruling::Holds(order) => {
+        KeyResult::Holds(order) => {
             report.rule_holds += 1;
             assert!(truth, "the rule says holds: {}", about());
             assert!(witness::replay(calls, model, &order), "bad order {order:?}: {}", about());
         }
-        Ruling::Violated(found) => {
+        KeyResult::Violated(found) => {
             report.rule_violated += 1;
             assert!(!truth, "the rule says {found:?}: {}", about());
             // What values tell is only shown after it was made whole.
-            if kind.ties() == Ties::Parts {
+            if kind.ties() == CallTies::Parts {
                 assert_proof(calls, model, &found.calls, about);
             }
         }
-        Ruling::NotCovered => {}
-        Ruling::Undecided(cause) => panic!("{cause:?}: {}", about()),
+        KeyResult::NotCovered => {}
+        KeyResult::Undecided(cause) => panic!("{cause:?}: {}", about()),
     }
     let relaxed = search::relaxed(calls, model, &budget);
-    assert!(!truth || relaxed != Found::Violated, "the relaxation says violated: {}", about());
-    report.relaxed_violated += u64::from(relaxed == Found::Violated);
+    assert!(!truth || relaxed != SearchResult::Violated, "the relaxation says violated: {}", about());
+    report.relaxed_violated += u64::from(relaxed == SearchResult::Violated);
     let exact = search::blind(calls, model, &budget);
-    assert_eq!(matches!(exact, Found::Holds(_)), truth, "the blind search says {exact:?}: {}", about());
-    if let Found::Holds(order) = search::search(calls, model, &budget) {
+    assert_eq!(
+        matches!(exact, SearchResult::Holds(_)),
+        truth,
+        "the blind search says {exact:?}: {}",
+        about()
+    );
+    if let SearchResult::Holds(order) = search::search(calls, model, &budget) {
         assert!(witness::replay(calls, model, &order), "bad order {order:?}: {}", about());
     }
     // As a model of ours, and as one of somebody else, of which nothing but the classes is known.
-    for against in [Against::Kind(kind), Against::Model(&OfModel(&Strange(model)))] {
+    for against in [JudgedAgainst::Kind(kind), JudgedAgainst::Model(&OfModel(&Strange(model)))] {
         let decision = decide(calls, against, &budget);
         assert_eq!(matches!(decision, Decision::Holds(_)), truth, "the whole is wrong: {}", about());
         match explained(calls, decision, against, &budget) {
-            Ruling::Holds(_) => {}
-            Ruling::Violated(found) => {
+            KeyResult::Holds(_) => {}
+            KeyResult::Violated(found) => {
                 report.evidence += found.calls.len() as u64;
                 let small = assert_proof(calls, model, &found.calls, about);
                 assert_minimal(&small, model, against.judge(calls).expect("a judge"), about);
@@ -261,7 +272,7 @@ fn assert_drawn<M: Model>(
     about: &dyn Fn() -> String,
 ) {
     let budget = Budget { expired: &|| false, memory_bytes: usize::MAX };
-    let Some(drawn) = orders::of_calls(calls, Against::Kind(kind), &budget) else {
+    let Some(drawn) = orders::of_calls(calls, JudgedAgainst::Kind(kind), &budget) else {
         panic!("no order is drawn: {}", about())
     };
     assert_eq!(drawn.breaks_at.is_none(), truth, "{:?}: {}", drawn.breaks_at, about());
@@ -297,8 +308,8 @@ fn assert_proof<'h, M: Model>(
 /// Whatever may be left out of a proof (see [`shrink`]) must be needed by it: a call that only observes, a part, an update
 /// whose value nobody who is left can have seen.
 fn assert_minimal<M: Model>(small: &[Call<'_>], model: &M, judge: &dyn Judge, about: &dyn Fn() -> String) {
-    let kept: Vec<Kept<'_>> =
-        small.iter().enumerate().map(|(position, &call)| Kept { call, position }).collect();
+    let kept: Vec<KeptCall<'_>> =
+        small.iter().enumerate().map(|(position, &call)| KeptCall { call, position }).collect();
     for at in 0..kept.len() {
         let rest = shrink::calls_of(&shrink::without(&kept, judge, at..at + 1));
         let needed = rest.len() == small.len() || brute::linearizable(&rest, model);
@@ -332,6 +343,10 @@ impl<M: Model> Model for Strange<'_, M> {
         self.0.part(op, reply)
     }
 }
+
+#[deprecated(note = "renamed to `TwinReport`")]
+#[doc(hidden)]
+pub type Report = TwinReport;
 
 #[cfg(test)]
 mod tests {

@@ -10,7 +10,7 @@ use crate::model::{
 };
 
 /// What is the same for all calls of one history.
-pub(super) struct Circumstances {
+pub(super) struct StoryContext {
     /// Values are used once each.
     unique: bool,
     /// ... or there are so many.
@@ -54,9 +54,9 @@ impl Pace {
 }
 
 /// How calls of a model are made up.
-pub(super) trait Told<T>: Model {
+pub(super) trait CallGenerator<T>: Model {
     /// A call by this process, the n-th of the history.
-    fn call(&self, taste: T, process: u64, n: u64, about: &Circumstances, random: &mut Random) -> Op;
+    fn call(&self, taste: T, process: u64, n: u64, about: &StoryContext, random: &mut Random) -> Op;
 
     /// What it could answer in this state.
     fn answers(&self, state: &Self::State, op: &Op) -> Vec<Reply>;
@@ -78,14 +78,14 @@ pub(super) enum Extent {
 
 /// A history, and the order in which its calls took effect, by their positions. With false answers that order may
 /// explain nothing.
-pub(super) fn story<M: Told<T>, T: Copy>(
+pub(super) fn story<M: CallGenerator<T>, T: Copy>(
     model: &M,
     taste: T,
     extent: Extent,
     random: &mut Random,
 ) -> (Vec<Owned>, Vec<usize>) {
     let honest = extent != Extent::Small;
-    let mut about = Circumstances {
+    let mut about = StoryContext {
         unique: random.below(2) == 0,
         domain: 1 + random.below(3),
         lost: random.below(4),
@@ -97,7 +97,7 @@ pub(super) fn story<M: Told<T>, T: Copy>(
     if honest {
         about.lies = 0;
         (n, clients) = (10 + random.below(120), 1 + random.below(8));
-        // Many unknown calls of few values are what makes the search exponential; some histories have them all the same.
+        // Many unknown calls of few values are what makes the search exponential; some histories have them anyway.
         about.lost = about.lost.min(random.below(4));
     }
     if extent == Extent::Guesses {
@@ -177,7 +177,7 @@ fn other(function: &str, argument: Value) -> Op {
     Op::Other { key: key(), function: function.into(), argument }
 }
 
-impl Circumstances {
+impl StoryContext {
     fn value(&self, n: u64, random: &mut Random) -> Value {
         if self.unique { int(n) } else { int(1 + random.below(self.domain)) }
     }
@@ -185,18 +185,18 @@ impl Circumstances {
 
 /// Which operations a register knows.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Scalar {
+pub(super) enum RegisterKind {
     NoCas,
     Cas,
     Deletes,
 }
 
-impl Told<Scalar> for Register {
-    fn call(&self, taste: Scalar, _: u64, n: u64, about: &Circumstances, random: &mut Random) -> Op {
+impl CallGenerator<RegisterKind> for Register {
+    fn call(&self, taste: RegisterKind, _: u64, n: u64, about: &StoryContext, random: &mut Random) -> Op {
         let key = key();
         match (random.below(8), taste) {
             (0..=2, _) => Op::Read { key },
-            (5..=6, Scalar::Cas | Scalar::Deletes) => {
+            (5..=6, RegisterKind::Cas | RegisterKind::Deletes) => {
                 let expected = match (random.below(4), about.unique) {
                     (0, _) => Value::Nil,
                     (_, true) => int(1 + random.below(n)),
@@ -204,7 +204,7 @@ impl Told<Scalar> for Register {
                 };
                 Op::Cas { key, expected, new: about.value(n, random) }
             }
-            (7, Scalar::Deletes) => Op::Delete { key },
+            (7, RegisterKind::Deletes) => Op::Delete { key },
             _ => Op::Write { key, value: about.value(n, random) },
         }
     }
@@ -248,7 +248,7 @@ pub(super) enum Appends {
 const TEXT: &str = "text";
 
 /// A piece of what is in this key.
-fn piece(key: &Key, n: u64, about: &Circumstances, random: &mut Random) -> Value {
+fn piece(key: &Key, n: u64, about: &StoryContext, random: &mut Random) -> Value {
     match (&*key.0 == TEXT, about.unique) {
         (false, _) => about.value(n, random),
         (true, true) => Value::Text(format!("{n}.").into()),
@@ -266,8 +266,8 @@ fn whole(key: &Key, n: u64, random: &mut Random) -> Value {
     }
 }
 
-impl Told<Appends> for List {
-    fn call(&self, taste: Appends, _: u64, n: u64, about: &Circumstances, random: &mut Random) -> Op {
+impl CallGenerator<Appends> for List {
+    fn call(&self, taste: Appends, _: u64, n: u64, about: &StoryContext, random: &mut Random) -> Op {
         let key = if taste == Appends::ToTexts { Key::new(TEXT) } else { key() };
         let value = piece(&key, n, about, random);
         match (random.below(12), taste) {
@@ -314,8 +314,8 @@ impl Told<Appends> for List {
     }
 }
 
-impl Told<()> for GrowSet {
-    fn call(&self, _: (), _: u64, n: u64, about: &Circumstances, random: &mut Random) -> Op {
+impl CallGenerator<()> for GrowSet {
+    fn call(&self, _: (), _: u64, n: u64, about: &StoryContext, random: &mut Random) -> Op {
         match random.below(2) {
             0 => Op::Members { key: key() },
             _ => Op::Add { key: key(), value: about.value(n, random) },
@@ -334,8 +334,8 @@ impl Told<()> for GrowSet {
     }
 }
 
-impl Told<()> for Counter {
-    fn call(&self, _: (), _: u64, _: u64, about: &Circumstances, random: &mut Random) -> Op {
+impl CallGenerator<()> for Counter {
+    fn call(&self, _: (), _: u64, _: u64, about: &StoryContext, random: &mut Random) -> Op {
         let by = match about.variant {
             0 => 1,
             1 => 2,
@@ -360,7 +360,7 @@ impl Told<()> for Counter {
     }
 }
 
-fn passing(n: u64, about: &Circumstances, random: &mut Random) -> Op {
+fn passing(n: u64, about: &StoryContext, random: &mut Random) -> Op {
     match random.below(2) {
         0 => other("dequeue", Value::Nil),
         _ => other("enqueue", about.value(n, random)),
@@ -382,8 +382,8 @@ fn false_take(op: &Op, n: u64, random: &mut Random) -> Reply {
     }
 }
 
-impl Told<()> for FifoQueue {
-    fn call(&self, _: (), _: u64, n: u64, about: &Circumstances, random: &mut Random) -> Op {
+impl CallGenerator<()> for FifoQueue {
+    fn call(&self, _: (), _: u64, n: u64, about: &StoryContext, random: &mut Random) -> Op {
         passing(n, about, random)
     }
 
@@ -396,8 +396,8 @@ impl Told<()> for FifoQueue {
     }
 }
 
-impl Told<()> for UnorderedQueue {
-    fn call(&self, _: (), _: u64, n: u64, about: &Circumstances, random: &mut Random) -> Op {
+impl CallGenerator<()> for UnorderedQueue {
+    fn call(&self, _: (), _: u64, n: u64, about: &StoryContext, random: &mut Random) -> Op {
         passing(n, about, random)
     }
 
@@ -414,8 +414,8 @@ fn turn(random: &mut Random) -> &'static str {
     ["acquire", "release"][random.below(2) as usize]
 }
 
-impl Told<()> for Mutex {
-    fn call(&self, _: (), _: u64, _: u64, _: &Circumstances, random: &mut Random) -> Op {
+impl CallGenerator<()> for Mutex {
+    fn call(&self, _: (), _: u64, _: u64, _: &StoryContext, random: &mut Random) -> Op {
         other(turn(random), Value::Nil)
     }
 
@@ -429,12 +429,12 @@ impl Told<()> for Mutex {
 }
 
 /// Mostly the process itself; at times a name that several share.
-fn owner_of(process: u64, about: &Circumstances) -> Value {
+fn owner_of(process: u64, about: &StoryContext) -> Value {
     if about.variant == 0 { int(process % 2) } else { int(process) }
 }
 
-impl Told<()> for OwnerMutex {
-    fn call(&self, _: (), process: u64, _: u64, about: &Circumstances, random: &mut Random) -> Op {
+impl CallGenerator<()> for OwnerMutex {
+    fn call(&self, _: (), process: u64, _: u64, about: &StoryContext, random: &mut Random) -> Op {
         other(turn(random), owner_of(process, about))
     }
 
@@ -447,8 +447,8 @@ impl Told<()> for OwnerMutex {
     }
 }
 
-impl Told<()> for FencedLock {
-    fn call(&self, _: (), process: u64, _: u64, about: &Circumstances, random: &mut Random) -> Op {
+impl CallGenerator<()> for FencedLock {
+    fn call(&self, _: (), process: u64, _: u64, about: &StoryContext, random: &mut Random) -> Op {
         other(turn(random), owner_of(process, about))
     }
 
@@ -469,7 +469,7 @@ impl Told<()> for FencedLock {
 }
 
 impl MultiRegister {
-    fn step_of(about: &Circumstances, n: u64, random: &mut Random) -> Value {
+    fn step_of(about: &StoryContext, n: u64, random: &mut Random) -> Value {
         let register = int(random.below(1 + about.variant.min(2)));
         let word = |word: &str| Value::Text(word.into());
         let parts = match random.below(8) {
@@ -481,8 +481,8 @@ impl MultiRegister {
     }
 }
 
-impl Told<()> for MultiRegister {
-    fn call(&self, _: (), _: u64, n: u64, about: &Circumstances, random: &mut Random) -> Op {
+impl CallGenerator<()> for MultiRegister {
+    fn call(&self, _: (), _: u64, n: u64, about: &StoryContext, random: &mut Random) -> Op {
         let steps = (0..1 + random.below(2)).map(|_| Self::step_of(about, n, random)).collect();
         other("txn", Value::List(steps))
     }

@@ -6,23 +6,23 @@ use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha12Rng;
 
 use super::*;
-use crate::trace::logs::{NodeLog, Place};
-use crate::trace::{Entry, Role, What};
+use crate::trace::logs::{LogSlot, NodeLog};
+use crate::trace::{TraceEventKind, TracedEntry, TracedRole};
 
 /// Who leads without an entry that was committed in an earlier term: the position of the election, and the index.
 fn twin(trace: &Trace) -> Option<(usize, u64)> {
-    let mut committed: BTreeMap<u64, (Entry, u64)> = BTreeMap::new();
+    let mut committed: BTreeMap<u64, (TracedEntry, u64)> = BTreeMap::new();
     let mut logs = vec![NodeLog::default(); trace.nodes.len()];
     let mut leads = vec![None; trace.nodes.len()];
     for (position, event) in trace.events.iter().enumerate() {
         let node = event.node.0 as usize;
         logs[node].observe(trace, position, event);
         match event.what {
-            What::Boot(_) => leads[node] = None,
-            What::Role(role, _) => leads[node] = (role == Role::Leader).then_some(event.term),
-            What::Commit(commit) if leads[node] == Some(event.term) => {
+            TraceEventKind::Boot(_) => leads[node] = None,
+            TraceEventKind::Role(role, _) => leads[node] = (role == TracedRole::Leader).then_some(event.term),
+            TraceEventKind::Commit(commit) if leads[node] == Some(event.term) => {
                 for index in 1..=commit.index {
-                    let Place::Holds(entry, _) = logs[node].at(index) else { continue };
+                    let LogSlot::Holds(entry, _) = logs[node].at(index) else { continue };
                     let known = committed.entry(index).or_insert((entry, event.term));
                     if event.term < known.1 {
                         *known = (entry, event.term);
@@ -35,16 +35,16 @@ fn twin(trace: &Trace) -> Option<(usize, u64)> {
     let mut logs = vec![NodeLog::default(); trace.nodes.len()];
     for (position, event) in trace.events.iter().enumerate() {
         let log = &mut logs[event.node.0 as usize];
-        let lacks = |(index, (entry, term)): (&u64, &(Entry, u64))| {
+        let lacks = |(index, (entry, term)): (&u64, &(TracedEntry, u64))| {
             let differs = match log.at(*index) {
-                Place::Holds(found, _) => found != *entry,
-                Place::Covered(covered) => covered != entry.term,
-                Place::Unknown => false,
-                Place::Beyond => true,
+                LogSlot::Holds(found, _) => found != *entry,
+                LogSlot::Covered(covered) => covered != entry.term,
+                LogSlot::Unknown => false,
+                LogSlot::Beyond => true,
             };
             (differs && *term < event.term).then_some((position, *index))
         };
-        if matches!(event.what, What::Role(Role::Leader, _))
+        if matches!(event.what, TraceEventKind::Role(TracedRole::Leader, _))
             && let Some(found) = committed.iter().find_map(lacks)
         {
             return Some(found);

@@ -5,7 +5,7 @@
 
 use crate::history::Value;
 use crate::history::formats::edn::Edn;
-use crate::history::formats::entry::{Entry, Field, Place, Sink};
+use crate::history::formats::entry::{Field, HistoryEntry, Sink, TextPosition};
 use crate::history::formats::stream::Stream;
 use crate::history::formats::{Format, detect};
 use crate::history::processes::Processes;
@@ -19,7 +19,7 @@ pub fn looks_like(text: &[u8]) -> bool {
         return false;
     }
     let mut signs = Signs::default();
-    // Whatever is wrong with the text, whoever reads the whole of it will say so.
+    // The reader of the whole text reports any mistake in it.
     let mut stream = Stream::any();
     let _ = stream.push(text, &mut signs).and_then(|()| stream.finish(&mut signs));
     matches!(signs.latest, Some(Sign::Lists | Sign::Reads))
@@ -45,7 +45,7 @@ struct Signs {
 }
 
 impl Sink for Signs {
-    fn take(&mut self, entry: &Entry<'_>, _: Place) -> Result<(), String> {
+    fn accept(&mut self, entry: &HistoryEntry<'_>, _: TextPosition) -> Result<(), String> {
         self.entries += 1;
         // A nemesis or a setup may come first, and notes.
         let name = entry.get(Field::Process).map_or(Value::Nil, Edn::value);
@@ -65,7 +65,7 @@ impl Sink for Signs {
 }
 
 /// Nothing if it says neither what it calls nor with what.
-fn of_entry(entry: &Entry<'_>) -> Option<Sign> {
+fn of_entry(entry: &HistoryEntry<'_>) -> Option<Sign> {
     match (entry.get(Field::Function).and_then(Edn::word), entry.get(Field::Value)) {
         (Some("txn") | None, Some(Edn::List(steps))) if !steps.is_empty() => {
             steps.iter().map(of_step).find(|sign| *sign != Sign::Reads).or(Some(Sign::Reads))

@@ -4,16 +4,16 @@
 //! so knows no errors.
 
 use super::Builder;
-use crate::history::formats::brief::{Atom, Brief, Call, Kind};
-use crate::history::formats::entry::Place;
+use crate::history::formats::brief::{Atom, Brief, BriefCall, BriefKind};
+use crate::history::formats::entry::TextPosition;
 use crate::history::{ProcessId, Value};
-use crate::transactions::{Element, Fate, Step, Transaction};
+use crate::transactions::{Element, Fate, MicroOp, Transaction};
 
 impl Builder {
     /// Records a call or a commit of which nothing is special. Otherwise nothing is recorded, except that lists and elements
     /// may have got the numbers that they get anyway.
-    pub(super) fn record(&mut self, brief: &Brief<'_>, place: Place) -> Option<()> {
-        let (Call::Txn, [Atom::List(_), parts @ ..]) = (brief.call, brief.value) else { return None };
+    pub(super) fn record(&mut self, brief: &Brief<'_>, place: TextPosition) -> Option<()> {
+        let (BriefCall::Txn, [Atom::List(_), parts @ ..]) = (brief.call, brief.value) else { return None };
         let process = ProcessId(brief.process);
         let entries = self.entries + 1;
         if !self.processes.are_numbers() {
@@ -21,7 +21,7 @@ impl Builder {
         }
         let time = self.times.brief(brief, place)?;
         match (brief.kind, self.open.get(&process)) {
-            (Kind::Invoke, None) => {
+            (BriefKind::Invoke, None) => {
                 let steps = self.invoked(parts)?;
                 self.open.insert(process, self.transactions.list.len());
                 let transaction = Transaction {
@@ -35,11 +35,11 @@ impl Builder {
                 self.transactions_bytes += transaction.bytes();
                 self.transactions.list.push(transaction);
             }
-            (Kind::Ok, Some(&at)) => {
+            (BriefKind::Ok, Some(&at)) => {
                 let mut steps = std::mem::take(&mut self.transactions.list[at].steps);
                 let committed = self.committed(&mut steps, parts);
                 if committed.is_none() {
-                    steps.iter_mut().for_each(Step::forget);
+                    steps.iter_mut().for_each(MicroOp::forget);
                 }
                 self.transactions.list[at].steps = steps;
                 self.transactions_bytes += committed?;
@@ -55,7 +55,7 @@ impl Builder {
     }
 
     /// The steps of a call.
-    fn invoked(&mut self, mut parts: &[Atom]) -> Option<Vec<Step>> {
+    fn invoked(&mut self, mut parts: &[Atom]) -> Option<Vec<MicroOp>> {
         // No step has fewer parts than four.
         let mut steps = Vec::with_capacity(parts.len() / 4);
         while !parts.is_empty() {
@@ -64,9 +64,9 @@ impl Builder {
             steps.push(match step {
                 Told::Append(key, number) => {
                     let key = self.numbered_key(key);
-                    Step::Append(self.numbered_element(key, number))
+                    MicroOp::Append(self.numbered_element(key, number))
                 }
-                Told::Read(key, []) => Step::Read { key: self.numbered_key(key), seen: None },
+                Told::Read(key, []) => MicroOp::Read { key: self.numbered_key(key), seen: None },
                 Told::Read(..) => return None,
             });
         }
@@ -74,20 +74,20 @@ impl Builder {
     }
 
     /// Fills in what the steps of a transaction saw, and says how many bytes that takes. Nothing if these are other steps.
-    fn committed(&mut self, steps: &mut [Step], mut parts: &[Atom]) -> Option<usize> {
+    fn committed(&mut self, steps: &mut [MicroOp], mut parts: &[Atom]) -> Option<usize> {
         let mut bytes = 0;
         for step in steps {
             let (told, rest) = Told::first_of(parts)?;
             parts = rest;
             match (step, told) {
-                (Step::Append(element), Told::Append(key, number)) => {
+                (MicroOp::Append(element), Told::Append(key, number)) => {
                     let (of, value) = &self.transactions.elements[element.0 as usize];
                     if *value != Value::Int(number) || self.transactions.keys[*of as usize] != Value::Int(key)
                     {
                         return None;
                     }
                 }
-                (Step::Read { key: of, seen }, Told::Read(key, items)) => {
+                (MicroOp::Read { key: of, seen }, Told::Read(key, items)) => {
                     if self.transactions.keys[*of as usize] != Value::Int(key) {
                         return None;
                     }
@@ -122,10 +122,10 @@ impl Builder {
     }
 }
 
-impl Step {
+impl MicroOp {
     /// Back to what was known at the call.
     fn forget(&mut self) {
-        if let Step::Read { seen, .. } = self {
+        if let MicroOp::Read { seen, .. } = self {
             *seen = None;
         }
     }

@@ -34,11 +34,11 @@ fn without_uncommitted(transactions: &Transactions) -> Transactions {
     let mut rest = transactions.clone();
     rest.list.retain(|one| one.fate == Fate::Committed);
     let dirty = |element: &Element| {
-        let appends = |one: &Transaction| one.steps.contains(&Step::Append(*element));
+        let appends = |one: &Transaction| one.steps.contains(&MicroOp::Append(*element));
         transactions.list.iter().any(|one| one.fate != Fate::Committed && appends(one))
     };
     for step in rest.list.iter_mut().flat_map(|one| &mut one.steps) {
-        if let Step::Read { seen: Some(seen), .. } = step {
+        if let MicroOp::Read { seen: Some(seen), .. } = step {
             *seen = seen.iter().copied().filter(|element| !dirty(element)).collect();
         }
     }
@@ -47,8 +47,9 @@ fn without_uncommitted(transactions: &Transactions) -> Transactions {
 
 /// Whether there may be such a list at all: of elements that somebody appended, each once.
 fn possible(transactions: &Transactions, seen: &[Element]) -> bool {
-    let appended =
-        |element: &Element| transactions.list.iter().any(|one| one.steps.contains(&Step::Append(*element)));
+    let appended = |element: &Element| {
+        transactions.list.iter().any(|one| one.steps.contains(&MicroOp::Append(*element)))
+    };
     seen.iter().enumerate().all(|(at, element)| appended(element) && !seen[..at].contains(element))
 }
 
@@ -138,29 +139,29 @@ fn disputed(transactions: &Transactions, key: u32) -> bool {
 }
 
 /// Whether the steps, one after the other, show what they showed.
-fn replays(transactions: &Transactions, steps: &[Step], state: &State) -> bool {
+fn replays(transactions: &Transactions, steps: &[MicroOp], state: &State) -> bool {
     let mut lists = state.clone();
     steps.iter().all(|step| match step {
-        Step::Append(element) => {
+        MicroOp::Append(element) => {
             lists[transactions.key_of(*element) as usize].push(*element);
             true
         }
-        Step::Read { key, seen: Some(seen) } => lists[*key as usize][..] == seen[..],
-        Step::Read { seen: None, .. } => true,
+        MicroOp::Read { key, seen: Some(seen) } => lists[*key as usize][..] == seen[..],
+        MicroOp::Read { seen: None, .. } => true,
     })
 }
 
-fn appends(transactions: &Transactions, steps: &[Step]) -> impl Iterator<Item = (u32, Element)> {
+fn appends(transactions: &Transactions, steps: &[MicroOp]) -> impl Iterator<Item = (u32, Element)> {
     steps.iter().filter_map(|step| match step {
-        Step::Append(element) => Some((transactions.key_of(*element), *element)),
-        Step::Read { .. } => None,
+        MicroOp::Append(element) => Some((transactions.key_of(*element), *element)),
+        MicroOp::Read { .. } => None,
     })
 }
 
 /// The position of each read, its list, and what it showed.
-fn reads(steps: &[Step]) -> impl Iterator<Item = (usize, u32, &[Element])> {
+fn reads(steps: &[MicroOp]) -> impl Iterator<Item = (usize, u32, &[Element])> {
     steps.iter().enumerate().filter_map(|(at, step)| match step {
-        Step::Read { key, seen: Some(seen) } => Some((at, *key, seen.as_ref())),
+        MicroOp::Read { key, seen: Some(seen) } => Some((at, *key, seen.as_ref())),
         _ => None,
     })
 }
@@ -218,7 +219,7 @@ fn steps(
     transactions: &mut Transactions,
     states: &mut Vec<State>,
     fate: Fate,
-) -> Vec<Step> {
+) -> Vec<MicroOp> {
     let latest = states[states.len() - 1].clone();
     let mut seen = latest.clone();
     if random.random_bool(0.2) {
@@ -235,10 +236,10 @@ fn steps(
             seen[key as usize].push(element);
             let list = &mut after[key as usize];
             list.insert(list.len().saturating_sub(usize::from(early[key as usize])), element);
-            steps.push(Step::Append(element));
+            steps.push(MicroOp::Append(element));
         } else {
             let seen = (fate == Fate::Committed).then(|| seen[key as usize].clone().into_boxed_slice());
-            steps.push(Step::Read { key, seen });
+            steps.push(MicroOp::Read { key, seen });
         }
     }
     if fate == Fate::Committed || (fate == Fate::Unknown && random.random_bool(0.5)) {
@@ -257,7 +258,7 @@ fn falsify(random: &mut ChaCha8Rng, transactions: &mut Transactions) {
         transactions.list.iter().map(|one| appends(transactions, &one.steps).collect()).collect();
     for (one, own) in transactions.list.iter_mut().zip(own) {
         for step in &mut one.steps {
-            let Step::Read { key, seen: Some(seen) } = step else { continue };
+            let MicroOp::Read { key, seen: Some(seen) } = step else { continue };
             if !random.random_bool(0.15) {
                 continue;
             }

@@ -23,7 +23,7 @@ enum Reason {
 fn longest(all: &Transactions, key: u32) -> &[Element] {
     let steps = all.list.iter().flat_map(|one| &one.steps);
     let lists = steps.filter_map(|step| match step {
-        Step::Read { key: of, seen: Some(seen) } if *of == key => Some(&seen[..]),
+        MicroOp::Read { key: of, seen: Some(seen) } if *of == key => Some(&seen[..]),
         _ => None,
     });
     lists.max_by_key(|seen| seen.len()).unwrap_or_default()
@@ -37,20 +37,20 @@ fn reasons(all: &Transactions, (first, second): (&Transaction, &Transaction)) ->
         first.steps.iter().flat_map(|step| second.steps.iter().map(move |later| (step, later)))
     {
         match (step, later) {
-            (Step::Append(x), Step::Append(y))
+            (MicroOp::Append(x), MicroOp::Append(y))
                 if all.key_of(*x) == all.key_of(*y)
                     && place(x).is_some_and(|x| place(y).is_none_or(|y| y > x)) =>
             {
                 reasons.push(Reason::Ww);
             }
-            (Step::Append(x), Step::Read { seen: Some(seen), .. }) if seen.contains(x) => {
+            (MicroOp::Append(x), MicroOp::Read { seen: Some(seen), .. }) if seen.contains(x) => {
                 reasons.push(Reason::Wr)
             }
-            (Step::Read { key, seen: Some(seen) }, Step::Append(y))
+            (MicroOp::Read { key, seen: Some(seen) }, MicroOp::Append(y))
                 if *key == all.key_of(*y) && !seen.contains(y) =>
             {
                 reasons.push(Reason::Rw);
-                let unread = |step: &Step| matches!(step, Step::Append(x) if all.key_of(*x) == *key && place(x).is_none());
+                let unread = |step: &MicroOp| matches!(step, MicroOp::Append(x) if all.key_of(*x) == *key && place(x).is_none());
                 let whole = seen.len() == longest(all, *key).len();
                 if whole && unread(later) && first.steps.iter().any(unread) {
                     reasons.push(Reason::Update);
@@ -129,14 +129,14 @@ fn no_cycle_is_shorter_than_the_one_that_is_shown() {
     for seed in 0..histories {
         let transactions = random(&mut ChaCha8Rng::seed_from_u64(seed));
         let mut found = Vec::new();
-        look(&transactions, Consistency::StrictSerializable, &mut Watch::new(&budget), &mut found)
+        look(&transactions, Consistency::StrictSerializable, &mut BudgetWatch::new(&budget), &mut found)
             .unwrap_or_else(|cause| panic!("seed {seed}: {cause:?}\n{transactions:?}"));
-        let direct = |found: &Found| found.anomaly < Anomaly::G0(Time::Unused);
+        let direct = |found: &FoundAnomaly| found.anomaly < Anomaly::G0(Time::Unused);
         // Lists that contradict each other, or show what was rolled back, have no order.
         if found.iter().any(direct) {
             continue;
         }
-        for Found { anomaly, transactions: shown, why } in found {
+        for FoundAnomaly { anomaly, transactions: shown, why } in found {
             if anomaly == Anomaly::LostUpdate {
                 continue;
             }

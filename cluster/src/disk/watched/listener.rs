@@ -45,14 +45,14 @@ static FILTER: [libc::sock_filter; 12] = [
 ];
 
 /// Brings a process that is about to be started under the filter.
-pub(crate) struct Entrance {
+pub(crate) struct SyncFilter {
     inner: OwnedFd,
     outer: OwnedFd,
 }
 
-/// The end of an [`Entrance`] in the process that is being started.
+/// The end of an [`SyncFilter`] in the process that is being started.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Door(RawFd);
+pub(crate) struct SyncFilterFd(RawFd);
 
 /// A byte with a descriptor, as sendmsg(2) wants it.
 #[repr(C)]
@@ -61,16 +61,16 @@ struct Rights {
     descriptor: RawFd,
 }
 
-impl Entrance {
+impl SyncFilter {
     pub(crate) fn new() -> io::Result<Self> {
         let kind = (AddressFamily::Unix, SockType::SeqPacket, SockFlag::SOCK_CLOEXEC);
         let (inner, outer) = socketpair(kind.0, kind.1, None, kind.2)?;
         Ok(Self { inner, outer })
     }
 
-    /// What the process calls [`Door::enter`] on.
-    pub(crate) fn door(&self) -> Door {
-        Door(self.inner.as_raw_fd())
+    /// What the process calls [`SyncFilterFd::enter`] on.
+    pub(crate) fn door(&self) -> SyncFilterFd {
+        SyncFilterFd(self.inner.as_raw_fd())
     }
 
     /// The listener, once the process has been started.
@@ -90,7 +90,7 @@ impl Entrance {
     }
 }
 
-impl Door {
+impl SyncFilterFd {
     /// Puts the calling process, and all that it starts, under the filter. Called between fork and exec: async-signal-safe.
     pub(crate) fn enter(self) -> io::Result<()> {
         let listens = libc::SECCOMP_FILTER_FLAG_NEW_LISTENER;
@@ -123,9 +123,9 @@ impl Door {
 pub(crate) struct Listener(OwnedFd);
 
 /// What a listener has to tell.
-pub(super) enum Heard {
+pub(super) enum ListenerEvent {
     /// A sync that waits for its answer.
-    Call(Call),
+    Call(SyncCall),
     /// Nothing until now.
     Nothing,
     /// Nobody is left.
@@ -134,7 +134,7 @@ pub(super) enum Heard {
 
 /// What a process is told that wants to sync.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Answer {
+pub(super) enum SyncReply {
     /// The kernel carries it out.
     GoOn,
     /// EIO, and nothing is done.
@@ -143,47 +143,47 @@ pub(super) enum Answer {
 
 /// Whether anybody got an answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Told {
+pub(super) enum ReplyDelivery {
     Yes,
-    /// Whoever asked has been killed.
+    /// The calling process has been killed.
     Nobody,
 }
 
 impl Listener {
     /// Waits for a call until this instant.
-    pub(super) fn hear(&self, until: Option<Instant>) -> Heard {
+    pub(super) fn hear(&self, until: Option<Instant>) -> ListenerEvent {
         let mut ready = [PollFd::new(self.0.as_fd(), PollFlags::POLLIN)];
         let _ = poll(&mut ready, timeout_until(until));
         match ready[0].revents() {
             Some(events) if events.contains(PollFlags::POLLIN) => {
-                self.call().map_or(Heard::Nothing, Heard::Call)
+                self.call().map_or(ListenerEvent::Nothing, ListenerEvent::Call)
             }
             // Not POLLERR: the kernel says that too when a signal disturbs it.
-            Some(events) if events.contains(PollFlags::POLLHUP) => Heard::End,
-            _ => Heard::Nothing,
+            Some(events) if events.contains(PollFlags::POLLHUP) => ListenerEvent::End,
+            _ => ListenerEvent::Nothing,
         }
     }
 
-    /// The next call; `None` if whoever made it is gone.
-    fn call(&self) -> Option<Call> {
+    /// The next call; `None` if its process is gone.
+    fn call(&self) -> Option<SyncCall> {
         // SAFETY: all zeroes are valid, and what the kernel wants to see; the pointer is valid for the call.
         unsafe {
             let mut call: libc::seccomp_notif = std::mem::zeroed();
             let heard = libc::ioctl(self.0.as_raw_fd(), libc::SECCOMP_IOCTL_NOTIF_RECV, &raw mut call) == 0;
-            heard.then_some(Call(call))
+            heard.then_some(SyncCall(call))
         }
     }
 
-    pub(super) fn answer(&self, id: u64, answer: Answer) -> Told {
+    pub(super) fn answer(&self, id: u64, answer: SyncReply) -> ReplyDelivery {
         let (error, flags) = match answer {
-            Answer::GoOn => (0, libc::SECCOMP_USER_NOTIF_FLAG_CONTINUE as u32),
-            Answer::Fail => (-libc::EIO, 0),
+            SyncReply::GoOn => (0, libc::SECCOMP_USER_NOTIF_FLAG_CONTINUE as u32),
+            SyncReply::Fail => (-libc::EIO, 0),
         };
         let mut answer = libc::seccomp_notif_resp { id, val: 0, error, flags };
         // SAFETY: the pointer is valid for the call.
         let send =
             || unsafe { libc::ioctl(self.0.as_raw_fd(), libc::SECCOMP_IOCTL_NOTIF_SEND, &raw mut answer) };
-        if undisturbed(send) { Told::Yes } else { Told::Nobody }
+        if undisturbed(send) { ReplyDelivery::Yes } else { ReplyDelivery::Nobody }
     }
 
     /// Whether the process of this call still waits.
@@ -207,9 +207,9 @@ fn undisturbed(mut call: impl FnMut() -> libc::c_int) -> bool {
 }
 
 /// A sync that a process wants.
-pub(super) struct Call(libc::seccomp_notif);
+pub(super) struct SyncCall(libc::seccomp_notif);
 
-impl Call {
+impl SyncCall {
     pub(super) fn id(&self) -> u64 {
         self.0.id
     }

@@ -19,21 +19,21 @@ use std::time::{Duration, Instant};
 use rand::SeedableRng;
 use rand_chacha::ChaCha12Rng;
 
-use super::trouble::{DiskState, DiskStats, DiskTrouble, Errors, Wait};
-use listener::{Answer, Call, Heard, Listener, Told};
+use super::fault::{DiskFault, DiskState, DiskStats, Errors, Wait};
+use listener::{Listener, ListenerEvent, ReplyDelivery, SyncCall, SyncReply};
 
-pub(crate) use listener::{Door, Entrance};
+pub(crate) use listener::{SyncFilter, SyncFilterFd};
 
 /// A directory, and what the processes do to it whose data it holds.
 #[derive(Debug)]
-pub struct Watched {
+pub struct WatchedDirectory {
     place: PathBuf,
-    desk: Mutex<Desk>,
+    state: Mutex<WatchState>,
 }
 
 #[derive(Debug)]
-struct Desk {
-    trouble: DiskTrouble,
+struct WatchState {
+    trouble: DiskFault,
     stats: DiskStats,
     errors: Errors,
     rng: ChaCha12Rng,
@@ -50,83 +50,82 @@ struct Held {
     due: Option<Instant>,
 }
 
-impl Watched {
+impl WatchedDirectory {
     /// This directory, sound.
     pub(crate) fn of(place: &Path, seed: u64) -> Arc<Self> {
-        let desk = Desk {
-            trouble: DiskTrouble::default(),
+        let state = WatchState {
+            trouble: DiskFault::default(),
             stats: DiskStats::default(),
             errors: Errors::default(),
             rng: ChaCha12Rng::seed_from_u64(seed),
             held: Vec::new(),
         };
-        Arc::new(Self { place: place.to_owned(), desk: Mutex::new(desk) })
+        Arc::new(Self { place: place.to_owned(), state: Mutex::new(state) })
     }
 
     /// Answers for a process that was started through this entrance, and for all that it starts, until they are gone.
-    pub(crate) fn watch(self: &Arc<Self>, entrance: Entrance) -> io::Result<()> {
-        let (watched, listener) = (Arc::clone(self), Arc::new(entrance.listener()?));
+    pub(crate) fn watch(self: &Arc<Self>, sync_filter: SyncFilter) -> io::Result<()> {
+        let (watched, listener) = (Arc::clone(self), Arc::new(sync_filter.listener()?));
         let thread = std::thread::Builder::new().name("watched".to_owned());
         thread.spawn(move || watched.serve(&listener)).map(drop)
     }
 
-    /// How it is.
     pub(crate) fn state(&self) -> DiskState {
-        let mut desk = self.desk();
+        let mut state = self.locked();
         // Who was killed waits no more.
-        desk.held.retain(|held| held.listener.is_waiting(held.id));
-        DiskState { trouble: desk.trouble, stats: desk.stats, waiting: desk.held.len() as u64 }
+        state.held.retain(|held| held.listener.is_waiting(held.id));
+        DiskState { trouble: state.trouble, stats: state.stats, waiting: state.held.len() as u64 }
     }
 
     /// Changes what is wrong with it. What has waited is let go where nothing has to wait any more.
-    pub(crate) fn set_trouble(&self, trouble: DiskTrouble) -> Instant {
-        let mut desk = self.desk();
-        desk.trouble = trouble;
-        desk.errors = Errors::default();
+    pub(crate) fn set_trouble(&self, trouble: DiskFault) -> Instant {
+        let mut state = self.locked();
+        state.trouble = trouble;
+        state.errors = Errors::default();
         if trouble.sync_wait == Wait::None {
-            desk.let_go(|_| true);
+            state.let_go(|_| true);
         }
         Instant::now()
     }
 
     fn serve(&self, listener: &Arc<Listener>) {
         loop {
-            let due = self.desk().held.iter().filter_map(|held| held.due).min();
+            let due = self.locked().held.iter().filter_map(|held| held.due).min();
             match listener.hear(due) {
-                Heard::Call(call) => self.decide(listener, &call),
-                Heard::Nothing => {}
-                Heard::End => return,
+                ListenerEvent::Call(call) => self.decide(listener, &call),
+                ListenerEvent::Nothing => {}
+                ListenerEvent::End => return,
             }
             let now = Instant::now();
-            self.desk().let_go(|held| held.due.is_some_and(|due| due <= now));
+            self.locked().let_go(|held| held.due.is_some_and(|due| due <= now));
         }
     }
 
-    fn decide(&self, listener: &Arc<Listener>, call: &Call) {
+    fn decide(&self, listener: &Arc<Listener>, call: &SyncCall) {
         if call.file().is_some_and(|file| file.starts_with(&self.place)) {
-            self.desk().decide(listener, call.id());
+            self.locked().decide(listener, call.id());
         } else {
-            listener.answer(call.id(), Answer::GoOn);
+            listener.answer(call.id(), SyncReply::GoOn);
         }
     }
 
-    fn desk(&self) -> MutexGuard<'_, Desk> {
+    fn locked(&self) -> MutexGuard<'_, WatchState> {
         // A panic can leave no more than a count or a sync behind.
-        self.desk.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Desk {
+impl WatchState {
     fn decide(&mut self, listener: &Arc<Listener>, id: u64) {
         self.stats.syncs += 1;
         if self.errors.draw(self.trouble.sync_error_ppm, &self.trouble, &mut self.rng) {
-            self.stats.sync_errors += u64::from(listener.answer(id, Answer::Fail) == Told::Yes);
+            self.stats.sync_errors += u64::from(listener.answer(id, SyncReply::Fail) == ReplyDelivery::Yes);
             return;
         }
         let since = Instant::now();
         let due = match self.trouble.sync_wait {
             Wait::None => {
-                listener.answer(id, Answer::GoOn);
+                listener.answer(id, SyncReply::GoOn);
                 return;
             }
             Wait::For(us) => Some(since + Duration::from_micros(us.into())),
@@ -138,7 +137,7 @@ impl Desk {
 
     fn let_go(&mut self, which: impl Fn(&Held) -> bool) {
         for held in self.held.extract_if(.., |held| which(held)) {
-            if held.listener.answer(held.id, Answer::GoOn) == Told::Yes {
+            if held.listener.answer(held.id, SyncReply::GoOn) == ReplyDelivery::Yes {
                 let waited = held.since.elapsed().as_micros() as u64;
                 self.stats.waited_max_us = self.stats.waited_max_us.max(waited);
             }
@@ -153,10 +152,10 @@ pub fn trial() -> Result<Duration, String> {
     let directory =
         tempfile::tempdir().and_then(|directory| directory.path().canonicalize().map(|at| (directory, at)));
     let (_directory, place) = directory.map_err(text)?;
-    let watched = Watched::of(&place, 1);
-    watched.set_trouble(DiskTrouble { sync_error_ppm: 1_000_000, ..DiskTrouble::default() });
-    let entrance = Entrance::new().map_err(text)?;
-    let door = entrance.door();
+    let watched = WatchedDirectory::of(&place, 1);
+    watched.set_trouble(DiskFault { sync_error_ppm: 1_000_000, ..DiskFault::default() });
+    let sync_filter = SyncFilter::new().map_err(text)?;
+    let door = sync_filter.door();
     let mut program = Command::new("dd");
     program
         .args(["if=/dev/zero", "bs=1", "count=1", "conv=fsync"])
@@ -168,7 +167,7 @@ pub fn trial() -> Result<Duration, String> {
     let refused =
         |error| format!("the syncs of a program cannot be watched: {error}\n  to fix it: allow seccomp");
     let mut program = program.spawn().map_err(refused)?;
-    watched.watch(entrance).map_err(refused)?;
+    watched.watch(sync_filter).map_err(refused)?;
     let ended = program.wait().map_err(text)?;
     match (watched.state().stats.sync_errors, ended.success()) {
         (1.., false) => Ok(begun.elapsed()),
@@ -177,3 +176,7 @@ pub fn trial() -> Result<Duration, String> {
         }
     }
 }
+
+#[deprecated(note = "renamed to `WatchedDirectory`")]
+#[doc(hidden)]
+pub type Watched = WatchedDirectory;

@@ -1,6 +1,6 @@
 //! The rules about clients: what is answered when, and what the state machine does.
 
-use super::super::switch::{Millis, Switch, Toggle, switch};
+use super::super::switch::{Millis, RuleValue, Toggle, switch};
 
 group! {
     /// Clients, their sessions, and what is applied when.

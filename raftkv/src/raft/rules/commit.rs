@@ -1,6 +1,6 @@
 //! The rules about commitment.
 
-use super::super::switch::{Switch, switch};
+use super::super::switch::{RuleValue, switch};
 
 group! {
     /// Commitment.

@@ -2,7 +2,7 @@
 
 use std::fmt::{self, Write};
 
-use super::{Rules, Switch};
+use super::{RuleValue, Rules};
 
 /// A rule or value that does not exist.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -17,7 +17,7 @@ impl fmt::Display for RuleError {
 impl std::error::Error for RuleError {}
 
 /// Reads the value of the rule `name`.
-pub(super) fn read<T: Switch>(name: &str, value: &str) -> Result<T, RuleError> {
+pub(super) fn read<T: RuleValue>(name: &str, value: &str) -> Result<T, RuleError> {
     T::parse(value).ok_or_else(|| RuleError::value(name, value, T::values()))
 }
 

@@ -1,6 +1,6 @@
 //! The rules about replication of the log.
 
-use super::super::switch::{Count, Switch, Toggle, switch};
+use super::super::switch::{Count, RuleValue, Toggle, switch};
 
 group! {
     /// Replication of the log.
@@ -32,7 +32,7 @@ group! {
 }
 
 switch! {
-    /// When a follower removes the entries behind the one that agrees.
+    /// When a follower removes the entries after the one that agrees.
     AppendConflict {
         /// Only from the first entry that differs.
         OnConflict = "on_conflict",

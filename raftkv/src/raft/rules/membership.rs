@@ -1,7 +1,7 @@
 //! The rules about who counts and how that changes.
 
 use super::super::quorum::majority;
-use super::super::switch::{Count, Switch, switch};
+use super::super::switch::{Count, RuleValue, switch};
 
 group! {
     /// Who counts, and how that changes.
@@ -103,7 +103,7 @@ impl QuorumSizes {
     }
 }
 
-impl Switch for QuorumSizes {
+impl RuleValue for QuorumSizes {
     fn values() -> Vec<&'static str> {
         vec!["majority", "election=3,replication=2", "election=3", "replication=2", "replication=all"]
     }

@@ -1,8 +1,8 @@
 //! The rules of the protocol, each of which an experiment can switch off on its own.
 //!
 //! Invariant: every field is consulted in exactly one place of this crate, inside the guard that it weakens,
-//! where a comment states the honest law and its source; the test `every_rule_is_consulted_once` counts the
-//! places. The defaults are the honest laws (preset `production`). The node asserts only what holds under
+//! where a comment states the correct rule and its source; the test `every_rule_is_consulted_once` counts the
+//! places. The defaults are the correct rules (preset `production`). The node asserts only what holds under
 //! every value of every rule.
 //! Each group has a file, where a rule, its values and what they break stand together.
 //! Deliberately without behaviour: these files say what can be chosen and what the choice breaks, nothing
@@ -12,7 +12,7 @@ use serde::de::Error as _;
 use serde::ser::SerializeMap;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-/// Defines a group of rules: what each governs, its values, the honest one, and what the others break.
+/// Defines a group of rules: what each governs, its values, the correct one, and what the others break.
 macro_rules! group {
     ($(#[doc = $gdoc:literal])* $Group:ident {
         $( #[doc = $doc:literal] $name:ident : $ty:ty = $default:expr, $breaks:literal; )*
@@ -47,7 +47,7 @@ macro_rules! group {
                 vec![ $( super::RuleDescription {
                     group,
                     name: stringify!($name),
-                    values: <$ty as Switch>::values(),
+                    values: <$ty as RuleValue>::values(),
                     default: defaults.$name.text(),
                     governs: $doc.trim_ascii(),
                     breaks: $breaks,
@@ -79,7 +79,7 @@ pub use snapshot::*;
 pub use storage::*;
 pub use vote::*;
 
-pub use super::switch::{Count, Millis, MillisRange, Switch, Toggle};
+pub use super::switch::{Count, Millis, MillisRange, RuleValue, Toggle};
 
 /// One row of the reference page.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -90,7 +90,7 @@ pub struct RuleDescription {
     pub name: &'static str,
     /// What may be written.
     pub values: Vec<&'static str>,
-    /// The honest value.
+    /// The correct value.
     pub default: String,
     /// What it governs.
     pub governs: &'static str,
@@ -172,6 +172,10 @@ impl<'de> Deserialize<'de> for Rules {
         Ok(rules)
     }
 }
+
+#[deprecated(note = "renamed to `RuleValue`")]
+#[doc(hidden)]
+pub use self::RuleValue as Switch;
 
 #[cfg(test)]
 mod tests {

@@ -1,11 +1,11 @@
 //! The named combinations of rules, and the combinations that are refused.
 
 use super::error::{RuleError, suggest};
-use super::{HeartbeatCommit, OnLogRegression, Rules, Switch, Witness};
+use super::{HeartbeatCommit, OnLogRegression, RuleValue, Rules, Witness};
 
 /// The named combinations, with what they are.
 pub const PRESETS: &[(&str, &str)] = &[
-    ("production", "every honest law: the defaults"),
+    ("production", "every correct rule: the defaults"),
     (
         "paper",
         "the protocol of the paper alone: no pre-vote, no check of the quorum, no stickiness, no transfer, joint \
@@ -113,9 +113,9 @@ impl Rules {
     /// Refuses combinations with which no cluster could work, and says why.
     pub fn validate(&self) -> Result<(), RuleError> {
         self.validate_sizes()?;
-        let patience = super::super::timeout::Patience::of(self);
-        let (longest, heartbeat) = (patience.range.max, self.vote.heartbeat_interval.0);
-        if patience.timer == super::super::timeout::Timer::Armed && heartbeat >= longest {
+        let election_timeout = super::super::timeout::ElectionTimeout::of(self);
+        let (longest, heartbeat) = (election_timeout.range.max, self.vote.heartbeat_interval.0);
+        if election_timeout.timer == super::super::timeout::Timer::Armed && heartbeat >= longest {
             return Err(RuleError(format!(
                 "heartbeat_interval is {heartbeat}ms, but followers wait at most {longest}ms (election_timeout, \
                  election_timer): every leader would be deposed; make the heartbeat shorter"

@@ -1,6 +1,6 @@
 //! The rules about reads.
 
-use super::super::switch::{Millis, Switch, Toggle, switch};
+use super::super::switch::{Millis, RuleValue, Toggle, switch};
 
 group! {
     /// Reads.
@@ -96,7 +96,7 @@ switch! {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DriftBound(pub u64);
 
-impl Switch for DriftBound {
+impl RuleValue for DriftBound {
     fn values() -> Vec<&'static str> {
         vec!["a factor such as 1.1, from 1 to 10"]
     }

@@ -1,6 +1,6 @@
 //! The rules about snapshots and compaction.
 
-use super::super::switch::{Switch, switch};
+use super::super::switch::{RuleValue, switch};
 
 group! {
     /// Snapshots and compaction.
@@ -8,7 +8,7 @@ group! {
         /// When a node takes a snapshot by itself: by entries or bytes, by the size of the last one, or never.
         snapshot: SnapshotEvery = SnapshotEvery::Outgrown,
             "off lets the log and the time of a restart grow without bound; often costs disk and processor";
-        /// How many entries are kept behind a snapshot for followers that are a little late.
+        /// How many entries are kept after a snapshot for followers that are a little late.
         log_keep: LogKeep = LogKeep(5_000), "few make late followers load the whole state again and again";
         /// Up to where a snapshot reaches.
         snapshot_at: SnapshotAt = SnapshotAt::Applied, "a state with entries that were never committed cannot be rolled back";
@@ -21,7 +21,7 @@ group! {
         snapshot_checksum: bool = true, "a flipped bit on the disk becomes part of the state";
         /// Whether a snapshot of what is known to be committed already is ignored.
         snapshot_install_guard: bool = true, "a delayed snapshot takes a follower back behind what it acknowledged";
-        /// Whether the log behind an installed snapshot is kept where it agrees.
+        /// Whether the log after an installed snapshot is kept where it agrees.
         snapshot_install_keep_suffix: bool = true, "entries that were acknowledged behind the snapshot are forgotten";
         /// How a snapshot travels.
         snapshot_transfer: SnapshotTransfer = SnapshotTransfer::ChunkedVerified,
@@ -52,7 +52,7 @@ impl SnapshotEvery {
     pub const OUTGROWN_ENTRIES_MIN: u64 = 10_000;
 }
 
-impl Switch for SnapshotEvery {
+impl RuleValue for SnapshotEvery {
     fn values() -> Vec<&'static str> {
         vec!["off", "outgrown", "a number of entries such as 10000", "a number of bytes such as 64MiB"]
     }
@@ -82,11 +82,11 @@ impl Switch for SnapshotEvery {
     }
 }
 
-/// How many entries are kept behind a snapshot, for followers that are a little late.
+/// How many entries are kept after a snapshot, for followers that are a little late.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LogKeep(pub u64);
 
-impl Switch for LogKeep {
+impl RuleValue for LogKeep {
     fn values() -> Vec<&'static str> {
         vec!["a number of entries, also 0"]
     }

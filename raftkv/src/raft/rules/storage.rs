@@ -1,6 +1,6 @@
 //! The rules about what is on disk when, and what a node believes of it.
 
-use super::super::switch::{Millis, Switch, Toggle, switch};
+use super::super::switch::{Millis, RuleValue, Toggle, switch};
 
 group! {
     /// What is on disk when, and what a node believes of it.
@@ -119,7 +119,7 @@ switch! {
     WalTailRepair {
         /// It goes if it is the last and was never synced; otherwise the node does not start.
         TruncateTornLast = "truncate_torn_last",
-        /// It goes, and everything behind it.
+        /// It goes, and everything after it.
         TruncateAtFirstBad = "truncate_at_first_bad",
         /// The node does not start.
         Refuse = "refuse",
@@ -212,7 +212,7 @@ switch! {
         Behind = "behind",
         /// In a file of its own, before.
         Ahead = "ahead",
-        /// Not at all: everything behind the snapshot is applied.
+        /// Not at all: everything after the snapshot is applied.
         None = "none",
     }
 }

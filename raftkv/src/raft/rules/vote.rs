@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::super::ids::NodeId;
-use super::super::switch::{Millis, MillisRange, Switch, Toggle, switch};
+use super::super::switch::{Millis, MillisRange, RuleValue, Toggle, switch};
 
 group! {
     /// Terms, votes and elections.
@@ -169,7 +169,7 @@ impl ElectionPriority {
     }
 }
 
-impl Switch for ElectionPriority {
+impl RuleValue for ElectionPriority {
     fn values() -> Vec<&'static str> {
         vec!["none", "a list such as n1=10,n2=5"]
     }

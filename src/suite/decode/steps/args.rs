@@ -1,15 +1,15 @@
 //! What verbs take: expressions, nodes, numbers, durations, names.
 
-use super::super::super::diagnostics::{Diagnostic, Diagnostics, Place};
+use super::super::super::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use super::super::super::fields::{Fields, items, scalar};
 use super::super::super::scalars;
 use super::super::super::settings::{malformed, word};
-use super::super::super::tree::{Node, Scalar, Style, Value};
+use super::super::super::tree::{Quoting, YamlNode, YamlScalar, YamlValue};
 use super::Reader;
 use crate::script::check::demand;
 use crate::script::expr::{Text, Type, WORDS};
 use crate::script::model::Nodes;
-use crate::script::parse::{self, Trouble};
+use crate::script::parse::{self, ParseError};
 use crate::suggest;
 
 /// What a single node or several are.
@@ -30,7 +30,7 @@ pub(super) fn is_name(text: &str) -> Result<(), String> {
     Ok(())
 }
 
-pub(super) fn duration(node: &Node, name: &str, out: &mut Diagnostics) -> Option<u64> {
+pub(super) fn duration(node: &YamlNode, name: &str, out: &mut Diagnostics) -> Option<u64> {
     let text = &scalar(node, "a duration such as `300ms`", out)?.text;
     match scalars::duration(text) {
         Ok(0) => {
@@ -45,7 +45,7 @@ pub(super) fn duration(node: &Node, name: &str, out: &mut Diagnostics) -> Option
     }
 }
 
-pub(super) fn count(node: &Node, name: &str, least: u64, out: &mut Diagnostics) -> Option<u64> {
+pub(super) fn count(node: &YamlNode, name: &str, least: u64, out: &mut Diagnostics) -> Option<u64> {
     let text = &scalar(node, "a whole number", out)?.text;
     scalars::count(text, least, i64::MAX as u64)
         .map_err(|error| out.push(malformed(node.place.clone(), name, text, error)))
@@ -57,7 +57,7 @@ pub(super) fn required<'n, T>(
     fields: &mut Fields<'n>,
     (key, example): (&'static str, &str),
     out: &mut Diagnostics,
-    read: impl FnOnce(&'n Node, &mut Diagnostics) -> Option<T>,
+    read: impl FnOnce(&'n YamlNode, &mut Diagnostics) -> Option<T>,
 ) -> Option<T> {
     let entry = fields.require(key, example, out)?;
     read(&entry.value, out)
@@ -69,7 +69,7 @@ pub(super) fn possible<'n, T>(
     key: &'static str,
     absent: T,
     out: &mut Diagnostics,
-    read: impl FnOnce(&'n Node, &mut Diagnostics) -> Option<T>,
+    read: impl FnOnce(&'n YamlNode, &mut Diagnostics) -> Option<T>,
 ) -> Option<T> {
     match fields.take(key) {
         None => Some(absent),
@@ -90,7 +90,7 @@ pub(super) fn one_of<T: Copy, const N: usize>(
 
 /// One of some words.
 pub(super) fn choice<T: Copy, const N: usize>(
-    node: &Node,
+    node: &YamlNode,
     key: &str,
     words: [(&'static str, T); N],
     out: &mut Diagnostics,
@@ -101,19 +101,19 @@ pub(super) fn choice<T: Copy, const N: usize>(
     words.into_iter().find(|(name, _)| *name == found).map(|(_, value)| value)
 }
 
-/// The keys of operations behind which a value stands.
+/// The keys of operations after which a value stands.
 const VALUES: [&str; 4] = ["value", "from", "to", "sees"];
 
 /// A value as it stands in the file, on one line.
-pub(super) fn shown(node: &Node) -> String {
+pub(super) fn shown(node: &YamlNode) -> String {
     match &node.value {
-        Value::Null => String::new(),
-        Value::Scalar(scalar) => scalar.text.clone(),
-        Value::List(items) => format!("[{}]", items.iter().map(shown).collect::<Vec<_>>().join(", ")),
-        Value::Map(entries) => {
-            let one = |entry: &super::Entry| match &entry.value.value {
+        YamlValue::Null => String::new(),
+        YamlValue::Scalar(scalar) => scalar.text.clone(),
+        YamlValue::List(items) => format!("[{}]", items.iter().map(shown).collect::<Vec<_>>().join(", ")),
+        YamlValue::Map(entries) => {
+            let one = |entry: &super::MapEntry| match &entry.value.value {
                 // The quotes say that it is a text.
-                Value::Scalar(Scalar { text, style: Style::Quoted })
+                YamlValue::Scalar(YamlScalar { text, style: Quoting::Quoted })
                     if VALUES.contains(&entry.key.as_str()) =>
                 {
                     format!("{}: \"{text}\"", entry.key)
@@ -126,7 +126,7 @@ pub(super) fn shown(node: &Node) -> String {
 }
 
 /// The place of a part of the text of a scalar, where that can be told; else that of the whole.
-pub(super) fn part(place: &Place, text: &str, range: std::ops::Range<usize>) -> Place {
+pub(super) fn part(place: &SourceSpan, text: &str, range: std::ops::Range<usize>) -> SourceSpan {
     let quotes = match (place.range.len()).checked_sub(text.len()) {
         Some(0) => 0,
         Some(2) => 1,
@@ -135,7 +135,7 @@ pub(super) fn part(place: &Place, text: &str, range: std::ops::Range<usize>) -> 
     let start = place.range.start + quotes;
     let end = range.end.min(text.len());
     let range = if range.start < end { range.start..end } else { 0..text.len() };
-    Place { origin: place.origin, range: start + range.start..start + range.end }
+    SourceSpan { origin: place.origin, range: start + range.start..start + range.end }
 }
 
 /// The parts of a text between commas that stand in no brackets, each with where it begins.
@@ -160,12 +160,12 @@ impl<'r, 'n> Reader<'r, 'n> {
     /// A part of a scalar as an expression of one of these types.
     pub(super) fn expression(
         &self,
-        node: &Node,
+        node: &YamlNode,
         (whole, start, part_text): (&str, usize, &str),
         wanted: &[Type],
         out: &mut Diagnostics,
     ) -> Option<(Text, Type)> {
-        let tell = |trouble: Trouble, out: &mut Diagnostics| {
+        let tell = |trouble: ParseError, out: &mut Diagnostics| {
             let range = start + trouble.range.start..start + trouble.range.end;
             let mut diagnostic =
                 Diagnostic::new(part(&node.place, whole, range), trouble.message).label(trouble.label);
@@ -191,19 +191,18 @@ impl<'r, 'n> Reader<'r, 'n> {
     }
 
     /// A scalar as an expression of one of these types.
-    pub(super) fn text(&self, node: &Node, wanted: &[Type], out: &mut Diagnostics) -> Option<Text> {
+    pub(super) fn text(&self, node: &YamlNode, wanted: &[Type], out: &mut Diagnostics) -> Option<Text> {
         let expected = wanted.first().map_or("a value", |wanted| wanted.noun());
         let text = scalar(node, expected, out)?.text.as_str();
         self.expression(node, (text, 0, text), wanted, out).map(|(text, _)| text)
     }
 
-    /// One node.
-    pub(super) fn node(&self, node: &Node, out: &mut Diagnostics) -> Option<Text> {
+    pub(super) fn node(&self, node: &YamlNode, out: &mut Diagnostics) -> Option<Text> {
         self.text(node, &[Type::Node], out)
     }
 
-    /// A node, several behind commas, or a list.
-    pub(super) fn nodes(&self, node: &Node, out: &mut Diagnostics) -> Option<Nodes> {
+    /// A node, several after commas, or a list.
+    pub(super) fn nodes(&self, node: &YamlNode, out: &mut Diagnostics) -> Option<Nodes> {
         let mut read = Vec::new();
         for item in items(node) {
             let text = scalar(item, "a node such as `n1`", out)?.text.as_str();
@@ -223,7 +222,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         read.into_iter().collect()
     }
 
-    /// What stands behind a verb that takes nodes alone, or a map of which one key is them.
+    /// What stands after a verb that takes nodes alone, or a map of which one key is them.
     pub(super) fn nodes_and(
         &self,
         given: &super::Given<'n>,
@@ -231,7 +230,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         out: &mut Diagnostics,
     ) -> Option<(Nodes, Fields<'n>)> {
         let owner = format!("`{}`", given.verb);
-        if !matches!(given.value.value, Value::Map(_)) {
+        if !matches!(given.value.value, YamlValue::Map(_)) {
             return Some((self.nodes(given.value, out)?, Fields::none(owner, given.place.clone())));
         }
         let mut fields = Fields::of(given.value, owner, out)?.at(given.place.clone());
@@ -254,7 +253,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         Some((nodes, rest?))
     }
 
-    /// The map behind a verb.
+    /// The map after a verb.
     pub(super) fn map(&self, given: &super::Given<'n>, out: &mut Diagnostics) -> Option<Fields<'n>> {
         Some(Fields::of(given.value, format!("`{}`", given.verb), out)?.at(given.place.clone()))
     }

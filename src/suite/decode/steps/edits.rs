@@ -119,7 +119,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         Some(Verb::Edit { nodes, edit })
     }
 
-    fn copy(&self, node: &super::Node, out: &mut Diagnostics) -> Option<String> {
+    fn copy(&self, node: &super::YamlNode, out: &mut Diagnostics) -> Option<String> {
         let text = &scalar(node, "the name of a copy", out)?.text;
         if self.copies.contains(text) {
             return Some(text.clone());
@@ -130,12 +130,12 @@ impl<'r, 'n> Reader<'r, 'n> {
     }
 }
 
-fn file(node: &super::Node, out: &mut Diagnostics) -> Option<String> {
+fn file(node: &super::YamlNode, out: &mut Diagnostics) -> Option<String> {
     Some(scalar(node, "a file", out)?.text.clone())
 }
 
 /// Terms of entries, which never fall.
-fn terms_of(node: &super::Node, out: &mut Diagnostics) -> Option<Vec<u64>> {
+fn terms_of(node: &super::YamlNode, out: &mut Diagnostics) -> Option<Vec<u64>> {
     let read: Vec<Option<u64>> = items(node).iter().map(|item| count(item, "a term", 1, out)).collect();
     let terms: Vec<u64> = read.into_iter().collect::<Option<_>>()?;
     if !terms.is_sorted() {

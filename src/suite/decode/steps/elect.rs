@@ -1,7 +1,7 @@
 //! `elect`: a node, or one of several, is to lead, however often it has to stand for that.
 //!
-//! Invariant: it is nothing but steps that an author could have written: campaigns, and waits behind them. One campaign alone is not
-//! enough behind a cut or a restart, because what is sent while a connection is being made again is lost.
+//! Invariant: it is nothing but steps that an author could have written: campaigns, and waits after them. One campaign alone is not
+//! enough after a cut or a restart, because what is sent while a connection is being made again is lost.
 
 use cluster::order::{Order, OrderKind};
 
@@ -9,7 +9,7 @@ use super::super::super::diagnostics::{Diagnostic, Diagnostics};
 use super::super::super::fields::{Fields, items};
 use super::{Given, Reader};
 use crate::script::expr::Text;
-use crate::script::model::{Ground, OrderExpect, OrderUse, Step, Verb};
+use crate::script::model::{OrderExpect, OrderUse, RunMode, ScriptStep, Verb};
 
 /// How often each of the nodes stands, at most.
 const TURNS: u64 = 25;
@@ -35,14 +35,20 @@ impl<'r, 'n> Reader<'r, 'n> {
         let leads =
             Text::try_from(leads.join(" or ")).expect("a test of roles of expressions that were read");
         let line = given.place.range.start;
-        let step =
-            |text: String, within_ns, verb| Step { line, text, label: None, note: None, within_ns, verb };
-        let stand = |rest: Vec<Step>, node: &Text| {
+        let step = |text: String, within_ns, verb| ScriptStep {
+            line,
+            text,
+            label: None,
+            note: None,
+            within_ns,
+            verb,
+        };
+        let stand = |rest: Vec<ScriptStep>, node: &Text| {
             let campaign = Verb::Order {
                 nodes: vec![node.clone()],
                 order: OrderUse::Ready(Order::Campaign),
                 expect: OrderExpect::Any,
-                ground: Ground::Foreground,
+                ground: RunMode::Foreground,
                 name: None,
             };
             let wait =

@@ -2,22 +2,22 @@
 
 use super::super::super::diagnostics::{Diagnostic, Diagnostics};
 use super::super::super::fields::{Fields, scalar};
-use super::super::super::tree::{Node, Value};
+use super::super::super::tree::{YamlNode, YamlValue};
 use super::super::unknown;
 use super::args::{count, duration, is_name};
 use super::{CALLS_MAX, Given, Reader};
-use crate::script::check::Names;
+use crate::script::check::NameScope;
 use crate::script::expr::{Text, Type};
-use crate::script::model::{Step, Verb};
+use crate::script::model::{ScriptStep, Verb};
 
 /// The names that are set however a decision turns out.
-fn common(one: &Names, other: &Names) -> Names {
+fn common(one: &NameScope, other: &NameScope) -> NameScope {
     let both = |a: &std::collections::BTreeSet<String>, b: &std::collections::BTreeSet<String>| {
         a.intersection(b).cloned().collect()
     };
     let locks = one.locks.iter().filter(|(name, key)| other.locks.get(*name) == Some(key));
     let bindings = one.bindings.iter().filter(|(name, _)| other.bindings.contains_key(*name));
-    Names {
+    NameScope {
         bindings: bindings.map(|(name, kind)| (name.clone(), *kind)).collect(),
         operations: both(&one.operations, &other.operations),
         locks: locks.map(|(name, key)| (name.clone(), key.clone())).collect(),
@@ -28,7 +28,7 @@ fn common(one: &Names, other: &Names) -> Names {
 }
 
 impl<'r, 'n> Reader<'r, 'n> {
-    fn condition(&self, node: &Node, out: &mut Diagnostics) -> Option<Text> {
+    fn condition(&self, node: &YamlNode, out: &mut Diagnostics) -> Option<Text> {
         self.text(node, &[Type::Truth], out)
     }
 
@@ -103,7 +103,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         _: &mut Fields<'n>,
         out: &mut Diagnostics,
     ) -> Option<Verb> {
-        let Value::Map(entries) = &given.value.value else {
+        let YamlValue::Map(entries) = &given.value.value else {
             let message = format!("`let` is a map from names to values, not {}", given.value.kind());
             out.push(
                 Diagnostic::new(given.value.place.clone(), message).help("write `let: { L: leader() }`"),
@@ -120,7 +120,7 @@ impl<'r, 'n> Reader<'r, 'n> {
                     out.push(Diagnostic::new(entry.key_place.clone(), message).label(why));
                 }
             }
-            if matches!(entry.value.value, Value::Null) {
+            if matches!(entry.value.value, YamlValue::Null) {
                 let message = format!("`{}` is bound to nothing", entry.key);
                 let help = "write `let: { L: leader() }`; of several names: `let: { \"F1, F2\": others(L) }`";
                 out.push(Diagnostic::new(entry.key_place.clone(), message).help(help));
@@ -142,7 +142,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         (out.len() == before).then_some(Verb::Let(bindings))
     }
 
-    fn body(&mut self, beside: &mut Fields<'n>, out: &mut Diagnostics) -> Option<Vec<Step>> {
+    fn body(&mut self, beside: &mut Fields<'n>, out: &mut Diagnostics) -> Option<Vec<ScriptStep>> {
         let body = beside.require("do", "do: [...]", out)?;
         self.steps(&body.value, out)
     }
@@ -168,7 +168,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         beside: &mut Fields<'n>,
         out: &mut Diagnostics,
     ) -> Option<Verb> {
-        let Value::Map(entries) = &given.value.value else {
+        let YamlValue::Map(entries) = &given.value.value else {
             let message = format!("`for-each` is a name and its nodes, not {}", given.value.kind());
             let help = "write `for-each: { F: others(L) }`";
             out.push(Diagnostic::new(given.value.place.clone(), message).help(help));
@@ -200,7 +200,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         _: &mut Fields<'n>,
         out: &mut Diagnostics,
     ) -> Option<Verb> {
-        let Value::List(branches) = &given.value.value else {
+        let YamlValue::List(branches) = &given.value.value else {
             let message = format!("`parallel` is a list of lists of steps, not {}", given.value.kind());
             out.push(Diagnostic::new(given.value.place.clone(), message));
             return None;

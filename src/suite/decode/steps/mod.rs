@@ -16,15 +16,15 @@ mod values;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::super::diagnostics::{Diagnostic, Diagnostics, Place};
+use super::super::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use super::super::fields::{Fields, scalar};
-use super::super::tree::{Entry, Node, Value};
+use super::super::tree::{MapEntry, YamlNode, YamlValue};
 use super::super::vocabulary::Vocabulary;
-use super::system::System;
+use super::system::SystemSection;
 use super::time;
-use crate::script::check::{Names, World};
+use crate::script::check::{CheckContext, NameScope};
 use crate::script::expr::Function;
-use crate::script::model::{Finish, Script, Step, Verb};
+use crate::script::model::{Finish, Script, ScriptStep, Verb};
 use crate::suggest;
 
 /// How long a wait may take where the suite says nothing.
@@ -38,7 +38,7 @@ const STEPS_MAX: usize = 10_000;
 
 /// Whether a suite is a choreography.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in super::super) enum Scripted {
+pub(in super::super) enum HasSteps {
     /// It has `steps`.
     Yes,
     /// It has not.
@@ -62,21 +62,21 @@ impl Steps {
 }
 
 /// Whether the file has steps.
-pub(super) fn scripted(root: &Node) -> Scripted {
+pub(super) fn scripted(root: &YamlNode) -> HasSteps {
     match &root.value {
-        Value::Map(entries) if entries.iter().any(|entry| entry.key == "steps") => Scripted::Yes,
-        _ => Scripted::No,
+        YamlValue::Map(entries) if entries.iter().any(|entry| entry.key == "steps") => HasSteps::Yes,
+        _ => HasSteps::No,
     }
 }
 
 pub(super) fn read(
     suite: &mut Fields<'_>,
-    scripted: Scripted,
-    system: &System<'_>,
+    scripted: HasSteps,
+    system: &SystemSection<'_>,
     vocabulary: &Vocabulary,
     out: &mut Diagnostics,
 ) -> Steps {
-    let Some(entry) = suite.take("steps").filter(|_| scripted == Scripted::Yes) else {
+    let Some(entry) = suite.take("steps").filter(|_| scripted == HasSteps::Yes) else {
         return Steps { value: Some(None) };
     };
     let before = out.len();
@@ -102,8 +102,8 @@ pub(super) fn read(
 }
 
 /// Refuses what stands beside steps and has no meaning there.
-pub(super) fn refuse(root: &Node, out: &mut Diagnostics) {
-    let Value::Map(entries) = &root.value else { return };
+pub(super) fn refuse(root: &YamlNode, out: &mut Diagnostics) {
+    let YamlValue::Map(entries) = &root.value else { return };
     for entry in entries.iter().filter(|entry| matches!(entry.key.as_str(), "faults" | "duration")) {
         let message = format!("a suite with `steps` has no `{}`", entry.key);
         let help = match entry.key.as_str() {
@@ -130,12 +130,12 @@ fn finish(suite: &mut Fields<'_>, out: &mut Diagnostics) -> Option<Finish> {
 #[derive(Clone)]
 struct Procedure<'n> {
     takes: Vec<&'n str>,
-    steps: &'n Node,
-    place: &'n Place,
+    steps: &'n YamlNode,
+    place: &'n SourceSpan,
 }
 
-fn procedures<'n>(entry: &'n Entry, out: &mut Diagnostics) -> BTreeMap<&'n str, Procedure<'n>> {
-    let Value::Map(entries) = &entry.value.value else {
+fn procedures<'n>(entry: &'n MapEntry, out: &mut Diagnostics) -> BTreeMap<&'n str, Procedure<'n>> {
+    let YamlValue::Map(entries) = &entry.value.value else {
         let message = format!("`procedures` is a map from names to steps, not {}", entry.value.kind());
         out.push(Diagnostic::new(entry.value.place.clone(), message));
         return BTreeMap::new();
@@ -143,7 +143,7 @@ fn procedures<'n>(entry: &'n Entry, out: &mut Diagnostics) -> BTreeMap<&'n str, 
     entries.iter().filter_map(|entry| Some((entry.key.as_str(), procedure(entry, out)?))).collect()
 }
 
-fn procedure<'n>(entry: &'n Entry, out: &mut Diagnostics) -> Option<Procedure<'n>> {
+fn procedure<'n>(entry: &'n MapEntry, out: &mut Diagnostics) -> Option<Procedure<'n>> {
     let mut fields = Fields::of(&entry.value, format!("`{}`", entry.key), out)?.at(entry.key_place.clone());
     let takes = fields.take("takes").map_or(&[][..], |takes| super::super::fields::items(&takes.value));
     let takes: Option<Vec<&str>> =
@@ -155,13 +155,13 @@ fn procedure<'n>(entry: &'n Entry, out: &mut Diagnostics) -> Option<Procedure<'n
 
 /// Reads steps, and follows the names that they set.
 struct Reader<'r, 'n> {
-    system: &'r System<'r>,
+    system: &'r SystemSection<'r>,
     vocabulary: &'r Vocabulary,
     procedures: BTreeMap<&'n str, Procedure<'n>>,
     called: BTreeSet<&'n str>,
     /// The calls that are being put in their places.
     calls: Vec<String>,
-    names: Names,
+    names: NameScope,
     /// Labels of faults, which can be healed.
     faults: BTreeSet<String>,
     /// Copies of data that have been made.
@@ -172,11 +172,11 @@ struct Reader<'r, 'n> {
 /// The verb of a step and its value.
 struct Given<'n> {
     verb: &'static str,
-    place: &'n Place,
-    value: &'n Node,
+    place: &'n SourceSpan,
+    value: &'n YamlNode,
 }
 
-/// Reads what stands behind a verb.
+/// Reads what stands after a verb.
 type ReadVerb<'r, 'n> =
     fn(&mut Reader<'r, 'n>, &Given<'n>, &mut Fields<'n>, &mut Diagnostics) -> Option<Verb>;
 
@@ -276,7 +276,7 @@ pub(in super::super) fn verbs() -> Vec<&'static str> {
 
 impl<'r, 'n> Reader<'r, 'n> {
     fn new(
-        system: &'r System<'r>,
+        system: &'r SystemSection<'r>,
         vocabulary: &'r Vocabulary,
         procedures: BTreeMap<&'n str, Procedure<'n>>,
     ) -> Self {
@@ -286,16 +286,16 @@ impl<'r, 'n> Reader<'r, 'n> {
             procedures,
             called: BTreeSet::new(),
             calls: Vec::new(),
-            names: Names::default(),
+            names: NameScope::default(),
             faults: BTreeSet::new(),
             copies: BTreeSet::new(),
             count: 0,
         }
     }
 
-    fn world(&self) -> World<'_> {
+    fn world(&self) -> CheckContext<'_> {
         let entry = self.system.entry;
-        World {
+        CheckContext {
             names: &self.names,
             nodes: self.system.hosts(),
             points: entry.map_or(&[], |entry| entry.failpoints),
@@ -305,13 +305,13 @@ impl<'r, 'n> Reader<'r, 'n> {
     }
 
     /// A list of steps, each read even if an earlier one is wrong.
-    fn steps(&mut self, node: &'n Node, out: &mut Diagnostics) -> Option<Vec<Step>> {
+    fn steps(&mut self, node: &'n YamlNode, out: &mut Diagnostics) -> Option<Vec<ScriptStep>> {
         match &node.value {
-            Value::List(items) => {
-                let read: Vec<Option<Step>> = items.iter().map(|item| self.step(item, out)).collect();
+            YamlValue::List(items) => {
+                let read: Vec<Option<ScriptStep>> = items.iter().map(|item| self.step(item, out)).collect();
                 read.into_iter().collect()
             }
-            Value::Null => Some(Vec::new()),
+            YamlValue::Null => Some(Vec::new()),
             _ => {
                 let message = format!("expected a list of steps, not {}", node.kind());
                 let help = "begin each step with a `-`: `- campaign: n1`";
@@ -321,7 +321,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         }
     }
 
-    fn step(&mut self, node: &'n Node, out: &mut Diagnostics) -> Option<Step> {
+    fn step(&mut self, node: &'n YamlNode, out: &mut Diagnostics) -> Option<ScriptStep> {
         self.count += 1;
         if self.count > STEPS_MAX {
             let message =
@@ -329,7 +329,7 @@ impl<'r, 'n> Reader<'r, 'n> {
             out.push(Diagnostic::new(node.place.clone(), message));
             return None;
         }
-        let Value::Map(entries) = &node.value else {
+        let YamlValue::Map(entries) = &node.value else {
             let message = format!("a step is a verb and what it is done to, not {}", node.kind());
             out.push(Diagnostic::new(node.place.clone(), message).help("write for example `- campaign: n1`"));
             return None;
@@ -351,13 +351,13 @@ impl<'r, 'n> Reader<'r, 'n> {
         let verb = verb.filter(|_| out.len() == before)?;
         let text = format!("{}: {}", given.verb, args::shown(given.value));
         // The place of the verb; `number_lines` makes a line of it.
-        Some(Step { line: given.place.range.start, text, label, note, within_ns, verb })
+        Some(ScriptStep { line: given.place.range.start, text, label, note, within_ns, verb })
     }
 
     /// The one key of a step that is its verb.
-    fn verb(&self, node: &'n Node, entries: &'n [Entry], out: &mut Diagnostics) -> Option<Given<'n>> {
+    fn verb(&self, node: &'n YamlNode, entries: &'n [MapEntry], out: &mut Diagnostics) -> Option<Given<'n>> {
         let all = verbs();
-        let is_verb = |entry: &&Entry| all.contains(&entry.key.as_str());
+        let is_verb = |entry: &&MapEntry| all.contains(&entry.key.as_str());
         let mut found = entries.iter().filter(is_verb);
         match (found.next(), found.next()) {
             (Some(entry), None) => {
@@ -400,7 +400,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         }
     }
 
-    /// Makes the label of a step known to the steps behind it.
+    /// Makes the label of a step known to the steps after it.
     fn set_label(
         &mut self,
         label: Option<&str>,
@@ -429,7 +429,7 @@ impl<'r, 'n> Reader<'r, 'n> {
     }
 
     /// A name that the author gives: a word that means nothing else.
-    fn fresh(&self, node: &Node, what: &str, out: &mut Diagnostics) -> Option<String> {
+    fn fresh(&self, node: &YamlNode, what: &str, out: &mut Diagnostics) -> Option<String> {
         let text = &scalar(node, what, out)?.text;
         if let Err(why) = args::is_name(text) {
             out.push(Diagnostic::new(node.place.clone(), format!("`{text}` cannot be {what}")).label(why));
@@ -438,7 +438,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         Some(text.clone())
     }
 
-    /// Procedures that nobody calls are read all the same, with arguments of any type.
+    /// Procedures that nobody calls are read anyway, with arguments of any type.
     fn uncalled(&mut self, out: &mut Diagnostics) {
         let left: Vec<(&str, Procedure<'n>)> = self
             .procedures
@@ -453,7 +453,7 @@ impl<'r, 'n> Reader<'r, 'n> {
     }
 }
 
-/// Who reads what stands behind this verb.
+/// Who reads what stands after this verb.
 fn reader_of<'r, 'n>(verb: &str) -> ReadVerb<'r, 'n> {
     match verb {
         "kill" | "stop" | "pause" | "resume" => Reader::signal,

@@ -7,12 +7,12 @@ use super::super::super::diagnostics::{Diagnostic, Diagnostics};
 use super::super::super::fields::{Fields, items, scalar};
 use super::super::super::model::FaultUse;
 use super::super::super::settings;
-use super::super::super::tree::{Node, Value};
+use super::super::super::tree::{YamlNode, YamlValue};
 use super::super::{misfit, named, unknown};
 use super::args::{NODES, count, duration, part, possible, required, split};
 use super::{Given, Reader};
 use crate::script::expr::{Text, Type};
-use crate::script::model::{End, Ends, Heal, HeldAction, Verb, Way};
+use crate::script::model::{Ends, Heal, HeldAction, LinkDirection, LinkEnd, Verb};
 
 impl<'r, 'n> Reader<'r, 'n> {
     pub(super) fn cut(
@@ -24,17 +24,17 @@ impl<'r, 'n> Reader<'r, 'n> {
         self.links(given.value, out).map(Verb::Cut)
     }
 
-    fn links(&self, node: &Node, out: &mut Diagnostics) -> Option<Vec<Ends>> {
+    fn links(&self, node: &YamlNode, out: &mut Diagnostics) -> Option<Vec<Ends>> {
         let read: Vec<Option<Ends>> = items(node).iter().map(|item| self.ends(item, out)).collect();
         read.into_iter().collect()
     }
 
     /// `n1 <-> n3`, `n1 -> n2, n3`
-    fn ends(&self, node: &Node, out: &mut Diagnostics) -> Option<Ends> {
+    fn ends(&self, node: &YamlNode, out: &mut Diagnostics) -> Option<Ends> {
         let text = scalar(node, "links such as `n1 <-> n3`", out)?.text.as_str();
         let (way, at, length) = match (text.find("<->"), text.find("->")) {
-            (Some(at), _) => (Way::Both, at, 3),
-            (None, Some(at)) => (Way::There, at, 2),
+            (Some(at), _) => (LinkDirection::Both, at, 3),
+            (None, Some(at)) => (LinkDirection::There, at, 2),
             (None, None) => {
                 let message = format!("`{text}` names no links");
                 let help = "write `n1 <-> n3` for both directions, or `n1 -> n3` for one";
@@ -49,13 +49,13 @@ impl<'r, 'n> Reader<'r, 'n> {
 
     fn end(
         &self,
-        node: &Node,
+        node: &YamlNode,
         (whole, start, side): (&str, usize, &str),
         out: &mut Diagnostics,
-    ) -> Option<Vec<End>> {
+    ) -> Option<Vec<LinkEnd>> {
         let one = |(offset, text): (usize, &str), out: &mut Diagnostics| {
             if text.trim() == "clients" {
-                return Some(End::Clients);
+                return Some(LinkEnd::Clients);
             }
             if text.trim().is_empty() {
                 let place = part(&node.place, whole, start..start + side.len().max(1));
@@ -63,9 +63,9 @@ impl<'r, 'n> Reader<'r, 'n> {
                 return None;
             }
             self.expression(node, (whole, start + offset, text), &NODES, out)
-                .map(|(text, _)| End::Nodes(text))
+                .map(|(text, _)| LinkEnd::Nodes(text))
         };
-        let read: Vec<Option<End>> = split(side).into_iter().map(|part| one(part, out)).collect();
+        let read: Vec<Option<LinkEnd>> = split(side).into_iter().map(|part| one(part, out)).collect();
         read.into_iter().collect()
     }
 
@@ -84,7 +84,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         _: &mut Fields<'n>,
         out: &mut Diagnostics,
     ) -> Option<Verb> {
-        let Value::List(groups) = &given.value.value else {
+        let YamlValue::List(groups) = &given.value.value else {
             let message = format!("`partition` is a list of groups, not {}", given.value.kind());
             let help = "write `partition: [[n1, n2], [n3]]`";
             out.push(Diagnostic::new(given.value.place.clone(), message).help(help));
@@ -106,7 +106,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         _: &mut Fields<'n>,
         out: &mut Diagnostics,
     ) -> Option<Verb> {
-        if let Value::Scalar(scalar) = &given.value.value {
+        if let YamlValue::Scalar(scalar) = &given.value.value {
             let text = scalar.text.trim();
             if text == "all" {
                 return Some(Verb::Heal(Heal::All));
@@ -116,7 +116,7 @@ impl<'r, 'n> Reader<'r, 'n> {
             }
         }
         let is_link =
-            |node: &Node| matches!(&node.value, Value::Scalar(scalar) if scalar.text.contains("->"));
+            |node: &YamlNode| matches!(&node.value, YamlValue::Scalar(scalar) if scalar.text.contains("->"));
         if items(given.value).iter().any(is_link) {
             return self.links(given.value, out).map(|links| Verb::Heal(Heal::Links(links)));
         }
@@ -137,7 +137,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         };
         let before = out.len();
         let owner = format!("`{}`", named.name);
-        if let Some(Value::Map(entries)) = named.settings.map(|settings| &settings.value)
+        if let Some(YamlValue::Map(entries)) = named.settings.map(|settings| &settings.value)
             && let Some(entry) = entries.iter().find(|entry| entry.key == "for")
         {
             let message = "a fault of a step lasts until it is healed";
@@ -169,11 +169,11 @@ impl<'r, 'n> Reader<'r, 'n> {
     }
 
     /// The settings of a fault with a node in the place of each name that is bound to one, and these names.
-    fn bound_settings(&self, settings: Option<&Node>) -> (Option<Node>, Vec<(String, Text)>) {
+    fn bound_settings(&self, settings: Option<&YamlNode>) -> (Option<YamlNode>, Vec<(String, Text)>) {
         let (mut settings, mut bound) = (settings.cloned(), Vec::new());
-        if let Some(Value::Map(entries)) = settings.as_mut().map(|settings| &mut settings.value) {
+        if let Some(YamlValue::Map(entries)) = settings.as_mut().map(|settings| &mut settings.value) {
             for entry in entries {
-                let Value::Scalar(scalar) = &mut entry.value.value else { continue };
+                let YamlValue::Scalar(scalar) = &mut entry.value.value else { continue };
                 let is_node = self.names.bindings.get(&scalar.text) == Some(&Type::Node);
                 if let Some(text) = Text::try_from(scalar.text.clone()).ok().filter(|_| is_node) {
                     bound.push((entry.key.clone(), text));
@@ -228,7 +228,7 @@ impl<'r, 'n> Reader<'r, 'n> {
             _ => HeldAction::Replay,
         };
         let (label, count) = match &given.value.value {
-            Value::Map(_) => {
+            YamlValue::Map(_) => {
                 let mut fields = self.map(given, out)?;
                 let label = fields.require("held", "held: h", out);
                 let count = possible(&mut fields, "count", None, out, at_least_one);
@@ -247,12 +247,12 @@ impl<'r, 'n> Reader<'r, 'n> {
     }
 }
 
-fn at_least_one(node: &Node, out: &mut Diagnostics) -> Option<Option<u64>> {
+fn at_least_one(node: &YamlNode, out: &mut Diagnostics) -> Option<Option<u64>> {
     count(node, "count", 1, out).map(Some)
 }
 
 /// Types of messages, in kebab-case.
-fn kinds(node: &Node, out: &mut Diagnostics) -> Option<Vec<MessageKind>> {
+fn kinds(node: &YamlNode, out: &mut Diagnostics) -> Option<Vec<MessageKind>> {
     let before = out.len();
     let mut kinds = Vec::new();
     for item in items(node) {

@@ -7,13 +7,15 @@ use super::super::super::diagnostics::{Diagnostic, Diagnostics};
 use super::super::super::fields::{Fields, items, scalar};
 use super::super::super::scalars;
 use super::super::super::settings::malformed;
-use super::super::super::tree::{Node, Value};
+use super::super::super::tree::{YamlNode, YamlValue};
 use super::super::{named, unknown};
 use super::args::{choice, duration, one_of, possible, required};
 use super::orders::LONG;
 use super::{Given, Reader};
 use crate::script::expr::{Text, Type};
-use crate::script::model::{Call, Ground, OpExpect, OpFunction, Operation, Retries, Verb, WriteUse};
+use crate::script::model::{
+    OpExpect, OpFunction, Retries, RunMode, ScriptCall, StepOperation, Verb, WriteUse,
+};
 use crate::suggest;
 
 /// How long an operation has to stay open to count as pending, where the step says nothing.
@@ -65,7 +67,7 @@ impl<'r, 'n> Reader<'r, 'n> {
     ) -> Option<Verb> {
         let fields = self.map(given, out)?;
         let pending_ns = possible(beside, "for", PENDING_NS, out, |node, out| duration(node, "for", out))?;
-        let (operation, fields) = self.operation_of(given.verb, fields, Ground::Foreground, out);
+        let (operation, fields) = self.operation_of(given.verb, fields, RunMode::Foreground, out);
         fields.finish(out);
         let mut operation = operation?;
         operation.pending_ns = pending_ns;
@@ -95,7 +97,7 @@ impl<'r, 'n> Reader<'r, 'n> {
             return None;
         };
         let fields = Fields::of(&entry.value, format!("`{word}`"), out)?.at(entry.key_place.clone());
-        let (operation, fields) = self.operation_of(word, fields, Ground::Background, out);
+        let (operation, fields) = self.operation_of(word, fields, RunMode::Background, out);
         fields.finish(out);
         let mut operation = operation?;
         if name.is_some() {
@@ -115,9 +117,9 @@ impl<'r, 'n> Reader<'r, 'n> {
         &mut self,
         word: &str,
         mut fields: Fields<'n>,
-        ground: Ground,
+        ground: RunMode,
         out: &mut Diagnostics,
-    ) -> (Option<Operation>, Fields<'n>) {
+    ) -> (Option<StepOperation>, Fields<'n>) {
         let read = self.operation_fields(word, &mut fields, ground, out);
         if let Some(operation) = &read {
             self.has_begun(operation);
@@ -126,7 +128,7 @@ impl<'r, 'n> Reader<'r, 'n> {
     }
 
     /// From here on steps may name it.
-    fn has_begun(&mut self, operation: &Operation) {
+    fn has_begun(&mut self, operation: &StepOperation) {
         let Some(name) = &operation.name else { return };
         self.names.operations.insert(name.clone());
         match operation.call.function {
@@ -139,9 +141,9 @@ impl<'r, 'n> Reader<'r, 'n> {
         &self,
         word: &str,
         fields: &mut Fields<'n>,
-        ground: Ground,
+        ground: RunMode,
         out: &mut Diagnostics,
-    ) -> Option<Operation> {
+    ) -> Option<StepOperation> {
         let function = FUNCTIONS.iter().find(|(name, _)| *name == word)?.1;
         self.can_perform(function, fields, out);
         let is_read = matches!(function, OpFunction::Get | OpFunction::Members);
@@ -155,14 +157,14 @@ impl<'r, 'n> Reader<'r, 'n> {
         let whom = at.as_ref().ok().and_then(Option::as_ref).map(drop);
         let write_mode = self.write_mode(word, whom, fields, out);
         let fresh = |what: &'static str| {
-            move |node: &Node, out: &mut Diagnostics| self.fresh(node, what, out).map(Some)
+            move |node: &YamlNode, out: &mut Diagnostics| self.fresh(node, what, out).map(Some)
         };
         let name = possible(fields, "as", None, out, fresh("the name of an operation"));
         let expect = possible(fields, "expect", Vec::new(), out, expectations);
-        let seen = |node: &Node, out: &mut Diagnostics| self.value(node, &SEEN, out).map(Some);
+        let seen = |node: &YamlNode, out: &mut Diagnostics| self.value(node, &SEEN, out).map(Some);
         let sees = if is_read { possible(fields, "sees", None, out, seen) } else { Some(None) };
         let mode = if is_read { one_of(fields, "mode", None, MODES, out) } else { Some(None) };
-        let timeout = |node: &Node, out: &mut Diagnostics| duration(node, "timeout", out).map(Some);
+        let timeout = |node: &YamlNode, out: &mut Diagnostics| duration(node, "timeout", out).map(Some);
         let timeout_ns = possible(fields, "timeout", None, out, timeout);
         let whose = fresh("the name of a client");
         let client = match function {
@@ -170,8 +172,8 @@ impl<'r, 'n> Reader<'r, 'n> {
             _ => possible(fields, "client", None, out, whose),
         };
         let retries = one_of(fields, "retries", Retries::None, RETRIES, out);
-        Some(Operation {
-            call: Call { function, key: key?, value: value?, expected: expected?, bytes: bytes? },
+        Some(StepOperation {
+            call: ScriptCall { function, key: key?, value: value?, expected: expected?, bytes: bytes? },
             at: at.ok()?,
             name: name?,
             expect: expect?,
@@ -225,7 +227,7 @@ impl<'r, 'n> Reader<'r, 'n> {
     }
 
     /// The operation whose token a write carries.
-    fn token(&self, node: &Node, out: &mut Diagnostics) -> Option<WriteUse> {
+    fn token(&self, node: &YamlNode, out: &mut Diagnostics) -> Option<WriteUse> {
         let by = &scalar(node, "the name of an operation that takes a lock", out)?.text;
         if let Some(lock) = self.names.locks.get(by) {
             return Some(WriteUse::Fenced { lock: lock.clone(), by: by.clone() });
@@ -302,7 +304,7 @@ impl<'r, 'n> Reader<'r, 'n> {
 }
 
 /// The key of an operation, as it stands there.
-pub(super) fn key(node: &Node, out: &mut Diagnostics) -> Option<String> {
+pub(super) fn key(node: &YamlNode, out: &mut Diagnostics) -> Option<String> {
     let text = &scalar(node, "a key", out)?.text;
     if text.is_empty() {
         out.push(Diagnostic::new(node.place.clone(), "a key has at least one character"));
@@ -312,20 +314,20 @@ pub(super) fn key(node: &Node, out: &mut Diagnostics) -> Option<String> {
 }
 
 /// `ttl`: stores count in milliseconds.
-fn ends_after(node: &Node, out: &mut Diagnostics) -> Option<WriteUse> {
+fn ends_after(node: &YamlNode, out: &mut Diagnostics) -> Option<WriteUse> {
     duration(node, "ttl", out).map(|ns| WriteUse::Expiring(ns.div_ceil(1_000_000)))
 }
 
 /// How many bytes a value is made to have.
-fn value_bytes(node: &Node, out: &mut Diagnostics) -> Option<Option<usize>> {
+fn value_bytes(node: &YamlNode, out: &mut Diagnostics) -> Option<Option<usize>> {
     let text = &scalar(node, "a size such as `64KiB`", out)?.text;
     let read = scalars::size(text, 1, VALUE_BYTES_MAX);
     let bytes = read.map_err(|error| out.push(malformed(node.place.clone(), "bytes", text, error))).ok()?;
     usize::try_from(bytes).ok().map(Some)
 }
 
-fn expectations(node: &Node, out: &mut Diagnostics) -> Option<Vec<OpExpect>> {
-    if let Value::Map(_) = &node.value {
+fn expectations(node: &YamlNode, out: &mut Diagnostics) -> Option<Vec<OpExpect>> {
+    if let YamlValue::Map(_) = &node.value {
         let named = named(node, "outcome", "expect: ok", out)?;
         out.push(Diagnostic::new(named.place.clone(), "`expect` is a word or a list of words"));
         return None;

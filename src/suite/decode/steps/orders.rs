@@ -2,15 +2,15 @@
 //!
 //! Invariant: an order that the system does not know is refused here, and so is an expectation of one that only begins.
 
-use cluster::order::{Elections, Fsync, Order, OrderKind, Part};
+use cluster::order::{Elections, Fsync, MemberRole, Order, OrderKind};
 
 use super::super::super::diagnostics::{Diagnostic, Diagnostics};
 use super::super::super::fields::Fields;
-use super::super::super::tree::{Entry, Value};
+use super::super::super::tree::{MapEntry, YamlValue};
 use super::args::{choice, one_of, required};
 use super::{Given, Reader, reader_of};
-use crate::script::expr::{Expr, Kind, Text, Type};
-use crate::script::model::{Ground, Nodes, OrderExpect, OrderUse, Verb};
+use crate::script::expr::{Expr, ExprKind, Text, Type};
+use crate::script::model::{Nodes, OrderExpect, OrderUse, RunMode, Verb};
 
 /// The orders that `begin` takes: those that a node may be long about.
 pub(super) const LONG: [&str; 7] =
@@ -19,8 +19,8 @@ pub(super) const LONG: [&str; 7] =
 const EXPECT: [(&str, OrderExpect); 3] =
     [("done", OrderExpect::Done), ("refused", OrderExpect::Refused), ("any", OrderExpect::Any)];
 const ELECTIONS: [(&str, Elections); 2] = [("manual", Elections::Manual), ("armed", Elections::Armed)];
-const PARTS: [(&str, Part); 3] =
-    [("voter", Part::Voter), ("learner", Part::Learner), ("witness", Part::Witness)];
+const PARTS: [(&str, MemberRole); 3] =
+    [("voter", MemberRole::Voter), ("learner", MemberRole::Learner), ("witness", MemberRole::Witness)];
 
 impl<'r, 'n> Reader<'r, 'n> {
     /// Refuses an order that the system does not know.
@@ -53,7 +53,7 @@ impl<'r, 'n> Reader<'r, 'n> {
             let expect = one_of(fields, "expect", OrderExpect::Done, EXPECT, out);
             order.zip(expect)
         })?;
-        Some(Verb::Order { nodes, order, expect, ground: Ground::Foreground, name: None })
+        Some(Verb::Order { nodes, order, expect, ground: RunMode::Foreground, name: None })
     }
 
     pub(super) fn plain_order(
@@ -77,7 +77,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         _: &mut Fields<'n>,
         out: &mut Diagnostics,
     ) -> Option<Verb> {
-        if let Value::Scalar(scalar) = &given.value.value
+        if let YamlValue::Scalar(scalar) = &given.value.value
             && let Some((from, to)) = scalar.text.split_once("->")
         {
             let message = "a handover is no link between nodes";
@@ -97,7 +97,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         _: &mut Fields<'n>,
         out: &mut Diagnostics,
     ) -> Option<Verb> {
-        if let Value::Map(_) = &given.value.value {
+        if let YamlValue::Map(_) = &given.value.value {
             return self.order((OrderKind::Elections, "nodes"), given, out, |_, fields, out| {
                 let example = ("elections", "elections: manual");
                 let read = |node, out: &mut _| choice(node, "elections", ELECTIONS, out);
@@ -106,7 +106,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         }
         self.can_be_told(OrderKind::Elections, given, out)?;
         let order = OrderUse::Ready(Order::Elections(choice(given.value, "elections", ELECTIONS, out)?));
-        let (expect, ground) = (OrderExpect::Done, Ground::Foreground);
+        let (expect, ground) = (OrderExpect::Done, RunMode::Foreground);
         Some(Verb::Order { nodes: everybody(), order, expect, ground, name: None })
     }
 
@@ -140,7 +140,7 @@ impl<'r, 'n> Reader<'r, 'n> {
             let node = required(fields, ("node", "node: n4"), out, |node, out| reader.node(node, out));
             match given.verb {
                 "add-member" => {
-                    let part = one_of(fields, "part", Part::Voter, PARTS, out);
+                    let part = one_of(fields, "part", MemberRole::Voter, PARTS, out);
                     Some(OrderUse::Add(node?, part?))
                 }
                 "promote" => node.map(OrderUse::Promote),
@@ -165,7 +165,7 @@ impl<'r, 'n> Reader<'r, 'n> {
     pub(super) fn begun_order(
         &mut self,
         verb: &'static str,
-        entry: &'n Entry,
+        entry: &'n MapEntry,
         name: Option<String>,
         out: &mut Diagnostics,
     ) -> Option<Verb> {
@@ -182,12 +182,13 @@ impl<'r, 'n> Reader<'r, 'n> {
             out.push(Diagnostic::new(entry.key_place.clone(), message).help(help));
             return None;
         }
-        Some(Verb::Order { nodes, order, expect, ground: Ground::Background, name })
+        Some(Verb::Order { nodes, order, expect, ground: RunMode::Background, name })
     }
 }
 
 /// All nodes of the beginning.
 fn everybody() -> Nodes {
-    let kind = Kind::Call { function: crate::script::expr::Function::Nodes, args: vec![], filters: vec![] };
+    let kind =
+        ExprKind::Call { function: crate::script::expr::Function::Nodes, args: vec![], filters: vec![] };
     vec![Text { text: "nodes()".to_owned(), expr: Expr { range: 0..7, kind } }]
 }

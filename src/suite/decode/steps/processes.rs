@@ -6,12 +6,12 @@ use cluster::system::Bootstrap;
 
 use super::super::super::diagnostics::{Diagnostic, Diagnostics};
 use super::super::super::fields::{Fields, scalar};
-use super::super::super::tree::Value;
+use super::super::super::tree::YamlValue;
 use super::super::unknown;
 use super::args::{count, one_of, possible, required};
 use super::{Given, Reader, operations};
-use crate::script::expr::{Kind, Text, Type};
-use crate::script::model::{First, Signal, StartExpect, StartUse, TwinUse, Verb};
+use crate::script::expr::{ExprKind, Text, Type};
+use crate::script::model::{BeforeStart, Signal, StartExpect, StartUse, TwinUse, Verb};
 
 const BOOTSTRAP: [(&str, Bootstrap); 2] =
     [("announced", Bootstrap::Announced), ("not-announced", Bootstrap::NotAnnounced)];
@@ -60,7 +60,7 @@ impl<'r, 'n> Reader<'r, 'n> {
             let how = StartUse { rules, bootstrap, cluster, members, twin: None, program };
             Some((how, expect?))
         })?;
-        let first = if given.verb == "restart" { First::Kill } else { First::Nothing };
+        let first = if given.verb == "restart" { BeforeStart::Kill } else { BeforeStart::Nothing };
         Some(Verb::Start { nodes, first, how, expect })
     }
 
@@ -95,13 +95,13 @@ impl<'r, 'n> Reader<'r, 'n> {
         fields.finish(out);
         let twin = Some(TwinUse { of: of?, data: data? });
         let how = StartUse { bootstrap: bootstrap?, twin, ..StartUse::default() };
-        Some(Verb::Start { nodes: vec![node?], first: First::Nothing, how, expect: expect? })
+        Some(Verb::Start { nodes: vec![node?], first: BeforeStart::Nothing, how, expect: expect? })
     }
 
     /// A node that is no member at the beginning, as far as that is known here.
-    fn spare(&self, node: &super::Node, out: &mut Diagnostics) -> Option<Text> {
+    fn spare(&self, node: &super::YamlNode, out: &mut Diagnostics) -> Option<Text> {
         let text = self.node(node, out)?;
-        if let (Kind::Node(named), Some(nodes)) = (&text.expr.kind, self.system.nodes)
+        if let (ExprKind::Node(named), Some(nodes)) = (&text.expr.kind, self.system.nodes)
             && named.0 <= nodes
         {
             let message = format!("`{named}` is a node itself, and a twin needs a host of its own");
@@ -124,7 +124,7 @@ impl<'r, 'n> Reader<'r, 'n> {
     /// Rules of single nodes, on top of the suite's.
     fn own_rules(
         &self,
-        node: &'n super::Node,
+        node: &'n super::YamlNode,
         given: &Given<'n>,
         out: &mut Diagnostics,
     ) -> Option<Vec<(String, String)>> {
@@ -134,7 +134,7 @@ impl<'r, 'n> Reader<'r, 'n> {
             out.push(Diagnostic::new(given.place.clone(), message));
             return None;
         };
-        let Value::Map(entries) = &node.value else {
+        let YamlValue::Map(entries) = &node.value else {
             let message = format!("`rules` is a map from rules to values, not {}", node.kind());
             out.push(Diagnostic::new(node.place.clone(), message));
             return None;
@@ -186,7 +186,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         Some(Verb::Failpoint { node: node?, point: point?, action, skip: skip?, index, key: key?, to })
     }
 
-    fn point(&self, node: &super::Node, out: &mut Diagnostics) -> Option<String> {
+    fn point(&self, node: &super::YamlNode, out: &mut Diagnostics) -> Option<String> {
         let text = &scalar(node, "a failpoint", out)?.text;
         let points = self.system.entry.map_or(&[][..], |entry| entry.failpoints);
         if points.contains(&text.as_str()) {

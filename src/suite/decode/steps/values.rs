@@ -7,10 +7,10 @@
 
 use super::super::super::diagnostics::{Diagnostic, Diagnostics};
 use super::super::super::fields::scalar;
-use super::super::super::tree::{Node, Scalar, Style, Value};
+use super::super::super::tree::{Quoting, YamlNode, YamlScalar, YamlValue};
 use super::Reader;
 use crate::script::check::check;
-use crate::script::expr::{Expr, Kind, Text, Type};
+use crate::script::expr::{Expr, ExprKind, Text, Type};
 use crate::script::parse;
 use crate::suggest;
 
@@ -29,14 +29,16 @@ const BINDABLE: [Type; 9] = [
 
 impl<'r, 'n> Reader<'r, 'n> {
     /// The value of an operation.
-    pub(super) fn value(&self, node: &Node, wanted: &[Type], out: &mut Diagnostics) -> Option<Text> {
+    pub(super) fn value(&self, node: &YamlNode, wanted: &[Type], out: &mut Diagnostics) -> Option<Text> {
         match &node.value {
-            Value::Scalar(Scalar { text, style: Style::Quoted }) => {
+            YamlValue::Scalar(YamlScalar { text, style: Quoting::Quoted }) => {
                 Some(self.quoted(node, text, wanted, out))
             }
-            Value::Scalar(Scalar { text, style: Style::Plain }) => self.plain(node, text, wanted, out),
-            Value::List(items) if wanted.contains(&Type::Numbers) => self.list(items, out),
-            Value::Null => {
+            YamlValue::Scalar(YamlScalar { text, style: Quoting::Plain }) => {
+                self.plain(node, text, wanted, out)
+            }
+            YamlValue::List(items) if wanted.contains(&Type::Numbers) => self.list(items, out),
+            YamlValue::Null => {
                 let help = match wanted.contains(&Type::Vote) {
                     true => "of an absent key, `none` is seen; a text stands in quotes: `\"null\"`, `\"\"`",
                     false => "a text stands in quotes: `\"null\"`, `\"\"`",
@@ -53,7 +55,7 @@ impl<'r, 'n> Reader<'r, 'n> {
     }
 
     /// `[1, 2]`, `["a", "b"]`
-    fn list(&self, items: &[Node], out: &mut Diagnostics) -> Option<Text> {
+    fn list(&self, items: &[YamlNode], out: &mut Diagnostics) -> Option<Text> {
         let items: Vec<Option<Text>> =
             items.iter().map(|item| self.value(item, &[Type::Number, Type::Reply], out)).collect();
         let items: Vec<String> =
@@ -62,9 +64,9 @@ impl<'r, 'n> Reader<'r, 'n> {
     }
 
     /// The text between the quotes.
-    fn quoted(&self, node: &Node, text: &str, wanted: &[Type], out: &mut Diagnostics) -> Text {
+    fn quoted(&self, node: &YamlNode, text: &str, wanted: &[Type], out: &mut Diagnostics) -> Text {
         let parsed = parse::parse(text).ok();
-        if let Some(Kind::Quoted(inner)) = parsed.as_ref().map(|expr| &expr.kind) {
+        if let Some(ExprKind::Quoted(inner)) = parsed.as_ref().map(|expr| &expr.kind) {
             let message = format!("the quotes within the quotes are not part of the value: it is `{inner}`");
             out.warn(Diagnostic::new(node.place.clone(), message).label("one pair is enough"));
             return Text::literal(inner);
@@ -78,7 +80,7 @@ impl<'r, 'n> Reader<'r, 'n> {
     }
 
     /// A number, or an expression that has a value.
-    fn plain(&self, node: &Node, text: &str, wanted: &[Type], out: &mut Diagnostics) -> Option<Text> {
+    fn plain(&self, node: &YamlNode, text: &str, wanted: &[Type], out: &mut Diagnostics) -> Option<Text> {
         let text = text.trim();
         let parsed = parse::parse(text).ok();
         if let Some(expr) = &parsed {
@@ -104,15 +106,15 @@ impl<'r, 'n> Reader<'r, 'n> {
     }
 
     /// What a name is bound to, with its type.
-    pub(super) fn bound(&self, node: &Node, out: &mut Diagnostics) -> Option<(Text, Type)> {
-        let Scalar { text, style } = scalar(node, "a value", out)?;
+    pub(super) fn bound(&self, node: &YamlNode, out: &mut Diagnostics) -> Option<(Text, Type)> {
+        let YamlScalar { text, style } = scalar(node, "a value", out)?;
         let text = text.trim();
         let parsed = parse::parse(text).ok();
-        if *style == Style::Quoted {
-            let number = matches!(&parsed, Some(Expr { kind: Kind::Number(number), .. }) if number.to_string() == text);
+        if *style == Quoting::Quoted {
+            let number = matches!(&parsed, Some(Expr { kind: ExprKind::Number(number), .. }) if number.to_string() == text);
             let is_expression = parsed.is_some_and(|expr| {
                 !expr.is_sum_of_numbers()
-                    && !matches!(expr.kind, Kind::Number(_))
+                    && !matches!(expr.kind, ExprKind::Number(_))
                     && self.is_one_of(&expr, &BINDABLE)
             });
             // A slip in an expression is no text.
@@ -140,7 +142,7 @@ impl<'r, 'n> Reader<'r, 'n> {
     /// Whether an expression stands for something else than itself.
     fn asks(&self, expr: &Expr) -> bool {
         let mut asks = false;
-        expr.walk(&mut |e| asks |= matches!(e.kind, Kind::Call { .. } | Kind::Name(_)));
+        expr.walk(&mut |e| asks |= matches!(e.kind, ExprKind::Call { .. } | ExprKind::Name(_)));
         asks
     }
 }
@@ -151,20 +153,20 @@ fn in_quotes(text: &str) -> String {
 
 /// What probably is no calculation: `2026-01-01`, `555-1234`. It is the text that every reader of YAML takes it for. Where
 /// blanks make it look like one, and where zeros get lost, a warning says what is stored.
-fn calculated(node: &Node, text: &str, expr: &Expr, out: &mut Diagnostics) -> Option<Text> {
+fn calculated(node: &YamlNode, text: &str, expr: &Expr, out: &mut Diagnostics) -> Option<Text> {
     let warn = |message: String, out: &mut Diagnostics| {
         out.warn(Diagnostic::new(node.place.clone(), message).help(in_quotes(text)));
     };
     match &expr.kind {
-        Kind::Number(number) if number.to_string() != text => {
+        ExprKind::Number(number) if number.to_string() != text => {
             warn(format!("`{text}` is the number {number}"), out);
             None
         }
-        Kind::Sum(..) if expr.is_sum_of_numbers() && text.contains(char::is_whitespace) => {
+        ExprKind::Sum(..) if expr.is_sum_of_numbers() && text.contains(char::is_whitespace) => {
             warn(format!("`{text}` is calculated, and its result is the value"), out);
             None
         }
-        Kind::Sum(..) if expr.is_sum_of_numbers() => {
+        ExprKind::Sum(..) if expr.is_sum_of_numbers() => {
             warn(format!("`{text}` is a text, and no calculation"), out);
             Some(Text::literal(text))
         }

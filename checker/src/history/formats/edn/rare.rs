@@ -2,10 +2,10 @@
 
 use std::borrow::Cow;
 
-use super::{ENDS, Edn, Reader, words};
+use super::{ENDS, Edn, EdnReader, words};
 use crate::history::formats::FormatError;
 
-impl<'a> Reader<'a> {
+impl<'a> EdnReader<'a> {
     /// Whether a `#` begins a tag: `#jepsen.history.Op{...}`.
     pub(super) fn is_tag(&mut self) -> bool {
         !matches!(self.peek_at(1), Some(b'{' | b'#' | b'"' | b'\'' | b'<' | b':'))
@@ -38,7 +38,7 @@ impl<'a> Reader<'a> {
             self.starved = true;
             return self.error("this has no end");
         };
-        // The byte behind it may have told that it ends here.
+        // The byte after it may have told that it ends here.
         self.starved |= last + 1 == text.len();
         match std::str::from_utf8(&text[start..=last]) {
             Ok(word) => {

@@ -2,13 +2,13 @@
 
 use std::borrow::Cow;
 
-use super::{Edn, Reader};
+use super::{Edn, EdnReader};
 use crate::history::formats::FormatError;
 
 /// The first character of the last plane for private use.
 const PRIVATE: u32 = 0x10_0000;
 
-impl<'a> Reader<'a> {
+impl<'a> EdnReader<'a> {
     pub(super) fn string(&mut self) -> Result<Edn<'a>, FormatError> {
         let start = self.at;
         let plain = self.text[start + 1..].iter().take_while(|&&byte| byte != b'"' && byte != b'\\').count();

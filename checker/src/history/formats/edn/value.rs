@@ -4,7 +4,6 @@ use super::Edn;
 use crate::history::Value;
 
 impl Edn<'_> {
-    /// The value.
     pub(crate) fn value(&self) -> Value {
         match self {
             Edn::Nil => Value::Nil,

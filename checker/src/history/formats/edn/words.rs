@@ -12,7 +12,7 @@ pub(super) fn length(first: u8) -> usize {
     }
 }
 
-/// Whether the byte at this place stands behind a backslash that is not escaped itself.
+/// Whether the byte at this place stands after a backslash that is not escaped itself.
 pub(super) fn is_escaped(text: &[u8], at: usize) -> bool {
     text[..at].iter().rev().take_while(|&&byte| byte == b'\\').count() % 2 == 1
 }

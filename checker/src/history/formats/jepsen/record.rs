@@ -4,14 +4,14 @@
 //! so knows no errors.
 
 use super::Builder;
-use crate::history::formats::brief::{Atom, Brief, Call, Kind};
-use crate::history::formats::entry::Place;
+use crate::history::formats::brief::{Atom, Brief, BriefCall, BriefKind};
+use crate::history::formats::entry::TextPosition;
 use crate::history::formats::{CasFailure, Keys, NilReads};
 use crate::history::{Op, Outcome, ProcessId, Reply, Value};
 
 impl Builder<'_> {
     /// Records an operation of which nothing is special. Otherwise nothing is recorded.
-    pub(super) fn record(&mut self, brief: &Brief<'_>, place: Place) -> Option<()> {
+    pub(super) fn record(&mut self, brief: &Brief<'_>, place: TextPosition) -> Option<()> {
         if !self.processes.are_numbers() {
             return None;
         }
@@ -26,7 +26,7 @@ impl Builder<'_> {
         };
         let process = ProcessId(brief.process);
         match brief.kind {
-            Kind::Invoke => {
+            BriefKind::Invoke => {
                 let name = brief.call.name();
                 if self.functions.iter().all(|known| known.name != name) {
                     return None;
@@ -46,32 +46,32 @@ impl Builder<'_> {
     }
 
     /// The number of what is asked.
-    fn number_of(&mut self, asked: Call, key: Option<i64>, value: Told) -> Option<u32> {
+    fn number_of(&mut self, asked: BriefCall, key: Option<i64>, value: Told) -> Option<u32> {
         let register = match key {
             Some(key) => self.numbered.get_mut(&key)?,
             None => self.only.as_mut()?,
         };
         let key = || register.key.clone();
         let op = match (asked, value) {
-            (Call::Read, Told::One(_)) => {
+            (BriefCall::Read, Told::One(_)) => {
                 let recorder = &mut self.recorder;
                 return Some(
                     *register.read.get_or_insert_with(|| recorder.op(Op::Read { key: register.key.clone() })),
                 );
             }
-            (Call::Write, Told::One(value)) => Op::Write { key: key(), value },
-            (Call::Append, Told::One(value)) => Op::Append { key: key(), value },
-            (Call::Add, Told::One(value)) => Op::Add { key: key(), value },
-            (Call::Cas, Told::Two(expected, new)) => Op::Cas { key: key(), expected, new },
+            (BriefCall::Write, Told::One(value)) => Op::Write { key: key(), value },
+            (BriefCall::Append, Told::One(value)) => Op::Append { key: key(), value },
+            (BriefCall::Add, Told::One(value)) => Op::Add { key: key(), value },
+            (BriefCall::Cas, Told::Two(expected, new)) => Op::Cas { key: key(), expected, new },
             _ => return None,
         };
         Some(self.recorder.op(op))
     }
 
-    fn end_of(&self, kind: Kind, asked: &Op, key: Option<i64>, value: Told) -> Option<Outcome> {
+    fn end_of(&self, kind: BriefKind, asked: &Op, key: Option<i64>, value: Told) -> Option<Outcome> {
         Some(match (kind, asked) {
-            (_, Op::Other { .. }) | (Kind::Invoke, _) => return None,
-            (Kind::Ok, Op::Read { key: open } | Op::Members { key: open }) => {
+            (_, Op::Other { .. }) | (BriefKind::Invoke, _) => return None,
+            (BriefKind::Ok, Op::Read { key: open } | Op::Members { key: open }) => {
                 let Told::One(seen) = value else { return None };
                 let other = key.is_some_and(|key| self.numbered.get(&key).is_none_or(|of| of.key != *open));
                 if other || (seen == Value::Nil && self.reading.nil_reads == NilReads::Ignored) {
@@ -79,12 +79,12 @@ impl Builder<'_> {
                 }
                 Outcome::Ok(Reply::Value(seen))
             }
-            (Kind::Ok, _) => Outcome::Ok(Reply::Done),
-            (Kind::Fail, Op::Cas { .. }) if self.reading.cas_failure == CasFailure::Mismatch => {
+            (BriefKind::Ok, _) => Outcome::Ok(Reply::Done),
+            (BriefKind::Fail, Op::Cas { .. }) if self.reading.cas_failure == CasFailure::Mismatch => {
                 Outcome::Ok(Reply::Mismatch(None))
             }
-            (Kind::Fail, _) => Outcome::Failed(String::new()),
-            (Kind::Info, _) => Outcome::Unknown(String::new()),
+            (BriefKind::Fail, _) => Outcome::Failed(String::new()),
+            (BriefKind::Info, _) => Outcome::Unknown(String::new()),
         })
     }
 }

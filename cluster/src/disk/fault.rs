@@ -25,7 +25,7 @@ pub enum Wait {
 /// sound disk.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
-pub struct DiskTrouble {
+pub struct DiskFault {
     /// The share of syncs that fail with EIO. What they should have made durable is not, and no later sync makes it so.
     pub sync_error_ppm: u32,
     /// The share of writes that fail with EIO.
@@ -46,7 +46,7 @@ pub struct DiskTrouble {
     pub read_wait: Wait,
 }
 
-impl DiskTrouble {
+impl DiskFault {
     /// Whether a program can notice it by an error.
     #[must_use]
     pub fn gives_errors(&self) -> bool {
@@ -67,7 +67,7 @@ pub(super) struct Errors(u32);
 
 impl Errors {
     /// Whether a request is one of those that fail. Draws only where there is something to draw.
-    pub(super) fn draw(&mut self, ppm: u32, trouble: &DiskTrouble, rng: &mut dyn Rng) -> bool {
+    pub(super) fn draw(&mut self, ppm: u32, trouble: &DiskFault, rng: &mut dyn Rng) -> bool {
         let left = trouble.errors_max == 0 || self.0 < trouble.errors_max;
         let fails = left && ppm > 0 && chance(ppm, rng);
         self.0 += u32::from(fails);
@@ -113,12 +113,11 @@ impl DiskStats {
     }
 }
 
-/// A disk as its lever shows it.
+/// The state of a disk, as a fault sees it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct DiskState {
     /// What is wrong with it.
-    pub trouble: DiskTrouble,
-    /// What it did.
+    pub trouble: DiskFault,
     pub stats: DiskStats,
     /// Requests that wait for an answer now.
     pub waiting: u64,

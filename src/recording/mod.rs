@@ -5,11 +5,11 @@
 
 mod clock;
 mod descriptors;
+mod executor;
 mod faults;
 mod memory;
 mod output;
 mod scripted;
-mod stage;
 mod tail;
 mod timeline;
 
@@ -20,8 +20,8 @@ use std::time::Duration;
 
 use checker::history::visible;
 use cluster::clock::NodeClock;
-use cluster::cluster::{Clocks, Cluster, ClusterOptions, FailingDisk, Medium};
-use cluster::levers::Levers;
+use cluster::cluster::{ClockSource, Cluster, ClusterOptions, FailingDisk, Medium};
+use cluster::control::ClusterControl;
 use cluster::network::NetworkKind;
 use cluster::sandbox::{self, Entered};
 use cluster::system::{NodeId, System, Unavailable};
@@ -31,7 +31,7 @@ use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use workloads::Workload;
 
 use crate::director::script::LastClient;
-use crate::director::{Background, Director, End};
+use crate::director::{Background, Director, RunEnd};
 use crate::events::{Phase, RunEvent};
 use crate::exit::Exit;
 use crate::plan::{Packets, Plan};
@@ -39,13 +39,13 @@ use crate::recorder::{HistoryFile, LineFile};
 use crate::records::{EndRecord, RunRecord};
 use crate::rundir::RunDir;
 use crate::suite::{DataPlace, FaultUse, SCRIPTED, Suite, SystemUse};
-use clock::Clock;
+use clock::RunClock;
 pub(crate) use clock::raw_now;
+use executor::StepExecutor;
 use memory::Memory;
-use scripted::Scripted;
-use stage::Stage;
+use scripted::ScriptRunner;
 use tail::Tail;
-use timeline::{Incoming, Record, State, Timeline};
+use timeline::{Incoming, Timeline, TimelineState, TimelineSummary};
 
 /// How long the nodes of a new cluster may take until all of them answer.
 pub(crate) const READY_TIMEOUT: Duration = Duration::from_secs(20);
@@ -115,7 +115,7 @@ async fn run(args: &Args, outside: u32) -> Result<(), String> {
     let plan: Plan = dir.read_json("plan.json").map_err(|error| error.to_string())?;
     let (sender, incoming) = unbounded_channel();
     watch_signals(sender.clone())?;
-    let clock = Clock::start();
+    let clock = RunClock::start();
     dir.write_json("started.json", &clock.started()).map_err(|error| error.to_string())?;
     output::event(&RunEvent::Phase { at: 0, phase: Phase::Starting });
 
@@ -127,7 +127,7 @@ async fn run(args: &Args, outside: u32) -> Result<(), String> {
         }
     };
     let clocks = clocks(&plan.suite);
-    if clocks == Clocks::PerNode
+    if clocks == ClockSource::PerNode
         && let Err(why) = NodeClock::trial()
     {
         let message = format!("this host does not let nodes have clocks of their own: {why}");
@@ -173,22 +173,22 @@ async fn run(args: &Args, outside: u32) -> Result<(), String> {
     let (record, result) = timeline.run().await;
     let end = record.end;
     let written = write_record(&dir, record, &result);
-    if args.keep_running && result.is_ok() && end == End::Complete {
+    if args.keep_running && result.is_ok() && end == RunEnd::Complete {
         keep(&cluster, outside).await?;
     }
     cluster.stop_all(STOP_GRACE).await;
     let saved = cluster.save_disks().map_err(|error| format!("cannot save the nodes' disks: {error}"));
     result?;
-    if end == End::NeverWarm {
+    if end == RunEnd::NeverWarm {
         return Err(never_warm(&cluster));
     }
     written?;
     saved?;
     let troubles = cluster.troubles();
-    if troubles != cluster::switch::SwitchTroubles::default() {
+    if troubles != cluster::switch::SwitchErrors::default() {
         tracing::warn!("the packet switch had troubles: {troubles:?}");
     }
-    output::event(&RunEvent::Finished { at: clock.now(), interrupted: end == End::Interrupted });
+    output::event(&RunEvent::Finished { at: clock.now(), interrupted: end == RunEnd::Interrupted });
     Ok(())
 }
 
@@ -196,16 +196,16 @@ fn timeline(
     plan: &Plan,
     dir: &RunDir,
     cluster: Arc<Cluster>,
-    clock: Clock,
+    clock: RunClock,
     incoming: UnboundedReceiver<Incoming>,
     sender: UnboundedSender<Incoming>,
 ) -> Result<Timeline, String> {
     let suite = &plan.suite;
     let settings = plan.director_settings();
     let workload = workload(plan)?;
-    let levers: Arc<dyn Levers> = cluster.clone();
+    let control: Arc<dyn ClusterControl> = cluster.clone();
     let nodes = usize::from(suite.system.nodes);
-    let faults = faults::Faults::new(&plan.faults, nodes, levers, dir.path(), sender.clone())?;
+    let faults = faults::FaultRunner::new(&plan.faults, nodes, control, dir.path(), sender.clone())?;
     // Clients are spread evenly, so that some are at home on every side of any partition.
     let homes: Vec<NodeId> =
         (0..settings.clients).map(|client| NodeId((client % nodes) as u16 + 1)).collect();
@@ -231,7 +231,7 @@ fn timeline(
         homes,
         incoming,
         sender,
-        state: State::default(),
+        state: TimelineState::default(),
     })
 }
 
@@ -250,13 +250,13 @@ fn scripted(
     plan: &Plan,
     dir: &RunDir,
     cluster: &Arc<Cluster>,
-    clock: &Clock,
-    faults: &faults::Faults,
-) -> Result<Scripted, String> {
+    clock: &RunClock,
+    faults: &faults::FaultRunner,
+) -> Result<ScriptRunner, String> {
     let nodes = cluster.nodes().into_iter().chain(cluster.spares());
     let traces = nodes.filter_map(|node| Some((node, cluster.spec(node)?.trace_file.clone())));
-    Ok(Scripted {
-        stage: Stage::new(cluster.clone(), faults.nemesis(), plan.streams.faults),
+    Ok(ScriptRunner {
+        executor: StepExecutor::new(cluster.clone(), faults.nemesis(), plan.streams.faults),
         tail: Tail::new(traces, clock.started().clock_origin),
         story: LineFile::create(&dir.file("steps.jsonl")).map_err(|error| error.to_string())?,
         clients: BTreeMap::new(),
@@ -264,7 +264,7 @@ fn scripted(
     })
 }
 
-fn write_record(dir: &RunDir, record: Record, result: &Result<(), String>) -> Result<(), String> {
+fn write_record(dir: &RunDir, record: TimelineSummary, result: &Result<(), String>) -> Result<(), String> {
     let end = if result.is_err() { EndRecord::Failed } else { record.end.into() };
     let record = RunRecord {
         format: crate::rundir::FORMAT,
@@ -363,13 +363,13 @@ fn network_unavailable(plan: &Plan) -> Option<String> {
 }
 
 /// Which clocks the nodes of a suite go by: their own only where a fault moves them, because those cost something.
-fn clocks(suite: &Suite) -> Clocks {
+fn clocks(suite: &Suite) -> ClockSource {
     let steps = suite.script.as_ref().map(crate::script::model::Script::faults).unwrap_or_default();
     let mix = suite.faults.iter().flat_map(|faults| &faults.mix).chain(steps);
     let moves_clocks = |fault: &FaultUse| {
         nemesis::faults::find(&fault.fault).is_some_and(|kind| (kind.needs)(&fault.settings).clocks)
     };
-    if mix.into_iter().any(moves_clocks) { Clocks::PerNode } else { Clocks::Host }
+    if mix.into_iter().any(moves_clocks) { ClockSource::PerNode } else { ClockSource::Host }
 }
 
 /// The system of a suite, ready to be started.

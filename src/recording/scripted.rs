@@ -1,4 +1,4 @@
-//! The timeline's part in a choreography: deeds and calls go out to tasks, and what they come to is recorded and told.
+//! The timeline's part in a choreography: actions and calls go out to tasks, and what they come to is recorded and told.
 //!
 //! Invariant: an operation has one invocation in the history, however often it is sent, and one completion at most; the call
 //! is stamped before it is sent, its end after it was received, like any other.
@@ -10,18 +10,20 @@ use std::time::{Duration, Instant};
 use checker::history::{Event, EventBody, Outcome, ProcessId};
 use cluster::client::{Client, Completion};
 use cluster::cluster::{Answered, Cluster, NodeExited};
-use cluster::levers::Levers;
+use cluster::control::ClusterControl;
 use cluster::order::{MemberChange, Order};
 use cluster::system::{AfterRemoval, Direct, NodeId, ReadMode, WriteMode};
 use tokio::sync::mpsc::UnboundedSender;
 
-use super::faults::Report;
+use super::executor::{StepExecutor, StepFaultEvent};
+use super::faults::FaultReport;
 use super::output;
-use super::stage::{Event as StageEvent, Stage};
 use super::tail::Tail;
 use super::timeline::{Incoming, Timeline};
-use crate::director::script::{Attempt, Deed, Invocation, News, Taken, TakenOutcome, Todo};
-use crate::director::{End, Signal};
+use crate::director::script::{
+    Action, ActionResult, ActionStatus, Attempt, Invocation, ScriptCommand, ScriptEvent,
+};
+use crate::director::{DirectorEvent, RunEnd};
 use crate::events::RunEvent;
 use crate::recorder::LineFile;
 use crate::records::{FaultEvent, Nanos, StoryLine};
@@ -30,19 +32,19 @@ use crate::records::{FaultEvent, Nanos, StoryLine};
 const HOME: NodeId = NodeId(1);
 
 /// What a choreography needs of the recording process.
-pub(super) struct Scripted {
-    pub(super) stage: Stage,
+pub(super) struct ScriptRunner {
+    pub(super) executor: StepExecutor,
     pub(super) tail: Tail,
     pub(super) story: LineFile,
     /// Connections of clients with a name.
     pub(super) clients: BTreeMap<Connection, Arc<dyn Client>>,
     /// Nodes that may end by themselves, because a step wants so.
-    pub(super) excused: BTreeMap<NodeId, Excuse>,
+    pub(super) excused: BTreeMap<NodeId, ExpectedExit>,
 }
 
 /// When a node may end by itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Excuse {
+pub(super) enum ExpectedExit {
     /// As long as it has not answered: the step with this ticket started it, and it may refuse.
     Started(u64),
     /// At any time.
@@ -59,21 +61,21 @@ pub(super) struct StepCall {
     attempt: Attempt,
 }
 
-impl Scripted {
+impl ScriptRunner {
     /// Undoes everything; a report follows.
     pub(super) fn finish(&self, sender: UnboundedSender<Incoming>) {
-        let stage = self.stage.clone();
+        let executor = self.executor.clone();
         tokio::spawn(async move {
-            let healed = stage.finish().await;
-            let _ = sender.send(Incoming::Fault(Report::Healed { healed, returned: Instant::now() }));
+            let healed = executor.finish().await;
+            let _ = sender.send(Incoming::Fault(FaultReport::Healed { healed, returned: Instant::now() }));
         });
     }
 
     /// Whether a node may end by itself.
     pub(super) fn excuses(&self, exited: &NodeExited) -> bool {
         match self.excused.get(&exited.node) {
-            Some(Excuse::Always) => true,
-            Some(Excuse::Started(_)) => exited.answered == Answered::Never,
+            Some(ExpectedExit::Always) => true,
+            Some(ExpectedExit::Started(_)) => exited.answered == Answered::Never,
             None => false,
         }
     }
@@ -131,25 +133,25 @@ fn mode(mode: ReadMode) -> &'static str {
 
 impl Timeline {
     /// Does what a step wants.
-    pub(super) fn todo(&mut self, now: Nanos, todo: Todo) -> Result<(), String> {
-        match todo {
-            Todo::Take { ticket, deed } => {
-                let picture = self.picture_with_spares();
+    pub(super) fn commands(&mut self, now: Nanos, commands: ScriptCommand) -> Result<(), String> {
+        match commands {
+            ScriptCommand::Execute { ticket, action } => {
+                let snapshot = self.picture_with_spares();
                 let Some(scripted) = &mut self.scripted else { return Ok(()) };
-                let (excuse, nodes) = excused(ticket, &deed, &self.cluster);
+                let (excuse, nodes) = excused(ticket, &action, &self.cluster);
                 for node in nodes {
                     let known = scripted.excused.entry(node).or_insert(excuse);
                     *known = excuse.max(*known);
                 }
-                let (stage, sender) = (scripted.stage.clone(), self.sender.clone());
+                let (executor, sender) = (scripted.executor.clone(), self.sender.clone());
                 tokio::spawn(async move {
-                    let (taken, events) = stage.take(ticket, deed, picture).await;
-                    let _ = sender.send(Incoming::Taken { ticket, taken, events });
+                    let (taken, events) = executor.execute(ticket, action, snapshot).await;
+                    let _ = sender.send(Incoming::Executed { ticket, taken, events });
                 });
                 Ok(())
             }
-            Todo::Invoke(call) => self.invoke(now, call),
-            Todo::Tell(line) => {
+            ScriptCommand::Invoke(call) => self.invoke(now, call),
+            ScriptCommand::Tell(line) => {
                 output::event(&RunEvent::Step { at: line.t, text: line.text() });
                 self.scripted.as_mut().map_or(Ok(()), |scripted| scripted.tell(&line))
             }
@@ -183,7 +185,7 @@ impl Timeline {
         now: Nanos,
         call: StepCall,
         completion: Completion,
-    ) -> Result<Option<End>, String> {
+    ) -> Result<Option<RunEnd>, String> {
         let outcome = completion.outcome;
         let ends = match call.attempt {
             Attempt::Only => true,
@@ -195,19 +197,19 @@ impl Timeline {
             let body = EventBody::Complete(outcome.clone());
             self.record(&Event { time: now, process: call.process, node, body })?;
         }
-        self.handle_at(now, Signal::Script(News::Ended { number: call.number, outcome }))
+        self.handle_at(now, DirectorEvent::Script(ScriptEvent::Ended { number: call.number, outcome }))
     }
 
-    /// A deed is done: what it changed about faults is recorded.
+    /// An action is done: what it changed about faults is recorded.
     pub(super) fn taken(
         &mut self,
         now: Nanos,
         ticket: u64,
-        taken: Taken,
-        events: Vec<StageEvent>,
-    ) -> Result<Option<End>, String> {
+        taken: ActionResult,
+        events: Vec<StepFaultEvent>,
+    ) -> Result<Option<RunEnd>, String> {
         for event in events {
-            let StageEvent { id, fault, what, at, event } = event;
+            let StepFaultEvent { id, fault, what, at, event } = event;
             let at = self.clock.at(at);
             let event = match event {
                 FaultEvent::Installed { proof, .. } => {
@@ -218,42 +220,42 @@ impl Timeline {
             let line = self.faults.of_step(id, &fault, &what, at, event)?;
             output::fault(&line);
         }
-        let ended = matches!(taken.outcome, TakenOutcome::Done | TakenOutcome::Refused);
+        let ended = matches!(taken.outcome, ActionStatus::Done | ActionStatus::Refused);
         if let Some(scripted) = self.scripted.as_mut().filter(|_| ended) {
-            // Whoever answered refuses no more: a later start that fails is a fault of its own.
-            scripted
-                .excused
-                .retain(|node, excuse| *excuse != Excuse::Started(ticket) || taken.refused.contains(node));
+            // This node has started. If a later start fails, report it as a new problem.
+            scripted.excused.retain(|node, excuse| {
+                *excuse != ExpectedExit::Started(ticket) || taken.refused.contains(node)
+            });
         }
-        self.handle_at(now, Signal::Script(News::Taken { ticket, taken }))
+        self.handle_at(now, DirectorEvent::Script(ScriptEvent::Executed { ticket, taken }))
     }
 
     /// Reads the traces, if a step waits for what is in them.
-    pub(super) fn read_traces(&mut self) -> Result<Option<End>, String> {
+    pub(super) fn read_traces(&mut self) -> Result<Option<RunEnd>, String> {
         if !self.director.wants().trace {
             return Ok(None);
         }
         let Some(scripted) = &mut self.scripted else { return Ok(None) };
         let lines = scripted.tail.read();
         let now = self.clock.now();
-        self.handle_at(now, Signal::Script(News::Traced { lines }))
+        self.handle_at(now, DirectorEvent::Script(ScriptEvent::Traced { lines }))
     }
 }
 
-/// Nodes that may end by themselves behind this, and when.
-fn excused(ticket: u64, deed: &Deed, cluster: &Cluster) -> (Excuse, Vec<NodeId>) {
-    match deed {
+/// Nodes that may end by themselves after this, and when.
+fn excused(ticket: u64, action: &Action, cluster: &Cluster) -> (ExpectedExit, Vec<NodeId>) {
+    match action {
         // A twin that ends when it finds itself does right.
-        Deed::Start { nodes, how, .. } if how.twin.is_some() => (Excuse::Always, nodes.clone()),
-        Deed::Fault { used, .. } if used.fault == "twin" => (Excuse::Always, cluster.spares()),
-        Deed::Order { orders } if cluster.system().after_removal() == AfterRemoval::Ends => {
-            (Excuse::Always, orders.iter().filter_map(|(_, order)| removed(order)).collect())
+        Action::Start { nodes, how, .. } if how.twin.is_some() => (ExpectedExit::Always, nodes.clone()),
+        Action::Fault { used, .. } if used.fault == "twin" => (ExpectedExit::Always, cluster.spares()),
+        Action::Order { orders } if cluster.system().after_removal() == AfterRemoval::Ends => {
+            (ExpectedExit::Always, orders.iter().filter_map(|(_, order)| removed(order)).collect())
         }
-        Deed::Start { nodes, .. } => (Excuse::Started(ticket), nodes.clone()),
+        Action::Start { nodes, .. } => (ExpectedExit::Started(ticket), nodes.clone()),
         // What was spoiled or lost may be noticed late.
-        Deed::Edit { nodes, .. } | Deed::PowerLoss { nodes } => (Excuse::Always, nodes.clone()),
-        // Whoever is killed, or kills itself because it was told to, needs none.
-        _ => (Excuse::Always, Vec::new()),
+        Action::Edit { nodes, .. } | Action::PowerLoss { nodes } => (ExpectedExit::Always, nodes.clone()),
+        // A node that is killed, or kills itself because it was told to, needs none.
+        _ => (ExpectedExit::Always, Vec::new()),
     }
 }
 

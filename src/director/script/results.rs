@@ -1,15 +1,15 @@
-//! Deeds that have ended: whose step goes on, or which order in the background is over.
+//! Actions that have ended: whose step goes on, or which order in the background is over.
 //!
 //! Invariant: an order in the background has failed only where nothing was done; without an answer its outcome is unknown, as
 //! that of an operation. Deliberately absent: doing anything.
 
 use checker::history::{Outcome, Reply};
 
-use super::deed::{Deed, Taken, TakenOutcome};
-use super::program::What;
-use super::threads::{State, Step, filled_in};
-use super::{Player, Todo};
-use crate::records::{Came, Nanos, StoryLine};
+use super::action::{Action, ActionResult, ActionStatus};
+use super::program::Opcode;
+use super::threads::{InstructionResult, ThreadState, filled_in};
+use super::{Player, ScriptCommand};
+use crate::records::{Nanos, StepStatus, StoryLine};
 use crate::script::model::{OrderExpect, StartExpect, Verb};
 use crate::script::scene;
 
@@ -30,31 +30,37 @@ impl Player {
         step: usize,
         name: Option<String>,
         now: Nanos,
-    ) -> Step {
+    ) -> InstructionResult {
         if let Some(name) = &name {
-            self.scene.operations.insert(name.clone(), scene::Operation::default());
+            self.scene.operations.insert(name.clone(), scene::OperationState::default());
         }
         let text = filled_in(&self.title(step).text, &self.threads[index].bindings);
         self.orders.insert(self.tickets, BegunOrder { name, step, text, from: now });
-        Step::Go(self.threads[index].pc + 1, Some((Came::Done, "has begun".to_owned())))
+        InstructionResult::Go(self.threads[index].pc + 1, Some((StepStatus::Done, "has begun".to_owned())))
     }
 
     /// An order in the background has ended. Without an answer nobody knows what was done.
-    fn order_ended(&mut self, now: Nanos, order: BegunOrder, taken: Taken, out: &mut Vec<Todo>) {
+    fn order_ended(
+        &mut self,
+        now: Nanos,
+        order: BegunOrder,
+        taken: ActionResult,
+        out: &mut Vec<ScriptCommand>,
+    ) {
         let (outcome, how) = match taken.outcome {
-            TakenOutcome::Done => (Outcome::Ok(Reply::Done), "done"),
-            TakenOutcome::Refused => (Outcome::Failed(taken.said.clone()), "refused"),
-            TakenOutcome::NotDone => (Outcome::Failed(taken.said.clone()), "not done"),
-            TakenOutcome::Failed => (Outcome::Unknown(taken.said.clone()), "unknown"),
+            ActionStatus::Done => (Outcome::Ok(Reply::Done), "done"),
+            ActionStatus::Refused => (Outcome::Failed(taken.said.clone()), "refused"),
+            ActionStatus::NotDone => (Outcome::Failed(taken.said.clone()), "not done"),
+            ActionStatus::Failed => (Outcome::Unknown(taken.said.clone()), "unknown"),
         };
         if let Some(name) = order.name {
-            let ended = scene::Operation { outcome: Some(outcome), unanswered: false };
+            let ended = scene::OperationState { outcome: Some(outcome), unanswered: false };
             self.scene.operations.insert(name, ended);
         }
         let line = self.title(order.step).line;
         let seen = format!("{how}: {}", taken.said);
-        let (step, came) = (order.text, Came::Done);
-        out.push(Todo::Tell(StoryLine {
+        let (step, came) = (order.text, StepStatus::Done);
+        out.push(ScriptCommand::Tell(StoryLine {
             from: order.from,
             t: now,
             line,
@@ -66,19 +72,26 @@ impl Player {
         }));
     }
 
-    /// A deed has ended.
-    pub(super) fn taken(&mut self, now: Nanos, ticket: u64, taken: Taken, out: &mut Vec<Todo>) {
+    /// An action has ended.
+    pub(super) fn taken(
+        &mut self,
+        now: Nanos,
+        ticket: u64,
+        taken: ActionResult,
+        out: &mut Vec<ScriptCommand>,
+    ) {
         if let Some(order) = self.orders.remove(&ticket) {
             return self.order_ended(now, order, taken, out);
         }
-        let Some(index) = self.threads.iter().position(|thread| thread.state == State::Doing(ticket)) else {
+        let Some(index) = self.threads.iter().position(|thread| thread.state == ThreadState::Doing(ticket))
+        else {
             return;
         };
         let instruction = self.program.instructions[self.threads[index].pc].clone();
-        let What::Do(verb) = &instruction.what else { return };
+        let Opcode::Do(verb) = &instruction.what else { return };
         if let Verb::Start { .. } = verb.as_ref() {
-            let nodes = self.maker(index, instruction.step, now).deed(verb);
-            if let Some(Deed::Start { nodes, .. }) = nodes {
+            let nodes = self.maker(index, instruction.step, now).action(verb);
+            if let Some(Action::Start { nodes, .. }) = nodes {
                 for node in nodes {
                     if let Some(seen) = self.scene.nodes.get_mut(&node) {
                         seen.refused = taken.refused.contains(&node);
@@ -87,25 +100,25 @@ impl Player {
             }
         }
         let wanted = match verb.as_ref() {
-            Verb::Start { expect: StartExpect::Refused, .. } => Some(TakenOutcome::Refused),
+            Verb::Start { expect: StartExpect::Refused, .. } => Some(ActionStatus::Refused),
             Verb::Start { expect: StartExpect::Any, .. } => None,
-            Verb::Order { expect: OrderExpect::Refused, .. } => Some(TakenOutcome::Refused),
+            Verb::Order { expect: OrderExpect::Refused, .. } => Some(ActionStatus::Refused),
             Verb::Order { expect: OrderExpect::Any, .. } => None,
-            _ => Some(TakenOutcome::Done),
+            _ => Some(ActionStatus::Done),
         };
         match wanted {
             Some(wanted) if wanted != taken.outcome => {
                 let why = match wanted {
-                    TakenOutcome::Refused => format!("it was expected to be refused: {}", taken.said),
+                    ActionStatus::Refused => format!("it was expected to be refused: {}", taken.said),
                     _ => taken.said,
                 };
                 self.miss(index, now, why, out);
             }
             _ => {
-                self.tell(index, instruction.step, now, Came::Done, taken.said, out);
+                self.tell(index, instruction.step, now, StepStatus::Done, taken.said, out);
                 let thread = &mut self.threads[index];
                 thread.pc += 1;
-                thread.state = State::Fresh;
+                thread.state = ThreadState::Fresh;
             }
         }
     }

@@ -1,12 +1,12 @@
-//! The levers of a running cluster.
+//! [`ClusterControl`] for a running cluster.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use crate::clock::{COARSE_TICK, ClockFamily, ClockSetting, ClockState};
-use crate::disk::{DiskEdit, DiskState, DiskTrouble, Ground};
+use crate::control::{ClusterControl, no_disk};
+use crate::disk::{DiskEdit, DiskFault, DiskState, FaultyStorage};
 use crate::edit::{DataEdit, FileEdit};
-use crate::levers::{Levers, no_disk};
 use crate::limits::{LimitError, LimitState, Limits};
 use crate::links::{Link, LinkRule, LinkStats};
 use crate::order::{FailpointAction, Order};
@@ -15,21 +15,21 @@ use crate::process_state::{NodeSignal, ProcessState};
 use crate::programs::OWN;
 use crate::start::{StartAs, StartOutcome};
 use crate::system::{BoxFuture, NodeId, View};
-use stores::error::LeverError;
+use stores::error::ControlError;
 
-use super::node::Node;
+use super::node::NodeHost;
 use super::{Cluster, ORDER_LIMIT, SETTLE_LIMIT};
 
-impl Levers for Cluster {
+impl ClusterControl for Cluster {
     fn nodes(&self) -> Vec<NodeId> {
         self.members.iter().map(|(id, _)| *id).collect()
     }
 
     fn spares(&self) -> Vec<NodeId> {
-        self.nodes[self.members.len()..].iter().map(Node::host).collect()
+        self.nodes[self.members.len()..].iter().map(NodeHost::host).collect()
     }
 
-    fn set_links(&self, rules: &[(Link, LinkRule)]) -> Result<Instant, LeverError> {
+    fn set_links(&self, rules: &[(Link, LinkRule)]) -> Result<Instant, ControlError> {
         self.network.set_links(rules)
     }
 
@@ -38,32 +38,32 @@ impl Levers for Cluster {
     }
 
     fn process(&self, node: NodeId) -> ProcessState {
-        let process = self.node(node).ok().and_then(Node::running);
+        let process = self.node(node).ok().and_then(NodeHost::running);
         process.map_or(ProcessState::Down, |process| process.state())
     }
 
-    fn signal(&self, node: NodeId, signal: NodeSignal) -> BoxFuture<'_, Result<(), LeverError>> {
+    fn signal(&self, node: NodeId, signal: NodeSignal) -> BoxFuture<'_, Result<(), ControlError>> {
         Box::pin(self.signal_and_settle(node, signal))
     }
 
     fn wait_down(&self, node: NodeId, timeout: Duration) -> BoxFuture<'_, bool> {
-        let process = self.node(node).ok().and_then(Node::running);
+        let process = self.node(node).ok().and_then(NodeHost::running);
         Box::pin(async move {
             let Some(process) = process else { return true };
             tokio::time::timeout(timeout, process.exited()).await.is_ok()
         })
     }
 
-    fn start(&self, node: NodeId) -> BoxFuture<'_, Result<(), LeverError>> {
+    fn start(&self, node: NodeId) -> BoxFuture<'_, Result<(), ControlError>> {
         Box::pin(self.start_again(node))
     }
 
     fn own_rules(&self, node: NodeId) -> Vec<(String, String)> {
-        self.node(node).map(|node| node.persona().rules.clone()).unwrap_or_default()
+        self.node(node).map(|node| node.identity().rules.clone()).unwrap_or_default()
     }
 
     fn program(&self, node: NodeId) -> String {
-        self.node(node).map_or_else(|_| OWN.to_owned(), |node| node.persona().program.clone())
+        self.node(node).map_or_else(|_| OWN.to_owned(), |node| node.identity().program.clone())
     }
 
     fn programs(&self) -> Vec<String> {
@@ -78,20 +78,20 @@ impl Levers for Cluster {
         &self,
         node: NodeId,
         how: StartAs,
-        patience: Duration,
-    ) -> BoxFuture<'_, Result<StartOutcome, LeverError>> {
-        Box::pin(self.start_otherwise(node, how, patience))
+        timeout: Duration,
+    ) -> BoxFuture<'_, Result<StartOutcome, ControlError>> {
+        Box::pin(self.start_otherwise(node, how, timeout))
     }
 
-    fn edit_data(&self, node: NodeId, edit: DataEdit) -> BoxFuture<'_, Result<String, LeverError>> {
+    fn edit_data(&self, node: NodeId, edit: DataEdit) -> BoxFuture<'_, Result<String, ControlError>> {
         Box::pin(self.edit_the_data(node, edit))
     }
 
-    fn edit(&self, node: NodeId, edit: FileEdit) -> BoxFuture<'_, Result<String, LeverError>> {
+    fn edit(&self, node: NodeId, edit: FileEdit) -> BoxFuture<'_, Result<String, ControlError>> {
         Box::pin(self.edit_files(node, edit))
     }
 
-    fn set_disk(&self, node: NodeId, trouble: DiskTrouble) -> Result<Instant, LeverError> {
+    fn set_disk(&self, node: NodeId, trouble: DiskFault) -> Result<Instant, ControlError> {
         let host = self.node(node)?;
         let errors = host.disk_errors();
         let since = host.disk.as_ref().ok_or_else(|| no_disk(node))?.set_trouble(trouble)?;
@@ -100,7 +100,7 @@ impl Levers for Cluster {
     }
 
     fn disk(&self, node: NodeId) -> Option<DiskState> {
-        self.node(node).ok()?.disk.as_ref().map(Ground::state)
+        self.node(node).ok()?.disk.as_ref().map(FaultyStorage::state)
     }
 
     fn edit_disk(
@@ -108,11 +108,11 @@ impl Levers for Cluster {
         node: NodeId,
         edit: DiskEdit,
         seed: u64,
-    ) -> BoxFuture<'_, Result<String, LeverError>> {
+    ) -> BoxFuture<'_, Result<String, ControlError>> {
         Box::pin(async move { self.edit_the_disk(node, &edit, seed).await })
     }
 
-    fn order(&self, node: NodeId, order: Order) -> BoxFuture<'_, Result<String, LeverError>> {
+    fn order(&self, node: NodeId, order: Order) -> BoxFuture<'_, Result<String, ControlError>> {
         Box::pin(self.order_and_note(node, order))
     }
 
@@ -121,9 +121,9 @@ impl Levers for Cluster {
         node: NodeId,
         family: ClockFamily,
         setting: &ClockSetting,
-    ) -> Result<Instant, LeverError> {
+    ) -> Result<Instant, ControlError> {
         let clock = self.node(node)?.clock.as_ref();
-        let host = || LeverError::Unsupported(format!("{node} goes by the clocks of the host"));
+        let host = || ControlError::Unsupported(format!("{node} goes by the clocks of the host"));
         let instant = clock.ok_or_else(host)?.set(family, setting)?;
         // Only a wall clock of the host can be set back, to before the change.
         if family == ClockFamily::Wall {
@@ -139,17 +139,17 @@ impl Levers for Cluster {
         Ok(instant)
     }
 
-    fn set_limits(&self, node: NodeId, limits: Limits) -> Result<Instant, LeverError> {
+    fn set_limits(&self, node: NodeId, limits: Limits) -> Result<Instant, ControlError> {
         let host = self.node(node)?;
-        let down = || LeverError::WrongState(format!("{node} is down"));
+        let down = || ControlError::WrongState(format!("{node} is down"));
         let alive = |process: &Arc<NodeProcess>| process.state() != ProcessState::Down;
         let process = host.running().filter(alive).ok_or_else(down)?;
         match host.limited.set(&process, limits) {
             // It may have ended of them by now, which is what they did.
             Ok(()) => Ok(Instant::now()),
-            Err(LimitError::Nothing(why)) => Err(LeverError::WrongState(format!("{node}: {why}"))),
+            Err(LimitError::Nothing(why)) => Err(ControlError::WrongState(format!("{node}: {why}"))),
             Err(LimitError::Kernel(error)) => {
-                Err(LeverError::Failed(format!("cannot limit {node}: {error}")))
+                Err(ControlError::Failed(format!("cannot limit {node}: {error}")))
             }
         }
     }
@@ -165,9 +165,9 @@ impl Levers for Cluster {
 
 impl Cluster {
     /// Tells a node an order. One that is to crash does so because it was told to.
-    async fn order_and_note(&self, id: NodeId, order: Order) -> Result<String, LeverError> {
+    async fn order_and_note(&self, id: NodeId, order: Order) -> Result<String, ControlError> {
         let node = self.node(id)?;
-        let down = || LeverError::WrongState(format!("{id} is down"));
+        let down = || ControlError::WrongState(format!("{id} is down"));
         let process = node.running().ok_or_else(down)?;
         let crash =
             matches!(&order, Order::Failpoint(failpoint) if failpoint.action == FailpointAction::Crash);
@@ -176,23 +176,23 @@ impl Cluster {
             process.may_crash();
         }
         let told = self.system.order(&node.spec(&self.nodes), order, ORDER_LIMIT).await;
-        if crash && told.as_ref().is_err_and(LeverError::did_nothing) {
+        if crash && told.as_ref().is_err_and(ControlError::did_nothing) {
             process.may_not_crash();
         }
         told
     }
 
-    async fn signal_and_settle(&self, id: NodeId, signal: NodeSignal) -> Result<(), LeverError> {
-        let down = || LeverError::WrongState(format!("{id} is down"));
+    async fn signal_and_settle(&self, id: NodeId, signal: NodeSignal) -> Result<(), ControlError> {
+        let down = || ControlError::WrongState(format!("{id} is down"));
         let process = self.node(id)?.running().ok_or_else(down)?;
         match process.signal(signal) {
             Ok(true) => {}
             Ok(false) => return Err(down()),
-            Err(error) => return Err(LeverError::Failed(format!("cannot signal {id}: {error}"))),
+            Err(error) => return Err(ControlError::Failed(format!("cannot signal {id}: {error}"))),
         }
         // A thread that waits for its disk could not die. It never sees the error: it has been killed.
         let disk = self.node(id)?.disk.as_ref().filter(|_| signal == NodeSignal::Kill);
-        let _nobody_waits = disk.and_then(Ground::fail_waiting);
+        let _fail_pending_io = disk.and_then(FaultyStorage::fail_waiting);
         let settled = match signal {
             NodeSignal::Pause => process.settled(ProcessState::Paused, SETTLE_LIMIT).await,
             NodeSignal::Resume => process.settled(ProcessState::Running, SETTLE_LIMIT).await,
@@ -201,10 +201,10 @@ impl Cluster {
         };
         match (settled, process.exit_status()) {
             (true, _) => Ok(()),
-            (false, Some(status)) => Err(LeverError::WrongState(format!("{id} has ended ({status})"))),
+            (false, Some(status)) => Err(ControlError::WrongState(format!("{id} has ended ({status})"))),
             (false, None) => {
                 let message = format!("{id} did not obey {signal:?} within {SETTLE_LIMIT:?}");
-                Err(LeverError::Failed(message))
+                Err(ControlError::Failed(message))
             }
         }
     }

@@ -12,23 +12,23 @@ use std::time::{Duration, Instant};
 use checker::history::{Event, EventBody, Op, Outcome, ProcessId};
 use cluster::client::{Client, Completion};
 use cluster::cluster::{Cluster, NodeExited};
-use cluster::levers::{Levers, ProcessState};
+use cluster::control::{ClusterControl, ProcessState};
 use cluster::system::{NodeId, Role, View};
-use nemesis::picture::{NodePicture, Picture};
+use nemesis::snapshot::{ClusterSnapshot, NodeSnapshot};
 use nemesis::target::Target;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender};
 
-use super::clock::Clock;
-use super::faults::{Faults, Report};
+use super::clock::RunClock;
+use super::executor::StepFaultEvent;
+use super::faults::{FaultReport, FaultRunner};
 use super::memory::Memory;
 use super::output;
-use super::scripted::{Scripted, StepCall};
-use super::stage::Event as StageEvent;
-use crate::director::script::{News, Taken};
-use crate::director::{Action, Director, End, Signal};
-use crate::events::{Calls, Phase, RunEvent};
+use super::scripted::{ScriptRunner, StepCall};
+use crate::director::script::{ActionResult, ScriptEvent};
+use crate::director::{Director, DirectorCommand, DirectorEvent, RunEnd};
+use crate::events::{CallCounts, Phase, RunEvent};
 use crate::recorder::HistoryFile;
-use crate::records::{ExitRecord, FaultEvent, Missed, Nanos, PhaseRecord, is_between_final_reads};
+use crate::records::{ExitRecord, FaultEvent, Nanos, PhaseRecord, StepFailure, is_between_final_reads};
 
 /// How often every node is asked about itself.
 const OBSERVE_EVERY: Duration = Duration::from_millis(100);
@@ -46,11 +46,11 @@ pub(super) enum Incoming {
     /// A call ended.
     Completed { client: usize, process: ProcessId, op: Op, completion: Completion },
     /// A fault was installed or undone.
-    Fault(Report),
+    Fault(FaultReport),
     /// A node told of itself, or did not.
     Observed { node: NodeId, asked: Instant, view: Option<Box<View>>, process: ProcessState },
-    /// A deed of a step is done, or not.
-    Taken { ticket: u64, taken: Taken, events: Vec<StageEvent> },
+    /// An action of a step is done, or not.
+    Executed { ticket: u64, taken: ActionResult, events: Vec<StepFaultEvent> },
     /// An attempt of an operation of a step ended.
     Answered { call: StepCall, completion: Completion },
     /// A node's process ended.
@@ -60,36 +60,36 @@ pub(super) enum Incoming {
 }
 
 /// What a finished timeline leaves behind.
-pub(super) struct Record {
-    pub(super) end: End,
-    pub(super) calls: Calls,
+pub(super) struct TimelineSummary {
+    pub(super) end: RunEnd,
+    pub(super) calls: CallCounts,
     pub(super) phases: Vec<PhaseRecord>,
     pub(super) unexpected_exits: Vec<ExitRecord>,
     pub(super) excused_exits: Vec<ExitRecord>,
     pub(super) recovered_after: Option<Nanos>,
-    pub(super) missed: Option<Missed>,
+    pub(super) missed: Option<StepFailure>,
 }
 
 /// The loop and everything that it writes to.
 pub(super) struct Timeline {
-    pub(super) clock: Clock,
+    pub(super) clock: RunClock,
     pub(super) director: Director,
     pub(super) history: HistoryFile,
-    pub(super) faults: Faults,
+    pub(super) faults: FaultRunner,
     pub(super) memory: Memory,
     pub(super) cluster: Arc<Cluster>,
     pub(super) clients: Vec<Arc<dyn Client>>,
     pub(super) homes: Vec<NodeId>,
     pub(super) incoming: UnboundedReceiver<Incoming>,
     pub(super) sender: UnboundedSender<Incoming>,
-    pub(super) state: State,
+    pub(super) state: TimelineState,
     /// Who takes the steps of a choreography; `None` without one.
-    pub(super) scripted: Option<Scripted>,
+    pub(super) scripted: Option<ScriptRunner>,
 }
 
 /// What the loop knows of the cluster and of the run.
 #[derive(Default)]
-pub(super) struct State {
+pub(super) struct TimelineState {
     views: BTreeMap<NodeId, (View, Instant)>,
     asked: BTreeMap<NodeId, Instant>,
     phases: Vec<PhaseRecord>,
@@ -106,18 +106,18 @@ pub(super) struct State {
 
 impl Timeline {
     /// Runs until the director stops it. An error is one of the harness; what was recorded until then is on the disk.
-    pub(super) async fn run(mut self) -> (Record, Result<(), String>) {
+    pub(super) async fn run(mut self) -> (TimelineSummary, Result<(), String>) {
         let result = self.play().await;
         self.note_last_exits().await;
         let flushed = self.history.flush().map_err(|error| error.to_string());
         let faults = self.faults.flush();
         let memory = self.memory.flush();
-        let story = self.scripted.as_mut().map_or(Ok(()), Scripted::flush);
+        let story = self.scripted.as_mut().map_or(Ok(()), ScriptRunner::flush);
         let (end, result) = match result {
             Ok(end) => (end, flushed.and(faults).and(memory).and(story)),
-            Err(error) => (End::Interrupted, Err(error)),
+            Err(error) => (RunEnd::Interrupted, Err(error)),
         };
-        let record = Record {
+        let record = TimelineSummary {
             end,
             calls: self.director.calls(),
             phases: self.state.phases,
@@ -129,22 +129,22 @@ impl Timeline {
         (record, result)
     }
 
-    async fn play(&mut self) -> Result<End, String> {
+    async fn play(&mut self) -> Result<RunEnd, String> {
         // What the nodes look like as soon as they answer is what the first steps are about.
         self.look_around()?;
-        if let Some(end) = self.handle(Signal::Ready)? {
+        if let Some(end) = self.handle(DirectorEvent::Ready)? {
             return Ok(end);
         }
         loop {
             let incoming = self.next().await;
             let mut end = match incoming {
-                Some(incoming) => self.take(incoming)?,
-                None => self.handle(Signal::Due)?,
+                Some(incoming) => self.handle_incoming(incoming)?,
+                None => self.handle(DirectorEvent::Due)?,
             };
             // Whatever else has arrived is dealt with before the disk is touched: one write for all of it.
             while end.is_none() {
                 match self.incoming.try_recv() {
-                    Ok(incoming) => end = self.take(incoming)?,
+                    Ok(incoming) => end = self.handle_incoming(incoming)?,
                     Err(_) => break,
                 }
             }
@@ -174,7 +174,7 @@ impl Timeline {
         }
     }
 
-    fn take(&mut self, incoming: Incoming) -> Result<Option<End>, String> {
+    fn handle_incoming(&mut self, incoming: Incoming) -> Result<Option<RunEnd>, String> {
         let now = self.clock.now();
         match incoming {
             Incoming::Completed { client, process, op, completion } => {
@@ -190,7 +190,7 @@ impl Timeline {
                 self.note_recovery(now, &op, &outcome);
                 let body = EventBody::Complete(outcome.clone());
                 self.record(&Event { time: now, process, node, body })?;
-                self.handle_at(now, Signal::Completed { client, process, op, outcome })
+                self.handle_at(now, DirectorEvent::Completed { client, process, op, outcome })
             }
             Incoming::Fault(report) => self.take_report(now, report),
             Incoming::Observed { node, asked, view, process } => {
@@ -201,29 +201,33 @@ impl Timeline {
                     self.state.views.insert(node, (View::clone(view), asked));
                 }
                 if self.scripted.is_some() {
-                    let news = News::Seen { node, asked: self.clock.at(asked), view, process };
-                    if let Some(end) = self.handle_at(now, Signal::Script(news))? {
+                    let event = ScriptEvent::Seen { node, asked: self.clock.at(asked), view, process };
+                    if let Some(end) = self.handle_at(now, DirectorEvent::Script(event))? {
                         return Ok(Some(end));
                     }
                 }
-                if self.converged() { self.handle_at(now, Signal::Converged) } else { Ok(None) }
+                if self.converged() { self.handle_at(now, DirectorEvent::Converged) } else { Ok(None) }
             }
             Incoming::Exited(exited) => {
                 self.note_exit(now, exited);
                 self.bring_back(exited);
                 let process = self.cluster.process(exited.node);
-                let news = News::Process { node: exited.node, process };
-                if self.scripted.is_some() { self.handle_at(now, Signal::Script(news)) } else { Ok(None) }
+                let event = ScriptEvent::Process { node: exited.node, process };
+                if self.scripted.is_some() {
+                    self.handle_at(now, DirectorEvent::Script(event))
+                } else {
+                    Ok(None)
+                }
             }
-            Incoming::Taken { ticket, taken, events } => self.taken(now, ticket, taken, events),
+            Incoming::Executed { ticket, taken, events } => self.taken(now, ticket, taken, events),
             Incoming::Answered { call, completion } => self.answered(now, call, completion),
-            Incoming::Interrupted => self.handle_at(now, Signal::Interrupted),
+            Incoming::Interrupted => self.handle_at(now, DirectorEvent::Interrupted),
         }
     }
 
-    fn take_report(&mut self, now: Nanos, report: Report) -> Result<Option<End>, String> {
+    fn take_report(&mut self, now: Nanos, report: FaultReport) -> Result<Option<RunEnd>, String> {
         match report {
-            Report::Injected { id, result, returned } => {
+            FaultReport::Injected { id, result, returned } => {
                 let lever = match &result {
                     Ok(nemesis::fault::Injection::Installed(installed)) => installed.effective,
                     _ => None,
@@ -232,31 +236,31 @@ impl Timeline {
                 let line = self.faults.injected(id, now, effective, result)?;
                 output::fault(&line);
                 let signal = match line.event {
-                    FaultEvent::Skipped { .. } => Signal::Skipped { id },
-                    _ => Signal::Installed { id },
+                    FaultEvent::Skipped { .. } => DirectorEvent::Skipped { id },
+                    _ => DirectorEvent::Installed { id },
                 };
                 self.handle_at(now, signal)
             }
-            Report::Undone { id, result, returned } => {
+            FaultReport::Undone { id, result, returned } => {
                 if let Some(line) = self.faults.undone(id, self.clock.at(returned), result)? {
                     output::fault(&line);
                 }
                 Ok(None)
             }
-            Report::Healed { healed, returned } => {
+            FaultReport::Healed { healed, returned } => {
                 for line in self.faults.healed(self.clock.at(returned), healed)? {
                     output::fault(&line);
                 }
-                self.handle_at(now, Signal::Healed)
+                self.handle_at(now, DirectorEvent::Healed)
             }
         }
     }
 
-    fn handle(&mut self, signal: Signal) -> Result<Option<End>, String> {
+    fn handle(&mut self, signal: DirectorEvent) -> Result<Option<RunEnd>, String> {
         self.handle_at(self.clock.now(), signal)
     }
 
-    pub(super) fn handle_at(&mut self, now: Nanos, signal: Signal) -> Result<Option<End>, String> {
+    pub(super) fn handle_at(&mut self, now: Nanos, signal: DirectorEvent) -> Result<Option<RunEnd>, String> {
         let mut actions = Vec::new();
         self.director.handle(now, signal, &mut actions);
         let mut end = None;
@@ -268,27 +272,27 @@ impl Timeline {
         Ok(end)
     }
 
-    fn perform(&mut self, now: Nanos, action: Action) -> Result<Option<End>, String> {
+    fn perform(&mut self, now: Nanos, action: DirectorCommand) -> Result<Option<RunEnd>, String> {
         match action {
-            Action::Call { client, process, op } => self.call(client, process, op)?,
-            Action::Inject { id } => {
-                let picture = self.picture();
-                if let Some(line) = self.faults.inject(id, now, &picture)? {
+            DirectorCommand::Call { client, process, op } => self.call(client, process, op)?,
+            DirectorCommand::Inject { id } => {
+                let snapshot = self.snapshot();
+                if let Some(line) = self.faults.inject(id, now, &snapshot)? {
                     output::fault(&line);
-                    return self.handle_at(now, Signal::Skipped { id });
+                    return self.handle_at(now, DirectorEvent::Skipped { id });
                 }
             }
-            Action::Undo { id } => self.faults.undo(id),
-            Action::Heal => match &self.scripted {
+            DirectorCommand::Undo { id } => self.faults.undo(id),
+            DirectorCommand::Heal => match &self.scripted {
                 Some(scripted) => scripted.finish(self.sender.clone()),
                 None => self.faults.heal(),
             },
-            Action::Script(todo) => self.todo(now, todo)?,
-            Action::Enter(phase) => {
+            DirectorCommand::Script(commands) => self.commands(now, commands)?,
+            DirectorCommand::Enter(phase) => {
                 self.state.phases.push(PhaseRecord { phase, at: now, events: self.history.events() });
                 output::event(&RunEvent::Phase { at: now, phase });
             }
-            Action::Stop(end) => return Ok(Some(end)),
+            DirectorCommand::Stop(end) => return Ok(Some(end)),
         }
         Ok(None)
     }
@@ -378,11 +382,11 @@ impl Timeline {
         })
     }
 
-    fn picture(&self) -> Picture {
+    fn snapshot(&self) -> ClusterSnapshot {
         self.picture_of(self.nodes_and_newcomers())
     }
 
-    /// The nodes, and whoever a fault has made a member beside them: it may come to lead, and partitions divide it as well.
+    /// The nodes, and every host that a fault has made a member beside them: it may come to lead, and partitions divide it as well.
     fn nodes_and_newcomers(&self) -> Vec<NodeId> {
         let newcomers = self.faults.claims().0.into_iter().filter_map(|(_, target)| match target {
             Target::Added(added) => Some(added.node),
@@ -392,7 +396,7 @@ impl Timeline {
     }
 
     /// The cluster with every spare host that runs, or has answered before: a host on which nothing ever ran is no node.
-    pub(super) fn picture_with_spares(&self) -> Picture {
+    pub(super) fn picture_with_spares(&self) -> ClusterSnapshot {
         let ran = |node: &NodeId| {
             self.cluster.process(*node) != ProcessState::Down || self.state.views.contains_key(node)
         };
@@ -400,18 +404,18 @@ impl Timeline {
         self.picture_of(self.cluster.nodes().into_iter().chain(spares).collect())
     }
 
-    fn picture_of(&self, nodes: Vec<NodeId>) -> Picture {
-        let nodes = nodes.into_iter().map(|id| NodePicture {
+    fn picture_of(&self, nodes: Vec<NodeId>) -> ClusterSnapshot {
+        let nodes = nodes.into_iter().map(|id| NodeSnapshot {
             id,
             process: self.cluster.process(id),
             view: self.state.views.get(&id).map(|(view, asked)| (view.clone(), asked.elapsed())),
             rules: self.cluster.own_rules(id),
             program: self.cluster.program(id),
         });
-        let spares = Picture::free_spares(self.cluster.as_ref());
+        let spares = ClusterSnapshot::free_spares(self.cluster.as_ref());
         let (active, healed) = (self.faults.claims(), self.faults.let_go());
         let programs = self.cluster.programs();
-        Picture { nodes: nodes.collect(), spares, programs, healed, active, fresh: VIEW_FRESH }
+        ClusterSnapshot { nodes: nodes.collect(), spares, programs, healed, active, fresh: VIEW_FRESH }
     }
 
     fn leader(&self) -> Option<String> {
@@ -451,8 +455,8 @@ impl Timeline {
 
     fn note_exit(&mut self, now: Nanos, exited: NodeExited) {
         self.state.exits += 1;
-        // A lever notes on the process what it asks of it. That a fault holds the node is no excuse: a node that cannot
-        // start again at the end of one has ended by itself. A step may have wanted it so.
+        // An exit is expected only if we asked this process to end (`exited.asked`), or if a step expects it.
+        // An active fault on the node is not enough: a node that cannot start again after the fault has ended by itself.
         let scripted = self.scripted.as_ref().is_some_and(|scripted| scripted.excuses(&exited));
         // A twin that ends when it finds itself does right. With steps it depends on what they wanted.
         let twin = self.scripted.is_none() && self.cluster.is_twin(exited.node);

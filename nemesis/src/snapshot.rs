@@ -1,11 +1,11 @@
 //! What is known of the cluster at the moment at which a fault chooses.
 //!
 //! A value, so that choosing is a pure function. It may be out of date: nodes are asked now and then, not now. A view
-//! older than [`Picture::fresh`] counts as none.
+//! older than [`ClusterSnapshot::fresh`] counts as none.
 
 use std::time::Duration;
 
-use cluster::levers::{Levers, ProcessState};
+use cluster::control::{ClusterControl, ProcessState};
 use cluster::system::{NodeId, Role, View};
 
 use crate::claims::Claims;
@@ -13,9 +13,9 @@ use crate::target::Target;
 
 /// The cluster, as far as it is known.
 #[derive(Clone, Debug)]
-pub struct Picture {
+pub struct ClusterSnapshot {
     /// All nodes, in the order of their ids.
-    pub nodes: Vec<NodePicture>,
+    pub nodes: Vec<NodeSnapshot>,
     /// The spare hosts on which nothing runs.
     pub spares: Vec<NodeId>,
     /// The programs that nodes can run.
@@ -30,8 +30,7 @@ pub struct Picture {
 
 /// One node, as far as it is known.
 #[derive(Clone, Debug)]
-pub struct NodePicture {
-    /// Which node.
+pub struct NodeSnapshot {
     pub id: NodeId,
     /// The state of its process.
     pub process: ProcessState,
@@ -43,30 +42,30 @@ pub struct NodePicture {
     pub program: String,
 }
 
-impl Picture {
-    /// The picture at this moment: the processes as the kernel shows them, the views as they were last `seen`.
+impl ClusterSnapshot {
+    /// The snapshot at this moment: the processes as the kernel shows them, the views as they were last `seen`.
     pub fn take(
-        levers: &dyn Levers,
+        control: &dyn ClusterControl,
         active: Claims,
         fresh: Duration,
         seen: impl Fn(NodeId) -> Option<(View, Duration)>,
     ) -> Self {
-        let nodes = levers.nodes().into_iter();
-        let nodes = nodes.map(|id| NodePicture {
+        let nodes = control.nodes().into_iter();
+        let nodes = nodes.map(|id| NodeSnapshot {
             id,
-            process: levers.process(id),
+            process: control.process(id),
             view: seen(id),
-            rules: levers.own_rules(id),
-            program: levers.program(id),
+            rules: control.own_rules(id),
+            program: control.program(id),
         });
-        let (spares, healed) = (Self::free_spares(levers), Vec::new());
-        Self { nodes: nodes.collect(), spares, programs: levers.programs(), healed, active, fresh }
+        let (spares, healed) = (Self::free_spares(control), Vec::new());
+        Self { nodes: nodes.collect(), spares, programs: control.programs(), healed, active, fresh }
     }
 
     /// The spare hosts on which nothing runs at this moment.
-    pub fn free_spares(levers: &dyn Levers) -> Vec<NodeId> {
-        let spares = levers.spares().into_iter();
-        spares.filter(|host| levers.process(*host) == ProcessState::Down).collect()
+    pub fn free_spares(control: &dyn ClusterControl) -> Vec<NodeId> {
+        let spares = control.spares().into_iter();
+        spares.filter(|host| control.process(*host) == ProcessState::Down).collect()
     }
 
     /// The names of all nodes.
@@ -75,7 +74,7 @@ impl Picture {
     }
 
     /// The nodes that count: all but spare hosts on which nothing runs any more.
-    pub(crate) fn members(&self) -> impl Iterator<Item = &NodePicture> {
+    pub(crate) fn members(&self) -> impl Iterator<Item = &NodeSnapshot> {
         self.nodes.iter().filter(|node| !self.spares.contains(&node.id))
     }
 
@@ -102,8 +101,9 @@ impl Picture {
 
     /// The nodes that say that they follow, by fresh views.
     pub fn followers(&self) -> Vec<NodeId> {
-        let follows =
-            |node: &&NodePicture| self.fresh_view(node).is_some_and(|view| view.role == Some(Role::Follower));
+        let follows = |node: &&NodeSnapshot| {
+            self.fresh_view(node).is_some_and(|view| view.role == Some(Role::Follower))
+        };
         self.nodes.iter().filter(follows).map(|node| node.id).collect()
     }
 
@@ -131,20 +131,28 @@ impl Picture {
         if reasons.is_empty() { "all nodes are free".to_owned() } else { reasons.join(", ") }
     }
 
-    fn fresh_view<'a>(&self, node: &'a NodePicture) -> Option<&'a View> {
+    fn fresh_view<'a>(&self, node: &'a NodeSnapshot) -> Option<&'a View> {
         let (view, age) = node.view.as_ref()?;
         (node.process == ProcessState::Running && *age <= self.fresh).then_some(view)
     }
 }
 
+#[deprecated(note = "renamed to `NodeSnapshot`")]
+#[doc(hidden)]
+pub type NodePicture = NodeSnapshot;
+
+#[deprecated(note = "renamed to `ClusterSnapshot`")]
+#[doc(hidden)]
+pub type Picture = ClusterSnapshot;
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn node(id: u16, role: Role, term: u64, age_ms: u64) -> NodePicture {
+    fn node(id: u16, role: Role, term: u64, age_ms: u64) -> NodeSnapshot {
         let view = View { role: Some(role), term: Some(term), ..View::default() };
         let view = Some((view, Duration::from_millis(age_ms)));
-        NodePicture {
+        NodeSnapshot {
             id: NodeId(id),
             process: ProcessState::Running,
             view,
@@ -153,8 +161,8 @@ mod tests {
         }
     }
 
-    fn picture(nodes: Vec<NodePicture>) -> Picture {
-        Picture {
+    fn snapshot(nodes: Vec<NodeSnapshot>) -> ClusterSnapshot {
+        ClusterSnapshot {
             nodes,
             spares: Vec::new(),
             programs: Vec::new(),
@@ -167,18 +175,18 @@ mod tests {
     #[test]
     fn of_two_leaders_the_one_of_the_higher_term_counts() {
         let deposed = node(1, Role::Leader, 3, 10);
-        let picture = picture(vec![deposed, node(2, Role::Leader, 4, 900), node(3, Role::Follower, 9, 5)]);
-        assert_eq!(picture.leader(), Some(NodeId(2)));
-        assert_eq!(picture.followers(), vec![NodeId(3)]);
+        let snapshot = snapshot(vec![deposed, node(2, Role::Leader, 4, 900), node(3, Role::Follower, 9, 5)]);
+        assert_eq!(snapshot.leader(), Some(NodeId(2)));
+        assert_eq!(snapshot.followers(), vec![NodeId(3)]);
     }
 
     #[test]
     fn an_old_view_and_a_view_of_a_node_that_is_gone_do_not_count() {
         let mut gone = node(1, Role::Leader, 5, 10);
         gone.process = ProcessState::Down;
-        let picture = picture(vec![gone, node(2, Role::Leader, 4, 1001), node(3, Role::Follower, 5, 1001)]);
-        assert_eq!(picture.leader(), None);
-        assert!(picture.followers().is_empty());
-        assert_eq!(picture.eligible(), vec![NodeId(2), NodeId(3)]);
+        let snapshot = snapshot(vec![gone, node(2, Role::Leader, 4, 1001), node(3, Role::Follower, 5, 1001)]);
+        assert_eq!(snapshot.leader(), None);
+        assert!(snapshot.followers().is_empty());
+        assert_eq!(snapshot.eligible(), vec![NodeId(2), NodeId(3)]);
     }
 }

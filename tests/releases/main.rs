@@ -1,6 +1,8 @@
 //! What earlier releases have recorded is judged as it was then. `tests/releases/make` wrote the archives; what nodes have
 //! stored and say is tested in `raftkv/tests/processes/releases.rs`.
 
+mod names_0_1_0;
+#[path = "../support/mod.rs"]
 mod support;
 
 use std::fs;

@@ -6,13 +6,12 @@ use crate::records::{Nanos, Started};
 
 /// A clock that starts at zero.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Clock {
+pub(super) struct RunClock {
     origin: Instant,
     started: Started,
 }
 
-impl Clock {
-    /// Starts it.
+impl RunClock {
     pub(super) fn start() -> Self {
         let unix_ns = SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| since.as_nanos() as u64);
         Self { started: Started { clock_origin: raw_now(), unix_ns }, origin: Instant::now() }

@@ -1,63 +1,51 @@
 //! What a step comes to once it is known which nodes it is about.
 //!
-//! Invariant: a deed names nodes and links and holds no expression, so that whoever does it decides nothing.
+//! Invariant: an action names nodes and links and holds no expression, so that the executor decides nothing.
 
 use std::collections::BTreeSet;
 
 use checker::history::{Key, Op, ProcessId, Reply, Value as Datum};
 use checker::params::Param;
-use cluster::client::Place;
+use cluster::client::RequestNumber;
+use cluster::control::{Endpoint, Link};
 use cluster::edit::{DataEdit, FileEdit, SeedEntry};
 use cluster::ids::list;
-use cluster::levers::{Endpoint, Link};
 use cluster::messages::{MessageFilter, MessageOrder, MessagePick, MessageRule};
 use cluster::order::{Belief, Failpoint, FailpointAction, MemberChange, Order};
 use cluster::start::{StartAs, Twin};
 use cluster::system::{NodeId, ReadMode, WriteMode};
 use cluster::view::Vote;
 
-use crate::script::eval::{Context, Value, stored};
+use crate::script::eval::{EvalContext, ExprValue, stored};
 use crate::script::expr::Text;
 use crate::script::model::{
-    Call, EditUse, End, Ends, First, Heal, HeldAction, Nodes, OpFunction, OrderUse, Signal, StartUse, Verb,
-    Way, WriteUse,
+    BeforeStart, EditUse, Ends, Heal, HeldAction, LinkDirection, LinkEnd, Nodes, OpFunction, OrderUse,
+    ScriptCall, Signal, StartUse, Verb, WriteUse,
 };
 use crate::suite::FaultUse;
 
 /// Something to be done to the cluster.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Deed {
+pub enum Action {
     /// Send a signal.
-    Signal {
-        /// To whom.
-        nodes: Vec<NodeId>,
-        /// Which.
-        signal: Signal,
-    },
+    Signal { nodes: Vec<NodeId>, signal: Signal },
     /// Start nodes.
     Start {
-        /// Which.
         nodes: Vec<NodeId>,
-        /// What comes before.
-        first: First,
+        first: BeforeStart,
         /// With what, apart from what comes before.
         how: StartAs,
     },
     /// Kill nodes, and what was not synced is gone.
-    PowerLoss {
-        /// Which.
-        nodes: Vec<NodeId>,
-    },
+    PowerLoss { nodes: Vec<NodeId> },
     /// Cut links, all at one instant.
     Cut {
-        /// Which.
         links: Vec<Link>,
         /// What it is, for people.
         what: String,
     },
     /// The same, in the place of the partition before.
     Partition {
-        /// Which.
         links: Vec<Link>,
         /// What it is, for people.
         what: String,
@@ -68,13 +56,9 @@ pub enum Deed {
         links: Option<Vec<Link>>,
     },
     /// End the fault of a label.
-    EndFault {
-        /// Which.
-        label: String,
-    },
+    EndFault { label: String },
     /// Begin a fault of the registry.
     Fault {
-        /// The label.
         label: String,
         /// The fault and its settings.
         used: FaultUse,
@@ -85,38 +69,31 @@ pub enum Deed {
         orders: Vec<(NodeId, Order)>,
     },
     /// Edit what nodes have stored.
-    Edit {
-        /// Which.
-        nodes: Vec<NodeId>,
-        /// How.
-        edit: Edit,
-    },
+    Edit { nodes: Vec<NodeId>, edit: StorageEdit },
 }
 
 /// An edit of what is stored.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Edit {
+pub enum StorageEdit {
     /// In the system's own terms.
     File(FileEdit),
     /// By its files alone.
     Data(DataEdit),
 }
 
-/// What became of a deed.
+/// What became of an action.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Taken {
+pub struct ActionResult {
     /// How it ended.
-    pub outcome: TakenOutcome,
-    /// What shows that.
+    pub outcome: ActionStatus,
     pub said: String,
     /// Nodes that ended instead of answering.
     pub refused: Vec<NodeId>,
 }
 
-/// How a deed ended.
+/// How an action ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum TakenOutcome {
-    /// It was done.
+pub enum ActionStatus {
     Done,
     /// A node refused it, and nothing was done.
     Refused,
@@ -133,7 +110,6 @@ pub struct Invocation {
     pub number: u64,
     /// Under which process to record it.
     pub process: ProcessId,
-    /// What is called.
     pub op: Op,
     /// This node alone; any if absent.
     pub at: Option<NodeId>,
@@ -144,7 +120,7 @@ pub struct Invocation {
     /// What a write is beside what it writes.
     pub write_mode: WriteMode,
     /// Under which number it is sent, if it can be repeated or its client has a name.
-    pub place: Option<Place>,
+    pub place: Option<RequestNumber>,
     /// Whose connection it uses; one of its own if absent.
     pub client: Option<String>,
     /// Which attempt it is.
@@ -162,9 +138,9 @@ pub enum Attempt {
     Later,
 }
 
-/// What is needed to make a deed of a verb.
-pub(super) struct Maker<'m> {
-    pub(super) context: Context<'m>,
+/// What is needed to make an action of a verb.
+pub(super) struct ActionResolver<'m> {
+    pub(super) context: EvalContext<'m>,
     /// Every node, spare ones included.
     pub(super) all: Vec<NodeId>,
     /// The number of the step, for what is random in it.
@@ -172,7 +148,7 @@ pub(super) struct Maker<'m> {
     pub(super) label: Option<&'m str>,
 }
 
-impl Maker<'_> {
+impl ActionResolver<'_> {
     fn node(&self, text: &Text) -> Option<NodeId> {
         self.context.node(&text.expr)
     }
@@ -191,24 +167,24 @@ impl Maker<'_> {
 
     fn number(&self, text: &Text) -> Option<u64> {
         match self.context.value(&text.expr)? {
-            Value::Number(number) => u64::try_from(number).ok(),
+            ExprValue::Number(number) => u64::try_from(number).ok(),
             _ => None,
         }
     }
 
-    /// What the outer `None` is for what is not known, and the inner one for what is absent.
+    /// `None`: not known yet. `Some(None)`: the step does not set this argument.
     fn maybe<T>(&self, text: Option<&Text>, read: impl Fn(&Self, &Text) -> Option<T>) -> Option<Option<T>> {
         text.map_or(Some(None), |text| read(self, text).map(Some))
     }
 
-    /// The deed of a verb; `None` while a node that it names is not known.
-    pub(super) fn deed(&self, verb: &Verb) -> Option<Deed> {
+    /// The action of a verb; `None` while a node that it names is not known.
+    pub(super) fn action(&self, verb: &Verb) -> Option<Action> {
         Some(match verb {
-            Verb::Signal { nodes, signal } => Deed::Signal { nodes: self.nodes(nodes)?, signal: *signal },
+            Verb::Signal { nodes, signal } => Action::Signal { nodes: self.nodes(nodes)?, signal: *signal },
             Verb::Start { nodes, first, how, .. } => {
-                Deed::Start { nodes: self.nodes(nodes)?, first: *first, how: self.start(how)? }
+                Action::Start { nodes: self.nodes(nodes)?, first: *first, how: self.start(how)? }
             }
-            Verb::PowerLoss { nodes } => Deed::PowerLoss { nodes: self.nodes(nodes)? },
+            Verb::PowerLoss { nodes } => Action::PowerLoss { nodes: self.nodes(nodes)? },
             Verb::Failpoint { node, point, action, skip, index, key, to } => {
                 let failpoint = Failpoint {
                     skip: *skip,
@@ -217,35 +193,35 @@ impl Maker<'_> {
                     to: self.maybe(to.as_ref(), Self::node)?,
                     ..Failpoint::new(point.clone(), *action)
                 };
-                Deed::Order { orders: vec![(self.node(node)?, Order::Failpoint(failpoint))] }
+                Action::Order { orders: vec![(self.node(node)?, Order::Failpoint(failpoint))] }
             }
             Verb::Release { node, point } => {
                 let order = Order::ReleaseFailpoint { point: point.clone() };
-                Deed::Order { orders: vec![(self.node(node)?, order)] }
+                Action::Order { orders: vec![(self.node(node)?, order)] }
             }
-            Verb::Cut(ends) => Deed::Cut { links: self.links(ends)?, what: self.in_words(ends)? },
+            Verb::Cut(ends) => Action::Cut { links: self.links(ends)?, what: self.in_words(ends)? },
             Verb::Isolate(nodes) => {
                 let nodes = self.nodes(nodes)?;
                 let groups: Vec<Vec<NodeId>> = nodes.iter().map(|node| vec![*node]).collect();
                 let rest = self.all.iter().filter(|node| !nodes.contains(node)).copied().collect();
                 let links = self.between(&[groups, vec![rest]].concat());
-                Deed::Cut { links, what: format!("{} alone", list(&nodes)) }
+                Action::Cut { links, what: format!("{} alone", list(&nodes)) }
             }
             Verb::Partition(groups) => {
                 let groups: Vec<Vec<NodeId>> =
                     groups.iter().map(|group| self.nodes(group)).collect::<Option<_>>()?;
                 let what = groups.iter().map(|group| list(group)).collect::<Vec<_>>().join(" | ");
-                Deed::Partition { links: self.between(&groups), what }
+                Action::Partition { links: self.between(&groups), what }
             }
-            Verb::Heal(Heal::All) => Deed::Heal { links: None },
-            Verb::Heal(Heal::Fault(label)) => Deed::EndFault { label: label.clone() },
-            Verb::Heal(Heal::Links(ends)) => Deed::Heal { links: Some(self.links(ends)?) },
+            Verb::Heal(Heal::All) => Action::Heal { links: None },
+            Verb::Heal(Heal::Fault(label)) => Action::EndFault { label: label.clone() },
+            Verb::Heal(Heal::Links(ends)) => Action::Heal { links: Some(self.links(ends)?) },
             Verb::Heal(Heal::Nodes(nodes)) => {
                 let nodes: BTreeSet<NodeId> = self.nodes(nodes)?.into_iter().collect();
                 let touches = |end| matches!(end, Endpoint::Node(node) if nodes.contains(&node));
                 let links = self.all_links().into_iter();
                 let links = links.filter(|link| touches(link.from) || touches(link.to)).collect();
-                Deed::Heal { links: Some(links) }
+                Action::Heal { links: Some(links) }
             }
             Verb::Fault { used, bound } => {
                 let mut used = used.clone();
@@ -253,7 +229,7 @@ impl Maker<'_> {
                     let node = Param::Text(self.node(text)?.to_string());
                     used.settings.0.insert(setting.clone(), node);
                 }
-                Deed::Fault { label: self.label.unwrap_or_default().to_owned(), used }
+                Action::Fault { label: self.label.unwrap_or_default().to_owned(), used }
             }
             Verb::Messages { action, skip, count, to, .. } => {
                 let rule = MessageRule {
@@ -261,15 +237,15 @@ impl Maker<'_> {
                     count: *count,
                     ..MessageRule::new(*action, self.filter(verb)?)
                 };
-                Deed::Order { orders: vec![(self.node(to)?, Order::Messages(MessageOrder::Arm(rule)))] }
+                Action::Order { orders: vec![(self.node(to)?, Order::Messages(MessageOrder::Arm(rule)))] }
             }
             Verb::Held { held, action, count } => self.held(held, *action, *count)?,
             Verb::Order { nodes, order, .. } => {
                 let order = self.order(order)?;
                 let nodes = self.nodes(nodes)?;
-                Deed::Order { orders: nodes.into_iter().map(|node| (node, order.clone())).collect() }
+                Action::Order { orders: nodes.into_iter().map(|node| (node, order.clone())).collect() }
             }
-            Verb::Edit { nodes, edit } => Deed::Edit { nodes: self.nodes(nodes)?, edit: self.edit(edit)? },
+            Verb::Edit { nodes, edit } => Action::Edit { nodes: self.nodes(nodes)?, edit: self.edit(edit)? },
             _ => return None,
         })
     }
@@ -299,7 +275,7 @@ impl Maker<'_> {
         })
     }
 
-    fn held(&self, label: &str, action: HeldAction, count: Option<u64>) -> Option<Deed> {
+    fn held(&self, label: &str, action: HeldAction, count: Option<u64>) -> Option<Action> {
         let (node, filter) = self.context.scene.messages.get(label)?.clone();
         let pick = MessagePick { filter: filter.clone(), count };
         let disarm = MessageOrder::Disarm { filter: Some(filter) };
@@ -311,7 +287,9 @@ impl Maker<'_> {
             HeldAction::Discard => vec![disarm, MessageOrder::Discard(pick)],
             HeldAction::Replay => vec![MessageOrder::Replay(pick)],
         };
-        Some(Deed::Order { orders: orders.into_iter().map(|order| (node, Order::Messages(order))).collect() })
+        Some(Action::Order {
+            orders: orders.into_iter().map(|order| (node, Order::Messages(order))).collect(),
+        })
     }
 
     fn order(&self, order: &OrderUse) -> Option<Order> {
@@ -335,49 +313,51 @@ impl Maker<'_> {
         })
     }
 
-    fn edit(&self, edit: &EditUse) -> Option<Edit> {
+    fn edit(&self, edit: &EditUse) -> Option<StorageEdit> {
         Some(match edit {
-            EditUse::File(edit) => Edit::File(edit.clone()),
-            EditUse::Data(edit) => Edit::Data(edit.clone()),
+            EditUse::File(edit) => StorageEdit::File(edit.clone()),
+            EditUse::Data(edit) => StorageEdit::Data(edit.clone()),
             EditUse::HardState { term, voted_for } => {
                 let vote = match voted_for {
                     None => None,
                     Some(text) => Some(match self.context.value(&text.expr)? {
-                        Value::Node(node) | Value::Vote(Some(node), _) => Vote::For(node),
+                        ExprValue::Node(node) | ExprValue::Vote(Some(node), _) => Vote::For(node),
                         _ => Vote::Nobody,
                     }),
                 };
                 let term = self.maybe(term.as_ref(), Self::number)?;
-                Edit::File(FileEdit::EditHardState { term, vote })
+                StorageEdit::File(FileEdit::EditHardState { term, vote })
             }
-            EditUse::TruncateLog(entries) => Edit::File(FileEdit::TruncateLog { entries: *entries }),
+            EditUse::TruncateLog(entries) => StorageEdit::File(FileEdit::TruncateLog { entries: *entries }),
             EditUse::SeedLog(terms) => {
                 let entries = terms.iter().map(|term| SeedEntry { term: *term, put: None }).collect();
-                Edit::File(FileEdit::SeedLog { entries })
+                StorageEdit::File(FileEdit::SeedLog { entries })
             }
             EditUse::CorruptRecord(index) => {
-                Edit::File(FileEdit::CorruptRecord { index: self.number(index)? })
+                StorageEdit::File(FileEdit::CorruptRecord { index: self.number(index)? })
             }
-            EditUse::TornWrite(keep) => Edit::File(FileEdit::TornWrite { keep: *keep }),
-            EditUse::Save(name) => Edit::Data(DataEdit::Save { name: name.clone() }),
+            EditUse::TornWrite(keep) => StorageEdit::File(FileEdit::TornWrite { keep: *keep }),
+            EditUse::Save(name) => StorageEdit::Data(DataEdit::Save { name: name.clone() }),
             EditUse::Restore { from, of } => {
                 let of = self.maybe(of.as_ref(), Self::node)?;
-                Edit::Data(DataEdit::Restore { name: from.clone(), of })
+                StorageEdit::Data(DataEdit::Restore { name: from.clone(), of })
             }
-            EditUse::Swap(with) => Edit::Data(DataEdit::Swap { with: self.node(with)? }),
-            EditUse::FlipBits { file, bits } => {
-                Edit::Data(DataEdit::FlipBits { file: file.clone(), bits: *bits, seed: self.step as u64 })
-            }
-            EditUse::DeleteFile(file) => Edit::Data(DataEdit::DeleteFile { file: file.clone() }),
+            EditUse::Swap(with) => StorageEdit::Data(DataEdit::Swap { with: self.node(with)? }),
+            EditUse::FlipBits { file, bits } => StorageEdit::Data(DataEdit::FlipBits {
+                file: file.clone(),
+                bits: *bits,
+                seed: self.step as u64,
+            }),
+            EditUse::DeleteFile(file) => StorageEdit::Data(DataEdit::DeleteFile { file: file.clone() }),
         })
     }
 
     /// The call of an operation of this client.
-    pub(super) fn call(&self, call: &Call, client: Option<&str>) -> Option<Op> {
+    pub(super) fn call(&self, call: &ScriptCall, client: Option<&str>) -> Option<Op> {
         let key = Key::new(&call.key);
         let datum = |text: Option<&Text>| match self.context.value(&text?.expr)? {
-            Value::Number(number) => Some(stored(&number.to_string())),
-            Value::Reply(datum) => Some(datum),
+            ExprValue::Number(number) => Some(stored(&number.to_string())),
+            ExprValue::Reply(datum) => Some(datum),
             _ => None,
         };
         let value = || Some(padded(datum(call.value.as_ref())?, call.bytes));
@@ -410,12 +390,12 @@ impl Maker<'_> {
         })
     }
 
-    fn ends(&self, ends: &[End]) -> Option<Vec<Endpoint>> {
+    fn ends(&self, ends: &[LinkEnd]) -> Option<Vec<Endpoint>> {
         let mut all = Vec::new();
         for end in ends {
             match end {
-                End::Clients => all.push(Endpoint::Clients),
-                End::Nodes(text) => {
+                LinkEnd::Clients => all.push(Endpoint::Clients),
+                LinkEnd::Nodes(text) => {
                     all.extend(self.context.nodes(&text.expr)?.into_iter().map(Endpoint::Node));
                 }
             }
@@ -430,7 +410,7 @@ impl Maker<'_> {
             for (a, b) in from.iter().flat_map(|a| to.iter().map(move |b| (*a, *b))) {
                 let there = Link { from: a, to: b };
                 let back = Link { from: b, to: a };
-                let both = [Some(there), (*way == Way::Both).then_some(back)];
+                let both = [Some(there), (*way == LinkDirection::Both).then_some(back)];
                 links.extend(both.into_iter().flatten().filter(|link| link.from != link.to));
             }
         }
@@ -444,9 +424,9 @@ impl Maker<'_> {
             Endpoint::Clients => "clients".to_owned(),
             Endpoint::Node(node) => node.to_string(),
         };
-        let side = |ends: &[End]| Some(self.ends(ends)?.iter().map(name).collect::<Vec<_>>().join(" "));
+        let side = |ends: &[LinkEnd]| Some(self.ends(ends)?.iter().map(name).collect::<Vec<_>>().join(" "));
         let one = |ends: &Ends| {
-            let arrow = if ends.way == Way::Both { "<->" } else { "->" };
+            let arrow = if ends.way == LinkDirection::Both { "<->" } else { "->" };
             Some(format!("{} {arrow} {}", side(&ends.from)?, side(&ends.to)?))
         };
         Some(ends.iter().map(one).collect::<Option<Vec<_>>>()?.join(", "))
@@ -469,7 +449,7 @@ impl Maker<'_> {
     }
 }
 
-impl Deed {
+impl Action {
     /// Nodes that may end by themselves from now on, because a step wants so.
     pub fn dooms(&self) -> Vec<NodeId> {
         let doom = |(node, order): &(NodeId, Order)| match order {
@@ -477,7 +457,7 @@ impl Deed {
             _ => None,
         };
         match self {
-            Deed::Order { orders } => orders.iter().filter_map(doom).collect(),
+            Action::Order { orders } => orders.iter().filter_map(doom).collect(),
             _ => Vec::new(),
         }
     }

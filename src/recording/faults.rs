@@ -6,14 +6,14 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Instant;
 
-use cluster::levers::Levers;
+use cluster::control::ClusterControl;
 use cluster::system::NodeId;
 use nemesis::baseline::Difference;
 use nemesis::claims::{Claims, FaultId};
-use nemesis::fault::{Choice, Fault, Injection};
-use nemesis::nemesis::{Ended, Healed, Nemesis, NemesisError};
-use nemesis::picture::Picture;
+use nemesis::fault::{Fault, Injection, TargetChoice};
+use nemesis::nemesis::{EndedFault, Healed, Nemesis, NemesisError};
 use nemesis::schedule::Planned;
+use nemesis::snapshot::ClusterSnapshot;
 use tokio::sync::mpsc::UnboundedSender;
 
 use super::timeline::Incoming;
@@ -21,17 +21,17 @@ use crate::recorder::LineFile;
 use crate::records::{FaultEvent, FaultLine, Nanos};
 
 /// What became of a fault, as told by the task that did it.
-pub(super) enum Report {
+pub(super) enum FaultReport {
     /// An injection came back.
     Injected { id: u64, result: Result<Injection, NemesisError>, returned: Instant },
     /// An undoing came back.
-    Undone { id: u64, result: Result<Ended, NemesisError>, returned: Instant },
+    Undone { id: u64, result: Result<EndedFault, NemesisError>, returned: Instant },
     /// Everything is undone, or not.
     Healed { healed: Healed, returned: Instant },
 }
 
 /// The faults of one run.
-pub(super) struct Faults {
+pub(super) struct FaultRunner {
     nemesis: Arc<Nemesis>,
     planned: BTreeMap<u64, (Planned, Arc<dyn Fault>)>,
     /// What each fault that was tried is done to, and when it was asked for.
@@ -42,18 +42,18 @@ pub(super) struct Faults {
     incoming: UnboundedSender<Incoming>,
 }
 
-impl Faults {
+impl FaultRunner {
     /// The faults of a plan, with an empty ledger and record in the run directory.
     pub(super) fn new(
         planned: &[Planned],
         nodes: usize,
-        levers: Arc<dyn Levers>,
+        control: Arc<dyn ClusterControl>,
         directory: &Path,
         incoming: UnboundedSender<Incoming>,
     ) -> Result<Self, String> {
         let ledger = directory.join("ledger.jsonl");
         let out = std::fs::File::create(&ledger).map_err(|error| format!("{}: {error}", ledger.display()))?;
-        let nemesis = Nemesis::new(levers, Box::new(out)).map_err(|error| error.to_string())?;
+        let nemesis = Nemesis::new(control, Box::new(out)).map_err(|error| error.to_string())?;
         let mut faults = BTreeMap::new();
         for one in planned {
             let kind =
@@ -104,19 +104,19 @@ impl Faults {
     }
 
     /// Chooses the target of a planned fault and begins to install it. Returns the line if it is skipped at once; a
-    /// [`Report`] follows otherwise.
+    /// [`FaultReport`] follows otherwise.
     pub(super) fn inject(
         &mut self,
         id: u64,
         now: Nanos,
-        picture: &Picture,
+        snapshot: &ClusterSnapshot,
     ) -> Result<Option<FaultLine>, String> {
         let Some((planned, fault)) = self.planned.get(&id) else {
             return Err(format!("the plan has no fault {id}"));
         };
-        let target = match fault.choose(picture, &mut planned.rng()) {
-            Choice::Target(target) => target,
-            Choice::Skipped(why) => {
+        let target = match fault.choose(snapshot, &mut planned.rng()) {
+            TargetChoice::Target(target) => target,
+            TargetChoice::Skipped(why) => {
                 self.tried.insert(id, (String::new(), now));
                 return self.line(now, id, FaultEvent::Skipped { why }).map(Some);
             }
@@ -132,26 +132,31 @@ impl Faults {
         let (nemesis, fault, incoming) = (self.nemesis.clone(), fault.clone(), self.incoming.clone());
         tokio::spawn(async move {
             let result = nemesis.inject(FaultId(id), fault.as_ref()).await;
-            let _ = incoming.send(Incoming::Fault(Report::Injected { id, result, returned: Instant::now() }));
+            let _ = incoming.send(Incoming::Fault(FaultReport::Injected {
+                id,
+                result,
+                returned: Instant::now(),
+            }));
         });
         Ok(None)
     }
 
-    /// Begins to undo one fault. A [`Report`] follows.
+    /// Begins to undo one fault. A [`FaultReport`] follows.
     pub(super) fn undo(&self, id: u64) {
         let (nemesis, incoming) = (self.nemesis.clone(), self.incoming.clone());
         tokio::spawn(async move {
             let result = nemesis.undo(FaultId(id)).await;
-            let _ = incoming.send(Incoming::Fault(Report::Undone { id, result, returned: Instant::now() }));
+            let _ =
+                incoming.send(Incoming::Fault(FaultReport::Undone { id, result, returned: Instant::now() }));
         });
     }
 
-    /// Begins to undo everything. A [`Report`] follows.
+    /// Begins to undo everything. A [`FaultReport`] follows.
     pub(super) fn heal(&self) {
         let (nemesis, incoming) = (self.nemesis.clone(), self.incoming.clone());
         tokio::spawn(async move {
             let healed = nemesis.heal().await;
-            let _ = incoming.send(Incoming::Fault(Report::Healed { healed, returned: Instant::now() }));
+            let _ = incoming.send(Incoming::Fault(FaultReport::Healed { healed, returned: Instant::now() }));
         });
     }
 
@@ -169,7 +174,7 @@ impl Faults {
         });
     }
 
-    /// Records how an injection ended. `effective` is when, where the lever told, and else when it returned.
+    /// Records how an injection ended. `effective` is when, where the cluster told, and else when it returned.
     pub(super) fn injected(
         &mut self,
         id: u64,
@@ -196,7 +201,7 @@ impl Faults {
         &mut self,
         id: u64,
         now: Nanos,
-        result: Result<Ended, NemesisError>,
+        result: Result<EndedFault, NemesisError>,
     ) -> Result<Option<FaultLine>, String> {
         match result {
             Ok(ended) => {

@@ -6,7 +6,7 @@
 use std::time::{Duration, Instant};
 
 use crate::clock::{ClockFamily, ClockSetting, ClockState};
-use crate::disk::{DiskEdit, DiskState, DiskTrouble};
+use crate::disk::{DiskEdit, DiskFault, DiskState};
 use crate::edit::{DataEdit, FileEdit};
 use crate::limits::{LimitState, Limits};
 pub use crate::links::{Connections, Endpoint, Link, LinkRule, LinkStats, Shaping};
@@ -16,21 +16,21 @@ use crate::programs::OWN;
 use crate::start::{StartAs, StartOutcome};
 use crate::system::{BoxFuture, NodeId, View};
 
-pub use stores::error::LeverError;
+pub use stores::error::ControlError;
 
-/// The levers on one running cluster.
-pub trait Levers: Send + Sync {
+/// Everything that a fault can do to a running cluster.
+pub trait ClusterControl: Send + Sync {
     /// The nodes of the initial cluster, in the order of their ids.
     fn nodes(&self) -> Vec<NodeId>;
 
-    /// The spare hosts, in the order of their ids. Every lever that takes a node takes them as well.
+    /// The spare hosts, in the order of their ids. Every method that takes a node takes them as well.
     fn spares(&self) -> Vec<NodeId> {
         Vec::new()
     }
 
     /// Replaces the rules of these links, all at one instant, and returns that instant: every frame that the switch
     /// takes up after it obeys all of the new rules. Links that are not listed keep theirs.
-    fn set_links(&self, rules: &[(Link, LinkRule)]) -> Result<Instant, LeverError>;
+    fn set_links(&self, rules: &[(Link, LinkRule)]) -> Result<Instant, ControlError>;
 
     /// The rule and the counters of one link.
     fn link(&self, link: Link) -> (LinkRule, LinkStats);
@@ -40,13 +40,13 @@ pub trait Levers: Send + Sync {
 
     /// Sends a signal to the node's process group. For `Pause` and `Resume` returns once the kernel shows the new
     /// state, for `Kill` once the process is gone and reaped.
-    fn signal(&self, node: NodeId, signal: NodeSignal) -> BoxFuture<'_, Result<(), LeverError>>;
+    fn signal(&self, node: NodeId, signal: NodeSignal) -> BoxFuture<'_, Result<(), ControlError>>;
 
     /// Waits until the process of the node is gone; false if it still exists after `timeout`.
     fn wait_down(&self, node: NodeId, timeout: Duration) -> BoxFuture<'_, bool>;
 
     /// Starts a node that is down, on its old data directory.
-    fn start(&self, node: NodeId) -> BoxFuture<'_, Result<(), LeverError>>;
+    fn start(&self, node: NodeId) -> BoxFuture<'_, Result<(), ControlError>>;
 
     /// The rules of its own that a node is started under, beside those of all nodes.
     fn own_rules(&self, node: NodeId) -> Vec<(String, String)> {
@@ -65,27 +65,27 @@ pub trait Levers: Send + Sync {
         vec![OWN.to_owned()]
     }
 
-    /// Starts a node that is down otherwise than before, or a spare one, and waits until it answers, or ends, or `patience`
+    /// Starts a node that is down otherwise than before, or a spare one, and waits until it answers, or ends, or `timeout`
     /// is over.
     fn start_as(
         &self,
         node: NodeId,
         how: StartAs,
-        patience: Duration,
-    ) -> BoxFuture<'_, Result<StartOutcome, LeverError>> {
-        let _ = (how, patience);
+        timeout: Duration,
+    ) -> BoxFuture<'_, Result<StartOutcome, ControlError>> {
+        let _ = (how, timeout);
         let why = format!("{node} cannot be started otherwise than before");
-        Box::pin(async move { Err(LeverError::Unsupported(why)) })
+        Box::pin(async move { Err(ControlError::Unsupported(why)) })
     }
 
     /// Edits the data of a node that is down by its files alone and returns the proof that it did something.
-    fn edit_data(&self, node: NodeId, edit: DataEdit) -> BoxFuture<'_, Result<String, LeverError>> {
+    fn edit_data(&self, node: NodeId, edit: DataEdit) -> BoxFuture<'_, Result<String, ControlError>> {
         let why = format!("{node} cannot be changed to one {edit}");
-        Box::pin(async move { Err(LeverError::Unsupported(why)) })
+        Box::pin(async move { Err(ControlError::Unsupported(why)) })
     }
 
     /// Edits the files of a node that is down and returns the proof that it did something.
-    fn edit(&self, node: NodeId, edit: FileEdit) -> BoxFuture<'_, Result<String, LeverError>>;
+    fn edit(&self, node: NodeId, edit: FileEdit) -> BoxFuture<'_, Result<String, ControlError>>;
 
     /// What a node says of itself; `None` if it does not answer within `timeout`, or cannot be asked.
     fn look(&self, node: NodeId, timeout: Duration) -> BoxFuture<'_, Option<View>> {
@@ -94,11 +94,11 @@ pub trait Levers: Send + Sync {
     }
 
     /// Asks a running node for something that it offers to its operators, and returns what it answered.
-    fn order(&self, node: NodeId, order: Order) -> BoxFuture<'_, Result<String, LeverError>>;
+    fn order(&self, node: NodeId, order: Order) -> BoxFuture<'_, Result<String, ControlError>>;
 
     /// Replaces what is wrong with a node's disk, and returns the instant from which on it is. Requests that wait are let
     /// go if nothing has to wait any more.
-    fn set_disk(&self, node: NodeId, trouble: DiskTrouble) -> Result<Instant, LeverError> {
+    fn set_disk(&self, node: NodeId, trouble: DiskFault) -> Result<Instant, ControlError> {
         let _ = trouble;
         Err(no_disk(node))
     }
@@ -116,7 +116,7 @@ pub trait Levers: Send + Sync {
         node: NodeId,
         edit: DiskEdit,
         seed: u64,
-    ) -> BoxFuture<'_, Result<String, LeverError>> {
+    ) -> BoxFuture<'_, Result<String, ControlError>> {
         let _ = (edit, seed);
         Box::pin(async move { Err(no_disk(node)) })
     }
@@ -128,14 +128,14 @@ pub trait Levers: Send + Sync {
         _node: NodeId,
         _family: ClockFamily,
         _setting: &ClockSetting,
-    ) -> Result<Instant, LeverError> {
-        Err(LeverError::Unsupported("the nodes of this cluster have no clocks of their own".to_owned()))
+    ) -> Result<Instant, ControlError> {
+        Err(ControlError::Unsupported("the nodes of this cluster have no clocks of their own".to_owned()))
     }
 
     /// Replaces the limits of a running node, and returns the instant from which on they hold. They end with its process.
-    fn set_limits(&self, node: NodeId, limits: Limits) -> Result<Instant, LeverError> {
+    fn set_limits(&self, node: NodeId, limits: Limits) -> Result<Instant, ControlError> {
         let _ = limits;
-        Err(LeverError::Unsupported(format!("what {node} may use of the machine cannot be limited")))
+        Err(ControlError::Unsupported(format!("what {node} may use of the machine cannot be limited")))
     }
 
     /// The limits of a node and what they did; none if it is down.
@@ -150,6 +150,16 @@ pub trait Levers: Send + Sync {
     }
 }
 
-pub(crate) fn no_disk(node: NodeId) -> LeverError {
-    LeverError::Unsupported(format!("the data of {node} lies on a plain directory, not on a disk that fails"))
+pub(crate) fn no_disk(node: NodeId) -> ControlError {
+    ControlError::Unsupported(format!(
+        "the data of {node} lies on a plain directory, not on a disk that fails"
+    ))
 }
+
+#[deprecated(note = "renamed to `ControlError`")]
+#[doc(hidden)]
+pub use self::ControlError as LeverError;
+
+#[deprecated(note = "renamed to `ClusterControl`")]
+#[doc(hidden)]
+pub use self::ClusterControl as Levers;

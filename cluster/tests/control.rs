@@ -1,4 +1,4 @@
-//! The levers on real nodes of the bundled store, and what the nodes then say and do.
+//! `ClusterControl` on real nodes of the bundled store, and their reactions.
 //!
 //! `RAFTCHECK_PROGRAM` may name an executable with the subcommands `node` and `node-edit`; `cargo test --workspace` builds one.
 //! Without it nothing is tested, and that is said.
@@ -11,12 +11,12 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
-use cluster::client::Place;
+use cluster::client::RequestNumber;
 use cluster::cluster::{Answered, Cluster, ClusterOptions, Medium};
+use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
 use cluster::edit::{DataEdit, FileEdit, SeedEntry};
-use cluster::levers::{LeverError, Levers, NodeSignal, ProcessState};
 use cluster::messages::{MessageAction, MessageFilter, MessageKind, MessageOrder, MessagePick, MessageRule};
-use cluster::order::{Belief, Elections, Failpoint, FailpointAction, Fsync, MemberChange, Order, Part};
+use cluster::order::{Belief, Elections, Failpoint, FailpointAction, Fsync, MemberChange, MemberRole, Order};
 use cluster::start::{StartAs, StartOutcome, Twin, TwinData};
 use cluster::system::{Direct, NodeId, ReadMode, Role, View, WriteMode};
 use cluster::systems::raftkv::RaftKv;
@@ -42,7 +42,7 @@ const N2: NodeId = NodeId(2);
 const N3: NodeId = NodeId(3);
 const N4: NodeId = NodeId(4);
 /// Longer than anything here takes; reached only by a failure.
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// A cluster of three that elects nobody by itself, with a spare host. `None` if there is no program for it.
 async fn manual(directory: &Path, rules: &[(&str, &str)]) -> Option<(Arc<Cluster>, Exits)> {
@@ -56,7 +56,7 @@ async fn manual(directory: &Path, rules: &[(&str, &str)]) -> Option<(Arc<Cluster
 
 /// Looks at a node until what it says fits, and returns that.
 async fn until(cluster: &Cluster, node: NodeId, what: &str, fits: impl Fn(&View) -> bool) -> View {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     loop {
         let view = cluster.observe(node, Duration::from_millis(200)).await;
         if let Some(view) = view.as_ref().filter(|view| fits(view)) {
@@ -97,7 +97,7 @@ async fn call(cluster: &Cluster, node: NodeId, op: &Op, read_mode: ReadMode) -> 
 fn orders(directory: &Path) {
     block_on(async {
         let Some((cluster, _exits)) = manual(directory, &[]).await else { return };
-        let idle = cluster.observe(N1, PATIENCE).await.unwrap();
+        let idle = cluster.observe(N1, TIMEOUT).await.unwrap();
         assert_eq!((idle.role, idle.voted_for), (Some(Role::Follower), Some(Vote::Nobody)));
         let leader = elect(&cluster, N1).await;
         let term = leader.term.unwrap();
@@ -118,7 +118,7 @@ fn orders(directory: &Path) {
         let belief = Belief::MatchIndex(1);
         tell(&cluster, N1, Order::Poke { of: N2, belief }).await;
         let refused = cluster.order(N2, Order::Poke { of: N1, belief }).await;
-        assert!(matches!(refused, Err(LeverError::Refused(_))), "{refused:?}");
+        assert!(matches!(refused, Err(ControlError::Refused(_))), "{refused:?}");
 
         tell(&cluster, N1, Order::Transfer { to: Some(N3) }).await;
         let next = until(&cluster, N3, "leads", |view| view.role == Some(Role::Leader)).await;
@@ -169,7 +169,10 @@ fn failpoints(directory: &Path) {
 
         let nowhere = Order::Failpoint(Failpoint::new("nowhere", FailpointAction::Crash));
         let refused = cluster.order(N1, nowhere).await;
-        assert!(matches!(&refused, Err(LeverError::Refused(why)) if why.contains("nowhere")), "{refused:?}");
+        assert!(
+            matches!(&refused, Err(ControlError::Refused(why)) if why.contains("nowhere")),
+            "{refused:?}"
+        );
         tell(&cluster, N1, Order::Failpoint(Failpoint::new("mid_apply", FailpointAction::Crash))).await;
         let lost = call(&cluster, N1, &write("z", 1), ReadMode::ByRules).await;
         assert!(matches!(lost, Outcome::Unknown(_)), "{lost:?}");
@@ -185,9 +188,9 @@ fn spare_nodes(directory: &Path) {
         assert_eq!((cluster.nodes(), cluster.spares()), (vec![N1, N2, N3], vec![N4]));
         assert_eq!(cluster.process(N4), ProcessState::Down);
         elect(&cluster, N1).await;
-        let started = cluster.start_as(N4, StartAs::default(), PATIENCE).await.unwrap();
+        let started = cluster.start_as(N4, StartAs::default(), TIMEOUT).await.unwrap();
         assert_eq!(started, StartOutcome::Answers);
-        tell(&cluster, N1, Order::Members(MemberChange::Add { node: N4, part: Part::Learner })).await;
+        tell(&cluster, N1, Order::Members(MemberChange::Add { node: N4, part: MemberRole::Learner })).await;
         until(&cluster, N4, "has the log", |view| {
             view.config.as_ref().is_some_and(|config| config.learners == [N4]) && view.last_applied > Some(1)
         })
@@ -217,7 +220,7 @@ fn starts(directory: &Path) {
         elect(&cluster, N1).await;
         cluster.signal(N2, NodeSignal::Kill).await.unwrap();
         exits.recv().await.unwrap();
-        let refused = cluster.start_as(N2, rules("read_mod", "log"), PATIENCE).await.unwrap();
+        let refused = cluster.start_as(N2, rules("read_mod", "log"), TIMEOUT).await.unwrap();
         let StartOutcome::Refused { code: Some(1), said, .. } = &refused else { panic!("{refused:?}") };
         assert!(said.contains("did you mean `read_mode`"), "{said}");
         let exited = exits.recv().await.unwrap();
@@ -225,13 +228,13 @@ fn starts(directory: &Path) {
 
         // It elects by its own timer now, also after the next start.
         let random = rules("election_timer", "random:100-200");
-        assert_eq!(cluster.start_as(N2, random, PATIENCE).await, Ok(StartOutcome::Answers));
+        assert_eq!(cluster.start_as(N2, random, TIMEOUT).await, Ok(StartOutcome::Answers));
         for _ in 0..2 {
             cluster.signal(N1, NodeSignal::Kill).await.unwrap();
             until(&cluster, N2, "leads by itself", |view| view.role == Some(Role::Leader)).await;
-            Levers::start(&*cluster, N1).await.unwrap();
+            ClusterControl::start(&*cluster, N1).await.unwrap();
             cluster.signal(N2, NodeSignal::Kill).await.unwrap();
-            Levers::start(&*cluster, N2).await.unwrap();
+            ClusterControl::start(&*cluster, N2).await.unwrap();
         }
 
         let crash = StartAs {
@@ -241,18 +244,18 @@ fn starts(directory: &Path) {
         while exits.try_recv().is_ok() {}
         cluster.signal(N3, NodeSignal::Kill).await.unwrap();
         exits.recv().await.unwrap();
-        cluster.start_as(N3, crash, PATIENCE).await.unwrap();
+        cluster.start_as(N3, crash, TIMEOUT).await.unwrap();
         let exited = exits.recv().await.unwrap();
         assert_eq!((exited.node, exited.asked), (N3, Some(NodeSignal::Kill)), "a vote of the next term");
 
         cluster.edit_data(N3, DataEdit::Wipe).await.unwrap();
-        let empty = cluster.start_as(N3, StartAs::default(), PATIENCE).await.unwrap();
+        let empty = cluster.start_as(N3, StartAs::default(), TIMEOUT).await.unwrap();
         assert!(
             matches!(&empty, StartOutcome::Refused { said, .. } if said.contains("holds no data")),
             "{empty:?}"
         );
         let announced = StartAs { bootstrap: cluster::system::Bootstrap::Announced, ..StartAs::default() };
-        assert_eq!(cluster.start_as(N3, announced, PATIENCE).await, Ok(StartOutcome::Answers));
+        assert_eq!(cluster.start_as(N3, announced, TIMEOUT).await, Ok(StartOutcome::Answers));
     });
 }
 
@@ -260,20 +263,20 @@ fn twins(directory: &Path) {
     block_on(async {
         let Some((cluster, _exits)) = manual(directory, &[]).await else { return };
         let twin = |data| StartAs { twin: Some(Twin { of: N3, data }), ..StartAs::default() };
-        let shared = cluster.start_as(N4, twin(TwinData::Shared), PATIENCE).await.unwrap();
+        let shared = cluster.start_as(N4, twin(TwinData::Shared), TIMEOUT).await.unwrap();
         assert!(
             matches!(&shared, StartOutcome::Refused { said, .. } if said.contains("running")),
             "{shared:?}"
         );
-        let refused = cluster.start_as(N2, twin(TwinData::Own), PATIENCE).await;
-        assert!(matches!(refused, Err(LeverError::WrongState(_))), "{refused:?}");
+        let refused = cluster.start_as(N2, twin(TwinData::Own), TIMEOUT).await;
+        assert!(matches!(refused, Err(ControlError::WrongState(_))), "{refused:?}");
 
         cluster.signal(N3, NodeSignal::Kill).await.unwrap();
         let copy = || "copy".to_owned();
         cluster.edit_data(N3, DataEdit::Save { name: copy() }).await.unwrap();
         cluster.edit_data(N4, DataEdit::Restore { name: copy(), of: Some(N3) }).await.unwrap();
-        Levers::start(&*cluster, N3).await.unwrap();
-        assert_eq!(cluster.start_as(N4, twin(TwinData::Own), PATIENCE).await, Ok(StartOutcome::Answers));
+        ClusterControl::start(&*cluster, N3).await.unwrap();
+        assert_eq!(cluster.start_as(N4, twin(TwinData::Own), TIMEOUT).await, Ok(StartOutcome::Answers));
         let spec = cluster.spec(N4).unwrap();
         assert_eq!(spec.id, N3);
         assert_eq!([cluster.process(N3), cluster.process(N4)], [ProcessState::Running; 2]);
@@ -286,15 +289,15 @@ fn edits(directory: &Path) {
         elect(&cluster, N1).await;
         assert_eq!(call(&cluster, N1, &write("x", 1), ReadMode::ByRules).await, Outcome::Ok(Reply::Done));
         let running = cluster.edit_data(N3, DataEdit::Wipe).await;
-        assert!(matches!(running, Err(LeverError::WrongState(_))), "{running:?}");
+        assert!(matches!(running, Err(ControlError::WrongState(_))), "{running:?}");
         // Two nodes are enough for the write. The third one is to have something on its disk, too.
-        while cluster.observe(N3, PATIENCE).await.and_then(|view| view.durable_index) < Some(1) {
+        while cluster.observe(N3, TIMEOUT).await.and_then(|view| view.durable_index) < Some(1) {
             tokio::task::yield_now().await;
         }
         for node in [N2, N3] {
             cluster.signal(node, NodeSignal::Kill).await.unwrap();
         }
-        let term = cluster.observe(N1, PATIENCE).await.unwrap().term.unwrap();
+        let term = cluster.observe(N1, TIMEOUT).await.unwrap().term.unwrap();
         let proof = cluster.edit(N3, FileEdit::LoseTerm).await.unwrap();
         assert!(proof.contains(&format!("forgot term {term}")), "{proof}");
         let put = Some(("x".to_owned(), "9".to_owned()));
@@ -303,7 +306,7 @@ fn edits(directory: &Path) {
         let vote = Some(Vote::For(N2));
         cluster.edit(N3, FileEdit::EditHardState { term: Some(6), vote }).await.unwrap();
         cluster.signal(N1, NodeSignal::Kill).await.unwrap();
-        Levers::start(&*cluster, N3).await.unwrap();
+        ClusterControl::start(&*cluster, N3).await.unwrap();
         let seeded = until(&cluster, N3, "runs", |view| view.term.is_some()).await;
         assert_eq!((seeded.term, seeded.voted_for), (Some(6), vote));
         let terms: Vec<u64> = seeded.log.unwrap().iter().map(|entry| entry.term).collect();
@@ -312,14 +315,14 @@ fn edits(directory: &Path) {
         // A wrong bit in the middle of a log is noticed.
         let corrupt = cluster.edit(N1, FileEdit::CorruptRecord { index: 1 }).await.unwrap();
         assert!(corrupt.contains("entry 1"), "{corrupt}");
-        let refused = cluster.start_as(N1, StartAs::default(), PATIENCE).await.unwrap();
+        let refused = cluster.start_as(N1, StartAs::default(), TIMEOUT).await.unwrap();
         assert!(matches!(refused, StartOutcome::Refused { .. }), "{refused:?}");
 
         let nothing = cluster.edit(N2, FileEdit::CorruptRecord { index: 99 }).await;
-        assert!(matches!(nothing, Err(LeverError::Failed(_))), "{nothing:?}");
+        assert!(matches!(nothing, Err(ControlError::Failed(_))), "{nothing:?}");
         cluster.signal(N3, NodeSignal::Kill).await.unwrap();
         cluster.edit_data(N2, DataEdit::Swap { with: N3 }).await.unwrap();
-        let swapped = cluster.start_as(N2, StartAs::default(), PATIENCE).await.unwrap();
+        let swapped = cluster.start_as(N2, StartAs::default(), TIMEOUT).await.unwrap();
         let expected = "n3";
         assert!(
             matches!(&swapped, StartOutcome::Refused { said, .. } if said.contains(expected)),
@@ -407,10 +410,10 @@ fn direct_clients(directory: &Path) {
 
         // The same append under the same place through another client: once.
         let append = Op::Append { key: Key::new("l"), value: Value::Int(5) };
-        let place = Place { session: 1 << 40, sequence: 1 };
+        let place = RequestNumber { session: 1 << 40, sequence: 1 };
         for _ in 0..2 {
             let direct =
-                Direct { op_timeout: PATIENCE, read_mode: ReadMode::ByRules, write_mode: WriteMode::Plain };
+                Direct { op_timeout: TIMEOUT, read_mode: ReadMode::ByRules, write_mode: WriteMode::Plain };
             let client = cluster.connect_to(N1, direct).unwrap();
             assert_eq!(client.call_as(ProcessId(7), &append, place).await.outcome, Outcome::Ok(Reply::Done));
         }

@@ -1,0 +1,95 @@
+//! What lies under a node's data directory, where it can fail.
+//!
+//! Invariant: code that puts it in trouble, counts what came of it or saves what is on it need not know which it is; what one of them
+//! cannot do is refused with the reason.
+
+use std::io;
+use std::sync::Arc;
+use std::time::Instant;
+
+use super::watched::WatchedDirectory;
+use super::{Disk, DiskEdit, DiskEditError, DiskFault, DiskState, FailPendingIo};
+use stores::error::ControlError;
+
+/// One or the other.
+pub(crate) enum FaultyStorage {
+    /// A disk in memory.
+    Disk(Disk),
+    /// A plain directory. What is in it stays there.
+    Watched(Arc<WatchedDirectory>),
+}
+
+impl FaultyStorage {
+    pub(crate) fn state(&self) -> DiskState {
+        match self {
+            FaultyStorage::Disk(disk) => disk.state(),
+            FaultyStorage::Watched(watched) => watched.state(),
+        }
+    }
+
+    /// Changes what is wrong with it. What has waited is let go where nothing has to wait any more.
+    pub(crate) fn set_trouble(&self, trouble: DiskFault) -> Result<Instant, ControlError> {
+        match self {
+            FaultyStorage::Disk(disk) => Ok(disk.set_trouble(trouble)),
+            FaultyStorage::Watched(watched) if trouble.is_of_syncs() => Ok(watched.set_trouble(trouble)),
+            FaultyStorage::Watched(_) => Err(ControlError::Unsupported(ONLY_SYNCS.to_owned())),
+        }
+    }
+
+    /// Fails all that waits, and all that would have to wait as long as the result lives, so that a process that was killed can
+    /// end.
+    pub(crate) fn fail_waiting(&self) -> Option<FailPendingIo<'_>> {
+        match self {
+            FaultyStorage::Disk(disk) => Some(disk.fail_waiting()),
+            // The kernel lets them go by itself.
+            FaultyStorage::Watched(_) => None,
+        }
+    }
+
+    /// Remembers how it is now, for [`DiskEdit::Rollback`].
+    pub(crate) fn remember(&self) {
+        if let FaultyStorage::Disk(disk) = self {
+            disk.remember();
+        }
+    }
+
+    /// Edits it while its node is down. Returns the proof.
+    pub(crate) fn edit(&self, edit: &DiskEdit, seed: u64) -> Result<String, DiskEditError> {
+        match self {
+            FaultyStorage::Disk(disk) => disk.edit(edit, seed),
+            FaultyStorage::Watched(_) => Err(DiskEditError::NoDisk(ONLY_SYNCS)),
+        }
+    }
+
+    /// Makes everything durable that was written while its node was down.
+    pub(crate) fn make_durable(&self) {
+        if let FaultyStorage::Disk(disk) = self {
+            disk.make_durable();
+        }
+    }
+
+    /// Takes it away. A process that still uses a disk gets errors.
+    pub(crate) fn unplug(&self) {
+        if let FaultyStorage::Disk(disk) = self {
+            disk.unplug();
+        }
+    }
+
+    /// Leaves what is on it in the data directory.
+    pub(crate) fn copy_out(&self) -> io::Result<()> {
+        match self {
+            FaultyStorage::Disk(disk) => disk.copy_out(),
+            FaultyStorage::Watched(_) => Ok(()),
+        }
+    }
+
+    /// The directory that its node's processes are to be watched for.
+    pub(crate) fn watched(&self) -> Option<&Arc<WatchedDirectory>> {
+        match self {
+            FaultyStorage::Disk(_) => None,
+            FaultyStorage::Watched(watched) => Some(watched),
+        }
+    }
+}
+
+const ONLY_SYNCS: &str = "the data lies in a plain directory, of which only syncs can wait or fail";
