@@ -1,4 +1,4 @@
-//! Lists the suites that the program carries: the catalogue of questions, and the general suites.
+//! Lists the files that the program carries: the catalogue of questions, the general suites, and the store files.
 //!
 //! Invariant: every YAML file below `suites/questions` is in the one list, by its path from there, and every one that lies directly
 //! in `suites` in the other; nothing is named here, so a new suite is a new file and no more.
@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
 const QUESTIONS: &str = "suites/questions";
+const STORES: &str = "stores/files";
 const GENERAL: &str = "suites";
 
 fn main() -> io::Result<()> {
@@ -15,6 +16,12 @@ fn main() -> io::Result<()> {
     let (mut questions, mut general) = (Vec::new(), Vec::new());
     search(&root.join(QUESTIONS), &mut questions)?;
     files(&root.join(GENERAL), &mut general)?;
+    println!("cargo::rerun-if-changed={STORES}");
+    let stores = fs::read_dir(root.join(STORES))?.flatten().map(|entry| entry.path());
+    let is_source = |path: &PathBuf| {
+        path.extension().is_some_and(|end| ["yaml", "py", "go"].iter().any(|known| end == *known))
+    };
+    list(&root.join(STORES), stores.filter(is_source).collect(), "stores.rs")?;
     list(&root.join(QUESTIONS), questions, "questions.rs")?;
     list(&root.join(GENERAL), general, "suites.rs")
 }

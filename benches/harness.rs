@@ -5,7 +5,7 @@ use std::process::{Command, Stdio};
 
 use checker::history::{Event, EventBody, Key, Op, Outcome, ProcessId, Reply, Value};
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
-use raftcheck::director::{Director, DirectorEvent, DirectorSettings};
+use raftcheck::director::{Director, DirectorEvent, DirectorSettings, FinalReadMode};
 use raftcheck::recorder::HistoryFile;
 use workloads::{Context, Step, Workload};
 
@@ -59,6 +59,7 @@ fn direct(criterion: &mut Criterion) {
         recovery_calls: 1,
         settle_limit: second,
         final_reads_limit: second,
+        final_reads: FinalReadMode::WithWrites,
         background: raftcheck::director::Background::Clients,
     };
     let mut director = Director::new(settings, Box::new(Writes(0)));

@@ -14,7 +14,7 @@ use rand::{Rng, SeedableRng};
 use rand_chacha::ChaCha12Rng;
 use serde::{Deserialize, Serialize};
 
-use crate::director::{Background, DirectorSettings, FaultTime};
+use crate::director::{Background, DirectorSettings, FaultTime, FinalReadMode};
 use crate::script::model::Script;
 use crate::shell;
 use crate::suite::{FaultPlan, FaultUse, SCRIPTED, Suite};
@@ -131,9 +131,37 @@ impl Plan {
                 .collect(),
             quiesce: suite.quiesce_ns,
             recovery_calls: if alone { 1 } else { calls },
-            settle_limit: if suite.script.is_some() { STEPS_SETTLE_LIMIT_NS } else { SETTLE_LIMIT_NS },
-            final_reads_limit: FINAL_READS_LIMIT_NS,
+            settle_limit: match self.convergence_ns() {
+                Some(ns) => ns,
+                None if suite.script.is_some() => STEPS_SETTLE_LIMIT_NS,
+                None => SETTLE_LIMIT_NS,
+            },
+            final_reads: self.final_reads(),
+            final_reads_limit: match suite.system.described {
+                // Some stores need long until a node that was killed serves again.
+                Some(_) => FINAL_READS_LIMIT_NS.max(suite.quiesce_ns),
+                None => FINAL_READS_LIMIT_NS,
+            },
             background: if alone { Background::Nobody } else { Background::Clients },
+        }
+    }
+
+    /// The time in which the nodes of an eventually consistent store promise to agree.
+    fn convergence_ns(&self) -> Option<u64> {
+        self.suite.system.described.as_ref()?.converges_ns
+    }
+
+    fn final_reads(&self) -> FinalReadMode {
+        let system = &self.suite.system;
+        let has_registers =
+            system.described.as_ref().is_none_or(|store| store.has("write") && store.has("read"));
+        // The checks of other workloads know no registers.
+        let kind = workloads::find(&self.suite.workload.kind);
+        let is_key_value = kind.is_none_or(|kind| kind.checks.contains(&"lost-commits"));
+        match self.convergence_ns() {
+            Some(_) => FinalReadMode::AtEachNode(system.nodes.into()),
+            None if has_registers && is_key_value => FinalReadMode::WithWrites,
+            None => FinalReadMode::Plain,
         }
     }
 

@@ -8,13 +8,13 @@ use std::path::Path;
 use std::time::Instant;
 
 use serde::{Deserialize, Serialize};
+use stores::error::ControlError;
 
 use crate::bridge::{Bridge, ONLY_CUTS};
 use crate::hosts::Hosts;
 use crate::links::{Link, LinkRule, LinkStats};
 use crate::switch::{Switch, SwitchErrors};
 use crate::system::NodeId;
-use stores::error::ControlError;
 
 /// The kinds of networks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

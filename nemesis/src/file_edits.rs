@@ -1,7 +1,6 @@
 //! What the faults that edit the files of the bundled node have in common: the choice of nodes.
 
 use checker::params::Params;
-use cluster::control::ClusterControl;
 use cluster::system::FileEdit;
 use rand::Rng;
 

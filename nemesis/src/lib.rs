@@ -8,7 +8,7 @@
 //! the serialized target without the fault that did it; choosing is pure. This crate never sees a client or a history,
 //! and knows a cluster only as [`cluster::control::ClusterControl`].
 //!
-//! Adding a fault: one file in `faults/` and one line in [`faults::registry`].
+//! Adding a fault: one file in `faults/` and one line in [`faults::registry`]. A new family also has a file in `target/`.
 
 pub mod baseline;
 pub mod claims;

@@ -56,7 +56,12 @@ pub fn minority(nodes: usize) -> usize {
 impl Selector {
     /// Reads the setting `target` for a cluster of this many nodes.
     pub fn read(params: &Params, nodes: usize) -> Result<Self, String> {
-        match settings::text(params, "target")? {
+        Self::named(settings::text(params, "target")?, nodes)
+    }
+
+    /// The selector of this word, for a cluster of this many nodes.
+    pub(crate) fn named(word: &str, nodes: usize) -> Result<Self, String> {
+        match word {
             "leader" => Ok(Selector::Leader),
             "follower" => Ok(Selector::Follower),
             "any" => Ok(Selector::Any),

@@ -7,13 +7,13 @@
 use std::collections::BTreeSet;
 
 use cluster::control::{Endpoint, Link, LinkRule};
+use cluster::ids::list;
 use cluster::system::NodeId;
 use rand::Rng;
 use rand::seq::SliceRandom;
 
 use crate::select::{majority, minority};
 use crate::target::Cut;
-use cluster::ids::list;
 
 /// Links to cut, and what that amounts to in words.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -13,6 +13,7 @@ use crate::stdout::print;
 use crate::suite::{self, RegistryEntry, Vocabulary};
 
 use super::carried::{self, Carried};
+#[cfg(feature = "developer-tools")]
 use super::reference;
 
 /// The arguments of `raftcheck list`.
@@ -25,6 +26,7 @@ pub(super) struct Args {
     name: Option<String>,
     /// With `faults`: the whole reference as a Markdown page
     #[arg(long, conflicts_with = "name")]
+    #[cfg(feature = "developer-tools")]
     markdown: bool,
 }
 
@@ -41,11 +43,14 @@ enum Topic {
     Conditions,
     /// Those that `raftcheck run` knows by name
     Suites,
+    /// The keys of a store file
+    StoreKeys,
 }
 
-const TOPICS: [Topic; 9] = [
+const TOPICS: [Topic; 10] = [
     Topic::Suites,
     Topic::Systems,
+    Topic::StoreKeys,
     Topic::Workloads,
     Topic::Faults,
     Topic::Checks,
@@ -66,11 +71,13 @@ struct Item {
 /// Lists.
 pub(super) fn main(args: &Args) -> Exit {
     let vocabulary = &suite::vocabulary();
+    #[cfg(feature = "developer-tools")]
     if args.markdown && args.topic != Some(Topic::Faults) {
         eprintln!("error: --markdown is for the faults: raftcheck list faults --markdown");
         return Exit::Usage;
     }
     let text = match (args.topic, &args.name) {
+        #[cfg(feature = "developer-tools")]
         _ if args.markdown => reference::faults(),
         (None, _) => TOPICS.iter().map(|topic| overview(*topic, vocabulary)).collect::<Vec<_>>().join("\n"),
         (Some(topic), None) => overview(topic, vocabulary),
@@ -86,9 +93,9 @@ pub(super) fn main(args: &Args) -> Exit {
     Exit::AsExpected
 }
 
-/// Prints the JSON schema of suite files.
-pub(super) fn schema() -> Exit {
-    let schema = suite::schema(&suite::vocabulary());
+/// Prints the JSON schema of suite files, or of store files.
+pub(super) fn schema(of_store: bool) -> Exit {
+    let schema = if of_store { suite::store_schema() } else { suite::schema(&suite::vocabulary()) };
     print(&(serde_json::to_string_pretty(&schema).unwrap_or_default() + "\n"));
     Exit::AsExpected
 }
@@ -121,6 +128,7 @@ fn page(topic: Topic, name: &str, vocabulary: &Vocabulary) -> Result<String, Str
 fn title(topic: Topic) -> &'static str {
     match topic {
         Topic::Systems => "systems",
+        Topic::StoreKeys => "keys of a store file",
         Topic::Workloads => "workloads",
         Topic::Faults => "faults",
         Topic::Checks => "checks",
@@ -130,6 +138,23 @@ fn title(topic: Topic) -> &'static str {
         Topic::Conditions => "functions of conditions",
         Topic::Suites => "suites that come with raftcheck: raftcheck run NAME",
     }
+}
+
+/// The page of a store that a file describes is that file.
+fn system(system: &suite::SystemEntry) -> Item {
+    let item = entry(&system.entry);
+    match suite::shipped::files(system.entry.name).next() {
+        Some((_, text)) => Item { page: text.to_owned(), ..item },
+        None => item,
+    }
+}
+
+fn store_keys() -> Vec<Item> {
+    let item = |(name, key): (&String, &serde_json::Value)| {
+        let summary = key["description"].as_str().unwrap_or_default().to_owned();
+        Item { page: format!("{name}\n  {summary}\n  See docs/stores.md.\n"), name: name.clone(), summary }
+    };
+    suite::store_schema()["properties"].as_object().into_iter().flatten().map(item).collect()
 }
 
 fn carried_suite(suite: Carried) -> Item {
@@ -145,7 +170,8 @@ fn sentence(name: &str, summary: &str) -> Item {
 fn items(topic: Topic, vocabulary: &Vocabulary) -> Vec<Item> {
     match topic {
         Topic::Suites => carried::all().map(carried_suite).collect(),
-        Topic::Systems => vocabulary.systems.iter().map(|system| entry(&system.entry)).collect(),
+        Topic::Systems => vocabulary.systems.iter().map(system).collect(),
+        Topic::StoreKeys => store_keys(),
         Topic::Steps => suite::verbs().iter().map(|(verb, what)| sentence(verb, what)).collect(),
         Topic::Conditions => {
             Function::ALL.iter().map(|function| sentence(function.name(), function.summary())).collect()
@@ -163,9 +189,13 @@ fn items(topic: Topic, vocabulary: &Vocabulary) -> Vec<Item> {
                 Item { name: measure.name.to_owned(), summary: measure.summary.to_owned(), page }
             })
             .collect(),
-        Topic::Rules => {
-            vocabulary.systems.iter().filter_map(|system| system.rules.as_ref()).flat_map(rules).collect()
-        }
+        Topic::Rules => vocabulary
+            .systems
+            .iter()
+            .filter(|system| system.description.is_none())
+            .filter_map(|system| system.rules.as_ref())
+            .flat_map(rules)
+            .collect(),
     }
 }
 

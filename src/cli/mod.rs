@@ -2,7 +2,9 @@
 
 mod amount;
 mod ask;
+#[cfg(feature = "developer-tools")]
 mod bench;
+#[cfg(feature = "developer-tools")]
 mod book;
 mod carried;
 mod check;
@@ -13,6 +15,7 @@ mod generate;
 mod init;
 mod list;
 mod model;
+#[cfg(feature = "developer-tools")]
 mod reference;
 mod run;
 mod selftest;
@@ -74,11 +77,17 @@ enum Command {
     /// Run the whole catalogue of questions as a test of raftcheck itself
     Selftest(selftest::Args),
     /// Write the answer book from the catalogue and its results
+    #[cfg(feature = "developer-tools")]
     Book(book::Args),
     /// Measure raftcheck itself on this host
+    #[cfg(feature = "developer-tools")]
     Bench(bench::Args),
     /// Print the JSON schema of suite files
-    Schema,
+    Schema {
+        /// Print that of store files instead
+        #[arg(long)]
+        store: bool,
+    },
     /// Print a completion script for a shell
     Completions {
         /// Which shell
@@ -86,6 +95,9 @@ enum Command {
     },
     /// Run one node of the bundled Raft KV
     Node(raftkv::node::Args),
+    /// Run a program that speaks the protocol of Maelstrom, as one node
+    #[command(hide = true)]
+    MaelstromHost { settings: String, command: Vec<String> },
     /// Edit the files of a stopped node
     #[command(hide = true)]
     NodeEdit(raftkv::offline::Args),
@@ -146,9 +158,11 @@ fn carry_out(cli: Cli) -> Exit {
         Command::List(args) => list::main(&args),
         Command::Doctor(args) => doctor::main(&args),
         Command::Selftest(args) => selftest::main(&args),
+        #[cfg(feature = "developer-tools")]
         Command::Book(args) => book::main(&args),
+        #[cfg(feature = "developer-tools")]
         Command::Bench(args) => bench::main(&args),
-        Command::Schema => list::schema(),
+        Command::Schema { store } => list::schema(store),
         Command::Completions { shell } => {
             let mut script = Vec::new();
             clap_complete::generate(shell, &mut Cli::command(), "raftcheck", &mut script);
@@ -156,6 +170,9 @@ fn carry_out(cli: Cli) -> Exit {
             Exit::AsExpected
         }
         Command::Node(args) => node(raftkv::node::run(args)),
+        Command::MaelstromHost { settings, command } => {
+            node(::stores::described::maelstrom::host::run(&settings, &command))
+        }
         Command::NodeEdit(args) => node(raftkv::offline::run(&args)),
         Command::Record(args) => crate::recording::main(&args),
         Command::InsideTry(args) => crate::trial::main(&args),

@@ -65,7 +65,10 @@ pub(super) fn main(args: &Args) -> Exit {
         eprintln!("error: cannot watch for signals: {error}");
         return Exit::Harness;
     }
-    let testable: Vec<&CatalogueEntry> = entries.into_iter().filter(|entry| entry.runs().is_some()).collect();
+    let testable: Vec<&CatalogueEntry> = entries
+        .into_iter()
+        .filter(|entry| entry.runs().is_some() && super::ask::is_installed(entry))
+        .collect();
     let (exit, table) = run(args, &testable);
     print(&summary(&table));
     match (table.is_empty(), interrupt::interrupted()) {

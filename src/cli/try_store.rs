@@ -32,8 +32,7 @@ pub(super) fn main(args: &Args) -> Exit {
         Ok(suite) => suite,
         Err(exit) => return exit,
     };
-    let version = crate::recording::system(&suite).map(|system| system.probe());
-    let version = match version {
+    let version = match crate::recording::probe(&suite) {
         Ok(Ok(version)) => version,
         Ok(Err(unavailable)) => return fail(&unavailable.to_string(), Exit::Unavailable),
         Err(why) => return fail(&why, Exit::Usage),
@@ -68,7 +67,8 @@ fn read(args: &Args) -> Result<suite::Suite, Exit> {
         serde_json::Value::from(name.as_str()),
         args.nodes
     );
-    suite::read("the store", text.as_bytes(), &args.set, &vocabulary).map_err(|problems| {
+    let read = suite::read_file_for((&name, None), "the store", text.as_bytes(), &args.set, &vocabulary);
+    read.map(|(mut file, _)| file.suites.swap_remove(0)).map_err(|problems| {
         eprintln!("{problems}");
         Exit::Usage
     })

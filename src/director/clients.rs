@@ -4,13 +4,13 @@
 //! answer reads, and where new leaders append none by themselves, only a client can give it one (thesis 6.4).
 
 use std::cmp::Reverse;
-use std::collections::{BTreeSet, BinaryHeap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, BinaryHeap, VecDeque};
 
 use checker::history::{Key, Op, Outcome, ProcessId, Value};
 use workloads::{Context, Step, Workload};
 
-use super::DirectorCommand;
-use crate::records::{FINAL_WRITES, Nanos};
+use super::{DirectorCommand, FinalReadMode};
+use crate::records::{FINAL_WRITES, Nanos, is_between_final_reads};
 
 /// A final read that failed is tried again after this long.
 const FINAL_READ_RETRY: Nanos = 50_000_000;
@@ -31,7 +31,11 @@ pub(super) struct Clients {
 
 /// The reads of the final state: each is repeated until it is answered.
 struct FinalReads {
+    /// The reads that any client may make.
     waiting: VecDeque<Op>,
+    /// The reads that one client must make, because they are meant for its node.
+    own: BTreeMap<usize, VecDeque<Op>>,
+    mode: FinalReadMode,
     /// The clients whose final read is open.
     reading: BTreeSet<usize>,
     /// Calls of the phases before that are still open.
@@ -41,10 +45,19 @@ struct FinalReads {
 }
 
 impl FinalReads {
-    /// A read was not answered: it is asked again, after a write.
-    fn unanswered(&mut self, read: Op) {
-        self.waiting.push_back(read);
-        if self.waiting.front().is_some_and(|next| !next.is_read()) {
+    fn queue(&mut self, client: usize) -> &mut VecDeque<Op> {
+        self.own.get_mut(&client).unwrap_or(&mut self.waiting)
+    }
+
+    fn any_waiting(&self) -> bool {
+        !self.waiting.is_empty() || self.own.values().any(|reads| !reads.is_empty())
+    }
+
+    /// A read was not answered: it is asked again, perhaps after a write.
+    fn unanswered(&mut self, client: usize, read: Op) {
+        self.queue(client).push_back(read);
+        if self.mode != FinalReadMode::WithWrites || self.waiting.front().is_some_and(|next| !next.is_read())
+        {
             return;
         }
         let key = Key::new(FINAL_WRITES);
@@ -108,10 +121,12 @@ impl Clients {
             next = now;
             if !reads.reading.remove(&client) {
                 reads.leftover -= 1;
-            } else if !matches!(outcome, Outcome::Ok(_)) {
+            } else if let Outcome::Ok(reply) = outcome {
+                reads.queue(client).extend(self.workload.next_final_read(op, reply));
+            } else {
                 // A write that failed is not repeated: the next read that gets no answer asks for another.
-                if op.is_read() {
-                    reads.unanswered(op.clone());
+                if !is_between_final_reads(op) {
+                    reads.unanswered(client, op.clone());
                 }
                 next = now + FINAL_READ_RETRY;
             }
@@ -120,11 +135,18 @@ impl Clients {
     }
 
     /// From now on clients only read the final state, without a pace: what the workload has touched, and more.
-    pub(super) fn begin_final_reads(&mut self, now: Nanos, more: Vec<Op>) {
+    pub(super) fn begin_final_reads(&mut self, now: Nanos, more: Vec<Op>, mode: FinalReadMode) {
         let mut waiting: VecDeque<Op> = self.workload.final_reads().into();
         waiting.extend(more.into_iter().filter(|read| !waiting.contains(read)).collect::<Vec<_>>());
+        let mut own = BTreeMap::new();
+        if let FinalReadMode::AtEachNode(nodes) = mode {
+            own.extend((0..nodes.min(self.processes.len())).map(|client| (client, waiting.clone())));
+            waiting.clear();
+        }
         self.final_reads = Some(FinalReads {
             waiting,
+            own,
+            mode,
             reading: BTreeSet::new(),
             leftover: self.processes.len() - self.idle.len(),
             written: 0,
@@ -136,12 +158,12 @@ impl Clients {
     pub(super) fn final_reads_done(&self) -> bool {
         self.final_reads
             .as_ref()
-            .is_some_and(|reads| reads.waiting.is_empty() && reads.reading.is_empty() && reads.leftover == 0)
+            .is_some_and(|reads| !reads.any_waiting() && reads.reading.is_empty() && reads.leftover == 0)
     }
 
     /// When the next idle client wants to call.
     pub(super) fn next_due(&self) -> Option<Nanos> {
-        let waiting = self.final_reads.as_ref().is_none_or(|reads| !reads.waiting.is_empty());
+        let waiting = self.final_reads.as_ref().is_none_or(FinalReads::any_waiting);
         self.idle.peek().filter(|_| waiting).map(|Reverse((at, _))| *at)
     }
 
@@ -161,7 +183,7 @@ impl Clients {
 
     fn final_call(&mut self, client: usize, actions: &mut Vec<DirectorCommand>) {
         let Some(reads) = &mut self.final_reads else { return };
-        let Some(op) = reads.waiting.pop_front() else {
+        let Some(op) = reads.queue(client).pop_front() else {
             // Nothing to read: wait for a failed read of another client to come back.
             self.idle.push(Reverse((Nanos::MAX, client)));
             return;

@@ -49,6 +49,7 @@ pub struct DirectorSettings {
     pub settle_limit: Nanos,
     /// The longest that the final reads may take.
     pub final_reads_limit: Nanos,
+    pub final_reads: FinalReadMode,
     /// Who works while faults come and go, or steps are taken.
     pub background: Background,
 }
@@ -61,6 +62,17 @@ pub enum Background {
     /// Nobody: the operations of the steps are all. A client comes at the end, to see whether writes are acknowledged, and
     /// for the final reads.
     Nobody,
+}
+
+/// How the final state is read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FinalReadMode {
+    /// Each read is repeated until some node answers it.
+    Plain,
+    /// The same, and a read without an answer is followed by a write to a register.
+    WithWrites,
+    /// For an eventually consistent store of so many nodes: it gets all of `settle_limit`, and then every node must answer.
+    AtEachNode(usize),
 }
 
 /// When one planned fault is due.
@@ -157,6 +169,17 @@ pub enum RunEnd {
     Missed,
 }
 
+impl From<RunEnd> for EndRecord {
+    fn from(end: RunEnd) -> Self {
+        match end {
+            RunEnd::Complete => EndRecord::Complete,
+            RunEnd::Interrupted => EndRecord::Interrupted,
+            RunEnd::NeverWarm => EndRecord::Failed,
+            RunEnd::Missed => EndRecord::Missed,
+        }
+    }
+}
+
 /// The state of one run.
 pub struct Director {
     settings: DirectorSettings,
@@ -217,7 +240,7 @@ impl Director {
                 let acknowledged = matches!(outcome, Outcome::Ok(_));
                 self.clients.completed(now, client, process, &op, &outcome);
                 if acknowledged {
-                    self.phases.acknowledged(op.is_read());
+                    self.phases.acknowledged(!workloads::is_write(&op));
                 }
             }
             DirectorEvent::Installed { id } => self.phases.installed(now, id),
@@ -227,6 +250,8 @@ impl Director {
                 actions.push(DirectorCommand::Stop(RunEnd::Interrupted));
             }
             DirectorEvent::Healed => self.enter(now, Phase::Recovery, actions),
+            DirectorEvent::Converged if matches!(self.settings.final_reads, FinalReadMode::AtEachNode(_)) => {
+            }
             DirectorEvent::Converged if self.phases.phase() == Phase::Settling => {
                 self.enter(now, Phase::FinalReads, actions);
             }
@@ -339,7 +364,7 @@ impl Director {
         actions.push(DirectorCommand::Enter(phase));
         if phase == Phase::FinalReads {
             let touched = self.player.as_ref().map(|(player, _)| player.final_reads()).unwrap_or_default();
-            self.clients.begin_final_reads(now, touched);
+            self.clients.begin_final_reads(now, touched, self.settings.final_reads);
         }
     }
 
@@ -382,14 +407,3 @@ impl Director {
 
 #[cfg(test)]
 mod tests;
-
-impl From<RunEnd> for EndRecord {
-    fn from(end: RunEnd) -> Self {
-        match end {
-            RunEnd::Complete => EndRecord::Complete,
-            RunEnd::Interrupted => EndRecord::Interrupted,
-            RunEnd::NeverWarm => EndRecord::Failed,
-            RunEnd::Missed => EndRecord::Missed,
-        }
-    }
-}

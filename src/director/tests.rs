@@ -3,7 +3,7 @@
 use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
 use workloads::{Context, Step, Workload};
 
-use super::{Director, DirectorCommand, DirectorEvent, DirectorSettings, FaultTime, RunEnd};
+use super::{Director, DirectorCommand, DirectorEvent, DirectorSettings, FaultTime, FinalReadMode, RunEnd};
 use crate::events::Phase;
 use crate::records::Nanos;
 
@@ -41,6 +41,7 @@ fn settings() -> DirectorSettings {
         recovery_calls: 3,
         settle_limit: 100 * MS,
         final_reads_limit: 200 * MS,
+        final_reads: FinalReadMode::WithWrites,
         background: super::Background::Clients,
     }
 }

@@ -11,6 +11,7 @@ mod implied;
 mod judged;
 mod limits;
 mod measures;
+mod refusals;
 
 use std::collections::BTreeSet;
 use std::io;
@@ -95,6 +96,9 @@ fn verdicts(dir: &RunDir, ending: RecorderExit, limits: &JudgeLimits) -> io::Res
     let mut checks = checks::judge(suite, dir, &mut recorded, limits);
     checks.extend(claims::judge(suite, dir, &recorded));
     checks.extend(always(suite, &recorded));
+    if suite.system.described.is_some() {
+        recorded.remarks.extend(refusals::remark(&recorded.history));
+    }
     implied::mark(&mut checks, suite);
     let thresholds = measures::thresholds(suite, &recorded);
     // What the host does not allow has left nothing to read, and that is no failure of its own.
@@ -240,7 +244,7 @@ fn always(suite: &Suite, recorded: &RecordedRun) -> Vec<Check> {
 fn not_recovered(suite: &Suite, healed: u64, history: &Recording) -> Verdict {
     let from = healed.saturating_add(suite.quiesce_ns / 2);
     let late = history.operations().skip(history.since(from));
-    let tried = late.filter(|call| !call.op.is_read() && !is_between_final_reads(call.op)).count();
+    let tried = late.filter(|call| workloads::is_write(call.op) && !is_between_final_reads(call.op)).count();
     let quiesce = crate::suite::duration_text(suite.quiesce_ns);
     if tried == 0 {
         return undecided(format!(

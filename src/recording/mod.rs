@@ -400,5 +400,6 @@ pub fn system_of(using: &SystemUse) -> Result<Arc<dyn System>, String> {
 /// Looks for the programs of a suite. The inner error says what is missing here, the outer one what is wrong with the suite.
 pub fn probe(suite: &Suite) -> Result<Result<String, Unavailable>, String> {
     let system = system(suite)?;
-    Ok(suite.system.find_programs().and_then(|_| system.probe()))
+    let unpacked = suite.system.described.as_deref().map_or(Ok(()), crate::suite::shipped::unpack);
+    Ok(unpacked.and_then(|()| suite.system.find_programs()).and_then(|_| system.probe()))
 }

@@ -432,7 +432,7 @@ impl Timeline {
         let after_healing = matches!(last.phase, Phase::Recovery | Phase::Settling | Phase::FinalReads);
         if after_healing
             && self.state.recovered_after.is_none()
-            && !op.is_read()
+            && workloads::is_write(op)
             && !is_between_final_reads(op)
             && matches!(outcome, Outcome::Ok(_))
         {

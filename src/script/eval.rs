@@ -229,7 +229,10 @@ impl EvalContext<'_> {
             Function::Log => log(view()?),
             Function::VotedFor => voted_for(view()?),
             Function::Leader => {
-                self.playing(RoleValue::Leader)?.into_iter().max().map(|(_, node)| ExprValue::Node(node))
+                let leaders = self.playing(RoleValue::Leader)?;
+                let &(term, node) = leaders.iter().max()?;
+                // Without terms, nobody knows which of two leaders is the later one.
+                (term.is_some() || leaders.len() == 1).then_some(ExprValue::Node(node))
             }
             Function::Leaders => Some(only_nodes(self.playing(RoleValue::Leader)?)),
             Function::Followers => Some(only_nodes(self.playing(RoleValue::Follower)?)),

@@ -314,10 +314,11 @@ impl Function {
     /// What a node has to tell of itself for it; nothing for what is seen from outside.
     pub fn reads_view(self) -> &'static [ViewField] {
         match self {
-            Function::Role | Function::Leaders | Function::Followers | Function::NoLeader => {
-                &[ViewField::Role]
-            }
-            Function::Leader => &[ViewField::Role, ViewField::Term],
+            Function::Role
+            | Function::Leader
+            | Function::Leaders
+            | Function::Followers
+            | Function::NoLeader => &[ViewField::Role],
             Function::Term => &[ViewField::Term],
             Function::Commit => &[ViewField::CommitIndex],
             Function::Applied => &[ViewField::LastApplied],

@@ -40,7 +40,7 @@ pub use programs::ProgramUse;
 pub use question::{Bilingual, Language, Question};
 pub use registries::{measures, vocabulary};
 pub use schema::schema;
-pub use store::read_store;
+pub use store::{read_store, shipped, store_schema};
 pub use units::duration_text;
 pub use vocabulary::{
     BuildFault, BuildWorkload, CheckEntry, CountCeiling, EvidenceSource, FaultEntry, MeasureEntry,
@@ -76,7 +76,7 @@ pub fn read_file(
 /// Reads a suite file for the store that is called `store` in the vocabulary, whatever store the suite was written for. Returns
 /// what had to be left out of it, too, in sentences.
 pub fn read_file_for(
-    store: &str,
+    (store, workload): (&str, Option<&str>),
     file: &str,
     bytes: &[u8],
     sets: &[String],
@@ -84,8 +84,10 @@ pub fn read_file_for(
 ) -> Result<(SuiteFile, Vec<String>), Problems> {
     let mut notes = Vec::new();
     let adapt = |root: &mut tree::YamlNode| {
-        notes =
-            vocabulary.system(store).map(|store| store::adapt(root, store, vocabulary)).unwrap_or_default();
+        notes = vocabulary
+            .system(store)
+            .map(|store| store::adapt(root, store, workload, vocabulary))
+            .unwrap_or_default();
     };
     let read = read_tree(file, bytes, sets, vocabulary, adapt)?;
     Ok((read, notes))

@@ -4,6 +4,7 @@
 //! added below shows up here by itself. Deliberately absent: words of its own, apart from the measures.
 
 use std::borrow::Cow;
+use std::sync::LazyLock;
 
 use checker::properties::{self, PropertyKind};
 use cluster::systems::{SystemKind, SystemOptions};
@@ -12,6 +13,7 @@ use stores::described::Description;
 use workloads::WorkloadKind;
 
 use super::bundled;
+use super::store::shipped;
 use super::vocabulary::{
     CheckEntry, CountCeiling, EvidenceSource, FaultEntry, MeasureEntry, RegistryEntry, SystemEntry, Unit,
     Vocabulary, WorkloadEntry, WorseDirection,
@@ -20,7 +22,11 @@ use crate::script::expr::Function;
 
 /// All the words that a suite can use.
 pub fn vocabulary() -> Vocabulary {
-    vocabulary_of(&cluster::systems::registry_with(&[bundled::kind()]))
+    static SHIPPED: LazyLock<Vec<SystemEntry>> =
+        LazyLock::new(|| shipped::descriptions().filter_map(described).collect());
+    let mut vocabulary = vocabulary_of(&cluster::systems::registry_with(&[bundled::kind()]));
+    vocabulary.systems.extend_from_slice(&SHIPPED);
+    vocabulary
 }
 
 /// The same with these systems.
@@ -62,12 +68,15 @@ fn system(kind: &SystemKind) -> Option<SystemEntry> {
 
 /// These words, and the store of this description under the name of its file.
 pub(super) fn with_store(mut vocabulary: Vocabulary, file: &str, description: Description) -> Vocabulary {
-    let description: &'static Description = Box::leak(Box::new(description));
-    if let Some(entry) = system(&stores::described::kind(description)) {
-        let described = SystemEntry { description: Some(description), file: Some(file.to_owned()), ..entry };
-        vocabulary.systems.push(described);
-    }
     vocabulary
+        .systems
+        .extend(described(description).map(|entry| SystemEntry { file: Some(file.to_owned()), ..entry }));
+    vocabulary
+}
+
+fn described(description: Description) -> Option<SystemEntry> {
+    let description: &'static Description = Box::leak(Box::new(description));
+    Some(SystemEntry { description: Some(description), ..system(&stores::described::kind(description))? })
 }
 
 fn workload(kind: &WorkloadKind) -> WorkloadEntry {
@@ -77,7 +86,13 @@ fn workload(kind: &WorkloadKind) -> WorkloadEntry {
         example: Cow::Borrowed(kind.example),
         settings: kind.settings,
     };
-    WorkloadEntry { entry, functions: kind.functions, checks: kind.checks, build: kind.build }
+    WorkloadEntry {
+        entry,
+        functions: kind.functions,
+        checks: kind.checks,
+        optional_checks: kind.optional_checks,
+        build: kind.build,
+    }
 }
 
 fn fault(kind: &FaultKind) -> FaultEntry {

@@ -41,7 +41,7 @@ fn suite(vocabulary: &Vocabulary) -> Value {
             "type": ["string", "number"],
             "pattern": "^[a-z0-9][a-z0-9._-]{0,63}$",
         },
-        "system": any_of("What is tested.", vocabulary.systems.iter().map(system)),
+        "system": any_of("What is tested.", vocabulary.systems.iter().map(system).chain(of_file(vocabulary))),
         "workload": any_of("What the clients do.", vocabulary.workloads.iter().map(|workload| self::workload(&workload.entry))),
         "warm-up": duration("How long the clients work before the first fault can come.", Some(decode::WARM_UP)),
         "duration": duration("How long faults are injected.", None),
@@ -232,6 +232,17 @@ fn system(system: &SystemEntry) -> Value {
         properties.insert("rules".to_owned(), rules(book));
     }
     object(system.entry.summary, properties, &required)
+}
+
+/// A store that a file of the user describes. Its settings are not known here.
+fn of_file(vocabulary: &Vocabulary) -> Option<Value> {
+    let mut schema = system(vocabulary.systems.iter().find(|system| system.description.is_some())?);
+    schema["description"] = "A store that a file describes.".into();
+    schema["properties"]["use"] =
+        json!({ "description": "The path of the store file.", "type": "string", "pattern": r"/|\.ya?ml$" });
+    schema["properties"]["rules"] =
+        json!({ "description": "Values for the `settings` of the store file.", "type": "object" });
+    Some(schema)
 }
 
 fn rules(book: &RuleBook) -> Value {

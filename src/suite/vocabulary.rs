@@ -14,7 +14,7 @@ use workloads::Workload;
 
 use crate::script::expr::Function;
 
-use stores::described::Description;
+use stores::described::{Description, Keeps};
 pub use stores::rules::{RuleBook, RuleEntry};
 
 /// All the words.
@@ -79,6 +79,8 @@ pub struct WorkloadEntry {
     pub functions: fn(&Params) -> Vec<&'static str>,
     /// The checks of evidence [`EvidenceSource::Model`] that fit it.
     pub checks: &'static [&'static str],
+    /// Checks that fit it too, but are made only if the suite or the store asks for them.
+    pub optional_checks: &'static [&'static str],
     /// Makes it for so many clients and a seed.
     pub build: BuildWorkload,
 }
@@ -191,5 +193,22 @@ impl CheckEntry {
     /// Whether it is judged from what clients saw.
     pub(super) fn is_of_history(&self) -> bool {
         matches!(self.evidence, EvidenceSource::Model | EvidenceSource::FinalReads)
+    }
+}
+
+/// The faults that end no process.
+const KEEP_PROCESSES: [&str; 8] =
+    ["partition", "network", "flap", "connections", "pause", "starve", "clock", "disk-slow"];
+
+impl SystemEntry {
+    /// Why the store cannot survive this fault, if its nodes keep nothing on disk and the fault may end them.
+    pub(super) fn loses_state(&self, fault: &str) -> Option<String> {
+        let store = self
+            .description
+            .filter(|store| store.keeps == Keeps::Nothing && !KEEP_PROCESSES.contains(&fault))?;
+        Some(format!(
+            "it can end a node, and a node of {} forgets everything then (`keeps: nothing`)",
+            store.name
+        ))
     }
 }

@@ -5,16 +5,21 @@
 
 mod calls;
 
+use std::collections::VecDeque;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
+use checker::history::{Op, Outcome, ProcessId, Reply};
+use cluster::client::Client;
 use cluster::cluster::{ClockSource, Cluster, ClusterOptions, Medium};
 use cluster::control::{ClusterControl, NodeSignal, ProcessState};
 use cluster::network::NetworkKind;
 use cluster::sandbox::{self, Entered};
 use cluster::system::{NodeId, Role, System};
+use stores::described::maelstrom::Exercise;
+use stores::described::{Description, Keeps};
+use tokio::signal::unix::{SignalKind, signal};
 
 use crate::exit::Exit;
 use crate::stdout;
@@ -56,14 +61,29 @@ pub fn main(args: &Args) -> Exit {
         }
     }
     let tried = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    let tried =
-        tried.map_err(|error| error.to_string()).and_then(|runtime| runtime.block_on(run(&args.directory)));
+    let tried = tried
+        .map_err(|error| error.to_string())
+        .and_then(|runtime| runtime.block_on(run_until_interrupted(&args.directory)));
     match tried {
         Ok(exit) => exit,
         Err(why) => {
             eprintln!("error: {why}");
             Exit::Differs
         }
+    }
+}
+
+/// This process is pid 1 of the sandbox, so a signal reaches it only if it listens.
+async fn run_until_interrupted(directory: &Path) -> Result<Exit, String> {
+    let mut interrupt = signal(SignalKind::interrupt()).map_err(|error| error.to_string())?;
+    let mut terminate = signal(SignalKind::terminate()).map_err(|error| error.to_string())?;
+    if sandbox::early_signal().is_some() {
+        return Ok(Exit::Interrupted);
+    }
+    tokio::select! {
+        tried = run(directory) => tried,
+        _ = interrupt.recv() => Ok(Exit::Interrupted),
+        _ = terminate.recv() => Ok(Exit::Interrupted),
     }
 }
 
@@ -87,14 +107,14 @@ async fn run(directory: &Path) -> Result<Exit, String> {
     };
     let (cluster, _exits) = Cluster::start(options).await.map_err(|error| error.to_string())?;
     say("start", &format!("{} nodes answer after {}", using.nodes, took(begun)));
-    let trial = Trial { system, cluster };
+    let trial = Trial { system, cluster, store: using.described.unwrap_or_default() };
     let leader = trial.leader().await;
     trial.places();
+    let serves = trial.first_update(&trial.cluster.nodes(), 100, ELECTION_LIMIT).await.is_ok();
     let told = trial.calls().await;
-    let failover = trial.failover(leader).await;
-    calls::advise(&told);
+    let failover = serves && trial.failover(leader).await;
+    let works = calls::advise(&told);
     trial.cluster.stop_all(Duration::from_millis(500)).await;
-    let works = told.iter().any(|told| told.op == "write" && told.succeeded) || !trial.can("write");
     Ok(if works && failover { Exit::AsExpected } else { Exit::Differs })
 }
 
@@ -117,6 +137,8 @@ fn took(since: Instant) -> String {
 struct Trial {
     system: Arc<dyn System>,
     cluster: Arc<Cluster>,
+    /// The store file. It is empty for a built-in store.
+    store: Box<Description>,
 }
 
 impl Trial {
@@ -124,8 +146,41 @@ impl Trial {
         self.system.capabilities().ops.contains(&op)
     }
 
+    fn round(&self, number: i64) -> Vec<Op> {
+        calls::of(
+            number,
+            self.system.capabilities().ops,
+            self.store.maelstrom == Some(Exercise::TxnRwRegister),
+        )
+    }
+
+    /// Tries updates at these nodes in turn, from the round `first` on. Returns the one that succeeded, or the last refusal.
+    async fn first_update(
+        &self,
+        nodes: &[NodeId],
+        first: i64,
+        limit: Duration,
+    ) -> Result<(Arc<dyn Client>, Op), String> {
+        let clients: Vec<_> = nodes.iter().map(|node| self.cluster.connect(*node, CALL_LIMIT)).collect();
+        let (begun, mut last) = (Instant::now(), "the store has no update".to_owned());
+        for (round, client) in (first..).zip(clients.iter().cycle()) {
+            let Some(op) = self.round(round).into_iter().next().filter(|_| begun.elapsed() < limit) else {
+                break;
+            };
+            match client.call(ProcessId(round.unsigned_abs()), &op).await.outcome {
+                Outcome::Ok(_) => return Ok((Arc::clone(client), op)),
+                Outcome::Failed(why) | Outcome::Unknown(why) => last = why,
+            }
+            tokio::time::sleep(LOOK_EVERY).await;
+        }
+        Err(last)
+    }
+
     /// Waits until a node says that it leads.
     async fn leader(&self) -> Option<NodeId> {
+        if self.store.maelstrom.is_some() {
+            return None;
+        }
         if !self.system.capabilities().roles {
             say(
                 "leader",
@@ -185,9 +240,14 @@ impl Trial {
                     continue;
                 }
             };
-            for op in calls::of(node, self.system.capabilities().ops) {
+            let mut ops = VecDeque::from(self.round(node.0.into()));
+            while let Some(op) = ops.pop_front() {
                 let begun = Instant::now();
                 let outcome = client.call(ProcessId(u64::from(node.0)), &op).await.outcome;
+                if let Some(write) = calls::fenced_write(&op, &outcome).filter(|write| self.can(write.name()))
+                {
+                    ops.push_front(write);
+                }
                 told.push(TrialCall::new(node, &op, &outcome));
                 say(
                     &format!("at {node}"),
@@ -202,38 +262,30 @@ impl Trial {
     /// happen.
     async fn failover(&self, leader: Option<NodeId>) -> bool {
         let Some(killed) = leader.or_else(|| self.cluster.nodes().first().copied()) else { return false };
-        let Some(home) = self.cluster.nodes().into_iter().find(|node| *node != killed) else { return true };
-        if !self.can("write") {
+        let others: Vec<NodeId> = self.cluster.nodes().into_iter().filter(|node| *node != killed).collect();
+        if others.is_empty() {
             return true;
         }
         if let Err(error) = self.cluster.signal(killed, NodeSignal::Kill).await {
             say("kill", &error.to_string());
             return false;
         }
-        let (begun, client) = (Instant::now(), self.cluster.connect(home, CALL_LIMIT));
-        let (mut value, mut last) = (1000, String::new());
-        let acknowledged = loop {
-            value += 1;
-            let op = Op::Write { key: Key::new("try-failover"), value: Value::Int(value) };
-            match client.call(ProcessId(1000), &op).await.outcome {
-                Outcome::Ok(_) => break true,
-                Outcome::Failed(why) | Outcome::Unknown(why) => last = why,
+        let begun = Instant::now();
+        let (client, update) = match self.first_update(&others, 10_000, FAILOVER_LIMIT).await {
+            Ok(acknowledged) => acknowledged,
+            Err(last) => {
+                say(
+                    "kill",
+                    &format!("{killed} was killed, and no write succeeded within {FAILOVER_LIMIT:?}: {last}"),
+                );
+                return false;
             }
-            if begun.elapsed() > FAILOVER_LIMIT {
-                break false;
-            }
-            tokio::time::sleep(LOOK_EVERY).await;
         };
-        if !acknowledged {
-            say(
-                "kill",
-                &format!(
-                    "{killed} was killed, and no write succeeded within {FAILOVER_LIMIT:?}; the last: {last}"
-                ),
-            );
-            return false;
-        }
         say("kill", &format!("{killed} was killed; the next write succeeded after {}", took(begun)));
+        if self.store.keeps == Keeps::Nothing {
+            say("restart", "left out: a node forgets everything when it is killed (`keeps: nothing`)");
+            return true;
+        }
         let begun = Instant::now();
         if let Err(error) = self.cluster.start(killed).await {
             say("restart", &error.to_string());
@@ -248,17 +300,21 @@ impl Trial {
             tokio::time::sleep(LOOK_EVERY).await;
         }
         say("restart", &format!("{killed} answers again after {}", took(begun)));
-        self.reads_back(&*client, value).await
+        self.reads_back(&*client, update).await
     }
 
     /// Whether the last acknowledged write is there.
-    async fn reads_back(&self, client: &dyn cluster::client::Client, value: i64) -> bool {
-        if !self.can("read") {
-            return true;
+    async fn reads_back(&self, client: &dyn Client, update: Op) -> bool {
+        let (Op::Write { key, value }, true) = (update, self.can("read")) else { return true };
+        // The node that came back may cause another election.
+        let (begun, read) = (Instant::now(), Op::Read { key });
+        let mut outcome = client.call(ProcessId(0), &read).await.outcome;
+        while !matches!(outcome, Outcome::Ok(_)) && begun.elapsed() < ELECTION_LIMIT {
+            tokio::time::sleep(LOOK_EVERY).await;
+            outcome = client.call(ProcessId(0), &read).await.outcome;
         }
-        let outcome = client.call(ProcessId(1001), &Op::Read { key: Key::new("try-failover") }).await.outcome;
         match outcome {
-            Outcome::Ok(Reply::Value(Value::Int(found))) if found == value => {
+            Outcome::Ok(Reply::Value(found)) if found == value => {
                 say("read", &format!("the last acknowledged write is there: {value}"));
                 true
             }

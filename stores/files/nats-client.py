@@ -119,6 +119,8 @@ class Client:
         if "error" in answer:
             if answer["error"].get("err_code") == 10037:  # no message found
                 return None, 0
+            if answer["error"].get("err_code") == 10059:  # stream not found. To make a bucket that exists changes nothing.
+                self.prepare()
             raise Unknown(str(answer["error"]))
         return json.loads(base64.b64decode(answer["message"]["data"])), answer["message"]["seq"]
 

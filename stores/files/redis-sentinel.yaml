@@ -2,11 +2,15 @@
 #
 # What it promises: a master that was given up may have acknowledged writes that are lost ("Redis Sentinel ... is not able to
 # guarantee that acknowledged writes are retained", redis.io, High availability with Redis Sentinel). raftcheck shows it after one
-# pause of the master: `raftcheck run pause --store redis-sentinel.yaml`.
+# pause of the master: `raftcheck run pause --store redis-sentinel`.
 name: redis-sentinel
-about: Redis with Sentinel. Its log is synced before each answer
+about: Redis with Sentinel and asynchronous replicas
 install: apt-get install -y redis-server redis-sentinel
-version: redis-server --version
+version: redis-sentinel --version
+settings:
+  appendonly: ["yes", "no"]          # no: a master that restarts at once is empty, and its replicas copy that
+  appendfsync: [always, everysec]
+  wait: [0, 1, 2]                    # how many replicas must have an element of a set before `add` succeeds
 
 files:
   # Redis and Sentinel rewrite these files: who is a replica of whom stands in them after a failover.
@@ -16,8 +20,8 @@ files:
       protected-mode no
       daemonize no
       dir {data}
-      appendonly yes
-      appendfsync always
+      appendonly {appendonly}
+      appendfsync {appendfsync}
       save ""
       repl-diskless-sync-delay 0
   sentinel.conf:
@@ -31,8 +35,9 @@ files:
       sentinel failover-timeout m 3000
 start:
   # All but the first node begin as replicas, at their first start only. Later starts must not undo a failover.
+  # Without `sync`, a power failure would take that line away and leave three masters.
   first: >-
-    sh -c 'test {address} = {first} || echo "replicaof {first} 6379" >> {data}/redis.conf;
+    sh -c 'test {address} = {first} || echo "replicaof {first} 6379" >> {data}/redis.conf; sync {data}/redis.conf;
     redis-sentinel {data}/sentinel.conf & exec redis-server {data}/redis.conf'
   again: sh -c 'redis-sentinel {data}/sentinel.conf & exec redis-server {data}/redis.conf'
 
@@ -60,7 +65,49 @@ client:
         - "{new}"
     - { resp: EXEC, failed: { has: '"slave"' }, mismatch: { has: "],0]" } }
   delete: { resp: "DEL {key}" }
-  add: { resp: "SADD {key} {value}" }
+  # If WAIT counts too few replicas, the master still has the element: the outcome is unknown.
+  add: [{ resp: "SADD {key} {value}", changes: true }, { resp: "WAIT {wait} 500", at-least: "{wait}" }]
   members: [MULTI, ROLE, "SMEMBERS {key}", { resp: EXEC, value: /1, failed: { has: '"slave"' } }]
+  increment: { resp: "INCRBY {key} {value}" }
+  enqueue: { resp: "RPUSH {key} {value}" }
+  dequeue: { resp: "LPOP {key}" }
+  echo: { resp: "ECHO {value}" }
+  # A log is a list. The offset of a message is its position, from 1.
+  send: { resp: "RPUSH {key} {value}" }
+  # A replica refuses a script that begins with `#!lua`.
+  poll:
+    resp:
+      - EVAL
+      - |
+        #!lua
+        local from = math.max({offset}, 1)
+        local found = redis.call('lrange', '{key}', from - 1, from + 98)
+        for at, message in ipairs(found) do found[at] = { from + at - 1, message } end
+        return found
+      - 0
+  txn:
+    resp:
+      - EVAL
+      - |
+        #!lua
+        local steps = cjson.decode('{steps}')
+        for _, step in ipairs(steps) do
+          if step[1] == 'append' then redis.call('rpush', step[2], step[3])
+          elseif step[1] == 'w' then redis.call('set', step[2], step[3])
+          elseif redis.call('type', step[2]).ok == 'list' then step[3] = redis.call('lrange', step[2], 0, -1)
+          else step[3] = redis.call('get', step[2]) end
+        end
+        return steps
+      - 0
+  # A lock ends after 200 ms. Its token comes from a counter.
+  acquire:
+    resp: [EVAL, "#!lua\nreturn redis.call('set', '{key}', '{owner}', 'nx', 'px', 200) and redis.call('incr', '{key}-token')", 0]
+    mismatch: nil
+  release:
+    resp: [EVAL, "#!lua\nreturn redis.call('get', '{key}') == '{owner}' and redis.call('del', '{key}')", 0]
+    mismatch: nil
+  fenced-write:
+    resp: [EVAL, "#!lua\nreturn redis.call('get', '{lock}-token') == '{token}' and redis.call('set', '{key}', '{value}')", 0]
+    mismatch: nil
   # Errors that Redis gives before it has done anything.
   failed: [READONLY, LOADING, MASTERDOWN, NOREPLICAS, MISCONF, OOM, WRONGTYPE, BUSY, NOSCRIPT, NOAUTH, NOPERM, EXECABORT]

@@ -9,7 +9,7 @@ import socket
 import struct
 import sys
 
-CREATE, GET_DATA, SET_DATA = 1, 4, 5
+CREATE, GET_DATA, SET_DATA, SYNC = 1, 4, 5, 9
 NO_NODE, BAD_VERSION, NODE_EXISTS = -101, -103, -110
 # Errors that the server gives before it changes anything. After every other one nobody knows.
 NO_EFFECT = {-8, NO_NODE, -102, BAD_VERSION, -108, NODE_EXISTS, -111, -112, -114, -118, -119, -127}
@@ -118,8 +118,10 @@ class Client:
             self.session.put(path, call["value"])
             return {"ok": None}
         if call["op"] == "read":
-            if self.start["settings"].get("reads") != "local":
+            if self.start["settings"]["reads"] == "after-write":
                 self.session.put("/raftcheck-marker", 0)
+            elif self.start["settings"]["reads"] == "after-sync":
+                self.session.request(SYNC, text(path))
             try:
                 return {"ok": self.session.get(path)[0]}
             except NoEffect as error:

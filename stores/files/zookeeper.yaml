@@ -6,8 +6,9 @@
 name: zookeeper
 about: Apache ZooKeeper, with a znode for each key
 install: apt-get install -y zookeeper
+version: java -XX:-UsePerfData -cp /usr/share/java/zookeeper.jar org.apache.zookeeper.Version --short
 settings:
-  reads: [after-write, local]
+  reads: [after-write, after-sync, local]
 
 lists:
   servers: { of: members, each: "server.{number}={address}:2888:3888", between: "\n" }

@@ -40,31 +40,3 @@
   asked: [S0-162, S1-033]
   en: "Is a client's request executed once while its shard moves to another group?"
   zh: "分片迁移到另一个组的过程中，客户端的请求只执行一次吗？"
-- id: real-etcd
-  asked: [S0-155]
-  en: "etcd: linearizable and serializable reads, membership changes, PreVote on and off, locks without fencing"
-  zh: "etcd：线性一致读与 serializable 读、成员变更、PreVote 开与关、没有 fencing 的锁"
-- id: real-zookeeper
-  asked: [S0-158, S0-179, S0-209, S0-215]
-  en: "ZooKeeper: writes, plain reads, and reads after sync, while leaders fail"
-  zh: "ZooKeeper：leader 失效时的写、普通读、sync 之后的读"
-- id: real-redis
-  asked: [S0-072, S0-157, S0-209]
-  en: "Redis with Sentinel: acknowledged writes at a failover, WAIT, AOF under a power failure"
-  zh: "Redis 与 Sentinel：故障切换时已确认的写、WAIT、掉电时的 AOF"
-- id: real-mariadb
-  asked: [S0-151, S0-168, S0-218]
-  en: "MariaDB: asynchronous and semi-synchronous replicas, XA after a crash"
-  zh: "MariaDB：异步与半同步复制、崩溃之后的 XA"
-- id: real-ceph-mon
-  asked: [S0-159]
-  en: "Paxos in practice: Ceph's monitors under partitions and kills"
-  zh: "工程中的 Paxos：分区和崩溃下的 Ceph monitor"
-- id: real-raft-stores
-  asked: [S0-156, S0-185, S4-001]
-  en: "Other stores on Raft: NATS JetStream, RabbitMQ quorum queues, ovsdb"
-  zh: "其他基于 Raft 的系统：NATS JetStream、RabbitMQ 仲裁队列、ovsdb"
-- id: course-solution
-  asked: [S0-134, S0-161, S0-213]
-  en: "A course solution (6.824) driven as a system of the user's own"
-  zh: "把课程实验（6.824）的实现当作用户自己的系统来测试"

@@ -105,6 +105,24 @@ fn where_last_reads_are_marked_only_they_are_judged() {
     judge("h.edn", &(text + &failed), &[]).exits(VACUOUS);
     let set = calls(&[("0", "add", "3", "3"), ("1", "read", "nil", "#{}")]) + &last("1", "#{3}");
     judge("h.edn", &set, &[]).exits(HOLDS).prints("model set");
+    let broadcast = set.replace(":add", ":broadcast").replace("#{}", "[]");
+    judge("h.edn", &broadcast.replace("#{3}", "[3]"), &[]).exits(HOLDS);
+    judge("h.edn", &broadcast.replace("#{3}", "[]"), &[]).exits(VIOLATED);
+}
+
+#[test]
+fn a_g_set_of_maelstrom_is_judged_by_the_reads_after_its_pause() {
+    let store = tempfile::tempdir().unwrap();
+    let test = store.path().join("g-set/20260101T120000");
+    std::fs::create_dir_all(&test).unwrap();
+    let at = |time: u64, call| calls(&[call]).replace("}\n", &format!(", :time {time}}}\n"));
+    for (last, exit) in [("[3]", HOLDS), ("[]", VIOLATED)] {
+        let text = at(1, ("0", "add", "3", "3"))
+            + &at(2, ("1", "read", "nil", "[]"))
+            + &at(900, ("1", "read", "nil", last));
+        std::fs::write(test.join("history.edn"), text).unwrap();
+        crate::support::finish(crate::support::raftcheck(&["check"]).arg(&test)).exits(exit);
+    }
 }
 
 #[test]

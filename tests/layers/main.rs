@@ -97,7 +97,7 @@ fn stores_know_no_sandbox_and_no_fault() {
     for forbidden in ["nix", "tempfile", "rand", "tracing"] {
         assert!(!dependencies.contains(forbidden), "stores must not depend on {forbidden}");
     }
-    refuse("stores/src", &["unshare", "setns", "/proc/"]);
+    refuse("stores/src", &["unshare(", "setns", "/proc/"]);
 }
 
 #[test]

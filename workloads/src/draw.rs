@@ -7,8 +7,12 @@
 
 use std::collections::BTreeMap;
 
+use checker::params::Params;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
+
+use crate::settings;
+use crate::values::check_clients;
 
 /// What one operation draws.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -27,6 +31,8 @@ pub(crate) struct Draws {
     streams: Vec<ChaCha8Rng>,
     slots: usize,
     mix: FunctionMix,
+    /// Whether the first slots are preferred.
+    hot: bool,
 }
 
 impl Draws {
@@ -39,7 +45,18 @@ impl Draws {
                 stream
             })
             .collect();
-        Self { streams, slots, mix }
+        Self { streams, slots, mix, hot: false }
+    }
+
+    /// The streams for the settings `keys`, `spread` and `mix`. With one function there is no `mix`.
+    pub(crate) fn of(params: &Params, words: &[&str], clients: usize, seed: u64) -> Result<Self, String> {
+        check_clients(clients)?;
+        let mix = match words {
+            [_] => FunctionMix { weights: vec![1] },
+            _ => FunctionMix::new(words, settings::weights(params, "mix")?)?,
+        };
+        let slots = settings::count(params, "keys")? as usize;
+        Ok(Self { hot: settings::is(params, "spread", "hot"), ..Self::new(seed, clients, slots, mix) })
     }
 
     /// The next draw of this client.
@@ -47,7 +64,10 @@ impl Draws {
         let stream = &mut self.streams[client];
         // Three statements and not one expression: the order of the draws is part of what a seed means.
         let function = self.mix.choose(stream.random::<u32>());
-        let slot = scale(stream.random::<u32>(), self.slots as u64) as usize;
+        let even = stream.random::<u32>();
+        // The cube of an even number from 0 to 1 is below 1/8 half of the time.
+        let point = if self.hot { (u128::from(even).pow(3) >> 64) as u32 } else { even };
+        let slot = scale(point, self.slots as u64) as usize;
         let pick = stream.random::<u32>();
         Draw { function, slot, pick }
     }

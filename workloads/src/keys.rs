@@ -6,6 +6,9 @@
 //! absent: a draw; which slot is the business of [`crate::draw`].
 
 use checker::history::Key;
+use checker::params::Params;
+
+use crate::settings;
 
 /// The keys in use.
 #[derive(Debug)]
@@ -28,6 +31,15 @@ impl KeyPool {
     pub(crate) fn new(prefix: char, slots: usize, ops_per_key: u64) -> Self {
         let slot = Slot { key: None, generation: 0, used: 0 };
         Self { prefix, ops_per_key, slots: vec![slot; slots], touched: Vec::new() }
+    }
+
+    /// The keys for the settings `keys` and `ops-per-key`.
+    pub(crate) fn of(prefix: char, params: &Params) -> Result<Self, String> {
+        Ok(Self::new(
+            prefix,
+            settings::count(params, "keys")? as usize,
+            settings::count(params, "ops-per-key")?,
+        ))
     }
 
     /// The key of this slot, for one operation.

@@ -20,5 +20,5 @@ mod values;
 
 pub use kinds::{WorkloadKind, find, registry};
 pub use pace::Paced;
-pub use step::{Context, Step, Workload};
+pub use step::{Context, Step, Workload, is_write};
 pub use values::CLIENTS_MAX;

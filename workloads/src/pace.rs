@@ -5,7 +5,7 @@
 //! because the one before it took long, is skipped and not caught up: a burst after every fault would hide how the store
 //! behaves at the given rate. Deliberately absent: random gaps; the store's own jitter breaks the lockstep.
 
-use checker::history::{Op, Outcome, ProcessId};
+use checker::history::{Op, Outcome, ProcessId, Reply};
 
 use crate::step::{Context, Step, Workload};
 
@@ -55,6 +55,10 @@ impl<W: Workload> Workload for Paced<W> {
 
     fn final_reads(&mut self) -> Vec<Op> {
         self.inner.final_reads()
+    }
+
+    fn next_final_read(&mut self, answered: &Op, reply: &Reply) -> Option<Op> {
+        self.inner.next_final_read(answered, reply)
     }
 }
 

@@ -27,11 +27,42 @@ pub(crate) const fn ops_per_key(default: &'static str) -> Setting {
     }
 }
 
+/// How calls are spread over the keys.
+pub(crate) const SPREAD: Setting = Setting {
+    name: "spread",
+    kind: SettingType::Word(&["even", "hot"]),
+    default: Some("even"),
+    doc: "How keys are chosen. With `hot`, an eighth of the keys gets half of the calls.",
+};
+
+/// The weights of these functions.
+pub(crate) const fn mix(words: &'static [&'static str], default: &'static str) -> Setting {
+    Setting {
+        name: "mix",
+        kind: SettingType::Weights(words),
+        default: Some(default),
+        doc: "How often each function is called, relative to the others.",
+    }
+}
+
+/// Whether a setting is this word.
+pub(crate) fn is(params: &Params, name: &str, word: &str) -> bool {
+    matches!(params.0.get(name), Some(Param::Text(text)) if text == word)
+}
+
 /// A whole number.
 pub(crate) fn count(params: &Params, name: &str) -> Result<u64, String> {
     match params.0.get(name) {
         Some(Param::Count(count)) => Ok(*count),
         other => Err(mistyped(name, "a whole number", other)),
+    }
+}
+
+/// A duration, in nanoseconds.
+pub(crate) fn duration(params: &Params, name: &str) -> Result<u64, String> {
+    match params.0.get(name) {
+        Some(Param::Duration(ns)) => Ok(*ns),
+        other => Err(mistyped(name, "a duration", other)),
     }
 }
 

@@ -4,7 +4,7 @@
 //! reported to [`Workload::completed`] before the same client asks again. Deliberately absent: time as anything but a
 //! number that the caller hands in.
 
-use checker::history::{Op, Outcome, ProcessId};
+use checker::history::{Op, Outcome, ProcessId, Reply, Value};
 
 /// Who asks, and when.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -39,6 +39,11 @@ pub trait Workload: Send {
     /// The reads that look at everything which the workload ever touched, for after the faults are healed. A value
     /// that was acknowledged and that none of these can see is lost.
     fn final_reads(&mut self) -> Vec<Op>;
+
+    /// The final read that follows an answered one, if one call does not show everything. A queue is read until it is empty.
+    fn next_final_read(&mut self, _answered: &Op, _reply: &Reply) -> Option<Op> {
+        None
+    }
 }
 
 impl<W: Workload + ?Sized> Workload for Box<W> {
@@ -52,5 +57,18 @@ impl<W: Workload + ?Sized> Workload for Box<W> {
 
     fn final_reads(&mut self) -> Vec<Op> {
         (**self).final_reads()
+    }
+
+    fn next_final_read(&mut self, answered: &Op, reply: &Reply) -> Option<Op> {
+        (**self).next_final_read(answered, reply)
+    }
+}
+
+/// Whether a call of a workload asks for a change. Only such a call shows that a cluster makes progress.
+pub fn is_write(op: &Op) -> bool {
+    let reads = |step: &Value| matches!(step, Value::List(parts) if parts.last() == Some(&Value::Nil));
+    match op {
+        Op::Other { argument: Value::List(steps), .. } if op.name() == "txn" => !steps.iter().all(reads),
+        _ => !op.is_read() && op.name() != "poll",
     }
 }

@@ -41,6 +41,8 @@ pub(crate) fn defaults(kind: &WorkloadKind) -> Params {
                 })
                 .collect(),
         ),
+        SettingType::Word(_) => Param::Text(text.to_owned()),
+        SettingType::Duration => Param::Duration(0),
         other => panic!("no default of this type is known here: {other:?}"),
     };
     let params = kind.settings.iter().filter_map(|setting| {
@@ -61,7 +63,7 @@ pub(crate) fn run(kind: &WorkloadKind, params: &Params, clients: usize, seed: u6
         let client = scheduler.random_range(0..clients);
         let Some(position) = open[client].take() else {
             let cx = Context { client, process: processes[client], now_ns: calls.len() as u64 };
-            let Step::Call(op) = workload.next(&cx) else { panic!("a workload without a rate never waits") };
+            let Step::Call(op) = workload.next(&cx) else { continue };
             open[client] = Some(calls.len());
             calls.push(Call { client, op, outcome: Outcome::Unknown("still open".to_owned()) });
             continue;
@@ -93,7 +95,8 @@ fn apply(store: &mut BTreeMap<Key, Value>, op: &Op) -> Reply {
             items.push(value.clone());
             store.insert(key.clone(), Value::List(items))
         }
-        Op::Other { function, .. } => panic!("no workload asks for a {function}"),
+        // A token or an offset. `tests/stores` runs these workloads on real stores.
+        Op::Other { .. } => return Reply::Value(Value::Int(1)),
     };
     Reply::Done
 }
@@ -110,7 +113,8 @@ fn the_same_seed_gives_the_same_run() {
 /// The functions and slots that a client asks for, and the values that it writes, stay the same when others join.
 #[test]
 fn another_client_shifts_nobody() {
-    for kind in crate::registry() {
+    // The calls of a lock's client depend on whether it got the lock.
+    for kind in crate::registry().iter().filter(|kind| kind.name != "lock") {
         let params = defaults(kind);
         let asked = |clients: usize| {
             let run = run(kind, &params, clients, 4, 400 * clients);
@@ -130,4 +134,14 @@ fn another_client_shifts_nobody() {
         };
         assert_eq!(asked(3), asked(9), "{}", kind.name);
     }
+}
+
+#[test]
+fn one_hot_key_of_eight_gets_half_of_the_calls() {
+    let kind = crate::find("register").unwrap();
+    let mut params = defaults(kind);
+    params.0.insert("spread".to_owned(), Param::Text("hot".to_owned()));
+    let calls = run(kind, &params, 5, 1, 4000).calls;
+    let of = |slot: &str| calls.iter().filter(|call| call.op.key().0.starts_with(slot)).count();
+    assert!((1800..2200).contains(&of("r0-")) && of("r7-") > 100, "{} {}", of("r0-"), of("r7-"));
 }

@@ -19,9 +19,7 @@ pub(crate) struct UniqueValues {
 impl UniqueValues {
     /// The values for so many clients.
     pub(crate) fn new(clients: usize) -> Result<Self, String> {
-        if clients > CLIENTS_MAX {
-            return Err(format!("{clients} clients are more than {CLIENTS_MAX}"));
-        }
+        check_clients(clients)?;
         Ok(Self { drawn: vec![0; clients] })
     }
 
@@ -30,6 +28,14 @@ impl UniqueValues {
         self.drawn[client] += 1;
         Value::Int(self.drawn[client] * CLIENTS_MAX as i64 + client as i64)
     }
+}
+
+/// Refuses more clients than [`CLIENTS_MAX`].
+pub(crate) fn check_clients(clients: usize) -> Result<(), String> {
+    if clients > CLIENTS_MAX {
+        return Err(format!("{clients} clients are more than {CLIENTS_MAX}"));
+    }
+    Ok(())
 }
 
 #[cfg(test)]

@@ -140,7 +140,24 @@ pub fn check_operations(operations: &[Operation<'_>], failed_cas: FailedCas, bud
 
 /// Judges a recording of a key-value store: what each key is (a register, a list, a set) is told by its operations.
 pub fn check_store(recording: &Recording, failed_cas: FailedCas, budget: &Budget<'_>) -> Verdict {
-    check_recording(recording, Specification::Kv, failed_cas, budget)
+    check_recording(recording, specification_of_run(recording), failed_cas, budget)
+}
+
+/// The specification of a history that raftcheck has recorded: counters, queues, or else a key-value store.
+///
+/// The whole history decides. A single key cannot: a counter that was only read looks like a register that holds 0.
+pub fn specification_of_run(recording: &Recording) -> Specification {
+    let names = || recording.operations().map(|operation| operation.op.name());
+    let is_of = |update: &str, other: &str| {
+        names().all(|name| name == update || name == other) && names().any(|name| name == update)
+    };
+    if is_of("increment", "read") {
+        Specification::Counter
+    } else if is_of("enqueue", "dequeue") {
+        Specification::FifoQueue
+    } else {
+        Specification::Kv
+    }
 }
 
 /// Judges a recording against a specification that was named, or found in it.

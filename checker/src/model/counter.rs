@@ -20,7 +20,9 @@ pub struct Counter;
 /// By how much an operation changes the counter.
 pub(crate) fn change(op: &Op) -> Option<i64> {
     match op {
-        Op::Other { function, argument: Value::Int(n), .. } if &**function == "add" => Some(*n),
+        Op::Other { function, argument: Value::Int(n), .. } if matches!(&**function, "add" | "increment") => {
+            Some(*n)
+        }
         _ => None,
     }
 }

@@ -5,18 +5,24 @@
 //! trace does not tell is never guessed.
 
 mod by_index;
+mod by_key;
 mod commit_has_quorum;
 mod commit_monotonic;
 mod configurations;
+mod converges;
+mod delivery;
 mod durable_before_ack;
+mod echoes;
 mod election_safety;
 mod evidence;
 mod exactly_once;
+mod isolation;
 mod leader_append_only;
 mod leader_completeness;
 mod lease_overlap;
 mod linearizable;
 mod log_matching;
+mod log_order;
 mod lost_commits;
 mod monotonic_reads;
 mod mutual_exclusion;
@@ -100,6 +106,11 @@ static REGISTRY: &[PropertyKind] = &[
     read_your_writes::KIND,
     exactly_once::KIND,
     mutual_exclusion::KIND,
+    converges::KIND,
+    delivery::KIND,
+    log_order::KIND,
+    isolation::KIND,
+    echoes::KIND,
     election_safety::KIND,
     vote_once::KIND,
     log_matching::KIND,

@@ -44,7 +44,7 @@ struct Grant {
 
 /// What somebody did as the holder of a lock.
 #[derive(Clone, Copy)]
-struct Deed {
+struct HolderCall {
     grant: Grant,
     /// The operation.
     at: usize,
@@ -65,15 +65,15 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     if let Some(violated) = tokens(&sessions) {
         return violated;
     }
-    let deeds = deeds(&sessions);
-    for deeds in deeds.values() {
-        if let Some(violated) = late(&sessions, deeds) {
+    let calls = calls(&sessions);
+    for calls in calls.values() {
+        if let Some(violated) = late(&sessions, calls) {
             return violated;
         }
     }
     let updates =
-        |deeds: &Vec<Deed>| deeds.iter().filter(|deed| updates(&sessions.operation(deed.at))).count();
-    let examined = deeds.values().map(updates).sum::<usize>() as u64;
+        |calls: &Vec<HolderCall>| calls.iter().filter(|call| updates(&sessions.operation(call.at))).count();
+    let examined = calls.values().map(updates).sum::<usize>() as u64;
     Verdict::Holds(Coverage { examined, unit: "updates by holders of locks".to_owned(), power: None })
 }
 
@@ -104,7 +104,8 @@ fn tokens(sessions: &SessionIndex<'_>) -> Option<Verdict> {
                 return Some(not_grown(sessions, first, *grant));
             }
         }
-        let returned: Vec<Deed> = grants.iter().map(|grant| Deed { grant: *grant, at: grant.at }).collect();
+        let returned: Vec<HolderCall> =
+            grants.iter().map(|grant| HolderCall { grant: *grant, at: grant.at }).collect();
         let mut before = Before::new(sessions, &returned);
         grants.iter().find_map(|grant| {
             let largest = before.largest(grant.at)?;
@@ -133,9 +134,9 @@ fn not_grown(sessions: &SessionIndex<'_>, before: Grant, grant: Grant) -> Verdic
 }
 
 /// What holders did, by lock and key, in the order of the invocations.
-fn deeds<'h>(sessions: &SessionIndex<'h>) -> FxHashMap<(&'h Key, &'h Key), Vec<Deed>> {
+fn calls<'h>(sessions: &SessionIndex<'h>) -> FxHashMap<(&'h Key, &'h Key), Vec<HolderCall>> {
     let mut held: FxHashMap<ProcessId, Vec<(&'h Key, Grant)>> = FxHashMap::default();
-    let mut deeds: FxHashMap<(&'h Key, &'h Key), Vec<Deed>> = FxHashMap::default();
+    let mut calls: FxHashMap<(&'h Key, &'h Key), Vec<HolderCall>> = FxHashMap::default();
     for (at, operation) in sessions.operations() {
         let held = held.entry(operation.process).or_default();
         let key = operation.op.key();
@@ -145,21 +146,21 @@ fn deeds<'h>(sessions: &SessionIndex<'h>) -> FxHashMap<(&'h Key, &'h Key), Vec<D
             held.extend(acquired(&operation).flatten().map(|token| (key, Grant { token, at })));
         } else if operation.acknowledged().is_some() {
             for (lock, grant) in held.iter().filter(|(lock, _)| *lock != key) {
-                deeds.entry((lock, key)).or_default().push(Deed { grant: *grant, at });
+                calls.entry((lock, key)).or_default().push(HolderCall { grant: *grant, at });
             }
         }
     }
-    deeds
+    calls
 }
 
-/// An update that came after the deed of a later holder.
-fn late(sessions: &SessionIndex<'_>, deeds: &[Deed]) -> Option<Verdict> {
-    let mut before = Before::new(sessions, deeds);
-    for deed in deeds {
-        let Some(later) = before.largest(deed.at).filter(|later| later.grant.token > deed.grant.token) else {
+/// An update that came after the call of a later holder.
+fn late(sessions: &SessionIndex<'_>, calls: &[HolderCall]) -> Option<Verdict> {
+    let mut before = Before::new(sessions, calls);
+    for call in calls {
+        let Some(later) = before.largest(call.at).filter(|later| later.grant.token > call.grant.token) else {
             continue;
         };
-        let (update, seen) = (sessions.operation(deed.at), sessions.operation(later.at));
+        let (update, seen) = (sessions.operation(call.at), sessions.operation(later.at));
         if !updates(&update) {
             continue;
         }
@@ -167,39 +168,39 @@ fn late(sessions: &SessionIndex<'_>, deeds: &[Deed]) -> Option<Verdict> {
             "process {} did {} under token {} of {} after process {} had done {} under token {}",
             update.process.0,
             describe(update.op, update.reply()),
-            deed.grant.token,
-            sessions.operation(deed.grant.at).op.key(),
+            call.grant.token,
+            sessions.operation(call.grant.at).op.key(),
             seen.process.0,
             describe(seen.op, seen.reply()),
             later.grant.token
         );
-        return Some(sessions.violated(summary, &[deed.grant.at, later.grant.at, later.at, deed.at]));
+        return Some(sessions.violated(summary, &[call.grant.at, later.grant.at, later.at, call.at]));
     }
     None
 }
 
-/// The deed with the largest token of those that had returned before some operation was invoked. Asked in the order
+/// The call with the largest token of those that had returned before some operation was invoked. Asked in the order
 /// of the invocations.
 struct Before<'s, 'h> {
     sessions: &'s SessionIndex<'h>,
     /// By their return, the last first.
-    left: Vec<(usize, Deed)>,
-    largest: Option<Deed>,
+    left: Vec<(usize, HolderCall)>,
+    largest: Option<HolderCall>,
 }
 
 impl<'s, 'h> Before<'s, 'h> {
-    fn new(sessions: &'s SessionIndex<'h>, deeds: &[Deed]) -> Self {
-        let returned = |deed: &Deed| Some((sessions.operation(deed.at).acknowledged()?.index, *deed));
-        let mut left: Vec<(usize, Deed)> = deeds.iter().filter_map(returned).collect();
+    fn new(sessions: &'s SessionIndex<'h>, calls: &[HolderCall]) -> Self {
+        let returned = |call: &HolderCall| Some((sessions.operation(call.at).acknowledged()?.index, *call));
+        let mut left: Vec<(usize, HolderCall)> = calls.iter().filter_map(returned).collect();
         left.sort_by_key(|(returned, _)| std::cmp::Reverse(*returned));
         Self { sessions, left, largest: None }
     }
 
-    fn largest(&mut self, operation: usize) -> Option<Deed> {
+    fn largest(&mut self, operation: usize) -> Option<HolderCall> {
         let invoked = self.sessions.operation(operation).invoked.index;
-        while let Some((_, deed)) = self.left.pop_if(|(returned, _)| *returned < invoked) {
-            if self.largest.is_none_or(|largest| largest.grant.token < deed.grant.token) {
-                self.largest = Some(deed);
+        while let Some((_, call)) = self.left.pop_if(|(returned, _)| *returned < invoked) {
+            if self.largest.is_none_or(|largest| largest.grant.token < call.grant.token) {
+                self.largest = Some(call);
             }
         }
         self.largest

@@ -1,9 +1,10 @@
 //! Each property on small traces and histories that break it, and on close ones that do not.
 
-mod laws;
 mod locks;
+mod node_rules;
 mod sessions;
 mod twin;
+mod workloads;
 
 use super::*;
 use crate::history::{Event, EventBody, Key, Op, Outcome, ProcessId, Reply, Value};

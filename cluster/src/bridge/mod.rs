@@ -17,10 +17,11 @@ use std::io;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
+use stores::error::ControlError;
+
 use crate::hosts::{Cable, Hosts, port_number};
 use crate::links::{Link, LinkRule, LinkStats};
 use crate::netlink::route::{RouteSocket, index_of};
-use stores::error::ControlError;
 
 use ruleset::Ruleset;
 pub use trial::{BridgeTrial, trial};

@@ -3,8 +3,9 @@
 use std::io;
 use std::time::Instant;
 
-use super::{ClockFamily, ClockSetting, ClockState};
 use stores::error::ControlError;
+
+use super::{ClockFamily, ClockSetting, ClockState};
 
 const WHY: &str = "a node can have clocks of its own on x86-64 only";
 

@@ -8,13 +8,14 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
+use stores::error::ControlError;
+
 use super::page::{CLOCKS, ClockPage, ClockRecord, SPEED_ONE, TracerCounter, now};
 use super::patch::{PatchKit, PatchStep};
 use super::vdso::Vdso;
 use super::{
     COARSE_TICK, ClockFamily, ClockSetting, ClockShift, ClockState, ClockTrial, TRUE_SPEED_PPM, code,
 };
-use stores::error::ControlError;
 
 pub(crate) use super::tracer::{StoppedThreads, Tracer, TracerSocket};
 

@@ -3,6 +3,8 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use stores::error::ControlError;
+
 use crate::clock::{COARSE_TICK, ClockFamily, ClockSetting, ClockState};
 use crate::control::{ClusterControl, no_disk};
 use crate::disk::{DiskEdit, DiskFault, DiskState, FaultyStorage};
@@ -15,7 +17,6 @@ use crate::process_state::{NodeSignal, ProcessState};
 use crate::programs::OWN;
 use crate::start::{StartAs, StartOutcome};
 use crate::system::{BoxFuture, NodeId, View};
-use stores::error::ControlError;
 
 use super::node::NodeHost;
 use super::{Cluster, ORDER_LIMIT, SETTLE_LIMIT};

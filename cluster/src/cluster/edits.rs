@@ -3,12 +3,13 @@
 use std::os::unix::process::CommandExt;
 use std::process::{Command, Stdio};
 
+use stores::error::ControlError;
+
 use crate::control::no_disk;
 use crate::data;
 use crate::disk::{DiskEdit, DiskEditError};
 use crate::edit::{DataEdit, FileEdit};
 use crate::system::NodeId;
-use stores::error::ControlError;
 
 use super::Cluster;
 use super::node::NodeHost;

@@ -19,6 +19,7 @@ use std::time::{Duration, Instant};
 
 use nix::mount::{MntFlags, umount2};
 use serde::{Deserialize, Serialize};
+use stores::error::ControlError;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
@@ -37,7 +38,6 @@ use crate::start::StartAs;
 use crate::switch::SwitchErrors;
 use crate::system::{Direct, NodeId, NodeSpec, System, View};
 use node::{KnownHosts, NodeHost};
-use stores::error::ControlError;
 
 /// What the nodes' data directories lie on.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
+use stores::error::ControlError;
 use tokio::task::JoinSet;
 
 use crate::disk::FaultyStorage;
@@ -14,7 +15,6 @@ use crate::process::{Interposers, NodeProcess};
 use crate::process_state::ProcessState;
 use crate::start::{StartAs, StartOutcome};
 use crate::system::{JoinMode, NodeId, NodeSpec, StartOptions, System};
-use stores::error::ControlError;
 
 use super::node::NodeHost;
 use super::{Cluster, NodeExited, Reporter, StartError};

@@ -7,9 +7,10 @@ use std::io;
 use std::sync::Arc;
 use std::time::Instant;
 
+use stores::error::ControlError;
+
 use super::watched::WatchedDirectory;
 use super::{Disk, DiskEdit, DiskEditError, DiskFault, DiskState, FailPendingIo};
-use stores::error::ControlError;
 
 /// One or the other.
 pub(crate) enum FaultyStorage {

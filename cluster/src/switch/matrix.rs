@@ -6,11 +6,11 @@ use std::net::Ipv4Addr;
 use std::time::Instant;
 
 use rand::Rng;
+use stores::error::ControlError;
 
 use crate::hosts::{CONTROL, port_number, port_of};
 use crate::links::{Connections, Endpoint, Link, LinkRule, LinkStats, Shaping};
 use crate::system::NodeId;
-use stores::error::ControlError;
 
 use super::connections::{NewConnections, Rebooted, Segment};
 use super::port::VNET_HEADER;

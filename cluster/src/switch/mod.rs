@@ -23,10 +23,10 @@ use std::time::{Duration, Instant};
 
 use rand::SeedableRng;
 use rand_chacha::ChaCha8Rng;
+use stores::error::ControlError;
 
 use crate::links::{Link, LinkRule, LinkStats};
 use crate::system::NodeId;
-use stores::error::ControlError;
 
 use capture::{Capture, Note};
 use matrix::{Frame, FrameDecision, Matrix, decide};

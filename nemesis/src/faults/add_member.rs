@@ -14,7 +14,6 @@
 //! The reader sees who had it committed that it is a member, and later that it is none.
 
 use checker::params::{Params, Setting, SettingType};
-use cluster::control::ClusterControl;
 use cluster::order::{MemberRole, OrderKind};
 use rand::Rng;
 use rand::seq::IndexedRandom;

@@ -13,6 +13,7 @@ use std::time::Duration;
 
 use checker::params::{Params, Setting, SettingType};
 use cluster::control::ClusterControl;
+use cluster::ids::list;
 use cluster::system::{BoxFuture, NodeId};
 use rand::Rng;
 use rand::seq::SliceRandom;
@@ -23,7 +24,6 @@ use crate::settings::{self, FOR, LIMIT, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::restarts::{self, StopMethod, begun};
-use cluster::ids::list;
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "cascade",

@@ -18,6 +18,7 @@
 
 use checker::params::{Params, Setting, SettingType};
 use cluster::control::{Connections as Old, LinkRule, Shaping};
+use cluster::ids::list;
 use rand::Rng;
 use rand::seq::IndexedRandom;
 
@@ -27,7 +28,6 @@ use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::{Cut, Target};
-use cluster::ids::list;
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "connections",

@@ -11,7 +11,6 @@
 //! The reader sees which record was damaged, as the node's own library printed it.
 
 use checker::params::{Params, Setting, SettingType};
-use cluster::control::ClusterControl;
 use cluster::system::{FileEdit, NodeId};
 use rand::Rng;
 

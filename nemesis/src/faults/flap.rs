@@ -12,6 +12,7 @@
 
 use checker::params::{Params, Setting, SettingType};
 use cluster::control::{LinkRule, Shaping};
+use cluster::ids::list;
 use rand::Rng;
 
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
@@ -20,7 +21,6 @@ use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::{Cut, Target};
-use cluster::ids::list;
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "flap",

@@ -18,7 +18,7 @@
 //! come to its `count`.
 
 use checker::params::{Params, Setting, SettingType};
-use cluster::control::{ClusterControl, ProcessState};
+use cluster::control::ProcessState;
 use cluster::messages::{MessageAction, MessageFilter, MessageRule};
 use cluster::order::OrderKind;
 use cluster::system::NodeId;

@@ -27,6 +27,7 @@
 
 use checker::params::{Params, Setting, SettingType};
 use cluster::control::{Connections, Endpoint, Link, LinkRule, Shaping};
+use cluster::ids::list;
 use cluster::system::NodeId;
 use rand::Rng;
 use rand::seq::IndexedRandom;
@@ -37,7 +38,6 @@ use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::{Cut, Target};
-use cluster::ids::list;
 
 const SHARE: SettingType = SettingType::Ratio;
 
@@ -53,6 +53,12 @@ pub(crate) const KIND: FaultKind = FaultKind {
         TARGET,
         FOR,
         LinkScope::SETTING,
+        Setting {
+            name: "peer",
+            kind: SettingType::Target,
+            default: Some("all"),
+            doc: "The nodes at the other end of the bad lines.",
+        },
         Setting {
             name: "direction",
             kind: SettingType::List(&SettingType::Word(&["both", "outgoing", "incoming"])),
@@ -116,13 +122,16 @@ enum Direction {
 
 struct Network {
     selector: Selector,
+    peer: Selector,
     among: LinkScope,
     directions: Vec<Direction>,
     shape: Shaping,
 }
 
 fn needs(params: &Params) -> Requirements {
-    Requirements { bad_lines: true, ..Selector::needs(params) }
+    let needs = Selector::needs(params);
+    let roles = needs.roles || matches!(settings::text(params, "peer"), Ok("leader" | "follower"));
+    Requirements { bad_lines: true, roles, ..needs }
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
@@ -138,7 +147,9 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
     if directions.is_empty() {
         return Err("`direction` is an empty list".to_owned());
     }
-    Ok(Box::new(Network { selector: Selector::read(params, nodes)?, among, directions, shape }))
+    // The settings of a program that was written for 0.1.0 have no `peer`.
+    let peer = Selector::named(settings::text(params, "peer").unwrap_or("all"), nodes)?;
+    Ok(Box::new(Network { selector: Selector::read(params, nodes)?, peer, among, directions, shape }))
 }
 
 fn read_direction(word: &str) -> Result<Direction, String> {
@@ -200,13 +211,21 @@ impl Network {
     fn choose_cut(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> Result<Cut, String> {
         let chosen = self.selector.select(snapshot, rng)?;
         let direction = *self.directions.choose(rng).ok_or("no direction to draw from")?;
-        let links = self.links(&chosen, &snapshot.ids(), direction);
+        let peers =
+            if self.peer == Selector::All { snapshot.ids() } else { self.peer.select(snapshot, rng)? };
+        let links = self.links(&chosen, &peers, direction);
+        if links.is_empty() {
+            return Err(format!("{} is both the target and the peer", list(&chosen)));
+        }
         let way = match direction {
             Direction::Both => "to and from",
             Direction::Outgoing => "from",
             Direction::Incoming => "to",
         };
-        let what = format!("{} {way} {}", in_words(&self.shape), list(&chosen));
+        let mut what = format!("{} {way} {}", in_words(&self.shape), list(&chosen));
+        if self.peer != Selector::All {
+            what += &format!(", only with {}", list(&peers));
+        }
         Ok(Cut { what, rules: links.into_iter().map(|link| (link, LinkRule::Shape(self.shape))).collect() })
     }
 }

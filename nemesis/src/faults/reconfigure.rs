@@ -10,7 +10,6 @@
 //! The reader sees that the nodes answered under the new rules, or what a node said that refused them.
 
 use checker::params::{Params, Setting, SettingType};
-use cluster::control::ClusterControl;
 use rand::Rng;
 
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};

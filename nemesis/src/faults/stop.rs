@@ -14,6 +14,7 @@ use std::time::Duration;
 
 use checker::params::{Params, Setting, SettingType};
 use cluster::control::{ClusterControl, NodeSignal, ProcessState};
+use cluster::ids::list;
 use cluster::system::{BoxFuture, NodeId};
 use rand::Rng;
 
@@ -23,7 +24,6 @@ use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, FOR, LIMIT, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
-use cluster::ids::list;
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "stop",

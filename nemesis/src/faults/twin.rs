@@ -22,7 +22,6 @@
 //! The reader sees whether the twin answered, or what it said when it ended, and whether it ran until the end.
 
 use checker::params::{Params, Setting, SettingType};
-use cluster::control::ClusterControl;
 use rand::Rng;
 use rand::seq::IndexedRandom;
 

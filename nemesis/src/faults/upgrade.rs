@@ -18,7 +18,6 @@
 //! The reader sees which program took the place of which, and that the nodes answered, or what a node said that refused.
 
 use checker::params::Params;
-use cluster::control::ClusterControl;
 use cluster::programs::OWN;
 use cluster::system::NodeId;
 use rand::Rng;

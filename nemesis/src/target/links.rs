@@ -57,7 +57,12 @@ impl Cut {
         if obeying < all {
             return Injection::Indeterminate(format!("only {obeying} of {all} links {state}"));
         }
-        Injection::Installed(Installed { proof: format!("{all} links {state}"), effective })
+        let proof = match (all, self.only_drops()) {
+            (1, true) => "1 link drops frames".to_owned(),
+            (1, false) => "1 link is bad".to_owned(),
+            _ => format!("{all} links {state}"),
+        };
+        Injection::Installed(Installed { proof, effective })
     }
 
     /// Takes the rules off the links.

@@ -8,7 +8,7 @@
 //!
 //! | rule | file |
 //! |---|---|
-//! | terms, votes, timeouts, who becomes a leader and who is taken for one | `election` |
+//! | terms, votes, timeouts, who becomes a leader and who is taken for one | `election`, `timeout` |
 //! | the role after a start, who leads if it can, handing over | `start`, `priority`, `transfer` |
 //! | the entries, and where two logs agree | `log` |
 //! | what a leader sends and what its followers keep | `replication`, `progress`, `follower` |

@@ -147,11 +147,12 @@ enum Chosen<'c> {
 
 fn chosen<'c>(args: &Args, catalogue: &'c Catalogue, language: Language) -> Result<Chosen<'c>, String> {
     if args.all {
-        let testable = catalogue.entries().filter(|entry| entry.runs().is_some());
+        let testable = catalogue.entries().filter(|entry| entry.runs().is_some() && is_installed(entry));
         return Ok(Chosen::Certain(testable.collect()));
     }
     if let Some(group) = &args.group {
-        return of_group(catalogue, group).map(Chosen::Certain);
+        let entries = of_group(catalogue, group)?.into_iter();
+        return Ok(Chosen::Certain(entries.filter(|entry| is_installed(entry)).collect()));
     }
     let query = args.query.join(" ");
     if query.trim().is_empty() {
@@ -177,6 +178,15 @@ fn chosen<'c>(args: &Args, catalogue: &'c Catalogue, language: Language) -> Resu
 /// A user who says how to run, or what to do with the results, would take an answer in words for one of runs.
 fn wants_runs(args: &Args) -> bool {
     args.results.is_some() || !args.cell.is_empty() || args.runs > 1 || args.seed.is_some()
+}
+
+/// Whether the stores of a question are on this host. If not, a note says that the question is left out.
+pub(super) fn is_installed(entry: &CatalogueEntry) -> bool {
+    let suites = entry.runs().into_iter().flat_map(|runs| &runs.suite.suites);
+    let mut stores: Vec<_> = suites.filter(|suite| suite.system.described.is_some()).collect();
+    stores.dedup_by_key(|suite| &suite.system.system);
+    let missing = stores.into_iter().find_map(|suite| crate::runs::probe(suite, &entry.id).err());
+    missing.inspect(|(_, why)| eprintln!("note: left out: {why}")).is_none()
 }
 
 /// The entries of a group.

@@ -4,8 +4,11 @@ use std::fs::OpenOptions;
 use std::io::Write;
 use std::path::Path;
 
+use clap::builder::PossibleValuesParser;
+
 use crate::exit::Exit;
 use crate::stdout;
+use crate::suite::shipped;
 
 /// The arguments of `raftcheck init`.
 #[derive(Clone, Debug, clap::Args)]
@@ -19,6 +22,10 @@ pub(super) struct Args {
     /// The language of that program
     #[arg(long, value_name = "LANGUAGE", default_value = "python")]
     language: Language,
+    /// Copy a store that comes with raftcheck, with its programs
+    #[arg(long, value_name = "STORE", conflicts_with_all = ["from", "language"])]
+    #[arg(value_parser = PossibleValuesParser::new(shipped::names()))]
+    like: Option<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
@@ -29,6 +36,8 @@ enum From {
     Redis,
     /// A client program of your own, for every other protocol
     Program,
+    /// Your node speaks the protocol of Maelstrom
+    Maelstrom,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
@@ -49,8 +58,40 @@ fn name(text: &str) -> Result<String, String> {
 /// Writes the files.
 pub(super) fn main(args: &Args) -> Exit {
     let file = format!("{}.yaml", args.name);
+    let (text, programs) = match &args.like {
+        Some(store) => copy(store, &args.name),
+        None => template(args),
+    };
+    let files = [vec![(file.as_str(), text.as_str())], programs].concat();
+    if let Some((path, _)) = files.iter().find(|(path, _)| Path::new(path).exists()) {
+        eprintln!("error: {path} exists already, so nothing was written. Move it, or choose another folder");
+        return Exit::Usage;
+    }
+    for (path, text) in files {
+        if let Err(error) = write_new(Path::new(path), text) {
+            eprintln!("error: {path}: {error}");
+            return Exit::Usage;
+        }
+        stdout::print(&format!("wrote {path}\n"));
+    }
+    let task = if args.like.is_some() { "change it as you need" } else { "fill in the lines marked with <-" };
+    stdout::print(&format!("Now {task}, and type: raftcheck try {file}\n"));
+    Exit::AsExpected
+}
+
+/// The text of a store file, and the names and texts of its programs.
+type StoreFiles = (String, Vec<(&'static str, &'static str)>);
+
+fn copy(store: &str, name: &str) -> StoreFiles {
+    let mut files = shipped::files(store);
+    let (_, text) = files.next().unwrap_or_default();
+    (text.replace(&format!("\nname: {store}\n"), &format!("\nname: {name}\n")), files.collect())
+}
+
+fn template(args: &Args) -> StoreFiles {
     let (text, client) = match (args.from, args.language) {
         (From::Http, _) => (include_str!("http.yaml"), None),
+        (From::Maelstrom, _) => (include_str!("maelstrom.yaml"), None),
         (From::Redis, _) => (include_str!("redis.yaml"), None),
         (From::Program, Language::Python) => (
             include_str!("program.yaml"),
@@ -62,17 +103,7 @@ pub(super) fn main(args: &Args) -> Exit {
     };
     let program = client.map_or("", |(_, command, _)| command);
     let text = text.replace("NAME", &args.name).replace("PROGRAM", program);
-    let files = [Some((file.as_str(), text.as_str())), client.map(|(name, _, text)| (name, text))];
-    for (path, text) in files.into_iter().flatten() {
-        if let Err(error) = write_new(Path::new(path), text) {
-            eprintln!("error: {path}: {error}");
-            return Exit::Usage;
-        }
-        stdout::print(&format!("wrote {path}\n"));
-    }
-    let next = format!("Now fill in the lines marked with <-, and type: raftcheck try {file}\n");
-    stdout::print(&next);
-    Exit::AsExpected
+    (text, client.map(|(name, _, text)| (name, text)).into_iter().collect())
 }
 
 /// Writes a file that is not there yet: nobody wants a second call to remove the work since the first.
@@ -86,7 +117,12 @@ mod tests {
 
     #[test]
     fn every_first_file_is_right_as_it_stands() {
-        for text in [include_str!("http.yaml"), include_str!("redis.yaml"), include_str!("program.yaml")] {
+        for text in [
+            include_str!("http.yaml"),
+            include_str!("redis.yaml"),
+            include_str!("program.yaml"),
+            include_str!("maelstrom.yaml"),
+        ] {
             let text = text.replace("NAME", "my-kv").replace("PROGRAM", "python3 client.py");
             let store = read_store("my-kv.yaml", text.as_bytes(), "/".as_ref());
             let store = store.unwrap_or_else(|problems| panic!("{problems}"));

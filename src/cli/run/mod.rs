@@ -4,10 +4,10 @@ mod cells;
 mod dry;
 mod sources;
 
-use std::hash::Hasher;
 use std::path::PathBuf;
 use std::sync::Mutex;
 
+use clap::builder::PossibleValuesParser;
 use cluster::network::NetworkKind;
 
 use super::Output;
@@ -44,6 +44,9 @@ pub(super) struct Args {
     /// Run the suites on this store instead of their own: a store file, or the name of a built-in store
     #[arg(long, value_name = "FILE|NAME")]
     store: Option<PathBuf>,
+    /// With --store: let the clients do this instead of the workload of the suites
+    #[arg(long, value_name = "KIND", requires = "store", value_parser = workload_names())]
+    workload: Option<String>,
     /// Replace a protocol rule of the suites, or a setting of the store file
     #[arg(long, value_name = "RULE=VALUE")]
     set: Vec<String>,
@@ -63,6 +66,10 @@ pub(super) struct Args {
     keep_running: bool,
     #[command(flatten)]
     output: Output,
+}
+
+fn workload_names() -> PossibleValuesParser {
+    PossibleValuesParser::new(workloads::registry().iter().map(|kind| kind.name))
 }
 
 /// What connects nodes and clients.
@@ -129,7 +136,10 @@ pub(super) fn main(args: &Args) -> Exit {
 /// The suites and cells that are asked for, if the other arguments fit them.
 fn wanted(args: &Args) -> Result<Vec<LoadedSuite>, Exit> {
     let sources = sources::of(&args.paths).map_err(|message| usage(&message))?;
-    let loaded = cells::choose(sources::load(&sources, &args.set, args.store.as_deref())?, &args.cell);
+    let loaded = cells::choose(
+        sources::load(&sources, &args.set, args.store.as_deref(), args.workload.as_deref())?,
+        &args.cell,
+    );
     let loaded = connected_by(args.net, loaded.map_err(|message| usage(&message))?);
     let captureless = |one: &&LoadedSuite| one.suite.system.network == NetworkKind::Kernel;
     if let Some(one) = loaded.iter().find(captureless).filter(|_| args.pcap) {
@@ -225,6 +235,9 @@ impl Job<'_> {
         }
         if let Some(store) = &args.store {
             command.push_str(&format!(" --store {}", shell::path(store)));
+        }
+        if let Some(workload) = &args.workload {
+            command.push_str(&format!(" --workload {workload}"));
         }
         command.push_str(match args.net {
             None => "",

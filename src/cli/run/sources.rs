@@ -132,6 +132,7 @@ pub(super) fn load(
     sources: &[Source],
     sets: &[String],
     store: Option<&Path>,
+    workload: Option<&str>,
 ) -> Result<Vec<LoadedSuite>, Exit> {
     let store_name = store.map(|path| path.display().to_string());
     let mut vocabulary = suite::vocabulary();
@@ -151,7 +152,7 @@ pub(super) fn load(
         };
         let (file, word) = (source.name(), source.word());
         let read = match &store_name {
-            Some(store) => suite::read_file_for(store, &file, &bytes, sets, &vocabulary),
+            Some(store) => suite::read_file_for((store, workload), &file, &bytes, sets, &vocabulary),
             None => match with_own_store(vocabulary.clone(), source, &bytes) {
                 Ok(vocabulary) => {
                     suite::read_file(&file, &bytes, sets, &vocabulary).map(|read| (read, Vec::new()))

@@ -111,7 +111,7 @@ fn shown(stretch: Stretch) -> Evidence {
 }
 
 fn asked(claim: &Liveness, window: Window, recorded: &RecordedRun) -> Vec<Stretch> {
-    let wanted = |one: &Operation<'_>| one.op.is_read() == (claim.of == ProgressKind::Reads);
+    let wanted = |one: &Operation<'_>| workloads::is_write(one.op) != (claim.of == ProgressKind::Reads);
     stretches(recorded.history.operations().filter(wanted), window, claim.bound_ns / 4)
 }
 

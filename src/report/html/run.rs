@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use checker::history::formats::{Clock, Specification};
+use checker::history::formats::Clock;
 use checker::history::{Operation, Outcome, Recording};
 use checker::linearizability::FailedCas;
 use checker::properties::{self, PropertyInput};
@@ -65,7 +65,7 @@ pub(crate) fn material(recording: &Recording, room: usize) -> ExplainContext<'_>
     ExplainContext {
         recording,
         // What a key of a run is, its operations tell.
-        specification: Specification::Kv,
+        specification: checker::linearizability::specification_of_run(recording),
         failed_cas: FailedCas::Observe,
         clock: Clock::Nanoseconds,
         origin: LineMapping { added: 0, first_line: Some(FIRST_LINE) },

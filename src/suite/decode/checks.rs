@@ -1,5 +1,8 @@
 //! `checks:` what is judged.
 
+use checker::params::Param;
+use stores::described::Description;
+
 use super::super::diagnostics::{Diagnostic, Diagnostics};
 use super::super::fields::{Fields, items};
 use super::super::model::{CheckUse, Expect};
@@ -14,6 +17,10 @@ use crate::script::model::{Finish, Script};
 /// The most time of a check where the suite says nothing. Every check has this setting.
 pub(in super::super) const TIMEOUT: &str = "60s";
 
+const CONVERGES: &str = "converges";
+/// The checks of functions that no step calls.
+const NOT_FOR_STEPS: [&str; 5] = [CONVERGES, "delivery", "log-order", "isolation", "echoes"];
+
 pub(super) fn read(
     suite: &mut Fields<'_>,
     (scripted, finish): (HasSteps, Finish),
@@ -22,12 +29,23 @@ pub(super) fn read(
     vocabulary: &Vocabulary,
     out: &mut Diagnostics,
 ) -> Option<Vec<CheckUse>> {
+    let is_eventual = system.entry.and_then(|system| system.description?.converges_ns).is_some();
     // What steps call is any function of a store; the operations tell which model they are of.
-    let fits = |check: &str| {
-        scripted == HasSteps::Yes || workload.is_some_and(|workload| workload.checks.contains(&check))
+    let fits = |check: &str| match workload {
+        Some(workload) if is_eventual && workload.optional_checks.contains(&CONVERGES) => check == CONVERGES,
+        Some(workload) if workload.checks.contains(&check) => true,
+        Some(workload) if !workload.checks.contains(&"lost-commits") => false,
+        _ => scripted == HasSteps::Yes && !NOT_FOR_STEPS.contains(&check),
     };
     let workload = workload.filter(|_| scripted == HasSteps::No);
     let Some(entry) = suite.take("checks") else {
+        if is_eventual && fits("linearizable") {
+            let message = "this store is eventually consistent (`converges`), and the checks of this workload ask for more";
+            out.push(
+                Diagnostic::new(suite.place().clone(), message)
+                    .help("use the workload `set`, `counter` or `log`, or name the `checks`"),
+            );
+        }
         return all_that_fit(system, finish, &fits, vocabulary, out)
             .filter(|_| workload.is_some() || scripted == HasSteps::Yes);
     };
@@ -160,11 +178,22 @@ fn all_that_fit(
     for check in vocabulary.checks.iter().filter(fits) {
         let place = super::SourceSpan::file(0..0);
         let mut fields = Fields::none(format!("`{}`", check.entry.name), place);
-        let settings = settings::read(check.entry.settings, &mut fields, &Scope::default(), out)?.params;
+        let mut settings = settings::read(check.entry.settings, &mut fields, &Scope::default(), out)?.params;
+        settings.0.extend(system.description.and_then(|store| promised(store, check.entry.name)));
         let timeout_ns = super::known(TIMEOUT);
         checks.push(CheckUse { check: check.entry.name.to_owned(), named: false, timeout_ns, settings });
     }
     Some(checks)
+}
+
+/// The setting of a check that asks no more than the store promises.
+fn promised(store: &Description, check: &str) -> Option<(String, Param)> {
+    let (setting, word) = match check {
+        "isolation" => ("level", store.isolation.as_deref()?),
+        "log-order" => ("tail", store.converges_ns.map(|_| "may-lag")?),
+        _ => return None,
+    };
+    Some((setting.to_owned(), Param::Text(word.to_owned())))
 }
 
 fn check(
@@ -184,12 +213,14 @@ fn check(
             let name = system.entry.name;
             format!("`{}` is judged from the traces of the nodes, and `{name}` writes none", named.name)
         }),
-        EvidenceSource::Model | EvidenceSource::FinalReads => {
-            workload.filter(|workload| !workload.checks.contains(&named.name)).map(|workload| {
+        EvidenceSource::Model | EvidenceSource::FinalReads => workload
+            .filter(|workload| {
+                !workload.checks.contains(&named.name) && !workload.optional_checks.contains(&named.name)
+            })
+            .map(|workload| {
                 let name = workload.entry.name;
                 format!("`{}` cannot judge the workload `{name}`", named.name)
-            })
-        }
+            }),
         EvidenceSource::Any => None,
     };
     if let Some(message) = misfit {

@@ -139,6 +139,10 @@ pub(in super::super) fn fault(
     fields.finish(out);
     let (weight, read) = (weight?, read?);
     if let Some(system) = system.entry {
+        if let Some(why) = system.loses_state(named.name) {
+            let message = format!("a violation after `{}` may be no bug of the store", named.name);
+            out.warn(Diagnostic::new(named.place.clone(), message).label(why));
+        }
         for lack in (found.needs)(&read.params).missing(&system.capabilities) {
             let message =
                 format!("`{}` as it stands here cannot be done to `{}`", named.name, system.entry.name);

@@ -7,22 +7,25 @@
 use super::super::decode::{self, SystemSection};
 use super::super::diagnostics::{Diagnostics, SourceSpan};
 use super::super::settings;
-use super::super::tree::{MapEntry, Quoting, YamlNode, YamlScalar, YamlValue};
-use super::super::vocabulary::{SystemEntry, Vocabulary};
+use super::super::tree::{self, MapEntry, Quoting, YamlNode, YamlScalar, YamlValue};
+use super::super::vocabulary::{SystemEntry, Vocabulary, WorkloadEntry};
 
 /// What of `system` says nothing about the store itself.
 const KEPT: [&str; 4] = ["nodes", "spares", "data", "network"];
 /// What of `workload` says nothing about what is called.
-const CLIENTS: [&str; 4] = ["clients", "rate", "keys", "op-timeout"];
+const CLIENTS: [&str; 3] = ["clients", "rate", "op-timeout"];
+/// Solutions of exercises are not written for speed.
+const MAELSTROM_RATE: &str = "50/s";
 
-/// Changes the tree of a suite so that it runs on this store. Returns what was changed.
+/// Changes the tree of a suite so that it runs on this store, with the workload `kind` if one is named. Returns the changes.
 pub(in super::super) fn adapt(
     root: &mut YamlNode,
     store: &SystemEntry,
+    kind: Option<&str>,
     vocabulary: &Vocabulary,
 ) -> Vec<String> {
     let mut notes = Vec::new();
-    let name = store.entry.name;
+    let name = store.file.as_deref().unwrap_or(store.entry.name);
     let YamlValue::Map(suite) = &mut root.value else { return notes };
     for (key, why) in [
         ("checks", "all checks that fit are made"),
@@ -46,38 +49,74 @@ pub(in super::super) fn adapt(
         );
     }
     if let Some(workload) = suite.iter_mut().find(|entry| entry.key == "workload") {
-        calls(&mut workload.value, store, vocabulary, &workload.key_place, &mut notes);
+        calls(&mut workload.value, store, kind, vocabulary, &workload.key_place, &mut notes);
     }
     faults(suite, store, vocabulary, &mut notes);
     notes
 }
 
-/// Lets the clients read and write registers if the store does not know what the suite calls.
+/// Replaces the workload if the user names another one, or if the store does not have its functions.
 fn calls(
     workload: &mut YamlNode,
     store: &SystemEntry,
+    kind: Option<&str>,
     vocabulary: &Vocabulary,
     place: &SourceSpan,
     notes: &mut Vec<String>,
 ) {
-    let ops = store.capabilities.ops;
     let YamlValue::Map(entries) = &mut workload.value else { return };
-    let kind = entries.iter().find(|entry| entry.key == "kind").map(|entry| &entry.value.value);
-    let Some(YamlValue::Scalar(kind)) = kind else { return };
-    let Some(found) = vocabulary.workload(&kind.text) else { return };
-    let called = (found.functions)(&settings::defaults(found.entry.settings));
-    let Some(missing) = called.into_iter().find(|function| !ops.contains(function)) else { return };
-    notes.push(format!(
-        "{} has no `{missing}`: its clients call what it has of read, write and cas",
-        store.entry.name
-    ));
-    entries.retain(|entry| CLIENTS.contains(&entry.key.as_str()));
-    let entry =
-        |key: &str, value: YamlNode| MapEntry { key: key.to_owned(), key_place: place.clone(), value };
-    let mix = [("read", "5"), ("write", "4"), ("cas", "1")].into_iter().filter(|(op, _)| ops.contains(op));
-    let mix = mix.map(|(op, weight)| entry(op, text(weight, place))).collect();
-    entries.push(entry("kind", text("register", place)));
-    entries.push(entry("mix", YamlNode { place: place.clone(), value: YamlValue::Map(mix) }));
+    let wanted = match (kind, store.description.and_then(|store| store.maelstrom)) {
+        (Some(kind), _) => format!("kind: {kind}"),
+        (None, Some(exercise)) => format!("{}, rate: {MAELSTROM_RATE}", exercise.workload()),
+        (None, None) => match substitute(entries, store, vocabulary) {
+            Some(wanted) => wanted,
+            None => return,
+        },
+    };
+    let Some(mut read) = tree::parse(&format!("{{ {wanted} }}"), &mut Diagnostics::default()) else { return };
+    move_to(&mut read, place);
+    let YamlValue::Map(new) = read.value else { return };
+    entries.retain(|entry| {
+        CLIENTS.contains(&entry.key.as_str()) && new.iter().all(|other| other.key != entry.key)
+    });
+    entries.extend(new);
+    notes.push(format!("the workload for {} is `{wanted}`", store.entry.name));
+}
+
+/// The entries of a workload that the store can perform. `None` if it can perform the given one, or none at all.
+fn substitute(given: &[MapEntry], store: &SystemEntry, vocabulary: &Vocabulary) -> Option<String> {
+    let has = |function: &&str| store.capabilities.ops.contains(function);
+    let fits = |workload: &WorkloadEntry| {
+        (workload.functions)(&settings::defaults(workload.entry.settings)).iter().all(has)
+    };
+    let YamlValue::Scalar(kind) = &given.iter().find(|entry| entry.key == "kind")?.value.value else {
+        return None;
+    };
+    // Only sets, counters and logs have a check for stores that agree in the end.
+    let is_eventual = store.description.is_some_and(|store| store.converges_ns.is_some());
+    let is_judged =
+        |workload: &WorkloadEntry| !is_eventual || !matches!(workload.entry.name, "register" | "append");
+    if vocabulary.workload(&kind.text).is_none_or(|given| fits(given) && is_judged(given)) {
+        return None;
+    }
+    if !is_eventual && ["read", "write"].iter().all(has) && !has(&"cas") {
+        return Some("kind: register, mix: { read: 5, write: 4 }".to_owned());
+    }
+    match vocabulary.workloads.iter().find(|workload| fits(workload) && is_judged(workload)) {
+        Some(workload) => Some(format!("kind: {}", workload.entry.name)),
+        None => has(&"acquire").then(|| "kind: lock, writes: plain".to_owned()),
+    }
+}
+
+/// Lets a part that the suite file does not have point at a place that it has.
+fn move_to(node: &mut YamlNode, place: &SourceSpan) {
+    node.place = place.clone();
+    if let YamlValue::Map(entries) = &mut node.value {
+        for entry in entries {
+            entry.key_place = place.clone();
+            move_to(&mut entry.value, place);
+        }
+    }
 }
 
 /// Leaves faults out that cannot be done to the store.
@@ -101,6 +140,7 @@ fn faults(suite: &mut Vec<MapEntry>, store: &SystemEntry, vocabulary: &Vocabular
         if needs.programs {
             lacks.push("the programs of the suite are builds of another store".to_owned());
         }
+        lacks.extend(store.loses_state(&used.fault));
         if let Some(why) = lacks.first() {
             notes.push(format!("`{}` is left out: {why}", used.fault));
         }
@@ -119,7 +159,9 @@ fn strike_any(node: &mut YamlNode) {
         YamlValue::Map(entries) => entries.iter_mut().for_each(|entry| strike_any(&mut entry.value)),
         YamlValue::List(items) => {
             let needs_role = |item: &YamlNode| matches!(&item.value, YamlValue::Scalar(word) if OF_ROLES.contains(&word.text.as_str()));
-            items.retain(|item| !needs_role(item));
+            if !items.iter().all(needs_role) {
+                items.retain(|item| !needs_role(item));
+            }
             items.iter_mut().for_each(strike_any);
         }
         YamlValue::Scalar(word) if matches!(word.text.as_str(), "leader" | "follower") => {

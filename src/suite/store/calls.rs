@@ -1,17 +1,14 @@
 //! `client:` of a store file: how a client speaks to the store, and what the answers mean.
 
 use stores::described::outcome::{Meanings, Pattern};
-use stores::described::{CallStep, CallTemplate, ClientDescription, OPS, Transport};
+use stores::described::{CallStep, CallTemplate, ClientDescription, FUNCTIONS, Transport};
 
 use super::super::diagnostics::{Diagnostic, Diagnostics};
 use super::super::fields::{Fields, items, scalar};
 use super::super::tree::{YamlNode, YamlValue};
 use super::requests::{port, request};
-use super::{Known, command};
+use super::{Known, choice, command};
 use crate::suggest;
-
-/// What the texts of calls may hold.
-pub(super) const OF_CALLS: [&str; 4] = ["key", "value", "expected", "new"];
 
 /// Statuses that servers also send after they have begun to change something.
 const NEVER_SURE: [&str; 4] = ["500", "502", "503", "504"];
@@ -25,29 +22,30 @@ pub(super) fn read(
     let entry = store.require("client", example, out)?;
     let mut fields = Fields::of(&entry.value, "`client`", out)?.at(entry.key_place.clone());
     let port = fields.require("port", "port: 8000", out).and_then(|entry| port(&entry.value, out));
-    let program = command(&mut fields, "program", known, out);
+    let program = command(&mut fields, "program", &known.and(["folder"]), out);
     let shared = meanings(&mut fields, out);
     let mut calls = Vec::new();
-    for op in OPS {
+    let names = FUNCTIONS.map(|(name, _)| name);
+    for (op, placeholders) in FUNCTIONS {
         let Some(entry) = fields.take(op) else { continue };
         if !program.is_empty() {
             let message = format!("`{op}` has a request, and a program speaks for the client");
             out.push(Diagnostic::new(entry.key_place.clone(), message).help("name it under `calls` instead"));
             continue;
         }
-        if let Some(steps) = steps(&entry.value, op, known, &shared, out) {
+        if let Some(steps) = steps(&entry.value, op, &known.and(placeholders.iter().copied()), &shared, out) {
             calls.push(CallTemplate { op: op.to_owned(), steps });
         }
     }
     if let Some(entry) = fields.take("calls") {
         for item in items(&entry.value) {
             let Some(name) = scalar(item, "the name of a call", out) else { continue };
-            if OPS.contains(&name.text.as_str()) {
+            if names.contains(&name.text.as_str()) {
                 calls.push(CallTemplate { op: name.text.clone(), steps: Vec::new() });
             } else {
                 let message = format!("there is no call `{}`", name.text);
-                let label = suggest::did_you_mean(&name.text, &OPS).unwrap_or_default();
-                let help = format!("a client can {}", suggest::one_of(&OPS));
+                let label = suggest::did_you_mean(&name.text, &names).unwrap_or_default();
+                let help = format!("a client can {}", suggest::one_of(&names));
                 out.push(Diagnostic::new(item.place.clone(), message).label(label).help(help));
             }
         }
@@ -66,7 +64,7 @@ pub(super) fn read(
     }
     fields.finish(out);
     let has = |op: &str| calls.iter().any(|call| call.op == op);
-    if !has("read") && !has("members") {
+    if !["read", "members", "dequeue", "poll", "txn", "acquire", "echo"].into_iter().any(has) {
         let message = "the client reads nothing, so that no run could show anything";
         out.push(
             Diagnostic::new(entry.key_place.clone(), message).help("add `read: { get: \"/kv/{key}\" }`"),
@@ -75,7 +73,7 @@ pub(super) fn read(
     Some(ClientDescription { port: port?, program, calls })
 }
 
-/// One request, or several of which only the last changes anything.
+/// One request, or several.
 fn steps(
     node: &YamlNode,
     op: &str,
@@ -83,12 +81,7 @@ fn steps(
     shared: &Meanings,
     out: &mut Diagnostics,
 ) -> Option<Vec<CallStep>> {
-    let own: &[&str] = match op {
-        "write" | "append" | "add" => &["key", "value"],
-        "cas" => &["key", "expected", "new"],
-        _ => &["key"],
-    };
-    let mut known = known.and(own.iter().copied());
+    let mut known = known.clone();
     let mut steps = Vec::new();
     for item in items(node) {
         let step = step(item, op, &known, shared, out)?;
@@ -145,11 +138,20 @@ fn step(
             }
         }
     }
-    let equals = fields.take("equals").and_then(|entry| {
-        let text = scalar(&entry.value, "a text such as `\"{expected}\"`", out)?.text.clone();
-        known.check(&text, &entry.value.place, out);
-        Some(text)
-    });
+    let mut template = |key| {
+        fields.take(key).and_then(|entry| {
+            let text = scalar(&entry.value, "a text such as `\"{expected}\"`", out)?.text.clone();
+            known.check(&text, &entry.value.place, out);
+            Some(text)
+        })
+    };
+    let (equals, at_least) = (template("equals"), template("at-least"));
+    let base64 = choice(&mut fields, "decode", &[("base64", ())], out).is_some();
+    let changes = choice(&mut fields, "changes", &[("true", true), ("false", false)], out).unwrap_or(false);
+    if request.as_ref().is_some_and(|request| matches!(request.how, Transport::Run(_))) {
+        let help = "write a client program: `raftcheck init --from program`";
+        out.push(Diagnostic::new(node.place.clone(), "a call cannot `run` a command").help(help));
+    }
     fields.finish(out);
     let own = |own: Vec<Pattern>, shared: &[Pattern]| if own.is_empty() { shared.to_vec() } else { own };
     let meanings = Meanings {
@@ -158,7 +160,16 @@ fn step(
         mismatch: own(meanings.mismatch, &shared.mismatch),
         failed: [meanings.failed, shared.failed.clone()].concat(),
     };
-    Some(CallStep { request: request?, meanings, value: value.unwrap_or_default(), take, equals })
+    Some(CallStep {
+        request: request?,
+        meanings,
+        value: value.unwrap_or_default(),
+        take,
+        equals,
+        base64,
+        changes,
+        at_least,
+    })
 }
 
 /// `failed: 421`, `failed: [421, { has: ForwardToLeader }]`, and the same for the other rows.
@@ -178,7 +189,7 @@ fn pattern(node: &YamlNode, row: &str, out: &mut Diagnostics) -> Option<Pattern>
             let entry = fields.take(name)?;
             scalar(&entry.value, "a text", out).map(|scalar| scalar.text.clone())
         };
-        let (code, has) = (text("status", out), text("has", out));
+        let (code, has, lacks) = (text("status", out), text("has", out), text("lacks", out));
         fields.finish(out);
         if code.is_none() && has.is_none() {
             let help = "write `{ status: 200, has: \"no leader\" }`, or one of the two";
@@ -187,7 +198,7 @@ fn pattern(node: &YamlNode, row: &str, out: &mut Diagnostics) -> Option<Pattern>
             );
             return None;
         }
-        return Some(Pattern { code: code.unwrap_or_default(), has: has.unwrap_or_default() });
+        return Some(Pattern { code: code.unwrap_or_default(), has: has.unwrap_or_default(), lacks });
     }
     let code = scalar(node, "a status such as `404`, or `{ has: text }`", out)?.text.clone();
     if row == "failed" && NEVER_SURE.contains(&code.as_str()) {
@@ -201,5 +212,5 @@ fn pattern(node: &YamlNode, row: &str, out: &mut Diagnostics) -> Option<Pattern>
         );
         return None;
     }
-    Some(Pattern { code, has: String::new() })
+    Some(Pattern { code, ..Pattern::default() })
 }

@@ -7,12 +7,16 @@
 mod adapt;
 mod calls;
 mod requests;
+mod schema;
+pub mod shipped;
 
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use checker::transactions::Consistency;
+use stores::described::maelstrom::Exercise;
 use stores::described::{
-    Description, Keeps, MemberList, MemberScope, NodeFile, StoreSetting, WriteTime, placeholders,
+    Description, FUNCTIONS, Keeps, MemberList, MemberScope, NodeFile, StoreSetting, WriteTime, placeholders,
 };
 
 use super::diagnostics::{Diagnostic, Diagnostics, Problems, SourceSpan};
@@ -21,13 +25,17 @@ use super::settings::{malformed, word};
 use super::tree::{self, YamlNode, YamlValue};
 use super::{characters, encoding, scalars};
 use crate::suggest;
+pub(super) use adapt::adapt;
+pub use schema::store_schema;
 
 /// What every text about a node may hold.
-const OF_NODES: [&str; 7] = ["name", "number", "address", "port", "data", "folder", "count"];
+const OF_NODES: [&str; 8] = ["name", "number", "index", "address", "port", "data", "folder", "count"];
 /// What the text for one member of a list may hold.
-const OF_MEMBERS: [&str; 4] = ["name", "number", "address", "port"];
+const OF_MEMBERS: [&str; 5] = ["name", "number", "index", "address", "port"];
 
-pub(super) use adapt::adapt;
+/// How long the nodes of a Maelstrom program get to agree, as in Maelstrom, and to accept writes again.
+const MAELSTROM_CONVERGES_NS: u64 = 10_000_000_000;
+const MAELSTROM_RECOVERY_NS: u64 = 30_000_000_000;
 
 /// Reads a store file. `folder` is where it lies.
 pub fn read_store(file: &str, bytes: &[u8], folder: &Path) -> Result<Description, Problems> {
@@ -99,20 +107,29 @@ fn store(root: &YamlNode, folder: &Path, out: &mut Diagnostics) -> Option<Descri
     let (first_start, start) = starts(&mut fields, &known, out);
     let files = files(&mut fields, &known, out);
     let environment = pairs(&mut fields, "environment", &known, out);
-    let version = command(&mut fields, "version", &chosen, out);
-    let client = calls::read(&mut fields, &chosen, out);
+    let version = command(&mut fields, "version", &chosen.and(["folder"]), out);
+    let build = command(&mut fields, "build", &chosen.and(["folder"]), out);
+    let maelstrom = choice(&mut fields, "maelstrom", &Exercise::ALL, out);
+    let client = match maelstrom {
+        Some(exercise) => Some(exercise.client()),
+        // The name of the exercise is wrong, and that was said.
+        None if fields.take("maelstrom").is_some() => None,
+        None => calls::read(&mut fields, &chosen, out),
+    };
     let mut probe = |name, out: &mut Diagnostics| {
         let entry = fields.take(name)?;
         requests::probe(&entry.value, name, &known, out)
     };
     let (ready, leader) = (probe("ready", out), probe("leader", out));
     let prepare = fields.take("prepare").and_then(|entry| requests::prepare(&entry.value, &known, out));
-    let keeps = fields.take("keeps").and_then(|entry| {
-        let text = &scalar(&entry.value, "`everything` or `nothing`", out)?.text;
-        word(&entry.value, text, &["everything", "nothing"], "keeps", out)
-    });
+    let keeps =
+        choice(&mut fields, "keeps", &[("everything", Keeps::Everything), ("nothing", Keeps::Nothing)], out);
+    let ordinary_user = choice(&mut fields, "user", &[("root", false), ("ordinary", true)], out);
+    let levels: Vec<_> = Consistency::ALL.iter().map(|(_, name)| (*name, *name)).collect();
+    let isolation = choice(&mut fields, "isolation", &levels, out);
     let mut time = |name, out: &mut Diagnostics| time(&mut fields, name, out);
     let (recovery_ns, startup_ns) = (time("recovery", out), time("startup", out));
+    let converges_ns = Some(time("converges", out)).filter(|ns| *ns > 0);
     let start_interval_ns = time("start-interval", out);
     let mut text = |name, out: &mut Diagnostics| {
         let entry = fields.take(name)?;
@@ -136,11 +153,34 @@ fn store(root: &YamlNode, folder: &Path, out: &mut Diagnostics) -> Option<Descri
         ready,
         leader,
         client: client?,
-        recovery_ns,
+        recovery_ns: if recovery_ns == 0 && maelstrom.is_some() {
+            MAELSTROM_RECOVERY_NS
+        } else {
+            recovery_ns
+        },
         startup_ns,
         start_interval_ns,
-        keeps: if keeps == Some("nothing") { Keeps::Nothing } else { Keeps::Everything },
+        keeps: keeps.or(maelstrom.map(|_| Keeps::Nothing)).unwrap_or_default(),
+        build,
+        ordinary_user: ordinary_user.unwrap_or(false),
+        converges_ns: converges_ns
+            .or(maelstrom.is_some_and(Exercise::is_eventual).then_some(MAELSTROM_CONVERGES_NS)),
+        isolation: isolation.map(str::to_owned),
+        maelstrom,
     })
+}
+
+/// The value of a key that is one of some words.
+fn choice<T: Copy>(
+    fields: &mut Fields<'_>,
+    key: &'static str,
+    values: &[(&'static str, T)],
+    out: &mut Diagnostics,
+) -> Option<T> {
+    let node = &fields.take(key)?.value;
+    let words: Vec<&str> = values.iter().map(|(word, _)| *word).collect();
+    let found = word(node, &scalar(node, &suggest::one_of(&words), out)?.text, &words, key, out)?;
+    values.iter().find(|(word, _)| *word == found).map(|(_, value)| *value)
 }
 
 /// `settings: { reads: [verify, local] }`.
@@ -154,7 +194,9 @@ fn settings(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Vec<StoreSetting>
         );
         return Vec::new();
     };
-    let reserved = |name: &str| OF_NODES.contains(&name) || calls::OF_CALLS.contains(&name);
+    let reserved = |name: &str| {
+        OF_NODES.contains(&name) || FUNCTIONS.iter().any(|(_, placeholders)| placeholders.contains(&name))
+    };
     let mut choices = Vec::new();
     for entry in entries {
         if reserved(&entry.key)

@@ -85,7 +85,7 @@ fn a_suite_of_another_store_runs_on_this_one_without_what_it_cannot_do() {
                  checks: [linearizable, election-safety]\nthresholds: { ops_ok: [count>=3000] }\nexpect: safe\n";
     let vocabulary = with_store(vocabulary(), "my-kv.yaml", my_kv());
     let read = read_file_for(
-        "my-kv.yaml",
+        ("my-kv.yaml", None),
         "theirs.yaml",
         suite.as_bytes(),
         &["reads=local".to_owned()],
@@ -103,7 +103,7 @@ fn a_suite_of_another_store_runs_on_this_one_without_what_it_cannot_do() {
     assert!(suite.checks.iter().any(|check| check.check == "linearizable"));
     assert!(
         notes.iter().any(|note| note.contains("transfer-leader"))
-            && notes.iter().any(|note| note.contains("cas")),
+            && notes.iter().any(|note| note.contains("mix: { read: 5, write: 4 }")),
         "{notes:?}"
     );
 }
@@ -114,4 +114,19 @@ fn a_suite_names_its_store_file() {
     assert_eq!(of("./my-kv.yaml").as_deref(), Some("./my-kv.yaml"));
     assert_eq!(of("raftkv"), None);
     assert_eq!(store_file_of(b"- no suite"), None);
+}
+
+#[test]
+fn every_store_that_comes_with_raftcheck_is_read_and_fits_the_schema() {
+    use super::schema::{invalid, yaml};
+    use crate::suite::{shipped, store_schema};
+    for name in shipped::names() {
+        let (file, text) = shipped::files(name).next().unwrap();
+        let store =
+            read_store(file, text.as_bytes(), "/".as_ref()).unwrap_or_else(|problems| panic!("{problems}"));
+        assert_eq!(store.name, name);
+        assert!(!store.install.is_empty() && !store.about.is_empty(), "{name}");
+        assert_eq!(invalid(&store_schema(), &yaml(text), name), None);
+    }
+    assert!(invalid(&store_schema(), &yaml("name: a\nstart: b\nreddy: {}"), "store").is_some());
 }

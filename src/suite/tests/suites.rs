@@ -11,7 +11,7 @@ use stores::intern;
 
 use super::schema::{invalid, yaml};
 use crate::suite::registries::vocabulary_of;
-use crate::suite::{EvidenceSource, Suite, is_suite, read, read_file, schema, vocabulary};
+use crate::suite::{Suite, WorkloadEntry, is_suite, read, read_file, schema, vocabulary};
 
 fn suites(directory: &Path, found: &mut Vec<PathBuf>) {
     for entry in fs::read_dir(directory).expect("the suites can be listed") {
@@ -58,13 +58,23 @@ fn every_example_is_read_and_its_own() {
     let head = "version: 1\nname: example\nduration: 30s\n";
     for system in &words.systems {
         let example = &system.entry.example;
-        let suite = accept(&format!("{head}system: {example}\nworkload: {{ kind: register }}\n"));
+        let source = |kind| format!("{head}system: {example}\nworkload: {{ kind: {kind} }}\n");
+        let kinds = [("write", "register, mix: { write: 1 }"), ("enqueue", "queue"), ("add", "set")];
+        let fitting = kinds.iter().find(|(function, _)| system.capabilities.ops.contains(function));
+        let suite = accept(&source(fitting.expect("each store takes one of these workloads").1));
         assert_eq!(suite.system.system, system.entry.name);
     }
+    let of_redis = format!("{head}system: {{ use: redis-sentinel }}\n");
     let head = format!("{head}system: {{ use: raftkv }}\n");
+    let doing = |workload: &WorkloadEntry| {
+        format!(
+            "{}{}",
+            if workload.entry.name == "append" { &head } else { &of_redis },
+            workload.entry.example
+        )
+    };
     for workload in &words.workloads {
-        let suite = accept(&format!("{head}{}", workload.entry.example));
-        assert_eq!(suite.workload.kind, workload.entry.name);
+        assert_eq!(accept(&doing(workload)).workload.kind, workload.entry.name);
     }
     let head = format!("{head}workload: {{ kind: register }}\n");
     for fault in &words.faults {
@@ -76,12 +86,11 @@ fn every_example_is_read_and_its_own() {
             suite.faults.expect("there are faults").mix.iter().any(|used| used.fault == fault.entry.name)
         );
     }
-    // The workload that every check of a history fits, but for those of what only steps call.
-    let of_workload = head.replace("kind: register", "kind: append");
-    let of_steps = "version: 1\nname: example\nsystem: { use: raftkv }\nsteps: [{ campaign: n1 }]\n";
     for check in &words.checks {
-        let fits = words.workloads.iter().any(|workload| workload.checks.contains(&check.entry.name));
-        let head = if fits || check.evidence != EvidenceSource::Model { &of_workload } else { of_steps };
+        let fits = |workload: &&WorkloadEntry| {
+            [workload.checks, workload.optional_checks].concat().contains(&check.entry.name)
+        };
+        let head = words.workloads.iter().find(fits).map_or_else(|| head.clone(), doing);
         let suite = accept(&format!("{head}{}\n", check.entry.example));
         assert!(suite.checks.iter().any(|used| used.check == check.entry.name), "{}", check.entry.example);
     }

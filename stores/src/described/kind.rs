@@ -30,7 +30,7 @@ pub fn kind(description: &'static Description) -> SystemKind {
         name: intern::text(&description.name),
         summary: intern::text(&description.about),
         settings: &[],
-        example: intern::text(&format!("{{ use: ./{}.yaml, nodes: 3 }}", description.name)),
+        example: intern::text(&format!("{{ use: {}, nodes: 3 }}", description.name)),
         recovery,
         rules: (!description.settings.is_empty()).then(|| &*Box::leak(Box::new(rules(description)))),
         failpoints: &[],

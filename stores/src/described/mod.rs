@@ -6,9 +6,12 @@
 //!
 //! Invariant: what an answer means is said by one table ([`outcome`]), and an answer that no row fits is unknown.
 
+mod answers;
 mod calls;
+mod commands;
 mod fill;
 mod kind;
+pub mod maelstrom;
 mod node;
 pub mod outcome;
 mod probe;
@@ -66,6 +69,23 @@ pub struct Description {
     pub start_interval_ns: u64,
     /// What a node still has after it was killed.
     pub keeps: Keeps,
+    /// A command that makes the programs of the store. It runs in `folder`, once before the first run.
+    pub build: Vec<String>,
+    /// Whether the nodes run as a user other than root.
+    pub ordinary_user: bool,
+    /// For an eventually consistent store: the time after healing in which all nodes agree, in nanoseconds.
+    pub converges_ns: Option<u64>,
+    /// The isolation level that its transactions promise. `None`: the strictest.
+    pub isolation: Option<String>,
+    /// The exercise, if `start` is a program that speaks the protocol of Maelstrom.
+    pub maelstrom: Option<maelstrom::Exercise>,
+}
+
+impl Description {
+    /// Whether clients can call this function.
+    pub fn has(&self, function: &str) -> bool {
+        self.client.calls.iter().any(|call| call.op == function)
+    }
 }
 
 /// What a suite can choose: `reads: [verify, local]`. The first value applies where it says nothing.
@@ -205,7 +225,7 @@ pub struct ClientDescription {
 pub struct CallTemplate {
     /// Its name in histories: `read`, `write`, `cas`...
     pub op: String,
-    /// Its requests, one after the other, to the same node. Only the last one may change anything. A program has none.
+    /// Its requests, one after the other, to the same node. A program has none.
     pub steps: Vec<CallStep>,
 }
 
@@ -222,7 +242,31 @@ pub struct CallStep {
     pub take: Vec<(String, String)>,
     /// What the value has to be for the call to go on; anything else is a mismatch.
     pub equals: Option<String>,
+    /// Whether the value in the answer is written in base64.
+    pub base64: bool,
+    /// Whether this request changes something although it is not the last. After it, no answer proves a failure.
+    pub changes: bool,
+    /// The smallest number that is a success. A smaller one is an unknown outcome.
+    pub at_least: Option<String>,
 }
 
-/// The functions that a description can have, as histories name them.
-pub const OPS: [&str; 7] = ["read", "write", "cas", "delete", "append", "add", "members"];
+/// The functions that a description can have, as histories name them. Each comes with the placeholders of its requests.
+pub const FUNCTIONS: [(&str, &[&str]); 17] = [
+    ("read", &["key"]),
+    ("write", &["key", "value"]),
+    ("cas", &["key", "expected", "new"]),
+    ("delete", &["key"]),
+    ("append", &["key", "value"]),
+    ("add", &["key", "value"]),
+    ("members", &["key"]),
+    ("increment", &["key", "value"]),
+    ("enqueue", &["key", "value"]),
+    ("dequeue", &["key"]),
+    ("send", &["key", "value"]),
+    ("poll", &["key", "offset"]),
+    ("txn", &["key", "steps"]),
+    ("acquire", &["key", "owner"]),
+    ("release", &["key", "owner"]),
+    ("fenced-write", &["key", "lock", "token", "value"]),
+    ("echo", &["key", "value"]),
+];

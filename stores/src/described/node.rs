@@ -6,14 +6,16 @@
 use std::fs;
 use std::io;
 use std::net::{IpAddr, SocketAddr};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use serde_json::json;
 
 use super::calls::TemplateClient;
+use super::commands::{self, AS_ORDINARY_USER, resolve};
 use super::fill::{Escaping, PlaceholderValues, fill, fill_all};
+use super::maelstrom::Maelstrom;
 use super::probe::{Watcher, run, says_yes};
 use super::program::{NoAnswer, ProgramClient};
 use super::wire::Wire;
@@ -28,8 +30,6 @@ use crate::system::{
     Capabilities, Direct, NodeCommand, NodeSpec, ReadMode, System, Unavailable, View, WriteMode,
 };
 
-/// Where programs are looked for beside the search path: servers often lie there, and ordinary users do not have them on theirs.
-const MORE_PLACES: [&str; 3] = ["/usr/sbin", "/usr/local/sbin", "/sbin"];
 /// How long one try to prepare a new cluster may take.
 const PREPARE_LIMIT: Duration = Duration::from_secs(5);
 /// Between two tries to prepare a new cluster.
@@ -42,6 +42,7 @@ pub struct Described {
     settings: PlaceholderValues,
     ops: &'static [&'static str],
     watcher: Watcher,
+    maelstrom: Option<Arc<Maelstrom>>,
 }
 
 impl Described {
@@ -61,16 +62,23 @@ impl Described {
             settings.insert(name.clone(), value.clone());
         }
         let ops = intern::texts(description.client.calls.iter().map(|call| call.op.as_str()));
-        Ok(Self { description: Arc::new(description), settings, ops, watcher: Watcher::new() })
+        let maelstrom = description.maelstrom.map(|exercise| Arc::new(Maelstrom::new(exercise)));
+        Ok(Self { description: Arc::new(description), settings, ops, maelstrom, watcher: Watcher::new() })
+    }
+
+    /// The placeholders that are the same for all nodes.
+    fn of_store(&self) -> PlaceholderValues {
+        let mut names = self.settings.clone();
+        names.insert("folder".to_owned(), self.description.folder.display().to_string());
+        names
     }
 
     /// What the placeholders of a node stand for.
     fn names(&self, node: &NodeSpec) -> PlaceholderValues {
-        let mut names = self.settings.clone();
+        let mut names = self.of_store();
         names.extend(self.member(node.id, node.address));
         names.insert("count".to_owned(), node.members.len().to_string());
         names.insert("data".to_owned(), node.data_dir.display().to_string());
-        names.insert("folder".to_owned(), self.description.folder.display().to_string());
         for list in &self.description.lists {
             let count = if list.of == MemberScope::First { 1 } else { node.members.len() };
             let members = node.members.iter().take(count);
@@ -88,6 +96,7 @@ impl Described {
         [
             ("name", node.to_string()),
             ("number", node.0.to_string()),
+            ("index", node.0.saturating_sub(1).to_string()),
             ("address", address.to_string()),
             ("port", port),
         ]
@@ -114,35 +123,11 @@ impl Described {
         home: NodeId,
         op_timeout: Duration,
     ) -> ProgramClient {
-        let command = self.resolve(fill_all(&self.description.client.program, &self.settings));
+        let command =
+            resolve(&self.description.folder, fill_all(&self.description.client.program, &self.of_store()));
         let port = self.description.client.port;
         ProgramClient::new(command, (port, &self.settings), members, home, op_timeout)
     }
-
-    /// The command with programs and files of the description found.
-    fn resolve(&self, words: Vec<String>) -> Vec<String> {
-        let beside = |word: &String| {
-            let path = self.description.folder.join(word);
-            if path.is_file() { path.display().to_string() } else { word.clone() }
-        };
-        let mut words: Vec<String> = words.iter().map(beside).collect();
-        if let Some(program) = words.first_mut()
-            && let Some(found) = find(program)
-        {
-            *program = found.display().to_string();
-        }
-        words
-    }
-}
-
-/// Where a program lies; `None` if it is nowhere.
-fn find(program: &str) -> Option<PathBuf> {
-    if program.contains('/') {
-        return Some(PathBuf::from(program)).filter(|path| path.is_file());
-    }
-    let search = std::env::var_os("PATH").unwrap_or_default();
-    let places = std::env::split_paths(&search).chain(MORE_PLACES.map(PathBuf::from));
-    places.map(|place| place.join(program)).find(|path| path.is_file())
 }
 
 impl System for Described {
@@ -164,27 +149,14 @@ impl System for Described {
     }
 
     fn probe(&self) -> Result<String, Unavailable> {
-        let description = &self.description;
-        for words in [&description.start, &description.client.program] {
-            let command = self.resolve(fill_all(words, &self.settings));
-            let Some(program) = command.first() else { continue };
-            if find(program).is_none() {
-                let fix = match description.install.as_str() {
-                    "" => format!("install it, or write its path in the description of {}", description.name),
-                    install => install.to_owned(),
-                };
-                return Err(Unavailable { what: format!("{program} is not on this host"), fix });
-            }
-        }
-        let version = (!description.version.is_empty())
-            .then(|| run(&self.resolve(fill_all(&description.version, &self.settings))))
-            .flatten();
-        let first = version.and_then(|said| Some(said.text.lines().next()?.trim().to_owned()));
-        Ok(first.unwrap_or_else(|| "version unknown".to_owned()))
+        commands::installed(&self.description, &self.of_store())
     }
 
     fn lay_out(&self, node: &NodeSpec) -> io::Result<()> {
         let own = node.data_dir.parent().unwrap_or(&node.data_dir);
+        if let Some(maelstrom) = &self.maelstrom {
+            maelstrom.start_services()?;
+        }
         fs::create_dir_all(own.join("tmp"))?;
         fs::create_dir_all(own.join("home"))?;
         let names = self.names(node);
@@ -197,6 +169,10 @@ impl System for Described {
                 fs::create_dir_all(folder)?;
             }
             fs::write(&path, fill(&file.text, &names, Escaping::Plain))?;
+            // A power failure must not take these files away. The store has not written them, so it would not be to blame.
+            for part in path.ancestors().take_while(|part| part.starts_with(&node.data_dir)) {
+                fs::File::open(part)?.sync_all()?;
+            }
         }
         Ok(())
     }
@@ -206,7 +182,14 @@ impl System for Described {
         let first = !description.first_start.is_empty() && self.is_new(node);
         let words = if first { &description.first_start } else { &description.start };
         let names = self.names(node);
-        let mut words = self.resolve(fill_all(words, &names)).into_iter();
+        let mut words = resolve(&self.description.folder, fill_all(words, &names));
+        if let Some(maelstrom) = &self.maelstrom {
+            words.splice(..0, maelstrom.host_command(node));
+        }
+        if description.ordinary_user {
+            words.splice(..0, AS_ORDINARY_USER.map(str::to_owned));
+        }
+        let mut words = words.into_iter();
         let program = words.next().unwrap_or_default().into();
         let own = node.data_dir.parent().unwrap_or(&node.data_dir);
         let mut env =
@@ -239,10 +222,19 @@ impl System for Described {
             loop {
                 let why = match &probe.request.how {
                     Transport::Client => match program.ask(&json!({ "op": "prepare" })).await {
-                        Ok(answer) if answer.get("ok").is_some() => return Ok(()),
+                        Ok(answer) if answer.get("ok").is_some_and(|ok| *ok != false) => return Ok(()),
                         Ok(answer) => answer.to_string(),
                         Err(NoAnswer::NotAsked(why) | NoAnswer::Unclear(why)) => why,
                     },
+                    Transport::Run(words) => {
+                        let words = resolve(&self.description.folder, fill_all(words, &names));
+                        let shown = words.join(" ");
+                        match tokio::task::spawn_blocking(move || run(&words)).await.ok().flatten() {
+                            Some(answer) if says_yes(probe, &answer, &names) => return Ok(()),
+                            Some(answer) => answer.text,
+                            None => format!("`{shown}` failed"),
+                        }
+                    }
                     _ => match wire.ask(address, &probe.request, &names, deadline).await {
                         Ok(answer) if says_yes(probe, &answer, &names) => return Ok(()),
                         Ok(answer) => answer.text,
@@ -258,6 +250,12 @@ impl System for Described {
     }
 
     fn connect(&self, members: &[(NodeId, IpAddr)], home: NodeId, op_timeout: Duration) -> Arc<dyn Client> {
+        let own: Vec<_> = members.iter().copied().filter(|(node, _)| *node == home).collect();
+        if let (Some(maelstrom), [own]) = (&self.maelstrom, &own[..]) {
+            return Arc::new(maelstrom.client(*own, op_timeout));
+        }
+        // Each node of an eventually consistent store must answer for itself.
+        let members = if self.description.converges_ns.is_some() && !own.is_empty() { &own } else { members };
         if !self.description.client.program.is_empty() {
             return Arc::new(self.program_client(members, home, op_timeout));
         }

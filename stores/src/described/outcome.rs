@@ -21,7 +21,7 @@ pub struct Meanings {
     pub failed: Vec<Pattern>,
 }
 
-/// Which answers a row is about. Both parts must fit; an empty part fits all.
+/// Which answers a row is about. All parts must fit; an empty part fits all.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Pattern {
@@ -29,6 +29,8 @@ pub struct Pattern {
     pub code: String,
     /// A part of the answer's text.
     pub has: String,
+    /// A text that is not in the answer.
+    pub lacks: Option<String>,
 }
 
 /// What an answer means.
@@ -48,7 +50,9 @@ pub enum Meaning {
 
 impl Pattern {
     fn fits(&self, answer: &StoreAnswer) -> bool {
-        (self.code.is_empty() || self.code == answer.code) && answer.text.contains(&self.has)
+        (self.code.is_empty() || self.code == answer.code)
+            && answer.text.contains(&self.has)
+            && self.lacks.as_ref().is_none_or(|text| !answer.text.contains(text))
     }
 }
 
@@ -79,7 +83,7 @@ mod tests {
     }
 
     fn pattern(code: &str, has: &str) -> Vec<Pattern> {
-        vec![Pattern { code: code.to_owned(), has: has.to_owned() }]
+        vec![Pattern { code: code.to_owned(), has: has.to_owned(), lacks: None }]
     }
 
     #[test]

@@ -6,10 +6,12 @@
 use std::collections::BTreeMap;
 use std::io::Read;
 use std::net::SocketAddr;
+use std::path::Path;
 use std::process::{Command, Stdio};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
+use super::commands::resolve;
 use super::fill::{Escaping, PlaceholderValues, fill, fill_all};
 use super::resp::connect;
 use super::wire::{StoreAnswer, Wire};
@@ -54,7 +56,8 @@ impl Watcher {
         let deadline = Instant::now() + timeout;
         let ready = match &description.ready {
             Some(probe) => {
-                let answer = self.ask((node, address), &probe.request, names, deadline).await?;
+                let answer =
+                    self.ask(&description.folder, (node, address), &probe.request, names, deadline).await?;
                 if !says_yes(probe, &answer, names) {
                     return None;
                 }
@@ -69,7 +72,7 @@ impl Watcher {
         let answer = match ready {
             // One question is enough where both are answered by it.
             Some((request, answer)) if *request == probe.request => Some(answer),
-            _ => self.ask((node, address), &probe.request, names, deadline).await,
+            _ => self.ask(&description.folder, (node, address), &probe.request, names, deadline).await,
         };
         // A node that serves and does not say who leads does not lead, as far as anybody knows.
         let Some(answer) = answer else { return Some(View::default()) };
@@ -80,13 +83,14 @@ impl Watcher {
 
     async fn ask(
         &self,
+        folder: &Path,
         (node, address): (NodeId, SocketAddr),
         request: &RequestTemplate,
         names: &PlaceholderValues,
         deadline: Instant,
     ) -> Option<StoreAnswer> {
         match &request.how {
-            Transport::Run(words) => self.last_said(node, fill_all(words, names)),
+            Transport::Run(words) => self.last_said(node, resolve(folder, fill_all(words, names))),
             _ => self.wire.ask(address, request, names, deadline).await.ok(),
         }
     }

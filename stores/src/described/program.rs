@@ -4,18 +4,18 @@
 //! does not answer in time, or says something else, or ends, the call is unknown, and a new program takes over. The time is kept
 //! here, whatever the program promises.
 
-use std::io::{BufRead, BufReader, Write};
 use std::net::IpAddr;
 use std::os::unix::process::CommandExt;
-use std::process::{Child, ChildStdin, Command, Stdio};
+use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
-use checker::history::{Op, Outcome, ProcessId, Reply, Value};
+use checker::history::{Op, Outcome, ProcessId, Reply};
 use serde_json::{Value as Json, json};
+use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+use tokio::net::unix::pipe;
 use tokio::sync::Mutex;
-use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 
-use super::calls::value_of;
+use super::answers::{self, text_of, unclear, value_of};
 use super::fill::PlaceholderValues;
 use crate::client::{Client, Completion};
 use crate::ids::{BoxFuture, NodeId};
@@ -39,10 +39,10 @@ pub(super) struct ProgramClient {
 /// A program that runs.
 struct Running {
     child: Child,
-    input: ChildStdin,
-    lines: UnboundedReceiver<String>,
-    /// Whether it has answered.
-    patience: Duration,
+    input: pipe::Sender,
+    output: BufReader<pipe::Receiver>,
+    /// The first line, until it is sent.
+    greeting: Option<String>,
 }
 
 impl Drop for Running {
@@ -63,36 +63,36 @@ impl Running {
             .stdout(Stdio::piped())
             .process_group(0)
             .spawn()?;
-        let (Some(mut input), Some(output)) = (child.stdin.take(), child.stdout.take()) else {
+        let (Some(input), Some(output)) = (child.stdin.take(), child.stdout.take()) else {
             return Err(std::io::ErrorKind::BrokenPipe.into());
         };
-        let (sender, lines) = unbounded_channel();
-        let reader = std::thread::Builder::new().name("client program".to_owned());
-        reader.spawn(move || {
-            for line in BufReader::new(output).lines().map_while(Result::ok) {
-                if sender.send(line).is_err() {
-                    break;
-                }
-            }
-        })?;
-        writeln!(input, "{greeting}")?;
-        Ok(Self { child, input, lines, patience: START_GRACE })
+        let (input, output) =
+            (pipe::Sender::from_owned_fd(input.into())?, pipe::Receiver::from_owned_fd(output.into())?);
+        Ok(Self { child, input, output: BufReader::new(output), greeting: Some(format!("{greeting}\n")) })
     }
 
     /// Sends one line and waits for one. `Err` says why nothing is known.
     async fn ask(&mut self, line: &Json, limit: Duration) -> Result<Json, String> {
-        // Two lines for one call: nobody knows to which call the next one belongs.
-        if let Ok(line) = self.lines.try_recv() {
-            return Err(format!("the client program spoke without being asked: {line}"));
+        // After two lines for one call, nobody knows to which call the next line belongs.
+        if !self.output.buffer().is_empty()
+            || self.output.get_ref().try_read(&mut [0]).is_ok_and(|read| read > 0)
+        {
+            return Err(
+                "the client program printed a line without being asked: log to standard error".to_owned()
+            );
         }
-        writeln!(self.input, "{line}")
-            .map_err(|error| format!("the client program took no call: {error}"))?;
-        match tokio::time::timeout(limit + self.patience, self.lines.recv()).await {
-            Ok(Some(line)) => {
-                self.patience = GRACE;
-                serde_json::from_str(&line).map_err(|_| format!("the client program said: {line}"))
-            }
-            Ok(None) => Err("the client program ended".to_owned()),
+        let grace = if self.greeting.is_some() { START_GRACE } else { GRACE };
+        let request = format!("{}{line}\n", self.greeting.take().unwrap_or_default());
+        let mut answer = String::new();
+        let exchange = async {
+            self.input.write_all(request.as_bytes()).await?;
+            self.output.read_line(&mut answer).await
+        };
+        match tokio::time::timeout(limit + grace, exchange).await {
+            Ok(Ok(0)) => Err("the client program ended".to_owned()),
+            Ok(Ok(_)) => serde_json::from_str(&answer)
+                .map_err(|_| format!("the client program said: {}", answer.trim_end())),
+            Ok(Err(error)) => Err(format!("the client program cannot be reached: {error}")),
             Err(_) => Err("the client program did not answer in time".to_owned()),
         }
     }
@@ -135,10 +135,11 @@ impl ProgramClient {
     }
 
     async fn perform(&self, op: &Op) -> Completion {
-        let (outcome, node) = match self.ask(&line(op)).await {
+        let line = answers::arguments(op).chain([("op", op.name().into())]).collect();
+        let (outcome, node) = match self.ask(&line).await {
             Ok(answer) => (meant(&answer, op), answer.get("node").and_then(node_named)),
             Err(NoAnswer::NotAsked(why)) => (Outcome::Failed(why), None),
-            Err(NoAnswer::Unclear(why)) => (unknown(why, op), None),
+            Err(NoAnswer::Unclear(why)) => (unclear(op, why), None),
         };
         Completion { outcome, node: Some(node.unwrap_or(self.home)) }
     }
@@ -162,66 +163,31 @@ fn node_named(name: &Json) -> Option<NodeId> {
     name.as_str()?.strip_prefix('n')?.parse().ok().map(NodeId)
 }
 
-/// The line of a call: `{"op":"cas","key":"r1","expected":5,"new":7}`.
-fn line(op: &Op) -> Json {
-    let mut line = json!({ "op": op.name(), "key": op.key().to_string() });
-    match op {
-        Op::Write { value, .. } | Op::Append { value, .. } | Op::Add { value, .. } => {
-            line["value"] = json_of(value);
-        }
-        Op::Cas { expected, new, .. } => {
-            line["expected"] = json_of(expected);
-            line["new"] = json_of(new);
-        }
-        Op::Other { argument, .. } => line["value"] = json_of(argument),
-        Op::Read { .. } | Op::Delete { .. } | Op::Members { .. } => {}
-    }
-    line
-}
-
-fn json_of(value: &Value) -> Json {
-    match value {
-        Value::Nil => Json::Null,
-        Value::Int(number) => (*number).into(),
-        Value::Text(text) => (**text).into(),
-        Value::List(items) => items.iter().map(json_of).collect(),
-        // No workload writes one.
-        Value::Word(_) | Value::Set(_) | Value::Map(_) => value.to_string().into(),
-    }
-}
-
-/// What an answer of the program means. Each kind has two names, because both are in use.
+/// The meaning of an answer of the program. It must have exactly one of the known words; `fail` and `info` are those of Jepsen.
 fn meant(answer: &Json, op: &Op) -> Outcome {
-    let word = |names: [&str; 2]| names.into_iter().find_map(|name| answer.get(name));
-    let text = |why: &Json| why.as_str().map_or_else(|| why.to_string(), str::to_owned);
-    if let Some(value) = word(["ok", "value"]) {
-        let nothing = if op.name() == "members" { Value::List(Vec::new()) } else { Value::Nil };
-        let observes = op.is_read() || matches!(op, Op::Other { .. } if !value.is_null());
-        return Outcome::Ok(match value {
-            _ if !observes => Reply::Done,
-            Json::Null => Reply::Value(nothing),
-            value => Reply::Value(value_of(value)),
-        });
+    const WORDS: [&str; 7] = ["ok", "missing", "mismatch", "failed", "fail", "unknown", "info"];
+    let mut found = WORDS.into_iter().filter_map(|word| Some((word, answer.get(word)?)));
+    let only = found.next().filter(|(_, value)| found.next().is_none() && **value != false);
+    match only {
+        Some(("ok", Json::Bool(true))) if answer.get("value").is_some() => {
+            answers::acknowledged(op, &answer["value"])
+        }
+        Some(("ok", value)) if !(value.is_boolean() && answers::has_value(op)) => {
+            answers::acknowledged(op, value)
+        }
+        Some(("missing", _)) if answers::may_find_nothing(op) => answers::acknowledged(op, &Json::Null),
+        Some(("mismatch" | "missing", found)) if op.name() == "cas" => {
+            Outcome::Ok(Reply::Mismatch((!found.is_null() && !found.is_boolean()).then(|| value_of(found))))
+        }
+        Some(("failed" | "fail" | "mismatch", why)) => Outcome::Failed(text_of(why)),
+        Some(("unknown" | "info", why)) => unclear(op, text_of(why)),
+        _ => unclear(op, format!("the client program said: {answer}")),
     }
-    if let Some(found) = answer.get("mismatch").filter(|_| op.name() == "cas") {
-        let found = (!found.is_null() && !found.is_boolean()).then(|| value_of(found));
-        return Outcome::Ok(Reply::Mismatch(found));
-    }
-    match (word(["failed", "fail"]), word(["unknown", "info"])) {
-        (Some(why), None) => Outcome::Failed(text(why)),
-        (None, Some(why)) => unknown(text(why), op),
-        _ if answer.get("missing").is_some() && op.name() == "read" => Outcome::Ok(Reply::Value(Value::Nil)),
-        _ => unknown(format!("the client program said: {answer}"), op),
-    }
-}
-
-fn unknown(why: String, op: &Op) -> Outcome {
-    if op.is_read() { Outcome::Failed(why) } else { Outcome::Unknown(why) }
 }
 
 #[cfg(test)]
 mod tests {
-    use checker::history::Key;
+    use checker::history::{Key, Value};
 
     use super::*;
 
@@ -255,7 +221,13 @@ mod tests {
 
     #[tokio::test]
     async fn silence_nonsense_and_an_end_are_unknown_and_a_new_program_takes_over() {
-        for answer in ["echo hello", "exit 1", r#"echo '{"done": true}'"#] {
+        for answer in [
+            "echo hello",
+            "exit 1",
+            r#"echo '{"ok": false}'"#,
+            r#"echo '{"ok": 1, "failed": "no"}'"#,
+            r#"echo '{"done": true}'"#,
+        ] {
             let client =
                 client(&format!("read greeting; read line; {answer}; read line"), Duration::from_secs(5));
             for value in [1, 2] {

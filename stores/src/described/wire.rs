@@ -2,14 +2,15 @@
 //!
 //! Invariant: a request is sent at most once. [`HttpError::NotSent`] is said only if none of it was.
 
+use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
+use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use reqwest::Method;
 use reqwest::header::{CONTENT_TYPE, HeaderMap, HeaderName, HeaderValue};
 use serde_json::Value as Json;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::sync::Mutex;
 
 use super::fill::{Escaping, PlaceholderValues, fill, fill_all};
 use super::resp::{Connection, connect};
@@ -44,29 +45,50 @@ impl StoreAnswer {
 /// The connections of one client, or of the one who watches the nodes.
 pub(super) struct Wire {
     http: Http,
-    resp: Mutex<Option<Connection>>,
+    /// The idle connections to servers that speak RESP.
+    idle: Mutex<BTreeMap<SocketAddr, Connection>>,
     /// The address that connections come from.
     own: Option<IpAddr>,
     /// How long a node may take until it accepts a connection.
-    patience: Duration,
+    connect_timeout: Duration,
 }
+
+/// The connections that one call uses. Its commands must not move to a new connection: the server would run them outside of the
+/// transaction that the call has opened.
+#[derive(Default)]
+pub(super) struct Session(Vec<(SocketAddr, Connection)>);
 
 impl Wire {
     /// For the calls of one client.
     pub(super) fn for_client(op_timeout: Duration) -> Self {
         let http = Http::for_client(op_timeout);
-        Self { http, resp: Mutex::default(), own: None, patience: op_timeout / 2 }
+        Self { http, idle: Mutex::default(), own: None, connect_timeout: op_timeout / 2 }
     }
 
     /// For questions over the control link, which no fault cuts.
     pub(super) fn for_observer(own: IpAddr) -> Self {
         let http = Http::for_observer(own);
-        Self { http, resp: Mutex::default(), own: Some(own), patience: Duration::from_secs(1) }
+        Self { http, idle: Mutex::default(), own: Some(own), connect_timeout: Duration::from_secs(1) }
     }
 
     /// Sends a request and reads the whole answer.
     pub(super) async fn ask(
         &self,
+        node: SocketAddr,
+        request: &RequestTemplate,
+        names: &PlaceholderValues,
+        deadline: Instant,
+    ) -> Result<StoreAnswer, HttpError> {
+        let mut session = Session::default();
+        let answer = self.ask_in(&mut session, node, request, names, deadline).await;
+        self.keep(session);
+        answer
+    }
+
+    /// The same for one of several requests of a call.
+    pub(super) async fn ask_in(
+        &self,
+        session: &mut Session,
         node: SocketAddr,
         request: &RequestTemplate,
         names: &PlaceholderValues,
@@ -81,7 +103,7 @@ impl Wire {
                 let good = (200..300).contains(&answer.status);
                 Ok(StoreAnswer { code: answer.status.to_string(), good, text, json: None })
             }
-            Transport::Resp(words) => self.resp(node, &fill_all(words, names), deadline).await,
+            Transport::Resp(words) => self.resp(session, node, &fill_all(words, names), deadline).await,
             Transport::Line(line) => {
                 let line = fill(line, names, Escaping::Plain);
                 let late = || HttpError::Unclear("no answer in time".to_owned());
@@ -98,39 +120,44 @@ impl Wire {
         }
     }
 
-    /// Drops what a call has begun on a connection and not finished.
-    pub(super) async fn reset(&self) {
-        *self.resp.lock().await = None;
+    /// Keeps the connections of a finished call for later calls.
+    pub(super) fn keep(&self, session: Session) {
+        self.idle.lock().unwrap_or_else(PoisonError::into_inner).extend(session.0);
     }
 
     async fn resp(
         &self,
+        session: &mut Session,
         node: SocketAddr,
         words: &[String],
         deadline: Instant,
     ) -> Result<StoreAnswer, HttpError> {
-        let mut place = self.resp.lock().await;
-        if !place.as_ref().is_some_and(|open| open.is_open_to(node)) {
-            *place = None;
-            let until = deadline.min(Instant::now() + self.patience);
-            *place = Some(Connection::new(connect(node, self.own, until).await?, node));
-        }
-        let Some(connection) = place.as_mut() else {
-            return Err(HttpError::NotSent("no connection".to_owned()));
+        let open = match session.0.iter().position(|(to, _)| *to == node) {
+            Some(at) => Some(session.0.swap_remove(at).1),
+            None => self
+                .idle
+                .lock()
+                .unwrap_or_else(PoisonError::into_inner)
+                .remove(&node)
+                .filter(|idle| idle.is_open_to(node)),
         };
-        let answer = match tokio::time::timeout_at(deadline.into(), connection.ask(words)).await {
-            Ok(answer) => answer,
-            Err(_) => Err("no answer in time".to_owned()),
+        let mut connection = match open {
+            Some(connection) => connection,
+            None => Connection::new(
+                connect(node, self.own, deadline.min(Instant::now() + self.connect_timeout)).await?,
+                node,
+            ),
         };
-        // A late answer must not be taken for that of the next request.
-        answer.map_err(|why| {
-            *place = None;
-            HttpError::Unclear(why)
-        })
+        // An error drops the connection, so that a late answer is not taken for that of the next request.
+        let answer = tokio::time::timeout_at(deadline.into(), connection.ask(words)).await;
+        let answer =
+            answer.unwrap_or_else(|_| Err("no answer in time".to_owned())).map_err(HttpError::Unclear)?;
+        session.0.push((node, connection));
+        Ok(answer)
     }
 
     async fn line(&self, node: SocketAddr, line: &str) -> Result<String, HttpError> {
-        let mut stream = connect(node, self.own, Instant::now() + self.patience).await?;
+        let mut stream = connect(node, self.own, Instant::now() + self.connect_timeout).await?;
         let unclear = |error: std::io::Error| HttpError::Unclear(error.to_string());
         stream.write_all(format!("{line}\n").as_bytes()).await.map_err(unclear)?;
         let mut answer = Vec::new();
@@ -150,6 +177,7 @@ fn http_request(
     let method = Method::from_bytes(method.as_bytes()).map_err(|error| wrong(error.to_string()))?;
     let url = format!("http://{node}{}", fill(path, names, Escaping::Url));
     let mut fields = HeaderMap::new();
+    let body = fill(body, names, Escaping::Plain);
     // Many servers take no JSON without being told that it is some.
     if body.trim_start().starts_with(['{', '[', '"']) {
         fields.insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
@@ -159,6 +187,5 @@ fn http_request(
         let name = HeaderName::from_bytes(name.as_bytes()).map_err(|error| wrong(error.to_string()))?;
         fields.insert(name, HeaderValue::from_str(&value).map_err(|error| wrong(error.to_string()))?);
     }
-    let body = fill(body, names, Escaping::Plain).into_bytes();
-    Ok(HttpRequest { method, url, headers: fields, body })
+    Ok(HttpRequest { method, url, headers: fields, body: body.into_bytes() })
 }

@@ -39,15 +39,15 @@ impl Route {
 
     /// The way of a new call, from where the last one was answered.
     pub(crate) fn call_route(&self) -> CallRoute<'_> {
-        self.tour_from(self.first.load(Ordering::Relaxed))
+        self.route_from(self.first.load(Ordering::Relaxed))
     }
 
     /// The way of a new call that begins at home, no matter which node answered the last one.
-    pub(crate) fn tour_from_home(&self) -> CallRoute<'_> {
-        self.tour_from(self.home)
+    pub(crate) fn route_from_home(&self) -> CallRoute<'_> {
+        self.route_from(self.home)
     }
 
-    fn tour_from(&self, at: usize) -> CallRoute<'_> {
+    fn route_from(&self, at: usize) -> CallRoute<'_> {
         let mut visited = vec![false; self.members.len()];
         if let Some(visited) = visited.get_mut(at) {
             *visited = true;

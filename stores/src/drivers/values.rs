@@ -41,3 +41,13 @@ pub(crate) fn escape(key: &Key) -> String {
 pub(crate) fn list(items: &Json) -> Option<Value> {
     items.as_array()?.iter().map(|item| item.as_str().map(value)).collect::<Option<_>>().map(Value::List)
 }
+
+/// The lock, the token and the value of a `fenced-write`.
+pub(crate) fn fence(argument: &Value) -> Result<(&str, i64, &Value), String> {
+    if let Value::List(parts) = argument
+        && let [Value::Text(lock), Value::Int(token), value] = &parts[..]
+    {
+        return Ok((lock, *token, value));
+    }
+    Err(format!("{argument} is not [lock, token, value]"))
+}

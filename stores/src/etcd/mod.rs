@@ -49,6 +49,12 @@ pub const KIND: SystemKind = SystemKind {
             default: Some("1s"),
             doc: "How long a follower waits for the leader before it stands for election; at least five heartbeats.",
         },
+        Setting {
+            name: PRE_VOTE,
+            kind: SettingType::Word(&["default", "true", "false"]),
+            default: Some("default"),
+            doc: "Whether a member asks before it raises its term. etcd does so by default from version 3.5 on.",
+        },
     ],
     example: "{ use: etcd, nodes: 3, election-timeout: 1s }",
     // Version 3.4 elects without pre-vote: a member that lags stands first in one of three elections, each time in vain, and puts the
@@ -68,6 +74,7 @@ pub const KIND: SystemKind = SystemKind {
 
 const HEARTBEAT_INTERVAL: &str = "heartbeat-interval";
 const ELECTION_TIMEOUT: &str = "election-timeout";
+const PRE_VOTE: &str = "pre-vote";
 const CLIENT_PORT: u16 = 2379;
 const PEER_PORT: u16 = 2380;
 const PROGRAM: &str = "etcd";
@@ -78,6 +85,7 @@ const START_INTERVAL: Duration = Duration::from_millis(60);
 pub struct Etcd {
     heartbeat: Duration,
     election: Duration,
+    pre_vote: Option<bool>,
     observer: Http,
     /// etcd's own numbers for its members, as far as they have told them.
     names: Mutex<BTreeMap<u64, NodeId>>,
@@ -104,7 +112,11 @@ fn build(options: &SystemOptions) -> Result<Arc<dyn System>, String> {
         ));
     }
     let observer = Http::for_observer(IpAddr::V4(CONTROL));
-    Ok(Arc::new(Etcd { heartbeat, election, observer, names: Mutex::default() }))
+    let pre_vote = match options.params.0.get(PRE_VOTE) {
+        Some(Param::Text(word)) => word.parse().ok(),
+        _ => None,
+    };
+    Ok(Arc::new(Etcd { heartbeat, election, pre_vote, observer, names: Mutex::default() }))
 }
 
 impl System for Etcd {
@@ -167,6 +179,7 @@ impl System for Etcd {
         flag("--heartbeat-interval", self.heartbeat.as_millis().to_string().into());
         flag("--election-timeout", self.election.as_millis().to_string().into());
         flag("--logger", "zap".into());
+        args.extend(self.pre_vote.map(|on| format!("--pre-vote={on}").into()));
         let mut env = Vec::new();
         if cfg!(target_arch = "aarch64") {
             // etcd 3.4 refuses to start there without being told that it may.
@@ -361,6 +374,7 @@ mod tests {
     #[test]
     fn members_are_changed_through_its_own_interface() {
         let etcd = Etcd {
+            pre_vote: None,
             heartbeat: Duration::from_millis(100),
             election: Duration::from_secs(1),
             observer: Http::for_observer(IpAddr::V4(CONTROL)),

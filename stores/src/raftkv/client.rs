@@ -22,11 +22,13 @@ use crate::system::{BoxFuture, NodeId, WriteMode};
 use super::node_named;
 use crate::drivers::http::{Http, HttpError, HttpRequest, HttpResponse};
 use crate::drivers::route::{CallRoute, Route};
-use crate::drivers::values::{escape, list, text, value};
+use crate::drivers::values::{escape, fence, list, text, value};
 
 /// The operations of a lock, as histories name them.
 const ACQUIRE: &str = "acquire";
 const RELEASE: &str = "release";
+const FENCED_WRITE: &str = "fenced-write";
+const INCREMENT: &str = "increment";
 
 /// Where a client's reads begin.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -118,7 +120,7 @@ impl RaftKvClient {
         match self.reading {
             _ if !op.is_read() => self.writes.call_route(),
             ReadStart::WhereAnswered => self.reads.call_route(),
-            ReadStart::AtHome => self.reads.tour_from_home(),
+            ReadStart::AtHome => self.reads.route_from_home(),
         }
     }
 
@@ -240,15 +242,26 @@ fn request(base: &str, op: &Op, mode: Option<&str>, write_mode: &WriteMode) -> R
         }
         Op::Add { key, value } => HttpRequest::new(Method::POST, set(key), text(value)?),
         Op::Members { key } => HttpRequest::new(Method::GET, set(key) + &query(mode), Vec::new()),
-        Op::Other { key, function, argument: owner } => match &**function {
+        Op::Other { key, function, argument } => match &**function {
             ACQUIRE => {
                 let ttl = match write_mode {
                     WriteMode::Expiring { ttl_ms } => format!("?ttl={ttl_ms}ms"),
                     _ => String::new(),
                 };
-                HttpRequest::new(Method::POST, format!("{}/lock{ttl}", kv(key)), text(owner)?)
+                HttpRequest::new(Method::POST, format!("{}/lock{ttl}", kv(key)), text(argument)?)
             }
-            RELEASE => HttpRequest::new(Method::POST, format!("{}/unlock", kv(key)), text(owner)?),
+            RELEASE => HttpRequest::new(Method::POST, format!("{}/unlock", kv(key)), text(argument)?),
+            INCREMENT => HttpRequest::new(Method::POST, format!("{}/incr", kv(key)), text(argument)?),
+            FENCED_WRITE => {
+                let (lock, token, value) = fence(argument)?;
+                let write = Op::Write { key: key.clone(), value: value.clone() };
+                request(
+                    base,
+                    &write,
+                    mode,
+                    &WriteMode::Fenced { lock: lock.to_owned(), token: token.unsigned_abs() },
+                )?
+            }
             _ => return Err(format!("the store has no {function}")),
         },
         Op::Cas { key, expected, new } => {
@@ -317,7 +330,7 @@ fn success(op: &Op, body: &Json) -> Meaning {
         },
         Op::Other { function, .. } => match (&**function, token(body)) {
             (ACQUIRE, Some(token)) => Meaning::Done(Reply::Value(Value::Int(token))),
-            (RELEASE, _) => Meaning::Done(Reply::Done),
+            (RELEASE | FENCED_WRITE | INCREMENT, _) => Meaning::Done(Reply::Done),
             _ => unreadable(),
         },
     }

@@ -87,7 +87,19 @@ impl System for RaftKv {
 
     fn capabilities(&self) -> Capabilities {
         Capabilities {
-            ops: &["read", "write", "cas", "delete", "append", "add", "members", "acquire", "release"],
+            ops: &[
+                "read",
+                "write",
+                "cas",
+                "delete",
+                "append",
+                "add",
+                "members",
+                "acquire",
+                "release",
+                "fenced-write",
+                "increment",
+            ],
             trace: true,
             edits: true,
             roles: true,

@@ -21,7 +21,7 @@ use checker::history::{Op, Outcome, ProcessId};
 use checker::params::{Params, Setting, SettingType};
 
 use super::WorkloadKind;
-use crate::draw::{Draws, FunctionMix};
+use crate::draw::Draws;
 use crate::keys::KeyPool;
 use crate::settings;
 use crate::step::{Context, Step, Workload};
@@ -37,6 +37,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
         settings::keys("4"),
         // A read returns the whole list, so the bytes of a history grow with the square of this.
         settings::ops_per_key("150"),
+        settings::SPREAD,
         Setting {
             name: "mix",
             kind: SettingType::Weights(&WORDS),
@@ -54,6 +55,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
         "read-your-writes",
         "exactly-once",
     ],
+    optional_checks: &[],
     build,
 };
 
@@ -68,11 +70,9 @@ fn functions(params: &Params) -> Vec<&'static str> {
 }
 
 fn build(params: &Params, clients: usize, seed: u64) -> Result<Box<dyn Workload>, String> {
-    let slots = settings::count(params, "keys")? as usize;
-    let mix = FunctionMix::new(&WORDS, settings::weights(params, "mix")?)?;
     Ok(Box::new(Append {
-        draws: Draws::new(seed, clients, slots, mix),
-        keys: KeyPool::new('l', slots, settings::count(params, "ops-per-key")?),
+        draws: Draws::of(params, &WORDS, clients, seed)?,
+        keys: KeyPool::of('l', params)?,
         values: UniqueValues::new(clients)?,
     }))
 }

@@ -4,9 +4,16 @@
 //! [`registry`]. The reference pages, `raftcheck list` and the suite reader take everything from there.
 
 mod append;
+mod counter;
+mod echo;
+mod lock;
+mod log;
+mod queue;
 mod register;
 mod set;
+mod transactions;
 
+use checker::history::{Key, Op, Value};
 use checker::params::{Params, Setting};
 
 use crate::step::Workload;
@@ -33,13 +40,30 @@ pub struct WorkloadKind {
     pub model: &'static str,
     /// The checks of client histories, by name, that make sense for it.
     pub checks: &'static [&'static str],
+    /// Checks that fit it too, but are made only if the suite or the store asks for them.
+    pub optional_checks: &'static [&'static str],
     /// Builds it for so many clients.
     pub build: WorkloadBuilder,
 }
 
 /// All kinds, in the order of the reference pages.
 pub fn registry() -> &'static [WorkloadKind] {
-    &[register::KIND, set::KIND, append::KIND]
+    &[
+        register::KIND,
+        set::KIND,
+        append::KIND,
+        counter::KIND,
+        queue::KIND,
+        lock::KIND,
+        transactions::KIND,
+        log::KIND,
+        echo::KIND,
+    ]
+}
+
+/// A call of a function that [`Op`] has no variant for.
+fn call(function: &str, key: Key, argument: Value) -> Op {
+    Op::Other { key, function: function.into(), argument }
 }
 
 /// The kind of this name.
@@ -66,7 +90,17 @@ mod tests {
 
     #[test]
     fn every_file_opens_with_its_example() {
-        let sources = [include_str!("register.rs"), include_str!("set.rs"), include_str!("append.rs")];
+        let sources = [
+            include_str!("register.rs"),
+            include_str!("set.rs"),
+            include_str!("append.rs"),
+            include_str!("counter.rs"),
+            include_str!("queue.rs"),
+            include_str!("lock.rs"),
+            include_str!("transactions.rs"),
+            include_str!("log.rs"),
+            include_str!("echo.rs"),
+        ];
         for (kind, source) in registry().iter().zip(sources) {
             assert_eq!(example_in_header(source), kind.example, "{}", kind.name);
         }

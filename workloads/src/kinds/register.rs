@@ -23,7 +23,7 @@ use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
 use checker::params::{Params, Setting, SettingType};
 
 use super::WorkloadKind;
-use crate::draw::{Draws, FunctionMix};
+use crate::draw::Draws;
 use crate::keys::KeyPool;
 use crate::settings;
 use crate::step::{Context, Step, Workload};
@@ -38,6 +38,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     settings: &[
         settings::keys("8"),
         settings::ops_per_key("300"),
+        settings::SPREAD,
         Setting {
             name: "mix",
             kind: SettingType::Weights(&WORDS),
@@ -48,6 +49,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     functions,
     model: "register",
     checks: &["linearizable", "lost-commits", "stale-read", "monotonic-reads", "read-your-writes"],
+    optional_checks: &[],
     build,
 };
 
@@ -68,11 +70,9 @@ fn functions(params: &Params) -> Vec<&'static str> {
 }
 
 fn build(params: &Params, clients: usize, seed: u64) -> Result<Box<dyn Workload>, String> {
-    let slots = settings::count(params, "keys")? as usize;
-    let mix = FunctionMix::new(&WORDS, settings::weights(params, "mix")?)?;
     Ok(Box::new(Register {
-        draws: Draws::new(seed, clients, slots, mix),
-        keys: KeyPool::new('r', slots, settings::count(params, "ops-per-key")?),
+        draws: Draws::of(params, &WORDS, clients, seed)?,
+        keys: KeyPool::of('r', params)?,
         values: UniqueValues::new(clients)?,
         known: BTreeMap::new(),
         clients: BTreeMap::new(),

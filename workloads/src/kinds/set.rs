@@ -20,7 +20,7 @@ use checker::history::{Op, Outcome, ProcessId};
 use checker::params::{Params, Setting, SettingType};
 
 use super::WorkloadKind;
-use crate::draw::{Draws, FunctionMix};
+use crate::draw::Draws;
 use crate::keys::KeyPool;
 use crate::settings;
 use crate::step::{Context, Step, Workload};
@@ -35,6 +35,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     settings: &[
         settings::keys("4"),
         settings::ops_per_key("300"),
+        settings::SPREAD,
         Setting {
             name: "mix",
             kind: SettingType::Weights(&WORDS),
@@ -45,6 +46,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     functions,
     model: "set",
     checks: &["linearizable", "lost-commits", "stale-read", "monotonic-reads", "read-your-writes"],
+    optional_checks: &["converges"],
     build,
 };
 
@@ -59,11 +61,9 @@ fn functions(params: &Params) -> Vec<&'static str> {
 }
 
 fn build(params: &Params, clients: usize, seed: u64) -> Result<Box<dyn Workload>, String> {
-    let slots = settings::count(params, "keys")? as usize;
-    let mix = FunctionMix::new(&WORDS, settings::weights(params, "mix")?)?;
     Ok(Box::new(Set {
-        draws: Draws::new(seed, clients, slots, mix),
-        keys: KeyPool::new('s', slots, settings::count(params, "ops-per-key")?),
+        draws: Draws::of(params, &WORDS, clients, seed)?,
+        keys: KeyPool::of('s', params)?,
         values: UniqueValues::new(clients)?,
     }))
 }

@@ -11,6 +11,17 @@ use crate::history::{EventBody, History, Op, Outcome, Recording};
 const NOT_FINAL: &str = "a read that is not the last one";
 
 impl Recorded {
+    /// Marks the final reads of a test that did not mark them. They follow the longest pause after the last update.
+    pub fn mark_reads_after_pause(&mut self) {
+        let call = |at| self.recording.operation(at);
+        let only_reads = (1..self.recording.len()).rev().take_while(|at| call(*at).op.is_read());
+        let first =
+            only_reads.max_by_key(|at| call(*at).invoked.time.saturating_sub(call(at - 1).invoked.time));
+        if let Some(first) = first.filter(|_| self.finals.is_empty()) {
+            self.finals = (first..self.recording.len()).collect();
+        }
+    }
+
     /// Whether a history that is judged as this promises only what its last reads show, as far as the text says it.
     pub fn promises_finals(&self, specification: Specification) -> bool {
         matches!(specification, Specification::Counter | Specification::Set) && !self.finals.is_empty()

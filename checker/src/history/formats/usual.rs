@@ -16,6 +16,7 @@ pub(super) fn name(function: &str) -> Option<&'static str> {
     let small = function.to_ascii_lowercase();
     match small.as_str() {
         "set" => Some("write"),
+        "broadcast" => Some("add"),
         "del" | "remove" => Some("delete"),
         _ => Specification::ALL
             .iter()

@@ -1,5 +1,7 @@
 //! Verbs that change what nodes that are down have stored.
 
+use cluster::edit::{DataEdit, FileEdit};
+
 use super::super::super::diagnostics::{Diagnostic, Diagnostics};
 use super::super::super::fields::{Fields, items, scalar};
 use super::super::unknown;
@@ -7,7 +9,6 @@ use super::args::{count, possible, required};
 use super::{Given, Reader};
 use crate::script::expr::Type;
 use crate::script::model::{EditUse, Verb};
-use cluster::edit::{DataEdit, FileEdit};
 
 /// The key of a file, with an example.
 const FILE: (&str, &str) = ("file", "file: wal/*");

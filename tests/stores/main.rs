@@ -1,5 +1,7 @@
 //! A store that a file describes, from `try` to a verdict. The store is the bundled node, described as if it were somebody else's.
 
+mod maelstrom;
+#[path = "../support/mod.rs"]
 mod support;
 
 use std::path::Path;
@@ -70,4 +72,29 @@ fn a_store_that_is_not_installed_is_unavailable_and_says_how_to_get_it() {
     command.current_dir(folder.path());
     let done = finish(&mut command).exits(77);
     assert!(done.stderr.contains("no-such-server") && done.stderr.contains("make the-server"), "{done}");
+}
+
+#[test]
+fn a_node_that_refuses_root_runs_as_an_ordinary_user() {
+    let folder = tempfile::tempdir().expect("a folder");
+    describe(folder.path());
+    let file = folder.path().join("their-kv.yaml");
+    let text = std::fs::read_to_string(&file).expect("read");
+    let text = text.replace("first: ", r#"first: sh -c 'test $(id -u) != 0 && exec "$@"' - "#);
+    for (user, exit) in [("root", 1), ("ordinary", 0)] {
+        std::fs::write(&file, format!("{text}user: {user}\n")).expect("written");
+        let _slot = slot();
+        finish(raftcheck(&["try", "their-kv.yaml"]).current_dir(folder.path())).exits(exit);
+    }
+}
+
+#[test]
+fn a_copy_of_a_store_that_comes_with_raftcheck_works_and_is_not_written_over() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let here = |arguments: &[&str]| finish(raftcheck(arguments).current_dir(folder.path()));
+    here(&["init", "mine", "--like", "course-raft"]).exits(0);
+    here(&["init", "mine", "--like", "course-raft"]).exits(64).complains("nothing was written");
+    here(&["run", "kill", "--store", "mine.yaml", "--dry-run"]).exits(0).complains("`keeps: nothing`");
+    let _slot = slot();
+    here(&["try", "mine.yaml"]).exits(0).prints("the next write succeeded");
 }

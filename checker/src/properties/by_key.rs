@@ -1,0 +1,91 @@
+//! The common part of the properties that look at the operations of one key at a time, in one pass.
+
+use std::collections::BTreeMap;
+
+use super::PackedRun;
+use crate::history::{Key, Op, Operation, Reply, Value};
+use crate::linearizability::evidence;
+use crate::params::{Param, Params};
+use crate::verdict::{Budget, Cause, Coverage, Verdict};
+
+/// How many things of a key were examined, or the verdict if the property does not simply hold there.
+pub(super) type Examined = Result<u64, Verdict>;
+
+/// Judges the operations of each key, in the order of their invocations. A violation wins over a key that is undecided.
+pub(super) fn judge_keys(
+    run: &PackedRun<'_>,
+    budget: &Budget<'_>,
+    unit: &str,
+    judge: impl Fn(&[Operation<'_>]) -> Examined,
+) -> Verdict {
+    let mut keys: BTreeMap<&Key, Vec<usize>> = BTreeMap::new();
+    for (at, operation) in run.history.operations().enumerate() {
+        keys.entry(operation.op.key()).or_default().push(at);
+    }
+    let (mut examined, mut open) = (0, None);
+    for (key, positions) in keys {
+        if (budget.expired)() {
+            return Verdict::Inconclusive(Cause::Time { reached: format!("key {key}") });
+        }
+        let operations: Vec<_> = positions.into_iter().map(|at| run.history.operation(at)).collect();
+        match judge(&operations) {
+            Ok(count) => examined += count,
+            Err(verdict @ Verdict::Violated(_)) => return verdict,
+            Err(verdict) => open = open.or(Some(verdict)),
+        }
+    }
+    match open {
+        Some(verdict) => verdict,
+        None if examined == 0 => undecided(format!("there were no {unit}")),
+        None => Verdict::Holds(Coverage { examined, unit: unit.to_owned(), power: None }),
+    }
+}
+
+/// A violation that these operations prove.
+pub(super) fn violated(summary: String, proof: &[&Operation<'_>]) -> Verdict {
+    super::evidence::violated(summary, proof.iter().copied().map(evidence).collect())
+}
+
+pub(super) fn undecided(reason: String) -> Verdict {
+    Verdict::Inconclusive(Cause::Evidence { reason })
+}
+
+/// The argument, if the operation calls the function of this name.
+pub(super) fn argument<'h>(operation: &Operation<'h>, name: &str) -> Option<&'h Value> {
+    match operation.op {
+        Op::Other { function, argument, .. } if **function == *name => Some(argument),
+        _ => None,
+    }
+}
+
+/// The answer of an acknowledged operation. An answer without a value is nil.
+pub(super) fn answer<'h>(operation: &Operation<'h>) -> Option<&'h Value> {
+    operation.reply().map(|reply| match reply {
+        Reply::Value(value) => value,
+        Reply::Done | Reply::Mismatch(_) => &Value::Nil,
+    })
+}
+
+/// The items of a list. Nil is an empty list.
+pub(super) fn items(value: &Value) -> Option<&[Value]> {
+    match value {
+        Value::List(items) => Some(items),
+        Value::Nil => Some(&[]),
+        _ => None,
+    }
+}
+
+/// Whether `first` was acknowledged before `second` was invoked.
+pub(super) fn precedes(first: &Operation<'_>, second: &Operation<'_>) -> bool {
+    first.acknowledged().is_some_and(|end| end.index < second.invoked.index)
+}
+
+/// Whether the operation belongs to the final reads.
+pub(super) fn is_final(run: &PackedRun<'_>, operation: &Operation<'_>) -> bool {
+    run.final_reads_from.is_some_and(|from| operation.invoked.index >= from)
+}
+
+/// Whether a setting is this word.
+pub(super) fn is_set(params: &Params, setting: &str, word: &str) -> bool {
+    matches!(params.0.get(setting), Some(Param::Text(text)) if text == word)
+}

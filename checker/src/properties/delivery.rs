@@ -1,0 +1,83 @@
+//! `delivery`: a queue delivers every acknowledged element, and no element that nobody put there.
+//!
+//! The order is not judged; `linearizable` does that. A loss is proved by a final dequeue that found the queue empty. Each dequeue
+//! of unknown outcome may have taken one element, so it excuses one that is missing. Elements must be unique.
+
+use rustc_hash::FxHashMap;
+
+use super::by_key::{
+    Examined, answer, argument, is_final, is_set, judge_keys, precedes, undecided, violated,
+};
+use super::{PackedRun, PropertyInput, PropertyKind};
+use crate::history::{Operation, Value};
+use crate::params::{Params, Setting, SettingType};
+use crate::verdict::{Budget, Verdict, counted};
+
+pub(super) const KIND: PropertyKind = PropertyKind {
+    name: "delivery",
+    summary: "A queue delivers every acknowledged element, and no element that nobody put there.",
+    example: "checks: [delivery]",
+    settings: &[Setting {
+        name: "duplicates",
+        kind: SettingType::Word(&["allowed", "forbidden"]),
+        default: Some("allowed"),
+        doc: "Whether an element may be delivered twice. Most brokers deliver at least once.",
+    }],
+    needs: PropertyInput::HistoryAndFinalReads,
+    judge: |run, params, budget| super::judge_history(run, params, budget, judge),
+    judge_packed: judge,
+};
+
+fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
+    let once = is_set(params, "duplicates", "forbidden");
+    judge_keys(run, budget, "acknowledged elements", |operations| of_queue(run, operations, once))
+}
+
+fn of_queue(run: &PackedRun<'_>, operations: &[Operation<'_>], once: bool) -> Examined {
+    let key = operations[0].op.key();
+    let enqueues = || operations.iter().filter_map(|call| Some((argument(call, "enqueue")?, call)));
+    let put: FxHashMap<&Value, &Operation<'_>> = enqueues().collect();
+    if put.len() < enqueues().count() {
+        return Err(undecided(format!("an element was put into {key} twice")));
+    }
+    let (mut taken, mut unknown, mut empty) = (FxHashMap::default(), 0, None);
+    for dequeue in operations.iter().filter(|call| call.op.name() == "dequeue" && !call.failed()) {
+        match answer(dequeue) {
+            None => unknown += 1,
+            Some(Value::Nil) => empty = Some(dequeue),
+            Some(element) => match (put.get(element), taken.insert(element, dequeue)) {
+                (None, _) => {
+                    return Err(violated(
+                        format!("{key} delivered {element}, which nobody put there"),
+                        &[dequeue],
+                    ));
+                }
+                (Some(enqueue), _) if enqueue.failed() => {
+                    return Err(violated(
+                        format!("{key} delivered {element}, whose enqueue had failed"),
+                        &[enqueue, dequeue],
+                    ));
+                }
+                (_, Some(first)) if once => {
+                    return Err(violated(format!("{key} delivered {element} twice"), &[first, dequeue]));
+                }
+                _ => {}
+            },
+        }
+    }
+    let acknowledged = || enqueues().filter(|(_, enqueue)| enqueue.reply().is_some());
+    let mut missing: Vec<_> = acknowledged().filter(|(element, _)| !taken.contains_key(element)).collect();
+    if missing.len() > unknown {
+        let empty = empty.filter(|dequeue| is_final(run, dequeue));
+        let empty = empty.ok_or_else(|| undecided(format!("{key} was not emptied at the end")))?;
+        missing.retain(|(_, enqueue)| precedes(enqueue, empty));
+        if let Some((element, enqueue)) = missing.get(unknown) {
+            let summary = format!(
+                "{key} is empty and never delivered {}, {element} among them. Dequeues of unknown outcome can explain {unknown}",
+                counted(missing.len() as u64, "acknowledged elements")
+            );
+            return Err(violated(summary, &[enqueue, empty]));
+        }
+    }
+    Ok(acknowledged().count() as u64)
+}

@@ -1,0 +1,32 @@
+//! `echoes`: every echo is answered with the value that was sent.
+//!
+//! Reference: the workload `echo` of Maelstrom.
+
+use super::by_key::{answer, argument, judge_keys, violated};
+use super::{PackedRun, PropertyInput, PropertyKind};
+use crate::params::Params;
+use crate::verdict::{Budget, Verdict};
+
+pub(super) const KIND: PropertyKind = PropertyKind {
+    name: "echoes",
+    summary: "Every echo is answered with the value that was sent.",
+    example: "checks: [echoes]",
+    settings: &[],
+    needs: PropertyInput::History,
+    judge: |run, params, budget| super::judge_history(run, params, budget, judge),
+    judge_packed: judge,
+};
+
+fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+    judge_keys(run, budget, "answered calls", |operations| {
+        let mut examined = 0;
+        for call in operations {
+            let Some((sent, got)) = argument(call, "echo").zip(answer(call)) else { continue };
+            if sent != got {
+                return Err(violated(format!("the echo of {sent} was {got}"), &[call]));
+            }
+            examined += 1;
+        }
+        Ok(examined)
+    })
+}

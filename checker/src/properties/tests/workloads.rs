@@ -1,0 +1,158 @@
+//! The properties of counters, queues, logs and transactions, on histories that just break each and just do not.
+
+use super::*;
+use crate::params::Param;
+
+/// Judges calls on one key that follow one another, with `;` between them. A call is `function argument answer`. The answer `?`
+/// is unknown and `!` is failed. `final` begins the final reads. The check may have one setting: `isolation level serializable`.
+fn on(check: &str, calls: &str) -> Verdict {
+    let (mut history, mut final_reads_from) = (History::default(), None);
+    for (number, call) in calls.split(';').enumerate() {
+        let [function, argument, answer] = call.split_whitespace().collect::<Vec<_>>()[..] else {
+            assert_eq!(call.trim(), "final");
+            final_reads_from = Some(history.events.len());
+            continue;
+        };
+        let (key, argument) = (Key::new("k"), value(&mut &*argument));
+        let op = match function {
+            "read" => Op::Read { key },
+            "members" => Op::Members { key },
+            "add" => Op::Add { key, value: argument },
+            _ => Op::Other { key, function: function.into(), argument },
+        };
+        let outcome = match answer {
+            "?" => Outcome::Unknown("timeout".to_owned()),
+            "!" => Outcome::Failed("refused".to_owned()),
+            "ok" => Outcome::Ok(Reply::Done),
+            _ => Outcome::Ok(Reply::Value(value(&mut &*answer))),
+        };
+        for body in [EventBody::Invoke(op), EventBody::Complete(outcome)] {
+            let time = history.events.len() as u64;
+            history.events.push(Event { time, process: ProcessId(number as u64), node: None, body });
+        }
+    }
+    let words: Vec<&str> = check.split(' ').collect();
+    let params = words[1..].chunks(2).map(|pair| (pair[0].to_owned(), Param::Text(pair[1].to_owned())));
+    let run = Run { history: &history, final_reads_from, trace: &Trace::default() };
+    (find(words[0]).unwrap().judge)(
+        &run,
+        &Params(params.collect()),
+        &Budget { expired: &never, memory_bytes: 1 << 30 },
+    )
+}
+
+/// Reads `_`, a number, a word or `[a,b]` from the start of a text.
+fn value(text: &mut &str) -> Value {
+    if text.starts_with('[') {
+        let mut items = Vec::new();
+        while !text.starts_with(']') {
+            *text = &text[1..];
+            items.push(value(text));
+        }
+        *text = &text[1..];
+        return Value::List(items);
+    }
+    let word;
+    (word, *text) = text.split_at(text.find([',', ']']).unwrap_or(text.len()));
+    if word == "_" { Value::Nil } else { word.parse().map_or_else(|_| Value::Text(word.into()), Value::Int) }
+}
+
+fn assert_undecided(verdict: &Verdict) {
+    assert!(matches!(verdict, Verdict::Inconclusive(_)), "{verdict:?}");
+}
+
+#[test]
+fn every_final_read_of_a_set_is_complete() {
+    assert_holds(&on("converges", "add 1 ok; add 2 ?; members _ _; final; members _ [1]; members _ [2,1]"));
+    assert_violated(&on("converges", "add 1 ok; final; members _ [1]; members _ _"), "does not show it");
+    assert_violated(&on("converges", "add 1 !; final; members _ [1]"), "its add failed");
+    assert_undecided(&on("converges", "add 1 ok; members _ [1]"));
+}
+
+#[test]
+fn a_counter_ends_between_its_bounds() {
+    assert_holds(&on("converges", "increment 5 ok; increment -2 ?; read _ 0; final; read _ 3; read _ 5"));
+    assert_violated(&on("converges", "increment 5 ok; increment -2 ?; final; read _ 6"), "3 to 5");
+    assert_violated(&on("converges", "increment 5 ok; increment 1 !; final; read _ 6"), "add up to 5");
+}
+
+#[test]
+fn counters_and_queues_are_linearizable_by_their_own_models() {
+    assert_holds(&on("linearizable", "increment 1 !; read _ 0"));
+    assert_holds(&on("linearizable", "read _ _; increment 2 ok; increment 1 ?; read _ 3"));
+    assert_violated(&on("linearizable", "increment 2 ok; read _ 0"), "");
+    assert_holds(&on("linearizable", "enqueue 1 ok; dequeue _ 1; dequeue _ _"));
+    assert_violated(&on("linearizable", "enqueue 1 ok; enqueue 2 ok; dequeue _ 2"), "");
+}
+
+#[test]
+fn a_queue_delivers_at_least_once() {
+    assert_holds(&on("delivery", "enqueue 1 ok; enqueue 2 ?; dequeue _ _; dequeue _ 1; final; dequeue _ 1"));
+    assert_violated(&on("delivery duplicates forbidden", "enqueue 1 ok; dequeue _ 1; dequeue _ 1"), "twice");
+    assert_holds(&on("delivery", "enqueue 1 ok; dequeue _ ?; final; dequeue _ _"));
+    assert_violated(
+        &on("delivery", "enqueue 1 ok; enqueue 2 ok; dequeue _ ?; final; dequeue _ _"),
+        "never delivered 2",
+    );
+    assert_holds(&on("delivery", "final; dequeue _ _; enqueue 1 ok"));
+    assert_undecided(&on("delivery", "enqueue 1 ok; dequeue _ _; final"));
+    assert_violated(&on("delivery", "enqueue 1 !; dequeue _ 1"), "had failed");
+    assert_violated(&on("delivery", "dequeue _ 1"), "nobody put");
+}
+
+#[test]
+fn a_log_has_one_order_and_keeps_its_end() {
+    assert_holds(&on(
+        "log-order",
+        "send a 1; send b ?; send c 7; final; poll 0 [[1,a],[4,b],[7,c]]; poll 8 _",
+    ));
+    assert_violated(&on("log-order", "send a 1; send b 1"), "holds both");
+    assert_violated(&on("log-order", "send a 1; poll 0 [[1,a],[2,a]]"), "twice");
+    assert_violated(&on("log-order", "send a 1; send b 2; poll 0 [[2,b]]"), "skipped");
+    assert_violated(&on("log-order", "send a 1; send b 2; poll 0 [[2,b],[1,a]]"), "do not grow");
+    assert_violated(&on("log-order", "send a !; poll 0 [[1,a]]"), "had failed");
+    assert_violated(&on("log-order", "send a 1; final; poll 0 _"), "is gone");
+    assert_holds(&on("log-order tail may-lag", "send a 1; final; poll 0 _"));
+    assert_undecided(&on("log-order", "send a 1; poll 0 _"));
+}
+
+#[test]
+fn transactions_on_lists_are_judged_at_their_level() {
+    assert_holds(&on(
+        "isolation",
+        "txn [[append,1,5]] ?; txn [[r,1,_]] [[r,1,_]]; txn [[r,1,_]] [[r,1,[5]]]",
+    ));
+    assert_violated(
+        &on("isolation", "txn [[append,1,5]] [[append,1,5]]; txn [[r,1,_]] [[r,1,_]]"),
+        "G-single",
+    );
+    assert_holds(&on(
+        "isolation level serializable",
+        "txn [[append,1,5]] [[append,1,5]]; txn [[r,1,_]] [[r,1,_]]",
+    ));
+    assert_violated(&on("isolation", "txn [[append,1,5]] !; txn [[r,1,_]] [[r,1,[5]]]"), "G1a");
+}
+
+#[test]
+fn registers_decide_only_what_they_can_show() {
+    assert_holds(&on("isolation", "txn [[w,1,5]] [[w,1,5]]; txn [[r,1,_]] [[r,1,5]]"));
+    assert_violated(&on("isolation", "txn [[w,1,5]] [[w,1,5]]; txn [[r,1,_]] [[r,1,_]]"), "");
+    assert_undecided(&on("isolation level serializable", "txn [[w,1,5]] [[w,1,5]]; txn [[r,1,_]] [[r,1,_]]"));
+    assert_holds(&on("isolation level read-committed", "txn [[w,1,5]] [[w,1,5]]; txn [[r,1,_]] [[r,1,_]]"));
+    assert_violated(
+        &on("isolation level read-committed", "txn [[w,1,5],[w,1,6]] ?; txn [[r,1,_]] [[r,1,5]]"),
+        "G1b",
+    );
+    assert_violated(&on("isolation level read-committed", "txn [[w,1,5]] !; txn [[r,1,_]] [[r,1,5]]"), "G1a");
+    assert_holds(&on("isolation level read-uncommitted", "txn [[w,1,5]] !; txn [[r,1,_]] [[r,1,5]]"));
+    assert_violated(
+        &on("isolation", "txn [[w,1,5],[r,2,_]] [[w,1,5],[r,2,6]]; txn [[w,2,6],[r,1,_]] [[w,2,6],[r,1,5]]"),
+        "G1c",
+    );
+}
+
+#[test]
+fn an_echo_is_the_same() {
+    assert_holds(&on("echoes", "echo a a; echo b ?"));
+    assert_violated(&on("echoes", "echo a b"), "the echo of");
+}

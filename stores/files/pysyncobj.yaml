@@ -1,0 +1,24 @@
+# A small key-value store on PySyncObj, the Raft library of Patroni.
+#
+# A field of the replicated object is read locally, so it may be old. Only a `@replicated` method reads through the log.
+# Before version 0.3.16, term and vote are not stored (github.com/bakwc/PySyncObj/pull/202). Debian 12 has 0.3.11.
+# No version syncs its log (github.com/bakwc/PySyncObj/issues/84).
+name: pysyncobj
+about: A small key-value store on PySyncObj
+install: apt-get install -y python3-pysyncobj
+# Debian's packages are for Debian's Python. Write `python3` to test a version from pip.
+version: /usr/bin/python3 -c "import pysyncobj.version as v; print(v.VERSION)"
+settings:
+  reads: [log, local]
+
+start: /usr/bin/python3 pysyncobj-node.py {address} {others} {data} {reads}
+ready:  { get: /status }
+leader: { get: /status, value: /leads, has: "true", term: /term }
+recovery: 30s
+
+client:
+  port: 8000
+  read:  { get: "/kv/{key}", missing: 404 }
+  write: { put: "/kv/{key}", body: "{value}" }
+  cas:   { put: "/kv/{key}?{expected}", body: "{new}", mismatch: 409 }
+  failed: 421

@@ -1,0 +1,49 @@
+"""A client of RabbitMQ for raftcheck. One JSON object a line in, one out: see docs/stores.md of raftcheck.
+
+pika can wait for minutes after a node has died. raftcheck keeps the time, and then starts a new client.
+"""
+import json
+import sys
+
+import pika
+
+START = json.loads(sys.stdin.readline())
+TIMEOUT = START["timeout_ms"] / 1000
+
+
+class Broker:
+    def __init__(self):
+        address = START["nodes"][START["home"]]
+        parameters = pika.ConnectionParameters(address, START["port"], socket_timeout=TIMEOUT, stack_timeout=TIMEOUT, heartbeat=0)
+        self.channel = pika.BlockingConnection(parameters).channel()
+        self.channel.confirm_delivery()
+        self.declared = set()
+
+    def declare(self, queue):
+        if queue not in self.declared:
+            self.channel.queue_declare(queue, durable=True, arguments={"x-queue-type": START["settings"]["queues"]})
+            self.declared.add(queue)
+
+    def enqueue(self, call):
+        self.channel.basic_publish("", call["key"], json.dumps(call["value"]), mandatory=True)
+
+    def dequeue(self, call):
+        delivery, _, body = self.channel.basic_get(call["key"])
+        if delivery is None:
+            return None
+        # If this acknowledgement is lost, the message is delivered again.
+        self.channel.basic_ack(delivery.delivery_tag)
+        return json.loads(body)
+
+
+broker = None
+for call in map(json.loads, sys.stdin):
+    after_error = "failed"
+    try:
+        broker = broker or Broker()
+        broker.declare(call["key"])
+        after_error = "unknown"
+        answer = {"ok": getattr(broker, call["op"])(call)}
+    except Exception as error:  # pika's errors have no common base class.
+        broker, answer = None, {after_error: repr(error)}
+    print(json.dumps(answer), flush=True)

@@ -1,0 +1,140 @@
+//! A client of a Maelstrom program. As in Maelstrom, it stays with one node.
+
+use std::net::{IpAddr, SocketAddr};
+use std::sync::atomic::Ordering;
+use std::sync::{Arc, PoisonError};
+use std::time::{Duration, Instant};
+
+use checker::history::{Op, Outcome, ProcessId, Reply, Value};
+use serde_json::{Value as Json, json};
+use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+use tokio::net::TcpStream;
+use tokio::sync::Mutex;
+
+use super::{CLIENT_PORT, Exercise, Maelstrom};
+use crate::client::{Client, Completion};
+use crate::described::answers::{acknowledged, arguments, unclear};
+use crate::described::resp::connect;
+use crate::drivers::http::HttpError;
+use crate::ids::{BoxFuture, NodeId};
+
+/// The error codes that Maelstrom calls definite: the request had no effect and never will.
+const DEFINITE: [u64; 9] = [1, 10, 11, 12, 14, 20, 21, 22, 30];
+const KEY_DOES_NOT_EXIST: u64 = 20;
+
+pub(super) struct MaelstromClient {
+    shared: Arc<Maelstrom>,
+    node: (NodeId, IpAddr),
+    op_timeout: Duration,
+    idle: Mutex<Option<BufReader<TcpStream>>>,
+}
+
+impl MaelstromClient {
+    pub(super) fn new(shared: Arc<Maelstrom>, node: (NodeId, IpAddr), op_timeout: Duration) -> Self {
+        Self { shared, node, op_timeout, idle: Mutex::default() }
+    }
+
+    async fn perform(&self, op: &Op) -> Outcome {
+        let (mut request, field) = match self.request(op) {
+            Ok(request) => request,
+            Err(why) => return Outcome::Failed(why),
+        };
+        request["msg_id"] = (self.shared.last_id.fetch_add(1, Ordering::Relaxed) + 1).into();
+        let reply = match self.exchange(&request).await {
+            Ok(reply) => reply,
+            Err(HttpError::NotSent(why)) => return Outcome::Failed(why),
+            Err(HttpError::Unclear(why)) => return unclear(op, why),
+        };
+        if reply["type"] == "error" {
+            return self.error(op, &reply);
+        }
+        let is_ok =
+            reply["type"].as_str().and_then(|name| name.strip_suffix("_ok")) == request["type"].as_str();
+        let mut outcome = match reply.pointer(field).filter(|_| is_ok) {
+            Some(logs) if op.name() == "poll" => acknowledged(op, &logs[&*op.key().0]),
+            Some(value) => acknowledged(op, value),
+            None => unclear(op, format!("this is no reply to {}: {reply}", request["type"])),
+        };
+        if let (Op::Members { key }, Outcome::Ok(Reply::Value(Value::List(members)))) = (op, &mut outcome) {
+            let sets = self.shared.elements.lock().unwrap_or_else(PoisonError::into_inner);
+            members.retain(|element| sets.get(element).is_none_or(|set| set == key));
+        }
+        outcome
+    }
+
+    /// The body of the request, and a pointer to the value in its reply.
+    fn request(&self, op: &Op) -> Result<(Json, &'static str), String> {
+        let of: Json = arguments(op).collect();
+        let mut keys = self.shared.keys.lock().unwrap_or_else(PoisonError::into_inner);
+        let unused = keys.len();
+        let key = *keys.entry(op.key().clone()).or_insert(unused);
+        if let Op::Add { key, value } = op {
+            self.shared
+                .elements
+                .lock()
+                .unwrap_or_else(PoisonError::into_inner)
+                .insert(value.clone(), key.clone());
+        }
+        Ok(match (self.shared.exercise, op.name()) {
+            (Exercise::GCounter | Exercise::PnCounter, _) if key > 0 => {
+                return Err("the program has only one counter: use `keys: 1`".to_owned());
+            }
+            (Exercise::Broadcast, "add") => (json!({ "type": "broadcast", "message": of["value"] }), ""),
+            (Exercise::Broadcast, "members") => (json!({ "type": "read" }), "/messages"),
+            (Exercise::LinKv, "read") => (json!({ "type": "read", "key": key }), "/value"),
+            (_, "read" | "members") => (json!({ "type": "read" }), "/value"),
+            (_, "add") => (json!({ "type": "add", "element": of["value"] }), ""),
+            (_, "increment") => (json!({ "type": "add", "delta": of["value"] }), ""),
+            (_, "write") => (json!({ "type": "write", "key": key, "value": of["value"] }), ""),
+            (_, "cas") => (json!({ "type": "cas", "key": key, "from": of["expected"], "to": of["new"] }), ""),
+            (_, "send") => (json!({ "type": "send", "key": of["key"], "msg": of["value"] }), "/offset"),
+            (_, "poll") => (json!({ "type": "poll", "offsets": { &*op.key().0: of["offset"] } }), "/msgs"),
+            (_, "txn") => (json!({ "type": "txn", "txn": of["steps"] }), "/txn"),
+            (_, "echo") => (json!({ "type": "echo", "echo": of["value"] }), "/echo"),
+            (_, other) => return Err(format!("no exercise of Maelstrom has `{other}`")),
+        })
+    }
+
+    /// A refused compare-and-set is a failure and no observation, as in Maelstrom.
+    fn error(&self, op: &Op, reply: &Json) -> Outcome {
+        let why = format!("error {}: {}", reply["code"], reply["text"].as_str().unwrap_or("no text"));
+        match reply["code"].as_u64() {
+            Some(KEY_DOES_NOT_EXIST) if op.is_read() && self.shared.exercise == Exercise::LinKv => {
+                acknowledged(op, &Json::Null)
+            }
+            Some(code) if DEFINITE.contains(&code) => Outcome::Failed(why),
+            _ => unclear(op, why),
+        }
+    }
+
+    async fn exchange(&self, request: &Json) -> Result<Json, HttpError> {
+        let deadline = Instant::now() + self.op_timeout;
+        let mut idle = self.idle.lock().await;
+        let mut stream = match idle.take() {
+            Some(stream) => stream,
+            None => BufReader::new(connect(SocketAddr::new(self.node.1, CLIENT_PORT), None, deadline).await?),
+        };
+        let exchange = async {
+            stream.write_all(format!("{request}\n").as_bytes()).await.ok()?;
+            loop {
+                let mut line = String::new();
+                stream.read_line(&mut line).await.ok()?;
+                let reply: Json = serde_json::from_str(&line).ok()?;
+                if reply["in_reply_to"] == request["msg_id"] {
+                    return Some(reply);
+                }
+            }
+        };
+        let reply = tokio::time::timeout_at(deadline.into(), exchange).await;
+        let reply = reply.map_err(|_| HttpError::Unclear("no answer in time".to_owned()))?;
+        let reply = reply.ok_or_else(|| HttpError::Unclear("the connection was closed".to_owned()))?;
+        *idle = Some(stream);
+        Ok(reply)
+    }
+}
+
+impl Client for MaelstromClient {
+    fn call<'a>(&'a self, _: ProcessId, op: &'a Op) -> BoxFuture<'a, Completion> {
+        Box::pin(async move { Completion { outcome: self.perform(op).await, node: Some(self.node.0) } })
+    }
+}

@@ -1,0 +1,147 @@
+//! Programs that speak the protocol of Maelstrom on their standard input and output.
+//!
+//! A [`host`] runs beside each program and carries its messages over the network of the run. The services, such as `lin-kv`, run in
+//! the harness, where no fault reaches them. On all connections a message is one line of JSON.
+//! Reference: `doc/protocol.md` and `doc/workloads.md` of <https://github.com/jepsen-io/maelstrom>.
+
+mod client;
+pub mod host;
+mod services;
+
+use std::collections::BTreeMap;
+use std::io;
+use std::net::{IpAddr, TcpListener};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use checker::history::{Key, Value};
+use serde::{Deserialize, Serialize};
+
+use super::{CallTemplate, ClientDescription};
+use crate::client::Client;
+use crate::ids::{CONTROL, NodeId};
+use crate::system::NodeSpec;
+
+/// The port at which a host takes the messages of other hosts. The services listen at the same port of [`CONTROL`].
+const PEER_PORT: u16 = 7000;
+/// The port for clients. It opens after the program has answered `init`.
+const CLIENT_PORT: u16 = 8000;
+
+/// A workload of Maelstrom.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Exercise {
+    Echo,
+    Broadcast,
+    GSet,
+    GCounter,
+    PnCounter,
+    LinKv,
+    Kafka,
+    TxnListAppend,
+    TxnRwRegister,
+}
+
+impl Exercise {
+    /// All exercises, by their names in Maelstrom.
+    pub const ALL: [(&str, Exercise); 9] = [
+        ("echo", Self::Echo),
+        ("broadcast", Self::Broadcast),
+        ("g-set", Self::GSet),
+        ("g-counter", Self::GCounter),
+        ("pn-counter", Self::PnCounter),
+        ("lin-kv", Self::LinKv),
+        ("kafka", Self::Kafka),
+        ("txn-list-append", Self::TxnListAppend),
+        ("txn-rw-register", Self::TxnRwRegister),
+    ];
+
+    /// The port and the functions for its clients.
+    pub fn client(self) -> ClientDescription {
+        let functions: &[&str] = match self {
+            Self::Echo => &["echo"],
+            Self::Broadcast | Self::GSet => &["add", "members"],
+            Self::GCounter | Self::PnCounter => &["increment", "read"],
+            Self::LinKv => &["read", "write", "cas"],
+            Self::Kafka => &["send", "poll"],
+            Self::TxnListAppend | Self::TxnRwRegister => &["txn"],
+        };
+        let calls = functions.iter().map(|op| CallTemplate { op: (*op).to_owned(), steps: Vec::new() });
+        ClientDescription { port: CLIENT_PORT, program: Vec::new(), calls: calls.collect() }
+    }
+
+    /// The entries of the `workload` that the exercise asks for, as a suite writes them.
+    pub fn workload(self) -> &'static str {
+        match self {
+            Self::Echo => "kind: echo",
+            Self::Broadcast | Self::GSet => "kind: set, keys: 1, mix: { add: 1, members: 1 }",
+            Self::GCounter => "kind: counter, keys: 1, ops-per-key: 100000, step: 5",
+            Self::PnCounter => {
+                "kind: counter, keys: 1, ops-per-key: 100000, step: 5, mix: { increment: 2, decrement: 1, read: 2 }"
+            }
+            Self::LinKv => "kind: register, keys: 2",
+            Self::Kafka => "kind: log",
+            Self::TxnListAppend => "kind: transactions, of: lists",
+            Self::TxnRwRegister => "kind: transactions, of: registers",
+        }
+    }
+
+    /// Whether the exercise lets a read lag behind.
+    pub fn is_eventual(self) -> bool {
+        matches!(self, Self::Broadcast | Self::GSet | Self::GCounter | Self::PnCounter | Self::Kafka)
+    }
+}
+
+/// The state that all clients of one run share.
+pub(super) struct Maelstrom {
+    exercise: Exercise,
+    services_started: AtomicBool,
+    /// The last `msg_id` of any client. No two requests have the same, so no reply can be taken for another.
+    last_id: AtomicU64,
+    /// A number for each key. Many programs take only numbers as keys.
+    keys: Mutex<BTreeMap<Key, usize>>,
+    /// The set that each element was added to. A program has one set, which holds the elements of all keys.
+    elements: Mutex<BTreeMap<Value, Key>>,
+}
+
+impl Maelstrom {
+    pub(super) fn new(exercise: Exercise) -> Self {
+        Self {
+            exercise,
+            services_started: false.into(),
+            last_id: 0.into(),
+            keys: Mutex::default(),
+            elements: Mutex::default(),
+        }
+    }
+
+    /// The words before the command of the program: raftcheck itself, as its host.
+    pub(super) fn host_command(&self, node: &NodeSpec) -> [String; 4] {
+        let own = std::env::current_exe()
+            .map_or_else(|_| "raftcheck".to_owned(), |path| path.display().to_string());
+        let settings =
+            serde_json::json!({ "exercise": self.exercise, "node": node.id, "members": &node.members[..] });
+        [own, "maelstrom-host".to_owned(), settings.to_string(), "--".to_owned()]
+    }
+
+    /// Starts the services, unless they run. They end with this process.
+    pub(super) fn start_services(&self) -> io::Result<()> {
+        if !self.services_started.swap(true, Ordering::SeqCst) {
+            let listener = TcpListener::bind((CONTROL, PEER_PORT))?;
+            std::thread::Builder::new()
+                .name("services".to_owned())
+                .spawn(move || services::serve(&listener))?;
+        }
+        Ok(())
+    }
+
+    /// A client of one node.
+    pub(super) fn client(
+        self: &Arc<Self>,
+        node: (NodeId, IpAddr),
+        op_timeout: Duration,
+    ) -> impl Client + use<> {
+        client::MaelstromClient::new(Arc::clone(self), node, op_timeout)
+    }
+}

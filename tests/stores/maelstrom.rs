@@ -1,0 +1,76 @@
+//! The exercises of Maelstrom: a correct solution passes, and a wrong one is caught by the check of its exercise.
+
+use crate::support::{Done, finish, raftcheck, slot};
+
+const SUITE: &str = "version: 1\nname: short\nsystem: { use: raftkv, nodes: 3 }\nworkload: { kind: register, clients: 6 }\nduration: 3s\n";
+/// For solutions whose nodes talk to each other. The others use a service, which no partition reaches.
+const PARTITION: &str = "faults: { every: 1s, mix: [{ partition: { for: 1500ms } }] }\n";
+
+/// Runs `solutions.py`. `more` holds further lines of the store file.
+fn run(exercise: &str, quality: &str, more: &str) -> Done {
+    let folder = tempfile::tempdir().expect("a folder");
+    let store = format!(
+        "name: solution\nmaelstrom: {exercise}\nstart: python3 solutions.py {exercise} {quality}\n{more}"
+    );
+    let gossips = matches!(exercise, "broadcast" | "g-set" | "pn-counter");
+    let suite = [SUITE, if gossips { PARTITION } else { "" }].concat();
+    for (name, text) in
+        [("solutions.py", include_str!("solutions.py")), ("short.yaml", &suite), ("store.yaml", &store)]
+    {
+        std::fs::write(folder.path().join(name), text).expect("written");
+    }
+    let _slot = slot();
+    finish(
+        raftcheck(&["run", "short.yaml", "--store", "store.yaml", "--seed", "1"]).current_dir(folder.path()),
+    )
+}
+
+fn both_sides(exercise: &str, check: &str, more: &str) {
+    run(exercise, "right", more).exits(0).prints(&format!("{check}: no violation"));
+    run(exercise, "wrong", more).exits(1).prints(&format!("{check}: VIOLATED"));
+}
+
+#[test]
+fn echo() {
+    both_sides("echo", "echoes", "");
+}
+
+#[test]
+fn broadcast() {
+    both_sides("broadcast", "converges", "converges: 3s");
+}
+
+#[test]
+fn g_set() {
+    both_sides("g-set", "converges", "converges: 3s");
+}
+
+#[test]
+fn pn_counter() {
+    both_sides("pn-counter", "converges", "converges: 3s");
+}
+
+#[test]
+fn lin_kv() {
+    both_sides("lin-kv", "linearizable", "");
+}
+
+#[test]
+fn kafka() {
+    both_sides("kafka", "log-order", "converges: 3s");
+}
+
+#[test]
+fn txn_list_append() {
+    both_sides("txn-list-append", "isolation", "");
+}
+
+#[test]
+fn txn_rw_register() {
+    both_sides("txn-rw-register", "isolation", "");
+}
+
+#[test]
+fn a_program_that_logs_to_its_output_is_told_so() {
+    run("echo", "chatty", "").exits(70).prints("log to standard error");
+}

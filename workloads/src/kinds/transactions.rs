@@ -1,0 +1,115 @@
+//! `transactions`: transactions of reads and updates on lists or registers.
+//!
+//! ```yaml
+//! workload: { kind: transactions, of: lists, steps: 4 }
+//! ```
+//!
+//! The key of a call names a group of four lists or registers, and all steps of a transaction stay in that group. The store sees
+//! only the numbers of those lists or registers, which are unique in the run.
+
+use std::collections::BTreeMap;
+
+use checker::history::{Key, Op, Outcome, ProcessId, Value};
+use checker::params::{Params, Setting, SettingType};
+
+use super::{WorkloadKind, call};
+use crate::draw::Draws;
+use crate::keys::KeyPool;
+use crate::settings;
+use crate::step::{Context, Step, Workload};
+use crate::values::UniqueValues;
+
+pub(super) const KIND: WorkloadKind = WorkloadKind {
+    name: "transactions",
+    summary: "transactions of reads and updates on lists or registers",
+    sees: "calls like `txn t1-0 [[append, 4, 17003], [r, 5, nil]]`",
+    example: "workload: { kind: transactions, of: lists, steps: 4 }\n",
+    settings: &[
+        settings::keys("2"),
+        settings::ops_per_key("100"),
+        settings::SPREAD,
+        Setting {
+            name: "of",
+            kind: SettingType::Word(&["lists", "registers"]),
+            default: Some("lists"),
+            doc: "Whether an update appends to a list or writes a register.",
+        },
+        Setting {
+            name: "steps",
+            kind: SettingType::Count { min: 1, max: 8 },
+            default: Some("4"),
+            doc: "The most steps of one transaction.",
+        },
+    ],
+    functions: |_| WORDS.to_vec(),
+    model: "transactions",
+    checks: &["isolation"],
+    optional_checks: &[],
+    build,
+};
+
+const WORDS: [&str; 1] = ["txn"];
+
+fn build(params: &Params, clients: usize, seed: u64) -> Result<Box<dyn Workload>, String> {
+    Ok(Box::new(Transactions {
+        draws: Draws::of(params, &WORDS, clients, seed)?,
+        keys: KeyPool::of('t', params)?,
+        values: UniqueValues::new(clients)?,
+        update: if settings::is(params, "of", "registers") { "w" } else { "append" },
+        steps: settings::count(params, "steps")?.clamp(1, 8) as u32,
+        groups: BTreeMap::new(),
+    }))
+}
+
+struct Transactions {
+    draws: Draws,
+    keys: KeyPool,
+    values: UniqueValues,
+    /// The function of a step that updates.
+    update: &'static str,
+    steps: u32,
+    /// For each group, the number of its first member.
+    groups: BTreeMap<Key, i64>,
+}
+
+/// How many lists or registers a group has.
+const GROUP: u32 = 4;
+
+fn step(function: &str, key: i64, value: Value) -> Value {
+    Value::List(vec![Value::Text(function.into()), Value::Int(key), value])
+}
+
+impl Workload for Transactions {
+    fn next(&mut self, cx: &Context) -> Step {
+        let draw = self.draws.next(cx.client);
+        let key = self.keys.take(draw.slot);
+        let unused = self.groups.len() as i64 * i64::from(GROUP);
+        let first = *self.groups.entry(key.clone()).or_insert(unused);
+        // One drawn number holds all choices, as its digits. Eight steps need 27 of its 32 bits.
+        let mut digits = draw.pick;
+        let mut choose = |count: u32| {
+            let digit = digits % count;
+            digits /= count;
+            digit
+        };
+        let steps = (0..=choose(self.steps)).map(|_| {
+            let member = first + i64::from(choose(GROUP));
+            match choose(2) {
+                0 => step("r", member, Value::Nil),
+                _ => step(self.update, member, self.values.fresh(cx.client)),
+            }
+        });
+        Step::Call(call("txn", key, Value::List(steps.collect())))
+    }
+
+    fn completed(&mut self, _: ProcessId, _: &Op, _: &Outcome) {}
+
+    fn final_reads(&mut self) -> Vec<Op> {
+        let reads =
+            |first: i64| (first..first + i64::from(GROUP)).map(|member| step("r", member, Value::Nil));
+        self.groups
+            .iter()
+            .map(|(key, first)| call("txn", key.clone(), Value::List(reads(*first).collect())))
+            .collect()
+    }
+}
