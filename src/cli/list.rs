@@ -140,11 +140,11 @@ fn title(topic: Topic) -> &'static str {
     }
 }
 
-/// The page of a store that a file describes is that file.
+/// The page of a store that a file describes ends with that file.
 fn system(system: &suite::SystemEntry) -> Item {
     let item = entry(&system.entry);
     match suite::shipped::files(system.entry.name).next() {
-        Some((_, text)) => Item { page: text.to_owned(), ..item },
+        Some((_, text)) => Item { page: format!("{}\n{text}", item.page), ..item },
         None => item,
     }
 }

@@ -138,9 +138,15 @@ impl Session<'_> {
     }
 }
 
-/// The program that is running, for starting more of it. It still works if the file was replaced by a new build.
+/// The program that is running, for starting more of it. It is an error if its file was replaced or removed.
 pub fn executable() -> io::Result<PathBuf> {
-    std::env::current_exe()
+    let path = std::env::current_exe()?;
+    if !path.exists() {
+        return Err(io::Error::other(
+            "the file of raftcheck was replaced or removed while it ran: start the command again",
+        ));
+    }
+    Ok(path)
 }
 
 fn lost(status: ExitStatus) -> Option<String> {

@@ -12,6 +12,8 @@ settings:
   appendfsync: [always, everysec]
   wait: [0, 1, 2]                    # how many replicas must have an element of a set before `add` succeeds
 
+lists:
+  all: { each: "{address}", between: " " }
 files:
   # Redis and Sentinel rewrite these files: who is a replica of whom stands in them after a failover.
   redis.conf:
@@ -36,8 +38,10 @@ files:
 start:
   # All but the first node begin as replicas, at their first start only. Later starts must not undo a failover.
   # Without `sync`, a power failure would take that line away and leave three masters.
+  # A sentinel that is not told of the replicas needs 10 s to find them.
   first: >-
     sh -c 'test {address} = {first} || echo "replicaof {first} 6379" >> {data}/redis.conf; sync {data}/redis.conf;
+    for a in {all}; do test $a = {first} || echo "sentinel known-replica m $a 6379" >> {data}/sentinel.conf; done;
     redis-sentinel {data}/sentinel.conf & exec redis-server {data}/redis.conf'
   again: sh -c 'redis-sentinel {data}/sentinel.conf & exec redis-server {data}/redis.conf'
 

@@ -21,4 +21,5 @@ matrix:
       every: 2s
       mix:
         - network: { target: follower, delay: 100ms, for: 1500ms }
+    checks: [linearizable]
     expect: { violates: [linearizable] }

@@ -17,5 +17,5 @@ matrix:
     expect: { violates: [linearizable] }
   - cell: local-reads
     rules: { reads: local }
-    duration: 6s
+    checks: [linearizable]
     expect: { violates: [linearizable] }

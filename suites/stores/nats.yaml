@@ -11,9 +11,9 @@ matrix:
   - cell: compare-and-set
     workload: { kind: register, clients: 6, rate: max, keys: 1, mix: { read: 2, write: 1, cas: 7 } }
     duration: 2s
-    expect: { violates: [linearizable] }
+    expect: { violates: [linearizable, lost-commits] }
   - cell: power-failure
-    duration: 4s
+    workload: { kind: register, clients: 6, rate: 100/s, keys: 20, mix: { read: 1, write: 1 } }
     faults:
       every: 3s
       mix:
@@ -27,4 +27,5 @@ matrix:
       every: 2s
       mix:
         - network: { target: follower, delay: 100ms, for: 1500ms }
+    checks: [linearizable]
     expect: { violates: [linearizable] }

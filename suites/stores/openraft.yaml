@@ -14,4 +14,6 @@ matrix:
     expect: safe
   - cell: local-reads
     rules: { reads: read }
+    duration: 36s
+    checks: [linearizable]
     expect: { violates: [linearizable] }

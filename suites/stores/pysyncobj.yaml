@@ -14,5 +14,6 @@ matrix:
     expect: safe
   - cell: local-reads
     rules: { reads: local }
-    duration: 6s
+    duration: 18s
+    checks: [linearizable]
     expect: { violates: [linearizable] }

@@ -20,9 +20,15 @@ fn run(exercise: &str, quality: &str, more: &str) -> Done {
         std::fs::write(folder.path().join(name), text).expect("written");
     }
     let _slot = slot();
-    finish(
-        raftcheck(&["run", "short.yaml", "--store", "store.yaml", "--seed", "1"]).current_dir(folder.path()),
-    )
+    let arguments = ["run", "short.yaml", "--store", "store.yaml", "--seed", "1", "--out", "runs"];
+    let done = finish(raftcheck(&arguments).current_dir(folder.path()));
+    // The page of a run that passes marks no key as violated, although many of its reads are old.
+    if quality == "right" {
+        let page =
+            std::fs::read_to_string(folder.path().join("runs/short/latest/report.html")).unwrap_or_default();
+        assert!(page.contains(r#""violated":false"#) && !page.contains(r#""violated":true"#), "{done}");
+    }
+    done
 }
 
 fn both_sides(exercise: &str, check: &str, more: &str) {

@@ -89,6 +89,14 @@ fn a_node_that_refuses_root_runs_as_an_ordinary_user() {
 }
 
 #[test]
+fn another_store_gets_disks_that_behave_like_ext4() {
+    let planned =
+        finish(&mut raftcheck(&["run", "disk", "--store", "etcd-gateway", "--dry-run", "--format", "json"]));
+    let planned = planned.exits(0).complains("`directories: strict` is left out");
+    assert!(planned.stdout.contains("power-failure") && !planned.stdout.contains("strict"), "{planned}");
+}
+
+#[test]
 fn a_copy_of_a_store_that_comes_with_raftcheck_works_and_is_not_written_over() {
     let folder = tempfile::tempdir().expect("a folder");
     let here = |arguments: &[&str]| finish(raftcheck(arguments).current_dir(folder.path()));

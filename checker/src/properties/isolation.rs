@@ -57,10 +57,15 @@ fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
     if on_registers {
         return of_registers(run, level, budget);
     }
-    match lists(run) {
-        Some(lists) => transactions::check(&lists, level, budget),
-        None => undecided("a read of a list was answered with something else".to_owned()),
+    let Some(lists) = lists(run) else {
+        return undecided("a read of a list was answered with something else".to_owned());
+    };
+    let mut verdict = transactions::check(&lists, level, budget);
+    if let Verdict::Violated(proof) = &mut verdict {
+        // The report of a run shows evidence by time, not in the order of the cycle.
+        proof.evidence.sort_by_key(|evidence| evidence.start);
     }
+    verdict
 }
 
 /// The steps as they were answered, or as they were asked if there is no answer.

@@ -148,7 +148,8 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
         return Err("`direction` is an empty list".to_owned());
     }
     // The settings of a program that was written for 0.1.0 have no `peer`.
-    let peer = Selector::named(settings::text(params, "peer").unwrap_or("all"), nodes)?;
+    let peer = if params.0.contains_key("peer") { settings::text(params, "peer")? } else { "all" };
+    let peer = Selector::named(peer, nodes)?;
     Ok(Box::new(Network { selector: Selector::read(params, nodes)?, peer, among, directions, shape }))
 }
 

@@ -107,7 +107,8 @@ fn params_of_the_wrong_type_are_refused_without_a_panic() {
                 (kind.build)(&wrong, 3).err().unwrap_or_else(|| panic!("{}: {}", kind.name, setting.name));
             assert!(why.contains(setting.name), "{why}");
             wrong.0.remove(setting.name);
-            assert!((kind.build)(&wrong, 3).is_err());
+            // Programs that were written for 0.1.0 do not know `peer`.
+            assert_eq!((kind.build)(&wrong, 3).is_ok(), setting.name == "peer");
         }
         assert!(for_range(&Default::default()).is_err());
     }

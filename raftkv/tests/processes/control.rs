@@ -168,7 +168,9 @@ fn what_a_majority_has_survives_the_leader() {
     ] {
         let (leader, term, answer) = crash_leader_at(&mut cluster, point, point);
         assert!(answer.is_none(), "{point}: {answer:?}");
-        let index = in_log(&cluster, leader, point).unwrap_or(u64::MAX);
+        // The two followers are a majority, so the leader's own disk may not have the entry yet.
+        let mut holders = [leader].into_iter().chain(cluster.ids());
+        let index = holders.find_map(|id| in_log(&cluster, id, point)).expect("a majority has it");
         let knew = trace(&cluster, leader).iter().any(|event| {
             event["ev"] == "commit" && event["term"] == term && event["index"].as_u64() >= Some(index)
         });

@@ -230,6 +230,7 @@ fn judge(
         failed_cas,
         added: before.events(),
         first_line: recorded.first_line.map(|line| line as u64),
+        finals_only,
         verdict: &verdict,
         exit,
         remarks: &remarks,

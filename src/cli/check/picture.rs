@@ -28,6 +28,8 @@ pub(super) struct JudgedOperations<'a> {
     pub(super) added: usize,
     /// The line of the first recorded event, if each has one of its own.
     pub(super) first_line: Option<u64>,
+    /// Only the final reads were judged.
+    pub(super) finals_only: bool,
     pub(super) verdict: &'a Verdict,
     pub(super) exit: Exit,
     pub(super) remarks: &'a [String],
@@ -50,8 +52,10 @@ pub(super) fn of_operations(
         room: about.room,
     };
     let mut explanation = explain::explain("linearizable", about.verdict, &material);
-    let drawn =
-        showing.html.is_some().then(|| html::picture_of_operations(&material, &[&explanation.actors]));
+    let drawn = showing
+        .html
+        .is_some()
+        .then(|| html::draw_operations(&material, &[&explanation.actors], !about.finals_only));
     about.names.in_explanation(&mut explanation);
     let text = text(&explanation, showing);
     if let (Some(path), Some((mut picture, shown))) = (&showing.html, drawn) {

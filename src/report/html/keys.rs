@@ -48,6 +48,15 @@ struct KeyOf<'m> {
 
 /// The picture of a history, and for each list of actors the tab that shows them.
 pub fn picture(material: &ExplainContext<'_>, cores: &[&[Actor]]) -> (Chart, Vec<Option<usize>>) {
+    draw(material, cores, true)
+}
+
+/// The same. Without `ordered`, no order is looked for, so no answer is marked as wrong only because it fits no order.
+pub(crate) fn draw(
+    material: &ExplainContext<'_>,
+    cores: &[&[Actor]],
+    ordered: bool,
+) -> (Chart, Vec<Option<usize>>) {
     let mut keys = keys(material, cores);
     let rest = keys.split_off(keys.len().min(TABS));
     own_operations(&mut keys, material);
@@ -55,7 +64,8 @@ pub fn picture(material: &ExplainContext<'_>, cores: &[&[Actor]]) -> (Chart, Vec
     let expired = || begun.elapsed() > ORDERS;
     let budget = Budget { expired: &expired, memory_bytes: ORDERS_MEMORY.min(material.room) };
     let mut left = TEXT;
-    let tabs: Vec<Tab> = keys.iter().map(|key| tab(key, material, &budget, &mut left)).collect();
+    let tabs: Vec<Tab> =
+        keys.iter().map(|key| tab(key, material, ordered.then_some(&budget), &mut left)).collect();
     let shown = |core: &&[Actor]| {
         let first = core.iter().find_map(|actor| actor.operation)?;
         keys.iter().position(|key| key.core.iter().any(|(at, _)| *at == first))
@@ -109,7 +119,7 @@ fn own_operations(keys: &mut [KeyOf<'_>], material: &ExplainContext<'_>) {
     }
 }
 
-fn tab(key: &KeyOf<'_>, material: &ExplainContext<'_>, budget: &Budget<'_>, left: &mut usize) -> Tab {
+fn tab(key: &KeyOf<'_>, material: &ExplainContext<'_>, budget: Option<&Budget<'_>>, left: &mut usize) -> Tab {
     let position = |own: usize| key.own[own] as usize;
     let at = |own: usize| material.recording.operation(position(own));
     let span = |own: usize| (at(own).invoked.time, at(own).completed.map(|point| point.time));
@@ -117,7 +127,7 @@ fn tab(key: &KeyOf<'_>, material: &ExplainContext<'_>, budget: &Budget<'_>, left
         key.core.iter().filter_map(|(position, _)| key.own.binary_search(&(*position as u32)).ok()).collect();
     let limit = if core.is_empty() { BARS } else { BARS_VIOLATED };
     let mut picked = items::pick(key.own.len(), span, &core, limit);
-    let order = order(key, material, budget);
+    let order = budget.and_then(|budget| order(key, material, budget));
     let places = order.as_ref().map(|order| places(&order.operations, material)).unwrap_or_default();
     let broken = order.as_ref().and_then(|order| order.breaks_at).map(|breaks| breaks.operation);
     let letter = |position: usize| {
@@ -152,7 +162,7 @@ fn tab(key: &KeyOf<'_>, material: &ExplainContext<'_>, budget: &Budget<'_>, left
     Tab {
         label: clip(&key.key.to_string(), LONG),
         unit: "operations",
-        note: note(key, order.as_ref(), material, letter),
+        note: budget.map(|_| note(key, order.as_ref(), material, letter)).unwrap_or_default(),
         reason: String::new(),
         violated: !core.is_empty() || order.is_some_and(|order| order.breaks_at.is_some()),
         drawn: whole(picked.iter().map(|&own| at(own))),

@@ -25,6 +25,7 @@ use std::io;
 use std::path::Path;
 
 pub use document::render;
+pub(crate) use keys::draw as draw_operations;
 pub use keys::picture as picture_of_operations;
 pub use page::{Band, Chart, Mark, Page, Tab, Table, Tone, VerdictCard};
 pub use run::page as page_of_run;

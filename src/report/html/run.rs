@@ -162,7 +162,8 @@ fn picture(ran: &Ran<'_>, material: &ExplainContext<'_>, findings: &mut [Verdict
         .iter()
         .map(|finding| if of_trace(finding) { &[][..] } else { &finding.explanation.actors[..] })
         .collect();
-    let (mut picture, shown) = keys::picture(material, &cores);
+    let ordered = ran.plan.suite.checks.iter().any(|used| used.check == "linearizable");
+    let (mut picture, shown) = keys::draw(material, &cores, ordered);
     for (finding, tab) in findings.iter_mut().zip(shown) {
         finding.tab = tab;
     }

@@ -52,6 +52,7 @@ pub(in super::super) fn adapt(
         calls(&mut workload.value, store, kind, vocabulary, &workload.key_place, &mut notes);
     }
     faults(suite, store, vocabulary, &mut notes);
+    notes.dedup();
     notes
 }
 
@@ -129,6 +130,9 @@ fn faults(suite: &mut Vec<MapEntry>, store: &SystemEntry, vocabulary: &Vocabular
         notes.push(format!("{} does not tell which node leads: faults strike any node", store.entry.name));
         items.iter_mut().for_each(strike_any);
     }
+    for item in items.iter_mut() {
+        use_journal(item, notes);
+    }
     items.retain(|item| {
         // What is wrong with the fault itself is for the reader to show.
         let used = decode::fault(item, &SystemSection::default(), vocabulary, &mut Diagnostics::default());
@@ -150,6 +154,20 @@ fn faults(suite: &mut Vec<MapEntry>, store: &SystemEntry, vocabulary: &Vocabular
         notes.push("no fault of the suite is left: its clients work undisturbed".to_owned());
         suite.retain(|entry| entry.key != "faults");
     }
+}
+
+/// Removes `directories: strict` from a fault. It makes all disks of the run lose files that ext4 and XFS would keep.
+fn use_journal(fault: &mut YamlNode, notes: &mut Vec<String>) {
+    let YamlValue::Map(entries) = &mut fault.value else { return };
+    let is_strict = |entry: &MapEntry| {
+        entry.key == "directories"
+            && matches!(&entry.value.value, YamlValue::Scalar(word) if word.text == "strict")
+    };
+    if let Some(at) = entries.iter().position(is_strict) {
+        entries.remove(at);
+        notes.push("`directories: strict` is left out: it demands more syncs than ext4 and XFS do. To test that, name your store in the suite".to_owned());
+    }
+    entries.iter_mut().for_each(|entry| use_journal(&mut entry.value, notes));
 }
 
 /// Aims a fault at any node where it would need to know who leads.

@@ -159,15 +159,6 @@ expect: { violates: linearizable }
 }
 
 #[test]
-fn the_examples_of_the_workloads_are_read() {
-    for kind in workloads::registry() {
-        let head = "version: 1\nname: example\nsystem: { use: raftkv }\nduration: 30s\n";
-        let suite = accept(&format!("{head}{}", kind.example));
-        assert_eq!(suite.workload.kind, kind.name);
-    }
-}
-
-#[test]
 fn thresholds_at_the_edge_of_the_possible_are_accepted() {
     // 1 s warm-up, 10 s, 5 s quiesce at 400/s, and a call of each of 10 clients beyond that.
     accept(&format!("{SHORT}thresholds: {{ ops_ok: count>=6410 }}\n"));

@@ -290,7 +290,9 @@ fn advice(functions: &[Function]) -> String {
 /// Whether the reads see numbers, as those of a counter do, and not collections.
 fn adds_up(recorded: &Recorded) -> bool {
     let saw = |outcome| matches!(outcome, Some(&Outcome::Ok(Reply::Value(Value::Int(_)))));
-    recorded.recording.operations().any(|operation| saw(operation.outcome))
+    // The answer to an addition may repeat the number that was added.
+    let adds = |op: &Op| matches!(op, Op::Other { function, .. } if usual::name(function) == Some("add"));
+    recorded.recording.operations().any(|operation| saw(operation.outcome) && !adds(operation.op))
 }
 
 /// Whether the first thing that is written or read is a list of steps `[w x 1]`.
