@@ -1,4 +1,4 @@
-//! What the harness itself costs per event, and to get ready. `raftcheck bench` measures whole runs.
+//! The cost of the harness for each event, and for its start. `raftcheck bench` measures whole runs.
 
 use std::hint::black_box;
 use std::process::{Command, Stdio};

@@ -71,7 +71,7 @@ pub enum Packets {
 /// One seed per purpose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Streams {
-    /// What the clients ask for.
+    /// The seed of the clients' calls.
     pub workload: u64,
     /// The nodes' own randomness (election timeouts).
     pub nodes: u64,

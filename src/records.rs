@@ -21,7 +21,7 @@ pub const MEMORY: &str = "memory.jsonl";
 /// The key of the writes that final reads may need. No workload and no step should use it.
 pub const FINAL_WRITES: &str = "between-final-reads";
 
-/// What the harness knows of a run beside the history: `run.json`.
+/// The harness's record of a run beside the history: `run.json`.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct RunRecord {
     /// The layout version.
@@ -46,7 +46,7 @@ pub struct RunRecord {
     pub missed: Option<StepFailure>,
 }
 
-/// What is known at the start of a run: `started.json`.
+/// The facts at the start of a run: `started.json`.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct Started {
     /// `CLOCK_MONOTONIC_RAW` of the host at time 0 of the run, in nanoseconds: maps trace times to run times.
@@ -99,7 +99,7 @@ pub struct FaultLine {
     pub id: u64,
     /// Its kind.
     pub fault: String,
-    /// What it was done to.
+    /// The target of the fault.
     pub what: String,
     #[serde(flatten)]
     pub event: FaultEvent,
@@ -124,7 +124,7 @@ impl FaultLine {
     }
 }
 
-/// What happened to a fault.
+/// An event in the life of a fault.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", tag = "event")]
 pub enum FaultEvent {
@@ -163,7 +163,7 @@ pub struct StoryLine {
     pub step: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub label: Option<String>,
-    /// What it is for, in the words of the author.
+    /// Its purpose, in the words of the author.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
     pub seen: String,
@@ -202,13 +202,13 @@ pub struct StepFailure {
     pub line: usize,
     /// The step in short.
     pub step: String,
-    /// What was awaited, and what was there instead.
+    /// The awaited state, and the actual one.
     pub why: String,
     /// The last view of every node.
     pub views: Vec<String>,
 }
 
-/// What the nodes held at one moment.
+/// The memory of the nodes at one moment.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MemorySample {
     /// When, in nanoseconds since the start of the run.

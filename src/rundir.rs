@@ -95,7 +95,7 @@ impl RunDir {
         Some(format!("raftcheck {}", environment.get("raftcheck")?.as_str()?))
     }
 
-    /// What a reader should know if a later release has recorded the run: not all of it may be known here.
+    /// A remark if a later release has recorded the run: not all of it may be known here.
     pub fn later_release(&self) -> Option<String> {
         let release = self.release()?;
         is_later(release.strip_prefix("raftcheck ")?, RELEASE).then(|| {

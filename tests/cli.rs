@@ -1,4 +1,4 @@
-//! What can be typed: help, lists, the schema, and every kind of mistake. Nothing here starts a node.
+//! The command line: help, lists, the schema, and every kind of mistake. Nothing here starts a node.
 
 mod support;
 

@@ -1,4 +1,4 @@
-//! What was measured, and how it is shown: the median of each side with its smallest and largest value, and their ratio.
+//! The measured figures: the median of each side with its smallest and largest value, and their ratio.
 
 use std::fmt;
 

@@ -1,4 +1,4 @@
-//! What the processors did, from `/proc`.
+//! The use of the processors, from `/proc`.
 
 use std::fmt;
 use std::fs;

@@ -1,4 +1,4 @@
-//! What it costs to record, read and judge a run of the usual size: 300,000 operations over rotating keys, and the
+//! The cost to record, read and judge a run of the usual size: 300,000 operations over rotating keys, and the
 //! traces of five nodes.
 
 use std::fmt::Write as _;

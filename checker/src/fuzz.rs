@@ -1,4 +1,4 @@
-//! What a fuzzer feeds: bytes from outside into the readers of histories.
+//! The fuzz targets: bytes from outside into the readers of histories.
 //!
 //! Each body returns for any bytes, and the harness around it takes a panic for the finding: a reader must not panic, must
 //! name a place within the text where it refuses one, and must read a text in pieces, or in blocks of lines as two threads

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 pub struct Setting {
     /// The key in the suite file, in kebab-case.
     pub name: &'static str,
-    /// What may stand after it.
+    /// The type of its value.
     pub kind: SettingType,
     /// The value if the key is absent, written as in a suite file; `None` for a key that must be given.
     pub default: Option<&'static str>,

@@ -1,4 +1,4 @@
-//! What a fault may do to a cluster: the whole surface between `nemesis` and `cluster`.
+//! The operations that a fault may use on a cluster: the whole surface between `nemesis` and `cluster`.
 //!
 //! A trait, so that the choice, the ledger and the undoing of faults are tested on a model of a cluster, without
 //! processes.

@@ -23,7 +23,7 @@ pub struct Link {
     pub to: Endpoint,
 }
 
-/// What happens to the frames of one link.
+/// The rule for the frames of one link.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum LinkRule {
@@ -61,7 +61,7 @@ pub struct Shaping {
     pub down_ms: u32,
     /// How long it lives between two deaths, in milliseconds. It begins with a life, at its first frame.
     pub up_ms: u32,
-    /// What happens to TCP connections that were there before the rule of the link was set, the last time that it changed.
+    /// The treatment of TCP connections that are older than the last change of the link's rule.
     pub connections: Connections,
 }
 
@@ -98,7 +98,7 @@ impl Shaping {
     }
 }
 
-/// What happens to the TCP connections that were there before a rule. New ones pass.
+/// The treatment of TCP connections that are older than a rule. New ones pass.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Connections {

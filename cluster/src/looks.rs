@@ -1,4 +1,4 @@
-//! What a node's processes have open: the addresses at which they listen, and files that they write.
+//! The open sockets and files of a node: the addresses at which they listen, and files that they write.
 //!
 //! For people who describe a store: a server that listens on a wrong address, or keeps its data in a directory that all nodes
 //! share, looks like one that loses data. Reference: proc(5), `/proc/PID/net/tcp` and `/proc/PID/fdinfo`.

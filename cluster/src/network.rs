@@ -1,4 +1,4 @@
-//! What connects the hosts of a cluster: the packet switch, or a bridge of the kernel.
+//! The network between the hosts: the packet switch, or a bridge of the kernel.
 //!
 //! Invariant: whichever it is, a link that is cut carries nothing in its direction, the control address is never cut, and the
 //! counters of a link say what became of its frames. What one of them cannot do it refuses; it never does less in silence.
@@ -98,7 +98,7 @@ impl Network {
         }
     }
 
-    /// What went wrong so far. A bridge keeps no account of it.
+    /// The errors of the network so far. A bridge keeps no account of it.
     pub fn troubles(&self) -> SwitchErrors {
         match self {
             Self::Switch(switch) => switch.troubles(),

@@ -45,7 +45,7 @@ pub struct ProcessHome {
     pub stderr: PathBuf,
 }
 
-/// What stands between a node and the kernel.
+/// The layers between a node and the kernel.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Interposers<'a> {
     /// The clocks that it and whatever it starts go by, instead of the host's.
@@ -205,7 +205,7 @@ impl NodeProcess {
         if self.lock().answered { Answered::Once } else { Answered::Never }
     }
 
-    /// What the kernel says of its leader.
+    /// The state of its leader, according to the kernel.
     pub fn state(&self) -> ProcessState {
         let inner = self.lock();
         if inner.reaped.is_some() {

@@ -1,4 +1,4 @@
-//! What `/proc` says about processes: states, groups, namespaces, memory.
+//! Reads facts about processes from `/proc`: states, groups, namespaces, memory.
 //!
 //! Invariant: a process that ends while it is looked at is simply not in the answer.
 //! Reference: proc(5).

@@ -19,7 +19,7 @@ pub const OWN: &str = "own";
 pub struct Programs {
     /// Other builds of the store, by name.
     pub others: BTreeMap<String, PathBuf>,
-    /// What these nodes run from the beginning. The rest runs the system's own.
+    /// The programs that these nodes run first. The rest runs the system's own.
     pub first: BTreeMap<NodeId, String>,
 }
 

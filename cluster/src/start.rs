@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::order::Failpoint;
 use crate::system::{Bootstrap, NodeId};
 
-/// What is particular about the next start of a node.
+/// The options for the next start of a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
 pub struct StartAs {
@@ -39,7 +39,7 @@ pub struct Twin {
     pub data: TwinData,
 }
 
-/// What a twin has stored.
+/// The data that a twin starts with.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum TwinData {
@@ -50,7 +50,7 @@ pub enum TwinData {
     Own,
 }
 
-/// What came of a start.
+/// The outcome of a start.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum StartOutcome {

@@ -1,4 +1,4 @@
-//! What both networks promise, the packet switch and the kernel's bridge, watched from sockets inside the hosts: every host
+//! The promises of the packet switch and of the kernel's bridge, watched from sockets inside the hosts: every host
 //! reaches every other, cuts are directed, silent, at one instant and counted, and healing leaves nothing behind.
 
 mod common;

@@ -1,4 +1,4 @@
-//! What the active faults hold of the cluster, and how overlapping ones compose.
+//! The parts of the cluster that active faults hold, and the rules for overlapping faults.
 //!
 //! The rule: a link is cut while any active fault cuts it, is as bad as all active faults make it together, and passes
 //! untouched only when none does anything to it. A node is

@@ -1,4 +1,4 @@
-//! What the faults of running disks have in common: the choice of nodes and of the trouble.
+//! The common part of the faults of running disks: the choice of nodes and of the trouble.
 //!
 //! A disk in trouble may end its node, so these count as process faults: no other one touches the node meanwhile, and the
 //! limit of how many nodes may be out holds for those that can write nothing any more.

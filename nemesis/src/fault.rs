@@ -26,7 +26,7 @@ pub struct FaultKind {
     pub source: &'static str,
     /// The settings that it takes.
     pub settings: &'static [Setting],
-    /// What a system must be able to do for a fault with these settings.
+    /// The capabilities that a system needs for a fault with these settings.
     pub needs: fn(&Params) -> Requirements,
     /// Makes the fault of these settings for a cluster of this many nodes, or says which setting cannot work there.
     pub build: FaultBuilder,
@@ -35,7 +35,7 @@ pub struct FaultKind {
 /// Makes a fault from its settings and the number of nodes.
 pub type FaultBuilder = fn(&Params, usize) -> Result<Box<dyn Fault>, String>;
 
-/// What a system must be able to do so that a fault can be injected into it.
+/// The capabilities that a system needs for a fault.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Requirements {
     /// It must know how to edit the files of a stopped node.
@@ -60,7 +60,7 @@ pub struct Requirements {
     pub clocks: bool,
 }
 
-/// What a spare host is used for. It is one or the other in a run: who was a node's twin is no new member, and peers know a member
+/// The use of a spare host. It is one or the other in a run: who was a node's twin is no new member, and peers know a member
 /// by its directory, which a twin needs for itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -85,7 +85,7 @@ pub trait Fault: Send + Sync {
     }
 }
 
-/// What a fault chose.
+/// The choice of a fault.
 #[derive(Clone, Debug, PartialEq)]
 pub enum TargetChoice {
     Target(Target),
@@ -94,7 +94,7 @@ pub enum TargetChoice {
 }
 
 impl Requirements {
-    /// What it takes, in words, for people who choose a fault; empty if nothing.
+    /// The requirements in words, for people who choose a fault; empty if nothing.
     pub fn in_words(&self) -> Vec<&'static str> {
         let Requirements { edits, roles, disk, order, starts, returns, bad_lines, spare, programs, clocks } =
             self;
@@ -121,7 +121,7 @@ impl Requirements {
         needs.into_iter().flatten().collect()
     }
 
-    /// What this system lacks, in words; empty if nothing.
+    /// The requirements that this system lacks, in words; empty if nothing.
     pub fn missing(&self, capabilities: &Capabilities) -> Vec<String> {
         let mut missing = Vec::new();
         if self.edits && !capabilities.edits {

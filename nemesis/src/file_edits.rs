@@ -1,4 +1,4 @@
-//! What the faults that edit the files of the bundled node have in common: the choice of nodes.
+//! The common part of the faults that edit the files of the bundled node: the choice of nodes.
 
 use checker::params::Params;
 use cluster::system::FileEdit;

@@ -21,7 +21,7 @@ pub struct LedgerEntry {
     pub id: FaultId,
     /// The name of its kind.
     pub fault: String,
-    /// What it was done to.
+    /// The target of the fault.
     pub target: Target,
 }
 
@@ -42,7 +42,7 @@ pub struct Ledger {
     torn: bool,
 }
 
-/// What was read from a ledger file.
+/// The content of a ledger file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RecoveredLedger {
     /// The faults that were begun and not ended, oldest first.

@@ -50,7 +50,7 @@ pub struct EndedFault {
     pub undone: Undone,
 }
 
-/// What healing came to.
+/// The result of healing.
 #[derive(Debug, Default)]
 pub struct Healed {
     /// The faults that were undone, in this order.
@@ -60,7 +60,7 @@ pub struct Healed {
     /// The faults that are not undone because the cluster did not do its part, with what it left undone. Whether it is still
     /// of use is for others to find out.
     pub outstanding: Vec<(LedgerEntry, String)>,
-    /// What differs from an unharmed cluster anyway. With nothing broken, this is what the nodes did by
+    /// The remaining differences from a healthy cluster. With nothing broken, this is what the nodes did by
     /// themselves (a process that ended), or a defect of the harness.
     pub differences: Vec<Difference>,
 }
@@ -143,12 +143,12 @@ impl Nemesis {
         self.faults().ledger.active().to_vec()
     }
 
-    /// What the active faults hold, for a [`crate::snapshot::Picture`].
+    /// The claims of the active faults, for a [`crate::snapshot::ClusterSnapshot`].
     pub fn claims(&self) -> Claims {
         self.faults().all_claims()
     }
 
-    /// The nodes that the fault was done to that ended last, for a [`crate::snapshot::Picture`].
+    /// The nodes that the fault was done to that ended last, for a [`crate::snapshot::ClusterSnapshot`].
     pub fn healed(&self) -> Vec<NodeId> {
         self.faults().healed.clone()
     }

@@ -25,17 +25,17 @@ impl Injection {
 /// The evidence of an installed fault.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Installed {
-    /// What shows that it is in place.
+    /// The proof that it is in place.
     pub proof: String,
     /// The instant from which on it had its effect, where the cluster tells. Where it does not, the fault was in place at
     /// the latest when the injection returned.
     pub effective: Option<Instant>,
 }
 
-/// What undoing did.
+/// The result of undoing a fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Undone {
-    /// What was done, in words.
+    /// The actions, in words.
     pub done: String,
     /// The instant from which on the fault had no effect, where the cluster tells.
     pub effective: Option<Instant>,

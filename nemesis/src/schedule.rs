@@ -48,7 +48,7 @@ pub struct Planned {
     pub seed: u64,
 }
 
-/// What the faults of a run are drawn from.
+/// The mix from which the faults of a run are drawn.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Mix {
     /// The bounds of the time between two beginnings, both inclusive, in nanoseconds.

@@ -76,7 +76,7 @@ impl Selector {
         }
     }
 
-    /// What a system must tell so that this can be selected.
+    /// The capabilities that a system needs for this selection.
     pub fn needs(params: &Params) -> Requirements {
         let target = settings::text(params, "target").unwrap_or_default();
         Requirements { roles: matches!(target, "leader" | "follower"), ..Requirements::default() }

@@ -1,4 +1,4 @@
-//! What is known of the cluster at the moment at which a fault chooses.
+//! The known state of the cluster when a fault chooses its target.
 //!
 //! A value, so that choosing is a pure function. It may be out of date: nodes are asked now and then, not now. A view
 //! older than [`ClusterSnapshot::fresh`] counts as none.
@@ -22,7 +22,7 @@ pub struct ClusterSnapshot {
     pub programs: Vec<String>,
     /// The nodes that the fault was done to that ended last.
     pub healed: Vec<NodeId>,
-    /// What the active faults hold.
+    /// The claims of the active faults.
     pub active: Claims,
     /// The greatest age at which a view still counts.
     pub fresh: Duration,

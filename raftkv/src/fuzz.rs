@@ -1,4 +1,4 @@
-//! What a fuzzer feeds: bytes from outside into the parts of a node that read them.
+//! The fuzz targets: bytes from outside into the parts of a node that read them.
 //!
 //! Each body returns for any bytes, and the harness around it takes a panic for the finding. The bodies lie here, and not
 //! in `fuzz/`, so that the tests of the stable toolchain run them too over the checked-in corpus (`tests/fuzz.rs`).

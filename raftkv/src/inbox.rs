@@ -1,4 +1,4 @@
-//! What can happen to a node, and the queue in which it waits for the driver.
+//! The events of a node, and the queue in which they wait for the driver.
 //!
 //! Every task that has something to tell the node holds a clone of the [`Inbox`] and puts a [`NodeEvent`] into it: the tasks of the
 //! same thread (HTTP, peers) as well as other threads (the writer, whatever works in the background). The driver takes all

@@ -22,7 +22,7 @@ pub const RELEASE: &str = env!("CARGO_PKG_VERSION");
 /// Something that only a newer release can read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Newer {
-    /// What it is: "the log", "its data directory".
+    /// Its kind: "the log", "its data directory".
     pub what: &'static str,
     /// The number of its format.
     pub found: u32,

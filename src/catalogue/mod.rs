@@ -59,7 +59,7 @@ pub struct CatalogueEntry {
     pub answer: EntryAnswer,
 }
 
-/// What answers a question.
+/// The answer to a question.
 pub enum EntryAnswer {
     Runs(Box<Runs>),
     Words {
@@ -78,7 +78,7 @@ pub struct Runs {
     pub file: &'static str,
     /// The text of the file.
     pub text: &'static str,
-    /// What it holds. Its question is that of the entry.
+    /// Its content. Its question is that of the entry.
     pub suite: SuiteFile,
 }
 
@@ -182,7 +182,7 @@ impl CatalogueEntry {
     }
 }
 
-/// What a group is about.
+/// The title of a group.
 pub fn group_title(group: char, language: Language) -> &'static str {
     let found = GROUPS.iter().find(|(letter, ..)| *letter == group);
     found.map_or("", |(_, zh, en)| if language == Language::Zh { zh } else { en })

@@ -1,4 +1,4 @@
-//! What came out when the catalogue was run: a file that the answer book is made from.
+//! The results of running the catalogue: a file that the answer book is made from.
 //!
 //! Invariant: a result names the text of the suite that it is of (by its digest), so that nobody takes it for one of a
 //! suite that was changed since. Runs of one entry replace earlier ones of the same entry and leave all others alone.
@@ -48,7 +48,7 @@ pub struct EntryResult {
 pub struct CellResult {
     /// Its name; empty for a suite without a matrix.
     pub cell: String,
-    /// What it expects, in words.
+    /// The expectation, in words.
     pub expected: String,
     /// How often it was run.
     pub runs: u64,
@@ -56,7 +56,7 @@ pub struct CellResult {
     pub as_expected: u64,
     /// The results, with how often each came.
     pub verdicts: BTreeMap<String, u64>,
-    /// What proves the verdict, of the first run that came out as expected, or else of the first.
+    /// The proof from the first run that came out as expected, or else from the first run.
     pub evidence: Vec<String>,
     /// The time of a run in the middle, judgement included, in seconds.
     pub seconds_median: f64,
@@ -122,7 +122,7 @@ impl Results {
 }
 
 impl CellResult {
-    /// What these runs of a cell come to; `None` of none.
+    /// The summary of these runs of a cell; `None` of none.
     pub fn of(cell: &str, expected: &str, samples: &[Sample]) -> Option<Self> {
         let good = |sample: &&Sample| sample.exit == Exit::AsExpected;
         let shown = samples.iter().find(good).or(samples.first())?;

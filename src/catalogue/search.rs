@@ -49,7 +49,7 @@ const SAID: &[(&str, &str)] = &[
     ("挂了", "down"),
 ];
 
-/// What a query leads to.
+/// The result of a query.
 pub enum QueryResult<'c> {
     /// These entries, for certain.
     Entries(Vec<&'c CatalogueEntry>),

@@ -18,6 +18,7 @@ use crate::{interrupt, runs};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum StderrMode {
     Shown,
+    #[cfg_attr(not(feature = "developer-tools"), expect(dead_code))]
     Dropped,
 }
 

@@ -1,4 +1,4 @@
-//! Who may call when: pacing, process ids, and the final reads.
+//! Decides when each client may call: pacing, process ids, and the final reads.
 //!
 //! A final read without an answer is followed by a write before it is tried again. A leader that has no entry of its own term cannot
 //! answer reads, and where new leaders append none by themselves, only a client can give it one (thesis 6.4).

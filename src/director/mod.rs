@@ -1,4 +1,4 @@
-//! What happens next in a run: pure, in virtual time.
+//! Decides the next action of a run: pure, in virtual time.
 //!
 //! The timeline tells the director what happened and when ([`DirectorEvent`]) and performs what comes back ([`DirectorCommand`]). The
 //! director holds no clock, socket or file, so every phase change and every pacing decision is tested with numbers.
@@ -50,11 +50,11 @@ pub struct DirectorSettings {
     /// The longest that the final reads may take.
     pub final_reads_limit: Nanos,
     pub final_reads: FinalReadMode,
-    /// Who works while faults come and go, or steps are taken.
+    /// The clients that work during faults or steps.
     pub background: Background,
 }
 
-/// Who works while faults come and go, or steps are taken.
+/// The clients that work during faults or steps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Background {
     /// Clients with a workload.
@@ -86,7 +86,7 @@ pub struct FaultTime {
     pub lasts: Nanos,
 }
 
-/// What the director is told.
+/// An input of the director.
 #[derive(Clone, Debug)]
 pub enum DirectorEvent {
     /// All nodes answer.
@@ -124,7 +124,7 @@ pub enum DirectorEvent {
     Interrupted,
 }
 
-/// What the timeline has to do.
+/// A command for the timeline.
 #[derive(Clone, Debug, PartialEq)]
 pub enum DirectorCommand {
     /// Record the invocation and send the call.
@@ -211,7 +211,7 @@ impl Director {
         self
     }
 
-    /// What the timeline should look at as often as it can.
+    /// The things that the timeline should poll as often as it can.
     pub fn wants(&self) -> WatchList {
         match (&self.player, self.phases.phase()) {
             (Some((player, _)), Phase::Faults) => player.wants(),

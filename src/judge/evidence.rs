@@ -25,17 +25,17 @@ use lines::lines;
 /// Everything that is judged.
 #[derive(Default)]
 pub struct RecordedRun {
-    /// What the clients saw.
+    /// The calls and answers of the clients.
     pub history: Recording,
     /// Why the history was read only as far as it is here, if the budget was over.
     pub history_spent: Option<Cause>,
-    /// What the nodes wrote down of roles, terms, votes and starts. What they wrote of every entry is gone by now.
+    /// The traced roles, terms, votes and starts. What they wrote of every entry is gone by now.
     pub trace: Trace,
     /// How many events the traces have in all.
     pub trace_events: usize,
     /// Why the traces were read only up to the last of these events, if the budget was over.
     pub trace_spent: Option<Cause>,
-    /// What was done to the cluster.
+    /// The recorded faults.
     pub faults: FaultsRecord,
     /// The steps of the choreography, as far as they were taken.
     pub steps: Vec<StoryLine>,
@@ -47,18 +47,18 @@ pub struct RecordedRun {
     pub damage: Option<String>,
     /// Why the traces cannot be judged, if they cannot.
     pub trace_damage: Option<String>,
-    /// What a reader should know.
+    /// Remarks for the reader.
     pub remarks: Vec<String>,
 }
 
-/// What became of the faults.
+/// The recorded faults.
 #[derive(Default)]
 pub struct FaultsRecord {
     /// How many of each kind of end.
     pub counts: FaultCounts,
     /// The lines of `faults.jsonl`.
     pub lines: Vec<FaultLine>,
-    /// What could not be undone until the end, and why: the cluster did not do its part.
+    /// The faults that could not be undone, with the reasons: the cluster did not do its part.
     pub left: Vec<String>,
 }
 

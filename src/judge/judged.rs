@@ -23,7 +23,7 @@ pub struct Judged {
     pub directory: PathBuf,
     /// "5 nodes of raftkv".
     pub cluster: String,
-    /// What the suite expects, in words: "safe", "violates linearizable".
+    /// The expectation, in words: "safe", "violates linearizable".
     pub expect: String,
     /// The exit code that this run alone would give.
     pub exit: Exit,
@@ -33,7 +33,7 @@ pub struct Judged {
     pub lasted: u64,
     /// Completed calls.
     pub calls: CallCounts,
-    /// What became of the planned faults.
+    /// The outcomes of the planned faults.
     pub faults: FaultCounts,
     /// The properties, in the order of the suite.
     pub checks: Vec<Check>,
@@ -46,7 +46,7 @@ pub struct Judged {
     /// The user had the recording process killed.
     #[serde(default)]
     pub killed_by_user: bool,
-    /// What this host lacks for the run, and how to get it, if that ended it.
+    /// The missing requirement that ended the run, and how to get it.
     #[serde(default)]
     pub unavailable: Option<String>,
     /// Which step of the choreography did not come about, why, and the last view of every node, a line each.
@@ -55,13 +55,13 @@ pub struct Judged {
     /// The story of the choreography.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub steps: Vec<StoryLine>,
-    /// What else a reader should know: a history that is cut off, a fault that had no effect.
+    /// Further remarks for the reader: a history that is cut off, a fault that had no effect.
     pub remarks: Vec<String>,
     /// The command that runs the same plan again.
     pub reproduce: String,
 }
 
-/// What became of the planned faults.
+/// The outcomes of the planned faults.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FaultCounts {
     /// In force, as the cluster confirmed.
@@ -86,7 +86,7 @@ pub struct Check {
     pub verdict: Verdict,
 }
 
-/// What the suite says about one property.
+/// The suite's expectation for one property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Expected {
@@ -105,15 +105,15 @@ pub struct JudgedThreshold {
     pub measure: String,
     /// The bound as the suite writes it: "count>=5000".
     pub bound: String,
-    /// What was measured, with its unit.
+    /// The measured value, with its unit.
     pub measured: String,
     /// Whether the bound was kept.
     pub kept: bool,
-    /// What missing it means.
+    /// The meaning of a missed threshold.
     pub meaning: ThresholdMeaning,
 }
 
-/// What a missed threshold says.
+/// The meaning of a missed threshold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ThresholdMeaning {

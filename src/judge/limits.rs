@@ -1,4 +1,4 @@
-//! What the judgement of one run or history may cost, and which limit of the system says so.
+//! The budget for judging one run or history, and the system limit that sets it.
 //!
 //! Invariant: more memory than half of what the system lets this process have is never planned for, because an allocator
 //! that gets none ends the program, and the kernel ends one that a control group has no room for. Lacks limits that
@@ -30,7 +30,7 @@ pub struct JudgeLimits {
 /// A limit that the system sets to the memory of this process.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MemoryCeiling {
-    /// What it leaves, in bytes.
+    /// The memory that it leaves, in bytes.
     pub bytes: u64,
     /// Its name: "`ulimit -v`".
     pub name: String,
@@ -43,7 +43,7 @@ impl Default for JudgeLimits {
 }
 
 impl JudgeLimits {
-    /// What was asked for, as far as the system allows it.
+    /// The requested limits, as far as the system allows them.
     pub fn of(memory: Option<usize>, timeout: Option<Duration>) -> Self {
         let asked = memory.map_or(USUAL, |bytes| bytes as u64);
         let within = |ceiling: &MemoryCeiling| ceiling.bytes / 2 < asked;
@@ -52,7 +52,7 @@ impl JudgeLimits {
         Self { memory, ceiling, timeout }
     }
 
-    /// What would have decided a question that was not, where a limit was too small.
+    /// Advice for a check that was undecided because a limit was too small.
     pub fn advice(&self, verdict: &Verdict) -> Option<String> {
         match (verdict, self.timeout) {
             (Verdict::Inconclusive(Cause::Time { .. }), Some(timeout)) => {

@@ -42,9 +42,9 @@ pub const NODES_STAY_UP: &str = "nodes-stay-up";
 pub struct Judgement {
     /// The verdicts.
     pub judged: Judged,
-    /// What the run left behind.
+    /// The records of the run.
     pub recorded: RecordedRun,
-    /// What was to be done.
+    /// The plan of the run.
     pub plan: Plan,
     /// Bytes that may be held beside what was recorded, to show it.
     pub room: usize,

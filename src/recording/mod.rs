@@ -40,6 +40,7 @@ use crate::records::{EndRecord, RunRecord};
 use crate::rundir::RunDir;
 use crate::suite::{DataPlace, FaultUse, SCRIPTED, Suite, SystemUse};
 use clock::RunClock;
+#[cfg(feature = "developer-tools")]
 pub(crate) use clock::raw_now;
 use executor::StepExecutor;
 use memory::Memory;

@@ -1,4 +1,4 @@
-//! What the recording process tells the one outside: events as JSON lines on standard output.
+//! The output of the recording process: events as JSON lines on standard output.
 
 use std::io::Write;
 

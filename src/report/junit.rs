@@ -20,7 +20,7 @@ use crate::judge::Judged;
 pub struct NotRun {
     /// The suite's name, with that of the cell.
     pub suite: String,
-    /// What that means for the exit code.
+    /// The resulting exit code.
     pub exit: Exit,
     pub why: String,
 }

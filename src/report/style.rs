@@ -12,7 +12,7 @@ pub enum Style {
 }
 
 impl Style {
-    /// What suits this stream, by the conventions of NO_COLOR and TERM=dumb.
+    /// The style for this stream, by the conventions of NO_COLOR and TERM=dumb.
     pub fn of(stream: &impl IsTerminal) -> Self {
         let unwanted = std::env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty())
             || std::env::var_os("TERM").is_some_and(|value| value == "dumb");

@@ -38,7 +38,7 @@ pub(super) struct Session<'a> {
     pub(super) control: Option<&'a ControlRun>,
 }
 
-/// What to do with the nodes once the final reads are done.
+/// The treatment of the nodes after the final reads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum After {
     /// Stop them.

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::expr::{Comparison, Expr, ExprKind, Function, Parameter, Type, WORDS, role_word};
 use super::parse::ParseError;
 
-/// What names mean at one place of a choreography.
+/// The names in scope at one step.
 #[derive(Clone, Debug, Default)]
 pub struct NameScope {
     /// Bindings with their types.
@@ -25,7 +25,7 @@ pub struct NameScope {
     pub messages: BTreeSet<String>,
 }
 
-/// What an expression is checked against.
+/// The context for checking an expression.
 #[derive(Clone, Debug)]
 pub struct CheckContext<'w> {
     pub names: &'w NameScope,
@@ -35,7 +35,7 @@ pub struct CheckContext<'w> {
     pub points: &'w [&'static str],
     /// The functions whose answers the system tells.
     pub tells: &'w [Function],
-    /// What the system is called.
+    /// The name of the system.
     pub system: &'w str,
 }
 

@@ -1,4 +1,4 @@
-//! What an expression is worth, as far as it is known.
+//! Evaluates an expression, as far as its inputs are known.
 //!
 //! Three values: what is true, what is false, and what is not known, because a node did not answer or was not asked since the
 //! step began. Invariant: what is not known never becomes true or false by `not`, `and` or `or`, except where the other side
@@ -56,13 +56,13 @@ pub enum ExprValue {
 /// Bindings with their values.
 pub type Bindings = BTreeMap<String, ExprValue>;
 
-/// What an expression is evaluated in.
+/// The context for evaluating an expression.
 #[derive(Clone, Copy, Debug)]
 pub struct EvalContext<'c> {
     pub scene: &'c Scene,
     pub bindings: &'c Bindings,
     pub now: Nanos,
-    /// What was asked for before this does not count.
+    /// Answers to earlier questions do not count.
     pub since: Nanos,
 }
 

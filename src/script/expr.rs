@@ -19,7 +19,7 @@ use super::parse;
 pub struct Text {
     /// As it was written.
     pub text: String,
-    /// What it says.
+    /// The parsed expression.
     pub expr: Expr,
 }
 
@@ -58,7 +58,7 @@ impl fmt::Display for Text {
 pub struct Expr {
     /// Which bytes of the text it is.
     pub range: Range<usize>,
-    /// What it is.
+    /// Its kind.
     pub kind: ExprKind,
 }
 
@@ -104,7 +104,7 @@ pub enum ExprKind {
     Not(Box<Expr>),
 }
 
-/// What an event has to say: `to = n2`.
+/// A filter for events: `to = n2`.
 #[derive(Clone, Debug, PartialEq)]
 pub struct EventFilter {
     /// The field.
@@ -150,7 +150,7 @@ impl Comparison {
     }
 }
 
-/// What a function takes in one place.
+/// One parameter of a function.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Parameter {
     /// A node.
@@ -173,7 +173,7 @@ pub enum Parameter {
     Event,
 }
 
-/// What an expression is.
+/// The type of an expression.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Type {
     /// True or not.
@@ -237,12 +237,12 @@ macro_rules! functions {
                 match self { $(Function::$variant => $name,)+ }
             }
 
-            /// What it takes.
+            /// Its parameters.
             pub fn takes(self) -> &'static [Parameter] {
                 match self { $(Function::$variant => &[$(Parameter::$takes),*],)+ }
             }
 
-            /// What it gives.
+            /// The type of its result.
             pub fn gives(self) -> Type {
                 match self { $(Function::$variant => Type::$gives,)+ }
             }
@@ -311,7 +311,7 @@ impl Function {
         matches!(self, Function::Event | Function::Events)
     }
 
-    /// What a node has to tell of itself for it; nothing for what is seen from outside.
+    /// The fields that it needs from a node's view; nothing for what is seen from outside.
     pub fn reads_view(self) -> &'static [ViewField] {
         match self {
             Function::Role

@@ -29,7 +29,7 @@ pub struct Script {
     pub op_timeout_ns: u64,
 }
 
-/// What follows the last step.
+/// The action after the last step.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Finish {
@@ -49,7 +49,7 @@ pub struct ScriptStep {
     pub text: String,
     /// The name of the moment at which it was done.
     pub label: Option<String>,
-    /// What it is for, in the words of the author.
+    /// Its purpose, in the words of the author.
     pub note: Option<String>,
     /// The longest that it may take, in nanoseconds, where it says so.
     pub within_ns: Option<u64>,
@@ -59,7 +59,7 @@ pub struct ScriptStep {
 /// Nodes: one expression or several.
 pub type Nodes = Vec<Text>;
 
-/// What a step does.
+/// The action of a step.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 #[allow(clippy::large_enum_variant, reason = "a choreography has few steps, and they are read once")]
@@ -239,7 +239,7 @@ pub enum Signal {
     Resume,
 }
 
-/// What happens before a start.
+/// The action before a start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum BeforeStart {
@@ -249,7 +249,7 @@ pub enum BeforeStart {
     Kill,
 }
 
-/// What is particular about a start. What is absent stays as it is.
+/// The options of one start. What is absent stays as it is.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct StartUse {
@@ -276,7 +276,7 @@ pub struct TwinUse {
     pub data: TwinData,
 }
 
-/// What has to come of a start.
+/// The expected outcome of a start.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum StartExpect {
@@ -317,7 +317,7 @@ pub enum LinkDirection {
     Both,
 }
 
-/// What is healed.
+/// The faults to heal.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Heal {
@@ -330,7 +330,7 @@ pub enum Heal {
     Fault(String),
 }
 
-/// What is done with messages that are held or recorded.
+/// The treatment of messages that are held or recorded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum HeldAction {
@@ -369,7 +369,7 @@ pub enum OrderUse {
     Ready(Order),
 }
 
-/// What has to come of an order.
+/// The expected outcome of an order.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum OrderExpect {

@@ -17,19 +17,19 @@ pub struct StepOperation {
     pub at: Option<Text>,
     /// Its name in conditions.
     pub name: Option<String>,
-    /// What has to come of it; anything if empty.
+    /// The expected outcome of the operation; anything if empty.
     pub expect: Vec<OpExpect>,
-    /// What a read has to return.
+    /// The value that a read has to return.
     pub sees: Option<Text>,
     /// How long it may take until its outcome is unknown, in nanoseconds, where it says so.
     pub timeout_ns: Option<u64>,
     /// How a read is answered, where it says so.
     pub mode: Option<cluster::system::ReadMode>,
-    /// What a write is beside what it writes.
+    /// The mode of a write.
     pub write_mode: WriteUse,
     /// Whose session it belongs to; one of its own if absent.
     pub client: Option<String>,
-    /// What happens to it when an attempt gets no definite answer.
+    /// The retries after an attempt without a definite answer.
     pub retries: Retries,
     /// Whether the step ends when it does.
     pub ground: RunMode,
@@ -37,7 +37,7 @@ pub struct StepOperation {
     pub pending_ns: u64,
 }
 
-/// What a write is beside what it writes.
+/// The mode of a write.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum WriteUse {
@@ -57,15 +57,15 @@ pub enum WriteUse {
     Poison(Option<Text>),
 }
 
-/// What is called. Values are expressions, because a binding may stand there.
+/// A call of a step. Values are expressions, because a binding may stand there.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct ScriptCall {
     pub function: OpFunction,
     pub key: String,
-    /// What is written, appended, added; what a compare-and-set writes.
+    /// The value to write, append or add; what a compare-and-set writes.
     pub value: Option<Text>,
-    /// What a compare-and-set expects.
+    /// The value that a compare-and-set expects.
     pub expected: Option<Text>,
     /// How many bytes the value is made to have, where it says so.
     pub bytes: Option<usize>,
@@ -95,7 +95,7 @@ pub enum OpFunction {
     Unlock,
 }
 
-/// What has to come of an operation.
+/// The expected outcome of the operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum OpExpect {
@@ -109,7 +109,7 @@ pub enum OpExpect {
     Pending,
 }
 
-/// Who repeats an operation.
+/// The party that repeats an operation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Retries {

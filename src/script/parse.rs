@@ -14,13 +14,13 @@ const DEPTH_MAX: usize = 32;
 /// How many words and signs a text may have.
 const TOKENS_MAX: usize = 1000;
 
-/// What is wrong with a text, and where.
+/// A mistake in a text, with its place.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ParseError {
     /// Which bytes of the text.
     pub range: Range<usize>,
     pub message: String,
-    /// What goes under the caret.
+    /// The text under the caret.
     pub label: String,
     /// A way out; may be empty.
     pub help: String,

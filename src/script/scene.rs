@@ -1,4 +1,4 @@
-//! What is known of the cluster and of the operations while a choreography goes on.
+//! The known state of the cluster and of the operations while steps run.
 //!
 //! Invariant: everything has the time at which it was asked for, so that an expression can refuse what is older than the
 //! step that it belongs to.
@@ -32,10 +32,10 @@ pub struct Scene {
     pub trace_read: Nanos,
 }
 
-/// What is known of one node.
+/// The known state of one node.
 #[derive(Clone, Debug)]
 pub struct ObservedNode {
-    /// What it said; `None` if it did not answer.
+    /// Its answer; `None` if it did not answer.
     pub view: Option<View>,
     /// When it was asked for that; `None` if never.
     pub asked: Option<Nanos>,
@@ -53,7 +53,7 @@ impl Default for ObservedNode {
     }
 }
 
-/// What is known of an operation.
+/// The known state of an operation.
 #[derive(Clone, Debug, Default)]
 pub struct OperationState {
     /// How it ended; `None` while it has not.
@@ -74,7 +74,7 @@ pub struct TraceLine {
 }
 
 impl OperationState {
-    /// What it returned, if it took effect and told.
+    /// Its reply, if it took effect and answered.
     pub fn reply(&self) -> Option<&Reply> {
         match &self.outcome {
             Some(Outcome::Ok(reply)) => Some(reply),

@@ -1,4 +1,4 @@
-//! What a suite claims of a run beside its checks: progress in time, a cost, an event.
+//! The claims of a suite beside its checks: progress in time, a cost, an event.
 //!
 //! Invariant: a claim of progress states its bound, a claim of cost names the cell that it is compared with, and a claim
 //! of an event names one that the traces of nodes hold; nothing here is judged from what steps or faults were meant to
@@ -24,7 +24,7 @@ pub enum Claim {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Liveness {
-    /// What counts as progress.
+    /// The kind of progress that counts.
     pub of: ProgressKind,
     /// The bound, above 0.
     pub bound_ns: u64,
@@ -33,7 +33,7 @@ pub struct Liveness {
     pub part: RunSection,
 }
 
-/// What counts as progress.
+/// The kind of progress that counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ProgressKind {
@@ -207,7 +207,7 @@ impl Claim {
 }
 
 impl Degrades {
-    /// What is measured: `latency.p99`, `memory.max of n1`.
+    /// The name of the measure: `latency.p99`, `memory.max of n1`.
     pub fn measured(&self) -> String {
         let node = self.node.as_ref().map_or_else(String::new, |node| format!(" of {node}"));
         format!("{}.{}{node}", self.measure, self.aggregate)

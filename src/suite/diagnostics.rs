@@ -1,4 +1,4 @@
-//! What is wrong with a suite, all of it at once, each with its position and a way out.
+//! All mistakes of a suite, each with its position and a way out.
 //!
 //! Invariant: every diagnostic points at a place in the file or in a `--set` argument, and its message stands on its
 //! own without the picture. A suite with a problem is not run. A warning is about something that can be run, and probably
@@ -46,9 +46,9 @@ impl SourceSpan {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diagnostic {
     pub place: SourceSpan,
-    /// What is wrong, in one sentence.
+    /// The mistake, in one sentence.
     pub message: String,
-    /// What stands under the caret; may be empty.
+    /// The text under the caret; may be empty.
     pub label: String,
     /// Other places that have to do with it, each with what it has to do with it.
     pub also: Vec<(SourceSpan, String)>,
@@ -186,7 +186,7 @@ pub struct Located {
     /// The column, in characters.
     pub column: usize,
     pub message: String,
-    /// What stands under the caret.
+    /// The text under the caret.
     pub label: String,
     /// How to put it right.
     pub help: Vec<String>,

@@ -27,14 +27,14 @@ use super::question::Question;
 /// The kind of workload of a choreography without clients: the operations of its steps are all.
 pub const SCRIPTED: &str = "scripted";
 
-/// What a suite file holds.
+/// The content of a suite file.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SuiteFile {
     /// The question that it answers, if it says so.
     pub question: Option<Question>,
     /// The suite, or one for each cell of its matrix, in the order of the file; never none.
     pub suites: Vec<Suite>,
-    /// What can be run, and probably does not mean what its author meant.
+    /// Warnings about parts that can run and are probably not meant.
     pub warnings: Option<Problems>,
     /// The text of the file, whatever its encoding was.
     pub source: String,
@@ -51,7 +51,7 @@ pub struct Suite {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cell: Option<String>,
     pub system: SystemUse,
-    /// What the clients do.
+    /// The workload of the clients.
     pub workload: WorkloadUse,
     /// How long the clients work before the first fault can come.
     pub warm_up_ns: u64,
@@ -64,11 +64,11 @@ pub struct Suite {
     pub script: Option<Script>,
     /// The longest that the cluster may take to acknowledge writes again after everything is healed.
     pub quiesce_ns: u64,
-    /// What is judged, in the order of the file.
+    /// The checks, in the order of the file.
     pub checks: Vec<CheckUse>,
     /// Below or above what a run says too little or is too slow, in the order of the file.
     pub thresholds: Vec<Threshold>,
-    /// What has to come out.
+    /// The expected outcome.
     pub expect: Expect,
 }
 
@@ -85,7 +85,7 @@ pub struct SystemUse {
     pub spares: u16,
     /// Where the nodes keep their data.
     pub data: DataPlace,
-    /// What connects the nodes and the clients.
+    /// The network between the nodes and the clients.
     #[serde(default)]
     pub network: NetworkKind,
     /// Protocol rules; `None` for a system without any.
@@ -113,7 +113,7 @@ pub enum DataPlace {
     Memory,
 }
 
-/// What the clients do.
+/// The workload of the clients.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct WorkloadUse {
@@ -134,7 +134,7 @@ pub struct WorkloadUse {
 pub struct FaultPlan {
     /// The time between the beginnings of two faults, and before the first, lowest then highest.
     pub every_ns: (u64, u64),
-    /// What can be injected.
+    /// The faults to draw from.
     pub mix: Vec<FaultUse>,
 }
 
@@ -186,7 +186,7 @@ pub enum BoundComparison {
     Exactly,
 }
 
-/// What has to come out.
+/// The expected outcome.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Expect {
@@ -211,7 +211,7 @@ impl Expect {
         }
     }
 
-    /// What is claimed beside safety.
+    /// The claims beside safety.
     pub fn claims(&self) -> &[Claim] {
         match self {
             Expect::Shows(claims) => claims,
@@ -259,7 +259,7 @@ impl Suite {
 }
 
 impl SystemUse {
-    /// What the system is built from.
+    /// The options for building the system.
     pub fn options(&self) -> SystemOptions {
         let mut rules = Vec::new();
         if let Some(using) = &self.rules {

@@ -120,7 +120,7 @@ fn check(kind: &PropertyKind) -> CheckEntry {
     CheckEntry { entry, evidence }
 }
 
-/// What thresholds can bound, and what cells of a matrix can be compared in.
+/// The measures for thresholds, and for comparing the cells of a matrix.
 pub fn measures() -> Vec<MeasureEntry> {
     use Unit::{Bytes, Number, Time};
     use WorseDirection::{LessIsWorse, MoreIsWorse};

@@ -31,7 +31,7 @@ pub struct Vocabulary {
     pub measures: Vec<MeasureEntry>,
 }
 
-/// What every entry says of itself.
+/// The description of a registry entry.
 #[derive(Clone, Debug)]
 pub struct RegistryEntry {
     /// The name in suite files.
@@ -52,15 +52,15 @@ pub type BuildFault = fn(&Params, usize) -> Result<Box<dyn Fault>, String>;
 pub struct SystemEntry {
     /// Name, summary, example and settings.
     pub entry: RegistryEntry,
-    /// What it can be asked for.
+    /// The capabilities of the system.
     pub capabilities: Capabilities,
     /// The failpoints of its nodes; empty where they have none.
     pub failpoints: &'static [&'static str],
-    /// What a condition can ask of it.
+    /// The functions that a condition can use on it.
     pub tells: Vec<Function>,
     /// Its protocol rules, where it has any.
     pub rules: Option<RuleBook>,
-    /// What `quiesce` is where the suite says nothing, if not the usual.
+    /// Its own default for `quiesce`, if it has one.
     pub quiesce: Option<&'static str>,
     /// Makes it from its settings and rules.
     pub build: SystemBuilder,
@@ -89,13 +89,13 @@ pub struct WorkloadEntry {
 pub struct FaultEntry {
     /// Name, summary, example and settings.
     pub entry: RegistryEntry,
-    /// What a system must be able to do for it, with these settings.
+    /// The capabilities that a system needs for a fault with these settings.
     pub needs: fn(&Params) -> Requirements,
     /// Makes it for a cluster of so many nodes.
     pub build: BuildFault,
 }
 
-/// What a check is judged from.
+/// The input of a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum EvidenceSource {
     /// The client history, with a model that the workload has to have.
@@ -112,7 +112,7 @@ pub enum EvidenceSource {
 pub struct CheckEntry {
     /// Name, summary, example and settings.
     pub entry: RegistryEntry,
-    /// What it is judged from.
+    /// The input of a check.
     pub evidence: EvidenceSource,
 }
 
@@ -128,7 +128,7 @@ pub struct MeasureEntry {
     pub direction: WorseDirection,
     /// Whether it is had of single nodes.
     pub of_nodes: bool,
-    /// What bounds its `count` from above in any run of a suite.
+    /// The upper bound of its `count` in any run of a suite.
     pub ceiling: CountCeiling,
     /// The threshold of a suite that sets none for this measure.
     pub default: Option<&'static str>,
@@ -155,7 +155,7 @@ pub enum WorseDirection {
     LessIsWorse,
 }
 
-/// What bounds a count from above.
+/// The upper bound of a count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CountCeiling {
     /// Nothing that the suite says.

@@ -1,4 +1,4 @@
-//! What one recorded call costs the harness: 32 clients on one current-thread runtime, and a server on another thread
+//! The cost of one recorded call for the harness: 32 clients on one current-thread runtime, and a server on another thread
 //! that answers at once. A run records 10,000 operations a second, so a call may cost 100 us at most; how much less it
 //! costs is what is left for the nodes.
 

@@ -11,7 +11,7 @@ pub use crate::drivers::http::lack;
 /// How a call ended, and at whom.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Completion {
-    /// What is known of it.
+    /// Its outcome.
     pub outcome: Outcome,
     /// The node that the last request went to.
     pub node: Option<NodeId>,

@@ -1,4 +1,4 @@
-//! What a replicated store is to raftcheck, and the stores that it can run.
+//! The interface of a replicated store, and the stores that raftcheck can run.
 //!
 //! The seam is [`system::System`]: how a node is started, how a client speaks to it, what it says of itself and what it can
 //! be asked for. Invariant: nothing here knows the sandbox that the nodes live in, or a fault.

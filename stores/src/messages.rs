@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::ids::NodeId;
 
-/// What a node is asked to do with arriving messages.
+/// An order about arriving messages.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum MessageOrder {
@@ -31,11 +31,11 @@ pub enum MessageOrder {
     Clear,
 }
 
-/// What happens to some messages.
+/// A rule for some messages.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct MessageRule {
-    /// What.
+    /// The treatment of these messages.
     pub action: MessageAction,
     /// To which.
     pub filter: MessageFilter,
@@ -54,7 +54,7 @@ fn all_of_them() -> u32 {
     1_000_000
 }
 
-/// What happens to a message.
+/// The treatment of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum MessageAction {
@@ -110,14 +110,14 @@ macro_rules! kinds {
             /// All of them.
             pub const ALL: &[MessageKind] = &[$(MessageKind::$variant),+];
 
-            /// What it is called.
+            /// Its name.
             pub fn name(self) -> &'static str {
                 match self {
                     $(MessageKind::$variant => $name,)+
                 }
             }
 
-            /// What it is, in one sentence.
+            /// A description in one sentence.
             pub fn what(self) -> &'static str {
                 match self {
                     $(MessageKind::$variant => concat!($($doc),+).trim_ascii(),)+
@@ -167,7 +167,7 @@ kinds! {
 pub struct MessageSeen {
     /// Its type.
     pub kind: MessageKind,
-    /// Who sent it.
+    /// The sender.
     pub from: NodeId,
     /// The term in it.
     pub term: u64,
@@ -176,7 +176,7 @@ pub struct MessageSeen {
     pub entries: Option<(u64, u64)>,
 }
 
-/// What a node did to arriving messages since it was started, and what it has.
+/// A node's counters of arriving messages since its start, and the messages that it holds.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct MessageState {

@@ -1,4 +1,4 @@
-//! What an operator, or an experiment, can ask of a running node.
+//! Orders of an operator or an experiment for a running node.
 //!
 //! Invariant: an order is a request, carried out by the node's own code or refused by it; nothing here reaches into a
 //! process from outside. Most orders are what a system offers to its operators anyway. [`Order::Poke`],
@@ -58,7 +58,7 @@ pub enum Elections {
     Armed,
 }
 
-/// What becomes of the syncs of a node's log.
+/// The treatment of the syncs of a node's log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Fsync {
@@ -90,7 +90,7 @@ pub enum MemberChange {
     },
 }
 
-/// What a member is to be.
+/// The wanted role of a member.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum MemberRole {
@@ -134,7 +134,7 @@ pub struct Failpoint {
     pub to: Option<NodeId>,
 }
 
-/// What happens at a failpoint.
+/// The action at an armed failpoint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum FailpointAction {

@@ -22,9 +22,9 @@ pub type SystemBuilder = &'static (dyn Fn(&SystemOptions) -> Result<Arc<dyn Syst
 #[derive(Clone, Copy)]
 pub struct SystemKind {
     pub name: &'static str,
-    /// What it is, in one sentence.
+    /// A description in one sentence.
     pub summary: &'static str,
-    /// What a suite may set beside the number of nodes.
+    /// The settings of a suite beside the number of nodes.
     pub settings: &'static [Setting],
     /// A suite's `system:` entry, as YAML.
     pub example: &'static str,
@@ -34,13 +34,13 @@ pub struct SystemKind {
     pub rules: Option<&'static RuleBook>,
     /// The failpoints of its nodes.
     pub failpoints: &'static [&'static str],
-    /// What its nodes tell of themselves, so that a condition can ask for it.
+    /// The fields that its nodes report, for use in conditions.
     pub tells: &'static [ViewField],
     /// Makes it. Called before the sandbox is entered.
     pub build: SystemBuilder,
 }
 
-/// What a suite file says of the system.
+/// The options from the `system` section of a suite.
 #[derive(Clone, Debug, Default)]
 pub struct SystemOptions {
     /// The values of the system's settings.

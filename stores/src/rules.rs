@@ -32,7 +32,7 @@ pub struct RuleEntry {
     pub summary: String,
     /// The values, where they can be listed; empty for a free form.
     pub values: Vec<String>,
-    /// What a value looks like, where it has a free form: "milliseconds".
+    /// The look of a value that has a free form: "milliseconds".
     pub form: String,
     /// The value in the default preset.
     pub default: String,

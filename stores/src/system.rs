@@ -33,11 +33,11 @@ pub struct NodeSpec {
     pub trace_file: PathBuf,
     /// A number that differs between runs and nodes, for the node's own randomness.
     pub seed: u64,
-    /// What is particular about its start.
+    /// The options of one start.
     pub start: StartOptions,
 }
 
-/// What is particular about one start of one node.
+/// The options of one start.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct StartOptions {
     /// Rules of this node alone. They come after those of the suite, and the last of a name counts.
@@ -95,7 +95,7 @@ pub struct NodeCommand {
     pub env: Vec<(OsString, OsString)>,
 }
 
-/// What a system can be asked for. A suite that needs more is refused before anything starts.
+/// The capabilities of the system. A suite that needs more is refused before anything starts.
 #[derive(Clone, Copy, Debug)]
 pub struct Capabilities {
     /// The functions of [`checker::history::Op`] (by name) that its client can perform.
@@ -106,7 +106,7 @@ pub struct Capabilities {
     pub edits: bool,
     /// Whether [`System::observe`] tells roles, so that `leader` can be aimed at.
     pub roles: bool,
-    /// What [`System::order`] can ask its nodes for.
+    /// The orders that [`System::order`] takes.
     pub orders: &'static [OrderKind],
     /// Whether a client of one node can make writes that are more than plain ones.
     pub write_modes: bool,
@@ -123,7 +123,7 @@ pub struct Direct {
     pub op_timeout: Duration,
     /// How its reads are answered.
     pub read_mode: ReadMode,
-    /// What its writes are beside that.
+    /// The mode of its writes.
     pub write_mode: WriteMode,
 }
 
@@ -144,7 +144,7 @@ pub enum ReadMode {
     Local,
 }
 
-/// What a write is, beside what it writes.
+/// The mode of a write.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum WriteMode {
@@ -169,7 +169,7 @@ pub enum WriteMode {
     },
 }
 
-/// What the process of a member does once the cluster has removed it.
+/// The behaviour of a member's process after its removal.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum AfterRemoval {
     #[default]

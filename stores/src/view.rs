@@ -1,4 +1,4 @@
-//! What one node says of itself.
+//! A node's own report of its state.
 //!
 //! Invariant: a field is `None` where the system, or the node in its present state, does not tell; nothing here is guessed
 //! or carried over from an earlier look. What a node says is evidence for waiting and for aiming, never for a verdict.
@@ -21,7 +21,7 @@ pub enum Role {
     Leader,
 }
 
-/// What one node says of itself, as far as its system tells.
+/// A node's own report of its state, as far as its system gives one.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct View {
@@ -56,7 +56,7 @@ pub struct View {
     pub lease: Option<Lease>,
     /// The threads that stand at a failpoint.
     pub held: Option<Vec<HeldThread>>,
-    /// What it does with arriving messages.
+    /// Its treatment of arriving messages.
     pub messages: Option<MessageState>,
     /// How often it was started on its data directory.
     pub boot: Option<u64>,
@@ -130,7 +130,7 @@ pub struct LogEntry {
     pub kind: EntryKind,
 }
 
-/// What an entry is.
+/// The kind of an entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum EntryKind {

@@ -1,4 +1,4 @@
-//! What earlier releases have recorded is judged as it was then. `tests/releases/make` wrote the archives; what nodes have
+//! Runs of earlier releases get the same verdicts as then. `tests/releases/make` wrote the archives; what nodes have
 //! stored and say is tested in `raftkv/tests/processes/releases.rs`.
 
 mod names_0_1_0;

@@ -1,4 +1,4 @@
-//! What the tests of the built program share: starting it, listening to it, reading what it left.
+//! The helpers for tests of the built program: starting it, listening to it, reading what it left.
 //!
 //! Invariant: nothing here waits for a time to pass. Whatever is waited for is a condition with a deadline, and missing
 //! the deadline is a failed test that shows what the program had said until then.
@@ -59,7 +59,7 @@ pub fn raftcheck(arguments: &[&str]) -> Command {
     command
 }
 
-/// What a program that has ended left behind.
+/// The exit status and output of a program.
 #[derive(Debug)]
 pub struct Done {
     pub status: ExitStatus,

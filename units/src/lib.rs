@@ -12,9 +12,9 @@ use parts::PartsError;
 /// Why a text is not a duration or a size.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UnitError {
-    /// What is wrong, in one sentence without a full stop.
+    /// The mistake, in one sentence without a full stop.
     pub why: String,
-    /// What was probably meant, where that is clear.
+    /// The likely intention, if that is clear.
     pub meant: Option<String>,
 }
 

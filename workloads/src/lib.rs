@@ -1,4 +1,4 @@
-//! What the clients ask for.
+//! The workloads, which choose the calls of the clients.
 //!
 //! A [`Workload`] is asked for the next step of one client at a time and told how every call ended; a caller drives it.
 //! Invariant: this crate performs no IO and knows no clock and no async runtime. What a client draws depends on the

@@ -6,7 +6,7 @@
 
 use checker::history::{Op, Outcome, ProcessId, Reply, Value};
 
-/// Who asks, and when.
+/// The asking client, and the time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Context {
     /// Which client, counted from 0. Stays the same for the whole run.
@@ -17,7 +17,7 @@ pub struct Context {
     pub now_ns: u64,
 }
 
-/// What a client does next.
+/// The next step of a client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
     /// Make this call now.

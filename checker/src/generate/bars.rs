@@ -20,7 +20,7 @@ impl BenchCase {
         (self.make)()
     }
 
-    /// What it is judged against.
+    /// The model for this history.
     pub fn specification(&self) -> Specification {
         match self.name.contains("together") {
             true => Specification::MultiRegister,

@@ -86,7 +86,7 @@ pub enum Values {
     Few(u32),
 }
 
-/// What is wrong with the store.
+/// The bug of the simulated store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Violation {
     /// One read shows what the key held before an acknowledged change.
@@ -97,7 +97,7 @@ pub enum Violation {
     Reordered,
 }
 
-/// What to generate.
+/// The settings of the generator.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Settings {
     /// The kind of store.
@@ -120,7 +120,7 @@ pub struct Settings {
 #[error("{0}")]
 pub struct Impossible(pub String);
 
-/// What was generated.
+/// The facts about a generated history.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Truth {
     /// Why it is not linearizable, if it is not: the calls that prove it.

@@ -7,7 +7,7 @@ use super::{Op, Reply};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct ProcessId(pub u64);
 
-/// What is known of a call after it ended.
+/// The outcome of a call that has ended.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Outcome {
     /// It took effect, between invocation and completion, and this is what it answered.
@@ -18,7 +18,7 @@ pub enum Outcome {
     Unknown(String),
 }
 
-/// What happened at one point of a history.
+/// The content of one event of a history.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum EventBody {
     /// A process is about to send this call.

@@ -1,4 +1,4 @@
-//! What clients did and saw, in the order in which the harness observed it.
+//! The calls and answers of the clients, in the order in which the harness saw them.
 //!
 //! A [`History`] is a list of [`Event`]s: an invocation for every call, and at most one completion for it. A call
 //! whose completion is [`Outcome::Unknown`] or missing may have taken effect at any time after its invocation, also

@@ -57,7 +57,7 @@ pub enum Op {
     },
 }
 
-/// What a call that took effect answered.
+/// The answer of a call that took effect.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Reply {
     /// The call took effect and has nothing to say (write, append, add, delete, a CAS that swapped).

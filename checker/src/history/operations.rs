@@ -22,7 +22,7 @@ pub struct Point {
 /// A call with what is known of its end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Operation<'h> {
-    /// Who made it.
+    /// The calling process.
     pub process: ProcessId,
     /// The node that it went to, or that answered it.
     pub node: Option<&'h str>,
@@ -68,11 +68,11 @@ impl<'h> Operation<'h> {
 pub struct Malformed {
     /// The position of the event.
     pub index: usize,
-    /// What is wrong with it.
+    /// The defect.
     pub problem: Problem,
 }
 
-/// What is wrong with an event.
+/// The defect of an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Problem {
     /// The process had no open call.

@@ -1,4 +1,4 @@
-//! Who made the calls of a history.
+//! The processes of a history.
 //!
 //! A client has a number or a name; two names are two clients. No clients are the nemesis, whatever it is called
 //! (`:nemesis`, `"nemesis-2"`), and a named process that only makes notes: `:info` without a call. Where nobody is named at all,

@@ -110,7 +110,7 @@ impl Recording {
         keys
     }
 
-    /// Who made the operations.
+    /// The processes that made the operations.
     pub fn processes(&self) -> &[ProcessId] {
         &self.processes
     }
@@ -335,7 +335,7 @@ impl Recorder {
         self.recording.events += 1;
     }
 
-    /// What the open call of a process asks.
+    /// The open call of a process.
     pub fn open(&self, process: ProcessId) -> Option<&Op> {
         let row = self.recording.rows.get(*self.open.get(*self.numbers.get(&process)? as usize)? as usize)?;
         Some(&self.recording.ops[row.op as usize])
@@ -382,7 +382,7 @@ impl Recorder {
         self.recording.tables() + self.heap
     }
 
-    /// What was recorded; calls that are still open stay so.
+    /// The finished recording; calls that are still open stay so.
     pub fn finish(self) -> Recording {
         self.recording
     }

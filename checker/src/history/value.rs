@@ -1,4 +1,4 @@
-//! What a store holds and what clients see of it.
+//! The values that a store holds and that clients see.
 //!
 //! Invariant: two values are equal exactly if Clojure and JSON call them equal: `true`, `:true` and `"true"` are three values, a
 //! set and a map have no order, a vector has. [`Value::edn`] spells each in a way that no other has.

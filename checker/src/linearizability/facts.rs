@@ -1,4 +1,4 @@
-//! What the values of registers tell of their calls: who put one, who saw it, and by when a call must have taken effect.
+//! The facts that follow from the values of a register: who put one, who saw it, and by when a call must have taken effect.
 //!
 //! A value that only one call of the history puts, and that somebody saw, was put by that call, before the first one that saw
 //! it returned. So a call of unknown outcome whose value was seen did happen, and has an end like any other. What it saw itself

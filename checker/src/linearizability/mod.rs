@@ -64,7 +64,7 @@ use crate::history::{History, Key, Operation, Recording, Reply, visible};
 use crate::model::Model;
 use crate::verdict::{Budget, Cause, Counterexample, Coverage, Evidence, Verdict};
 
-/// What a CAS that found another value says.
+/// The meaning of a CAS that found another value.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum FailedCas {
     /// At one point during the call the key did not hold the expected value, and held the told one if one was told.

@@ -20,7 +20,7 @@ use crate::history::{Op, Reply, Value};
 #[derive(Clone, Copy, Debug, Default)]
 pub struct FencedLock;
 
-/// Who holds the lock, and what was handed out.
+/// The holder of the lock, and the tokens so far.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Holding {
     pub holder: Option<Value>,

@@ -1,4 +1,4 @@
-//! What a store is supposed to do, one operation at a time.
+//! Models describe a correct store, one operation at a time.
 //!
 //! A [`Model`] is a sequential specification of *one key*: a queue, a lock, one register of many. It is all that
 //! [`check`](crate::check) needs; the classes tell the search which shortcuts are sound for an operation. What a history

@@ -45,7 +45,7 @@ use crate::params::{Params, Setting};
 use crate::trace::{PackedTrace, Trace};
 use crate::verdict::{Budget, Cause, Verdict};
 
-/// What a property judges.
+/// The input of a property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PropertyInput {
     /// What the clients saw.
@@ -59,22 +59,22 @@ pub enum PropertyInput {
 /// One run, as recorded.
 #[derive(Clone, Copy, Debug)]
 pub struct Run<'a> {
-    /// What the clients saw.
+    /// The calls and answers of the clients.
     pub history: &'a History,
     /// The position in the history of the first event of the final reads; `None` if there were none.
     pub final_reads_from: Option<usize>,
-    /// What the nodes wrote down; empty for a system without traces.
+    /// The traces of the nodes; empty for a system without traces.
     pub trace: &'a Trace,
 }
 
 /// One run in the form in which long ones are held.
 #[derive(Clone, Copy, Debug)]
 pub struct PackedRun<'a> {
-    /// What the clients saw.
+    /// The calls and answers of the clients.
     pub history: &'a Recording,
     /// The position in the history of the first event of the final reads; `None` if there were none.
     pub final_reads_from: Option<usize>,
-    /// What the nodes wrote down; empty for a system without traces.
+    /// The traces of the nodes; empty for a system without traces.
     pub trace: &'a PackedTrace,
 }
 
@@ -87,7 +87,7 @@ pub struct PropertyKind {
     pub summary: &'static str,
     /// How a suite asks for it.
     pub example: &'static str,
-    /// What can be set.
+    /// Its settings.
     pub settings: &'static [Setting],
     pub needs: PropertyInput,
     pub judge: fn(&Run<'_>, &Params, &Budget<'_>) -> Verdict,

@@ -1,4 +1,4 @@
-//! What is certain about the age of a value: which value of a key replaced which, by the order in real time alone.
+//! The certain facts about the age of a value: which value of a key replaced which, by the order in real time alone.
 //!
 //! Invariant: a value is called older than another only if the one call that can have put it there had returned before the
 //! one call that can have put the other there was made; a value that two calls can have put there is of no age. So

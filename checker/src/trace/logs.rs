@@ -1,4 +1,4 @@
-//! What a node had in its log, rebuilt from its trace, event by event.
+//! The log of a node, rebuilt from its trace event by event.
 //!
 //! Invariant: an entry is claimed only where the trace proves it. What was appended in memory may be gone after a
 //! crash, what was truncated may be back, and a fault may have cut or replaced the files of a stopped node: the `boot`
@@ -9,7 +9,7 @@ use std::num::NonZeroU32;
 
 use super::{Boot, PackedTrace, SnapshotState, Span, Trace, TraceEvent, TraceEventKind, TracedEntry};
 
-/// What is known of one index of a node's log.
+/// The known content of one index of a node's log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LogSlot {
     /// This entry is there, appended by the event at this position.
@@ -43,7 +43,7 @@ impl NodeLog {
         self.slots.observe(event.what, appended, |slot| slot.entry.term);
     }
 
-    /// What is at this index.
+    /// The content at this index.
     pub fn at(&self, index: u64) -> LogSlot {
         match self.slots.at(index) {
             PackedSlot::Holds(slot) => LogSlot::Holds(slot.entry, slot.appended),

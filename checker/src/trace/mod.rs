@@ -1,4 +1,4 @@
-//! What the nodes say that they did: the traces of all nodes of a run, merged.
+//! The nodes' own reports: the traces of all nodes of a run, merged.
 //!
 //! The lines are described in `docs/trace.md`. Invariant: the events of one node stand in the order in which it wrote
 //! them; between nodes they are merged by time, which is good enough to read, and on which no property relies.
@@ -43,7 +43,7 @@ impl Span {
     }
 }
 
-/// What a node is in its term.
+/// The role of a node in its term.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TracedRole {
     /// Follows a leader, or waits for one.
@@ -55,7 +55,7 @@ pub enum TracedRole {
     Leader,
 }
 
-/// What happened to a snapshot.
+/// The state of a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SnapshotState {
     /// The node wrote one of its own state.
@@ -66,7 +66,7 @@ pub enum SnapshotState {
     Compacted,
 }
 
-/// What happened.
+/// The kind of an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TraceEventKind {
     /// The node recovered its state.
@@ -110,7 +110,7 @@ pub enum TracedReadMode {
     Other,
 }
 
-/// What became of a configuration.
+/// The state of a configuration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ConfigState {
     /// It was added to the log.
@@ -126,15 +126,15 @@ pub enum ConfigState {
 pub struct TracedConfig {
     /// Its place in the log; 0 for the initial one.
     pub index: u64,
-    /// What became of it.
+    /// Its new state.
     pub state: ConfigState,
-    /// Who counts.
+    /// The voters.
     pub members: Span,
-    /// Who counts too, as the old part of a joint configuration.
+    /// The voters of the old part of a joint configuration.
     pub outgoing: Span,
 }
 
-/// What a node found on its disk.
+/// The state that a node found on its disk at its start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Boot {
     /// How often this data directory was started, from 1.
@@ -147,9 +147,9 @@ pub struct Boot {
     pub last_term: u64,
     /// The last entry that its snapshot covers.
     pub snapshot_index: u64,
-    /// Who counts in its configuration.
+    /// The voters of its configuration.
     pub members: Span,
-    /// Who counts too, as the old part of a joint configuration.
+    /// The voters of the old part of a joint configuration.
     pub outgoing: Span,
 }
 

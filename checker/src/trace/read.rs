@@ -27,7 +27,7 @@ pub struct TraceSource<'s> {
     pub text: Box<dyn BufRead + Send + 's>,
 }
 
-/// What was read of the traces of a run.
+/// The traces of a run, as they were read.
 #[derive(Debug, Default)]
 pub struct ReadTraces {
     /// The events, merged.

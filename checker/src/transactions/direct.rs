@@ -1,4 +1,4 @@
-//! What is wrong without a cycle: one or two transactions show it.
+//! Anomalies without a cycle: one or two transactions show it.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 

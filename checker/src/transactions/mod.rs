@@ -41,7 +41,7 @@ use crate::verdict::{Budget, Cause, Counterexample, Coverage, Verdict};
 use anomaly::FoundAnomaly;
 use watch::BudgetWatch;
 
-/// What became of a transaction.
+/// The outcome of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fate {
     Committed,
@@ -71,7 +71,7 @@ pub enum MicroOp {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Transaction {
-    /// Who ran it.
+    /// The calling process.
     pub process: ProcessId,
     /// The position of its invocation in the history.
     pub invoked: usize,
@@ -79,7 +79,7 @@ pub struct Transaction {
     pub completed: usize,
     /// The times of both, in nanoseconds, or in lines where the history has no times.
     pub times: (u64, Option<u64>),
-    /// What became of it.
+    /// Its outcome.
     pub fate: Fate,
     pub steps: Vec<MicroOp>,
 }

@@ -31,7 +31,7 @@ use crate::verdict::Budget;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RecordedTransactions {
     pub transactions: Transactions,
-    /// What the times are.
+    /// The meaning of the times.
     pub clock: Clock,
     /// The last line, if it is cut off and was left out.
     pub cut_off: Option<usize>,

@@ -1,4 +1,4 @@
-//! What a history says where reads may show what is rolled back later.
+//! Judges a history in which reads may see writes that are rolled back later.
 //!
 //! Such a read proves nothing of the transactions that were rolled back, nor of those that may have been.
 

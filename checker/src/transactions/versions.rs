@@ -1,4 +1,4 @@
-//! Who appended an element, and in which order the elements of a list stand.
+//! The writer of each element, and the order of the elements in each list.
 
 use super::watch::BudgetWatch;
 use super::{Element, Fate, MicroOp, Transactions};

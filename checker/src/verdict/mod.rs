@@ -1,4 +1,4 @@
-//! What a property says of a run: three answers, and the evidence for each.
+//! The verdict of a property: three answers, and the evidence for each.
 
 mod counted;
 mod render;
@@ -25,7 +25,7 @@ pub enum Verdict {
 pub struct Coverage {
     /// Operations or trace events judged.
     pub examined: u64,
-    /// What `examined` counts: "operations", "votes", "commits"...
+    /// The unit of `examined`: "operations", "votes", "commits"...
     pub unit: String,
     /// How much the evidence could have shown, where that is known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -61,7 +61,7 @@ pub(crate) const PERHAPS_UNKNOWN: &str =
 /// The smallest evidence known for a violation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Counterexample {
-    /// What is contradictory about the evidence, in a few short sentences.
+    /// The contradiction, in a few short sentences.
     pub summary: String,
     /// The operations or events that prove it, in the order of time.
     pub evidence: Vec<Evidence>,
@@ -74,9 +74,9 @@ pub struct Evidence {
     pub start: u64,
     /// ... and ended; `None` for an operation that is still open, equal to `start` for an instant.
     pub end: Option<u64>,
-    /// Who: "process 12 via n3" or "n2".
+    /// The actor: "process 12 via n3" or "n2".
     pub who: String,
-    /// What, in words: "read r3 -> 17".
+    /// The action, in words: "read r3 -> 17".
     pub what: String,
 }
 

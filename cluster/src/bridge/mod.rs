@@ -99,7 +99,7 @@ impl Bridge {
     }
 }
 
-/// What the kernel's network cannot do, for those whom it is refused.
+/// The message for a fault that the kernel's network cannot do.
 pub const ONLY_CUTS: &str = "the kernel's network only cuts links: delay, loss, duplicates, reordering, corruption, rates, \
                              flapping, power failures, and faults of single connections need `network: switch`";
 

@@ -1,4 +1,4 @@
-//! What stands for the clocks of a node where this program cannot replace the clock functions of another.
+//! The stand-in for a node's clocks on hosts where raftcheck cannot replace clock functions.
 
 use std::io;
 use std::time::Instant;

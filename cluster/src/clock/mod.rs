@@ -88,7 +88,7 @@ pub struct Strobe {
     pub by_ns: i64,
 }
 
-/// What a family of a node's clocks does at this moment.
+/// The current state of one family of a node's clocks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct ClockState {
@@ -121,7 +121,7 @@ impl std::fmt::Display for ClockTrial {
 /// The longest by which the coarse clocks lag behind.
 pub(crate) const COARSE_TICK: Duration = Duration::from_millis(20);
 
-/// What a true clock does.
+/// The speed of a true clock.
 pub const TRUE_SPEED_PPM: u32 = 1_000_000;
 /// The fastest that a clock can go.
 pub const SPEED_PPM_MAX: u32 = 100 * TRUE_SPEED_PPM;

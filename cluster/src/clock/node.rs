@@ -106,7 +106,7 @@ impl NodeClock {
         }
     }
 
-    /// What a family of clocks does since the last change, which may be a fraction of a millisecond ahead: a caller that has made
+    /// The state of a family of clocks since the last change, which may be a fraction of a millisecond ahead: a caller that has made
     /// it sees what he made.
     pub fn state(&self, family: ClockFamily) -> ClockState {
         let book = self.book.lock().unwrap_or_else(PoisonError::into_inner);

@@ -39,7 +39,7 @@ use crate::switch::SwitchErrors;
 use crate::system::{Direct, NodeId, NodeSpec, System, View};
 use node::{KnownHosts, NodeHost};
 
-/// What the nodes' data directories lie on.
+/// The medium under the data directories.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Medium {
     /// The disk that the run directory is on. The data is there after the run.
@@ -60,12 +60,12 @@ pub struct FailingDisk {
     pub metadata: Metadata,
     /// Whether earlier states are remembered, so that it can be rolled back.
     pub past: DiskHistory,
-    /// What of it is going to fail.
+    /// The part of a disk that can fail.
     pub part: DiskFaultScope,
 }
 
 impl FailingDisk {
-    /// What can take these troubles.
+    /// The kind of disk that this fault needs.
     #[must_use]
     pub fn for_trouble(trouble: &DiskFault) -> Self {
         Self {
@@ -97,7 +97,7 @@ impl FailingDisk {
     }
 }
 
-/// What of a disk is going to fail. Less can be had on more hosts.
+/// The part of a disk that can fail. Less can be had on more hosts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum DiskFaultScope {
     /// Syncs alone.
@@ -123,11 +123,11 @@ pub enum ClockSource {
     /// Those of the host.
     #[default]
     Host,
-    /// Each by clocks of its own, which [`ClusterControl::set_clock`] changes. Its processes then run under a tracer.
+    /// Each by clocks of its own, which [`crate::control::ClusterControl::set_clock`] changes. Its processes then run under a tracer.
     PerNode,
 }
 
-/// What to start.
+/// The options of a cluster.
 pub struct ClusterOptions {
     /// The store.
     pub system: Arc<dyn System>,
@@ -139,11 +139,11 @@ pub struct ClusterOptions {
     pub rules: Vec<(NodeId, Vec<(String, String)>)>,
     /// Other builds of the store, and which nodes run them.
     pub programs: Programs,
-    /// What connects the hosts.
+    /// The network between the hosts.
     pub network: NetworkKind,
     /// The directory of the run. `nodes/` is made in it.
     pub run_dir: PathBuf,
-    /// What the data directories lie on.
+    /// The medium under the data directories.
     pub medium: Medium,
     /// Which clocks the nodes go by.
     pub clocks: ClockSource,
@@ -279,7 +279,7 @@ impl Cluster {
         &self.members
     }
 
-    /// What the system is told about a node at present.
+    /// The current description of a node for its system.
     pub fn spec(&self, node: NodeId) -> Option<NodeSpec> {
         self.node(node).ok().map(|node| node.spec(&self.nodes))
     }
@@ -313,7 +313,7 @@ impl Cluster {
         self.node(host).is_ok_and(|node| node.identity().twin.is_some())
     }
 
-    /// What the network could not do so far; all zero in a sound run.
+    /// The errors of the network so far; all zero in a sound run.
     pub fn troubles(&self) -> SwitchErrors {
         self.network.troubles()
     }

@@ -1,4 +1,4 @@
-//! What is in one file: the bytes that a reader sees, and the bytes that a power failure leaves.
+//! The content of one file: the bytes that a reader sees, and the bytes that a power failure leaves.
 //!
 //! Invariant: right after [`File::sync`] both are equal; until then they differ at most in the pages of `dirty`, after the
 //! shortest of `lengths`, and in length. Pages that no write changed are shared, so a snapshot costs no copy of the data.
@@ -17,7 +17,7 @@ pub(crate) const SECTOR: usize = 512;
 
 type Page = Arc<[u8; PAGE as usize]>;
 
-/// What becomes of data that was written and not made durable.
+/// The fate of data that was written and not synced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Survival {
@@ -32,7 +32,7 @@ pub enum Survival {
     },
 }
 
-/// What a power failure did.
+/// The losses of a power failure.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Lost {
     /// Pages that held unsynced data, and their number that was lost whole.

@@ -1,4 +1,4 @@
-//! What can be wrong with a disk while it is in use, and the count of what came of it.
+//! The faults of a running disk, and their counters.
 //!
 //! Invariant: a counter goes up exactly when an answer was really given to a program, so that the counters are the proof of
 //! a fault.
@@ -21,7 +21,7 @@ pub enum Wait {
     Held,
 }
 
-/// What is wrong with a disk. Shares are in parts of a million, each drawn for every request on its own; the default is a
+/// The faults of a disk. Shares are in parts of a million, each drawn for every request on its own; the default is a
 /// sound disk.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
@@ -75,7 +75,7 @@ impl Errors {
     }
 }
 
-/// What a disk did since the run began.
+/// The counters of a disk since the run began.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct DiskStats {
@@ -116,7 +116,7 @@ impl DiskStats {
 /// The state of a disk, as a fault sees it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct DiskState {
-    /// What is wrong with it.
+    /// Its current fault.
     pub trouble: DiskFault,
     pub stats: DiskStats,
     /// Requests that wait for an answer now.

@@ -1,5 +1,5 @@
-//! What can fail under a node's data directory: a disk in memory, each node's own, or where there can be none, a directory whose
-//! syncs wait and fail ([`ground`]).
+//! Storage that can fail under a node's data directory: a disk in memory, each node's own, or where there can be none, a directory whose
+//! syncs wait and fail ([`storage`]).
 //!
 //! A disk in memory knows what was written and what was made durable, so that the power can fail. It is served to the kernel by a
 //! thread of the harness through `/dev/fuse`, and mounted within the sandbox alone.
@@ -12,8 +12,8 @@
 //! * [`content`]: the bytes of one file, now and after a power failure. Pure.
 //! * [`names`]: directories, and when names become durable. Pure.
 //! * [`store`]: a whole disk as a value. Pure.
-//! * [`trouble`]: what can be wrong with a disk in use, and its counters.
-//! * [`ground`]: one or the other, for who need not know which.
+//! * [`fault`]: what can be wrong with a disk in use, and its counters.
+//! * [`storage`]: one or the other, for who need not know which.
 //! * [`watched`]: a plain directory, and the calls of its node's processes.
 //! * [`wire`], [`serve`], [`server`]: the protocol, one request, the mount and its thread.
 //! * [`killed`]: letting processes die that wait.
@@ -59,7 +59,7 @@ const CAPACITY: u64 = 1 << 30;
 const REMEMBER_EVERY: Duration = Duration::from_millis(250);
 const REMEMBER_FOR: Duration = Duration::from_secs(30);
 
-/// What is done to the disk of a node that is down.
+/// A change to the disk of a node that is down.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum DiskEdit {
@@ -97,7 +97,7 @@ pub fn available() -> Result<(), String> {
     })
 }
 
-/// What [`trial`] found.
+/// The result of [`trial`].
 #[derive(Clone, Debug)]
 pub struct DiskTrial {
     /// How long each small write took that was made durable, in order of size.

@@ -1,4 +1,4 @@
-//! What lies under a node's data directory, where it can fail.
+//! The storage under a node's data directory, if it can fail.
 //!
 //! Invariant: code that puts it in trouble, counts what came of it or saves what is on it need not know which it is; what one of them
 //! cannot do is refused with the reason.

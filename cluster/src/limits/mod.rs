@@ -1,4 +1,4 @@
-//! What a running node may use of the machine, made less than it has: open files, memory, and time on the processor.
+//! Limits on the resources of a running node: open files, memory, and time on the processor.
 //!
 //! Invariant: what is lowered here is put back here, from what was there before the first change; a process that ends takes its
 //! limits with it, and the next start begins without any.

@@ -1,4 +1,4 @@
-//! What the switch sees, as a file that Wireshark, tshark and tcpdump read.
+//! Writes the frames of the switch to a file for Wireshark, tshark and tcpdump.
 //!
 //! Invariant: every frame between two hosts of the cluster, or one of them and the clients, stands in the file once for each time
 //! that it was delivered, at that time, and once if it was lost, with a comment that says why; so the file tells what a network

@@ -40,7 +40,7 @@ const BATCH: usize = 64;
 /// The largest frame: 64 KiB of segmentation offload, the Ethernet header, the vnet header, and room.
 const FRAME_MAX: usize = 1 << 17;
 
-/// What the switch could not do; all zero in a sound run.
+/// The errors of the switch; all zero in a sound run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct SwitchErrors {
     /// Times that the receiving host's queue was full and the frame was offered again.
@@ -167,7 +167,7 @@ impl Switch {
         self.shared.lock().matrix.get(link)
     }
 
-    /// What went wrong so far.
+    /// The errors of the network so far.
     pub fn troubles(&self) -> SwitchErrors {
         self.shared.lock().troubles
     }

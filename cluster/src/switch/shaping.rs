@@ -1,4 +1,4 @@
-//! What becomes of one frame on a link that is not perfect: pure, but for the state of the link and its random numbers.
+//! Decides the fate of one frame on a bad link: pure, but for the state of the link and its random numbers.
 //!
 //! Invariants: frames of a link keep their order, also under jitter, except for those that are drawn to be reordered; what
 //! is never drawn is never done, so a shape of zeroes is a perfect link.

@@ -25,7 +25,7 @@ pub struct Moved {
     pub families: Vec<ClockFamily>,
     /// The change.
     pub setting: ClockSetting,
-    /// What it is, for people: "clocks 20% fast".
+    /// A description for people: "clocks 20% fast".
     pub what: String,
 }
 

@@ -26,7 +26,7 @@ pub struct Damaged {
     /// Which; exactly two with [`Damage::Swap`].
     pub nodes: Vec<NodeId>,
     pub damage: Damage,
-    /// What is random in it is drawn from this.
+    /// The seed of its random choices.
     pub seed: u64,
 }
 

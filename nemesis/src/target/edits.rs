@@ -24,7 +24,7 @@ pub struct DiskEdited {
     pub nodes: Vec<NodeId>,
     /// The change.
     pub edit: DiskEdit,
-    /// What is random in it is drawn from this.
+    /// The seed of its random choices.
     pub seed: u64,
 }
 

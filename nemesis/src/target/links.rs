@@ -14,7 +14,7 @@ use crate::outcome::{Effect, Injection, Installed, NotUndone, Undone};
 /// Links and the rules that a fault puts on them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Cut {
-    /// What it is, for people: "majority: n1 n2 n4 | n3 n5".
+    /// A description for people: "majority: n1 n2 n4 | n3 n5".
     pub what: String,
     /// The links that are changed, each once.
     pub rules: Vec<(Link, LinkRule)>,

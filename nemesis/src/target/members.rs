@@ -33,7 +33,7 @@ const LOOK_LIMIT: Duration = Duration::from_millis(250);
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Removed {
     pub node: NodeId,
-    /// Who led when it was chosen.
+    /// The leader at the time of the choice.
     pub leader: NodeId,
 }
 
@@ -41,7 +41,7 @@ pub struct Removed {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Added {
     pub node: NodeId,
-    /// What it is in the end.
+    /// Its final role.
     pub part: MemberRole,
 }
 

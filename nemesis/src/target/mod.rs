@@ -41,7 +41,7 @@ use processes::{Down, Paused};
 use restarts::{Reconfigured, Rolled};
 use twins::Twinned;
 
-/// What a fault is done to.
+/// The target of the fault.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Target {

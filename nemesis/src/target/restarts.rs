@@ -64,7 +64,7 @@ pub struct Reconfigured {
 pub struct Replaced {
     /// The name of the new one.
     pub by: String,
-    /// What each node ran before.
+    /// The earlier program of each node.
     pub before: Vec<(NodeId, String)>,
 }
 

@@ -24,11 +24,11 @@ const COPY: &str = "twin";
 pub struct Twinned {
     /// The node, and the spare host on which its twin runs.
     pub parties: [NodeId; 2],
-    /// What the twin has stored.
+    /// The data that a twin starts with.
     pub store: TwinStorage,
 }
 
-/// What a twin has stored.
+/// The data that a twin starts with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum TwinStorage {

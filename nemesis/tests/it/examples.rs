@@ -1,4 +1,4 @@
-//! What the registry says is true: examples and defaults work, names are kept, impossible settings are refused.
+//! The registry is true: examples and defaults work, names are kept, impossible settings are refused.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! What the schedule promises, and the limits over many schedules.
+//! The promises of the schedule, and its limits over many schedules.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! What a hit concerns, read from an entry of the log. Only called where a point is armed.
+//! Reads the subject of a hit from a log entry. Only called where a point is armed.
 
 use super::At;
 use crate::raft::log::{Entry, Payload};

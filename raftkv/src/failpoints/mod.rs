@@ -95,7 +95,7 @@ pub struct HeldAtPoint {
     /// The name of the point.
     pub point: &'static str,
     pub thread: String,
-    /// What the hit concerned.
+    /// The subject of the hit.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub index: Option<u64>,
     /// The key of its command.

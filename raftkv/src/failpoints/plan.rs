@@ -1,4 +1,4 @@
-//! What an armed point does, and at which of its hits.
+//! The action of an armed point, and the hits that trigger it.
 //!
 //! The text form is `point=action[:skip=n][:index=i][:key=k][:to=n2]`, the JSON form an object with the same names.
 
@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::Point;
 use crate::raft::io::NodeId;
 
-/// What happens at an armed point.
+/// The action at an armed failpoint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum PointAction {
@@ -62,7 +62,7 @@ pub struct FailpointPlan {
     pub to: Option<NodeId>,
 }
 
-/// What a hit concerns, as far as it is known there.
+/// The subject of a hit, as far as it is known there.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct At {
     /// The index of the entry, or the number of the chunk.

@@ -1,4 +1,4 @@
-//! What an experiment or an operator asks of one node: orders to the core, and failpoints.
+//! The routes for experiments and operators: orders to the core, and failpoints.
 //!
 //! | request | body | what it does |
 //! |---|---|---|

@@ -1,4 +1,4 @@
-//! What clients speak: HTTP/1.1 with JSON answers, one connection for many requests.
+//! The protocol of the clients: HTTP/1.1 with JSON answers, one connection for many requests.
 //!
 //! Invariant: the status says what is known of the effect. `200` and `409`: decided in the log. `4xx` otherwise, `421` and
 //! `503`: provably without effect, now and later. `504`: nobody knows. Nothing is retried or redirected

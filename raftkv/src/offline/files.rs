@@ -1,4 +1,4 @@
-//! What disks, copies and careless hands do to the files of a stopped node.
+//! Damage to the files of a stopped node.
 //!
 //! Invariants: the directory is locked while its files change; a named file lies inside the directory; what was drawn at
 //! random can be drawn again, from the seed in the line of proof. The file that says whose a directory is goes first and comes

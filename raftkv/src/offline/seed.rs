@@ -86,7 +86,7 @@ fn terms(seeds: &[Seed]) -> String {
     rows.collect::<Vec<_>>().join(" ")
 }
 
-/// What to do to the vote.
+/// A change of the vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum VoteEdit {
     /// Leave it.
@@ -97,7 +97,7 @@ pub enum VoteEdit {
     For(NodeId),
 }
 
-/// What to do to the term.
+/// A change of the term.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Term {
     /// Leave it.

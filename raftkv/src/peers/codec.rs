@@ -32,7 +32,7 @@ pub struct Hello {
     /// [`PROTOCOL`].
     pub protocol: u32,
     pub cluster: String,
-    /// Who connects.
+    /// The node that connects.
     pub from: NodeId,
     /// Where it listens, for one who has not heard of it yet.
     pub at: SocketAddr,

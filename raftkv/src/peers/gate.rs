@@ -67,11 +67,11 @@ pub enum MessageType {
     StateHashReply,
 }
 
-/// What a message is, as far as rules and people are concerned.
+/// A summary of a message, for rules and people.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MessageSummary {
     pub kind: MessageType,
-    /// Who sent it.
+    /// The sender.
     pub from: NodeId,
     /// The term in it.
     pub term: u64,
@@ -91,7 +91,7 @@ pub struct GateFilter {
     pub index: Option<u64>,
 }
 
-/// What happens to a message.
+/// The treatment of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum GateAction {
     /// It waits until it is released.
@@ -106,7 +106,7 @@ pub enum GateAction {
     Record,
 }
 
-/// What happens to some messages.
+/// A rule for some messages.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GateRule {
     pub action: GateAction,
@@ -119,7 +119,7 @@ pub struct GateRule {
     pub share_ppm: u32,
 }
 
-/// What the gate is told.
+/// An order for the gate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum GateOrder {
     /// A rule from now on; the first that matches a message decides.
@@ -151,7 +151,7 @@ pub struct Totals {
     pub overflowed: u64,
 }
 
-/// What the gate has, and what it did.
+/// The state and the counters of the gate.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct GateState {
     /// In the order in which they came.
@@ -282,7 +282,7 @@ impl Gate {
         Ok(concerned)
     }
 
-    /// What it has and did.
+    /// The state and the counters of the gate.
     pub fn state(&self) -> GateState {
         let kept = self.lock();
         GateState {
@@ -457,7 +457,7 @@ impl GateFilter {
 }
 
 impl MessageSummary {
-    /// What this message is.
+    /// The summary of this message.
     pub fn of(from: NodeId, message: &Message) -> Self {
         let kind = match message {
             Message::RequestPreVote(_) => MessageType::PreVote,

@@ -1,4 +1,4 @@
-//! Who the other members were when they were last heard: how a wiped, cloned or restored node is told from the one that made
+//! The last known identity of each other member: how a wiped, cloned or restored node is told from the one that made
 //! the promises.
 //!
 //! Invariants:

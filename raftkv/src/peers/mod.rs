@@ -36,7 +36,7 @@ use known::{Incarnation, KnownPeers};
 /// Where received messages go. Returns false once nobody takes them any more.
 pub type Deliver = Arc<dyn Fn(NodeId, Message) -> bool + Send + Sync>;
 
-/// Who this node is and whom it talks to.
+/// The identity of this node, and its peers.
 #[derive(Clone, Debug)]
 pub struct PeersConfig {
     pub id: NodeId,
@@ -49,7 +49,7 @@ pub struct PeersConfig {
     pub patience: QueueLimit,
     /// Which start of which data directory this node is.
     pub incarnation: Incarnation,
-    /// Who the others were before.
+    /// The earlier identities of the peers.
     pub known_peers: KnownPeers,
     /// The rules of this node.
     pub rules: Rules,
@@ -93,7 +93,7 @@ impl Peers {
         self.outbox.clone()
     }
 
-    /// What an experiment holds and drops arriving messages with.
+    /// The gate that holds and drops arriving messages in an experiment.
     pub fn gate(&self) -> Gate {
         self.gate.clone()
     }

@@ -1,4 +1,4 @@
-//! What is committed, and handing it out to be applied.
+//! Commits entries, and hands them out to be applied.
 //!
 //! Invariant: the commit index never falls, and every entry up to it is handed out exactly once and in order.
 //! That the log still holds those entries is true under the correct rules and not assumed under others.

@@ -9,7 +9,7 @@ use super::trace::Role;
 
 pub use super::timeout::Timer;
 
-/// What can be ordered.
+/// An order of an operator.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum AdminCommand {
     /// Start an election now, whatever the timers say.
@@ -45,7 +45,7 @@ pub enum MembershipChange {
     Replace(Vec<(NodeId, Option<String>)>),
 }
 
-/// What a member is to be.
+/// The wanted role of a member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MemberKind {
     /// It counts.

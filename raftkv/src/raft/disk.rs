@@ -1,4 +1,4 @@
-//! What a node does while its disk takes no more, or takes too long.
+//! The behaviour of a node while its disk is full or slow.
 //!
 //! Invariant: nothing is promised that the disk has not kept, and nothing piles up meanwhile. A node whose disk is full
 //! stays a follower that hears its leader, learns what is committed and answers what it has; it acknowledges nothing,

@@ -1,4 +1,4 @@
-//! What of this node's state is on its way to the disk, and what is there.
+//! Tracks which state is durable, and which is still on its way to the disk.
 //!
 //! Invariant: `durable_index` never exceeds the part of the present log that a crash would leave. The core
 //! changes its state in memory first; [`Durability::take`] turns the difference into one [`Persist`] per

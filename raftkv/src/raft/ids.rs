@@ -47,6 +47,6 @@ impl Micros {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct RequestId(pub u64);
 
-/// The number of a [`Persist`], counted from 1 in the order of issue.
+/// The number of a [`super::io::Persist`], counted from 1 in the order of issue.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct PersistId(pub u64);

@@ -14,7 +14,7 @@ use super::rules::ReadMode;
 use super::snapshot_io::{SnapshotId, SnapshotReport, SnapshotWork};
 use super::trace::RaftEvent;
 
-/// What a node's clocks show at one moment. Timers and promises go by the first, a leader's lease by the second.
+/// The readings of a node's clocks at one moment. Timers and promises go by the first, a leader's lease by the second.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Now {
     /// A clock that nobody sets.
@@ -30,7 +30,7 @@ impl From<Micros> for Now {
     }
 }
 
-/// What the core can be told.
+/// An input of the core.
 #[derive(Clone, Debug)]
 pub enum Input {
     /// Time has passed: at the latest at the deadline that the last [`Effects`] named.
@@ -73,7 +73,7 @@ pub enum Input {
     },
 }
 
-/// What a client wants of a read.
+/// A client's options for a read.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ReadAsk {
     /// How it is answered; as the rules say if the client does not choose.
@@ -186,7 +186,7 @@ pub enum Refusal {
     },
 }
 
-/// What the driver has to do, in this order.
+/// The work for the driver, in this order.
 #[derive(Clone, Debug, Default)]
 pub struct Effects {
     /// The node must stop, and do nothing of the rest: why.
@@ -196,7 +196,7 @@ pub struct Effects {
     /// Messages that promise nothing about this node's disk: a leader's AppendEntries and heartbeats,
     /// pre-vote requests, answers that refuse.
     pub send: Vec<(NodeId, Message)>,
-    /// What must become durable.
+    /// The state that must become durable.
     pub persist: Option<Persist>,
     /// Trace lines of what holds only once `persist` (or, if that is `None`, every earlier one) is durable:
     /// the fsync itself, then votes and acknowledgements. To be written then, before `send_durable` leaves.
@@ -223,7 +223,7 @@ pub struct Effects {
     /// Reads that may be answered from the state machine once it has applied this index; never above the last
     /// index of `apply` or of an earlier one.
     pub reads: Vec<(RequestId, u64)>,
-    /// What is to be done about snapshots, once `apply` is.
+    /// The work on snapshots, which follows `apply`.
     pub snapshots: Vec<SnapshotWork>,
     /// Orders that are done or refused.
     pub ordered: Vec<(RequestId, OrderOutcome)>,

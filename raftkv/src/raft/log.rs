@@ -72,7 +72,7 @@ impl<'de> Deserialize<'de> for CommandBytes {
     }
 }
 
-/// What an entry carries.
+/// The payload of an entry.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Payload {
     /// Nothing: the marker of a new leader, or of a read that goes through the log.

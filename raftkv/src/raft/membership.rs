@@ -90,7 +90,7 @@ impl Configurations {
 
 /// Which configuration is in force.
 impl Raft {
-    /// Who counts at present.
+    /// The configuration in force.
     pub fn configuration(&self) -> &Configuration {
         self.in_force().1
     }

@@ -1,4 +1,4 @@
-//! What nodes say to each other.
+//! The messages between nodes.
 //!
 //! Every message carries the sender's term, except that a pre-vote and its grant carry the term that would be
 //! asked for. Messages may be lost, repeated, reordered and delayed without bound; no handler relies on
@@ -107,7 +107,7 @@ pub struct VoteReply {
     pub ballot: Ballot,
     /// Whether the vote was given.
     pub granted: bool,
-    /// Who asked, from the request: more than one process may run under a name.
+    /// The asker, from the request: more than one process may run under a name.
     pub asker: u64,
     /// With a refusal: how much the voter knows to be committed, where a candidate may need to hear that; else index 0.
     pub committed: Position,
@@ -133,11 +133,11 @@ pub struct AppendEntries {
 pub struct AppendReply {
     /// The follower's term.
     pub term: u64,
-    /// What became of the entries.
+    /// The outcome of appending a leader's entries.
     pub outcome: AppendOutcome,
 }
 
-/// What became of a leader's entries.
+/// The outcome of appending a leader's entries.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AppendOutcome {
     /// The follower's log agrees with the leader's up to this index, durably.
@@ -235,11 +235,11 @@ pub struct InstallSnapshot {
 pub struct InstallReply {
     /// The follower's term.
     pub term: u64,
-    /// What became of the part.
+    /// The outcome for one part of a snapshot.
     pub outcome: InstallOutcome,
 }
 
-/// What became of a part of a snapshot.
+/// The outcome for one part of a snapshot.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum InstallOutcome {
     /// Of this snapshot the follower wants the bytes from this offset on.

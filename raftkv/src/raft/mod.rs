@@ -89,10 +89,10 @@ use timeout::{ElectionTimeout, Timer};
 use trace::{BootEvent, Detail, EntryMark, EventKind, RaftEvent, Role};
 use transfer::Transfers;
 
-/// What a node starts with.
+/// The configuration that a node starts with.
 #[derive(Clone, Debug)]
 pub struct Config {
-    /// Who it is; must be one of `members`, unless they are unknown.
+    /// Its id; must be one of `members`, unless they are unknown.
     pub id: NodeId,
     /// The configuration that the cluster began with; later ones are in the log. Empty for a node that learns
     /// everything from a leader: it never starts an election before.

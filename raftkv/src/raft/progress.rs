@@ -1,4 +1,4 @@
-//! What a leader knows about one follower, and what it may send next.
+//! A leader's knowledge of one follower, which decides the next message.
 //!
 //! Invariant: `match_index < next_index`. `match_index` is what the follower has vouched for; it goes back
 //! when the follower turns out to have lost entries, which weakened rules and broken disks make possible.

@@ -1,4 +1,4 @@
-//! Who counts, and how many of them are enough.
+//! The voters, and the size of a quorum.
 //!
 //! Invariant: with the default sizes two quorums of the same configuration have a member in common, and a joint
 //! configuration asks both of its halves. Everything that counts nodes asks here; no size and no configuration
@@ -128,12 +128,12 @@ impl Configuration {
         &self.outgoing
     }
 
-    /// Who gets the log and does not count.
+    /// The members that get the log and do not vote.
     pub fn learners(&self) -> &[NodeId] {
         &self.learners
     }
 
-    /// Who keeps no state machine.
+    /// The members without a state machine.
     pub fn witnesses(&self) -> &[NodeId] {
         &self.witnesses
     }

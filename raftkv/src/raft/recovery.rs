@@ -1,4 +1,4 @@
-//! What a node makes of what its disk gave back.
+//! Rebuilds a node from the content of its disk.
 //!
 //! Invariant: a promise that was made before a restart binds after it. Where the disk may have forgotten one, the node
 //! is told so here, and does less: it gives no vote, or stops.

@@ -7,7 +7,7 @@ use super::log::{Entry, Position};
 use super::message::{InstallSnapshot, Message};
 use super::quorum::Configuration;
 
-/// What tells one snapshot from every other.
+/// The identity of a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct SnapshotId {
     /// The last entry that it covers.
@@ -26,7 +26,7 @@ pub struct SnapshotMeta {
     pub configuration: Option<(u64, Configuration)>,
 }
 
-/// What the driver has to do about snapshots. Everything is done in the order in which it was asked for.
+/// The driver's work on snapshots. Everything is done in the order in which it was asked for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SnapshotWork {
     /// Take a snapshot of the state machine as it is now. Answered by [`SnapshotReport::Taken`].
@@ -40,7 +40,7 @@ pub enum SnapshotWork {
     Send(SendChunk),
 }
 
-/// What a snapshot is made of beside the state machine.
+/// The parts of a snapshot beside the state machine.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SnapshotRequest {
     /// The last entry that it covers.
@@ -49,7 +49,7 @@ pub struct SnapshotRequest {
     pub beyond: Vec<Entry>,
     /// The configuration in force there, and the index of the entry that it came from.
     pub configuration: Option<(u64, Configuration)>,
-    /// What becomes of the clients' sessions.
+    /// The treatment of the clients' sessions.
     pub sessions: SnapshotSessions,
 }
 
@@ -104,7 +104,7 @@ impl SendChunk {
     }
 }
 
-/// What the driver tells about snapshots.
+/// The driver's reports on snapshots.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SnapshotReport {
     /// A snapshot of this node's own state is durable.

@@ -1,4 +1,4 @@
-//! What a node tells about itself, for `/status` and for tests.
+//! The status of a node, for `/status` and for tests.
 
 use serde::Serialize;
 

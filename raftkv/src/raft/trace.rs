@@ -71,7 +71,7 @@ impl fmt::Display for Role {
     }
 }
 
-/// What a node found on its disk when it started.
+/// The state that a node found on its disk at its start.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BootEvent {
     /// How often this data directory has been started, from 1.
@@ -84,9 +84,9 @@ pub struct BootEvent {
     pub last_term: u64,
     /// The index of the snapshot, 0 without one.
     pub snapshot_index: u64,
-    /// Who counts in the latest configuration of its log.
+    /// The voters in the latest configuration of its log.
     pub members: Vec<NodeId>,
-    /// Who counts too, if that is a joint one.
+    /// The voters of the old part of a joint configuration.
     pub outgoing: Vec<NodeId>,
     /// The rules in force.
     pub rules: Rules,
@@ -103,7 +103,7 @@ pub struct CommitEvent {
     pub acks: Option<Vec<NodeId>>,
 }
 
-/// What became of a configuration.
+/// The state of a configuration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ConfigState {
     /// It was added to the log.
@@ -156,11 +156,11 @@ pub struct ConfigEvent {
     /// Where it stands.
     pub index: u64,
     pub configuration: Configuration,
-    /// What became of it.
+    /// Its new state.
     pub state: ConfigState,
 }
 
-/// What happened.
+/// The kind of an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum EventKind {
     /// The node has recovered its state.
@@ -195,7 +195,7 @@ pub enum EventKind {
     Config(Box<ConfigEvent>),
 }
 
-/// What happened to a snapshot.
+/// The state of a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SnapshotState {
     /// The node has a durable one of its own state.

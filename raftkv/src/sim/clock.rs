@@ -8,7 +8,7 @@
 use crate::raft::io::{Micros, Now};
 use crate::raft::rules::LeaseClock;
 
-/// What the clocks of one node show at each moment of true time.
+/// The clocks of one node, as functions of true time.
 #[derive(Clone, Debug)]
 pub struct SimClocks {
     /// Since this moment of true time the monotonic clock has run on from `shown`.

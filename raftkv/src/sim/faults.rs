@@ -1,4 +1,4 @@
-//! What goes wrong in a run: the next fault, drawn, and its doing.
+//! The faults of a run: the next fault, drawn, and its doing.
 
 use rand::RngExt;
 

@@ -1,4 +1,4 @@
-//! What must hold in every cluster at every moment.
+//! The invariants of every cluster.
 //!
 //! Invariant of this file: it sees only what nodes traced, stored and answered, and decides nothing for them.
 //! Log matching is checked by its induction: every pair of index and term has one content and one predecessor

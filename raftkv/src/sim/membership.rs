@@ -1,4 +1,4 @@
-//! Who comes and goes in a run: changes of the members, in some of the seeds, and who is asked for in the end.
+//! The membership of a run: changes of the members, in some of the seeds, and who is asked for in the end.
 //!
 //! Invariant: everything random comes from a generator of its own, so that a run without changes is the same as it would
 //! be without this file.
@@ -20,7 +20,7 @@ use crate::raft::quorum::Configuration;
 use crate::raft::rules::{ConfigEffective, Membership, RuleValue, Rules, Witness};
 use crate::raft::trace::{ConfigState, EventKind, RaftEvent};
 
-/// What is drawn for a run.
+/// The drawn changes of members for a run.
 #[derive(Clone, Debug, PartialEq)]
 pub struct MembershipPlan {
     /// Nodes that are not among the first members.

@@ -37,7 +37,7 @@ pub use storms::Storm;
 /// How a run ended.
 #[derive(Clone, Debug)]
 pub struct SimReport {
-    /// What was drawn from the seed.
+    /// The scenario that the seed gives before the run.
     pub shape: Scenario,
     /// Steps of nodes, each of one or more inputs.
     pub steps: u64,
@@ -63,7 +63,7 @@ pub struct SimReport {
     pub finding: Option<Finding>,
 }
 
-/// What is drawn from a seed before anything happens.
+/// The scenario that the seed gives before the run.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Scenario {
     /// Members of the cluster.
@@ -102,7 +102,7 @@ pub struct Scenario {
     pub overtaken_us_max: u64,
     /// How late votes and requests for them may be, in microseconds; 0: as late as any other message.
     pub votes_us_max: u64,
-    /// Who else may become a member, and how.
+    /// The nodes that may join, and how they join.
     pub coming: Option<MembershipPlan>,
     /// How fast each node's clocks run, in thousandths: apart by less than the correct rules assume.
     pub clocks_permille: Vec<u64>,
@@ -143,7 +143,7 @@ impl fmt::Display for Scenario {
     }
 }
 
-/// What is demanded of a run beside safety.
+/// The demands on a run beside safety.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Demand {
     /// Only that no invariant is broken.

@@ -1,4 +1,4 @@
-//! What goes wrong in a run: which faults there are and how often each comes.
+//! The faults of a run: which faults there are and how often each comes.
 //!
 //! Invariant: a fault is drawn from the run's own random stream, so that the seed fixes it.
 

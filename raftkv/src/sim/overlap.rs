@@ -1,4 +1,4 @@
-//! What must hold between nodes at one moment, and between a node and its disk.
+//! The invariants between nodes at one moment, and between a node and its disk.
 //!
 //! [`super::invariants`] judges what nodes showed, one after the other. The rules here need the whole world: the clocks and
 //! disks of several nodes. They hold before anything is lost, so a broken rule shows here although no client was hurt yet.

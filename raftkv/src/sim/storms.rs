@@ -25,7 +25,7 @@ use crate::raft::message::Message;
 use crate::raft::snapshot::SnapshotWork;
 use crate::raft::trace::{ConfigState, EventKind, RaftEvent, Role};
 
-/// What a seed is about, beside the faults that come at random.
+/// The theme of a seed, beside its random faults.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Storm {
     /// Nothing special.

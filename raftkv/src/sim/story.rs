@@ -1,4 +1,4 @@
-//! What the nodes of a run traced, for finding out why a seed ended as it did.
+//! The traces of a simulated run, which explain the outcome of a seed.
 //!
 //! Invariant: whether it is kept changes nothing about the run.
 //! Format: docs/trace.md, one file for all nodes, in the order of virtual time.

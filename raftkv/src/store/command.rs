@@ -1,4 +1,4 @@
-//! What clients ask of the state machine and what it answers: the vocabulary, without behaviour.
+//! The commands and replies of the state machine: the vocabulary, without behaviour.
 //!
 //! Invariant: these types are on disk and on the wire, encoded by postcard, so variants are only added at the end.
 //! Deliberately without knowledge of HTTP: names and shapes there are `http`'s.
@@ -12,7 +12,7 @@ use serde::{Deserialize, Deserializer, Serialize};
 
 use crate::sessions::SessionCall;
 
-/// What a client asks of the state machine, through the log.
+/// A client's command for the state machine, which goes through the log.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Command {
     /// Read a key at this place of the log.
@@ -88,9 +88,9 @@ impl Command {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Cas {
     pub key: String,
-    /// What it must be bound to; `None`: it must not exist.
+    /// The value that the key must have; `None`: it must not exist.
     pub expected: Option<Arc<str>>,
-    /// What it is bound to then.
+    /// The new value.
     pub new: Arc<str>,
 }
 
@@ -98,7 +98,7 @@ pub struct Cas {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Lock {
     pub key: String,
-    /// Who wants it. Who has it already gets the same token again.
+    /// The client that wants it. Who has it already gets the same token again.
     pub owner: Arc<str>,
     /// After how many milliseconds it ends by itself; `None`: never.
     pub ttl_ms: Option<u64>,
@@ -108,7 +108,7 @@ pub struct Lock {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Fenced {
     pub key: String,
-    /// What it is bound to.
+    /// The new value.
     pub value: Arc<str>,
     /// The key of the lock.
     pub lock: String,
@@ -120,7 +120,7 @@ pub struct Fenced {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Poison {
     pub key: String,
-    /// What the replicas that can apply it bind it to.
+    /// The new value at the replicas that can apply it.
     pub value: Arc<str>,
     /// The number of the one node that panics; `None`: all do.
     pub only: Option<u16>,
@@ -142,13 +142,13 @@ impl Proposal {
         postcard::to_stdvec(self).expect("a command always encodes into memory")
     }
 
-    /// What these bytes of the log are, if they are a command.
+    /// The command in these bytes of the log, if they are one.
     pub fn decode(bytes: &[u8]) -> Option<Self> {
         postcard::from_bytes(bytes).ok()
     }
 }
 
-/// What a key can be bound to.
+/// The value of a key.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum StoredValue {
     Text(Arc<str>),
@@ -172,7 +172,7 @@ impl StoredValue {
     }
 }
 
-/// What the state machine answers.
+/// A reply of the state machine.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum CommandReply {
     /// The write took effect.

@@ -23,7 +23,7 @@ use crate::raft::rules::{ApplyNondeterminism, DedupSessions, Rules, SessionExpir
 use crate::sessions::{SESSIONS_MAX, SessionCall, SessionCheck, SessionUse, Sessions};
 use crate::shards::Shards;
 
-/// What differs between the processes that apply the same log. A correct state machine looks at none of it.
+/// The state that differs between the processes that apply the same log. A correct state machine looks at none of it.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Local {
     /// The clock of this host, in milliseconds since 1970.
@@ -40,7 +40,7 @@ pub fn wall_clock_ms() -> u64 {
     since.map_or(0, |since| since.as_millis() as u64)
 }
 
-/// What applying a command led to.
+/// The result of applying a command.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Applied {
     /// The answer.
@@ -175,7 +175,7 @@ impl Store {
         }
     }
 
-    /// What a key is bound to.
+    /// The value of a key.
     pub fn get(&self, key: &str) -> Option<&StoredValue> {
         let cell = self.map.get(key)?;
         match cell.ends_ms {

@@ -1,4 +1,4 @@
-//! What the state machine does, and what each weakened rule makes of it on two replicas side by side.
+//! The state machine, and the effect of each weakened rule on two replicas side by side.
 
 use super::*;
 

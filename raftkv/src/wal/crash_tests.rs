@@ -1,4 +1,4 @@
-//! What a power failure leaves between any two calls that change the disk, and in the middle of each write.
+//! Power failures between any two calls that change the disk, and in the middle of each write.
 //!
 //! A recorder sits under the log and writes down every call of a script (votes, entries, truncations, new segments). From
 //! any prefix of the calls the tests build what the disk may hold then, in three shapes: only what was synced, everything

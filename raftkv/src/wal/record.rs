@@ -1,4 +1,4 @@
-//! What a frame says: a sequence of records in postcard encoding.
+//! The content of a frame: a sequence of records in postcard encoding.
 //!
 //! Invariants: the order of the variants is the file format; a new one is added at the end, and raises [`FORMAT`], because an
 //! older release cannot read it. In every release the first record of a segment begins with the number 0 and then the

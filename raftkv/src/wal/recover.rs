@@ -19,7 +19,7 @@ use crate::versions::Newer;
 /// No log has so many frames, so the next one can always be counted.
 const ORDINAL_MAX: u64 = 1 << 62;
 
-/// What a log holds.
+/// The content of a log.
 #[derive(Debug, Default)]
 pub struct Recovered {
     /// Term and vote.

@@ -1,4 +1,4 @@
-//! What clients are told, on real processes: numbers, locks and times to live, unknown outcomes, and writes that a follower
+//! The answers to clients, on real processes: numbers, locks and times to live, unknown outcomes, and writes that a follower
 //! carries to its leader.
 
 use crate::cluster::{Cluster, Response, request, until};

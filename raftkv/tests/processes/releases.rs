@@ -1,4 +1,4 @@
-//! What earlier releases left behind and say: `tests/releases/` of the workspace, one archive and one list of messages for
+//! The data and messages of earlier releases: `tests/releases/` of the workspace, one archive and one list of messages for
 //! each release. The script `make` there writes the archive.
 
 use std::path::{Path, PathBuf};

@@ -1,4 +1,4 @@
-//! What the mechanisms inside a sandbox cost, measured in a process of its own: a sandbox is entered once.
+//! The cost of the mechanisms inside a sandbox, measured in a process of its own: a sandbox is entered once.
 
 use std::time::{Duration, Instant};
 

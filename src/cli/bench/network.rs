@@ -1,4 +1,4 @@
-//! What the two networks cost, measured from sockets inside the hosts: round trips, one TCP stream, and how long after a cut
+//! The cost of the two networks, measured from sockets inside the hosts: round trips, one TCP stream, and how long after a cut
 //! was asked for its victim still hears something.
 //!
 //! Invariant: the networks are measured in turns, so that a machine that grows busy does not favour one of them.

@@ -1,4 +1,4 @@
-//! What whole runs cost: to the first leader, per operation, after the last one.
+//! The cost of whole runs: to the first leader, per operation, after the last one.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 

@@ -1,4 +1,4 @@
-//! What a write costs a client over either network: whole runs of three nodes, one client, nothing broken.
+//! The latency of a write over each network: whole runs of three nodes, one client, nothing broken.
 //!
 //! Invariant: the runs are alike but for the network, and are made one after the other.
 

@@ -1,4 +1,4 @@
-//! What a history is encoded in: UTF-8, or UTF-16 as Windows saves it, with or without a byte-order mark; and how its lines end.
+//! The encoding of a history: UTF-8, or UTF-16 as Windows saves it, with or without a byte-order mark; and how its lines end.
 //!
 //! Invariant: a text in UTF-8 whose lines end as they do here is passed on as it is. Other encodings are not guessed: a user who
 //! reads the text says where it is no UTF-8.

@@ -14,6 +14,7 @@ mod transactions;
 
 use std::path::{Path, PathBuf};
 
+#[cfg(feature = "developer-tools")]
 use checker::history::formats::{Format, Reading};
 
 use super::Output;
@@ -37,6 +38,7 @@ pub(super) struct Args {
 }
 
 /// How a history of this format is understood where nothing was typed.
+#[cfg(feature = "developer-tools")]
 pub(super) fn usual_reading(format: Format) -> Reading {
     Options::default().reading(format)
 }

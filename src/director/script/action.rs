@@ -1,4 +1,4 @@
-//! What a step comes to once it is known which nodes it is about.
+//! An action is a step whose nodes are known.
 //!
 //! Invariant: an action names nodes and links and holds no expression, so that the executor decides nothing.
 
@@ -81,7 +81,7 @@ pub enum StorageEdit {
     Data(DataEdit),
 }
 
-/// What became of an action.
+/// The result of an action.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ActionResult {
     /// How it ended.
@@ -117,7 +117,7 @@ pub struct Invocation {
     pub timeout_ns: u64,
     /// How a read is answered.
     pub mode: ReadMode,
-    /// What a write is beside what it writes.
+    /// The mode of a write.
     pub write_mode: WriteMode,
     /// Under which number it is sent, if it can be repeated or its client has a name.
     pub place: Option<RequestNumber>,

@@ -31,7 +31,7 @@ use program::Program;
 use results::BegunOrder;
 use threads::Thread;
 
-/// What the timeline tells.
+/// A report of the timeline.
 #[derive(Clone, Debug)]
 pub enum ScriptEvent {
     /// A node was asked about itself.
@@ -67,7 +67,7 @@ pub enum ScriptEvent {
     Traced { lines: Vec<(NodeId, TraceLine)> },
 }
 
-/// What the timeline has to do.
+/// A command for the timeline.
 #[derive(Clone, Debug, PartialEq)]
 pub enum ScriptCommand {
     /// Do this, and tell [`ScriptEvent::Executed`].
@@ -93,7 +93,7 @@ pub enum ScriptProgress {
     Missed,
 }
 
-/// What the timeline should look at as often as it can.
+/// The things that the timeline should poll as often as it can.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct WatchList {
     pub nodes: BTreeSet<NodeId>,
@@ -234,7 +234,7 @@ impl Player {
         self.missed.as_ref()
     }
 
-    /// What an open wait depends on.
+    /// The things that an open wait depends on.
     pub fn wants(&self) -> WatchList {
         let mut wants = WatchList::default();
         if self.progress() == ScriptProgress::Going {

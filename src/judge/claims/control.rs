@@ -30,7 +30,7 @@ pub struct ControlRun {
 }
 
 impl ControlRun {
-    /// What the run in this directory measured of all that a suite claims about its control.
+    /// Reads the measures of a control cell from the run in this directory.
     pub fn read(suite: &Suite, cell: &str, dir: &RunDir) -> Self {
         let recorded = evidence::read_all(dir);
         let claims = suite.expect.claims().iter().filter_map(|claim| match claim {

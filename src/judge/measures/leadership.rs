@@ -1,4 +1,4 @@
-//! Who led, and when nobody did, as the traces tell it.
+//! The leaders and the times without one, from the traces.
 //!
 //! A node leads from the line on that says so until its next change of role, or its next start; where its process was
 //! killed, until the last line that it wrote before, so that an idle leader's last time may count as leaderless.

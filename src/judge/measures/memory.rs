@@ -1,4 +1,4 @@
-//! What nodes held in memory while faults came and went, from the samples that the harness took of their processes.
+//! The memory of the nodes during the faults, from samples of their processes.
 
 use super::Window;
 use crate::records::MemorySample;

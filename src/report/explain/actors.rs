@@ -11,9 +11,9 @@ use super::ExplainContext;
 pub struct Actor {
     /// `a`, `b`, ... in the order of time; of transactions `T1`, `T2`, ... as the sentence calls them.
     pub letter: String,
-    /// Who: "process 12 via n3".
+    /// The actor: "process 12 via n3".
     pub who: String,
-    /// What, in words: "read r3 -> 17".
+    /// The action, in words: "read r3 -> 17".
     pub what: String,
     /// When it began.
     pub start: u64,

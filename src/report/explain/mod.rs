@@ -23,12 +23,12 @@ pub use text::{text, when};
 /// As many operations of a counterexample as a person looks at: the last ones, where the contradiction comes out.
 pub const SHOWN: usize = 40;
 
-/// What is known beside the verdict.
+/// The context of a verdict.
 #[derive(Clone, Copy)]
 pub struct ExplainContext<'m> {
     /// The operations of the history; none for transactions.
     pub recording: &'m Recording,
-    /// What the history was judged against.
+    /// The model of the history.
     pub specification: Specification,
     /// How a refused CAS was judged.
     pub failed_cas: FailedCas,
@@ -44,7 +44,7 @@ pub struct ExplainContext<'m> {
 pub struct Explanation {
     /// The property's name.
     pub property: String,
-    /// What the answer is, in one sentence.
+    /// The answer, in one sentence.
     pub sentence: String,
     /// The operations or events that prove a violation, in the order of time.
     pub actors: Vec<Actor>,
@@ -54,7 +54,7 @@ pub struct Explanation {
     pub sketch: Sketch,
     /// The dependencies of transactions that close a circle.
     pub cycle: Vec<Dependency>,
-    /// What there is to say, by heading.
+    /// The details, by heading.
     pub points: Vec<Section>,
     pub clock: Clock,
 }

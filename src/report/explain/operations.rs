@@ -1,4 +1,4 @@
-//! What a contradiction of single operations rests on: the order of time, what each answer says, and what would have to
+//! The reasons for a contradiction between operations: the order of time, what each answer says, and what would have to
 //! be different.
 //!
 //! Invariant: whatever is said to make the operations hold was tried, on these operations alone, by the checker.

@@ -1,4 +1,4 @@
-//! What a page shows, as a value.
+//! The content of a page, as a value.
 
 use checker::history::formats::Clock;
 use serde::{Serialize, Serializer};
@@ -18,7 +18,7 @@ pub struct Page {
     pub tone: Tone,
     /// The result in a sentence.
     pub headline: String,
-    /// What it is about: names and values.
+    /// The facts at the top: names and values.
     pub facts: Vec<(&'static str, String)>,
     /// The command that does it again.
     pub repeat: Option<String>,
@@ -30,7 +30,7 @@ pub struct Page {
     pub picture: Chart,
     /// Whatever else there is.
     pub tables: Vec<Table>,
-    /// What a reader should know.
+    /// Remarks for the reader.
     pub remarks: Vec<String>,
 }
 
@@ -51,7 +51,7 @@ pub struct VerdictCard {
     pub word: String,
     /// How the word is coloured.
     pub tone: Tone,
-    /// What the suite says to it: "expected".
+    /// The suite's expectation: "expected".
     pub note: String,
     /// The reasons.
     pub explanation: Explanation,
@@ -68,7 +68,7 @@ pub struct Table {
     pub rows: Vec<Vec<String>>,
 }
 
-/// What the script draws.
+/// The data that the script draws.
 #[derive(Debug, Default, Serialize)]
 pub struct Chart {
     /// A tab for each key, or for the nodes.
@@ -83,18 +83,18 @@ pub struct Chart {
     pub marks: Vec<Mark>,
     /// Whether times are lines of a file.
     pub lines: bool,
-    /// What the clock showed at the time 0, in nanoseconds.
+    /// The reading of the clock at time 0, in nanoseconds.
     pub zero: i64,
 }
 
-/// What is shown at a time.
+/// One tab of the picture.
 #[derive(Debug, Default, Serialize)]
 pub struct Tab {
     /// The name of the key, of the property.
     pub label: String,
-    /// What the items are: "operations", "transactions", "events".
+    /// The name for the items: "operations", "transactions", "events".
     pub unit: &'static str,
-    /// What a reader should know of it.
+    /// A note for the reader.
     pub note: String,
     /// Why the operations of the counterexample cannot all be true; empty if there is none here.
     pub reason: String,
@@ -123,9 +123,9 @@ pub struct Item {
     pub start: u64,
     /// To; `None` if it never ended.
     pub end: Option<u64>,
-    /// What it looks like.
+    /// Its shape.
     pub shape: BarShape,
-    /// What stands on it.
+    /// Its label.
     pub label: String,
     /// The letter of the counterexample's actor; `!` where the longest order breaks; empty for others.
     pub letter: String,
@@ -166,7 +166,7 @@ impl Chart {
         Chart { lines: clock == Clock::Lines, zero: clock.told(0), ..Chart::default() }
     }
 
-    /// What its times are.
+    /// The meaning of the times.
     pub fn clock(&self) -> Clock {
         match (self.lines, self.zero) {
             (true, _) => Clock::Lines,
@@ -201,9 +201,9 @@ pub struct Band {
     pub from: u64,
     /// To; `None` until the end.
     pub to: Option<u64>,
-    /// What, in a few words.
+    /// A short label.
     pub label: String,
-    /// What shows that it was in force, and how it ended.
+    /// The proof that it was in force, and how it ended.
     pub detail: String,
 }
 

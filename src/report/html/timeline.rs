@@ -30,7 +30,7 @@ pub enum CallEnd {
 /// One operation: when it began and ended, and how.
 pub type TimedCall = (u64, u64, CallEnd);
 
-/// What happened in a part of the time.
+/// The calls of one interval.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Bucket {
     /// Operations that ended `ok`, `failed` or `unknown` here.

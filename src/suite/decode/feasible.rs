@@ -1,4 +1,4 @@
-//! What no run of a suite could ever fulfil.
+//! Finds demands that no run of a suite can meet.
 //!
 //! Invariant: only what is impossible under the most generous reading is refused: every call is acknowledged at once,
 //! every fault is installed at the earliest time, warm-up and quiesce count. Deliberately absent: what is merely

@@ -1,4 +1,4 @@
-//! What cells of a matrix become, and what a question is.
+//! Reading matrices and questions.
 
 use super::reading::PARTITION;
 use super::schema::{invalid, yaml};

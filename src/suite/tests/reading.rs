@@ -1,4 +1,4 @@
-//! What suites become.
+//! Reading suites.
 
 use checker::params::Param;
 

@@ -1,4 +1,4 @@
-//! What people write as a value, and what becomes of it.
+//! Reading values as people write them.
 
 use super::vocabulary::vocabulary;
 use crate::script::expr::Text;

@@ -19,7 +19,7 @@ pub struct Placeholder<'t> {
     /// The bytes of the text that it takes, braces included.
     pub range: Range<usize>,
     pub name: &'t str,
-    /// What follows the colon.
+    /// The text after the colon.
     pub form: Option<&'t str>,
 }
 

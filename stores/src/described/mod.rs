@@ -33,11 +33,11 @@ use outcome::Meanings;
 #[serde(rename_all = "kebab-case", default)]
 pub struct Description {
     pub name: String,
-    /// What it is, in one sentence.
+    /// A description in one sentence.
     pub about: String,
     /// The folder of the file: names of files in the description are relative to it.
     pub folder: PathBuf,
-    /// What a suite can choose.
+    /// The settings that a suite can choose.
     pub settings: Vec<StoreSetting>,
     /// Lists of members, in the spelling of the store.
     pub lists: Vec<MemberList>,
@@ -53,7 +53,7 @@ pub struct Description {
     pub version: Vec<String>,
     /// The one command that installs the store.
     pub install: String,
-    /// What is done once, when all nodes are ready. It is repeated until the answer is a yes.
+    /// The request that is made once, when all nodes are ready. It is repeated until the answer is a yes.
     pub prepare: Option<Probe>,
     /// Whether a node serves. Without it: whether it takes connections at the port of the clients.
     pub ready: Option<Probe>,
@@ -67,7 +67,7 @@ pub struct Description {
     pub startup_ns: u64,
     /// How long to wait between the starts of two nodes of a new cluster, in nanoseconds.
     pub start_interval_ns: u64,
-    /// What a node still has after it was killed.
+    /// The state that survives a kill.
     pub keeps: Keeps,
     /// A command that makes the programs of the store. It runs in `folder`, once before the first run.
     pub build: Vec<String>,
@@ -88,7 +88,7 @@ impl Description {
     }
 }
 
-/// What a suite can choose: `reads: [verify, local]`. The first value applies where it says nothing.
+/// A setting that a suite can choose: `reads: [verify, local]`. The first value applies where it says nothing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoreSetting {
     /// The name, also that of a placeholder.
@@ -104,9 +104,9 @@ pub struct MemberList {
     pub name: String,
     /// Which members are in it.
     pub of: MemberScope,
-    /// What stands there for each of them.
+    /// The text for each node.
     pub each: String,
-    /// What stands between two.
+    /// The text between two nodes.
     pub between: String,
 }
 
@@ -142,7 +142,7 @@ pub enum WriteTime {
     Once,
 }
 
-/// What a node still has after it was killed.
+/// The state that survives a kill.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Keeps {
@@ -161,7 +161,7 @@ pub struct Probe {
     /// Where in the answer's JSON to look (`/cluster/leader`). Empty: in all of the answer's text.
     #[serde(default)]
     pub value: String,
-    /// What is found there if the answer is yes. Empty: any good answer is a yes.
+    /// The text that means yes. Empty: any good answer is a yes.
     pub has: String,
     /// Where the answer tells the term: a pointer into its JSON (`/term`), or the text before the number. Of two nodes that say
     /// that they lead, the one with the higher term counts.
@@ -215,7 +215,7 @@ pub struct ClientDescription {
     pub port: u16,
     /// The command of a program that speaks for the client. Empty: the calls below do.
     pub program: Vec<String>,
-    /// What it can be asked for, with the requests of each.
+    /// Its functions, with the requests of each.
     pub calls: Vec<CallTemplate>,
 }
 
@@ -234,13 +234,13 @@ pub struct CallTemplate {
 #[serde(rename_all = "kebab-case", default)]
 pub struct CallStep {
     pub request: RequestTemplate,
-    /// What its answers mean.
+    /// The meanings of its answers.
     pub meanings: Meanings,
     /// Where the value stands in the answer: a pointer into its JSON (`/kv/value`). Empty: the whole answer, as text.
     pub value: String,
-    /// What later requests of the call need of the answer: a name for a placeholder, and a pointer into the JSON.
+    /// The parts of the answer that later requests of the call need: a name for a placeholder, and a pointer into the JSON.
     pub take: Vec<(String, String)>,
-    /// What the value has to be for the call to go on; anything else is a mismatch.
+    /// The value that lets the call go on; anything else is a mismatch.
     pub equals: Option<String>,
     /// Whether the value in the answer is written in base64.
     pub base64: bool,

@@ -1,4 +1,4 @@
-//! What an answer means for a call.
+//! Turns an answer into the outcome of a call.
 //!
 //! Invariant: an update counts as failed only if a row of the file says so, or nothing of it was sent. An answer that no row fits
 //! is unknown, for ever. An answer to a read that no row fits is a failure of the read, which changes nothing.
@@ -33,7 +33,7 @@ pub struct Pattern {
     pub lacks: Option<String>,
 }
 
-/// What an answer means.
+/// The meaning of an answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Meaning {
     /// See [`Meanings::ok`].

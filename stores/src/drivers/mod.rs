@@ -1,4 +1,4 @@
-//! What the clients of several stores have in common: how a request travels, which node it goes to, and what values look
+//! The common parts of clients: how a request travels, which node it goes to, and what values look
 //! like in text.
 
 pub(crate) mod http;

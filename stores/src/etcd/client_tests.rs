@@ -1,4 +1,4 @@
-//! What the client of etcd makes of answers, also of those that never come.
+//! The outcomes that the client of etcd gives for answers and for silence.
 
 use serde_json::json;
 

@@ -1,4 +1,4 @@
-//! What the client of the bundled store makes of answers, also of those that never come.
+//! The outcomes that the client of the bundled store gives for answers and for silence.
 
 use super::*;
 use crate::drivers::wire_test::{Act, Servers, serve};

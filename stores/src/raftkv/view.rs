@@ -1,4 +1,4 @@
-//! What a node of the bundled store says of itself, out of the JSON of its `/status`.
+//! Reads the view of a bundled node from its `/status`.
 //!
 //! Invariant: what the node does not say, or says in words that this does not know, is absent.
 

@@ -26,9 +26,9 @@ pub type WorkloadBuilder = fn(&Params, usize, u64) -> Result<Box<dyn Workload>, 
 pub struct WorkloadKind {
     /// The name in suite files.
     pub name: &'static str,
-    /// What it does, in one sentence.
+    /// A description in one sentence.
     pub summary: &'static str,
-    /// What the reader of a run will see of it.
+    /// Its effect, as the reader of a run sees it.
     pub sees: &'static str,
     /// The `workload:` entry of a suite file.
     pub example: &'static str,

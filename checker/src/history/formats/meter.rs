@@ -1,4 +1,4 @@
-//! What the reading of a text may cost, looked at between its blocks.
+//! The budget for reading a text. It is checked between blocks.
 //!
 //! Invariant: no more than one block of a text is taken in once the budget is over, and the reason says how much of the
 //! text was read by then. Waiting for a source that has nothing to say is not interrupted.

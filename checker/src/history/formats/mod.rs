@@ -61,7 +61,7 @@ pub enum Format {
     PorcupineKv,
 }
 
-/// What `:fail` of a CAS means.
+/// The meaning of `:fail` for a CAS.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum CasFailure {
     /// The CAS did not happen, whatever the reason was (Knossos).
@@ -71,7 +71,7 @@ pub enum CasFailure {
     Mismatch,
 }
 
-/// What a read of nil means.
+/// The meaning of a read of nil.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum NilReads {
     /// The key was absent.
@@ -97,9 +97,9 @@ pub enum Keys {
 /// How to understand a recorded history. The text itself does not tell.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Reading {
-    /// What `:fail` of a CAS means.
+    /// The meaning of `:fail` for a CAS.
     pub cas_failure: CasFailure,
-    /// What a read of nil means.
+    /// The meaning of a read of nil.
     pub nil_reads: NilReads,
     /// How many keys there are.
     pub keys: Keys,
@@ -112,7 +112,7 @@ pub struct Recorded {
     pub recording: Recording,
     /// The functions that were called, each with the place where it first was.
     pub functions: Vec<Function>,
-    /// What the time of an event is.
+    /// The meaning of the times.
     pub clock: Clock,
     /// The last line, if it is cut off and was left out.
     pub cut_off: Option<usize>,
@@ -141,7 +141,7 @@ impl Recorded {
     }
 }
 
-/// What the time of an event is.
+/// The meaning of the times.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Clock {
     /// Nanoseconds, as the recorder took them.

@@ -1,4 +1,4 @@
-//! What a history is judged against, by name, and whether its functions fit.
+//! The models by name, and the functions that each knows.
 //!
 //! Invariant: a history and a specification that do not fit are an error that names both, never a verdict. Where functions
 //! alone do not tell the model, the weakest one that they allow is taken, which accuses nobody falsely, and the output
@@ -10,7 +10,7 @@ use super::{Function, NilReads, Recorded};
 use super::{jepsen, maps, settle, usual};
 use crate::history::{Key, Op, Operation, Outcome, Reply, Value};
 
-/// What the store is supposed to be, per key. The models themselves are in [`crate::model`].
+/// The model of each key. The models themselves are in [`crate::model`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Specification {
     /// Read and write.
@@ -44,7 +44,7 @@ pub enum Specification {
 #[error("this history has :{} at line {}, and {against}", function.name, function.line)]
 pub struct UnknownFunction {
     pub function: Function,
-    /// What it does not go with, and what may help.
+    /// The model or function that it conflicts with, and advice.
     pub against: String,
 }
 
@@ -83,7 +83,7 @@ impl Specification {
         }
     }
 
-    /// What its operations do, in a few words.
+    /// Its operations, in a few words.
     pub fn about(self) -> &'static str {
         match self {
             Specification::Register => "Read and write",
@@ -195,7 +195,7 @@ impl Specification {
         }
     }
 
-    /// What somebody should know who did not name the model: the stricter ones that this history could be judged by.
+    /// A hint for a user who did not name the model: the stricter ones that this history could be judged by.
     pub fn stricter(self) -> Option<&'static str> {
         match self {
             Specification::Mutex => Some(

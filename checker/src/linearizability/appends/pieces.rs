@@ -1,4 +1,4 @@
-//! What a key to which is appended held, taken apart: what was put, and what was appended to it.
+//! Splits the text of a key into its parts: what was put, and what was appended to it.
 //!
 //! Invariant: an origin is the only one that a state can have had, given all calls of the key.
 

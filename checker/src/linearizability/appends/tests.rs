@@ -1,4 +1,4 @@
-//! What clients of a course's key-value store can see of a key that they put, append to and get.
+//! Tests with put, append and get on one key, as in the stores of courses.
 
 use super::*;
 use crate::generate::{BARS, BenchCase};

@@ -1,4 +1,4 @@
-//! What is true of an instant for every configuration alike: which calls are open, and who makes a value or looks for it.
+//! The facts of one instant that all configurations share: which calls are open, and who makes a value or looks for it.
 //!
 //! Invariant: it is a function of the number of events that happened, and it can go back as it came. So a sweep that
 //! lost its way starts again in the middle, and pays for the way back only.

@@ -1,4 +1,4 @@
-//! What was put and taken of each value, and which of it contradicts the rest.
+//! The enqueues and dequeues of each value, and their contradictions.
 
 use std::cmp::Reverse;
 

@@ -1,4 +1,4 @@
-//! What may be left out where values alone do not tell: queues, locks, counters, a model of your own.
+//! Shrinks a proof where values alone do not show the dependencies: queues, locks, counters, a model of your own.
 //!
 //! Invariant: leaving this out of a history that is linearizable leaves one that is. That is so for what can only observe;
 //! and for a whole [part](crate::model::Model::part), because leaving it out keeps a legal sequence legal.

@@ -1,4 +1,4 @@
-//! What may be left out where several registers are read together.
+//! Shrinks a proof in which several registers are read together.
 //!
 //! Invariant: leaving this out of a history that is linearizable leaves one that is. That is so for transactions that only read,
 //! and for one that writes if no remaining one saw any of what it wrote.

@@ -1,4 +1,4 @@
-//! What a call saw of what others put: a value, the elements of a list, or the pieces of a text.
+//! The writes that a call has seen: a value, the elements of a list, or the pieces of a text.
 //!
 //! Invariant: whatever a call can have seen is among it. A text shows every piece that is somewhere in it; that may be too much
 //! where pieces are parts of each other, and is never too little.

@@ -1,4 +1,4 @@
-//! What may be left out where values tell what was seen: registers, lists, sets.
+//! Shrinks a proof where values show the dependencies: registers, lists, sets.
 //!
 //! Invariant: leaving this out of a history that is linearizable leaves one that is. That is so for calls that only look,
 //! always. It is so for an update if no remaining call can have seen what it put there: none that saw this value is left, or

@@ -23,7 +23,7 @@ use crate::model::{
 use crate::verdict::{Budget, Cause};
 use stories::{Appends, CallGenerator, Extent, RegisterKind, story};
 
-/// What the comparison of many histories came to.
+/// The result of comparing many histories.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct TwinReport {
     /// How many hold; of large ones each is judged twice.

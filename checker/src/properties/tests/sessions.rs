@@ -1,4 +1,4 @@
-//! What single clients may rely on, and updates that count twice, on histories that just break each and just do not.
+//! The session guarantees and repeated updates, on histories that just break each property and just do not.
 
 use super::*;
 use crate::params::Param;

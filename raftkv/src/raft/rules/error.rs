@@ -1,4 +1,4 @@
-//! What is said about a rule or value that does not exist.
+//! The messages for an unknown rule or value.
 
 use std::fmt::{self, Write};
 

@@ -1,4 +1,4 @@
-//! What verbs take: expressions, nodes, numbers, durations, names.
+//! The arguments of steps: expressions, nodes, numbers, durations, names.
 
 use super::super::super::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use super::super::super::fields::{Fields, items, scalar};

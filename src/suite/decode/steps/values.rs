@@ -1,4 +1,4 @@
-//! What operations write and are expected to see, and what names are bound to.
+//! The values that operations write or expect, and the values of names.
 //!
 //! Invariant: a value in YAML's quotes is the text between them, so that dates, phone numbers and leading zeros arrive as
 //! they stand there. Without quotes it is a number, or an expression that has one; anything else is refused, with the

@@ -1,4 +1,4 @@
-//! What histories seldom hold: characters, and everything that begins with a `#`.
+//! The rare forms of EDN: characters, and everything that begins with a `#`.
 
 use std::borrow::Cow;
 

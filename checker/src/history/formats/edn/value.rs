@@ -1,4 +1,4 @@
-//! What was read, as a value of ours.
+//! Converts an EDN value into a value of a history.
 
 use super::Edn;
 use crate::history::Value;
