@@ -1,4 +1,4 @@
-//! The cost of one write through each kind of described client, beside the Rust client of etcd: `cargo bench --bench described`.
+//! The cost of one write through each kind of described client, beside the Rust client of etcd: `cargo bench -p stores --bench described`.
 //!
 //! The clients take turns, one call at a time, at a server on loopback that answers at once. The HTTP template and the client
 //! program (Python, with a plain socket) send the same request as the Rust client.

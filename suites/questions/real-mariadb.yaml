@@ -30,9 +30,12 @@ matrix:
     expect: { violates: [linearizable] }
   - cell: power-synced
     rules: { semi-sync: "OFF" }
-    faults: { every: 3s, mix: [{ power-failure: { target: n1, unsynced: lost, for: 300ms } }] }
+    duration: 10s
+    faults: { every: 2500ms..3s, mix: [{ power-failure: { target: n1, unsynced: lost, for: 300ms } }] }
     expect: safe
   - cell: power-not-synced
     rules: { semi-sync: "OFF", sync: 0 }
-    faults: { every: 3s, mix: [{ power-failure: { target: n1, unsynced: lost, for: 300ms } }] }
+    # MariaDB still syncs once a second, so a single failure can come at a lucky moment.
+    duration: 10s
+    faults: { every: 2500ms..3s, mix: [{ power-failure: { target: n1, unsynced: lost, for: 300ms } }] }
     expect: { violates: [lost-commits, linearizable] }
