@@ -8,6 +8,8 @@ use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
 const QUESTIONS: &str = "suites/questions";
+/// Questions that need other stores, as a path from [`QUESTIONS`]. They lie apart, so `run suites/questions` needs none installed.
+const STORE_QUESTIONS: &str = "../store-questions";
 const STORES: &str = "stores/files";
 const GENERAL: &str = "suites";
 
@@ -15,6 +17,7 @@ fn main() -> io::Result<()> {
     let root = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").unwrap_or_default());
     let (mut questions, mut general) = (Vec::new(), Vec::new());
     search(&root.join(QUESTIONS), &mut questions)?;
+    search(&root.join(QUESTIONS).join(STORE_QUESTIONS), &mut questions)?;
     files(&root.join(GENERAL), &mut general)?;
     println!("cargo::rerun-if-changed={STORES}");
     let stores = fs::read_dir(root.join(STORES))?.flatten().map(|entry| entry.path());

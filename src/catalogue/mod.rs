@@ -20,7 +20,7 @@ use data::{NotYetFile, NumberFile, TextFile};
 
 pub use search::QueryResult;
 
-/// The files below `suites/questions`, by their paths from there.
+/// The files of the catalogue, by their paths from `suites/questions`.
 static FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/questions.rs"));
 
 /// The group of the answers in words.

@@ -90,7 +90,7 @@ fn workload(kind: &WorkloadKind) -> WorkloadEntry {
         entry,
         functions: kind.functions,
         checks: kind.checks,
-        optional_checks: kind.optional_checks,
+        optional_checks: kind.optional_checks(),
         build: kind.build,
     }
 }

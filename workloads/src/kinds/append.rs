@@ -55,7 +55,6 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
         "read-your-writes",
         "exactly-once",
     ],
-    optional_checks: &[],
     build,
 };
 

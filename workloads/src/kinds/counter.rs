@@ -36,7 +36,6 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     functions: |_| vec!["increment", "read"],
     model: "counter",
     checks: &["linearizable"],
-    optional_checks: &["converges"],
     build,
 };
 

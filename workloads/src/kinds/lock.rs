@@ -46,7 +46,6 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     functions: |params| vec!["acquire", "release", if is_fenced(params) { "fenced-write" } else { "write" }],
     model: "fenced-lock",
     checks: &["mutual-exclusion"],
-    optional_checks: &[],
     build,
 };
 

@@ -33,7 +33,6 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     functions: |_| WORDS.to_vec(),
     model: "log",
     checks: &["log-order"],
-    optional_checks: &[],
     build,
 };
 

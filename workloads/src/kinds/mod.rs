@@ -40,10 +40,20 @@ pub struct WorkloadKind {
     pub model: &'static str,
     /// The checks of client histories, by name, that make sense for it.
     pub checks: &'static [&'static str],
-    /// Checks that fit it too, but are made only if the suite or the store asks for them.
-    pub optional_checks: &'static [&'static str],
     /// Builds it for so many clients.
     pub build: WorkloadBuilder,
+}
+
+impl WorkloadKind {
+    /// Checks that fit it too, but are made only if the suite or the store asks for them.
+    pub fn optional_checks(&self) -> &'static [&'static str] {
+        // This is no field, because programs written for 0.1.0 may build the struct.
+        match self.name {
+            "set" | "counter" => &["converges"],
+            "queue" => &["linearizable"],
+            _ => &[],
+        }
+    }
 }
 
 /// All kinds, in the order of the reference pages.

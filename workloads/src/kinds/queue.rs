@@ -31,7 +31,6 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     functions: |_| WORDS.to_vec(),
     model: "fifo-queue",
     checks: &["delivery"],
-    optional_checks: &["linearizable"],
     build,
 };
 

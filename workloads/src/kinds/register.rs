@@ -49,7 +49,6 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     functions,
     model: "register",
     checks: &["linearizable", "lost-commits", "stale-read", "monotonic-reads", "read-your-writes"],
-    optional_checks: &[],
     build,
 };
 

@@ -44,7 +44,6 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     functions: |_| WORDS.to_vec(),
     model: "transactions",
     checks: &["isolation"],
-    optional_checks: &[],
     build,
 };
 
