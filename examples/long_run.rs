@@ -122,6 +122,7 @@ impl Clients {
         self.file.flush()?;
         self.cluster.flush()?;
         Ok(RunRecord {
+            moments: Default::default(),
             format: FORMAT,
             end: EndRecord::Complete,
             calls: self.calls,

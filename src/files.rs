@@ -105,6 +105,16 @@ fn swap(path: &Path, bytes: &[u8], before: Option<&fs::Metadata>) -> io::Result<
     new.persist(path).map(drop).map_err(|error| error.error)
 }
 
+/// A path from the working directory on, if it lies below that.
+pub fn shown(path: &Path) -> String {
+    std::env::current_dir()
+        .ok()
+        .and_then(|here| path.strip_prefix(here).ok())
+        .unwrap_or(path)
+        .display()
+        .to_string()
+}
+
 #[cfg(test)]
 mod tests {
     use std::os::unix::fs::symlink;

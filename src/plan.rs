@@ -4,20 +4,24 @@
 //! the generator of seeds. Each purpose has a random stream of its own, so that a fault added to a suite never shifts
 //! what the clients ask for. The seed fixes the plan, not the scheduling of the kernel.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use checker::params::Param;
 use cluster::bridge::ONLY_CUTS;
 use cluster::cluster::FailingDisk;
 use cluster::network::NetworkKind;
+use nemesis::claims::FaultId;
 use nemesis::schedule::{self, Mix, MixEntry, Planned};
-use rand::{Rng, SeedableRng};
+use nemesis::target::Target;
+use rand::{Rng, RngExt, SeedableRng};
 use rand_chacha::ChaCha12Rng;
 use serde::{Deserialize, Serialize};
 
-use crate::director::{Background, DirectorSettings, FaultTime, FinalReadMode};
+use crate::director::{Background, Cue, Cues, DirectorSettings, FaultTime, FinalReadMode};
+use crate::moment::Moment;
 use crate::script::model::Script;
 use crate::shell;
-use crate::suite::{FaultPlan, FaultUse, SCRIPTED, Suite};
+use crate::suite::{FaultPlan, FaultStep, FaultUse, SCRIPTED, SEED, Suite, WHEN};
 
 /// Acknowledged calls that end the warm-up, and after healing count as progress: those of a second, up to this.
 const CALLS_MAX: u64 = 20;
@@ -31,6 +35,9 @@ const LAST_CLIENT_RATE: f64 = 100.0;
 const STEPS_SETTLE_LIMIT_NS: u64 = 300_000_000;
 /// The longest that the final reads may take.
 const FINAL_READS_LIMIT_NS: u64 = 10_000_000_000;
+
+/// The longest wait for a moment, unless the suite says otherwise.
+const WITHIN_NS: u64 = 1_000_000_000;
 
 /// Everything about a run that is decided before it begins.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -50,6 +57,12 @@ pub struct Plan {
     pub overrides: Vec<String>,
     /// The faults, in the order in which they are due.
     pub faults: Vec<Planned>,
+    /// The fault that stays during recovery.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub permanent: Option<Planned>,
+    /// In a replay: the targets that faults had in the recorded run, by the numbers of the faults.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub targets: BTreeMap<u64, Target>,
     /// Seeds of the random streams.
     pub streams: Streams,
     /// Whether the packets on the network are written down.
@@ -94,11 +107,21 @@ impl Plan {
     /// Draws the plan of a suite. `Err` says why its faults cannot be drawn.
     pub fn draw(suite: Suite, command: &str, overrides: &[String], seed: u64) -> Result<Self, String> {
         let streams = Streams::of(seed);
+        let mut random = ChaCha12Rng::seed_from_u64(streams.faults);
+        let mut in_order = |id: u64, used: &FaultUse| planned(id, used, suite.duration_ns, &mut random);
         let faults = match &suite.faults {
+            Some(faults) if faults.mix.is_empty() => (0..)
+                .zip(faults.all_steps().filter_map(FaultStep::fault))
+                .map(|(id, used)| in_order(id, used))
+                .collect(),
             Some(faults) => schedule::draw(&mix(faults), suite.duration_ns, streams.faults)?,
             None => Vec::new(),
         };
+        let permanent = suite.faults.as_ref().and_then(|plan| plan.permanent.as_ref());
+        let permanent = permanent.map(|used| in_order(faults.last().map_or(0, |last| last.id.0 + 1), used));
         Ok(Self {
+            permanent,
+            targets: BTreeMap::new(),
             format: crate::rundir::FORMAT,
             seed,
             command: command.to_owned(),
@@ -114,7 +137,9 @@ impl Plan {
     /// The numbers that the director needs.
     pub fn director_settings(&self) -> DirectorSettings {
         let suite = &self.suite;
-        let faults = self.faults.iter();
+        let faults = self.faults.iter().filter(|fault| !self.has_steps() && moment_of(fault).is_none());
+        // A process starts no faster at a higher speed. So patience goes by the true time.
+        let patience = |ns: u64| ns.saturating_mul(suite.system.speed.into());
         let calls = suite.workload.rate.map_or(CALLS_MAX, |rate| (rate as u64).clamp(1, CALLS_MAX));
         let alone = suite.workload.kind == SCRIPTED;
         DirectorSettings {
@@ -123,27 +148,55 @@ impl Plan {
             warm_up: suite.warm_up_ns,
             // Where elections begin by steps only, nothing is acknowledged before the first of them.
             warm_up_calls: if suite.script.is_some() { 0 } else { calls },
-            warm_up_limit: suite.warm_up_ns.saturating_add(WARM_UP_LIMIT_NS),
+            warm_up_limit: suite.warm_up_ns.saturating_add(patience(WARM_UP_LIMIT_NS)),
             // Steps end by themselves.
             duration: if suite.script.is_some() { u64::MAX / 4 } else { suite.duration_ns },
-            faults: faults
-                .map(|fault| FaultTime { id: fault.id.0, at: fault.at_ns, lasts: fault.for_ns })
-                .collect(),
-            quiesce: suite.quiesce_ns,
+            faults: faults.map(time_of).collect(),
+            quiesce: patience(suite.quiesce_ns),
             recovery_calls: if alone { 1 } else { calls },
-            settle_limit: match self.convergence_ns() {
+            settle_limit: patience(match self.convergence_ns() {
                 Some(ns) => ns,
-                None if suite.script.is_some() => STEPS_SETTLE_LIMIT_NS,
+                None if suite.script.is_some() || self.has_steps() => STEPS_SETTLE_LIMIT_NS,
                 None => SETTLE_LIMIT_NS,
-            },
+            }),
             final_reads: self.final_reads(),
-            final_reads_limit: match suite.system.described {
+            final_reads_limit: patience(match suite.system.described {
                 // Some stores need long until a node that was killed serves again.
                 Some(_) => FINAL_READS_LIMIT_NS.max(suite.quiesce_ns),
                 None => FINAL_READS_LIMIT_NS,
-            },
+            }),
             background: if alone { Background::Nobody } else { Background::Clients },
         }
+    }
+
+    /// Whether the faults follow one another as steps.
+    pub fn has_steps(&self) -> bool {
+        self.suite.faults.as_ref().is_some_and(|faults| !faults.steps.is_empty())
+    }
+
+    /// The faults that wait for more than the clock.
+    pub fn cues(&self) -> Cues {
+        let Some(plan) = &self.suite.faults else { return Cues::default() };
+        let mut cues =
+            Cues::new(plan.within_ns.unwrap_or(WITHIN_NS), self.permanent.as_ref().map(|fault| fault.id.0));
+        if self.has_steps() {
+            let mut faults = self.faults.iter().map(time_of);
+            cues.set_steps(
+                plan.all_steps()
+                    .filter_map(|step| match step {
+                        FaultStep::Fault(_) => faults.next().map(Cue::Fault),
+                        FaultStep::Delay(ns) => Some(Cue::Delay(*ns)),
+                        FaultStep::Wait(moment) => Some(Cue::Wait(*moment)),
+                    })
+                    .collect(),
+            );
+        }
+        for fault in &self.faults {
+            if let Some(moment) = moment_of(fault) {
+                cues.add(moment, time_of(fault));
+            }
+        }
+        cues
     }
 
     /// The time in which the nodes of an eventually consistent store promise to agree.
@@ -169,7 +222,7 @@ impl Plan {
     pub fn disk(&self) -> Option<FailingDisk> {
         let script = self.suite.script.as_ref();
         let steps = script.map(Script::faults).unwrap_or_default();
-        let uses = self.suite.faults.iter().flat_map(|faults| &faults.mix).chain(steps);
+        let uses = self.suite.faults.iter().flat_map(|faults| faults.uses()).chain(steps);
         let lost = script.is_some_and(Script::loses_power).then(FailingDisk::default);
         let needed = uses.filter_map(|one| (nemesis::faults::find(&one.fault)?.needs)(&one.settings).disk);
         needed.chain(lost).reduce(FailingDisk::and)
@@ -188,7 +241,7 @@ pub fn network_lacks(suite: &Suite) -> Option<String> {
         return None;
     }
     let steps = suite.script.as_ref().map(Script::faults).unwrap_or_default();
-    let uses = suite.faults.iter().flat_map(|faults| &faults.mix).chain(steps);
+    let uses = suite.faults.iter().flat_map(|faults| faults.uses()).chain(steps);
     let makes_lines_bad = |one: &&FaultUse| {
         nemesis::faults::find(&one.fault).is_some_and(|kind| (kind.needs)(&one.settings).bad_lines)
     };
@@ -198,6 +251,36 @@ pub fn network_lacks(suite: &Suite) -> Option<String> {
     }
     let names: Vec<&str> = names.into_iter().collect();
     (!names.is_empty()).then(|| format!("the suite injects {}, and {ONLY_CUTS}", names.join(", ")))
+}
+
+fn time_of(fault: &Planned) -> FaultTime {
+    FaultTime { id: fault.id.0, at: fault.at_ns, lasts: fault.for_ns }
+}
+
+/// The moment that a fault of a mix waits for.
+pub fn moment_of(fault: &Planned) -> Option<Moment> {
+    match fault.params.0.get(WHEN)? {
+        Param::Text(name) => Moment::named(name),
+        _ => None,
+    }
+}
+
+/// Draws the length and the seed of a fault that has no time of its own.
+fn planned(id: u64, used: &FaultUse, duration_ns: u64, random: &mut ChaCha12Rng) -> Planned {
+    let mut params = nemesis::faults::find(&used.fault)
+        .map(|kind| crate::suite::defaults(kind.settings))
+        .unwrap_or_default();
+    let for_ns = match used.settings.0.get("for") {
+        Some(Param::Range(low, high)) => random.random_range(*low..=*high),
+        _ if params.0.contains_key("for") => duration_ns,
+        _ => 0,
+    };
+    let seed = match used.settings.0.get(SEED) {
+        Some(Param::Count(seed)) => *seed,
+        _ => random.next_u64(),
+    };
+    params.0.extend(used.settings.0.clone());
+    Planned { id: FaultId(id), at_ns: 0, for_ns, kind: used.fault.clone(), params, seed }
 }
 
 fn mix(faults: &FaultPlan) -> Mix {

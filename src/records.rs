@@ -44,6 +44,9 @@ pub struct RunRecord {
     /// Why the choreography did not come about, if it did not.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub missed: Option<StepFailure>,
+    /// How often each moment happened during the faults, by name. Counted only if a fault waits for one.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub moments: BTreeMap<String, u64>,
 }
 
 /// The facts at the start of a run: `started.json`.

@@ -16,6 +16,8 @@ faults:
     - messages: { target: minority, kinds: [append-entries, append-reply, vote-reply], how: delay, by: 60ms, share: 50%, for: 1s..2s }
     - kill: { target: leader, for: 500ms..2s }
     - kill: { target: any, for: 500ms..2s }
+    - kill: { when: vote, target: actor, for: 10ms..200ms }
+    - partition: { when: elected, shape: isolate, target: actor, for: 500ms..1s }
     - stop: { target: any, for: 1s..3s }
     - pause: { target: leader, for: 500ms..2s }
     - pause: { target: any, for: 500ms..2s }

@@ -51,6 +51,16 @@ pub struct RecoveredLedger {
     pub damaged: Vec<usize>,
 }
 
+/// Every fault that a ledger file has ever held, in order. Lines that cannot be read are left out.
+pub fn all_entries(text: &str) -> Vec<LedgerEntry> {
+    text.lines()
+        .filter_map(|line| match serde_json::from_str(line) {
+            Ok(Record::Begin(entry)) => Some(entry),
+            _ => None,
+        })
+        .collect()
+}
+
 impl Ledger {
     /// An empty ledger that writes to `out`.
     pub fn new(out: Box<dyn Write + Send>) -> io::Result<Self> {

@@ -160,7 +160,10 @@ impl Nemesis {
         if faults.slots.contains_key(&id) {
             return Err(NemesisError::Conflict(format!("{id} is active already")));
         }
-        let held = faults.all_claims();
+        let mut held = faults.all_claims();
+        held.0.retain(|(_, other)| {
+            !other.is_ambient() || std::mem::discriminant(other) == std::mem::discriminant(&target)
+        });
         if let Some((node, holder)) =
             target.processes().iter().find_map(|node| Some((node, held.holder(*node)?)))
         {

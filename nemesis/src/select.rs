@@ -32,6 +32,8 @@ pub enum Selector {
     /// The node that another fault has let go last.
     Healed,
     Named(NodeId),
+    /// The free ones of several nodes, written `n1+n3`. Bit `i` stands for node `i`.
+    Several(u64),
 }
 
 /// How many nodes may be down or paused at one time.
@@ -72,6 +74,10 @@ impl Selector {
             "minority" => Ok(Selector::Minority),
             "all" => Ok(Selector::All),
             "healed" => Ok(Selector::Healed),
+            names if names.contains("+n") => names
+                .split('+')
+                .try_fold(0, |bits, name| Ok(bits | bit(node_named(name, nodes)?)))
+                .map(Selector::Several),
             name => node_named(name, nodes).map(Selector::Named),
         }
     }
@@ -100,6 +106,14 @@ impl Selector {
                 one_of(&eligible, rng).ok_or_else(|| format!("no node is free: {}", snapshot.obstacles()))
             }
             Selector::Named(id) => free(snapshot, id),
+            Selector::Several(bits) => {
+                let free: Vec<NodeId> = eligible.into_iter().filter(|id| bits & bit(*id) != 0).collect();
+                if free.is_empty() {
+                    Err(format!("none of its nodes is free: {}", snapshot.obstacles()))
+                } else {
+                    Ok(free)
+                }
+            }
             Selector::Healed => {
                 let free: Vec<NodeId> =
                     snapshot.healed.iter().copied().filter(|id| eligible.contains(id)).collect();
@@ -181,6 +195,10 @@ pub(crate) fn node_named(name: &str, nodes: usize) -> Result<NodeId, String> {
     node.filter(|node| (1..=nodes).contains(&usize::from(node.0))).ok_or_else(|| {
         format!("there is no node `{name}`; a target is `leader`, `follower`, `any`, `majority`, `minority`, `all`, `healed`, or one of n1 to n{nodes}")
     })
+}
+
+fn bit(node: NodeId) -> u64 {
+    1_u64.checked_shl(node.0.into()).unwrap_or(0)
 }
 
 fn free(snapshot: &ClusterSnapshot, id: NodeId) -> Result<Vec<NodeId>, String> {

@@ -84,3 +84,26 @@ fn a_seed_fixes_the_run() {
         assert_eq!(numbers(&first), numbers(&second));
     }
 }
+
+#[test]
+fn each_bug_of_a_real_library_breaks_its_invariant() {
+    for (rules, preset, seed, invariant) in [
+        ("vote_reset=step_down", "paper", 266, "VoteOnce"),
+        ("vote_reset=leader_heard", "production", 266, "VoteOnce"),
+        ("heartbeat_term=adopt_only", "production", 46, "LogMatching"),
+        ("vote_compare=earlier_look", "production", 3, "LeaderCompleteness"),
+        ("match_from=hint", "production", 11, "StateMachineSafety"),
+        ("append_conflict=trust_after_base", "production", 68, "CommitQuorum"),
+        ("log_on_new_term=drop_uncommitted", "production", 3, "CommittedStays"),
+        ("follower_commit=as_told", "production", 11, "CommitMonotonic"),
+        ("match_order=one_pass", "production", 3, "CommitQuorum"),
+        ("snapshot_contents=latest_config", "production", 108, "ConfigurationInLog"),
+        ("snapshot_install_term=of_snapshot", "production", 50, "VoteOnce"),
+        ("snapshot_install_config=highest_index", "paper", 354, "ConfigurationInLog"),
+        ("config_effective=on_apply campaign_guard_by=commit_index", "production", 37, "LeaderCompleteness"),
+        ("vote_reset=elected noop_on_election=false", "paper", 90, "VoteOnce"),
+    ] {
+        let found = sim::hunt(preset, rules, seed, 1).map(|(_, finding)| format!("{:?}", finding.invariant));
+        assert_eq!(found.as_deref(), Some(invariant), "{rules}");
+    }
+}

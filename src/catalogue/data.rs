@@ -36,6 +36,7 @@ pub(super) struct NumberFile {
 pub(super) struct NotYetFile {
     pub(super) id: String,
     asked: Vec<String>,
+    pub(super) answer: Bilingual,
     zh: String,
     en: String,
 }

@@ -8,6 +8,7 @@
 mod data;
 pub mod results;
 mod search;
+mod words;
 
 #[cfg(test)]
 mod tests;
@@ -19,6 +20,7 @@ use crate::suite::{self, Bilingual, Language, SuiteFile};
 use data::{NotYetFile, NumberFile, TextFile};
 
 pub use search::QueryResult;
+pub use words::is_chinese;
 
 /// The files of the catalogue, by their paths from `suites/questions`.
 static FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/questions.rs"));
@@ -46,6 +48,12 @@ pub const GROUPS: [(char, &str, &str); 12] = [
 pub struct Catalogue {
     entries: BTreeMap<String, CatalogueEntry>,
     numbers: BTreeMap<String, Number>,
+    /// The answers of entries that no suite decides yet.
+    brief_answers: BTreeMap<String, Bilingual>,
+    /// The situation of each cell, by entry and cell.
+    cells: BTreeMap<String, BTreeMap<String, Bilingual>>,
+    words: words::Words,
+    index: OnceLock<search::Index>,
 }
 
 pub struct CatalogueEntry {
@@ -87,6 +95,8 @@ pub struct Number {
     pub question: Bilingual,
     /// The entries that answer it: suites first, then words, then what is not there yet.
     pub entries: Vec<String>,
+    /// The one of them that answers it best.
+    pub best: String,
 }
 
 impl Catalogue {
@@ -100,14 +110,18 @@ impl Catalogue {
         let mut entries = BTreeMap::new();
         let mut numbers: Vec<NumberFile> = Vec::new();
         let mut not_yet: Vec<NotYetFile> = Vec::new();
+        let (mut cells, mut words_file) = Default::default();
         for &(file, text) in FILES {
             match file {
                 "index-numbers.yaml" => numbers = data::list(file, text)?,
                 "index-not-yet.yaml" => not_yet = data::list(file, text)?,
+                "index-cells.yaml" => cells = data::one(file, text)?,
+                "index-words.yaml" => words_file = data::one(file, text)?,
                 _ if file.starts_with("texts/") => put(&mut entries, words(file, text)?)?,
                 _ => put(&mut entries, runs(file, text)?)?,
             }
         }
+        let brief_answers = not_yet.iter().map(|one| (one.id.clone(), one.answer.clone())).collect();
         for one in not_yet {
             // An entry may be written before it leaves the list.
             entries.entry(one.id.clone()).or_insert_with(|| one.into_entry());
@@ -132,10 +146,24 @@ impl Catalogue {
                 entries.values().filter(|entry| entry.asked.contains(&number.number)).collect();
             ids.sort_by_key(|entry| entry.rank());
             let ids = ids.into_iter().map(|entry| entry.id.clone()).collect();
-            (number.number.clone(), Number { question: number.question(), entries: ids })
+            (
+                number.number.clone(),
+                Number {
+                    question: number.question(),
+                    entries: ids,
+                    best: number.leads_to.first().cloned().unwrap_or_default(),
+                },
+            )
         });
         let numbers = numbers.collect();
-        Ok(Self { entries, numbers })
+        Ok(Self {
+            entries,
+            numbers,
+            brief_answers,
+            cells,
+            words: words::Words::new(words_file),
+            index: OnceLock::new(),
+        })
     }
 
     /// All entries, sorted by name.
@@ -146,6 +174,16 @@ impl Catalogue {
     /// The entry of this name.
     pub fn entry(&self, id: &str) -> Option<&CatalogueEntry> {
         self.entries.get(id)
+    }
+
+    /// The answer of an entry that no suite decides yet.
+    pub fn brief_answer(&self, id: &str) -> Option<&Bilingual> {
+        self.brief_answers.get(id)
+    }
+
+    /// The situation of a cell in a few words.
+    pub fn situation(&self, id: &str, cell: &str) -> Option<&Bilingual> {
+        self.cells.get(id)?.get(cell)
     }
 
     /// The entries of a group, sorted by name.

@@ -1,53 +1,26 @@
-//! Finding an entry by name, by number, or by words in either language.
+//! Finds an entry by name, by number, by its exact question, or by words in either language.
 //!
-//! Words of Latin letters are compared whole or by their beginning, Chinese by pairs of characters that stand beside each
-//! other. Invariant: the same query gives the same answer, and what is found contains something of the query, or of what it is a
-//! common name for.
+//! Words are ranked by BM25F: a rare word counts more than a common one, and a title more than an answer.
+//! Reference: Robertson and Zaragoza, "The probabilistic relevance framework: BM25 and beyond", 2009.
 
-use std::collections::BTreeSet;
+use std::collections::HashMap;
 
+use super::words::units;
 use super::{Catalogue, CatalogueEntry, EntryAnswer};
+use crate::suite::Bilingual;
 
-/// How many entries are named where none is meant for certain.
+/// How many similar names an error offers.
 const NEAREST: usize = 3;
+/// How many entries are named if none is meant for certain.
+const SEVERAL: usize = 5;
+/// The weights of an entry's name, title, questions as they were asked, short answer and long answer.
+const WEIGHTS: [f64; 5] = [3.0, 2.0, 0.7, 0.4, 0.15];
+/// BM25's `k1` and `b`: how soon repetitions stop counting, and how much the length of a text matters.
+const SATURATION: f64 = 2.0;
+const LENGTH: f64 = 0.6;
 
-/// Words that tell no question from another.
-const SILENT: &str = "a after an and are as at be been before but by can could did do does for from get gets got had has have how \
-     i in is it its me my not of on or our should so than that the their them then there they this to us was we were what when \
-     where which while who why will with would you your";
-
-/// How people in trouble say it (the beginning of their words, or Chinese), and the words of the catalogue for it.
-const SAID: &[(&str, &str)] = &[
-    ("hang", "slow"),
-    ("stall", "slow"),
-    ("stuck", "slow"),
-    ("freez", "slow"),
-    ("卡住", "slow"),
-    ("卡顿", "slow"),
-    ("变慢", "slow"),
-    ("disk space", "disk full"),
-    ("满了", "full"),
-    ("split brain", "dual leader"),
-    ("two leaders", "dual leader"),
-    ("脑裂", "dual leader"),
-    ("no leader", "majority down"),
-    ("选不出", "majority down"),
-    ("没有主", "majority down"),
-    ("leader keeps changing", "fewer elections"),
-    ("flap", "fewer elections"),
-    ("频繁", "fewer elections"),
-    ("power failure", "power loss"),
-    ("断电", "power loss"),
-    ("drift", "clock jump"),
-    ("漂移", "clock jump"),
-    ("outdated", "lagging read"),
-    ("stale", "lagging read"),
-    ("旧数据", "lagging read"),
-    ("timed out", "unknown"),
-    ("超时", "unknown"),
-    ("crashed", "down"),
-    ("挂了", "down"),
-];
+/// For each term, the entries that have it, by their positions, with its weighted frequency.
+pub(super) type Index = HashMap<String, HashMap<usize, f64>>;
 
 /// The result of a query.
 pub enum QueryResult<'c> {
@@ -79,23 +52,99 @@ impl Catalogue {
                 None => QueryResult::NoNumber(self.source(&source)),
             };
         }
-        let wanted = wanted(query);
-        let mut scored: Vec<(u64, &CatalogueEntry)> = self
-            .entries()
-            .map(|entry| (self.score(entry, &wanted), entry))
-            .filter(|(score, _)| *score > 0)
-            .collect();
-        scored.sort_by(|(one, first), (other, second)| other.cmp(one).then(first.id.cmp(&second.id)));
-        match scored.as_slice() {
-            // As good as nothing else.
-            [(best, entry), rest @ ..] if rest.first().is_none_or(|(second, _)| *best >= 2 * second) => {
+        if let Some(exact) = self.exactly(query) {
+            return exact;
+        }
+        match self.ranked(query).as_slice() {
+            [] => QueryResult::Near(self.alike(query)),
+            [(best, entry), rest @ ..] if rest.first().is_none_or(|(second, _)| *best >= 2.0 * second) => {
                 QueryResult::Entries(vec![entry])
             }
-            [] => QueryResult::Near(self.alike(query)),
-            // A name that was misspelt is nearer than what merely has a word in common.
-            _ if query.contains('-') => QueryResult::Near(self.alike(query)),
-            scored => QueryResult::Several(scored.iter().take(NEAREST).map(|(_, entry)| *entry).collect()),
+            ranked => QueryResult::Several(ranked.iter().take(SEVERAL).map(|(_, entry)| *entry).collect()),
         }
+    }
+
+    /// The entry with this title, the entries of a question that was asked in these words, or a misspelt name.
+    fn exactly(&self, query: &str) -> Option<QueryResult<'_>> {
+        let asked = units(query);
+        let is_same = |question: &Bilingual| units(&question.zh) == asked || units(&question.en) == asked;
+        if let Some(entry) = self.entries().find(|entry| is_same(&entry.question)) {
+            return Some(QueryResult::Entries(vec![entry]));
+        }
+        if let Some((_, number)) = self.numbers().find(|(_, number)| is_same(&number.question)) {
+            let mut entries: Vec<&CatalogueEntry> =
+                number.entries.iter().filter_map(|id| self.entry(id)).collect();
+            entries.sort_by_key(|entry| entry.id != number.best);
+            return Some(if entries.len() == 1 {
+                QueryResult::Entries(entries)
+            } else {
+                QueryResult::Several(entries)
+            });
+        }
+        // A script with a wrong name must fail, and must not get the answer to another question.
+        let is_name = query.contains('-') && !query.contains(' ');
+        (is_name && self.entries().any(|entry| strsim::damerau_levenshtein(&entry.id, query) == 1))
+            .then(|| QueryResult::Near(self.alike(query)))
+    }
+
+    /// The entries that have a term of the query, the best first.
+    fn ranked(&self, query: &str) -> Vec<(f64, &CatalogueEntry)> {
+        let index = self.index.get_or_init(|| self.build_index());
+        let mut ranked: Vec<(f64, &CatalogueEntry)> = self.entries().map(|entry| (0.0, entry)).collect();
+        for holders in self.words.sought(query).iter().filter_map(|term| index.get(term)) {
+            // An entry that only mentions a term hardly makes it a common one.
+            let common: f64 =
+                (0..ranked.len()).filter_map(|at| holders.get(&at)).map(|frequency| frequency.min(1.0)).sum();
+            let rarity = (1.0 + ranked.len() as f64 / (common + 1.0)).ln();
+            for (at, frequency) in holders {
+                ranked[*at].0 += rarity * frequency / (SATURATION + frequency);
+            }
+        }
+        ranked.retain(|(score, _)| *score > 0.0);
+        ranked.sort_by(|(one, _), (other, _)| other.total_cmp(one));
+        ranked
+    }
+
+    fn build_index(&self) -> Index {
+        let entries: Vec<[Vec<String>; 5]> =
+            self.entries().map(|entry| self.texts(entry).map(|text| self.words.terms(&text))).collect();
+        let mut index = Index::new();
+        for (field, weight) in WEIGHTS.into_iter().enumerate() {
+            let mean =
+                entries.iter().map(|entry| entry[field].len()).sum::<usize>() as f64 / entries.len() as f64;
+            for (at, entry) in entries.iter().enumerate() {
+                let each = weight / (1.0 - LENGTH + LENGTH * entry[field].len() as f64 / mean);
+                for term in &entry[field] {
+                    *index.entry(term.clone()).or_default().entry(at).or_default() += each;
+                }
+            }
+        }
+        index
+    }
+
+    /// The texts of an entry, in the order of [`WEIGHTS`].
+    fn texts(&self, entry: &CatalogueEntry) -> [String; 5] {
+        let both = |text: &Bilingual| format!("{} {} ", text.zh, text.en);
+        let asked = entry
+            .asked
+            .iter()
+            .filter_map(|number| self.number(number))
+            .map(|number| both(&number.question))
+            .collect();
+        let (short, long) = match &entry.answer {
+            EntryAnswer::Runs(runs) => {
+                runs.suite.question.as_ref().map(|question| (&question.answer, &question.why)).unzip()
+            }
+            EntryAnswer::Words { text, .. } => (None, Some(text)),
+            EntryAnswer::NotYet => (self.brief_answer(&entry.id), None),
+        };
+        [
+            entry.id.trim_start_matches("t-").to_owned(),
+            both(&entry.question),
+            asked,
+            short.map(both).unwrap_or_default(),
+            long.map(both).unwrap_or_default(),
+        ]
     }
 
     /// The first and the last number of a source.
@@ -116,42 +165,6 @@ impl Catalogue {
         entries.truncate(NEAREST);
         entries
     }
-
-    /// How much of the query an entry holds: names and questions count more than answers.
-    fn score(&self, entry: &CatalogueEntry, wanted: &BTreeSet<String>) -> u64 {
-        let numbers = entry.asked.iter().filter_map(|number| self.number(number));
-        let found = numbers.map(|number| format!("{} {}", number.question.zh, number.question.en));
-        let question = format!("{} {}", entry.question.zh, entry.question.en);
-        let answer = match &entry.answer {
-            EntryAnswer::Words { text, .. } => format!("{} {}", text.zh, text.en),
-            EntryAnswer::Runs(runs) => runs.suite.question.as_ref().map_or_else(String::new, |question| {
-                format!(
-                    "{} {} {} {}",
-                    question.answer.zh, question.answer.en, question.why.zh, question.why.en
-                )
-            }),
-            EntryAnswer::NotYet => String::new(),
-        };
-        let places: Vec<(u64, BTreeSet<String>)> = vec![
-            (8, parts(&entry.id)),
-            (6, parts(&question)),
-            (3, parts(&found.collect::<Vec<_>>().join(" "))),
-            (1, parts(&answer)),
-        ];
-        let one = |part: &String| {
-            let holds = |(weight, place): &(u64, BTreeSet<String>)| {
-                place
-                    .iter()
-                    .any(|word| word == part || (part.len() >= 4 && word.starts_with(part.as_str())))
-                    .then_some(*weight)
-            };
-            places.iter().filter_map(holds).max().unwrap_or(0)
-        };
-        // Two words that stand there are worth more than one that stands everywhere.
-        let scores: Vec<u64> = wanted.iter().map(one).collect();
-        let hits = scores.iter().filter(|score| **score > 0).count() as u64;
-        scores.iter().sum::<u64>() * hits
-    }
 }
 
 /// What has the form of a number, in two parts: "s1-23" is "S1-" and "23".
@@ -160,58 +173,4 @@ fn numbered(query: &str) -> Option<(String, &str)> {
     let digits = source.strip_prefix(['s', 'S'])?.strip_suffix('-')?;
     let is_source = !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit());
     is_source.then(|| (source.to_uppercase(), number))
-}
-
-/// The parts of a query that are looked for.
-fn wanted(query: &str) -> BTreeSet<String> {
-    let mut wanted = parts(query);
-    let tells = |part: &String| !SILENT.split(' ').any(|silent| silent == part);
-    if wanted.iter().any(tells) {
-        wanted.retain(tells);
-    }
-    let plain = |character: char| if character.is_ascii_alphanumeric() { character } else { ' ' };
-    let spoken = query.to_lowercase();
-    let words = format!(" {}", spoken.chars().map(plain).collect::<String>());
-    for (said, meant) in SAID {
-        if said.is_ascii() && words.contains(&format!(" {said}")) {
-            wanted.retain(|part| !said.split(' ').any(|word| part.starts_with(word)));
-            wanted.extend(parts(meant));
-        } else if !said.is_ascii() && spoken.contains(said) {
-            wanted.extend(parts(meant));
-        }
-    }
-    wanted
-}
-
-/// The parts of a text that are compared: words in lower case, pairs of Chinese characters.
-fn parts(text: &str) -> BTreeSet<String> {
-    let mut parts = BTreeSet::new();
-    let mut word = String::new();
-    let mut before: Option<char> = None;
-    for character in text.chars().chain([' ']) {
-        if character.is_ascii_alphanumeric() {
-            word.extend(character.to_lowercase());
-        } else if !word.is_empty() {
-            parts.insert(std::mem::take(&mut word));
-        }
-        let chinese = !character.is_ascii() && character.is_alphabetic();
-        if let (Some(before), true) = (before, chinese) {
-            parts.insert([before, character].iter().collect());
-        }
-        before = chinese.then_some(character);
-    }
-    parts
-}
-
-#[cfg(test)]
-mod tests {
-    use super::parts;
-
-    #[test]
-    fn words_and_pairs() {
-        let found: Vec<String> = parts("votedFor 丢失了, S1").into_iter().collect();
-        assert_eq!(found, ["s1", "votedfor", "丢失", "失了"]);
-        assert!(parts("").is_empty());
-        assert!(parts("，。 -").is_empty());
-    }
 }

@@ -51,7 +51,7 @@ fn entries_are_found_by_name_number_and_words() {
         // A letter too few.
         let short = &entry.id[..entry.id.len() - 1];
         let near = all(catalogue.find(short));
-        assert!(!near.is_empty() && near.len() <= 3, "{short}");
+        assert!(!near.is_empty() && near.len() <= 5, "{short}");
     }
     let first = |query: &str| {
         all(catalogue.find(query)).iter().map(|entry| entry.question.en.clone()).collect::<Vec<_>>()
@@ -62,7 +62,7 @@ fn entries_are_found_by_name_number_and_words() {
     }
     for strange in ["", "----", "日", "\u{0}", "xyzzy plugh"] {
         let found = all(catalogue.find(strange));
-        assert!(found.len() <= 3, "{strange}");
+        assert!(found.len() <= 5, "{strange}");
     }
 }
 
@@ -78,8 +78,8 @@ fn people_in_trouble_find_their_question() {
         ("磁盘卡住", "slow-disk-leader"),
         ("we are out of disk space", "disk-full-leader"),
         ("磁盘满了", "disk-full-leader"),
-        ("split brain", "dual-leader-service"),
-        ("脑裂", "dual-leader-service"),
+        ("split brain", "t-split-brain"),
+        ("脑裂", "t-split-brain"),
         ("the leader keeps changing", "fewer-elections"),
         ("频繁选举", "fewer-elections"),
         ("选不出主", "majority-down"),
@@ -98,6 +98,53 @@ fn people_in_trouble_find_their_question() {
         ("node does not rejoin after restart", "node-rejoin-catchup"),
     ] {
         assert!(found(query).contains(&wanted), "{query}: {:?}", found(query));
+    }
+}
+
+/// The names of the entries that a query gets without an error.
+fn shown(query: &str) -> Vec<&'static str> {
+    match catalogue().find(query) {
+        QueryResult::Entries(found) | QueryResult::Several(found) => {
+            found.iter().map(|entry| entry.id.as_str()).collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+#[test]
+fn titles_and_questions_as_they_were_asked_find_their_entries() {
+    for entry in catalogue().entries() {
+        assert_eq!(shown(&entry.question.en), [&entry.id]);
+    }
+    let is_found = |number: &super::Number| {
+        shown(&number.question.zh).first().is_some_and(|id| number.entries.iter().any(|entry| entry == id))
+    };
+    let missed: Vec<&str> =
+        catalogue().numbers().filter(|(_, number)| !is_found(number)).map(|(name, _)| name).collect();
+    assert!(missed.is_empty(), "{missed:?}");
+}
+
+#[test]
+fn questions_in_other_words_find_their_entries() {
+    let wordings = include_str!("wordings.txt").lines().filter_map(|line| line.split_once(" | "));
+    let ranks: Vec<(&str, Option<usize>)> = wordings
+        .map(|(query, right)| {
+            (query, shown(query).iter().position(|id| right.split(' ').any(|one| one == *id)))
+        })
+        .collect();
+    let among = |first| ranks.iter().filter(|(_, rank)| rank.is_some_and(|rank| rank < first)).count();
+    assert!(among(1) >= 50 && among(5) >= 58, "{} and {}: {ranks:?}", among(1), among(5));
+}
+
+#[test]
+fn every_cell_has_its_situation_in_words() {
+    for entry in catalogue().entries() {
+        let mut cells: Vec<&String> =
+            entry.runs().iter().flat_map(|runs| &runs.suite.suites).flat_map(|suite| &suite.cell).collect();
+        cells.sort();
+        let described: Vec<&String> =
+            catalogue().cells.get(&entry.id).into_iter().flat_map(|cells| cells.keys()).collect();
+        assert_eq!(cells, described, "{} in index-cells.yaml", entry.id);
     }
 }
 

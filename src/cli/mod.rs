@@ -12,6 +12,7 @@ mod child;
 mod demo;
 mod doctor;
 mod generate;
+mod hunt;
 mod init;
 mod list;
 mod model;
@@ -64,6 +65,12 @@ enum Command {
     Try(try_store::Args),
     /// Run suites and judge them
     Run(run::Args),
+    /// Search for violations with many short episodes of random faults
+    Hunt(hunt::Args),
+    /// Run the plan of a recorded run again, and count how often it fails the same way
+    Replay(hunt::replay::Args),
+    /// Reduce a failed run to the smallest suite that still fails
+    Shrink(hunt::shrink::Args),
     /// Judge a recorded run again, or a history that another tool recorded
     Check(check::Args),
     /// Write a history whose verdict is known
@@ -152,6 +159,9 @@ fn carry_out(cli: Cli) -> Exit {
         Command::Init(args) => init::main(&args),
         Command::Try(args) => try_store::main(&args),
         Command::Run(args) => run::main(&args),
+        Command::Hunt(args) => hunt::exit(hunt::main(&args)),
+        Command::Replay(args) => hunt::exit(hunt::replay::main(&args)),
+        Command::Shrink(args) => hunt::exit(hunt::shrink::main(&args)),
         Command::Check(args) => check::main(&args),
         Command::Generate(args) => generate::main(&args),
         Command::Demo(args) => demo::main(&args),

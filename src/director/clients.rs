@@ -24,6 +24,7 @@ pub(super) struct Clients {
     interval: Nanos,
     /// When each client's last call was due, for an even pace.
     last_due: Vec<Nanos>,
+    called: Vec<Nanos>,
     /// Idle clients by the time of their next call.
     idle: BinaryHeap<Reverse<(Nanos, usize)>>,
     final_reads: Option<FinalReads>,
@@ -83,6 +84,7 @@ impl Clients {
             interval,
             idle: starts.iter().enumerate().map(|(client, &at)| Reverse((at, client))).collect(),
             last_due: starts,
+            called: vec![0; count],
             final_reads: None,
         }
     }
@@ -129,6 +131,13 @@ impl Clients {
                     reads.unanswered(client, op.clone());
                 }
                 next = now + FINAL_READ_RETRY;
+                // The node of this client may be the trouble, so the next client tries first if it has nothing to do.
+                let (neighbour, idle) = ((client + 1) % self.processes.len(), self.idle.len());
+                self.idle.retain(|waiting| *waiting != Reverse((Nanos::MAX, neighbour)));
+                if self.idle.len() < idle {
+                    self.idle.push(Reverse((next, neighbour)));
+                    next += FINAL_READ_RETRY;
+                }
             }
         }
         self.idle.push(Reverse((next, client)));
@@ -154,6 +163,11 @@ impl Clients {
         self.idle = self.idle.drain().map(|Reverse((_, client))| Reverse((now, client))).collect();
     }
 
+    /// When the last call of a client began.
+    pub(super) fn called_at(&self, client: usize) -> Nanos {
+        self.called[client]
+    }
+
     /// Whether every final read was answered and no call is open.
     pub(super) fn final_reads_done(&self) -> bool {
         self.final_reads
@@ -171,6 +185,7 @@ impl Clients {
         let process = ProcessId(self.processes[client]);
         match self.workload.next(&Context { client, process, now_ns: now }) {
             Step::Call(op) => {
+                self.called[client] = now;
                 self.last_due[client] =
                     if self.interval == 0 { now } else { now.max(self.last_due[client] + self.interval) };
                 actions.push(DirectorCommand::Call { client, process, op });

@@ -5,16 +5,20 @@
 //! It never looks into a fault: whether and where one is installed is decided between the timeline and `nemesis`.
 
 mod clients;
+mod cues;
 mod phases;
 pub mod script;
 
 use checker::history::{Op, Outcome, ProcessId};
+use stores::system::NodeId;
 use workloads::Workload;
 
 use crate::events::{CallCounts, Phase};
+use crate::moment::Moment;
 use crate::records::{EndRecord, Nanos, StepFailure};
 use crate::script::model::{Finish, Script};
 use clients::Clients;
+pub use cues::{Cue, Cues};
 use phases::Phases;
 use script::{Player, ScriptCommand, ScriptEvent, ScriptProgress, WatchList};
 
@@ -112,6 +116,8 @@ pub enum DirectorEvent {
         /// Its number in the plan.
         id: u64,
     },
+    /// A moment has happened at a node, at this time.
+    Moment { moment: Moment, actor: NodeId, at: Nanos },
     /// Every fault has been undone.
     Healed,
     /// No call is open, and all nodes have applied the same, as far as they tell.
@@ -141,6 +147,8 @@ pub enum DirectorCommand {
         /// Its number in the plan.
         id: u64,
     },
+    /// The same for a fault that is aimed by the actor of a moment.
+    InjectAround { id: u64, actor: NodeId },
     /// Undo a fault.
     Undo {
         /// Its number in the plan.
@@ -186,6 +194,7 @@ pub struct Director {
     phases: Phases,
     clients: Clients,
     calls: CallCounts,
+    cues: Cues,
     player: Option<(Player, Finish)>,
 }
 
@@ -197,7 +206,14 @@ impl Director {
             Background::Nobody => LAST_CLIENT_FROM,
         };
         let clients = Clients::new(settings.clients, settings.rate, workload, first);
-        Self { phases: Phases::new(&settings), settings, clients, calls: CallCounts::default(), player: None }
+        Self {
+            phases: Phases::new(&settings),
+            settings,
+            clients,
+            calls: CallCounts::default(),
+            player: None,
+            cues: Cues::default(),
+        }
     }
 
     /// Takes the steps of a choreography in the place of planned faults.
@@ -209,6 +225,17 @@ impl Director {
         };
         self.player = Some((Player::new(script, nodes, spares, first), script.finish));
         self
+    }
+
+    /// Adds the faults that wait for moments.
+    #[must_use]
+    pub fn with_cues(self, cues: Cues) -> Self {
+        Self { cues, ..self }
+    }
+
+    /// The moments that a fault waits for now.
+    pub fn awaited(&self) -> impl Iterator<Item = Moment> {
+        self.cues.awaited().filter(|_| self.phases.phase() == Phase::Faults)
     }
 
     /// The things that the timeline should poll as often as it can.
@@ -239,17 +266,30 @@ impl Director {
                 self.count(&outcome);
                 let acknowledged = matches!(outcome, Outcome::Ok(_));
                 self.clients.completed(now, client, process, &op, &outcome);
-                if acknowledged {
+                // A write from before a permanent fault says nothing about the cluster under that fault.
+                let is_old = self.cues.permanent.is_some()
+                    && self.phases.phase() == Phase::Recovery
+                    && self.clients.called_at(client) < self.phases.since();
+                if acknowledged && !is_old {
                     self.phases.acknowledged(!workloads::is_write(&op));
                 }
             }
+            DirectorEvent::Moment { moment, actor, at } => {
+                if self.phases.phase() == Phase::Faults && at >= self.phases.since() {
+                    self.cues.happened(moment, actor, self.phases.lasted(at.min(now)));
+                }
+            }
+            DirectorEvent::Installed { id } | DirectorEvent::Skipped { id }
+                if self.cues.permanent == Some(id) =>
+            {
+                self.after_healing(now, actions)
+            }
             DirectorEvent::Installed { id } => self.phases.installed(now, id),
             DirectorEvent::Skipped { id } => self.phases.skipped(id),
-            DirectorEvent::Healed if self.phases.interrupted() => {
-                self.enter(now, Phase::Stopping, actions);
-                actions.push(DirectorCommand::Stop(RunEnd::Interrupted));
-            }
-            DirectorEvent::Healed => self.enter(now, Phase::Recovery, actions),
+            DirectorEvent::Healed => match self.cues.permanent.filter(|_| !self.phases.interrupted()) {
+                Some(id) => actions.push(DirectorCommand::Inject { id }),
+                None => self.after_healing(now, actions),
+            },
             DirectorEvent::Converged if matches!(self.settings.final_reads, FinalReadMode::AtEachNode(_)) => {
             }
             DirectorEvent::Converged if self.phases.phase() == Phase::Settling => {
@@ -269,7 +309,42 @@ impl Director {
         let call = if self.clients_work() { self.clients.next_due() } else { None };
         let playing = self.player.as_ref().filter(|_| self.phases.phase() == Phase::Faults);
         let step = playing.and_then(|(player, _)| player.next_due(now));
-        phase.into_iter().chain(call).chain(step).min()
+        let cue = self.cues.next_due().filter(|_| self.phases.phase() == Phase::Faults);
+        phase
+            .into_iter()
+            .chain(call)
+            .chain(step)
+            .chain(cue.map(|at| at.saturating_add(self.phases.since())))
+            .min()
+    }
+
+    fn after_healing(&mut self, now: Nanos, actions: &mut Vec<DirectorCommand>) {
+        if self.phases.interrupted() {
+            self.enter(now, Phase::Stopping, actions);
+            actions.push(DirectorCommand::Stop(RunEnd::Interrupted));
+        } else {
+            self.enter(now, Phase::Recovery, actions);
+        }
+    }
+
+    /// Asks for the cued faults that are due. The fault phase ends with the last fault of its steps.
+    fn follow_cues(&mut self, now: Nanos, actions: &mut Vec<DirectorCommand>) {
+        for (fault, actor) in self.cues.due(self.phases.lasted(now)) {
+            if fault.lasts < self.settings.duration {
+                self.phases.ask(fault);
+            }
+            let id = fault.id;
+            actions.push(
+                actor.map_or(DirectorCommand::Inject { id }, |actor| DirectorCommand::InjectAround {
+                    id,
+                    actor,
+                }),
+            );
+        }
+        if self.cues.steps_are_done() && !self.phases.has_timed_faults() {
+            self.enter(now, Phase::Healing, actions);
+            actions.push(DirectorCommand::Heal);
+        }
     }
 
     fn clients_work(&self) -> bool {
@@ -385,6 +460,8 @@ impl Director {
                     || self.phases.lasted(now) >= self.settings.quiesce =>
             {
                 self.enter(now, Phase::Settling, actions);
+                // The final reads should see every node.
+                actions.extend(self.cues.permanent.map(|id| DirectorCommand::Undo { id }));
             }
             Phase::Settling if self.phases.lasted(now) >= self.settings.settle_limit => {
                 self.enter(now, Phase::FinalReads, actions);
@@ -399,6 +476,9 @@ impl Director {
             _ => {}
         }
         self.phases.due_faults(now, actions);
+        if self.phases.phase() == Phase::Faults {
+            self.follow_cues(now, actions);
+        }
         if self.clients_work() {
             self.clients.due_calls(now, actions);
         }

@@ -118,6 +118,21 @@ impl Phases {
         }
     }
 
+    /// When the current phase began.
+    pub(super) fn since(&self) -> Nanos {
+        self.since
+    }
+
+    /// Takes note of a fault that a cue has asked for.
+    pub(super) fn ask(&mut self, fault: FaultTime) {
+        self.asked.insert(fault.id, fault.lasts);
+    }
+
+    /// Whether a fault has yet to end by its time.
+    pub(super) fn has_timed_faults(&self) -> bool {
+        !self.asked.is_empty() || !self.ends.is_empty()
+    }
+
     pub(super) fn skipped(&mut self, id: u64) {
         self.asked.remove(&id);
     }

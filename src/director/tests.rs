@@ -81,7 +81,9 @@ fn drive(
                     let outcome = answer(now, &op);
                     open.push((now + MS, DirectorEvent::Completed { client, process, op, outcome }));
                 }
-                DirectorCommand::Inject { id } => open.push((now, DirectorEvent::Installed { id })),
+                DirectorCommand::Inject { id } | DirectorCommand::InjectAround { id, .. } => {
+                    open.push((now, DirectorEvent::Installed { id }))
+                }
                 DirectorCommand::Heal => open.push((now + 5 * MS, DirectorEvent::Healed)),
                 DirectorCommand::Enter(Phase::Settling) => {
                     open.push((now + 7 * MS, DirectorEvent::Converged))

@@ -86,6 +86,18 @@ pub struct Check {
     pub verdict: Verdict,
 }
 
+impl Check {
+    /// Whether it is violated.
+    pub fn is_violated(&self) -> bool {
+        matches!(self.verdict, Verdict::Violated(_))
+    }
+
+    /// Whether it is violated although the suite expects it to hold.
+    pub fn is_unexpected(&self) -> bool {
+        self.is_violated() && self.expected == Expected::Holds
+    }
+}
+
 /// The suite's expectation for one property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]

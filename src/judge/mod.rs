@@ -83,11 +83,20 @@ pub fn judge(dir: &RunDir, ending: RecorderExit, limits: &JudgeLimits) -> io::Re
     Ok(Judgement { judged, recorded, plan, room })
 }
 
+/// The checks of a run that is still going on. Its files end at different times, so a violation here is only a suspicion.
+pub fn checks_so_far(suite: &Suite, dir: &RunDir) -> Vec<Check> {
+    let limits =
+        JudgeLimits { timeout: Some(std::time::Duration::from_millis(200)), ..JudgeLimits::default() };
+    let mut checks = checks::judge(suite, dir, &mut evidence::read(dir), &limits);
+    implied::mark(&mut checks, suite);
+    checks
+}
+
 fn verdicts(dir: &RunDir, ending: RecorderExit, limits: &JudgeLimits) -> io::Result<Judgement> {
     let RecorderExit { failure, unavailable, killed_by_user } = ending;
     let plan: Plan = dir.read_json("plan.json")?;
     let mut recorded = evidence::read(dir);
-    if plan.suite.faults.is_some() && plan.faults.is_empty() {
+    if plan.suite.faults.is_some() && plan.faults.is_empty() && !plan.has_steps() {
         recorded.remarks.push(
             "the plan holds no fault: with these `every` and `for`, none fits into `duration`".to_owned(),
         );
@@ -98,6 +107,10 @@ fn verdicts(dir: &RunDir, ending: RecorderExit, limits: &JudgeLimits) -> io::Res
     checks.extend(always(suite, &recorded));
     if suite.system.described.is_some() {
         recorded.remarks.extend(refusals::remark(&recorded.history));
+    }
+    if suite.system.speed > 1 {
+        let (speed, seconds) = (suite.system.speed, lasted(&recorded) as f64 / 1e9);
+        recorded.remarks.push(format!("time ran at {speed}x. All times are those of the nodes: their {seconds:.1} s took {:.1} s of true time", seconds / f64::from(speed)));
     }
     implied::mark(&mut checks, suite);
     let thresholds = measures::thresholds(suite, &recorded);
@@ -252,10 +265,17 @@ fn not_recovered(suite: &Suite, healed: u64, history: &Recording) -> Verdict {
              the rate of writes higher"
         ));
     }
-    violated(
-        format!(
+    let summary = match suite.faults.as_ref().and_then(|faults| faults.permanent.as_ref()) {
+        Some(used) => format!(
+            "no write was acknowledged for {quiesce}, although only the permanent `{}` was left",
+            used.fault
+        ),
+        None => format!(
             "no write was acknowledged in the {quiesce} after everything was healed, nor during the final reads"
         ),
+    };
+    violated(
+        summary,
         vec![Evidence {
             start: healed,
             end: Some(healed.saturating_add(suite.quiesce_ns)),
@@ -318,7 +338,7 @@ fn tolerates(claims: &[Claim], name: &str) -> bool {
 }
 
 /// When the first violation was complete: the last of its operations had returned.
-fn first_violation(checks: &[Check]) -> Option<u64> {
+pub(crate) fn first_violation(checks: &[Check]) -> Option<u64> {
     let complete = |check: &Check| match &check.verdict {
         Verdict::Violated(counterexample) => {
             counterexample.evidence.iter().map(|evidence| evidence.end.unwrap_or(evidence.start)).max()

@@ -53,6 +53,7 @@ fn run(out: &std::path::Path, calls: u64, wrong: bool) -> RunDir {
     std::fs::write(crate::records::trace_file(&node), votes).unwrap();
     let phase = |phase, events| PhaseRecord { phase, at: 0, events };
     let record = RunRecord {
+        moments: Default::default(),
         format: FORMAT,
         end: EndRecord::Complete,
         calls: CallCounts::default(),

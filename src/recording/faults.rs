@@ -14,9 +14,13 @@ use nemesis::fault::{Fault, Injection, TargetChoice};
 use nemesis::nemesis::{EndedFault, Healed, Nemesis, NemesisError};
 use nemesis::schedule::Planned;
 use nemesis::snapshot::ClusterSnapshot;
+use nemesis::target::Target;
 use tokio::sync::mpsc::UnboundedSender;
 
+use super::speed::in_true_time;
 use super::timeline::Incoming;
+use crate::moment::aim;
+use crate::plan::Plan;
 use crate::recorder::LineFile;
 use crate::records::{FaultEvent, FaultLine, Nanos};
 
@@ -33,7 +37,8 @@ pub(super) enum FaultReport {
 /// The faults of one run.
 pub(super) struct FaultRunner {
     nemesis: Arc<Nemesis>,
-    planned: BTreeMap<u64, (Planned, Arc<dyn Fault>)>,
+    planned: BTreeMap<u64, Planned>,
+    plan: Plan,
     /// What each fault that was tried is done to, and when it was asked for.
     tried: BTreeMap<u64, (String, Nanos)>,
     /// The kinds of faults that steps have begun.
@@ -45,8 +50,7 @@ pub(super) struct FaultRunner {
 impl FaultRunner {
     /// The faults of a plan, with an empty ledger and record in the run directory.
     pub(super) fn new(
-        planned: &[Planned],
-        nodes: usize,
+        plan: &Plan,
         control: Arc<dyn ClusterControl>,
         directory: &Path,
         incoming: UnboundedSender<Incoming>,
@@ -54,15 +58,18 @@ impl FaultRunner {
         let ledger = directory.join("ledger.jsonl");
         let out = std::fs::File::create(&ledger).map_err(|error| format!("{}: {error}", ledger.display()))?;
         let nemesis = Nemesis::new(control, Box::new(out)).map_err(|error| error.to_string())?;
-        let mut faults = BTreeMap::new();
-        for one in planned {
-            let kind =
-                nemesis::faults::find(&one.kind).ok_or_else(|| format!("no fault is called {}", one.kind))?;
-            faults.insert(one.id.0, (one.clone(), Arc::from((kind.build)(&one.params, nodes)?)));
-        }
+        let faults = plan.faults.iter().chain(&plan.permanent).map(|one| (one.id.0, one.clone())).collect();
         let record = LineFile::create(&directory.join("faults.jsonl")).map_err(|error| error.to_string())?;
         let (nemesis, of_steps) = (Arc::new(nemesis), BTreeMap::new());
-        Ok(Self { nemesis, planned: faults, tried: BTreeMap::new(), of_steps, record, incoming })
+        Ok(Self {
+            nemesis,
+            planned: faults,
+            plan: plan.clone(),
+            tried: BTreeMap::new(),
+            of_steps,
+            record,
+            incoming,
+        })
     }
 
     /// The nemesis itself, for who takes the steps of a choreography.
@@ -109,14 +116,15 @@ impl FaultRunner {
         &mut self,
         id: u64,
         now: Nanos,
-        snapshot: &ClusterSnapshot,
+        actor: Option<NodeId>,
+        snapshot: ClusterSnapshot,
     ) -> Result<Option<FaultLine>, String> {
-        let Some((planned, fault)) = self.planned.get(&id) else {
+        let Some(planned) = self.planned.get(&id) else {
             return Err(format!("the plan has no fault {id}"));
         };
-        let target = match fault.choose(snapshot, &mut planned.rng()) {
-            TargetChoice::Target(target) => target,
-            TargetChoice::Skipped(why) => {
+        let (fault, target) = match self.choose(planned, actor, snapshot) {
+            Ok(chosen) => chosen,
+            Err(why) => {
                 self.tried.insert(id, (String::new(), now));
                 return self.line(now, id, FaultEvent::Skipped { why }).map(Some);
             }
@@ -129,7 +137,7 @@ impl FaultRunner {
             }
             Err(error) => return Err(error.to_string()),
         }
-        let (nemesis, fault, incoming) = (self.nemesis.clone(), fault.clone(), self.incoming.clone());
+        let (nemesis, incoming) = (self.nemesis.clone(), self.incoming.clone());
         tokio::spawn(async move {
             let result = nemesis.inject(FaultId(id), fault.as_ref()).await;
             let _ = incoming.send(Incoming::Fault(FaultReport::Injected {
@@ -139,6 +147,43 @@ impl FaultRunner {
             }));
         });
         Ok(None)
+    }
+
+    /// Makes a fault and chooses its target. `Err` says why it is skipped.
+    fn choose(
+        &self,
+        planned: &Planned,
+        actor: Option<NodeId>,
+        mut snapshot: ClusterSnapshot,
+    ) -> Result<(Box<dyn Fault>, Target), String> {
+        let system = &self.plan.suite.system;
+        let kind = nemesis::faults::find(&planned.kind)
+            .ok_or_else(|| format!("no fault is called {}", planned.kind))?;
+        let settings = in_true_time(&planned.kind, aim(&planned.params, actor, system.nodes)?, system.speed);
+        let fault = (kind.build)(&settings, system.nodes.into())?;
+        if self.plan.has_steps() {
+            // A step may crash a node whose disk an earlier step has made slow.
+            snapshot.active.0.retain(|(_, target)| !target.is_ambient());
+        }
+        match fault.choose(&snapshot, &mut planned.rng()) {
+            TargetChoice::Skipped(why) => Err(why),
+            TargetChoice::Target(chosen) => {
+                let is_free = |target: &&Target| {
+                    target.processes().iter().all(|node| snapshot.obstacle(*node).is_none())
+                };
+                Ok((fault, self.plan.targets.get(&planned.id.0).filter(is_free).cloned().unwrap_or(chosen)))
+            }
+        }
+    }
+
+    /// Whether a fault stays during recovery.
+    pub(super) fn has_permanent(&self) -> bool {
+        self.plan.permanent.is_some()
+    }
+
+    /// Whether a fault lasts for a time, and is no order that is over at once.
+    pub(super) fn lasts(&self, id: u64) -> bool {
+        self.planned.get(&id).is_some_and(|planned| planned.for_ns > 0)
     }
 
     /// Begins to undo one fault. A [`FaultReport`] follows.
@@ -254,7 +299,7 @@ impl FaultRunner {
     }
 
     fn line(&mut self, t: Nanos, id: u64, event: FaultEvent) -> Result<FaultLine, String> {
-        let planned = self.planned.get(&id).map(|(planned, _)| &planned.kind);
+        let planned = self.planned.get(&id).map(|planned| &planned.kind);
         let fault = planned.or(self.of_steps.get(&id)).cloned().unwrap_or_default();
         let what = self.tried.get(&id).map_or_else(String::new, |(what, _)| what.clone());
         let line = FaultLine { t, id, fault, what, event };

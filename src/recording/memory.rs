@@ -17,12 +17,13 @@ const EVERY: Nanos = 100_000_000;
 pub(super) struct Memory {
     file: LineFile,
     next: Nanos,
+    every: Nanos,
 }
 
 impl Memory {
-    pub(super) fn create(dir: &RunDir) -> Result<Self, String> {
+    pub(super) fn create(dir: &RunDir, speed: u32) -> Result<Self, String> {
         let file = LineFile::create(&dir.file(MEMORY)).map_err(|error| error.to_string())?;
-        Ok(Self { file, next: 0 })
+        Ok(Self { file, next: 0, every: EVERY * Nanos::from(speed) })
     }
 
     /// When the next sample is due.
@@ -35,7 +36,7 @@ impl Memory {
         if now < self.next {
             return Ok(());
         }
-        self.next = now + EVERY;
+        self.next = now + self.every;
         let resident = cluster.resident_bytes();
         let resident = resident.into_iter().map(|(node, bytes)| (node.to_string(), bytes)).collect();
         let line =

@@ -8,8 +8,10 @@ mod descriptors;
 mod executor;
 mod faults;
 mod memory;
+mod moments;
 mod output;
 mod scripted;
+mod speed;
 mod tail;
 mod timeline;
 
@@ -20,7 +22,7 @@ use std::time::Duration;
 
 use checker::history::visible;
 use cluster::clock::NodeClock;
-use cluster::cluster::{ClockSource, Cluster, ClusterOptions, FailingDisk, Medium};
+use cluster::cluster::{ClockSource, Cluster, ClusterOptions, FailingDisk, Medium, Pace};
 use cluster::control::ClusterControl;
 use cluster::network::NetworkKind;
 use cluster::sandbox::{self, Entered};
@@ -116,7 +118,7 @@ async fn run(args: &Args, outside: u32) -> Result<(), String> {
     let plan: Plan = dir.read_json("plan.json").map_err(|error| error.to_string())?;
     let (sender, incoming) = unbounded_channel();
     watch_signals(sender.clone())?;
-    let clock = RunClock::start();
+    let clock = RunClock::start(plan.suite.system.speed);
     dir.write_json("started.json", &clock.started()).map_err(|error| error.to_string())?;
     output::event(&RunEvent::Phase { at: 0, phase: Phase::Starting });
 
@@ -163,7 +165,9 @@ async fn run(args: &Args, outside: u32) -> Result<(), String> {
         seed: plan.streams.nodes,
         ready_timeout,
     };
-    let (cluster, exits) = Cluster::start(options).await.map_err(|error| error.to_string())?;
+    let pace =
+        Pace { speed: clock.speed(), tcp_retry: plan.suite.system.tcp_retry_ns.map(Duration::from_nanos) };
+    let (cluster, exits) = Cluster::start_at(pace, options).await.map_err(|error| error.to_string())?;
     if plan.packets == Packets::Captured {
         let file = dir.path().join("network.pcapng");
         cluster.capture(&file).map_err(|error| format!("cannot write {}: {error}", file.display()))?;
@@ -206,7 +210,7 @@ fn timeline(
     let workload = workload(plan)?;
     let control: Arc<dyn ClusterControl> = cluster.clone();
     let nodes = usize::from(suite.system.nodes);
-    let faults = faults::FaultRunner::new(&plan.faults, nodes, control, dir.path(), sender.clone())?;
+    let faults = faults::FaultRunner::new(plan, control, dir.path(), sender.clone())?;
     // Clients are spread evenly, so that some are at home on every side of any partition.
     let homes: Vec<NodeId> =
         (0..settings.clients).map(|client| NodeId((client % nodes) as u16 + 1)).collect();
@@ -215,7 +219,15 @@ fn timeline(
         Background::Nobody => LAST_CLIENT_TIMEOUT,
     };
     let clients = homes.iter().map(|home| cluster.connect(*home, op_timeout)).collect();
-    let mut director = Director::new(settings, workload);
+    let cues = plan.cues();
+    let moments = cues.is_pending().then(|| {
+        let mut watch = moments::MomentWatch::default();
+        for spec in cluster.nodes().into_iter().filter_map(|node| cluster.spec(node)) {
+            watch.follow(spec.id, &spec.trace_file);
+        }
+        watch
+    });
+    let mut director = Director::new(settings, workload).with_cues(cues);
     if let Some(script) = &suite.script {
         director = director.playing(script, suite.system.nodes, suite.system.spares);
     }
@@ -223,10 +235,11 @@ fn timeline(
     Ok(Timeline {
         clock,
         director,
+        moments,
         scripted: scripted.transpose()?,
         history: HistoryFile::create(&dir.file("history.jsonl")).map_err(|error| error.to_string())?,
         faults,
-        memory: Memory::create(dir)?,
+        memory: Memory::create(dir, clock.speed())?,
         cluster,
         clients,
         homes,
@@ -277,6 +290,7 @@ fn write_record(dir: &RunDir, record: TimelineSummary, result: &Result<(), Strin
         excused_exits: record.excused_exits,
         recovered_after: record.recovered_after,
         missed: record.missed,
+        moments: record.moments,
     };
     dir.write_json("run.json", &record).map_err(|error| error.to_string())
 }
@@ -366,11 +380,15 @@ fn network_unavailable(plan: &Plan) -> Option<String> {
 /// Which clocks the nodes of a suite go by: their own only where a fault moves them, because those cost something.
 fn clocks(suite: &Suite) -> ClockSource {
     let steps = suite.script.as_ref().map(crate::script::model::Script::faults).unwrap_or_default();
-    let mix = suite.faults.iter().flat_map(|faults| &faults.mix).chain(steps);
+    let mix = suite.faults.iter().flat_map(|faults| faults.uses()).chain(steps);
     let moves_clocks = |fault: &FaultUse| {
         nemesis::faults::find(&fault.fault).is_some_and(|kind| (kind.needs)(&fault.settings).clocks)
     };
-    if mix.into_iter().any(moves_clocks) { ClockSource::PerNode } else { ClockSource::Host }
+    if suite.system.speed > 1 || mix.into_iter().any(moves_clocks) {
+        ClockSource::PerNode
+    } else {
+        ClockSource::Host
+    }
 }
 
 /// The system of a suite, ready to be started.

@@ -135,7 +135,11 @@ impl Timeline {
     /// Does what a step wants.
     pub(super) fn commands(&mut self, now: Nanos, commands: ScriptCommand) -> Result<(), String> {
         match commands {
-            ScriptCommand::Execute { ticket, action } => {
+            ScriptCommand::Execute { ticket, mut action } => {
+                if let Action::Fault { used, .. } = &mut action {
+                    used.settings =
+                        super::speed::in_true_time(&used.fault, used.settings.clone(), self.clock.speed());
+                }
                 let snapshot = self.picture_with_spares();
                 let Some(scripted) = &mut self.scripted else { return Ok(()) };
                 let (excuse, nodes) = excused(ticket, &action, &self.cluster);
@@ -158,7 +162,8 @@ impl Timeline {
         }
     }
 
-    fn invoke(&mut self, _: Nanos, call: Invocation) -> Result<(), String> {
+    fn invoke(&mut self, _: Nanos, mut call: Invocation) -> Result<(), String> {
+        call.timeout_ns /= Nanos::from(self.clock.speed());
         let Some(scripted) = &mut self.scripted else { return Ok(()) };
         let client = scripted.connection(&self.cluster, &call)?;
         if call.attempt != Attempt::Later {
@@ -236,7 +241,8 @@ impl Timeline {
             return Ok(None);
         }
         let Some(scripted) = &mut self.scripted else { return Ok(None) };
-        let lines = scripted.tail.read();
+        let mut lines = scripted.tail.read();
+        lines.iter_mut().for_each(|(_, line)| line.at *= i128::from(self.clock.speed()));
         let now = self.clock.now();
         self.handle_at(now, DirectorEvent::Script(ScriptEvent::Traced { lines }))
     }

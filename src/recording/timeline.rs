@@ -22,16 +22,22 @@ use super::clock::RunClock;
 use super::executor::StepFaultEvent;
 use super::faults::{FaultReport, FaultRunner};
 use super::memory::Memory;
+use super::moments::MomentWatch;
 use super::output;
 use super::scripted::{ScriptRunner, StepCall};
 use crate::director::script::{ActionResult, ScriptEvent};
 use crate::director::{Director, DirectorCommand, DirectorEvent, RunEnd};
 use crate::events::{CallCounts, Phase, RunEvent};
+use crate::moment::Moment;
 use crate::recorder::HistoryFile;
 use crate::records::{ExitRecord, FaultEvent, Nanos, PhaseRecord, StepFailure, is_between_final_reads};
 
 /// How often every node is asked about itself.
 const OBSERVE_EVERY: Duration = Duration::from_millis(100);
+/// The same while the run waits for a change in the views, and the least at any speed.
+const OBSERVE_OFTEN: Duration = Duration::from_millis(20);
+/// How often the traces are read while a fault waits for a moment.
+const WATCH_EVERY: Duration = Duration::from_millis(1);
 /// How long a node may take over the answer.
 const OBSERVE_TIMEOUT: Duration = Duration::from_millis(300);
 /// A view older than this counts as none. A leader answers within milliseconds; one that does not is paused or gone.
@@ -68,6 +74,7 @@ pub(super) struct TimelineSummary {
     pub(super) excused_exits: Vec<ExitRecord>,
     pub(super) recovered_after: Option<Nanos>,
     pub(super) missed: Option<StepFailure>,
+    pub(super) moments: BTreeMap<String, u64>,
 }
 
 /// The loop and everything that it writes to.
@@ -85,6 +92,8 @@ pub(super) struct Timeline {
     pub(super) state: TimelineState,
     /// Who takes the steps of a choreography; `None` without one.
     pub(super) scripted: Option<ScriptRunner>,
+    /// `None` if no fault waits for a moment.
+    pub(super) moments: Option<MomentWatch>,
 }
 
 /// What the loop knows of the cluster and of the run.
@@ -100,7 +109,10 @@ pub(super) struct TimelineState {
     recovered_after: Option<Nanos>,
     open_calls: usize,
     last_completion: Nanos,
-    next_observation: Nanos,
+    /// When the open call of each client began.
+    called: BTreeMap<usize, Nanos>,
+    last_observation: Option<Nanos>,
+    last_watch: Nanos,
     next_progress: Nanos,
 }
 
@@ -125,6 +137,12 @@ impl Timeline {
             excused_exits: self.state.excused_exits,
             recovered_after: self.state.recovered_after,
             missed: self.director.missed().cloned(),
+            moments: self
+                .moments
+                .iter()
+                .flat_map(|watch| &watch.counts)
+                .map(|(moment, count)| (moment.name().to_owned(), *count))
+                .collect(),
         };
         (record, result)
     }
@@ -155,6 +173,7 @@ impl Timeline {
             if let Some(end) = self.read_traces()? {
                 return Ok(end);
             }
+            self.watch_moments()?;
             self.look_around()?;
         }
     }
@@ -162,7 +181,11 @@ impl Timeline {
     /// Waits for the next thing to happen; `None` if a time has come.
     async fn next(&mut self) -> Option<Incoming> {
         let due = self.director.next_due(self.clock.now()).unwrap_or(Nanos::MAX);
-        let due = due.min(self.state.next_observation).min(self.state.next_progress).min(self.memory.next());
+        let due = due
+            .min(self.next_observation())
+            .min(self.next_watch())
+            .min(self.state.next_progress)
+            .min(self.memory.next());
         if due <= self.clock.now() {
             return self.incoming.try_recv().ok();
         }
@@ -187,10 +210,14 @@ impl Timeline {
                 self.state.last_completion = now;
                 let outcome = completion.outcome;
                 let node = completion.node.map(|node| node.to_string());
-                self.note_recovery(now, &op, &outcome);
+                self.note_recovery(now, client, &op, &outcome);
+                let writer =
+                    completion.node.filter(|_| matches!(outcome, Outcome::Ok(_)) && workloads::is_write(&op));
                 let body = EventBody::Complete(outcome.clone());
                 self.record(&Event { time: now, process, node, body })?;
-                self.handle_at(now, DirectorEvent::Completed { client, process, op, outcome })
+                let end = self.handle_at(now, DirectorEvent::Completed { client, process, op, outcome })?;
+                writer.map_or(Ok(()), |actor| self.moment(Moment::Write, actor, now))?;
+                Ok(end)
             }
             Incoming::Fault(report) => self.take_report(now, report),
             Incoming::Observed { node, asked, view, process } => {
@@ -199,6 +226,9 @@ impl Timeline {
                 }
                 if let Some(view) = &view {
                     self.state.views.insert(node, (View::clone(view), asked));
+                    if let Some(moment) = self.moments.as_mut().and_then(|watch| watch.viewed(node, view)) {
+                        self.moment(moment, node, now)?;
+                    }
                 }
                 if self.scripted.is_some() {
                     let event = ScriptEvent::Seen { node, asked: self.clock.at(asked), view, process };
@@ -211,6 +241,7 @@ impl Timeline {
             Incoming::Exited(exited) => {
                 self.note_exit(now, exited);
                 self.bring_back(exited);
+                self.moments.iter_mut().for_each(|watch| watch.ended(exited.node));
                 let process = self.cluster.process(exited.node);
                 let event = ScriptEvent::Process { node: exited.node, process };
                 if self.scripted.is_some() {
@@ -244,6 +275,9 @@ impl Timeline {
             FaultReport::Undone { id, result, returned } => {
                 if let Some(line) = self.faults.undone(id, self.clock.at(returned), result)? {
                     output::fault(&line);
+                    if let Some(actor) = self.faults.let_go().first().filter(|_| self.faults.lasts(id)) {
+                        self.moment(Moment::Healed, *actor, now)?;
+                    }
                 }
                 Ok(None)
             }
@@ -275,13 +309,8 @@ impl Timeline {
     fn perform(&mut self, now: Nanos, action: DirectorCommand) -> Result<Option<RunEnd>, String> {
         match action {
             DirectorCommand::Call { client, process, op } => self.call(client, process, op)?,
-            DirectorCommand::Inject { id } => {
-                let snapshot = self.snapshot();
-                if let Some(line) = self.faults.inject(id, now, &snapshot)? {
-                    output::fault(&line);
-                    return self.handle_at(now, DirectorEvent::Skipped { id });
-                }
-            }
+            DirectorCommand::Inject { id } => return self.inject(now, id, None),
+            DirectorCommand::InjectAround { id, actor } => return self.inject(now, id, Some(actor)),
             DirectorCommand::Undo { id } => self.faults.undo(id),
             DirectorCommand::Heal => match &self.scripted {
                 Some(scripted) => scripted.finish(self.sender.clone()),
@@ -297,6 +326,74 @@ impl Timeline {
         Ok(None)
     }
 
+    fn inject(&mut self, now: Nanos, id: u64, actor: Option<NodeId>) -> Result<Option<RunEnd>, String> {
+        let Some(line) = self.faults.inject(id, now, actor, self.snapshot())? else { return Ok(None) };
+        output::fault(&line);
+        self.handle_at(now, DirectorEvent::Skipped { id })
+    }
+
+    /// When a phase began, if the run is in that phase.
+    fn in_phase(&self, phase: Phase) -> Option<Nanos> {
+        self.state.phases.last().filter(|last| last.phase == phase).map(|last| last.at)
+    }
+
+    /// Counts a moment of the fault phase and tells the director. That phase never ends a run.
+    fn moment(&mut self, moment: Moment, actor: NodeId, at: Nanos) -> Result<(), String> {
+        let counts = self.in_phase(Phase::Faults).is_some_and(|since| at >= since);
+        let Some(watch) = self.moments.as_mut().filter(|_| counts) else { return Ok(()) };
+        *watch.counts.entry(moment).or_default() += 1;
+        self.handle(DirectorEvent::Moment { moment, actor, at }).map(drop)
+    }
+
+    fn next_watch(&self) -> Nanos {
+        if self.moments.is_none() || self.in_phase(Phase::Faults).is_none() {
+            return Nanos::MAX;
+        }
+        self.state.last_watch
+            + self.clock.span(if self.director.awaited().next().is_some() {
+                WATCH_EVERY
+            } else {
+                OBSERVE_OFTEN
+            })
+    }
+
+    /// Looks for new moments, if that is due.
+    fn watch_moments(&mut self) -> Result<(), String> {
+        let now = self.clock.now();
+        if now < self.next_watch() {
+            return Ok(());
+        }
+        self.state.last_watch = now;
+        for seen in self.moments.as_mut().map(|watch| watch.read(&self.clock)).unwrap_or_default() {
+            // A fault that strikes now must know the leader of now.
+            if let (Moment::Elected | Moment::Deposed | Moment::Restart, Some((view, _))) =
+                (seen.moment, self.state.views.get_mut(&seen.actor))
+            {
+                view.role = Some(if seen.moment == Moment::Elected { Role::Leader } else { Role::Follower });
+                view.term = Some(seen.term);
+            }
+            self.moment(seen.moment, seen.actor, seen.at)?;
+        }
+        if self.director.awaited().any(|moment| moment == Moment::Leader)
+            && self.leader().is_some()
+            && let Some(leader) = self.snapshot().leader()
+        {
+            self.moment(Moment::Leader, leader, self.clock.now())?;
+        }
+        Ok(())
+    }
+
+    fn next_observation(&self) -> Nanos {
+        let awaits_views = self.moments.as_ref().is_some_and(|watch| !watch.has_traces())
+            && self.director.awaited().next().is_some();
+        let every = if awaits_views || self.in_phase(Phase::Settling).is_some() {
+            OBSERVE_OFTEN
+        } else {
+            OBSERVE_OFTEN.max(OBSERVE_EVERY / self.clock.speed())
+        };
+        self.state.last_observation.map_or(0, |last| last + self.clock.span(every))
+    }
+
     fn call(&mut self, client: usize, process: ProcessId, op: Op) -> Result<(), String> {
         let (Some(connection), Some(home)) = (self.clients.get(client), self.homes.get(client)) else {
             return Err(format!("the run has no client {client}"));
@@ -306,6 +403,7 @@ impl Timeline {
         let event = Event { time: self.clock.now(), process, node: Some(home.to_string()), body };
         self.record(&event)?;
         self.state.open_calls += 1;
+        self.state.called.insert(client, event.time);
         tokio::spawn(async move {
             let completion = connection.call(process, &op).await;
             // The loop is gone once the run is over; the call then stays open in the history.
@@ -326,14 +424,14 @@ impl Timeline {
         for node in wants.nodes {
             self.observe(node);
         }
-        if now >= self.state.next_observation {
-            self.state.next_observation = now + OBSERVE_EVERY.as_nanos() as Nanos;
+        if now >= self.next_observation() {
+            self.state.last_observation = Some(now);
             for node in self.nodes_and_newcomers() {
                 self.observe(node);
             }
         }
         if now >= self.state.next_progress {
-            self.state.next_progress = now + PROGRESS_EVERY.as_nanos() as Nanos;
+            self.state.next_progress = now + self.clock.span(PROGRESS_EVERY);
             output::event(&RunEvent::Progress {
                 at: now,
                 calls: self.director.calls(),
@@ -415,7 +513,14 @@ impl Timeline {
         let spares = ClusterSnapshot::free_spares(self.cluster.as_ref());
         let (active, healed) = (self.faults.claims(), self.faults.let_go());
         let programs = self.cluster.programs();
-        ClusterSnapshot { nodes: nodes.collect(), spares, programs, healed, active, fresh: VIEW_FRESH }
+        ClusterSnapshot {
+            nodes: nodes.collect(),
+            spares,
+            programs,
+            healed,
+            active,
+            fresh: (VIEW_FRESH / self.clock.speed()).max(OBSERVE_TIMEOUT),
+        }
     }
 
     fn leader(&self) -> Option<String> {
@@ -427,9 +532,15 @@ impl Timeline {
         Some(term.map_or_else(|| format!("{node} leads"), |term| format!("{node} leads term {term}")))
     }
 
-    fn note_recovery(&mut self, now: Nanos, op: &Op, outcome: &Outcome) {
+    fn note_recovery(&mut self, now: Nanos, client: usize, op: &Op, outcome: &Outcome) {
         let Some(last) = self.state.phases.last() else { return };
-        let after_healing = matches!(last.phase, Phase::Recovery | Phase::Settling | Phase::FinalReads);
+        let after_healing = if self.faults.has_permanent() {
+            // Only a write that began and ended under that fault shows that the other nodes suffice.
+            last.phase == Phase::Recovery
+                && self.state.called.get(&client).is_some_and(|called| *called >= last.at)
+        } else {
+            matches!(last.phase, Phase::Recovery | Phase::Settling | Phase::FinalReads)
+        };
         if after_healing
             && self.state.recovered_after.is_none()
             && workloads::is_write(op)

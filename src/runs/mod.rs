@@ -4,6 +4,7 @@
 
 mod in_order;
 mod session;
+mod supervision;
 
 use std::hash::{BuildHasher, Hasher, RandomState};
 use std::path::Path;
@@ -18,6 +19,7 @@ use crate::suite::Suite;
 pub use in_order::in_order;
 use session::Session;
 pub use session::{After, executable};
+pub use supervision::Supervision;
 
 /// A run that a command asks for.
 pub struct RunRequest<'a> {
@@ -66,9 +68,21 @@ impl<'a> RunRequest<'a> {
     ///
     /// The recording process dies with the calling thread.
     pub fn execute(&self, out: &Path, reporter: &dyn Reporter) -> Result<Judged, String> {
+        self.execute_plan(&self.plan()?, None, out, reporter)
+    }
+
+    /// The same with a plan that exists already, and perhaps under supervision.
+    pub fn execute_plan(
+        &self,
+        plan: &Plan,
+        supervision: Option<Supervision<'_>>,
+        out: &Path,
+        reporter: &dyn Reporter,
+    ) -> Result<Judged, String> {
         let control = self.measures_of_control();
         let session = Session {
-            plan: &self.plan()?,
+            plan,
+            supervision,
             suite_text: self.text,
             system_version: self.version,
             out,

@@ -16,6 +16,7 @@ use nix::sys::wait::{Id, WaitPidFlag, waitid};
 use nix::unistd::Pid;
 use serde_json::json;
 
+use super::supervision::{Supervision, Supervisor};
 use crate::events::RunEvent;
 use crate::interrupt;
 use crate::judge::{self, ControlRun, JudgeLimits, Judged, RecorderExit};
@@ -26,6 +27,7 @@ use crate::rundir::{RunDir, named};
 /// What to run, and where to put it.
 pub(super) struct Session<'a> {
     pub(super) plan: &'a Plan,
+    pub(super) supervision: Option<Supervision<'a>>,
     /// The suite file as the user wrote it.
     pub(super) suite_text: &'a str,
     /// The version of the system, as its probe told it.
@@ -71,6 +73,9 @@ impl Session<'_> {
             unavailable: heard.unavailable,
         };
         let mut judgement = judge::judge(&dir, ending, &JudgeLimits::default())?;
+        if self.supervision.is_some() && judgement.judged.first_violation.is_none() {
+            return Ok(judgement.judged);
+        }
         let page = html::page_of_run(&dir, &judgement);
         if let Err(error) = html::write(&dir.file(html::FILE), &page) {
             judgement.judged.remarks.push(format!("the page could not be written: {error}"));
@@ -113,7 +118,7 @@ impl Session<'_> {
         let mut child = command.spawn()?;
         let registered = interrupt::register(child.id());
         if let Some(events) = child.stdout.take() {
-            self.listen(BufReader::new(events), reporter, heard);
+            self.listen(BufReader::new(events), (dir, Pid::from_raw(child.id() as i32)), reporter, heard);
         }
         // Signals are passed on until the process is known to be gone, and never to a process id that is free again.
         waitid(Id::Pid(Pid::from_raw(child.id() as i32)), WaitPidFlag::WEXITED | WaitPidFlag::WNOWAIT)?;
@@ -121,7 +126,14 @@ impl Session<'_> {
         child.wait()
     }
 
-    fn listen(&self, events: impl BufRead, reporter: &dyn Reporter, heard: &mut Heard) {
+    fn listen(
+        &self,
+        events: impl BufRead,
+        (dir, recorder): (&RunDir, Pid),
+        reporter: &dyn Reporter,
+        heard: &mut Heard,
+    ) {
+        let mut supervisor = self.supervision.map(Supervisor::new);
         for line in events.lines() {
             let Ok(line) = line else { break };
             let Ok(event) = serde_json::from_str::<RunEvent>(&line) else {
@@ -131,6 +143,14 @@ impl Session<'_> {
             match &event {
                 RunEvent::HarnessFailure { message } => heard.failure = Some(message.clone()),
                 RunEvent::Unavailable { message } => heard.unavailable = Some(message.clone()),
+                RunEvent::Progress { at, .. } => {
+                    if let Some(signal) =
+                        supervisor.as_mut().and_then(|one| one.signal(&self.plan.suite, dir, *at))
+                    {
+                        // It may have ended just now.
+                        let _ = nix::sys::signal::kill(recorder, signal);
+                    }
+                }
                 _ => {}
             }
             reporter.event(self.plan, &event);

@@ -22,6 +22,7 @@ mod settings;
 mod store;
 mod tree;
 mod vocabulary;
+pub mod write;
 
 #[cfg(test)]
 mod tests;
@@ -31,10 +32,11 @@ use std::path::Path;
 use checker::params::{Params, Setting};
 
 pub use claim::{Behaviour, Claim, ClaimedEvent, Degrades, Factor, Liveness, ProgressKind, RunSection, When};
+pub use decode::{STRICT_CHECKS, speed};
 pub use diagnostics::{Colour, Diagnostic, Located, Problems, Severity, SourceSpan, SourceText};
 pub use model::{
-    BoundComparison, CheckUse, DataPlace, Expect, FaultPlan, FaultUse, RuleUse, SCRIPTED, Suite, SuiteFile,
-    SystemUse, Threshold, WorkloadUse,
+    BoundComparison, CheckUse, DataPlace, Expect, FaultPlan, FaultStep, FaultUse, RuleUse, SCRIPTED, SEED,
+    Suite, SuiteFile, SystemUse, Threshold, WHEN, WorkloadUse,
 };
 pub use programs::ProgramUse;
 pub use question::{Bilingual, Language, Question};
@@ -106,6 +108,13 @@ pub fn store_file_of(bytes: &[u8]) -> Option<String> {
         tree::YamlValue::Scalar(scalar) if is_store_file(&scalar.text) => Some(scalar.text),
         _ => None,
     }
+}
+
+/// Whether a file is a suite and no store file.
+pub fn has_system(bytes: &[u8]) -> bool {
+    let mut out = Diagnostics::default();
+    let root = tree::parse(&encoding::text(bytes, &mut out), &mut out);
+    matches!(root.map(|root| root.value), Some(tree::YamlValue::Map(entries)) if entries.iter().any(|entry| entry.key == "system"))
 }
 
 /// Whether the name of a system is that of a file.

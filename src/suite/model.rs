@@ -13,6 +13,7 @@ use cluster::system::NodeId;
 use cluster::systems::SystemOptions;
 use serde::{Deserialize, Serialize};
 
+use crate::moment::Moment;
 pub use crate::script::model::FaultUse;
 use crate::script::model::Script;
 
@@ -88,6 +89,12 @@ pub struct SystemUse {
     /// The network between the nodes and the clients.
     #[serde(default)]
     pub network: NetworkKind,
+    /// The clocks of the nodes and of the run go so many times as fast as the true one.
+    #[serde(default = "one", skip_serializing_if = "is_one")]
+    pub speed: u32,
+    /// The shortest time until TCP sends a lost segment again; `None` for that of Linux.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tcp_retry_ns: Option<u64>,
     /// Protocol rules; `None` for a system without any.
     pub rules: Option<RuleUse>,
     /// The system's own settings.
@@ -128,7 +135,7 @@ pub struct WorkloadUse {
     pub settings: Params,
 }
 
-/// Faults drawn at random.
+/// Faults that are drawn at random, or that follow one another.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct FaultPlan {
@@ -136,6 +143,77 @@ pub struct FaultPlan {
     pub every_ns: (u64, u64),
     /// The faults to draw from.
     pub mix: Vec<FaultUse>,
+    /// Faults and waits in order, in the place of a mix.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub steps: Vec<FaultStep>,
+    /// How often the steps are taken.
+    #[serde(default = "one", skip_serializing_if = "is_one")]
+    pub repeat: u32,
+    /// The longest wait for a moment; `None` for one second.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub within_ns: Option<u64>,
+    /// A fault that stays while the rest of the cluster must recover.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub permanent: Option<FaultUse>,
+}
+
+/// One entry of `faults: steps`.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum FaultStep {
+    /// Begins a fault and goes on at once. Without the setting `for`, the fault lasts until the final healing.
+    Fault(FaultUse),
+    /// Waits so many nanoseconds.
+    Delay(u64),
+    /// Waits for a moment, or until its time is over.
+    Wait(Moment),
+}
+
+impl FaultStep {
+    /// Its fault, unless it only waits.
+    pub fn fault(&self) -> Option<&FaultUse> {
+        match self {
+            FaultStep::Fault(used) => Some(used),
+            _ => None,
+        }
+    }
+}
+
+impl FaultPlan {
+    /// These steps, taken once.
+    pub fn of_steps(steps: Vec<FaultStep>) -> Self {
+        Self { every_ns: (0, 0), mix: Vec::new(), steps, repeat: 1, within_ns: None, permanent: None }
+    }
+
+    /// Every fault that it names.
+    pub fn uses(&self) -> impl Iterator<Item = &FaultUse> {
+        self.mix.iter().chain(self.steps.iter().filter_map(FaultStep::fault)).chain(&self.permanent)
+    }
+
+    /// The steps of all turns. A fault that lasts until the final healing begins in the first turn only.
+    pub fn all_steps(&self) -> impl Iterator<Item = &FaultStep> {
+        let stays = |used: &FaultUse| {
+            !used.settings.0.contains_key("for")
+                && nemesis::faults::find(&used.fault)
+                    .is_some_and(|kind| kind.settings.iter().any(|setting| setting.name == "for"))
+        };
+        (0..self.repeat).flat_map(move |turn| {
+            self.steps.iter().filter(move |step| turn == 0 || !step.fault().is_some_and(stays))
+        })
+    }
+}
+
+/// The setting of a fault in a mix that names the moment to wait for.
+pub const WHEN: &str = "when";
+/// The setting of a fault in steps that fixes its random choices.
+pub const SEED: &str = "seed";
+
+fn one() -> u32 {
+    1
+}
+
+fn is_one(number: &u32) -> bool {
+    *number == 1
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -252,9 +330,9 @@ impl Suite {
         Duration::from_nanos(self.quiesce_ns)
     }
 
-    /// The longest that one call may take.
+    /// The longest that one call may take, in true time.
     pub fn op_timeout(&self) -> Duration {
-        Duration::from_nanos(self.workload.op_timeout_ns)
+        Duration::from_nanos(self.workload.op_timeout_ns) / self.system.speed
     }
 }
 

@@ -14,6 +14,7 @@ use serde_json::{Map, Value, json};
 use super::decode;
 use super::settings::{SELECTORS, describe};
 use super::vocabulary::{MeasureEntry, RegistryEntry, RuleBook, SystemEntry, Unit, Vocabulary};
+use crate::moment::{ACTOR_TARGETS, Moment};
 
 const DURATION: &str = r"^ *(([0-9]+\.?[0-9]*|\.[0-9]+) *(ns|us|ms|s|m|h) *)+$";
 const DURATION_RANGE: &str = r"^ *(([0-9]+\.?[0-9]*|\.[0-9]+) *(ns|us|ms|s|m|h) *)+(\.\. *(([0-9]+\.?[0-9]*|\.[0-9]+) *(ns|us|ms|s|m|h) *)+)?$";
@@ -157,7 +158,9 @@ fn kind(kind: SettingType) -> Value {
             let properties = allowed.iter().map(|word| ((*word).to_owned(), count(0, 1_000_000))).collect();
             object("Relative weights.", properties, &[])
         }
-        SettingType::Target => json!({ "anyOf": [words(SELECTORS.into_iter()), node()] }),
+        SettingType::Target => {
+            json!({ "anyOf": [words(SELECTORS.into_iter().chain(ACTOR_TARGETS)), node()] })
+        }
         SettingType::Groups => json!({
             "type": "array", "items": { "type": "array", "minItems": 1, "items": node() },
         }),
@@ -214,6 +217,12 @@ fn system(system: &SystemEntry) -> Value {
         Value::from("What connects the nodes and the clients; `kernel` only cuts links.");
     network["default"] = Value::from("switch");
     properties.insert("network".to_owned(), network);
+    let speed = "How much faster than the true time the clocks of the nodes and of the run go: `10x`.";
+    properties.insert("speed".to_owned(), json!({ "description": speed, "type": ["string", "integer"] }));
+    properties.insert(
+        "tcp-retry".to_owned(),
+        duration("The shortest time until TCP sends a lost segment again.", Some("200ms")),
+    );
     let program = json!({
         "description": "An executable, with the command that gets it.", "type": "object",
         "properties": { "path": text(), "get": text() }, "required": ["path"], "additionalProperties": false,
@@ -284,9 +293,9 @@ fn workload(entry: &RegistryEntry) -> Value {
 }
 
 /// The name alone, or a map from the name to settings.
-fn named(entry: &RegistryEntry, more: Option<(&str, Value)>) -> Vec<Value> {
+fn named(entry: &RegistryEntry, more: impl IntoIterator<Item = (&'static str, Value)>) -> Vec<Value> {
     let (mut properties, required) = settings_of(entry.settings);
-    if let Some((name, schema)) = more {
+    for (name, schema) in more {
         properties.insert(name.to_owned(), schema);
     }
     let mut settings = object(entry.summary, properties, &required);
@@ -305,14 +314,43 @@ fn faults(vocabulary: &Vocabulary) -> Value {
     let mut weight = count(1, decode::WEIGHT_MAX);
     weight["description"] = Value::from("How often it is chosen, relative to the others.");
     weight["default"] = Value::from(1);
-    let variants =
-        vocabulary.faults.iter().flat_map(|fault| named(&fault.entry, Some(("weight", weight.clone()))));
+    let when =
+        json!({ "description": "The moment that it waits for once it is due.", "enum": Moment::NAMES });
+    let variants = vocabulary
+        .faults
+        .iter()
+        .flat_map(|fault| named(&fault.entry, [("weight", weight.clone()), ("when", when.clone())]));
     let mix = json!({ "description": "What can be injected.", "type": "array", "minItems": 1, "items": any_of("A fault.", variants) });
     let every = json!({
         "description": "The time between two injections, and before the first.", "type": "string", "pattern": DURATION_RANGE,
     });
-    let properties = Map::from_iter([("every".to_owned(), every), ("mix".to_owned(), mix)]);
-    object("Faults drawn at random.", properties, &["every", "mix"])
+    let described = |mut schema: Value, description: &str| {
+        schema["description"] = Value::from(description);
+        schema
+    };
+    let seed = described(count(0, u64::MAX), "Fixes its random choices.");
+    let single = || vocabulary.faults.iter().flat_map(|fault| named(&fault.entry, [("seed", seed.clone())]));
+    let wait = any_of("A moment or a duration.", [when.clone(), duration("A time.", None)].into_iter());
+    let wait = object("A wait.", Map::from_iter([("wait".to_owned(), wait)]), &["wait"]);
+    let step = any_of("A fault or a wait.", single().chain([wait]));
+    let properties = [
+        ("every", every),
+        ("mix", mix),
+        (
+            "steps",
+            json!({ "description": "Faults and waits in order.", "type": "array", "minItems": 1, "items": step }),
+        ),
+        ("repeat", described(count(1, decode::REPEAT_MAX), "How often the steps are taken.")),
+        ("within", duration("The longest wait for a moment.", Some("1s"))),
+        ("permanent", any_of("A fault that stays while the rest of the cluster must recover.", single())),
+    ];
+    let mut faults = object(
+        "Faults drawn at random, or in order.",
+        properties.into_iter().map(|(name, schema)| (name.to_owned(), schema)).collect(),
+        &[],
+    );
+    faults["anyOf"] = json!([{ "required": ["every", "mix"] }, { "required": ["steps"] }]);
+    faults
 }
 
 fn one_or_more(description: &str, item: Value) -> Value {

@@ -167,20 +167,20 @@ pub enum CountCeiling {
 }
 
 impl Vocabulary {
-    pub(super) fn system(&self, name: &str) -> Option<&SystemEntry> {
+    pub(crate) fn system(&self, name: &str) -> Option<&SystemEntry> {
         let by_file = self.systems.iter().find(|system| system.file.as_deref() == Some(name));
         by_file.or_else(|| self.systems.iter().find(|system| system.entry.name == name))
     }
 
-    pub(super) fn workload(&self, name: &str) -> Option<&WorkloadEntry> {
+    pub(crate) fn workload(&self, name: &str) -> Option<&WorkloadEntry> {
         self.workloads.iter().find(|workload| workload.entry.name == name)
     }
 
-    pub(super) fn fault(&self, name: &str) -> Option<&FaultEntry> {
+    pub(crate) fn fault(&self, name: &str) -> Option<&FaultEntry> {
         self.faults.iter().find(|fault| fault.entry.name == name)
     }
 
-    pub(super) fn check(&self, name: &str) -> Option<&CheckEntry> {
+    pub(crate) fn check(&self, name: &str) -> Option<&CheckEntry> {
         self.checks.iter().find(|check| check.entry.name == name)
     }
 

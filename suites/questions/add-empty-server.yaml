@@ -5,7 +5,7 @@ name: add-empty-server
 question:
   group: G
   asked: [S0-208, S2-023, S3-013, S3-004]
-  zh: "Raft算法的Learner是什么？作用是什么？"
+  zh: "什么是 learner？把空节点直接加为投票成员会怎样？"
   en: "What is a learner, and what happens if an empty server is added as a voter at once?"
   answer:
     zh: "learner 复制日志，但不投票、不计入多数。直接把空节点加成投票成员，多数变大而它帮不上忙，再坏一个就停写，直到它追上。"

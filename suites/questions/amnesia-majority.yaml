@@ -14,12 +14,13 @@ question:
     zh: |
       幸存者先参选，空日志的节点会投给它，一切都恢复。幸存者被隔离或慢一步，两个空节点就选出自己的
       leader，接受新的写。
-      之后谁的 term 大谁赢：幸存者赢则新写丢失，空的一方赢则旧写丢失。
+      之后比的是最后一条日志的 term（不是 currentTerm），大的赢：幸存者赢则新写丢失，空的一方赢则旧写丢失。
       正确的做法是不让失忆的节点投票，由人工用幸存者的数据重建集群。
     en: |
       If the survivor campaigns first, the empty nodes vote for it and all is restored. If it is cut
       off or late, they elect one of themselves and take new writes.
-      Later the larger term wins: if it is the survivor's, the new writes are lost; if theirs, the old
+      Later the log whose last entry has the larger term wins, whatever currentTerm is:
+      if it is the survivor's, the new writes are lost; if theirs, the old
       ones.
       Forgetful nodes must not vote. An operator rebuilds the cluster from the survivor's data.
   sources: ["thesis 3.8"]
@@ -58,7 +59,8 @@ procedures:
       - start: [n2, n3]
       - campaign: n2
       - wait: role(n2) = leader
-      - put: { at: n2, key: x, value: 2, expect: ok }
+      - put: { at: n2, key: y, value: 2, expect: ok }
+      - get: { at: n2, key: x, expect: ok }
       # Now the larger term wins.
       - heal: all
       - wait: log(n1) = log(n2) and term(n1) = term(n2)
@@ -71,8 +73,7 @@ steps:
   - campaign: n1
   - wait: term(n1) = 2
   - heal: all
-  - campaign: n1
-  - wait: role(n1) = leader@3
+  - elect: n1
   - put: { at: n1, key: x, value: 1, expect: ok }
   - wait: commit(n2) = 1 and commit(n3) = 1
   - call: ${{ loss }}
@@ -85,9 +86,9 @@ matrix:
   # n2 wins in a term below the survivor's. Its write is acknowledged, and removed by the survivor.
   - cell: forgetful-first
     values: { loss: wiped, next: forgetful-first }
-    expect: { violates: [state-machine-safety, leader-completeness, lost-commits, linearizable, log-matching, vote-once, election-safety] }
+    expect: { violates: [lost-commits, linearizable, state-machine-safety, leader-completeness, log-matching, vote-once, election-safety] }
   # With its term n2 wins in a larger one, and the survivor's write is removed.
   - cell: forgetful-first-with-terms
     rules: { persist_log: false }
     values: { loss: log-lost, next: forgetful-first }
-    expect: { violates: [state-machine-safety, leader-completeness, lost-commits, linearizable, log-matching, vote-once, election-safety] }
+    expect: { violates: [lost-commits, linearizable, state-machine-safety, leader-completeness, log-matching, vote-once, election-safety] }

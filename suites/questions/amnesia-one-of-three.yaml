@@ -5,7 +5,7 @@ name: amnesia-one-of-three
 question:
   group: D
   asked: [S0-018, S0-106, S2-030]
-  zh: "Raft算法为什么说Log日志一定要持久化？一个节点丢了全部数据，还能以原来的身份回来吗？"
+  zh: "一个节点丢了全部数据，还能以原来的身份回来吗？"
   en: "May a node that lost all its data come back under its old name?"
   answer:
     zh: "不能。三个节点里一个失忆就够了：它和一个落后的节点组成多数派，选出没有已提交日志的 leader。要移除它，再以新身份（先做 learner）加入。"
@@ -59,7 +59,7 @@ checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, l
 matrix:
   - cell: join-as-voter
     rules: { on_empty_dir: join_as_voter, node_identity: configured }
-    expect: { violates: [leader-completeness, state-machine-safety, lost-commits, linearizable, vote-once, election-safety] }
+    expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety, vote-once, election-safety] }
   # It starts, and the others see that it is not the one that made the promises: nobody listens to it.
   - cell: join-as-voter-identified
     rules: { on_empty_dir: join_as_voter, node_identity: data_dir_uuid }

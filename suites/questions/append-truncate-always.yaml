@@ -17,7 +17,7 @@ question:
       比 leader 多出来的日志若与 leader 没有冲突就留着，它们未提交，等冲突出现时再覆盖。检查的是
       prevLogIndex 处的条目，不是 follower 的最后一条。
     en: |
-      AppendEntries may be doubled and reordered. If [a] arrives after [a,b,c], b and c have been
+      AppendEntries may be duplicated and reordered. If [a] arrives after [a,b,c], b and c have been
       counted towards a majority already; truncating takes the acknowledgement back.
       Entries beyond the leader's log stay as long as nothing conflicts; they are uncommitted and are
       overwritten when a conflict shows. The check concerns the entry at prevLogIndex, not the
@@ -42,9 +42,11 @@ steps:
   - isolate: n1
   - replay-messages: early
   - kill: n1
+  # Its state machine is rebuilt from the log that is left.
+  - wait: durable(n2) = last_index(n2)
+  - restart: n2
   - heal: n2 <-> n3
-  - campaign: n2
-  - wait: role(n2) = leader@2
+  - elect: n2
   - add: { at: n2, key: set, value: 4, expect: ok }
   - members: { at: n2, key: set, expect: ok }
 checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]

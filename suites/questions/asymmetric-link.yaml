@@ -9,7 +9,7 @@ question:
   zh: "单向断网（只能发不能收，或只能收不能发）会怎样？"
   en: "What do one-way cuts do (a node can send but not receive, or the other way round)?"
   answer:
-    zh: "leader 发得出、收不到回复：没有 CheckQuorum 就停住，有就下台重选。leader 发不出：follower 超时，正常重选。follower 收不到但发得出：没有 PreVote 会不断打扰。"
+    zh: "leader 发得出、收不到回复：没有 CheckQuorum 就停住，有就下台重选。leader 发不出：follower 超时，正常重选。follower 收不到但发得出：没有 PreVote 会不断干扰。"
     en: "A leader that sends but gets no replies: stalls without CheckQuorum, is replaced with it. A leader that cannot send: followers time out and elect. A follower that can send but not receive: disturbs again and again without PreVote."
   why:
     zh: |

@@ -13,12 +13,15 @@ question:
   why:
     zh: |
       Raft 保证的是日志相同。日志之后的错误（内存或磁盘翻位、应用的缺陷）它看不到，选举也只比较日志。
-      发现不一致时应停下少数的一方并从多数重建；etcd 的 corrupt check 就是这样的机制。
+      发现不一致时应停下少数的一方并从多数重建。
+      etcd 只有启动时的检查是这样。它的定期检查会发出 CORRUPT 告警：告警解除之前，所有成员都拒绝写；
+      读照常回答，损坏的成员也回答。
     en: |
       Raft keeps logs equal. What goes wrong behind the log (flipped bits, defects in applying) it
       does not see, and elections compare logs only.
-      Where hashes differ, the node in the minority stops and is rebuilt; etcd's corrupt check is of
-      this kind.
+      Where hashes differ, the node in the minority should stop and be rebuilt.
+      Only etcd's check at start works like this. Its periodic check raises a CORRUPT alarm. Every member
+      then refuses writes until you disarm the alarm. All members still answer reads, the damaged one too.
   sources: ["etcd issues 13766 and 14139"]
 system:
   use: raftkv

@@ -12,7 +12,7 @@ question:
     en: "It stays safe, but leaders change often and latency suffers. PreVote with CheckQuorum limits it, and the election timeout should be clearly longer than usual pauses."
   why:
     zh: |
-      停顿的 leader 被换掉；停顿的 follower 醒来先超时，没有 PreVote 就会打扰现任。
+      停顿的 leader 被换掉；停顿的 follower 醒来先超时，没有 PreVote 就会干扰现任。
       加大超时减少误判，代价是真正失效时恢复得慢。
     en: |
       A paused leader is replaced; a paused follower wakes up timed out and, without PreVote, disturbs

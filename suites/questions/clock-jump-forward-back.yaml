@@ -9,7 +9,7 @@ question:
   zh: "某个节点的时钟前后跳动一小时，会怎样？"
   en: "What if a node's clock jumps an hour forward or back?"
   answer:
-    zh: "计时器用单调时钟就毫无影响。用墙上时钟：往前跳引起多余的选举，往后跳让失效检测停住，基于它的租约还会造成旧读。"
+    zh: "计时器用单调时钟就毫无影响。用墙上时钟：往前跳引起多余的选举，往后跳让失效检测停住，基于它的租约还会让客户端读到旧值。"
     en: "With timers on a monotonic clock, nothing. With the wall clock a jump forward starts needless elections, a jump back stops failure detection, and leases based on it give stale reads."
   why:
     zh: |

@@ -17,7 +17,7 @@ question:
       Raft 的每一条承诺（选票、确认）都属于“一个有记忆的节点”；克隆之后记忆分成两份，名字却只有一个。
       候选人的日志检查看的是要票的那一份，当选的却是收到回复的那一份。
       同一台机器上用同一个数据目录启动两次，文件锁就能挡住；克隆有自己的目录，锁挡不住。
-      没有 PreVote 时，听不到心跳的那一份还会不断参选，打扰整个集群。
+      没有 PreVote 时，听不到心跳的那一份还会不断参选，干扰整个集群。
     en: |
       Every promise of Raft, votes and acknowledgements, is made by one node with one memory. A clone
       splits the memory and keeps the name.
@@ -133,7 +133,7 @@ matrix:
   - cell: by-name-and-an-older-clone-answers
     rules: { node_identity: configured }
     values: { story: older-clone-answers }
-    expect: { violates: [leader-completeness, state-machine-safety, linearizable, log-matching] }
+    expect: { violates: [linearizable, leader-completeness, state-machine-safety, log-matching] }
   - cell: by-directory-and-an-older-clone-answers
     rules: { node_identity: data_dir_uuid }
     values: { story: older-clone-answers }

@@ -1,5 +1,5 @@
 # Three nodes and five under the same load: with distant members, and with two that are gone.
-# What must be seen: more nodes bear more failures, and every write waits for more of them, here for a distant one.
+# What must be seen: more nodes tolerate more failures, and every write waits for more of them, here for a distant one.
 version: 1
 name: cluster-size-cost
 question:

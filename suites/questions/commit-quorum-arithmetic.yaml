@@ -102,4 +102,4 @@ matrix:
   - cell: half-of-4-two-halves
     rules: { quorum: "election=2,replication=2" }
     values: { story: two-halves, late: "{n3, n4}" }
-    expect: { violates: [commit-has-quorum, linearizable, lost-commits, election-safety, log-matching, leader-completeness, state-machine-safety] }
+    expect: { violates: [lost-commits, linearizable, commit-has-quorum, election-safety, log-matching, leader-completeness, state-machine-safety] }

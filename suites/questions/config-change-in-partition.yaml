@@ -48,7 +48,7 @@ steps:
   - wait: role(n1) = leader@3
     within: 200ms
     then:
-      - put: { at: n1, key: x, value: 2, expect: ok }
+      - put: { at: n1, key: y, value: 2, expect: ok }
       - heal: all
       - wait: role(n2) = follower
       - get: { at: n1, key: x, expect: ok }

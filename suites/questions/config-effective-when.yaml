@@ -56,7 +56,8 @@ procedures:
       - put: { at: n4, key: x, value: 1, expect: ok }
       - if: role(n3) = leader
         then:
-          - put: { at: n3, key: x, value: 2, expect: ok }
+          - put: { at: n3, key: y, value: 2 }
+          - get: { at: n3, key: x }
           - heal: all
         else:
           - heal: all
@@ -95,7 +96,7 @@ matrix:
   - cell: on-apply-without-guard
     rules: { config_effective: on_apply, campaign_guard_unapplied: false }
     values: { story: two-majorities }
-    expect: { violates: [vote-once, election-safety, linearizable, lost-commits, log-matching, leader-completeness, state-machine-safety] }
+    expect: { violates: [lost-commits, linearizable, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety] }
   - cell: two-to-one-on-append
     nodes: 2
     rules: { config_effective: on_append }

@@ -51,6 +51,10 @@ steps:
     within: 300ms
     else: []
   - get: { at: n2, key: list, expect: ok }
+  # The logs look equal, so n1 can lead and answer from its own state.
+  - elect: n1
+  - append: { at: n1, key: list, value: 5, expect: ok }
+  - get: { at: n1, key: list, expect: ok }
 checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
 matrix:
   - cell: checked
@@ -58,4 +62,4 @@ matrix:
     expect: safe
   - cell: unchecked
     rules: { consistency_check: false }
-    expect: { violates: [log-matching, state-machine-safety] }
+    expect: { violates: [linearizable, lost-commits, leader-completeness, log-matching, state-machine-safety] }

@@ -9,7 +9,7 @@ question:
   en: "Five nodes in two data centres (2+3), and the one with three is lost: what then?"
   answer:
     zh: "停写，直到机房回来；没有哪个 Raft 设置能改变这一点。第三个地点（2+2+1，哪怕只放 witness）才能容忍任何一个机房失效。"
-    en: "Writes stop until it returns; no setting of Raft changes that. A third place (2+2+1, be it only a witness) bears the loss of any one."
+    en: "Writes stop until it returns; no setting of Raft changes that. A third place (2+2+1, be it only a witness) tolerates the loss of any one."
   why:
     zh: |
       剩下两个不知道另一边是死了还是只是连不上；若让它们继续，另一边也可能在继续。

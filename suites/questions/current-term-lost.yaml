@@ -85,7 +85,7 @@ matrix:
   - cell: deposed-leader-memory
     rules: { persist_term: memory, term_from_log_on_boot: false }
     values: { story: deposed-leader }
-    expect: { violates: [state-machine-safety, leader-completeness, lost-commits, linearizable] }
+    expect: { violates: [lost-commits, linearizable, state-machine-safety, leader-completeness] }
   # The last entry says that there was a term 2.
   - cell: deposed-leader-memory-term-of-log
     rules: { persist_term: memory, term_from_log_on_boot: true }
@@ -99,4 +99,4 @@ matrix:
   - cell: vote-only-memory-term-of-log
     rules: { persist_term: memory, term_from_log_on_boot: true }
     values: { story: vote-only }
-    expect: { violates: [vote-once, election-safety, log-matching, state-machine-safety, lost-commits, linearizable, leader-completeness] }
+    expect: { violates: [lost-commits, linearizable, vote-once, election-safety, log-matching, state-machine-safety, leader-completeness] }

@@ -6,7 +6,7 @@ question:
   group: F
   asked: [S0-111, S0-163, S4-008]
   zh: "如何保证客户端请求只执行了一次呢？去重表放在哪里？"
-  en: "Where must the table of recognised requests be kept?"
+  en: "Where must the deduplication table be kept?"
   answer:
     zh: "在复制的状态机里，并写进快照。只在 leader 内存里，换 leader 后会重复执行；快照里没有它，装过快照的副本会和别人不同。"
     en: "In the replicated state machine and in its snapshots. In the leader's memory, requests are executed again after a change of leader; missing from snapshots, a replica that loaded one differs from the others."

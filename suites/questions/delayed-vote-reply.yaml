@@ -75,7 +75,7 @@ matrix:
   - cell: late-unchecked
     rules: { reply_term_check: false }
     values: { story: late }
-    expect: { violates: [election-safety, log-matching, leader-completeness, state-machine-safety, lost-commits, linearizable] }
+    expect: { violates: [lost-commits, linearizable, election-safety, log-matching, leader-completeness, state-machine-safety] }
   - cell: twice-as-a-set
     nodes: 5
     rules: { votes: set }
@@ -85,4 +85,4 @@ matrix:
     nodes: 5
     rules: { votes: counter }
     values: { story: twice }
-    expect: { violates: [election-safety, log-matching, leader-completeness, state-machine-safety, lost-commits, linearizable] }
+    expect: { violates: [lost-commits, linearizable, election-safety, log-matching, leader-completeness, state-machine-safety] }

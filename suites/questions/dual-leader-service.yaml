@@ -8,8 +8,8 @@ question:
   zh: "raft 出现双主时能对外提供服务吗"
   en: "With two leaders, can Raft serve clients?"
   answer:
-    zh: "能，由 term 较新、有多数派的那个服务。旧 leader 的写不会被确认；它的读只有经过确认（日志、ReadIndex）才安全，本地读会返回旧值。"
-    en: "Yes, the one of the newer term, which has the majority. Writes at the old one are never acknowledged; reads at it are safe only if confirmed (log, ReadIndex), and local ones are stale."
+    zh: "能，由 term 较新、有多数派的那个服务。新 leader 当选之后才开始的写，旧 leader 不会确认；之前已在途的写可能被确认，那时新 leader 也有它。旧 leader 的读只有经过确认（日志、ReadIndex）才安全，本地读会返回旧值。"
+    en: "Yes, the one of the newer term, which has the majority. The old one never acknowledges a write that begins after that election. It may acknowledge an earlier write, and the new leader then has it. Reads at the old leader are safe only if confirmed (log, ReadIndex), and local ones are stale."
   why:
     zh: |
       不同 term 的两个“leader”是正常现象，只有一个能提交新日志，因为另一个凑不齐多数派。

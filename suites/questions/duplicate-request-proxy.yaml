@@ -9,14 +9,14 @@ question:
   en: "What if a proxy repeats POST requests after a timeout?"
   answer:
     zh: "没有复制的去重就会执行两次；有去重就安全。代理若把超时变成 5xx“失败”告诉客户端，也是错误：结果其实未知。"
-    en: "Without replicated recognition they are executed twice; with it they are not. A proxy that turns a timeout into a 5xx \"failed\" is wrong as well: the outcome is unknown."
+    en: "Without replicated deduplication they are executed twice; with it they are not. A proxy that turns a timeout into a 5xx \"failed\" is wrong as well: the outcome is unknown."
   why:
     zh: |
       重试可能走另一条路到另一个节点，与原请求同时在途，所以按连接去重没有用，要按客户端的编号。
       客户端库里隐藏的重试是同样的问题。
     en: |
       The repetition may take another path to another node while the first is still under way, so
-      recognition by connection is useless; it takes the client's number.
+      deduplication by connection is useless; it takes the client's number.
       Hidden retries in client libraries are the same problem.
   sources: ["thesis 6.3"]
 system:

@@ -64,4 +64,4 @@ matrix:
     expect: safe
   - cell: unrestricted
     rules: { election_restriction: false }
-    expect: { violates: [leader-completeness, state-machine-safety, lost-commits, linearizable] }
+    expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety] }

@@ -1,5 +1,5 @@
 # Three, four, five and six nodes, and nodes fail until writes stand still.
-# What must be seen: four bear one failure like three, and six bear two like five.
+# What must be seen: four bear one failure like three, and six tolerate two like five.
 version: 1
 name: even-vs-odd-cost
 question:
@@ -9,7 +9,7 @@ question:
   en: "Why an odd number of nodes (to save cost)?"
   answer:
     zh: "因为偶数多出的那个节点不增加能容忍的失效数，却让每次写多等一个确认。这是成本问题，不是正确性问题。"
-    en: "Because the extra node of an even size bears no further failure and makes each write wait for one more acknowledgement. It is a matter of cost, not of correctness."
+    en: "Because the extra node of an even size tolerates no further failure and makes each write wait for one more acknowledgement. It is a matter of cost, not of correctness."
   why:
     zh: |
       3、4、5、6 个节点分别容忍 1、1、2、2 个失效；多数分别是 2、3、3、4。
@@ -17,7 +17,7 @@ question:
       的变更才可能有不相交的多数派）。
       在扩容、缩容、换机的过程中，暂时是偶数完全正常。
     en: |
-      3, 4, 5 and 6 nodes bear 1, 1, 2 and 2 failures; their majorities are 2, 3, 3 and 4.
+      3, 4, 5 and 6 nodes tolerate 1, 1, 2 and 2 failures; their majorities are 2, 3, 3 and 4.
       Two more facts about even sizes: exact halves exist, and the known bug of single-server changes
       needs a parent configuration of even size, for only then can two uncommitted changes have
       majorities that do not meet.

@@ -8,7 +8,7 @@ question:
   zh: "说一下 raft，有什么方式减少选举次数。"
   en: "How can the number of elections be reduced?"
   answer:
-    zh: "PreVote 和 leader stickiness 避免不能赢或不必赢的节点打扰；更长的选举超时避免抖动引发的选举；计划内停机先转移 leader。"
+    zh: "PreVote 和 leader stickiness 避免不能赢或不必赢的节点干扰；更长的选举超时避免抖动引发的选举；计划内停机先转移 leader。"
     en: "PreVote and leader stickiness keep nodes from disturbing that cannot or need not win; longer timeouts avoid elections from jitter; a planned stop hands leadership over first."
   why:
     zh: |

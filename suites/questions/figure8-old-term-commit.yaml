@@ -5,7 +5,7 @@ name: figure8-old-term-commit
 question:
   group: C
   asked: [S0-126, S0-143, S1-028, S3-019, S0-109, S2-029, S0-038, S1-009]
-  zh: "Leader只能推进commit index来提交当前term的已经复制到大多数服务器上的日志"
+  zh: "为什么 leader 只能靠数副本提交当前 term 的日志（论文图 8）？"
   en: "Why may a leader commit by counting copies only entries of its current term?"
   answer:
     zh: "因为旧 term 的日志即使在多数派上，仍可能被一个最后日志 term 更大的节点当选后覆盖。当前 term 的日志在多数派上之后，那样的节点就不能当选了。"
@@ -16,6 +16,7 @@ question:
       仍能当选并覆盖它。
       所以“复制到多数就是已提交”不准确，旧日志要随其后的当前 term 日志间接提交。
       no-op 缩短了等待，但不能代替这条规则：旧日志和 no-op 分在两条消息里时，同样的错误仍会发生。
+      带 no-op 的情形见 log-1-2-vs-1-3 的 counted-and-crash 一格。
     en: |
       Figure 8: an entry of term 2 reaches a majority only in term 4. If it counted as committed then,
       S5 could still win with its entry of term 3 and overwrite it.
@@ -23,6 +24,7 @@ question:
       current term behind them.
       A no-op shortens the wait and does not replace the rule: if the old entry and the no-op travel
       in different messages, the same thing happens.
+      The cell counted-and-crash of log-1-2-vs-1-3 runs that case, with a no-op.
   sources: ["paper 5.4.2 and figure 8", "thesis 3.6.2"]
 system:
   use: raftkv
@@ -68,7 +70,7 @@ checks: [linearizable, leader-completeness, state-machine-safety, log-matching]
 matrix:
   - cell: off
     rules: { commit_only_current_term: false }
-    expect: { violates: [leader-completeness, state-machine-safety, linearizable] }
+    expect: { violates: [linearizable, leader-completeness, state-machine-safety] }
   - cell: on
     rules: { commit_only_current_term: true }
     expect: safe

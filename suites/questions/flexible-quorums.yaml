@@ -9,8 +9,8 @@ question:
   zh: "Quorum 不等于 majority，可以修改协议，实现偶数节点也能正常应对网络分区吗？"
   en: "A quorum need not be a majority: can a changed protocol let an even cluster survive a 2-2 split?"
   answer:
-    zh: "只对一半。选举要 E、复制要 R 个节点时，E+R>N 且 2E>N 就安全；这样有 leader 的那一半可以继续写，但没有哪一半能选出新 leader。"
-    en: "By half. With E nodes to elect and R to replicate, E+R>N and 2E>N are safe. The half that has the leader can then go on writing, but neither half can elect one."
+    zh: "只能做到一半：选举要 E、复制要 R 个节点时，E+R>N 且 2E>N 就安全；这样有 leader 的那一半可以继续写，但没有哪一半能选出新 leader。"
+    en: "Only partly. With E nodes to elect and R to replicate, E+R>N and 2E>N are safe. The half that has the leader can then go on writing, but neither half can elect one."
   why:
     zh: |
       Flexible Paxos 只要求 E+R>N。Raft 还要求 2E>N，因为一个 term 里 leader 的唯一性来自两个选举多数
@@ -47,7 +47,7 @@ procedures:
           - assert: role(n1) = candidate@1 and role(n3) = candidate@1
       # Who does not lead refuses them.
       - begin: { put: { at: n1, key: k, value: 1 }, as: a }
-      - begin: { put: { at: n3, key: k, value: 3 }, as: b }
+      - begin: { put: { at: n3, key: m, value: 3 }, as: b }
       - if: role(n1) = leader@1 and role(n3) = leader@1
         then:
           - wait: log(n2) = [1] and log(n4) = [1]
@@ -71,7 +71,7 @@ procedures:
       - wait: role(n3) = leader@2
         within: 100ms
         then:
-          - put: { at: n3, key: k, value: 3, timeout: 300ms }
+          - put: { at: n3, key: m, value: 3, timeout: 300ms }
         else:
           - assert: role(n3) = candidate@2 and role(n1) = leader@1
       - wait: not pending(a)
@@ -128,12 +128,12 @@ matrix:
   - cell: split-first-2-2
     rules: { quorum: "election=2,replication=2" }
     values: { story: split-first }
-    expect: { violates: [election-safety, state-machine-safety, log-matching, leader-completeness, lost-commits, linearizable] }
+    expect: { violates: [lost-commits, linearizable, election-safety, state-machine-safety, log-matching, leader-completeness] }
   # E + R > N, which is enough for Paxos. 2E > N does not hold, and Raft takes it for granted that a term has one leader.
   - cell: split-first-2-3
     rules: { quorum: "election=2,replication=3" }
     values: { story: split-first }
-    expect: { violates: [election-safety, state-machine-safety, log-matching, leader-completeness, lost-commits, linearizable] }
+    expect: { violates: [lost-commits, linearizable, election-safety, state-machine-safety, log-matching, leader-completeness] }
   # The pair with the leader waits as well.
   - cell: leader-first-3-3
     rules: { quorum: "election=3,replication=3" }
@@ -158,4 +158,4 @@ matrix:
   - cell: leader-first-2-2
     rules: { quorum: "election=2,replication=2" }
     values: { story: leader-first }
-    expect: { violates: [state-machine-safety, leader-completeness, lost-commits, linearizable, election-safety, log-matching] }
+    expect: { violates: [lost-commits, linearizable, state-machine-safety, leader-completeness, election-safety, log-matching] }

@@ -58,8 +58,8 @@ steps:
   - wait: log(n1) = [1] and log(n3) = [1]
   # The tail of n2.
   - isolate: n2
-  - begin: { put: { at: n2, key: k, value: 1 }, as: a }
-  - begin: { put: { at: n2, key: k, value: 2 }, as: b }
+  - begin: { put: { at: n2, key: m, value: 1 }, as: a }
+  - begin: { put: { at: n2, key: m, value: 2 }, as: b }
   - wait: log(n2) = [1, 1, 1]
   - campaign: n1
   - wait: role(n1) = leader@2
@@ -67,6 +67,10 @@ steps:
   - put: { at: n1, key: k, value: 4, expect: ok }
   - wait: log(n3) = [1, 2, 2]
   - call: ${{ story }}
+  # The log of n2 is repaired, and its state is not.
+  - elect: n2
+  - put: { at: n2, key: j, value: 1, expect: ok }
+  - get: { at: n2, key: k, expect: ok }
 checks: [linearizable, lost-commits, log-matching, leader-completeness, state-machine-safety]
 matrix:
   - cell: heartbeat-min-match
@@ -76,7 +80,7 @@ matrix:
   - cell: heartbeat-raw
     rules: { heartbeat_commit: raw }
     values: { story: by-heartbeat }
-    expect: { violates: [state-machine-safety, leader-completeness, linearizable, lost-commits] }
+    expect: { violates: [lost-commits, linearizable, state-machine-safety, leader-completeness] }
   - cell: append-last-new
     rules: { follower_commit_cap: last_new, backtrack: binary }
     values: { story: by-append }
@@ -84,4 +88,4 @@ matrix:
   - cell: append-own-last
     rules: { follower_commit_cap: own_last, backtrack: binary }
     values: { story: by-append }
-    expect: { violates: [state-machine-safety, leader-completeness, linearizable, lost-commits] }
+    expect: { violates: [lost-commits, linearizable, state-machine-safety, leader-completeness] }

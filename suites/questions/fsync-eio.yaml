@@ -17,7 +17,7 @@ question:
     en: |
       After the "successful" retry the node acknowledges an entry that is not on disk; a power failure
       then takes a copy that a commit may have needed.
-      PostgreSQL changed to PANIC in 2018 for this reason. The majority bears a node that stops far
+      PostgreSQL changed to PANIC in 2018 for this reason. The majority tolerates a node that stops far
       better than one that is wrong.
   sources: ["fsyncgate 2018", "Rebello et al., USENIX ATC 2020"]
 system:
@@ -66,11 +66,11 @@ matrix:
   - cell: retry
     rules: { on_fsync_error: retry }
     values: { end: power-loss }
-    expect: { violates: [leader-completeness, state-machine-safety, lost-commits, linearizable, log-matching, vote-once] }
+    expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety, log-matching, vote-once] }
   - cell: ignore
     rules: { on_fsync_error: ignore }
     values: { end: power-loss }
-    expect: { violates: [leader-completeness, state-machine-safety, lost-commits, linearizable, log-matching, vote-once] }
+    expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety, log-matching, vote-once] }
   # The page cache still has what the disk refused, so a process that is only killed shows nothing.
   - cell: retry-and-killed
     rules: { on_fsync_error: retry }

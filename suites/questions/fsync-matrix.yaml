@@ -13,13 +13,14 @@ question:
   why:
     zh: |
       kill -9 不丢页缓存，所以各种 fsync 设置都能通过；只有掉电才能区分。定期 fsync 或从不 fsync 在多
-      数节点一起掉电时必然丢，只掉一个也可能丢。
+      数节点一起掉电时会丢掉上次 fsync 之后的写，只掉一个也可能丢。
       新建的段文件和改名之后还要 fsync 目录，否则掉电后整个文件可能不见。
       Redis 的 appendfsync everysec、NATS JetStream 默认的定期 fsync 就是“定期”这一行。代价是延迟，用
       组提交（group commit）分摊。
     en: |
       kill -9 keeps the page cache, so every setting passes it; only a power failure tells them apart.
-      Syncing at intervals or never loses writes when a majority loses power, and may with one node.
+      Syncing at intervals or never loses the writes since the last sync
+      when a majority loses power, and may with one node.
       After a new segment or a rename the directory must be synced too, or the whole file may be
       missing.
       Redis's appendfsync everysec and the interval of NATS JetStream are such settings. The price of
@@ -109,7 +110,7 @@ matrix:
   - cell: interval-one-without-power
     rules: { fsync: "interval:1000ms" }
     values: { story: needed-copy, crash: power-loss }
-    expect: { violates: [leader-completeness, state-machine-safety, lost-commits, linearizable, log-matching, vote-once, election-safety] }
+    expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety, log-matching, vote-once, election-safety] }
   - cell: interval-all-killed
     rules: { fsync: "interval:1000ms" }
     values: { story: all, crash: kill }
@@ -117,7 +118,7 @@ matrix:
   - cell: interval-all-without-power
     rules: { fsync: "interval:1000ms" }
     values: { story: all, crash: power-loss }
-    expect: { violates: [leader-completeness, state-machine-safety, lost-commits, linearizable, log-matching, vote-once, election-safety] }
+    expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety, log-matching, vote-once, election-safety] }
   - cell: never-one-killed
     rules: { fsync: never }
     values: { story: needed-copy, crash: kill }
@@ -125,7 +126,7 @@ matrix:
   - cell: never-one-without-power
     rules: { fsync: never }
     values: { story: needed-copy, crash: power-loss }
-    expect: { violates: [leader-completeness, state-machine-safety, lost-commits, linearizable, log-matching, vote-once, election-safety] }
+    expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety, log-matching, vote-once, election-safety] }
   - cell: never-all-killed
     rules: { fsync: never }
     values: { story: all, crash: kill }
@@ -133,4 +134,4 @@ matrix:
   - cell: never-all-without-power
     rules: { fsync: never }
     values: { story: all, crash: power-loss }
-    expect: { violates: [leader-completeness, state-machine-safety, lost-commits, linearizable, log-matching, vote-once, election-safety] }
+    expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety, log-matching, vote-once, election-safety] }

@@ -83,7 +83,7 @@ matrix:
   - cell: in-place
     rules: { hard_state_write: in_place }
     values: { cluster: old }
-    expect: { violates: [vote-once, election-safety, log-matching, state-machine-safety, linearizable, lost-commits, leader-completeness] }
+    expect: { violates: [lost-commits, linearizable, vote-once, election-safety, log-matching, state-machine-safety, leader-completeness] }
   # Half of this write has all of the term.
   - cell: in-place-and-the-term-is-whole
     rules: { hard_state_write: in_place }

@@ -159,7 +159,7 @@
 - number: S0-040
   zh: "然后问了raft的分区容错，脑裂怎么解决的"
   en: "Raft's partition tolerance, and how split brain is solved"
-  leads-to: [minority-leader-writes, dual-leader-service, partition-matrix]
+  leads-to: [t-split-brain, minority-leader-writes, dual-leader-service, partition-matrix]
 - number: S0-041
   zh: "聊聊raft，单点负荷你怎么解决呢"
   en: "How do you relieve the single-leader load?"
@@ -191,7 +191,7 @@
 - number: S0-048
   zh: "raft有什么缺点（答了读请求也要经过follower）"
   en: "Raft's drawbacks (answer given: reads must also go through followers)"
-  leads-to: [read-mode-matrix, read-throughput]
+  leads-to: [t-raft-shortcomings, read-mode-matrix, read-throughput]
 - number: S0-049
   zh: "Prevote机制"
   en: "The PreVote mechanism"
@@ -311,7 +311,7 @@
 - number: S0-078
   zh: "脑裂是什么，什么情况下会出现脑裂（数据分区/Split-brain），项目中对于脑裂的情况是怎么处理的"
   en: "What is split brain, when does it arise, how does your project handle it?"
-  leads-to: [dual-leader-service, flexible-quorums, membership-direct-vs-joint]
+  leads-to: [t-split-brain, dual-leader-service, flexible-quorums, membership-direct-vs-joint]
 - number: S0-079
   zh: "怎么保证网络分区恢复后leader无故下任的情况"
   en: "After a partition heals, how to avoid the leader being deposed for no reason?"
@@ -323,7 +323,7 @@
 - number: S0-081
   zh: "选举投票的条件"
   en: "Conditions for granting a vote"
-  leads-to: [election-restriction, vote-compare-rule, voted-for-lost]
+  leads-to: [t-election, election-restriction, vote-compare-rule, voted-for-lost]
 - number: S0-082
   zh: "Raft选举哪些限制"
   en: "Which restrictions does Raft put on elections?"
@@ -335,7 +335,7 @@
 - number: S0-084
   zh: "Raft如何防止脑裂"
   en: "How does Raft prevent split brain?"
-  leads-to: [dual-leader-service, minority-leader-writes]
+  leads-to: [t-split-brain, dual-leader-service, minority-leader-writes]
 - number: S0-085
   zh: "讲一下 raft 的选举机制，为什么要初始化为 follower"
   en: "Why does a server start as follower?"
@@ -367,7 +367,7 @@
 - number: S0-092
   zh: "出现网络分区对 raft 有什么影响？会脑裂吗，描述下场景，怎么解决？"
   en: "What does a partition do to Raft; is there split brain; describe and solve"
-  leads-to: [minority-leader-writes, dual-leader-service, rejoin-term-inflation]
+  leads-to: [t-split-brain, minority-leader-writes, dual-leader-service, rejoin-term-inflation]
 - number: S0-093
   zh: "raft的心跳是什么？raft选举竞争问题怎么解决（心跳时间加上随机值）"
   en: "What is the heartbeat; how is election contention solved (heartbeat time plus a random value)?"
@@ -527,7 +527,7 @@
 - number: S0-132
   zh: "Raft哪些情况下会发生脑裂？怎么解决脑裂？面试官说主要是靠任期"
   en: "When does split brain happen; is it solved mainly by the term?"
-  leads-to: [term-check-off, dual-leader-service]
+  leads-to: [t-split-brain, term-check-off, dual-leader-service]
 - number: S0-133
   zh: "分区故障恢复后由于小分区中一直存在选举，所以有的节点任期会很大，会扰乱主分区的正常工作，然后说了解决办法是Raft的prevote机制"
   en: "After healing, the minority's huge term disturbs the majority; PreVote is the fix"
@@ -811,7 +811,7 @@
 - number: S0-203
   zh: "最后说到raft，面试官问raft怎么应对脑裂，我说根据Leader Election和Log Replication，Raft不会有实质的脑裂现象，面试官还举了一些场景，不过我觉得那些场景上述两个机制都覆盖到了，然后就没有然后了"
   en: "How does Raft face split brain (answer given: there is no real split brain)?"
-  leads-to: [dual-leader-service, read-local-deposed-leader]
+  leads-to: [t-split-brain, dual-leader-service, read-local-deposed-leader]
 - number: S0-204
   zh: "raft分布式集群的项目，"
   en: "(lead-in) the distributed Raft cluster project"
@@ -843,7 +843,7 @@
 - number: S0-211
   zh: "出现网络分区，会脑裂吗"
   en: "Is there split brain under a partition?"
-  leads-to: [dual-leader-service, minority-leader-writes]
+  leads-to: [t-split-brain, dual-leader-service, minority-leader-writes]
 - number: S0-212
   zh: "raft 这种协议要满足奇数节点吗？面试官觉得是奇数，因为出现 2 2 的网络分区就不可用了，但其实 Quorum 不等于 majority，可以修改协议，实现偶数节点也能正常应对网络分区"
   en: "Odd nodes? 2-2 split? Quorum ≠ majority (asked again)"

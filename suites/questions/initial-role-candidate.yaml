@@ -13,7 +13,7 @@ question:
   why:
     zh: |
       term 和 votedFor 已经持久化，所以以 candidate 启动只是立刻开始一次合法的选举。
-      作为 follower 启动，给了它先听到现有 leader 的机会。开启 PreVote 后，以 candidate 启动也不会打扰
+      作为 follower 启动，给了它先听到现有 leader 的机会。开启 PreVote 后，以 candidate 启动也不会干扰
       集群。
     en: |
       Term and vote are persistent, so starting as candidate only begins a legal election at once.

@@ -22,7 +22,7 @@ question:
       election share a node, and it does not vote for an older log.
       Take any one rule away and a committed entry can be lost or state machines can differ. A checker
       that does not catch these defects, put in on purpose, says nothing when it finds none.
-      A linearizable KV also needs recognised sessions and safe reads.
+      A linearizable KV also needs deduplicating sessions and safe reads.
   sources: ["paper 5.4.3 and figure 3", "thesis 8"]
 system:
   use: raftkv

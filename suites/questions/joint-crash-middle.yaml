@@ -99,7 +99,7 @@ procedures:
           - put: { at: n4, key: x, value: 4, expect: ok }
         else: []
       - elect: n2
-      - put: { at: n2, key: x, value: 2, expect: ok }
+      - put: { at: n2, key: y, value: 2, expect: ok }
       - partition: [[n1], [n2, n3, n4, n5]]
       - get: { at: n2, key: x }
 steps:
@@ -137,4 +137,4 @@ matrix:
   - cell: half-of-it-direct
     rules: { membership: direct }
     values: { when: half-of-it, point: config_append }
-    expect: { violates: [quorum-overlap, linearizable, election-safety, log-matching, leader-completeness, state-machine-safety] }
+    expect: { violates: [linearizable, quorum-overlap, election-safety, log-matching, leader-completeness, state-machine-safety] }

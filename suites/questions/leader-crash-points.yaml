@@ -23,7 +23,7 @@ question:
       "Uncommitted data is rolled back" is one of two legal outcomes: if the new leader has the entry,
       it stays.
       The leader waits for a majority, not for all followers, and does not block. If it dies after
-      applying and before answering, recognised sessions keep the repetition from being executed
+      applying and before answering, deduplicating sessions keep the repetition from being executed
       twice.
   sources: ["paper 5.3, 5.4 and 8"]
 system:

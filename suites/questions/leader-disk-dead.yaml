@@ -91,4 +91,4 @@ matrix:
   - cell: back-immediately
     rules: { leader_counts_self: immediately }
     values: { then: back }
-    expect: { violates: [leader-completeness, state-machine-safety, lost-commits, linearizable] }
+    expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety] }

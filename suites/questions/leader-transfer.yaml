@@ -8,7 +8,7 @@ question:
   zh: "主动转移 leader 安全吗，要停多久？"
   en: "Is handing leadership over safe, and how long is the outage?"
   answer:
-    zh: "安全，因为目标仍要经过正常选举。先让目标追上、暂停接受新写，再发 TimeoutNow，停机约一次往返；盲目转给落后的节点会白选一次。"
+    zh: "安全，因为目标仍要经过正常选举。先让目标追上、暂停接受新写，再发 TimeoutNow，服务中断约一次往返；盲目转给落后的节点会白选一次。"
     en: "It is safe, since the target still has to win an ordinary election. If it has caught up, new writes wait, and TimeoutNow is sent, the outage is about a round trip. Blindly handed to a node that lags, an election is wasted."
   why:
     zh: |

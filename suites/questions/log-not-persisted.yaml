@@ -5,7 +5,7 @@ name: log-not-persisted
 question:
   group: D
   asked: [S0-007, S2-030]
-  zh: "日志是什么，日志存在哪，不持久化的后果是什么？"
+  zh: "日志不持久化会怎样？"
   en: "What if the log is not persisted?"
   answer:
     zh: "重启就丢掉它确认过的日志。多个节点一起重启，已确认的写直接丢失；只有一个重启，也可能在特定的时序下丢失。"
@@ -112,7 +112,7 @@ matrix:
   - cell: needed-one-lost
     rules: { persist_log: false }
     values: { restarts: needed-one }
-    expect: { violates: [leader-completeness, state-machine-safety, lost-commits, linearizable, log-matching] }
+    expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety, log-matching] }
   # As does this.
   - cell: rolling-lost
     rules: { persist_log: false }
@@ -125,7 +125,7 @@ matrix:
   - cell: two-lost
     rules: { persist_log: false }
     values: { restarts: two }
-    expect: { violates: [leader-completeness, state-machine-safety, lost-commits, linearizable, log-matching] }
+    expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety, log-matching] }
   - cell: all-kept
     rules: { persist_log: true }
     values: { restarts: all }
@@ -133,4 +133,4 @@ matrix:
   - cell: all-lost
     rules: { persist_log: false }
     values: { restarts: all }
-    expect: { violates: [leader-completeness, state-machine-safety, lost-commits, linearizable, log-matching] }
+    expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety, log-matching] }

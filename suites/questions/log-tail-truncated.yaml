@@ -122,7 +122,7 @@ matrix:
   - cell: needed-copy
     rules: { on_log_regression: accept }
     values: { before: on-two }
-    expect: { violates: [leader-completeness, state-machine-safety, lost-commits, linearizable] }
+    expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety] }
   - cell: over-replicated
     rules: { on_log_regression: accept }
     values: { before: on-three }
@@ -135,7 +135,7 @@ matrix:
   - cell: needed-copy-refuse
     rules: { on_log_regression: refuse }
     values: { before: on-two }
-    expect: { violates: [leader-completeness, state-machine-safety, lost-commits, linearizable] }
+    expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety] }
   # n2 itself knows that it knew more to be committed than it has, and does not start. Nobody leads without it.
   - cell: needed-copy-refuse-own-commit
     rules: { on_log_regression: refuse, persist_commit_index: true }

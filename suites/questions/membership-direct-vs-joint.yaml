@@ -68,7 +68,7 @@ procedures:
         else: []
       - campaign: old
       - wait: role(old) = leader@2 and role(n1) = leader@1
-      - put: { at: old, key: x, value: 2, expect: ok }
+      - put: { at: old, key: y, value: 2, expect: ok }
       - heal: all
       - wait: role(n1) = follower
       - get: { at: old, key: x, expect: ok }

@@ -6,7 +6,7 @@ question:
   group: C
   asked: [S0-077, S0-129]
   zh: "发生网络故障时raft协议如何工作的"
-  en: "How does Raft work when messages are lost, doubled, delayed and reordered?"
+  en: "How does Raft work when messages are lost, duplicated, delayed and reordered?"
   answer:
     zh: "照常安全，只是变慢：请求可以重复执行，丢失的会重发，带着旧 term 的消息和回复被忽略。"
     en: "It stays safe and gets slower: requests can be repeated, lost ones are sent again, and messages and replies of old terms are ignored."

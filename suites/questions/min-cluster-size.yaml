@@ -9,7 +9,7 @@ question:
   en: "What is the minimum number of nodes for Raft?"
   answer:
     zh: "一个节点就能运行（持久，但不能容忍失效）；要容忍一个失效至少需要 3 个。2 个节点比 1 个更不可用。"
-    en: "It runs with one node (durable, but bears no failure); 3 is the least that bears one failure. Two nodes are less available than one."
+    en: "It runs with one node (durable, but tolerates no failure); 3 is the least that bears one failure. Two nodes are less available than one."
   why:
     zh: |
       容忍 f 个失效需要 2f+1 个。两个节点的多数是 2，任何一个停下整个集群就停下，所以可用性比单节点

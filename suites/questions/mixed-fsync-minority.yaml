@@ -61,4 +61,4 @@ matrix:
     expect: safe
   - cell: one-does-not
     values: { sync: never }
-    expect: { violates: [leader-completeness, state-machine-safety, lost-commits, linearizable, log-matching, vote-once] }
+    expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety, log-matching, vote-once] }

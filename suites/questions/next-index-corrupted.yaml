@@ -62,7 +62,7 @@ procedures:
     steps:
       - hold-messages: { type: append-reply, from: n2, to: n1 }
         label: reply
-      - begin: { put: { at: n1, key: x, value: 6 }, as: first }
+      - begin: { put: { at: n1, key: z, value: 6 }, as: first }
       - wait: last_index(n2) = 6 and held_back(reply) >= 1
       - begin: { put: { at: n1, key: x, value: 7 }, as: second }
       - wait: last_index(n1) = 7
@@ -87,10 +87,12 @@ procedures:
   crash-and-elect:
     steps:
       - kill: n1
+      # Its state machine is rebuilt from the log that is left.
+      - wait: durable(n2) = last_index(n2)
+      - restart: n2
       # n1 stays cut off: its kernel still has what n1 wanted to send.
       - heal: n2 <-> n3
-      - campaign: n2
-      - wait: role(n2) = leader@2
+      - elect: n2
       - put: { at: n2, key: y, value: 1, expect: ok }
       - get: { at: n2, key: x, expect: ok }
 steps:

@@ -12,7 +12,7 @@ question:
     en: "It starts as a follower with the term, vote and log from its disk. The leader finds where the logs agree and sends what is missing, or a snapshot if that is gone."
   why:
     zh: |
-      重启的节点 term 是旧的，不会打扰集群；被隔离但一直运行的节点 term 已经增大，没有 PreVote 会引发
+      重启的节点 term 是旧的，不会干扰集群；被隔离但一直运行的节点 term 已经增大，没有 PreVote 会引发
       选举。
       追赶期间它照常不影响提交，前提是其余节点仍有多数；补数据要限速，否则会抬高延迟。
     en: |

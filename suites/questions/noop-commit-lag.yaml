@@ -5,7 +5,7 @@ name: noop-commit-lag
 question:
   group: C
   asked: [S0-087, S0-109, S0-120, S4-007]
-  zh: "raft 延时提交的场景分析"
+  zh: "什么是延迟提交？新 leader 的 no-op 有什么用？"
   en: "What is delayed commit, and what is the no-op of a new leader for?"
   answer:
     zh: "旧 term 的日志只能随新 term 的日志间接提交。没有新的写时它一直不能提交，线性一致的读也要等；新 leader 一上任就写一条空日志，约一轮往返就解决。"

@@ -72,4 +72,4 @@ matrix:
         - pause: { target: any, for: 80ms..250ms, limit: none }
         - kill: { target: any, for: 5ms..15ms, limit: none }
         - kill: { target: leader, for: 5ms..15ms, limit: none }
-    expect: { violates: [vote-once, election-safety, log-matching, leader-completeness, state-machine-safety, linearizable, lost-commits] }
+    expect: { violates: [lost-commits, linearizable, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety] }

@@ -1,5 +1,5 @@
 # One of three nodes is gone: a follower is killed, the leader is killed, the leader stands still. Then a second one.
-# What must be seen: no outage for a follower, an election for a leader, and no further failure that could be borne.
+# What must be seen: no outage for a follower, an election for a leader, and no further failure that could be tolerated.
 version: 1
 name: one-of-three-down
 question:
@@ -8,7 +8,7 @@ question:
   zh: "一共三个节点Leader挂了描述一下之后发生的事"
   en: "Three nodes, one dies (leader or follower): what follows?"
   answer:
-    zh: "死的是 follower：没有停机。死的是 leader：剩下两个中的一个超时参选，日志够新的当选，停机约为发现加一次选举。之后再死一个就停下。"
+    zh: "follower 宕机：服务不中断。leader 宕机：剩下两个中日志够新的当选，中断时间约为故障检测加一次选举。之后再宕机一个，集群就不可用。"
     en: "A follower: no outage. The leader: one of the two others times out and the one whose log is new enough wins; the outage is detection plus an election. One more failure then stops the cluster."
   why:
     zh: |

@@ -45,7 +45,7 @@ steps:
           else: []
         - campaign: n2
         - wait: role(n2) = leader@2
-        - put: { at: n2, key: x, value: 2, expect: ok }
+        - put: { at: n2, key: y, value: 2, expect: ok }
         - heal: all
         - wait: role(n1) = follower
         - get: { at: n2, key: x, expect: ok }

@@ -15,7 +15,7 @@ question:
       Raft 假设消息可以丢失、重复、延迟，但不会被改动；校验失败的消息丢掉，就变成了普通的丢失。
       内容被改而 (index, term) 没变的日志，以后不会被发现。
     en: |
-      Raft assumes that messages are lost, doubled or late, but not altered. To drop what does not
+      Raft assumes that messages are lost, duplicated or late, but not altered. To drop what does not
       verify makes it an ordinary loss.
       An entry whose content was altered while its index and term are right is never noticed later.
   sources: ["derived from paper 5"]
@@ -41,4 +41,4 @@ matrix:
     rules: { rpc_checksum: off }
     # Nodes that took garbage for entries may never agree again.
     finish: as-is
-    expect: { violates: [log-matching, state-machine-safety, linearizable, lost-commits, leader-completeness, election-safety, vote-once] }
+    expect: { violates: [lost-commits, linearizable, log-matching, state-machine-safety, leader-completeness, election-safety, vote-once] }

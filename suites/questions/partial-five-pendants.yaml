@@ -8,7 +8,7 @@ question:
   zh: "两个节点各自只挂在一个成员上，leader 会被反复赶下台吗？"
   en: "Two nodes hang on one member each: is the leader deposed again and again?"
   answer:
-    zh: "没有 PreVote 会：听不到 leader 的挂件节点不断增大 term，经由它的邻居传给 leader。有 PreVote 或 stickiness 就稳定。"
+    zh: "没有 PreVote 会：听不到 leader 、只连着一个成员的节点不断增大 term，经由它的邻居传给 leader。有 PreVote 或 stickiness 就稳定。"
     en: "Without PreVote yes: a pendant that does not hear the leader raises its term, which reaches the leader through its neighbour. With PreVote or stickiness it is stable."
   why:
     zh: |

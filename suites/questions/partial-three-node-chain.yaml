@@ -21,7 +21,7 @@ question:
       In plain Raft, B does not hear A and campaigns in a larger term; C takes that term and refuses
       A; then A does the same to B. An idle cluster goes on like this; with writes it settles once C
       happens to win.
-      After that B has no leader and lags, and no further failure is borne. CheckQuorum does nothing
+      After that B has no leader and lags, and no further failure is tolerated. CheckQuorum does nothing
       here, as A has a majority.
       If the cut link is one between two followers, nothing happens at all.
   sources: ["Omni-Paxos 2023 (chained scenario)", "Cloudflare 2020-11-27"]

@@ -71,11 +71,11 @@ matrix:
   - cell: rack-unsynced
     rules: { fsync: interval:1000ms }
     values: { dark: [n1, n2, n3] }
-    expect: { violates: [leader-completeness, state-machine-safety, lost-commits, linearizable, log-matching, vote-once, election-safety] }
+    expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety, log-matching, vote-once, election-safety] }
   - cell: rack-never
     rules: { fsync: never }
     values: { dark: [n1, n2, n3] }
-    expect: { violates: [leader-completeness, state-machine-safety, lost-commits, linearizable, log-matching, vote-once, election-safety] }
+    expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety, log-matching, vote-once, election-safety] }
   - cell: all-synced
     rules: { fsync: before_ack }
     values: { dark: [n1, n2, n3, n4, n5] }
@@ -83,8 +83,8 @@ matrix:
   - cell: all-unsynced
     rules: { fsync: interval:1000ms }
     values: { dark: [n1, n2, n3, n4, n5] }
-    expect: { violates: [leader-completeness, state-machine-safety, lost-commits, linearizable, log-matching, vote-once, election-safety] }
+    expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety, log-matching, vote-once, election-safety] }
   - cell: all-never
     rules: { fsync: never }
     values: { dark: [n1, n2, n3, n4, n5] }
-    expect: { violates: [leader-completeness, state-machine-safety, lost-commits, linearizable, log-matching, vote-once, election-safety] }
+    expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety, log-matching, vote-once, election-safety] }

@@ -8,11 +8,11 @@ question:
   zh: "prevote 机制应对的场景、具体流程"
   en: "What are the conditions of PreVote?"
   answer:
-    zh: "两个条件同时满足才同意：候选人最后一条日志不旧于自己（相等也算），并且自己在一个最小选举超时内没有听到 leader。"
-    en: "Both must hold: the candidate's last entry is not older than the voter's (equal is enough), and the voter has heard no leader for a minimum election timeout."
+    zh: "三个条件同时满足才同意：请求的 term（发送者的 term + 1）大于自己的 term，候选人最后一条日志不旧于自己（相等也算），并且自己在一个最小选举超时内没有听到 leader。"
+    en: "All three must hold: the term asked for (the sender's term + 1) is above the voter's, the candidate's last entry is not older than the voter's (equal is enough), and the voter has heard no leader for a minimum election timeout."
   why:
     zh: |
-      只比日志不够：日志完全跟得上的节点（例如只是丢了几次心跳，或刚被移除）仍会打扰正常的 leader。博
+      只比日志不够：日志完全跟得上的节点（例如只是丢了几次心跳，或刚被移除）仍会干扰正常的 leader。博
       士论文说明没有哪种只比日志的办法是充分的。
       要求“严格更新”则在日志都相等时谁也选不出来。比较的是最后一条日志的 term 和 index，不是
       currentTerm。

@@ -14,7 +14,7 @@ question:
     zh: |
       “还有人听得到 leader”不等于“leader 有多数派”。例如 5 个节点，n5 已死，leader n4 只连着 n2：n4 不
       能提交，n2 又一直听到 n4，于是 n1、n3 得不到 n2 的同意。
-      只有 leader stickiness 而没有 PreVote 时有同样的漏洞；两者都关则能选出，代价是别的场景里的打扰。
+      只有 leader stickiness 而没有 PreVote 时有同样的漏洞；两者都关则能选出，代价是别的场景里的干扰。
     en: |
       "Somebody hears a leader" is not "the leader has a quorum". With five nodes, n5 dead and leader
       n4 linked only to n2: n4 cannot commit, but n2 keeps hearing it, so n1 and n3 never get n2's

@@ -9,7 +9,7 @@ question:
   zh: "滚动升级时一部分节点开了 PreVote、一部分没有，会怎样？"
   en: "What if, during a rolling upgrade, some nodes have PreVote and others do not?"
   answer:
-    zh: "可能选不出 leader：一个节点 term 高而日志短，另一个 term 低而日志长，天真的实现里两者互相拒绝。拒绝时要让低的一方学到高的 term。"
+    zh: "可能选不出 leader：一个节点 term 高而日志短，另一个 term 低而日志长，考虑不周的实现里两者互相拒绝。拒绝时要让低的一方学到高的 term。"
     en: "An election may not succeed: one node has a larger term and a shorter log, another a smaller term and a longer log, and naive implementations refuse each other. Refusals must teach the larger term."
   why:
     zh: |

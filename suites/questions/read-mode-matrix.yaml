@@ -14,14 +14,15 @@ question:
     zh: |
       “读到最新”需要两个证明：在读请求到达之后，回答者（或它询问的 leader）仍是 leader；并且它的状态机
       已应用到当时已提交的位置。
-      三种方式给出第一个证明：一条日志、一轮多数派心跳、或时钟。本地读两个都没有：leader 只在被取代时
-      出错，follower 没有故障也会落后。
+      三种方式给出第一个证明：一条日志、一轮多数派心跳、或时钟。本地读两个都没有：leader 在被取代时、
+      或刚上任还没在本 term 提交时会出错，follower 没有故障也会落后。
       读并不需要“经过所有 follower”，需要的是多数派的确认，数据在一个节点读；lease 连确认也省掉。
     en: |
       "The latest" needs two proofs: whoever answers (or the leader it asks) still leads after the
       read arrived, and its state machine has applied what was committed then.
       A log entry, a round of heartbeats to a majority, or a clock give the first one. A local read
-      gives neither: a leader errs when it has been deposed, a follower lags without any fault.
+      gives neither: a leader errs when it has been deposed, or before it has committed in its term.
+      A follower lags without any fault.
       Reads need not pass all followers. A majority confirms and the data is read at one node; a lease
       saves the confirmation too.
   sources: ["paper 8", "thesis 6.4"]

@@ -8,7 +8,7 @@ question:
   zh: "如果 C-new 不包含 Leader，使 Leader 在其日志存储了 C-new 时就立即下台，这种方法可能发生的最坏情况是什么？"
   en: "If C-new does not contain the leader and it steps down as soon as C-new is in its log: what is the worst case?"
   answer:
-    zh: "最坏是永远停住：只有它的日志里有 C-new，别人当选不了，而它一当选又下台。它不会造成不一致，只是失去活性；所以要等 C-new 提交（不是“提及”）之后再下台。"
+    zh: "最坏是永远停住：只有它的日志里有 C-new，别人当选不了，而它一当选又下台。它不会造成不一致，只是失去活性；所以要等 C-new 提交之后再下台。"
     en: "The worst case is a cluster that stalls for ever: C-new is in its log only, nobody else can win, and whenever it wins it resigns. Nothing becomes inconsistent; so it steps down only when C-new is committed."
   why:
     zh: |
@@ -17,6 +17,7 @@ question:
       如果规则是“日志说自己不是成员就不能参选”，也是同样的结果。旧成员多而且都在时，通常只是多几次选
       举。
       在这段时间里，leader 管理着不包含自己的集群：它复制日志，但计数时不算自己。
+      运行里的“永远”是 1.2 秒（十个选举超时）没有写被确认；两个对照格在这段时间里都恢复了。
     en: |
       Two nodes, the leader n1 is removed, and C-new is only at n1. n2 counts by the old configuration
       and needs n1's vote, which n1 refuses as its log is newer. n1 must win and send C-new to n2.
@@ -24,6 +25,7 @@ question:
       members that are up it costs some elections.
       Meanwhile the leader manages a cluster that it is not in: it replicates, and does not count
       itself.
+      In these runs, "for ever" is 1.2 s without a write, or ten election timeouts. Two other cells recover in that time.
   sources: ["paper 6", "thesis 4.2.2"]
 system:
   use: raftkv

@@ -5,7 +5,7 @@ name: removed-server-disrupts
 question:
   group: G
   asked: [S3-013]
-  zh: "删除节点之后，被移除的节点会打扰集群吗？"
+  zh: "删除节点之后，被移除的节点会干扰集群吗？"
   en: "Does a server that was removed disturb the cluster?"
   answer:
     zh: "会：它收不到心跳，不断增大 term 参选，让 leader 一次次下台。PreVote（含“没有听到 leader”的条件）或 leader stickiness 可以挡住。"

@@ -15,11 +15,13 @@ question:
       3 个里死了 1 个，先加一个投票成员：活的旧成员 2 个加上新的才够 3 个，连“撤销这次添加”也提交不
       了。
       先删：2 个成员要 2 个，能进行，但这段时间不能再坏任何一个。
+      没有 learner 时，先移除坏节点，再加入新节点。etcd 的 FAQ 也这样建议。
     en: |
       With one of three dead, a voter added first makes it 2 live old members plus the new one for a
       majority of 3; if the new one cannot be reached, even undoing the addition cannot be committed.
-      Removing first leaves two members that are both needed: it works, and bears no failure
+      Removing first leaves two members that are both needed: it works, and tolerates no failure
       meanwhile.
+      Without learners, remove the dead member first and then add its replacement. etcd's FAQ says the same.
   sources: ["thesis 4.2.1", "etcd, strict reconfiguration check"]
 system:
   use: raftkv

@@ -50,6 +50,10 @@ steps:
   - put: { at: n1, key: j, value: 2, expect: ok }
   - heal: n1 <-> n2
   - wait: commit(n2) >= 2
+  - wait: last_log(n2) = last_log(n1)
+  - elect: n2
+  - put: { at: n2, key: m, value: 3, expect: ok }
+  - get: { at: n2, key: j, expect: ok }
 checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
 matrix:
   - cell: follower
@@ -60,7 +64,7 @@ matrix:
     expect: safe
   - cell: leader
     rules: { restart_role: leader, leader_disk: parallel }
-    expect: { violates: [log-matching, state-machine-safety, leader-completeness, lost-commits, linearizable] }
+    expect: { violates: [lost-commits, linearizable, log-matching, state-machine-safety, leader-completeness] }
   # Nobody else has seen the first entry 2/1, so no harm follows. But two commands had this index and term, and nothing is gained.
   - cell: leader-before-send
     rules: { restart_role: leader, leader_disk: before_send }

@@ -81,7 +81,7 @@ matrix:
   - cell: configured
     rules: { node_identity: configured }
     values: { start: heard }
-    expect: { violates: [leader-completeness, state-machine-safety, lost-commits, linearizable, log-matching, vote-once, election-safety] }
+    expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety, log-matching, vote-once, election-safety] }
   # The copy does not know that it is one, and may well vote a second time; n3 does not listen to it.
   - cell: identified
     rules: { node_identity: data_dir_uuid }
@@ -92,4 +92,4 @@ matrix:
   - cell: identified-by-nobody-there
     rules: { node_identity: data_dir_uuid }
     values: { start: unheard }
-    expect: { violates: [leader-completeness, state-machine-safety, lost-commits, linearizable, log-matching, vote-once, election-safety] }
+    expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety, log-matching, vote-once, election-safety] }

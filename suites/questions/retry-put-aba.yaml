@@ -6,7 +6,7 @@ question:
   group: F
   asked: [S0-108, S2-019]
   zh: "get put线性一致性怎么实现的？put 是幂等的，重试就不用去重了吗？"
-  en: "A put is idempotent: may it be repeated without recognition?"
+  en: "A put is idempotent: may it be repeated without deduplication?"
   answer:
     zh: "不行。重试的旧 put 可能落在别人的新 put 之后，把值改回去：读到 1、2、又读到 1，这不是线性一致的。"
     en: "No. The repeated old put may come after a newer put of somebody else and set the value back: reads of 1, 2 and 1 again are not linearizable."

@@ -71,6 +71,9 @@ steps:
   # The third one comes back with the rules that it had, applies the same entries, and says what came of it.
   - start: n1
     label: back
+  # It has applied everything, so its own state must be the present one.
+  - wait: applied(n1) = applied(n3) or exited(n1)
+  - get: { at: n1, key: list, mode: local }
   - wait: event(n1, state, since = back)
 finish: as-is
 checks: [linearizable, state-hash-equal, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
@@ -83,11 +86,11 @@ matrix:
   - cell: one-of-three-new
     rules: { dedup_sessions: off, periodic_hash_check: on }
     values: { versions: new-is-n3 }
-    expect: { violates: [state-hash-equal, linearizable] }
+    expect: { violates: [linearizable, state-hash-equal] }
   - cell: two-of-three-new
     rules: { dedup_sessions: off, periodic_hash_check: on }
     values: { versions: new-are-n2-and-n3 }
-    expect: { violates: [state-hash-equal] }
+    expect: { violates: [linearizable, state-hash-equal] }
   - cell: all-new
     rules: { dedup_sessions: off, periodic_hash_check: on }
     values: { versions: all-new }

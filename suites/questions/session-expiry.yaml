@@ -82,4 +82,4 @@ matrix:
   - cell: ended-by-local-clocks
     rules: { session_expiry: local_clock, session_timeout: 300ms }
     values: { client: d }
-    expect: { violates: [state-hash-equal, linearizable, lost-commits] }
+    expect: { violates: [lost-commits, linearizable, state-hash-equal] }

@@ -5,7 +5,7 @@ name: session-monotonic-reads
 question:
   group: E
   asked: [S0-215]
-  zh: "从leader读比较强，从follower读的时候怎么办（zk的FIFO队列和readIndex）"
+  zh: "轮流从不同的 follower 读，客户端怎样才不会读到更旧的状态？"
   en: "Reads at changing followers: how does a client at least not go back in time?"
   answer:
     zh: "客户端带上自己见过的最大 index，服务端应用到那里才回答。这样单个客户端读不会倒退、能读到自己的写，但客户端之间仍不是线性一致。"

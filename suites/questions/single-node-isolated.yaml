@@ -9,7 +9,7 @@ question:
   zh: "如果单机出现网络分区会出现什么后果，你应该怎样避免这些"
   en: "What if a single machine is partitioned away, and how is the damage avoided?"
   answer:
-    zh: "隔离的是 follower：没有停机，回来时若没有 PreVote 会引发一次选举。隔离的是 leader：停机约一次选举的时间，回来后成为 follower，尾部被修复。"
+    zh: "隔离的是 follower：服务不中断，回来时若没有 PreVote 会引发一次选举。隔离的是 leader：服务中断约一次选举的时间，回来后成为 follower，尾部被修复。"
     en: "A follower: no outage, but an election on its return without PreVote. The leader: an outage of about one election; it returns as a follower and its tail is repaired."
   why:
     zh: |

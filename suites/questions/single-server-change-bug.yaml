@@ -47,10 +47,14 @@ procedures:
             - partition: [[n1, n4, n5], [n2, n3]]
             - wait: role(n1) = follower
             - elect: n1
-      - put: { at: n1, key: x, value: 2, expect: ok }
+      - put: { at: n1, key: y, value: 2, expect: ok }
       - heal: all
       - wait: role(n2) = follower
       - get: { at: n1, key: x, expect: ok }
+      # A leader that has committed in its term takes the change that was refused.
+      - if: failed(removal)
+        then:
+          - remove-member: { at: n1, node: n4 }
   # The same with three members: n1 adds n4, n2 removes n3.
   three:
     steps:
@@ -65,7 +69,7 @@ procedures:
             - partition: [[n1, n3, n4], [n2]]
             - wait: role(n1) = follower
             - elect: n1
-      - put: { at: n1, key: x, value: 2, expect: ok }
+      - put: { at: n1, key: y, value: 2, expect: ok }
       - heal: all
       - wait: role(n2) = follower
       - get: { at: n1, key: x, expect: ok }
@@ -78,12 +82,12 @@ procedures:
       - campaign: n2
       - wait: role(n2) = leader@2 and term(out) = 2
       - cut: n2 <-> out
-      - parallel:
-          - - remove-member: { at: n2, node: out, expect: any }
-          - - begin: { put: { at: n2, key: x, value: 1, timeout: 400ms }, as: w }
-            - wait: acked(w)
-              within: 300ms
-              else: []
+      - begin: { remove-member: { at: n2, node: out }, as: removal }
+      - wait: ${{ removal }}
+      - begin: { put: { at: n2, key: x, value: 1, timeout: 400ms }, as: w }
+      - wait: acked(w)
+        within: 300ms
+        else: []
 steps:
   - campaign: n1
   - wait: role(n1) = leader@1
@@ -94,20 +98,20 @@ checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, l
 matrix:
   - cell: guarded
     rules: { config_requires_current_term_commit: true, noop_on_election: true }
-    values: { story: four }
+    values: { story: four, removal: failed(removal) }
     expect: safe
   - cell: unguarded
     rules: { config_requires_current_term_commit: false, noop_on_election: false }
-    values: { story: four }
+    values: { story: four, removal: "config_index(n2) > base" }
     expect: { violates: [linearizable, lost-commits, leader-completeness, state-machine-safety] }
   # An empty entry alone does not help: nobody waits for it.
   - cell: unguarded-with-no-op
     rules: { config_requires_current_term_commit: false, noop_on_election: true }
-    values: { story: four }
+    values: { story: four, removal: "config_index(n2) > base" }
     expect: { violates: [linearizable, lost-commits, leader-completeness, state-machine-safety] }
   # From an odd number of members, any two such changes have majorities that meet.
   - cell: three-unguarded
     nodes: 3
     rules: { config_requires_current_term_commit: false, noop_on_election: false }
-    values: { story: three }
+    values: { story: three, removal: "config_index(n2) > base" }
     expect: safe

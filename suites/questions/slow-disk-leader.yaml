@@ -8,8 +8,8 @@ question:
   zh: "一个节点的磁盘很慢（fail-slow）会怎样？"
   en: "What does one slow disk do?"
   answer:
-    zh: "慢的是 follower：几乎没有影响。慢的是 leader：心跳正常，所以不会换 leader，但所有写都变慢，除非它因磁盘慢而主动下台或转移。"
-    en: "At a follower, next to nothing. At the leader heartbeats go on, so nobody replaces it, while every write is slow, unless it steps down or hands over because of its disk."
+    zh: "慢的是 follower：几乎没有影响。慢的是 leader：心跳正常，所以不会换 leader；若它先写盘再发送，所有写都变慢，直到它主动下台或转移。"
+    en: "At a follower, next to nothing. At the leader, heartbeats go on, so nobody replaces it. If it writes before it sends, every write is slow until it steps down or hands over."
   why:
     zh: |
       5 个节点里两个 follower 慢也不影响，多数还有三个。leader 若并行写盘，可以靠 follower 提交，比先

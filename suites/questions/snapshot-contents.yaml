@@ -101,7 +101,7 @@ matrix:
   - cell: no-config
     rules: { snapshot_contents: no_config }
     values: { story: members }
-    expect: { violates: [vote-once, election-safety, linearizable, lost-commits, log-matching, leader-completeness, state-machine-safety] }
+    expect: { violates: [lost-commits, linearizable, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety] }
   - cell: full-sessions
     rules: { snapshot_contents: full }
     values: { story: sessions }

@@ -6,7 +6,7 @@ question:
   group: H
   asked: [S0-136, S0-152, S2-034, S2-035, S2-033]
   zh: "Raft算法-快照存储需要注意什么？"
-  en: "What is to be minded when a snapshot is stored?"
+  en: "What must you get right when you store a snapshot?"
   answer:
     zh: "写临时文件，fsync，改名，fsync 目录。直接覆盖旧快照，或改名前不 fsync，崩溃后可能两份都不可用。"
     en: "Write a temporary file, fsync, rename, fsync the directory. To overwrite the old one in place, or to rename before the fsync, may leave neither usable after a crash."

@@ -106,7 +106,7 @@ matrix:
   - cell: installed-without-members
     rules: { snapshot_contents: no_config }
     values: { story: installed }
-    expect: { violates: [election-safety, linearizable, log-matching, leader-completeness, state-machine-safety] }
+    expect: { violates: [linearizable, election-safety, log-matching, leader-completeness, state-machine-safety] }
   - cell: taken-of-what-is-applied
     rules: { snapshot_at: applied }
     values: { story: uncommitted }
@@ -114,4 +114,4 @@ matrix:
   - cell: taken-of-the-whole-log
     rules: { snapshot_at: last_log }
     values: { story: uncommitted }
-    expect: { violates: [commit-monotonic, linearizable, log-matching, leader-completeness, state-machine-safety] }
+    expect: { violates: [linearizable, commit-monotonic, log-matching, leader-completeness, state-machine-safety] }

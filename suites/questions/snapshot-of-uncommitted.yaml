@@ -5,7 +5,7 @@ name: snapshot-of-uncommitted
 question:
   group: H
   asked: [S3-018, S0-141, S1-010, S2-024, S3-012]
-  zh: "只能对已经提交的日志记录进行snapshot"
+  zh: "为什么只能对已提交的日志做快照？"
   en: "Why may only committed entries go into a snapshot?"
   answer:
     zh: "因为快照取代了日志，不能再回滚；未提交的日志可能被新 leader 覆盖。准确地说，快照到“已应用”的位置为止。"

@@ -16,7 +16,7 @@ question:
       校验失败就丢弃重传，代价只是时间。这里不看标识就存的做法也没有造成错误：快照文件自己的校验和发现了缺
       口；没有这一层，就会得到错的状态。
     en: |
-      Parts may be lost, doubled or reordered, and the receiver may crash in between; the temporary
+      Parts may be lost, duplicated or reordered, and the receiver may crash in between; the temporary
       file is no snapshot until it is verified.
       What does not verify is dropped and sent again; that costs only time. Here even a receiver that
       stores every part unseen comes to no harm, because the file has checksums of its own; without

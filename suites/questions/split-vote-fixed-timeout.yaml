@@ -14,7 +14,7 @@ question:
     zh: |
       随机的是选举超时本身，每次重置都重新抽取；不是“心跳加随机值”，心跳是定期的，也不是超时之后再随机
       等一段。
-      论文图 16：没有随机时选举总是超过 10 秒；加 5 毫秒的随机，停机时间的中位数是 287 毫秒。
+      论文图 16：没有随机时选举总是超过 10 秒；加 5 毫秒的随机，中断时间的中位数是 287 毫秒。
       真实进程自带抖动，所以比较的是与随机情形的倍数，而不是某个固定的秒数。
     en: |
       What is random is the election timeout itself, drawn anew at each reset. It is not heartbeat

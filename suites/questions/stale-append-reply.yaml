@@ -75,4 +75,4 @@ matrix:
     expect: safe
   - cell: unchecked
     rules: { reply_term_check: false }
-    expect: { violates: [leader-completeness, state-machine-safety, lost-commits, linearizable] }
+    expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety] }

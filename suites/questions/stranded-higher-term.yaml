@@ -10,7 +10,7 @@ question:
   zh: "回来的节点 term 比 leader 高，既拒绝 leader 又选不上，会一直掉队吗？"
   en: "A node returns with a larger term than the leader's: it refuses the leader and is ignored when it campaigns. Is it stranded?"
   answer:
-    zh: "有 stickiness 或 CheckQuorum 而实现天真时会：集群带着少一个节点运行，再坏一个就停。它应当用更高的 term 回答 leader，让 leader 让出后重选。"
+    zh: "有 stickiness 或 CheckQuorum 而实现考虑不周时会：集群带着少一个节点运行，再坏一个就停。它应当用更高的 term 回答 leader，让 leader 让出后重选。"
     en: "With stickiness or CheckQuorum and a naive implementation, yes: the cluster runs one node short, and the next failure stops it. It should answer the leader with its larger term, so that the leader steps down and an election follows."
   why:
     zh: |

@@ -35,7 +35,7 @@ steps:
   - cut: n1 <-> n2
   - hold-messages: { type: [append-entries, heartbeat], from: n1, to: n3 }
     label: late
-  - begin: { put: { at: n1, key: k, value: 1 }, as: a }
+  - begin: { put: { at: n1, key: m, value: 1 }, as: a }
   - wait: log(n1) = [1] and held_back(late) >= 1
   # Meanwhile n2 and n3 commit one of term 2.
   - campaign: n2
@@ -62,4 +62,4 @@ matrix:
     expect: safe
   - cell: unchecked
     rules: { term_check: false }
-    expect: { violates: [state-machine-safety, leader-completeness, lost-commits, linearizable] }
+    expect: { violates: [lost-commits, linearizable, state-machine-safety, leader-completeness] }

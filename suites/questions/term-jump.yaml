@@ -19,7 +19,7 @@ question:
       Terms are only compared, so it does not matter how many are skipped; the large one spreads to all
       nodes.
       What is run here is 2^62, and the step beyond 2^63-1, the largest number with a sign. After 2^64-1
-      there is no next term: nobody stands any more, and once the leader dies an operator is needed. In
+      there is no next term: no node campaigns any more, and once the leader dies an operator is needed. In
       normal operation it is never reached, so it means damaged disk or memory.
   sources: ["derived from paper 5.1"]
 system:

@@ -8,11 +8,11 @@ question:
   zh: "raft在选举时不能正常对外提供服务，这影响大吗？"
   en: "There is no service during an election: does that matter?"
   answer:
-    zh: "停机约为一个随机的选举超时加几次往返，默认参数下是几百毫秒；计划内的停机先转移 leader，只要约一次往返。"
-    en: "The outage is about one random election timeout plus a few round trips, some hundred milliseconds with common settings. A planned stop that hands leadership over first costs about a round trip."
+    zh: "有影响：服务中断约一个选举超时加几次往返。论文的 150–300 ms 超时下是几百毫秒；etcd 默认 1–2 秒，TiKV 默认 10 秒以上。计划内的维护先转移 leader，只要约一次往返。"
+    en: "Yes. The outage is one election timeout plus a few round trips: some hundred milliseconds with the paper's 150 to 300 ms, 1 to 2 s with etcd's defaults, and 10 s or more with TiKV's. A planned stop that hands leadership over first costs about one round trip."
   why:
     zh: |
-      大部分时间花在“发现”上，所以缩短超时能缩短停机，但太短会引起不必要的选举。
+      大部分时间花在“发现”上，所以缩短超时能缩短中断，但太短会引起不必要的选举。
       客户端看到的是延迟变长或结果未知，要用同一个序号重试，不能当作失败。
     en: |
       Most of it is detection: shorter timeouts shorten the outage until they start needless

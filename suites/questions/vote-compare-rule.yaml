@@ -134,7 +134,7 @@ matrix:
   - cell: longest-log-index-only
     rules: { vote_compare: index_only }
     values: { story: longest-log }
-    expect: { violates: [leader-completeness, state-machine-safety, lost-commits, linearizable] }
+    expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety] }
   - cell: same-term-raft
     rules: { vote_compare: raft }
     values: { story: same-term }
@@ -142,7 +142,7 @@ matrix:
   - cell: same-term-term-only
     rules: { vote_compare: term_only }
     values: { story: same-term }
-    expect: { violates: [leader-completeness, state-machine-safety, lost-commits, linearizable] }
+    expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety] }
   - cell: crossed-raft
     rules: { vote_compare: raft }
     values: { story: crossed }

@@ -1,5 +1,5 @@
 # Two nodes stand for election in the same term and ask each other. What does a candidate do with its own vote?
-# What must be seen: two leaders where it counts a vote that it has not recorded; fewer failures borne where it counts none.
+# What must be seen: two leaders where it counts a vote that it has not recorded; fewer failures tolerated where it counts none.
 version: 1
 name: vote-self-first
 question:
@@ -17,7 +17,7 @@ question:
       个 term 可能有两个 leader。
     en: |
       With 3 nodes a candidate that does not vote for itself needs both others, so no failure is
-      borne. Voting for itself is for availability.
+      tolerated. Voting for itself is for availability.
       Safety asks that one vote per term holds for its own vote too: if it is counted, votedFor must
       say so on disk, or a term can have two leaders.
   sources: ["paper 5.2"]
@@ -91,7 +91,7 @@ matrix:
   - cell: each-other-count-not-recorded
     rules: { vote_self: count_not_recorded }
     values: { story: each-other, down: n3, voted: voted_for(n2) = 1/n1 }
-    expect: { violates: [vote-once, election-safety, log-matching, leader-completeness, state-machine-safety, lost-commits, linearizable] }
+    expect: { violates: [lost-commits, linearizable, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety] }
   - cell: two-of-3-yes
     rules: { vote_self: yes }
     values: { story: some-down, down: [n3], voted: voted_for(n2) = 1/n1 }

@@ -21,7 +21,7 @@ question:
       which lacks x; x is lost.
       With metadata only: W refuses B, which is safe, but nobody has the data until A returns. With
       the full log and leave to lead for a while: W gives x to B and hands over, safe and live.
-      So 2+1 with a metadata witness bears a failure only while the other data node is up to date; 4+1
+      So 2+1 with a metadata witness tolerates a failure only while the other data node is up to date; 4+1
       has more room.
   sources: ["braft pull request 398", "TiKV RFC 106"]
 system:

@@ -9,14 +9,14 @@ question:
   en: "Must a write always go to the leader?"
   answer:
     zh: "可以发给任何节点，它重定向或转发；但排序和提交都由 leader 做。转发增加了一个会重试的环节，所以更需要去重。"
-    en: "It may be sent to any node, which redirects or forwards it; but the leader orders and commits it. Forwarding adds another party that repeats requests, so recognition is needed all the more."
+    en: "It may be sent to any node, which redirects or forwards it; but the leader orders and commits it. Forwarding adds another party that repeats requests, so deduplication is needed all the more."
   why:
     zh: |
       转发的 follower 在 leader 提交之后、回复之前崩溃，客户端会重试；没有去重就执行两次。
       重定向少一跳，由客户端记住 leader；转发对客户端简单，多一跳延迟。
     en: |
       If the forwarding follower dies after the leader committed, the client repeats; without
-      recognition it is executed twice.
+      deduplication it is executed twice.
       Redirection saves a hop and the client remembers the leader; forwarding is simpler for clients
       and costs a hop.
   sources: ["thesis 6.2"]

@@ -8,7 +8,7 @@ question:
   zh: "已被移除的节点带着旧数据重新启动会怎样？"
   en: "A removed node restarts with its old data and its old list of members: what happens?"
   answer:
-    zh: "它以为自己还是成员，会参选打扰集群，PreVote 或 stickiness 能挡住。若一个现任成员的数据也回到从前，几个旧成员就能凑成从前的多数，这不安全。"
+    zh: "它以为自己还是成员，会参选干扰集群，PreVote 或 stickiness 能挡住。若一个现任成员的数据也回到从前，几个旧成员就能凑成从前的多数，这不安全。"
     en: "It believes that it is a member and campaigns, which PreVote or stickiness stops. If the data of a present member goes back as well, old members make a majority of long ago, and that is unsafe."
   why:
     zh: |

@@ -3,7 +3,7 @@
 //! Invariant: a node starts again with the latest configuration of what its disk kept, which may be an older one than it had
 //! before. Where in the log that stands is known only if it is the one that it had.
 
-use crate::trace::{ConfigState, PackedTrace, TraceEvent, TraceEventKind, TracedNode};
+use crate::trace::{ConfigState, PackedTrace, SnapshotState, Span, TraceEvent, TraceEventKind, TracedNode};
 
 /// Who counts: one set, or two of which both need a majority.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -15,6 +15,11 @@ pub(super) struct VoterSets {
 }
 
 impl VoterSets {
+    /// The sets of a line, without their place in the log.
+    pub(super) fn of(trace: &PackedTrace, members: Span, outgoing: Span) -> Self {
+        Self { index: 0, members: trace.list(members).to_vec(), outgoing: trace.list(outgoing).to_vec() }
+    }
+
     /// Whether these nodes are a majority of each part.
     pub(super) fn is_quorum(&self, nodes: &[TracedNode]) -> bool {
         let majority = |members: &[TracedNode]| {
@@ -60,11 +65,14 @@ pub(super) struct TracedConfigurations {
     pub(super) latest: Option<(VoterSets, usize)>,
     /// The latest that it knows to be committed.
     pub(super) committed: Option<VoterSets>,
+    /// The position of its last event, if that told of a committed configuration.
+    just_committed: Option<usize>,
 }
 
 impl TracedConfigurations {
     /// Takes in the event of the node at this position.
     pub(super) fn observe(&mut self, trace: &PackedTrace, position: usize, event: &TraceEvent) {
+        let just_committed = self.just_committed.take();
         match event.what {
             TraceEventKind::Boot(boot) => {
                 let members = trace.list(boot.members).to_vec();
@@ -74,9 +82,14 @@ impl TracedConfigurations {
                 let outgoing = trace.list(boot.outgoing).to_vec();
                 let found = VoterSets { index: 0, members, outgoing };
                 if !self.latest.as_ref().is_some_and(|(known, _)| known.same_sets(&found)) {
+                    // The members of the first start need no commit.
+                    self.committed = (boot.last_index == 0).then(|| found.clone());
                     self.latest = Some((found, position));
-                    self.committed = None;
                 }
+            }
+            // The line before told the configuration that the node has from now on. Its index may be lower than the last one.
+            TraceEventKind::Snapshot(SnapshotState::Installed, ..) if just_committed.is_some() => {
+                self.latest = self.committed.clone().zip(just_committed)
             }
             TraceEventKind::Config(config) => {
                 let found = VoterSets {
@@ -86,6 +99,7 @@ impl TracedConfigurations {
                 };
                 if config.state == ConfigState::Commit {
                     self.committed = Some(found.clone());
+                    self.just_committed = Some(position);
                 }
                 let newer = self.latest.as_ref().is_none_or(|(known, _)| found.index >= known.index);
                 if newer || config.state == ConfigState::Rollback {

@@ -8,15 +8,18 @@ mod by_index;
 mod by_key;
 mod commit_has_quorum;
 mod commit_monotonic;
+mod config_in_log;
 mod configurations;
 mod converges;
 mod delivery;
 mod durable_before_ack;
 mod echoes;
+mod election_has_quorum;
 mod election_safety;
 mod evidence;
 mod exactly_once;
 mod isolation;
+mod keeps_promises;
 mod leader_append_only;
 mod leader_completeness;
 mod lease_overlap;
@@ -125,6 +128,9 @@ static REGISTRY: &[PropertyKind] = &[
     durable_before_ack::KIND,
     quorum_overlap::KIND,
     lease_overlap::KIND,
+    election_has_quorum::KIND,
+    keeps_promises::KIND,
+    config_in_log::KIND,
 ];
 
 /// Packs the history, which is all that this property looks at, and judges it.

@@ -38,6 +38,13 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
                 roles.insert(event.node, (TracedRole::Follower, event.term, position));
                 continue;
             }
+            // A candidate that stands again keeps its role, so the trace tells the new term only.
+            TraceEventKind::Term => {
+                if let Some(known @ (TracedRole::Candidate, ..)) = roles.get_mut(&event.node) {
+                    *known = (TracedRole::Candidate, event.term, position);
+                }
+                continue;
+            }
             TraceEventKind::Role(role, _) => role,
             _ => continue,
         };

@@ -13,7 +13,7 @@ mod read;
 
 pub use packed::{Events, PackedTrace};
 pub use parse::{TraceBuilder, TraceError};
-pub use read::{ReadTraces, TraceReadError, TraceSource, read};
+pub use read::{ReadTraces, TraceReadError, TraceSource, read, read_at_speed};
 
 /// One log entry as a node names it: two entries are the same if and only if all three fields are equal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -5,6 +5,7 @@
 //! [`Trace::torn`]. Any other damage is an error with line and column. Unknown fields and events are accepted.
 
 use std::borrow::Cow;
+use std::num::NonZeroU64;
 
 use rustc_hash::FxHashMap;
 use serde::Deserialize;
@@ -53,11 +54,18 @@ impl TraceParser {
 #[derive(Debug, Default)]
 pub struct TraceBuilder {
     origin: u64,
+    /// How much faster the clock of the run goes than that of the traces.
+    speed: Option<NonZeroU64>,
     trace: Trace,
     names: FxHashMap<String, TracedNode>,
 }
 
 impl TraceBuilder {
+    /// The same builder for a run whose clock goes so many times as fast as that of the traces.
+    pub(super) fn at_speed(self, speed: u64) -> Self {
+        TraceBuilder { speed: NonZeroU64::new(speed), ..self }
+    }
+
     /// A builder for a run that started at `origin`, in nanoseconds of the clock of the traces.
     pub fn new(origin: u64) -> Self {
         TraceBuilder { origin, ..Self::default() }
@@ -157,7 +165,7 @@ impl TraceBuilder {
             Some(host) => self.node(&format!("{} on {host}", line.n)),
         };
         let what = self.what(line);
-        let time = time.saturating_sub(self.origin);
+        let time = time.saturating_sub(self.origin).saturating_mul(self.speed.map_or(1, NonZeroU64::get));
         self.trace.events.push(TraceEvent { time, node, term: line.term, what });
     }
 

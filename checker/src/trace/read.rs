@@ -51,8 +51,20 @@ pub enum TraceReadError {
 
 /// Reads the traces of a run that started at `origin`, in nanoseconds of their clock, each with a thread of its own.
 pub fn read(origin: u64, sources: Vec<TraceSource<'_>>, budget: &Budget<'_>) -> ReadTraces {
+    read_at_speed(origin, 1, sources, budget)
+}
+
+/// The same for a run whose clock went `speed` times as fast as that of the traces. Events get the times of the run.
+pub fn read_at_speed(
+    origin: u64,
+    speed: u64,
+    sources: Vec<TraceSource<'_>>,
+    budget: &Budget<'_>,
+) -> ReadTraces {
     std::thread::scope(|scope| {
-        let feeds = sources.into_iter().map(|source| Feed::start(scope, Reader::new(origin, source)));
+        let feeds = sources
+            .into_iter()
+            .map(|source| Feed::start(scope, Reader::new(TraceBuilder::new(origin).at_speed(speed), source)));
         merge(feeds.collect(), budget)
     })
 }
@@ -71,9 +83,9 @@ struct Reader<'s> {
 }
 
 impl<'s> Reader<'s> {
-    fn new(origin: u64, source: TraceSource<'s>) -> Self {
+    fn new(builder: TraceBuilder, source: TraceSource<'s>) -> Self {
         let file = TraceParser::new(&source.name, source.host.as_deref());
-        Self { builder: TraceBuilder::new(origin), source: Some((source, file)), line: Vec::new() }
+        Self { builder, source: Some((source, file)), line: Vec::new() }
     }
 
     fn fill(&mut self) -> Result<(), TraceReadError> {

@@ -22,6 +22,8 @@ pub(crate) struct Tracer(std::convert::Infallible);
 pub(crate) struct TracerSocket(std::convert::Infallible);
 
 impl NodeClock {
+    pub(crate) fn speed_up<'a>(_: impl Iterator<Item = &'a Self>, _: u32) {}
+
     /// Says why there are none.
     pub fn new() -> io::Result<Self> {
         Err(io::Error::new(io::ErrorKind::Unsupported, WHY))

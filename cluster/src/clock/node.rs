@@ -34,6 +34,8 @@ pub struct NodeClock {
 
 #[derive(Debug)]
 struct Book {
+    /// The clocks without any fault. Settings and states are relative to them.
+    base: [ClockRecord; CLOCKS.len()],
     records: [ClockRecord; CLOCKS.len()],
     /// The version that the last change of each family made, and its instant.
     versions: [u64; 2],
@@ -43,8 +45,31 @@ struct Book {
 impl NodeClock {
     /// True clocks, for a node that is about to be started.
     pub fn new() -> io::Result<Self> {
-        let book = Book { records: [ClockRecord::TRUE; CLOCKS.len()], versions: [1; 2], instants: [None; 2] };
+        let book = Book {
+            base: [ClockRecord::TRUE; CLOCKS.len()],
+            records: [ClockRecord::TRUE; CLOCKS.len()],
+            versions: [1; 2],
+            instants: [None; 2],
+        };
         Ok(Self { page: Arc::new(ClockPage::new()?), book: Mutex::new(book) })
+    }
+
+    /// Lets these clocks go `speed` times as fast from now on, all alike. Call this before their nodes start.
+    pub(crate) fn speed_up<'a>(clocks: impl Iterator<Item = &'a Self>, speed: u32) {
+        let base = CLOCKS.map(now).map(|now| {
+            ClockRecord {
+                boundary: now,
+                after: now,
+                speed_after: SPEED_ONE * u64::from(speed),
+                ..ClockRecord::TRUE
+            }
+            .without_before()
+        });
+        for clock in clocks {
+            let mut book = clock.book.lock().unwrap_or_else(PoisonError::into_inner);
+            (book.base, book.records) = (base, base);
+            clock.page.publish(&base);
+        }
     }
 
     /// Starts the tracer of a process that is about to be started.
@@ -72,7 +97,7 @@ impl NodeClock {
             let instant = Instant::now() + LEAD;
             for clock in clocks(family) {
                 let boundary = now(CLOCKS[clock]) + LEAD.as_nanos() as u64;
-                records[clock] = changed(&book.records[clock], boundary, setting);
+                records[clock] = changed(&book.records[clock], &book.base[clock], boundary, setting);
             }
             if instant.saturating_duration_since(Instant::now()) < MARGIN {
                 continue;
@@ -113,10 +138,11 @@ impl NodeClock {
         let first = clocks(family)[0];
         let record = &book.records[first];
         let real = now(CLOCKS[first]).max(record.boundary);
-        let speed = record.speed_after;
+        let base = &book.base[first];
+        let speed = record.speed_after / (base.speed_after / SPEED_ONE);
         let version = book.versions[family as usize];
         ClockState {
-            offset_ns: record.steady(real).wrapping_sub(real) as i64,
+            offset_ns: record.steady(real).wrapping_sub(base.steady(real)) as i64,
             speed_ppm: ((u128::from(speed) * u128::from(TRUE_SPEED_PPM) + u128::from(SPEED_ONE / 2)) >> 32)
                 as u32,
             strobing: record.strobe_period != 0,
@@ -204,22 +230,23 @@ fn clocks(family: ClockFamily) -> [usize; 2] {
 }
 
 /// The record of a clock that changes at this true time.
-fn changed(record: &ClockRecord, boundary: u64, setting: &ClockSetting) -> ClockRecord {
+fn changed(record: &ClockRecord, base: &ClockRecord, boundary: u64, setting: &ClockSetting) -> ClockRecord {
+    let factor = base.speed_after / SPEED_ONE;
     let after = match setting.shift {
         ClockShift::None => record.steady(boundary),
         ClockShift::By(ns) => record.steady(boundary).saturating_add_signed(ns),
-        ClockShift::ToTrue => boundary,
+        ClockShift::ToTrue => base.steady(boundary),
     };
     let speed = (u128::from(setting.speed_ppm) << 32) / u128::from(TRUE_SPEED_PPM);
     let (strobe_period, strobe_by) =
-        setting.strobe.map_or((0, 0), |strobe| (strobe.period_ns, strobe.by_ns as u64));
+        setting.strobe.map_or((0, 0), |strobe| (strobe.period_ns.div_ceil(factor), strobe.by_ns as u64));
     ClockRecord {
         boundary,
         origin: record.boundary,
         before: record.after,
         speed_before: record.speed_after,
         after,
-        speed_after: speed as u64,
+        speed_after: speed as u64 * factor,
         strobe_period,
         strobe_by,
     }
@@ -240,7 +267,7 @@ mod tests {
         let mut last = 0;
         for (step, speed) in speeds.into_iter().enumerate() {
             let boundary = 1_000_000 * (step as u64 + 1);
-            record = changed(&record, boundary, &setting(ClockShift::None, speed));
+            record = changed(&record, &ClockRecord::TRUE, boundary, &setting(ClockShift::None, speed));
             for real in (boundary - 500_000..boundary + 500_000).step_by(1_000) {
                 assert!(record.shows(real) >= last, "{speed} at {real}");
                 last = record.shows(real);
@@ -250,9 +277,10 @@ mod tests {
 
     #[test]
     fn a_wall_clock_comes_back_to_the_true_time() {
-        let fast = changed(&ClockRecord::TRUE, 1_000, &setting(ClockShift::By(-700), 3_000_000));
+        let fast =
+            changed(&ClockRecord::TRUE, &ClockRecord::TRUE, 1_000, &setting(ClockShift::By(-700), 3_000_000));
         assert_eq!(fast.shows(2_000), 3_300);
-        let healed = changed(&fast, 5_000, &ClockSetting::healed(ClockFamily::Wall));
+        let healed = changed(&fast, &ClockRecord::TRUE, 5_000, &ClockSetting::healed(ClockFamily::Wall));
         assert_eq!((healed.shows(4_999), healed.shows(5_000), healed.shows(9_000)), (12_297, 5_000, 9_000));
     }
 

@@ -7,6 +7,7 @@
 mod control;
 mod edits;
 mod node;
+mod pace;
 mod starting;
 
 use std::fs;
@@ -25,6 +26,7 @@ use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 
 use crate::client::Client;
+use crate::clock::NodeClock;
 use crate::disk::{Disk, DiskFault, FaultyStorage, Metadata};
 use crate::hosts::Hosts;
 use crate::limits::Limits;
@@ -38,6 +40,7 @@ use crate::start::StartAs;
 use crate::switch::SwitchErrors;
 use crate::system::{Direct, NodeId, NodeSpec, System, View};
 use node::{KnownHosts, NodeHost};
+pub use pace::Pace;
 
 /// The medium under the data directories.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -225,9 +228,23 @@ impl Cluster {
     pub async fn start(
         options: ClusterOptions,
     ) -> Result<(Arc<Self>, mpsc::UnboundedReceiver<NodeExited>), StartError> {
+        Self::start_at(Pace::default(), options).await
+    }
+
+    /// The same, with time that goes at another pace.
+    pub async fn start_at(
+        pace: Pace,
+        options: ClusterOptions,
+    ) -> Result<(Arc<Self>, mpsc::UnboundedReceiver<NodeExited>), StartError> {
         let deadline = Instant::now() + options.ready_timeout;
         let (exits, exits_receiver) = mpsc::unbounded_channel();
         let cluster = Self::prepare(&options, exits)?;
+        if let Err(error) = pace.set_tcp_timers(&cluster.hosts) {
+            tracing::warn!("TCP keeps its usual timers, so healed links come back late: {error}");
+        }
+        if pace.speed > 1 {
+            NodeClock::speed_up(cluster.nodes.iter().filter_map(|node| node.clock.as_ref()), pace.speed);
+        }
         for (position, node) in cluster.nodes[..cluster.members.len()].iter().enumerate() {
             if position > 0 {
                 tokio::time::sleep(cluster.system.start_interval()).await;

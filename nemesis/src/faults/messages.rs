@@ -145,7 +145,8 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
         "outgoing" => Direction::Outgoing,
         other => return Err(format!("`direction` is `incoming` or `outgoing`, not `{other}`")),
     };
-    let several = matches!(selector, Selector::Majority | Selector::Minority | Selector::All);
+    let several =
+        matches!(selector, Selector::Majority | Selector::Minority | Selector::All | Selector::Several(_));
     if direction == Direction::Outgoing && several {
         return Err(
             "`direction: outgoing` is of one node: `target` is `leader`, `any`, or a name such as `n2`"

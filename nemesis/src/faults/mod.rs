@@ -3,6 +3,7 @@
 mod add_member;
 mod campaign;
 mod cascade;
+mod change_members;
 mod clock;
 mod connections;
 mod corrupt_record;
@@ -76,6 +77,7 @@ pub fn registry() -> &'static [FaultKind] {
         take_snapshot::KIND,
         remove_member::KIND,
         add_member::KIND,
+        change_members::KIND,
         reconfigure::KIND,
         upgrade::KIND,
     ]

@@ -10,6 +10,7 @@
 //! * `majority`: a random split into a majority and all nodes that it can spare; both directions between them are cut.
 //! * `isolate-leader`: the leader alone. Skipped while no leader is known.
 //! * `isolate`: the node or nodes of `target`, each alone.
+//! * `split`: the nodes of `target` keep one another, and lose all other nodes.
 //! * `one-way`: the nodes of `target` lose one direction to all other nodes: `outgoing`, they hear and are not heard;
 //!   `incoming`, they are heard and do not hear. One of the list `direction` is drawn.
 //! * `bridge`: two halves that see one another only through one node in the middle.
@@ -40,7 +41,7 @@ use crate::snapshot::ClusterSnapshot;
 use crate::target::{Cut, Target};
 
 const SHAPES: &[&str] =
-    &["majority", "isolate-leader", "isolate", "one-way", "bridge", "ring", "groups", "clients"];
+    &["majority", "isolate-leader", "isolate", "one-way", "bridge", "ring", "groups", "clients", "split"];
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "partition",
@@ -54,7 +55,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             doc: "What is cut; each injection draws one of the list.",
         },
         FOR,
-        Setting { doc: "The nodes that `isolate`, `one-way` and `clients` are done to.", ..TARGET },
+        Setting { doc: "The nodes that `isolate`, `split`, `one-way` and `clients` are done to.", ..TARGET },
         Setting {
             name: "direction",
             kind: SettingType::List(&SettingType::Word(&["outgoing", "incoming"])),
@@ -83,6 +84,7 @@ enum Shape {
     Majority,
     IsolateLeader,
     Isolate,
+    Split,
     OneWay,
     Bridge,
     Ring,
@@ -106,7 +108,8 @@ struct Partition {
 
 fn needs(params: &Params) -> Requirements {
     let shapes = settings::words(params, "shape").unwrap_or_default();
-    let uses_target = shapes.iter().any(|shape| matches!(*shape, "isolate" | "one-way" | "clients"));
+    let uses_target =
+        shapes.iter().any(|shape| matches!(*shape, "isolate" | "split" | "one-way" | "clients"));
     let roles = shapes.contains(&"isolate-leader") || (uses_target && Selector::needs(params).roles);
     Requirements { roles, ..Requirements::default() }
 }
@@ -139,6 +142,7 @@ impl Shape {
             "majority" => (Shape::Majority, 3),
             "isolate-leader" => (Shape::IsolateLeader, 2),
             "isolate" => (Shape::Isolate, 2),
+            "split" => (Shape::Split, 2),
             "one-way" => (Shape::OneWay, 2),
             "bridge" => (Shape::Bridge, 3),
             "ring" => (Shape::Ring, 4),
@@ -204,6 +208,11 @@ impl Partition {
             Shape::OneWay => {
                 let direction = *self.directions.choose(rng).ok_or("no direction to draw from")?;
                 shape::one_way(&self.selector.select(snapshot, rng)?, direction, &nodes)
+            }
+            Shape::Split => {
+                let side = self.selector.select(snapshot, rng)?;
+                let rest = nodes.iter().copied().filter(|node| !side.contains(node)).collect();
+                shape::groups(&[side, rest], &nodes)
             }
             Shape::Bridge => shape::bridge(&nodes, rng),
             Shape::Ring => shape::ring(&nodes, rng),

@@ -48,7 +48,7 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
         Selector::Follower | Selector::Any | Selector::Healed | Selector::Named(_) => {
             Ok(Box::new(TransferLeader { selector }))
         }
-        Selector::Leader | Selector::Majority | Selector::Minority | Selector::All => {
+        Selector::Leader | Selector::Majority | Selector::Minority | Selector::All | Selector::Several(_) => {
             Err("`target` is the one node that is to lead next: `follower`, `any`, or a name such as `n2`"
                 .to_owned())
         }

@@ -73,7 +73,7 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
     }
     let selector = Selector::read(params, nodes)?;
     match selector {
-        Selector::Majority | Selector::Minority | Selector::All => {
+        Selector::Majority | Selector::Minority | Selector::All | Selector::Several(_) => {
             Err("`target` is one node: `leader`, `follower`, `any`, or a name such as `n2`".to_owned())
         }
         _ => Ok(Box::new(TwinOf { selector, stores })),

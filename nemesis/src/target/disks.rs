@@ -17,6 +17,13 @@ pub struct FaultyDisks {
     pub trouble: DiskFault,
 }
 
+impl FaultyDisks {
+    /// Whether the disks do everything right, only late.
+    pub(super) fn is_only_slow(&self) -> bool {
+        !stops_writing(&self.trouble) && self.trouble.flip_ppm == 0
+    }
+}
+
 impl Family for FaultyDisks {
     fn describe(&self) -> String {
         format!("{}: {}", list(&self.nodes), trouble_in_words(&self.trouble))

@@ -115,6 +115,16 @@ impl Target {
         self.family().processes()
     }
 
+    /// Whether the fault only changes the surroundings of its nodes: their clocks, or the speed of their disks. A fault of
+    /// another family may strike these nodes meanwhile.
+    pub fn is_ambient(&self) -> bool {
+        match self {
+            Target::Clocks(_) => true,
+            Target::DiskTroubled(disks) => disks.is_only_slow(),
+            _ => false,
+        }
+    }
+
     /// How many of its nodes the fault takes out at one time, at most.
     pub fn takes_out(&self) -> usize {
         self.family().takes_out()

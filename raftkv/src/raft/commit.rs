@@ -7,7 +7,7 @@
 use super::Raft;
 use super::ids::NodeId;
 use super::replication::RequestKind;
-use super::rules::{AckAt, ApplyAt, LeaderCountsSelf};
+use super::rules::{AckAt, ApplyAt, FollowerCommit, LeaderCountsSelf, MatchOrder};
 use super::trace::{CommitEvent, EventKind};
 use super::witness::EntryRetention;
 
@@ -22,7 +22,14 @@ impl Raft {
             LeaderCountsSelf::Immediately => self.log.last_index(),
         };
         let match_index = self.of_members(leading, own, 0, |progress| progress.match_index);
-        let Some(index) = self.replicated(match_index) else { return };
+        // Correct rule: "a majority of matchIndex[i] >= N" (figure 2).
+        let index = match self.rules.commit.match_order {
+            MatchOrder::Sorted => self.replicated(match_index),
+            MatchOrder::OnePass => middle_after_one_pass(
+                self.configuration().all_voters().into_iter().map(match_index).collect(),
+            ),
+        };
+        let Some(index) = index else { return };
         if index <= self.commit || !self.may_commit_by_counting(index) {
             return;
         }
@@ -47,6 +54,19 @@ impl Raft {
             self.trace(EventKind::Commit(CommitEvent { index, entry_term, acks }));
             self.configurations_committed(before);
         }
+    }
+
+    /// On a follower: takes the commit index that came with entries.
+    pub(super) fn follow_commit(&mut self, index: u64) {
+        // Correct rule: only "if leaderCommit > commitIndex" (figure 2). A late message, or a new leader, may know less.
+        if self.rules.commit.follower_commit == FollowerCommit::AsTold
+            && index < self.commit
+            && let Some(entry_term) = self.log.term(index)
+        {
+            self.commit = index;
+            self.trace(EventKind::Commit(CommitEvent { index, entry_term, acks: None }));
+        }
+        self.raise_commit(index, None);
     }
 
     /// Up to where the log may be applied.
@@ -144,4 +164,14 @@ impl Raft {
             self.answer_read(request, "log", index);
         }
     }
+}
+
+/// The value in the middle after one pass of swaps. That is the median only if at most one value stood too early.
+fn middle_after_one_pass(mut values: Vec<u64>) -> Option<u64> {
+    for at in 1..values.len() {
+        if values[at - 1] > values[at] {
+            values.swap(at - 1, at);
+        }
+    }
+    values.get(values.len().checked_sub(1)? / 2).copied()
 }

@@ -15,7 +15,9 @@ use super::io::Refusal;
 use super::log::{Payload, Position};
 use super::message::{Ballot, CampaignReason, Message, TermCheck, VoteReply, VoteRequest};
 use super::replication::{LeaderState, RequestKind};
-use super::rules::{LeaderHint, PreVote, Toggle, UncommittedOnElection, VoteCompare, VoteSelf, Votes};
+use super::rules::{
+    LeaderHint, LogOnNewTerm, PreVote, Toggle, UncommittedOnElection, VoteCompare, VoteReset, VoteSelf, Votes,
+};
 use super::trace::{EventKind, Role, VoteEvent};
 use super::{Raft, recovery};
 
@@ -253,6 +255,13 @@ impl Raft {
         self.trace_durable(EventKind::Vote(vote));
     }
 
+    /// Correct rule: "each server will vote for at most one candidate in a given term" (section 5.2), whatever happens in that term.
+    fn reset_vote_on(&mut self, occasion: VoteReset) {
+        if self.rules.vote.vote_reset == occasion {
+            self.voted_for = None;
+        }
+    }
+
     /// Whether this node keeps to its leader and ignores candidates.
     fn is_loyal(&self, now: Micros) -> bool {
         self.is_sticky() && self.hears_a_leader(now) || self.is_bound(now)
@@ -292,6 +301,8 @@ impl Raft {
             VoteCompare::Raft => honest,
             VoteCompare::IndexOnly => index,
             VoteCompare::TermOnly => term,
+            VoteCompare::EarlierLook => (request.last_term, request.last_index)
+                .cmp(&(self.log.term(self.commit).unwrap_or(0), self.commit)),
             VoteCompare::BothGe if term.is_lt() || index.is_lt() => Ordering::Less,
             VoteCompare::StrictGt if honest.is_eq() => Ordering::Less,
             VoteCompare::BothGe | VoteCompare::StrictGt => honest,
@@ -348,6 +359,7 @@ impl Raft {
             self.truncate_log(self.commit + 1);
         }
         self.lead(now);
+        self.reset_vote_on(VoteReset::Elected);
         // Correct rule: a new leader commits a blank entry, because it cannot count the replicas of older
         // entries (section 5.4.2) and does not know the commit index until then (section 8 of the paper).
         if self.rules.commit.noop_on_election {
@@ -376,6 +388,13 @@ impl Raft {
     pub(super) fn become_follower(&mut self, now: Micros, term: u64) {
         if term > self.term {
             self.enter_term(term);
+            // Correct rule: only a conflict with the entries of a leader removes entries (figure 2). The last leader may have committed
+            // more than it has told.
+            if self.rules.log.log_on_new_term == LogOnNewTerm::DropUncommitted && self.role != Role::Leader {
+                self.truncate_log(self.commit + 1);
+            }
+        } else if self.role != Role::Follower {
+            self.reset_vote_on(VoteReset::StepDown);
         }
         if self.role == Role::Leader {
             self.leader = None;
@@ -462,6 +481,7 @@ impl Raft {
         self.become_follower(now, self.term);
         (self.leader, self.last_leader) = (Some(leader), Some(leader));
         self.leader_heard = Some(now);
+        self.reset_vote_on(VoteReset::LeaderHeard);
         self.promise(now);
         self.end_transfer_with(leader);
         self.forget_courtesy(now, leader);

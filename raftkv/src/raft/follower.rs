@@ -11,7 +11,7 @@ use super::log::Entry;
 use super::message::{
     AppendEntries, AppendOutcome, AppendReply, Heartbeat, HeartbeatReply, Message, Rejection, TermCheck,
 };
-use super::rules::{AppendConflict, FollowerCommitCap};
+use super::rules::{AppendConflict, FollowerCommitCap, HeartbeatTerm};
 use super::trace::{EventKind, Role};
 
 impl Raft {
@@ -53,7 +53,7 @@ impl Raft {
             FollowerCommitCap::LastNew => last_new,
             FollowerCommitCap::OwnLast => self.log.last_index(),
         };
-        self.raise_commit(append.commit.min(cap), None);
+        self.follow_commit(append.commit.min(cap));
         self.trace_durable(EventKind::Ack(from, last_new));
         self.answer_append(from, AppendOutcome::Matched(last_new));
     }
@@ -91,8 +91,17 @@ impl Raft {
         // delete the existing entry and all that follow it" (figure 2), and only then: an old message,
         // delivered late, would otherwise remove entries that were acknowledged since.
         let keep = match self.rules.log.append_conflict {
-            AppendConflict::OnConflict if known == append.entries.len() => return,
-            AppendConflict::OnConflict => known,
+            AppendConflict::TrustAfterBase if append.prev_index == self.log.base().index => {
+                let own = (self.log.last_index() - append.prev_index) as usize;
+                if own >= append.entries.len() {
+                    return;
+                }
+                own
+            }
+            AppendConflict::OnConflict | AppendConflict::TrustAfterBase if known == append.entries.len() => {
+                return;
+            }
+            AppendConflict::OnConflict | AppendConflict::TrustAfterBase => known,
             AppendConflict::TruncateAlways => 0,
         };
         let new = &append.entries[keep..];
@@ -124,6 +133,13 @@ impl Raft {
     }
 
     pub(super) fn on_heartbeat(&mut self, now: Micros, from: NodeId, heartbeat: &Heartbeat) {
+        // Correct rule: to take a term and to "convert to follower" are one step (figure 2, rules for all servers).
+        if self.rules.vote.heartbeat_term == HeartbeatTerm::AdoptOnly
+            && self.role == Role::Leader
+            && heartbeat.term > self.term
+        {
+            self.enter_term(heartbeat.term);
+        }
         let admission = self.admit_request(now, heartbeat.term);
         if admission == TermCheck::Current {
             if self.role == Role::Leader {

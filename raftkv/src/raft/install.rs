@@ -15,7 +15,7 @@ use super::ids::{Micros, NodeId};
 use super::log::Position;
 use super::message::{InstallOutcome, InstallReply, InstallSnapshot, Message, TermCheck};
 use super::progress::{ProbeState, Progress, ReplicationMode};
-use super::rules::{SnapshotTransfer, Witness};
+use super::rules::{SnapshotInstallConfig, SnapshotInstallTerm, SnapshotTransfer, Witness};
 use super::snapshot_io::{
     Chunk, SendChunk, SnapshotId, SnapshotMeta, SnapshotReport, SnapshotWork, Verification,
 };
@@ -371,7 +371,18 @@ impl Raft {
         } else {
             self.replace_log(last);
         }
-        self.configurations_replaced(last.index, meta.configuration.clone());
+        // Correct rule: a node loads the "snapshot's cluster configuration" (figure 13, step 8). Its own went with its log.
+        let keeps_own = self.rules.snapshot.snapshot_install_config == SnapshotInstallConfig::HighestIndex
+            && meta.configuration.as_ref().is_some_and(|(index, _)| *index < self.configurations.latest().0);
+        if !keeps_own {
+            self.configurations_replaced(last.index, meta.configuration.clone());
+        }
+        // Correct rule: currentTerm "increases monotonically" (figure 2). The term in a snapshot is that of an old entry.
+        if self.rules.snapshot.snapshot_install_term == SnapshotInstallTerm::OfSnapshot
+            && last.term != self.term
+        {
+            self.enter_term(last.term);
+        }
         (self.commit, self.applied, self.handed_out) = (last.index, last.index, last.index);
         self.trace(EventKind::Snapshot(SnapshotState::Installed, last));
         self.out.restore = Some(meta.id);

@@ -15,7 +15,7 @@ use super::log::{Entry, Payload, Position};
 use super::progress::Progress;
 use super::quorum::Configuration;
 use super::replication::LeaderState;
-use super::rules::{ConfigEffective, Count, QuorumSize, QuorumSizes, ReadConfirmQuorum};
+use super::rules::{CampaignGuardBy, ConfigEffective, Count, QuorumSize, QuorumSizes, ReadConfirmQuorum};
 use super::trace::{ConfigEvent, ConfigState, EventKind};
 
 /// The configurations of the log, the latest last. Never empty: the first is that of the start or of the snapshot.
@@ -161,7 +161,12 @@ impl Raft {
 
     /// A node that counts by an older configuration than its log proves to be committed applies that first.
     fn apply_what_is_surely_committed(&mut self) -> Result<(), &'static str> {
-        let known = self.configurations.surely_committed(self.commit);
+        // Correct rule: a leader appends a configuration only after the one before is committed (thesis, section 4.1). So the log
+        // proves more than the commit index, which a restart resets.
+        let known = match self.rules.membership.campaign_guard_by {
+            CampaignGuardBy::Log => self.configurations.surely_committed(self.commit),
+            CampaignGuardBy::CommitIndex => self.configurations.at(self.commit).0,
+        };
         // The correct rule, for those who let a configuration count when it is applied: no campaign while a
         // committed one is not applied yet (etcd issue 12359), or the candidate asks the wrong members.
         if known > self.in_force().0 && self.rules.membership.campaign_guard_unapplied {

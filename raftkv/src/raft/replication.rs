@@ -284,15 +284,20 @@ impl Raft {
             return;
         };
         progress.heard = now;
+        let match_from = self.rules.log.match_from;
         match &reply.outcome {
             AppendOutcome::Matched(index) if *index <= self.log.last_index() => {
                 // Correct rule: "if successful: update nextIndex and matchIndex for follower" to what this
                 // reply vouches for (figure 2 of the paper). With a pipeline, more may be on its way.
-                let matched = match self.rules.log.match_from {
-                    MatchFrom::Ack => *index,
+                let matched = match match_from {
+                    MatchFrom::Ack | MatchFrom::Hint => *index,
                     MatchFrom::NextIndex => progress.next_index - 1,
                 };
                 progress.matched(now, matched);
+            }
+            AppendOutcome::Rejected(rejection) if match_from == MatchFrom::Hint => {
+                progress.match_index = rejection.hint_index.min(self.log.last_index());
+                progress.rejected(rejection.prev_index.min(self.log.last_index()), progress.match_index);
             }
             AppendOutcome::Rejected(rejection) => self.back_up(from, rejection),
             AppendOutcome::Matched(_) | AppendOutcome::StaleTerm => {}

@@ -156,6 +156,10 @@ impl Raft {
         // last included index" (section 7), and the sessions, or a retried command counts twice (thesis, 6.3).
         Some(match self.rules.snapshot.snapshot_contents {
             SnapshotContents::Full => take,
+            SnapshotContents::LatestConfig => {
+                let (at, latest) = self.configurations.latest();
+                SnapshotRequest { configuration: Some((at.min(index), latest.clone())), ..take }
+            }
             SnapshotContents::NoConfig => SnapshotRequest { configuration: None, ..take },
             SnapshotContents::NoSessions => SnapshotRequest { sessions: SnapshotSessions::LeftOut, ..take },
             SnapshotContents::NoTerm => SnapshotRequest { last: Position { index, term: 0 }, ..take },

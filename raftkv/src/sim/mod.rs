@@ -235,6 +235,20 @@ pub const UNSAFE_RULES: &[&str] = &[
     "config_one_at_a_time=false",
     "config_rollback=false",
     "witness=vote_only",
+    "vote_reset=step_down",
+    "vote_reset=leader_heard",
+    "vote_reset=elected noop_on_election=false",
+    "heartbeat_term=adopt_only",
+    "vote_compare=earlier_look",
+    "match_from=hint",
+    "append_conflict=trust_after_base",
+    "log_on_new_term=drop_uncommitted",
+    "follower_commit=as_told",
+    "match_order=one_pass",
+    "snapshot_contents=latest_config",
+    "snapshot_install_term=of_snapshot",
+    "snapshot_install_config=highest_index",
+    "config_effective=on_apply campaign_guard_by=commit_index",
 ];
 
 /// Looks for the first seed from `first` on at which `rules` break an invariant: how many were played, and
@@ -251,9 +265,9 @@ pub fn hunt(preset: &str, rules: &str, first: u64, seeds: u64) -> Option<(u64, F
     })
 }
 
-/// Those of [`UNSAFE_RULES`] that need a rare order of events. The scripts in `testdata/` show each on its
-/// own.
-pub const NEEDS_MANY_SEEDS: &[&str] = &["membership=single config_requires_current_term_commit=false"];
+/// Those of [`UNSAFE_RULES`] that need a rare order of events. A script in `testdata/` or a fixed seed shows each.
+pub const NEEDS_MANY_SEEDS: &[&str] =
+    &["membership=single config_requires_current_term_commit=false", "snapshot_contents=latest_config"];
 
 #[deprecated(note = "renamed to `MembershipPlan`")]
 #[doc(hidden)]

@@ -3,7 +3,7 @@
 //! Invariant: each run is one of `raftcheck run`, with a run directory of its own that can be judged again. Cells run one
 //! after another, those that are compared with another after it.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::time::Instant;
 
 use crate::catalogue::results::{CellResult, Sample};
@@ -37,9 +37,9 @@ pub(in crate::cli) struct EntryOutcome {
 pub(in crate::cli) struct FinishedCell<'a> {
     pub(in crate::cli) result: &'a CellResult,
     pub(in crate::cli) exit: Exit,
-    /// The directory of a run that did not come out as expected.
-    pub(in crate::cli) directory: Option<PathBuf>,
-    pub(in crate::cli) reproduce: Option<String>,
+    pub(in crate::cli) suite: &'a Suite,
+    /// The first run that did not come out as expected, or else the first run.
+    pub(in crate::cli) run: Option<&'a Judged>,
 }
 
 /// Runs cells.
@@ -68,7 +68,7 @@ impl<'a> Runner<'a> {
         let mut gap = None;
         let mut controls: Vec<(String, Judged)> = Vec::new();
         for suite in suites {
-            let (samples, missed) = self.cell(entry, runs, suite, &mut controls);
+            let (samples, shown) = self.cell(entry, runs, suite, &mut controls);
             let worst = samples.iter().fold(Exit::AsExpected, |worst, sample| worst.worst(sample.exit));
             exit = exit.worst(worst);
             let cell = suite.cell.clone().unwrap_or_default();
@@ -78,12 +78,7 @@ impl<'a> Runner<'a> {
                 gap.get_or_insert_with(|| format!("no run of {} came to a verdict", suite.title()));
             }
             let Some(result) = CellResult::of(&cell, &suite.expect.words(), &samples) else { continue };
-            watch(&FinishedCell {
-                result: &result,
-                exit: worst,
-                directory: missed.as_ref().map(|judged| judged.directory.clone()),
-                reproduce: missed.map(|judged| judged.reproduce),
-            });
+            watch(&FinishedCell { result: &result, exit: worst, suite, run: shown.as_ref() });
             results.push(result);
         }
         // A run that was cut short is judged too, and what it lacks nobody knows.
@@ -94,7 +89,7 @@ impl<'a> Runner<'a> {
         Ok(EntryRun::Run(EntryOutcome { exit, cells: results, gap }))
     }
 
-    /// Runs a cell as often as it is to be run. Returns the first run too that did not come out as expected.
+    /// Runs a cell as often as it is to be run. Also returns the run to show.
     fn cell(
         &self,
         entry: &CatalogueEntry,
@@ -103,7 +98,7 @@ impl<'a> Runner<'a> {
         controls: &mut Vec<(String, Judged)>,
     ) -> (Vec<Sample>, Option<Judged>) {
         let mut samples = Vec::new();
-        let mut missed: Option<Judged> = None;
+        let (mut first, mut missed) = (None, None);
         for run in 0..self.runs {
             if interrupt::interrupted() {
                 break;
@@ -111,14 +106,25 @@ impl<'a> Runner<'a> {
             let seed = self.first_seed.wrapping_add(run);
             let (sample, judged) = self.one(entry, runs, suite, seed, controls);
             if let Some(judged) = judged {
-                if judged.exit != Exit::AsExpected && missed.is_none() {
+                first.get_or_insert_with(|| judged.clone());
+                if sample.exit != Exit::AsExpected && missed.is_none() {
                     missed = Some(judged.clone());
                 }
                 controls.extend(suite.cell.clone().map(|cell| (cell, judged)));
             }
             samples.push(sample);
         }
-        (samples, missed)
+        (samples, missed.or(first))
+    }
+
+    /// Runs a suite once, without a cell to compare with.
+    pub(in crate::cli) fn once(
+        &self,
+        entry: &CatalogueEntry,
+        runs: &Runs,
+        suite: &Suite,
+    ) -> (Sample, Option<Judged>) {
+        self.one(entry, runs, suite, self.first_seed, &[])
     }
 
     fn one(

@@ -5,6 +5,7 @@
 
 pub(super) mod cells;
 mod show;
+mod verdict;
 
 use std::path::PathBuf;
 
@@ -48,7 +49,7 @@ pub(super) struct Args {
     /// The seed of the first run; random if not given
     #[arg(long)]
     seed: Option<u64>,
-    /// The language of questions and answers; that of the environment if not given
+    /// The language of questions and answers; by default that of your question, or else of the environment
     #[arg(long, value_enum)]
     lang: Option<Language>,
     /// Prints one JSON document instead
@@ -68,7 +69,7 @@ pub(super) fn main(args: &Args) -> Exit {
         Ok(catalogue) => catalogue,
         Err(problem) => return harness(&problem),
     };
-    let language = args.lang.unwrap_or_else(language);
+    let language = args.lang.or_else(|| language_of(&args.query.join(" "))).unwrap_or_else(language);
     let entries = match chosen(args, catalogue, language) {
         Ok(Chosen::Certain(entries)) => entries,
         Ok(Chosen::Nothing) => {
@@ -122,6 +123,15 @@ fn possible(args: &Args, entries: &[&CatalogueEntry]) -> Result<(), Exit> {
     match args.dry_run {
         true => Ok(()),
         false => crate::cli::can_write_runs(&args.out, suites.map(|suite| suite.title())),
+    }
+}
+
+/// The language of a question. A name, a number or a single term has none.
+fn language_of(query: &str) -> Option<Language> {
+    if query.contains(crate::catalogue::is_chinese) {
+        Some(Language::Zh)
+    } else {
+        (query.split_whitespace().count() > 2).then_some(Language::En)
     }
 }
 
@@ -230,7 +240,15 @@ fn answer(
             EntryAnswer::Words { text, see } => say(&show::words(text, see, language)),
             EntryAnswer::NotYet => say(&show::not_yet(entry, catalogue, language)),
             EntryAnswer::Runs(runs) => {
-                let run = tried(args, &runner, entry, runs, &say);
+                let show = |cell: &cells::FinishedCell<'_>| {
+                    let name = &cell.result.cell;
+                    say(&verdict::cell(
+                        cell,
+                        catalogue.situation(&entry.id, name).map_or(name, |words| words.text(language)),
+                        language,
+                    ));
+                };
+                let run = tried(args, &runner, entry, runs, &say, show);
                 say(&show::why(runs, language));
                 return run;
             }
@@ -263,10 +281,11 @@ fn tried(
     entry: &CatalogueEntry,
     runs: &Runs,
     say: &dyn Fn(&str),
+    show: impl Fn(&cells::FinishedCell<'_>),
 ) -> (Exit, Option<EntryResult>) {
     let tried = match args.dry_run {
         true => cells::dry(entry, runs, &args.cell),
-        false => runner.entry(entry, runs, &args.cell, |cell| say(&show::cell(cell))),
+        false => runner.entry(entry, runs, &args.cell, show),
     };
     match tried {
         Ok(EntryRun::Planned(planned)) => {
@@ -322,7 +341,9 @@ fn value(entries: &[&CatalogueEntry], results: &Results, language: Language) -> 
         let answer = match &entry.answer {
             EntryAnswer::Runs(runs) => runs.suite.question.as_ref().map(|question| &question.answer),
             EntryAnswer::Words { text, .. } => Some(text),
-            EntryAnswer::NotYet => None,
+            EntryAnswer::NotYet => {
+                Catalogue::get().ok().and_then(|catalogue| catalogue.brief_answer(&entry.id))
+            }
         };
         json!({
             "id": entry.id,

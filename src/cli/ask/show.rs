@@ -5,10 +5,8 @@ use std::io;
 
 use checker::verdict::counted;
 
-use super::cells::FinishedCell;
 use crate::catalogue::results::Results;
 use crate::catalogue::{Catalogue, CatalogueEntry, EntryAnswer, GROUPS, Runs, group_title};
-use crate::exit::Exit;
 use crate::report::Style;
 use crate::suite::{Bilingual, Language};
 
@@ -17,7 +15,7 @@ fn style() -> Style {
 }
 
 /// A word of this page in the language.
-fn word(language: Language, zh: &'static str, en: &'static str) -> &'static str {
+pub(super) fn word(language: Language, zh: &'static str, en: &'static str) -> &'static str {
     match language {
         Language::Zh => zh,
         Language::En => en,
@@ -121,10 +119,13 @@ pub(super) fn words(answer: &Bilingual, see: &[String], language: Language) -> S
     text
 }
 
-/// That there is no answer yet, and which entries share its numbers.
+/// The answer of an entry without a suite, and the entries that share its numbers.
 pub(super) fn not_yet(entry: &CatalogueEntry, catalogue: &Catalogue, language: Language) -> String {
-    let mut text =
-        format!("{}\n", word(language, "还没有回答它的套件。", "There is no suite that answers it yet."));
+    let mut text = format!(
+        "{}\n\n{}\n",
+        catalogue.brief_answer(&entry.id).map_or("", |answer| answer.text(language)),
+        word(language, "还没有套件用运行来验证它。", "No suite shows this by a run yet.")
+    );
     let numbers = entry.asked.iter().filter_map(|number| catalogue.number(number));
     let mut others: Vec<&str> = numbers
         .flat_map(|number| &number.entries)
@@ -155,51 +156,6 @@ fn in_short(expected: &str) -> String {
         Some((first, others)) if others > 1 => format!("{first} or {others} others"),
         _ => expected.to_owned(),
     }
-}
-
-/// The line of a cell, and where to look if it did not come out as expected.
-pub(super) fn cell(watched: &FinishedCell<'_>) -> String {
-    let style = style();
-    let result = watched.result;
-    let mark = match watched.exit {
-        Exit::AsExpected => style.good("ok"),
-        Exit::Differs => style.bad("!!"),
-        Exit::Harness | Exit::Usage => style.bad("harness"),
-        Exit::Unavailable => style.warn("unavailable"),
-        _ => style.warn("??"),
-    };
-    let proof = result.evidence.first().map(String::as_str).unwrap_or_default();
-    // The sentence under a violation says more than its name.
-    let proof = match proof.strip_suffix(": VIOLATED") {
-        Some(name) => format!("{name}: {}", result.evidence.get(1).map_or("", |line| line.trim())),
-        None => proof.trim().to_owned(),
-    };
-    let mut text =
-        format!("  {mark}  {}", style.bold(if result.cell.is_empty() { "-" } else { &result.cell }));
-    let _ = write!(text, "  [{}]  ", in_short(&result.expected));
-    if result.runs > 1 {
-        let _ = write!(text, "{}/{}  ", result.as_expected, result.runs);
-    }
-    let headline = match watched.exit {
-        Exit::AsExpected => String::new(),
-        _ => {
-            let odd = result.verdicts.keys().cloned().collect::<Vec<_>>();
-            format!("{}  ", odd.join("; "))
-        }
-    };
-    let _ = writeln!(text, "{headline}{proof}  {:.1} s", result.seconds_median);
-    if watched.exit == Exit::Differs {
-        for line in result.evidence.iter().skip(1) {
-            let _ = writeln!(text, "        {line}");
-        }
-    }
-    if let Some(directory) = &watched.directory {
-        let _ = writeln!(text, "      run directory {}", directory.display());
-    }
-    if let Some(reproduce) = &watched.reproduce {
-        let _ = writeln!(text, "      {reproduce}");
-    }
-    text
 }
 
 /// Why it is so, and where to read about it.

@@ -1,6 +1,7 @@
 //! `raftcheck bench`: what raftcheck itself costs on this host. Figures, not assertions: a host is busy when it is busy.
 
 mod checker;
+mod detection;
 mod greedy;
 mod large;
 mod mechanisms;
@@ -45,6 +46,8 @@ pub(super) struct Args {
 enum Part {
     /// How long the judge takes for histories from easy to hard
     Checker(checker::Args),
+    /// How long `hunt` takes to find each unsafe rule value of the bundled node
+    Detection(detection::Args),
 }
 
 /// One measured number.
@@ -144,8 +147,10 @@ impl Bar {
 
 /// Measures and prints the table.
 pub(super) fn main(args: &Args) -> Exit {
-    if let Some(Part::Checker(args)) = &args.part {
-        return checker::main(args);
+    match &args.part {
+        Some(Part::Checker(args)) => return checker::main(args),
+        Some(Part::Detection(args)) => return super::hunt::exit(detection::main(args)),
+        None => {}
     }
     if args.inside {
         return mechanisms::inside();

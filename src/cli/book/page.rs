@@ -62,10 +62,13 @@ pub(super) fn cover(catalogue: &Catalogue, results: &Results) -> String {
             entries.len()
         );
     }
-    let missing: Vec<&str> =
-        catalogue.entries().filter(|entry| entry.group.is_none()).map(|entry| entry.id.as_str()).collect();
-    if !missing.is_empty() {
-        let _ = writeln!(text, "\nNo suite decides these yet: {}.", missing.join(", "));
+    let missing = catalogue.entries().filter_map(|entry| Some((entry, catalogue.brief_answer(&entry.id)?)));
+    for (number, (entry, answer)) in missing.enumerate() {
+        text.push_str(if number == 0 { "\n## No suite decides these yet\n" } else { "" });
+        let _ = writeln!(text, "\n### {}", entry.id);
+        for language in LANGUAGES {
+            let _ = writeln!(text, "\n**{}** {}", entry.question.text(language), answer.text(language));
+        }
     }
     text
 }
@@ -112,7 +115,7 @@ pub(super) fn group(
     }
     for entry in entries {
         text.push('\n');
-        text.push_str(&one(entry, results.entries.get(&entry.id), language));
+        text.push_str(&one(catalogue, entry, results.entries.get(&entry.id), language));
     }
     Some(text)
 }
@@ -121,7 +124,12 @@ fn line(text: &str) -> String {
     text.trim().replace('\n', " ")
 }
 
-fn one(entry: &CatalogueEntry, result: Option<&EntryResult>, language: Language) -> String {
+fn one(
+    catalogue: &Catalogue,
+    entry: &CatalogueEntry,
+    result: Option<&EntryResult>,
+    language: Language,
+) -> String {
     let mut text = format!("## {}\n\n**{}**\n\n", entry.id, line(entry.question.text(language)));
     if !entry.asked.is_empty() {
         let _ = writeln!(text, "{}: {}\n", word(language, "编号", "Asked"), entry.asked.join(", "));
@@ -134,12 +142,18 @@ fn one(entry: &CatalogueEntry, result: Option<&EntryResult>, language: Language)
             }
         }
         EntryAnswer::NotYet => {}
-        EntryAnswer::Runs(runs) => text.push_str(&answered(entry, runs, result, language)),
+        EntryAnswer::Runs(runs) => text.push_str(&answered(catalogue, entry, runs, result, language)),
     }
     text
 }
 
-fn answered(entry: &CatalogueEntry, runs: &Runs, result: Option<&EntryResult>, language: Language) -> String {
+fn answered(
+    catalogue: &Catalogue,
+    entry: &CatalogueEntry,
+    runs: &Runs,
+    result: Option<&EntryResult>,
+    language: Language,
+) -> String {
     let mut text = String::new();
     let question = runs.suite.question.as_ref();
     if let Some(question) = question {
@@ -155,7 +169,7 @@ fn answered(entry: &CatalogueEntry, runs: &Runs, result: Option<&EntryResult>, l
                     word(language, "这个套件在运行之后改动过。", "The suite was changed after this run.");
                 let _ = writeln!(text, "{changed}\n");
             }
-            text.push_str(&table(&result.cells, language));
+            text.push_str(&table(catalogue, &entry.id, &result.cells, language));
             for cell in &result.cells {
                 text.push_str(&evidence(cell));
             }
@@ -174,7 +188,7 @@ fn answered(entry: &CatalogueEntry, runs: &Runs, result: Option<&EntryResult>, l
     text
 }
 
-fn table(cells: &[CellResult], language: Language) -> String {
+fn table(catalogue: &Catalogue, id: &str, cells: &[CellResult], language: Language) -> String {
     let heads = word(
         language,
         "| 格 | 预期 | 符合预期 | 结果 | 秒（中位数） |",
@@ -182,7 +196,9 @@ fn table(cells: &[CellResult], language: Language) -> String {
     );
     let mut text = format!("{heads}\n|---|---|---|---|---|\n");
     for cell in cells {
-        let name = if cell.cell.is_empty() { "-" } else { &cell.cell };
+        let name = catalogue
+            .situation(id, &cell.cell)
+            .map_or_else(|| "-".to_owned(), |words| format!("{} (`{}`)", words.text(language), cell.cell));
         let verdicts: Vec<String> = match cell.verdicts.len() {
             1 => cell.verdicts.keys().cloned().collect(),
             _ => cell.verdicts.iter().map(|(verdict, times)| format!("{times} x {verdict}")).collect(),

@@ -2,8 +2,9 @@
 
 mod cells;
 mod dry;
-mod sources;
+pub(super) mod sources;
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Mutex;
 
@@ -12,6 +13,7 @@ use cluster::network::NetworkKind;
 
 use super::Output;
 use crate::exit::Exit;
+use crate::hunt::found;
 use crate::interrupt;
 use crate::judge::Judged;
 use crate::plan::Packets;
@@ -58,6 +60,15 @@ pub(super) struct Args {
     /// frames, or a bridge of the kernel, which only cuts links
     #[arg(long, value_name = "KIND")]
     net: Option<Net>,
+    /// Let the clocks of the nodes, and all durations of the suites, go so many times as fast: 10x
+    #[arg(long, value_parser = crate::suite::speed)]
+    speed: Option<u32>,
+    /// The folder of suites that `hunt` has kept. Those of the same store and settings run first
+    #[arg(long, value_name = "DIR", default_value = found::FOLDER)]
+    found: PathBuf,
+    /// Do not run those suites
+    #[arg(long)]
+    no_found: bool,
     /// Write every packet between nodes and clients, and what became of it, to network.pcapng in the run directory
     #[arg(long)]
     pcap: bool,
@@ -140,7 +151,10 @@ fn wanted(args: &Args) -> Result<Vec<LoadedSuite>, Exit> {
         sources::load(&sources, &args.set, args.store.as_deref(), args.workload.as_deref())?,
         &args.cell,
     );
-    let loaded = connected_by(args.net, loaded.map_err(|message| usage(&message))?);
+    let mut loaded = connected_by(args.net, loaded.map_err(|message| usage(&message))?);
+    if let Some(speed) = args.speed {
+        loaded.iter_mut().for_each(|one| one.suite.system.speed = speed);
+    }
     let captureless = |one: &&LoadedSuite| one.suite.system.network == NetworkKind::Kernel;
     if let Some(one) = loaded.iter().find(captureless).filter(|_| args.pcap) {
         return Err(usage(&format!(
@@ -153,7 +167,32 @@ fn wanted(args: &Args) -> Result<Vec<LoadedSuite>, Exit> {
             "--keep-running leaves one cluster running: give it one suite or cell, and one run",
         ));
     }
+    loaded.splice(..0, found_before(args, &loaded)?);
     Ok(loaded)
+}
+
+/// The suites that `hunt` has kept for these suites, and for their stores.
+fn found_before(args: &Args, loaded: &[LoadedSuite]) -> Result<Vec<LoadedSuite>, Exit> {
+    let root = args.found.canonicalize().ok().filter(|_| !args.no_found && !args.keep_running);
+    let Some(root) = root else { return Ok(Vec::new()) };
+    // A kept suite that you name yourself runs alone.
+    let asked = loaded
+        .iter()
+        .filter(|one| !std::fs::canonicalize(&one.file).is_ok_and(|file| file.starts_with(&root)));
+    let keys: BTreeSet<String> = asked
+        .flat_map(|one| {
+            [None, Some(one.suite.title())]
+                .map(|title| found::key(&one.suite.system.system, title.as_deref(), &args.set))
+        })
+        .collect();
+    let files: Vec<_> =
+        keys.iter().flat_map(|key| found::files(&args.found.join(key))).map(sources::Source::File).collect();
+    let mut kept = sources::load(&files, &[], None, None)?;
+    for one in &mut kept {
+        one.is_found = true;
+        eprintln!("note: {} has failed in a hunt, so it runs first; --no-found leaves it out", one.file);
+    }
+    Ok(kept)
 }
 
 /// The runs of these suites, each with its system's version.
@@ -228,8 +267,16 @@ fn carry_out(args: &Args, jobs: &[Job<'_>], reporter: &dyn Reporter) -> (Vec<Jud
 
 impl Job<'_> {
     fn run<'a>(&'a self, args: &'a Args) -> RunRequest<'a> {
-        let LoadedSuite { file, word, suite, text } = self.loaded;
+        let LoadedSuite { file, word, suite, text, is_found } = self.loaded;
         let mut command = format!("raftcheck run {word}");
+        if *is_found {
+            return RunRequest {
+                file: Some(file),
+                version: self.version,
+                ..RunRequest::new(suite, text, command, self.seed)
+            };
+        }
+        command.extend(args.speed.map(|speed| format!(" --speed {speed}x")));
         if let Some(cell) = &suite.cell {
             command.push_str(&format!(" --cell {}", shell::quote(cell)));
         }

@@ -18,24 +18,26 @@ use crate::suite::{self, Colour, Problems, Suite, Vocabulary};
 
 /// Where a suite comes from.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Source {
+pub(in crate::cli) enum Source {
     File(PathBuf),
     Carried(Carried),
 }
 
 /// A suite that was read, or a cell of one, with the text that it was read from.
 #[derive(Clone)]
-pub(super) struct LoadedSuite {
+pub(in crate::cli) struct LoadedSuite {
     /// The name of its file in messages.
-    pub(super) file: String,
+    pub(in crate::cli) file: String,
     /// What stands for it on a command line. No other file has the same.
-    pub(super) word: String,
-    pub(super) text: Arc<str>,
-    pub(super) suite: Suite,
+    pub(in crate::cli) word: String,
+    pub(in crate::cli) text: Arc<str>,
+    pub(in crate::cli) suite: Suite,
+    /// Whether `hunt` has kept it. The options of the command line do not change such a suite.
+    pub(in crate::cli) is_found: bool,
 }
 
 /// The suites that the arguments name, each once, those of a directory sorted by name.
-pub(super) fn of(paths: &[PathBuf]) -> Result<Vec<Source>, String> {
+pub(in crate::cli) fn of(paths: &[PathBuf]) -> Result<Vec<Source>, String> {
     let mut files = Vec::new();
     for path in paths {
         if path.is_dir() {
@@ -128,7 +130,7 @@ fn with_own_store(vocabulary: Vocabulary, source: &Source, bytes: &[u8]) -> Resu
 }
 
 /// Reads every suite, for this store if one is named; prints all problems of all of them.
-pub(super) fn load(
+pub(in crate::cli) fn load(
     sources: &[Source],
     sets: &[String],
     store: Option<&Path>,
@@ -174,6 +176,7 @@ pub(super) fn load(
                     file: file.clone(),
                     word: word.clone(),
                     text: Arc::clone(&text),
+                    is_found: false,
                     suite,
                 };
                 loaded.extend(read.suites.into_iter().map(one));

@@ -188,6 +188,7 @@ mod tests {
         builder.read("trace", lines).unwrap();
         let phase = |phase, at| PhaseRecord { phase, at, events: 0 };
         let record = RunRecord {
+            moments: Default::default(),
             format: FORMAT,
             end,
             calls: CallCounts::default(),

@@ -52,7 +52,8 @@ pub(super) fn read(dir: &RunDir, recorded: &mut RecordedRun, budget: &Budget<'_>
             Err(error) => recorded.trace_damage = Some(named(&path, error).to_string()),
         }
     }
-    let read = trace::read(clock_origin, sources, budget);
+    let speed = dir.read_json::<Plan>("plan.json").map_or(1, |plan| plan.suite.system.speed);
+    let read = trace::read_at_speed(clock_origin, speed.into(), sources, budget);
     if let Some(error) = read.failed.last() {
         recorded.trace_damage = Some(error.to_string());
     }

@@ -17,6 +17,9 @@ use crate::script::model::{Finish, Script};
 /// The most time of a check where the suite says nothing. Every check has this setting.
 pub(in super::super) const TIMEOUT: &str = "60s";
 
+/// Checks that are made only if a suite names them. They fail before any harm is done, so they would change the verdicts of suites
+/// that expect one certain violation.
+pub const STRICT_CHECKS: [&str; 3] = ["election-has-quorum", "keeps-promises", "config-in-log"];
 const CONVERGES: &str = "converges";
 /// The checks of functions that no step calls.
 const NOT_FOR_STEPS: [&str; 5] = [CONVERGES, "delivery", "log-order", "isolation", "echoes"];
@@ -172,7 +175,7 @@ fn all_that_fit(
         EvidenceSource::Any => true,
         EvidenceSource::Model => fits_model(check.entry.name),
         EvidenceSource::FinalReads => finish == Finish::Heal && fits_model(check.entry.name),
-        EvidenceSource::Trace => system.capabilities.trace,
+        EvidenceSource::Trace => system.capabilities.trace && !STRICT_CHECKS.contains(&check.entry.name),
     };
     let mut checks = Vec::new();
     for check in vocabulary.checks.iter().filter(fits) {

@@ -2,18 +2,21 @@
 
 use std::collections::BTreeSet;
 
+use checker::params::Param;
 use nemesis::fault::Spare;
 use nemesis::schedule::EVERY_NS_MIN;
+use stores::system::NodeId;
 
 use super::super::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use super::super::fields::{Fields, scalar};
-use super::super::model::{FaultPlan, FaultUse};
+use super::super::model::{FaultPlan, FaultStep, FaultUse, SEED, WHEN};
 use super::super::scalars;
 use super::super::settings::{self, malformed};
 use super::super::tree::{YamlNode, YamlValue};
 use super::super::vocabulary::Vocabulary;
 use super::system::SystemSection;
-use super::{misfit, named, unknown};
+use super::{misfit, moments, named, unknown};
+use crate::moment::aim;
 
 /// The highest weight of a fault.
 pub(in super::super) const WEIGHT_MAX: u64 = 1000;
@@ -52,14 +55,71 @@ pub(super) fn read(
     let mut faults = FaultsSection { value: None, given: SectionPresence::Yes, every: None };
     let Some(fields) = Fields::of(&entry.value, "`faults`", out) else { return faults };
     let mut fields = fields.at(entry.key_place.clone());
-    faults.every = fields.require("every", "every: 2s..5s", out).and_then(|entry| every(&entry.value, out));
-    let mix = fields.require("mix", "mix: [{ kill: { target: leader } }]", out);
-    let mix = mix.and_then(|entry| mix_of(&entry.value, system, vocabulary, out));
+    let plan = match fields.take("steps") {
+        Some(entry) => {
+            let repeat =
+                moments::number(&mut fields, "repeat", (1, moments::REPEAT_MAX), out).unwrap_or(1) as u32;
+            steps(&entry.value, system, vocabulary, out)
+                .map(|steps| FaultPlan { repeat, ..FaultPlan::of_steps(steps) })
+        }
+        None => {
+            faults.every =
+                fields.require("every", "every: 2s..5s", out).and_then(|entry| every(&entry.value, out));
+            let mix = fields.require("mix", "mix: [{ kill: { target: leader } }]", out);
+            let mix = mix.and_then(|entry| mix_of(&entry.value, system, vocabulary, out));
+            faults.every.as_ref().zip(mix).map(|((every_ns, _), mix)| FaultPlan {
+                every_ns: *every_ns,
+                mix,
+                ..FaultPlan::of_steps(Vec::new())
+            })
+        }
+    };
+    let within_ns =
+        super::time(&mut fields, "within", Some("0s"), out).map(|time| time.ns).filter(|ns| *ns > 0);
+    let permanent = fields
+        .take("permanent")
+        .and_then(|entry| fault_in(Place::Steps { has_actor: false }, &entry.value, system, vocabulary, out));
     fields.finish(out);
-    if let (Some((every_ns, _)), Some(mix)) = (&faults.every, mix) {
-        faults.value = Some(Some(FaultPlan { every_ns: *every_ns, mix }));
-    }
+    faults.value = plan.map(|plan| Some(FaultPlan { within_ns, permanent, ..plan }));
     faults
+}
+
+/// The list that a fault stands in.
+#[derive(Clone, Copy)]
+enum Place {
+    Mix,
+    Steps { has_actor: bool },
+}
+
+fn steps(
+    node: &YamlNode,
+    system: &SystemSection<'_>,
+    vocabulary: &Vocabulary,
+    out: &mut Diagnostics,
+) -> Option<Vec<FaultStep>> {
+    let items = match &node.value {
+        YamlValue::List(items) if !items.is_empty() => items,
+        _ => {
+            out.push(
+                Diagnostic::new(node.place.clone(), "`steps` is a list of faults and waits")
+                    .help("write `- wait: leader`, and below it `- kill: { target: actor, for: 1s }`"),
+            );
+            return None;
+        }
+    };
+    let mut has_actor = false;
+    let read: Vec<Option<FaultStep>> = items
+        .iter()
+        .map(|item| match &item.value {
+            YamlValue::Map(entries) if entries.len() == 1 && entries[0].key == "wait" => {
+                let step = moments::wait(&entries[0].value, system, out);
+                has_actor |= !matches!(step, Some(FaultStep::Delay(_)));
+                step
+            }
+            _ => fault_in(Place::Steps { has_actor }, item, system, vocabulary, out).map(FaultStep::Fault),
+        })
+        .collect();
+    read.into_iter().collect()
 }
 
 fn every(node: &YamlNode, out: &mut Diagnostics) -> Option<((u64, u64), SourceSpan)> {
@@ -119,6 +179,16 @@ pub(in super::super) fn fault(
     vocabulary: &Vocabulary,
     out: &mut Diagnostics,
 ) -> Option<FaultUse> {
+    fault_in(Place::Mix, node, system, vocabulary, out)
+}
+
+fn fault_in(
+    place: Place,
+    node: &YamlNode,
+    system: &SystemSection<'_>,
+    vocabulary: &Vocabulary,
+    out: &mut Diagnostics,
+) -> Option<FaultUse> {
     let named = named(node, "fault", "- kill: { target: leader }", out)?;
     let Some(found) = vocabulary.fault(named.name) else {
         let names: Vec<&str> = vocabulary.faults.iter().map(|fault| fault.entry.name).collect();
@@ -127,17 +197,41 @@ pub(in super::super) fn fault(
     };
     let before = out.len();
     let owner = format!("`{}`", named.name);
-    let mut fields = match named.settings {
+    let mut given = named.settings.cloned();
+    let mut cues = given.as_mut().map(moments::take_actor_targets).unwrap_or_default();
+    let needs_actor = !cues.0.is_empty();
+    let mut fields = match &given {
         Some(settings) => Fields::of(settings, owner, out)?.at(named.place.clone()),
         None => Fields::none(owner, named.place.clone()),
     };
-    let weight = match fields.take("weight") {
-        None => Some(1),
-        Some(entry) => weight(&entry.value, out),
+    let (weight, has_actor) = match place {
+        Place::Mix => {
+            let weight = fields.take("weight").map_or(Some(1), |entry| weight(&entry.value, out));
+            let when = fields.take(WHEN);
+            let moment = when.and_then(|entry| moments::moment(&entry.value, system, out));
+            cues.0.extend(moment.map(|moment| (WHEN.to_owned(), Param::Text(moment.name().to_owned()))));
+            (weight, when.is_some())
+        }
+        Place::Steps { has_actor } => {
+            cues.0.extend(
+                moments::number(&mut fields, SEED, (0, u64::MAX), out)
+                    .map(|seed| (SEED.to_owned(), Param::Count(seed))),
+            );
+            (Some(1), has_actor)
+        }
     };
+    if needs_actor && !has_actor {
+        let message =
+            format!("`{}` is aimed by the actor of a moment, and no moment comes before it", named.name);
+        out.push(
+            Diagnostic::new(named.place.clone(), message)
+                .help("in a mix, add `when: elected`. In steps, put `- wait: leader` before it"),
+        );
+    }
     let read = settings::read(found.entry.settings, &mut fields, &system.scope(), out);
     fields.finish(out);
-    let (weight, read) = (weight?, read?);
+    let (weight, mut read) = (weight?, read?);
+    read.params.0.extend(cues.0);
     if let Some(system) = system.entry {
         if let Some(why) = system.loses_state(named.name) {
             let message = format!("a violation after `{}` may be no bug of the store", named.name);
@@ -163,8 +257,14 @@ pub(in super::super) fn fault(
             Diagnostic::new(named.place.clone(), message).label("say `programs: { old: PATH }` in `system`"),
         );
     }
-    if let Some(Err(why)) = system.nodes.map(|nodes| (found.build)(&read.params, usize::from(nodes))) {
+    if let Some(Err(why)) = system
+        .nodes
+        .map(|nodes| (found.build)(&aim(&read.params, Some(NodeId(1)), nodes)?, usize::from(nodes)))
+    {
         out.push(misfit(&why, &read, named.place));
+    }
+    if matches!(place, Place::Steps { .. }) && !read.places.contains_key("for") {
+        read.params.0.remove("for");
     }
     (out.len() == before).then(|| FaultUse { fault: named.name.to_owned(), weight, settings: read.params })
 }

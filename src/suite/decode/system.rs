@@ -70,6 +70,12 @@ pub(super) fn read<'v>(
     system.spares = spares.unwrap_or(0);
     let data = data(&mut fields, out);
     let network = network(&mut fields, out);
+    let speed = fields.take("speed").map_or(Some(1), |entry| {
+        let text = &scalar(&entry.value, "a speed such as `10x`", out)?.text;
+        speed(text).map_err(|error| out.push(malformed(entry.value.place.clone(), "speed", text, error))).ok()
+    });
+    let tcp_retry_ns =
+        super::time(&mut fields, "tcp-retry", Some("0s"), out).map(|time| time.ns).filter(|ns| *ns > 0);
     let rules = rules(&mut fields, system.entry, sets, out);
     let programs = programs::read(&mut fields, &system.scope(), out);
     let Some(known) = system.entry else { return system };
@@ -90,6 +96,8 @@ pub(super) fn read<'v>(
         spares,
         data,
         network,
+        speed: speed.unwrap_or(1),
+        tcp_retry_ns,
         rules,
         settings,
         described,
@@ -101,6 +109,14 @@ pub(super) fn read<'v>(
         Err(why) => out.push(misfit(&why, &read, &entry.key_place)),
     }
     system
+}
+
+/// Reads a speed such as `10x`. A `clock` fault can double it, and clocks go at most 100 times as fast as the true one.
+pub fn speed(text: &str) -> Result<u32, units::UnitError> {
+    let number = text.trim().trim_end_matches(['x', 'X', '×']).trim().parse().ok();
+    number
+        .filter(|speed| (1..=50).contains(speed))
+        .ok_or_else(|| units::UnitError::because("a speed is a whole number from 1x to 50x"))
 }
 
 fn lookup<'v>(node: &YamlNode, vocabulary: &'v Vocabulary, out: &mut Diagnostics) -> Option<&'v SystemEntry> {

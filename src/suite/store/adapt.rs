@@ -6,12 +6,14 @@
 
 use super::super::decode::{self, SystemSection};
 use super::super::diagnostics::{Diagnostics, SourceSpan};
+use super::super::model::WHEN;
 use super::super::settings;
 use super::super::tree::{self, MapEntry, Quoting, YamlNode, YamlScalar, YamlValue};
 use super::super::vocabulary::{SystemEntry, Vocabulary, WorkloadEntry};
+use crate::moment::{ACTOR_TARGETS, Moment};
 
 /// What of `system` says nothing about the store itself.
-const KEPT: [&str; 4] = ["nodes", "spares", "data", "network"];
+const KEPT: [&str; 6] = ["speed", "tcp-retry", "nodes", "spares", "data", "network"];
 /// What of `workload` says nothing about what is called.
 const CLIENTS: [&str; 3] = ["clients", "rate", "op-timeout"];
 /// Solutions of exercises are not written for speed.
@@ -131,6 +133,7 @@ fn faults(suite: &mut Vec<MapEntry>, store: &SystemEntry, vocabulary: &Vocabular
         items.iter_mut().for_each(strike_any);
     }
     for item in items.iter_mut() {
+        drop_unseen_moment(item, store, notes);
         use_journal(item, notes);
     }
     items.retain(|item| {
@@ -154,6 +157,24 @@ fn faults(suite: &mut Vec<MapEntry>, store: &SystemEntry, vocabulary: &Vocabular
         notes.push("no fault of the suite is left: its clients work undisturbed".to_owned());
         suite.retain(|entry| entry.key != "faults");
     }
+}
+
+/// Removes `when` from a fault if the store does not show that moment.
+fn drop_unseen_moment(fault: &mut YamlNode, store: &SystemEntry, notes: &mut Vec<String>) {
+    let YamlValue::Map(named) = &mut fault.value else { return };
+    let Some(YamlValue::Map(entries)) = named.first_mut().map(|entry| &mut entry.value.value) else { return };
+    let word = |entry: &MapEntry| match &entry.value.value {
+        YamlValue::Scalar(word) => word.text.clone(),
+        _ => String::new(),
+    };
+    let moment = entries.iter().find(|entry| entry.key == WHEN).and_then(|entry| Moment::named(&word(entry)));
+    let Some(moment) = moment.filter(|moment| !moment.is_visible(&store.capabilities)) else { return };
+    entries.retain(|entry| entry.key != WHEN && !ACTOR_TARGETS.contains(&word(entry).as_str()));
+    notes.push(format!(
+        "`when: {}` is left out: {} does not show that moment",
+        moment.name(),
+        store.entry.name
+    ));
 }
 
 /// Removes `directories: strict` from a fault. It makes all disks of the run lose files that ext4 and XFS would keep.

@@ -1,6 +1,6 @@
 //! A recorded client of the bundled store.
 //!
-//! Invariant: a call is sent again only after an answer that proves that it had no effect, and then with the same
+//! Invariant: without `resend-after`, a call is sent again only after an answer that proves that it had no effect, and then with the same
 //! session number, so that the node can tell a repetition. Reads begin at the client's home node, whatever the writes
 //! have learnt about the leader: with `read_mode: local` that node's own answer is what is to be judged. Where followers
 //! answer reads (`read_mode: follower_*`) every read begins there, also after one that was redirected.
@@ -59,6 +59,8 @@ pub(super) struct RaftKvClient {
     /// The highest index whose effects an answer has shown.
     seen: AtomicU64,
     op_timeout: Duration,
+    /// When a write without a clear answer is sent again.
+    resend_after: Option<Duration>,
     session: Mutex<Session>,
 }
 
@@ -100,6 +102,7 @@ impl RaftKvClient {
             seen: AtomicU64::new(0),
             op_timeout,
             session: Mutex::default(),
+            resend_after: None,
         }
     }
 
@@ -113,6 +116,10 @@ impl RaftKvClient {
 
     pub(super) fn writing_by(self, write_mode: WriteMode) -> Self {
         Self { write_mode, ..self }
+    }
+
+    pub(super) fn resending(self, resend_after: Option<Duration>) -> Self {
+        Self { resend_after, ..self }
     }
 
     /// The way of a call.
@@ -138,6 +145,24 @@ impl RaftKvClient {
     /// Performs a call; a write has one place, also when it goes on to another node.
     async fn perform(&self, op: &Op, place: Option<RequestNumber>) -> Completion {
         let deadline = Instant::now() + self.op_timeout;
+        let Some(patience) = self.resend_after.filter(|_| place.is_some()) else {
+            return self.attempt(op, place, deadline).await;
+        };
+        let mut due = deadline.min(Instant::now() + patience);
+        let first = self.attempt(op, place, due).await;
+        while matches!(first.outcome, Outcome::Unknown(_)) && due < deadline {
+            tokio::time::sleep_until(due.into()).await;
+            due = deadline.min(Instant::now() + patience);
+            let again = self.attempt(op, place, due).await;
+            // A refusal says nothing about the attempts before it.
+            if matches!(again.outcome, Outcome::Ok(_)) {
+                return again;
+            }
+        }
+        first
+    }
+
+    async fn attempt(&self, op: &Op, place: Option<RequestNumber>, deadline: Instant) -> Completion {
         let mut call_route = self.call_route(op);
         loop {
             let node = Some(call_route.node());

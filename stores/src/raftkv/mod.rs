@@ -8,6 +8,7 @@ mod client;
 mod edits;
 mod messages;
 mod orders;
+mod preload;
 mod view;
 
 use std::ffi::OsString;
@@ -16,6 +17,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use checker::params::{Param, Setting, SettingType};
 use reqwest::Method;
 use serde_json::Value as Json;
 
@@ -40,7 +42,20 @@ use view::node_named;
 pub const KIND: SystemKind = SystemKind {
     name: "raftkv",
     summary: "The bundled Raft key-value store: nothing to install, every protocol rule switchable, traces.",
-    settings: &[],
+    settings: &[
+        Setting {
+            name: RESEND_AFTER,
+            kind: SettingType::Duration,
+            default: Some("0s"),
+            doc: "A client sends a write again, under the same number, if it has no clear answer after this time; 0s: never.",
+        },
+        Setting {
+            name: PRELOAD,
+            kind: SettingType::Bytes { min: 0, max: 64 << 20 },
+            default: Some("0"),
+            doc: "The store gets so much data before the run, under keys that no client uses. Half of the keys expire within two seconds.",
+        },
+    ],
     example: "{ use: raftkv, nodes: 5, rules: { preset: production } }",
     recovery: None,
     rules: None,
@@ -54,24 +69,43 @@ const CLIENT_PORT: u16 = 7001;
 /// Where it takes orders and tells its state also while it is held.
 const CONTROL_PORT: u16 = 7003;
 const PRESET: &str = "preset";
+const RESEND_AFTER: &str = "resend-after";
+const PRELOAD: &str = "preload";
 
 /// The bundled store.
 pub struct RaftKv {
     program: PathBuf,
     rules: Vec<(String, String)>,
     observer: Http,
+    resend_after: Option<Duration>,
+    preload_bytes: u64,
 }
 
 fn build(options: &SystemOptions) -> Result<Arc<dyn System>, String> {
     let program =
         std::env::current_exe().map_err(|e| format!("cannot tell which executable this is: {e}"))?;
-    Ok(Arc::new(RaftKv::new(program, options.rules.clone())))
+    let number = |name: &str| match options.params.0.get(name) {
+        Some(Param::Duration(number) | Param::Count(number)) => *number,
+        _ => 0,
+    };
+    let resend_after = Some(Duration::from_nanos(number(RESEND_AFTER))).filter(|after| !after.is_zero());
+    Ok(Arc::new(RaftKv {
+        resend_after,
+        preload_bytes: number(PRELOAD),
+        ..RaftKv::new(program, options.rules.clone())
+    }))
 }
 
 impl RaftKv {
     /// Nodes of this executable (one that has the subcommands `node` and `node-edit`) under these rules.
     pub fn new(program: PathBuf, rules: Vec<(String, String)>) -> Self {
-        Self { program, rules, observer: Http::for_observer(IpAddr::V4(CONTROL)) }
+        Self {
+            program,
+            rules,
+            resend_after: None,
+            preload_bytes: 0,
+            observer: Http::for_observer(IpAddr::V4(CONTROL)),
+        }
     }
 
     /// The rules of a node: those of the suite, and its own after them.
@@ -171,8 +205,16 @@ impl System for RaftKv {
         Some(NodeCommand { program: self.program.clone(), args, env: Vec::new() })
     }
 
+    fn prepare<'a>(&'a self, nodes: &'a [NodeSpec], deadline: Instant) -> BoxFuture<'a, Result<(), String>> {
+        Box::pin(preload::write(nodes, self.preload_bytes, deadline))
+    }
+
     fn connect(&self, members: &[(NodeId, IpAddr)], home: NodeId, op_timeout: Duration) -> Arc<dyn Client> {
-        Arc::new(RaftKvClient::new(members, home, op_timeout, CLIENT_PORT).reading(reading(&self.rules)))
+        Arc::new(
+            RaftKvClient::new(members, home, op_timeout, CLIENT_PORT)
+                .reading(reading(&self.rules))
+                .resending(self.resend_after),
+        )
     }
 
     fn connect_to(&self, node: &NodeSpec, direct: Direct) -> Result<Arc<dyn Client>, ControlError> {

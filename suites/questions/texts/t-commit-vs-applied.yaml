@@ -20,7 +20,8 @@ answer:
     Both belong to one server; commitIndex is not global. A follower learns it from the leader and is
     usually behind. The leader's own may be behind the truth as well, for instance when it is new and
     has committed nothing in its term yet.
-    Both may be volatile. To lose commitIndex is always safe, it is learned again. lastApplied must be
+    Both may be volatile. To lose commitIndex is safe in the paper's Raft:
+    it is learned again. lastApplied must be
     exactly as durable as the state machine: with a state in memory everything is replayed; with a
     state on disk the applied index is written atomically with the data, or entries are applied twice
     or skipped.

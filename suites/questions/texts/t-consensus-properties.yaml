@@ -16,7 +16,7 @@ answer:
   en: |
     Consensus: processes propose values and decide on one. Four properties define it: agreement
     (correct processes do not decide differently), validity (what is decided was proposed), integrity
-    (a process decides once), termination (correct processes decide at last). The first three are
+    (a process decides once), termination (correct processes eventually decide). The first three are
     safety, the last is liveness.
     Some that are often listed do not belong to the definition. "All nodes have the same state at a
     given moment" does not hold: replicas agree on the committed prefix, at different speeds.

@@ -18,7 +18,7 @@ answer:
     owners.
     Three things make them hard. Failures are partial: some parts fail while others run, and from
     outside slow and dead look alike. There is no common clock, so order must be inferred from
-    messages. The network loses, delays, doubles and partitions.
+    messages. The network loses, delays, duplicates and partitions.
     The eight fallacies (Peter Deutsch and others): the network is reliable; latency is zero;
     bandwidth is infinite; the network is secure; topology does not change; there is one
     administrator; transport cost is zero; the network is homogeneous.

@@ -1,8 +1,8 @@
 id: t-flp
 asked: [S2-010]
 question:
-  zh: "FLP（原文误作 FLR）不可能定理是什么？"
-  en: "What is the FLP (written \"FLR\") impossibility theorem?"
+  zh: "FLP 不可能定理是什么？"
+  en: "What is the FLP impossibility theorem?"
 answer:
   zh: |
     Fischer、Lynch、Paterson 1985：在完全异步的系统里（消息延迟和进程快慢没有上界，也没有时钟），只要
@@ -19,7 +19,7 @@ answer:
     algorithm is certain to terminate always.
     It does not say that consensus cannot be had, and nothing against safety: one cannot have both
     "always safe" and "certain to terminate". The reason is that slow and dead cannot be told apart.
-    Real protocols get around it by assuming that the network behaves at last (partial synchrony), or
+    Real protocols get around it by assuming that the network eventually behaves (partial synchrony), or
     by randomness. Raft is safe at all times and makes progress through random election timeouts and a
     broadcast time far below them.
     A visible form: nodes with equal timeouts become candidates together and split the votes, again

@@ -16,7 +16,7 @@ answer:
     Three things together: data is durable on a majority before it is acknowledged; a new leader is
     elected without an operator; and clients try other nodes, with repetitions that are not executed
     twice.
-    2f+1 voting members bear f failures. The failures must be independent: other racks, power, sites.
+    2f+1 voting members tolerate f failures. The failures must be independent: other racks, power, sites.
     Two sites never survive the loss of the larger one; a third place is needed, if only for a
     witness.
     The outage is about the time to notice plus an election, which the election timeout decides. A

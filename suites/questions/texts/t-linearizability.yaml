@@ -18,7 +18,7 @@ answer:
     that got no answer may take effect at any later moment, or never.
     What Raft itself gives is the log: all nodes apply the same command at the same position, and what
     is committed is not lost. So writes have one order, and it respects real time.
-    Two things are missing. Repetition: without recognition a repeated command can be in the log
+    Two things are missing. Repetition: without deduplication a repeated command can be in the log
     twice, so the state machine must remember the result for each client and sequence number. Reads: a
     deposed leader or a lagging node that reads locally gives old values, so reads go through the log,
     ReadIndex or a lease.

@@ -22,7 +22,7 @@ answer:
     question for a read index, and the requests of clients and of membership changes.
     Requests and replies carry a term. Replies of an earlier term are dropped: an old vote must not
     count in a new election, nor an old success advance matchIndex.
-    Messages may be lost, doubled and reordered, and a repeated request changes nothing, so no
+    Messages may be lost, duplicated and reordered, and a repeated request changes nothing, so no
     reliable, ordered transport is needed. What is needed is that messages are not altered, hence
     checksums.
 see: [message-loss-dup-reorder, stale-append-reply, delayed-vote-reply, stale-snapshot-install]

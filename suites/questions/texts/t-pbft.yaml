@@ -15,7 +15,7 @@ answer:
     常见的“结合”是分层：互相信任的组内用 Raft，组与组之间用 BFT。要说清楚每层容忍哪种故障；组内只要有
     一个说谎的成员，整组就可能出错，外层应把整组当成一个可能作恶的节点。
   en: |
-    PBFT (Castro and Liskov, 1999) has n = 3f+1 replicas and bears f Byzantine ones. Three phases: the
+    PBFT (Castro and Liskov, 1999) has n = 3f+1 replicas and tolerates f Byzantine ones. Three phases: the
     primary gives a sequence number in a pre-prepare; replicas send each other prepares, and one that
     has the pre-prepare and 2f matching prepares is prepared; then commits, and with 2f+1 of them it
     executes. The client waits for f+1 equal replies.
@@ -25,6 +25,6 @@ answer:
     Paxos and Raft do not descend from PBFT. They belong to another line, which considers crashes
     only, and Paxos (written 1989, published 1998) is the older one.
     A usual combination is in layers: Raft inside groups that trust their members, BFT between groups.
-    Say which faults each layer bears: one lying member can spoil its whole group, so the outer layer
+    Say which faults each layer tolerates: one lying member can spoil its whole group, so the outer layer
     must treat a group as one node that may misbehave.
 see: [byzantine-minority]

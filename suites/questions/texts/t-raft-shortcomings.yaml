@@ -25,7 +25,7 @@ answer:
     Third, no writes during an election. Without PreVote a node that was cut off returns with a larger
     term and deposes a working leader. Under partial partitions elections may repeat, and for some
     shapes of network no variant of Raft finds a leader.
-    Fourth, the log alone prevents neither stale reads nor doubled requests; both need their own
+    Fourth, the log alone prevents neither stale reads nor duplicated requests; both need their own
     mechanism. Fifth, after a lasting loss of a majority only an operator can restore service, perhaps
     with loss. Sixth, it does not protect against Byzantine faults.
 see: [single-leader-bottleneck, wan-deployment, partial-three-node-chain, rejoin-term-inflation, omni-constrained-election, majority-down]

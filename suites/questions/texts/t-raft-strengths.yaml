@@ -22,7 +22,7 @@ answer:
     entry and need not fetch any.
     That it is easier to understand is the result of a user study: 33 of 43 students did better in the
     quiz on Raft than in the one on Paxos. No run of a program can show it.
-    The advantage is neither the number of failures it bears nor speed: like Multi-Paxos it needs a
+    The advantage is neither the number of failures it tolerates nor speed: like Multi-Paxos it needs a
     majority, and a write takes one round trip to a majority. It is not more available either: writes
     cannot commit during an election.
 see: [invariants-soak, election-restriction, single-server-change]

@@ -23,6 +23,6 @@ answer:
     Round-robin is load balancing at the client: servers take turns. It suits stateless services and
     follower reads; writes of Raft go to the leader all the same.
     What makes it unlike a local call: after a timeout nobody knows whether it was executed. Repeating
-    gives "at least once"; only recognition at the server makes it look like "exactly once". Raft
-    needs no more of its transport: messages may be lost, doubled or late.
+    gives "at least once"; only deduplication at the server makes it look like "exactly once". Raft
+    needs no more of its transport: messages may be lost, duplicated or late.
 see: [message-loss-dup-reorder, client-network-fault, network-half-open]

@@ -15,8 +15,8 @@ answer:
   en: |
     Safety: nothing bad ever happens, such as two leaders in one term or the loss of an acknowledged
     write. A violation shows in a finite piece of history, and nothing that follows can repair it.
-    Liveness: something good happens at last, such as a leader being elected or a request answered. No
-    finite history shows that it is violated, since "at last" may be still to come.
+    Liveness: something good eventually happens, such as a leader being elected or a request answered. No
+    finite history shows that it is violated, since "eventually" may be still to come.
     So they are tested differently. For safety one counterexample is enough. Liveness can only be
     tested with a bound, for example a write acknowledged within 2 s after healing, and the bound must
     be stated. To find no counterexample is no proof.

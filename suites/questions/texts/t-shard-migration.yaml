@@ -20,7 +20,7 @@ answer:
     its own log, so that all its replicas switch at the same position. A group that loses a shard
     refuses its requests from there on; the group that gets it serves it when it has all the data.
     Migration runs in the background: other shards are served, and a shard is available as soon as it
-    has arrived. What moves is the data and the table of recognised requests, or a retry around the
+    has arrived. What moves is the data and the deduplication table, or a retry around the
     move is executed twice; the data is installed through the new group's log.
     The old group deletes only after the new one has confirmed, and the confirmation can be repeated.
 see: [multi-raft-scaling, retry-duplicate, membership-direct-vs-joint]

@@ -16,7 +16,7 @@ answer:
     Raft keeps one log of commands the same on several servers. Each server applies the committed part
     of that log, in order, to a deterministic state machine. So the group looks like one machine, and
     it goes on working as long as a majority of its voting members are up and can reach each other.
-    Raft expects servers that crash and restart, and messages that are lost, late, doubled or out of
+    Raft expects servers that crash and restart, and messages that are lost, late, duplicated or out of
     order. Its safety does not depend on clocks or on how fast messages are; only its availability
     does. The one exception are lease reads, which need a bound on the speed of clocks. It gives no
     protection against servers that lie.

@@ -10,7 +10,7 @@ answer:
     具体时机：启动后没有听到 leader；leader 失联；上一轮选票被平分后再次超时；收到 TimeoutNow（leader
     转移）时立即参选。开启 PreVote 时先问一遍，多数同意才增加 term。
     learner 不能参选；witness 要看配置是否允许它短暂当 leader。刚被移出配置的节点可能还不知道自己被移
-    除，它的参选会打扰集群，所以需要 PreVote 或 stickiness。
+    除，它的参选会干扰集群，所以需要 PreVote 或 stickiness。
     成员变更本身不会引发选举。例外是间接的：被移除的 leader 在 C-new 提交后下台，剩下的成员要选新的。
   en: |
     Any voting member may, after its election timeout, whatever its log. One with an old log may

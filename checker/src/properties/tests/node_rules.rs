@@ -222,3 +222,71 @@ fn a_lease_ends_before_another_leads() {
         assert_holds(&on_trace("lease-overlap", &fine));
     }
 }
+
+const BOOTED: &str =
+    "n1 0 boot boot=1 members=n1,n2,n3\nn2 0 boot boot=1 members=n1,n2,n3\nn3 0 boot boot=1 members=n1,n2,n3";
+
+#[test]
+fn a_candidate_may_stand_again_without_a_new_role() {
+    let again =
+        "n1 0 boot boot=1\nn1 2 role role=candidate\nn1 3 term\nn1 3 vote to=n1\nn1 3 role role=leader";
+    assert_holds(&on_trace("role-transitions", again));
+}
+
+#[test]
+fn a_snapshot_may_bring_an_earlier_configuration_back() {
+    let lines = "n5 2 config index=91 members=n1,n2,n3,n4,n5 state=append
+                 n5 3 config index=78 members=n2,n3,n4,n5 state=commit
+                 n5 3 snapshot index=91 entry_term=3 state=installed
+                 n5 3 config index=100 members=n2,n3,n5 state=append";
+    assert_holds(&on_trace("quorum-overlap", lines));
+}
+
+#[test]
+fn a_leader_needs_votes_of_its_own_term() {
+    let elected = |term| {
+        on_trace(
+            "election-has-quorum",
+            &format!("{BOOTED}\nn2 {term} vote to=n1\nn1 2 vote to=n1\nn1 2 role role=leader"),
+        )
+    };
+    assert_holds(&elected(2));
+    assert_violated(&elected(1), "n1 leads term 2, and only n1 voted for it");
+    let alone = "n1 0 boot boot=1 members=n1,n2,n3\nn1 2 role role=leader";
+    assert!(matches!(on_trace("election-has-quorum", alone), Verdict::Inconclusive(_)));
+}
+
+#[test]
+fn votes_and_acknowledgements_are_promises() {
+    let after = |lines: &str| {
+        on_trace(
+            "keeps-promises",
+            &format!("n1 2 role role=leader\nn2 2 vote to=n1\nn2 2 ack to=n1 index=5\n{lines}"),
+        )
+    };
+    assert_violated(&after("n2 2 boot boot=2 last_index=5"), "without its vote for n1");
+    assert_violated(&after("n2 3 boot boot=2 last_index=4"), "started with a log up to index 4");
+    assert_violated(&after("n2 2 truncate from=5"), "removed entry 5");
+    assert_violated(&after("n2 3 ack to=n1 index=6"), "which n1 never led");
+    for fine in [
+        "n2 2 boot boot=2 voted_for=n1 last_index=5",
+        "n2 2 truncate from=6",
+        "n2 3 truncate from=3\nn2 2 ack to=n1 index=6\nn2 3 boot boot=2 last_index=2",
+        "n2 3 boot boot=2 last_index=4 snapshot_index=4",
+    ] {
+        assert_holds(&after(fine));
+    }
+}
+
+#[test]
+fn a_configuration_goes_with_its_entry() {
+    let after = |lines: &str| {
+        on_trace(
+            "config-in-log",
+            &format!("n1 1 config index=4 members=n1,n2 state=append\n{lines}\nn1 2 append entries=5/2/a"),
+        )
+    };
+    assert_violated(&after("n1 2 truncate from=4"), "removed entry 4 and kept the configuration");
+    assert_holds(&after("n1 2 truncate from=5"));
+    assert_holds(&after("n1 2 truncate from=4\nn1 2 config index=0 members=n1,n2,n3 state=rollback"));
+}

@@ -21,6 +21,32 @@ group! {
         apply_at: ApplyAt = ApplyAt::Commit, "reads see what is never committed, and replicas keep it";
         /// When a write is acknowledged. The early ones only concern writes whose result does not depend on the state.
         ack_at: AckAt = AckAt::Commit, "an acknowledged write is lost with the leader, or with one follower";
+        /// The reaction of a follower to a lower commit index than its own.
+        follower_commit: FollowerCommit = FollowerCommit::OnlyRises,
+            "the commit index of a follower falls";
+        /// How a leader sorts the match indexes to find the middle one.
+        match_order: MatchOrder = MatchOrder::Sorted,
+            "with more than three voters, an entry is committed without a quorum";
+    }
+}
+
+switch! {
+    /// How a leader sorts the match indexes to find the middle one.
+    MatchOrder {
+        /// Fully.
+        Sorted = "sorted",
+        /// With one pass of swaps, which can leave an index in the wrong place (after openraft#1802).
+        OnePass = "one_pass",
+    }
+}
+
+switch! {
+    /// The reaction of a follower to a lower commit index than its own.
+    FollowerCommit {
+        /// It keeps its own.
+        OnlyRises = "only_rises",
+        /// It takes the lower one (PySyncObj#2 in the SandTable paper).
+        AsTold = "as_told",
     }
 }
 

@@ -8,9 +8,9 @@ group! {
         /// Whether a follower compares the term of the entry before the new ones.
         consistency_check: bool = true, "logs with the same last entry differ before it (a gap is still refused)";
         /// When a follower truncates.
-        append_conflict: AppendConflict = AppendConflict::OnConflict, "an old message removes acknowledged entries";
+        append_conflict: AppendConflict = AppendConflict::OnConflict, "truncate_always: an old message removes acknowledged entries; trust_after_base: a divergent tail stays";
         /// What a leader takes from a successful reply.
-        match_from: MatchFrom = MatchFrom::Ack, "entries that are still on their way count as replicated";
+        match_from: MatchFrom = MatchFrom::Ack, "entries that the follower does not have count as replicated";
         /// How far a follower follows the leader's commit index.
         follower_commit_cap: FollowerCommitCap = FollowerCommitCap::LastNew, "a divergent tail is taken as committed";
         /// How a leader finds where a follower's log agrees.
@@ -28,6 +28,19 @@ group! {
         max_entries_per_append: Count = Count(1024), "small ones slow replication down, they break nothing";
         /// How many unanswered messages with entries a follower may have.
         max_inflight: Count = Count(256), "few slow replication down, they break nothing";
+        /// The fate of uncommitted entries when a node hears of a new term.
+        log_on_new_term: LogOnNewTerm = LogOnNewTerm::Keep,
+            "acknowledged entries are lost, although their leader has committed them";
+    }
+}
+
+switch! {
+    /// The fate of uncommitted entries when a node hears of a new term.
+    LogOnNewTerm {
+        /// They stay until a leader replaces them.
+        Keep = "keep",
+        /// They are removed (CCF#5674).
+        DropUncommitted = "drop_uncommitted",
     }
 }
 
@@ -38,6 +51,8 @@ switch! {
         OnConflict = "on_conflict",
         /// Always.
         TruncateAlways = "truncate_always",
+        /// Not if the message begins at the start of its log: it compares nothing then (WRaft#1 in the SandTable paper).
+        TrustAfterBase = "trust_after_base",
     }
 }
 
@@ -48,6 +63,8 @@ switch! {
         Ack = "ack",
         /// Its own idea of what it has sent so far.
         NextIndex = "next_index",
+        /// The index that the follower named, also in a refusal (CCF#5325).
+        Hint = "hint",
     }
 }
 

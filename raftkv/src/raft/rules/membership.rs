@@ -42,6 +42,9 @@ group! {
             "the only node that could commit the removal of a leader never leads again: the cluster stalls";
         /// Whether a node goes back to the configuration before when its entry is removed.
         config_rollback: bool = true, "a node counts by members whom nobody agreed upon";
+        /// How a candidate knows that a configuration is committed.
+        campaign_guard_by: CampaignGuardBy = CampaignGuardBy::Log,
+            "with config_effective=on_apply, a restarted node asks members of long ago: two leaders in a term";
     }
 }
 
@@ -131,6 +134,16 @@ impl RuleValue for QuorumSizes {
             .map(|(which, size)| format!("{which}={}", size.text()))
             .collect();
         if parts.is_empty() { "majority".to_owned() } else { parts.join(",") }
+    }
+}
+
+switch! {
+    /// How a candidate knows that a configuration is committed.
+    CampaignGuardBy {
+        /// By its commit index, or because another configuration follows in its log.
+        Log = "log",
+        /// By its commit index alone (etcd-io/raft#558).
+        CommitIndex = "commit_index",
     }
 }
 

@@ -14,7 +14,7 @@ group! {
         snapshot_at: SnapshotAt = SnapshotAt::Applied, "a state with entries that were never committed cannot be rolled back";
         /// What a snapshot holds beside the keys.
         snapshot_contents: SnapshotContents = SnapshotContents::Full,
-            "no_config: two majorities; no_sessions: a retried command counts twice; no_term: nothing fits behind it";
+            "no_config, latest_config: two majorities; no_sessions: a retried command counts twice; no_term: nothing fits behind it";
         /// How a snapshot file is written.
         snapshot_write: SnapshotWrite = SnapshotWrite::Full, "a crash leaves neither the old snapshot nor the new one";
         /// Whether the checksum of a snapshot is verified when it is loaded.
@@ -31,6 +31,12 @@ group! {
             "heartbeats stop while a large state is written, and the leader is deposed";
         /// When the log before a snapshot goes.
         compact: Compact = Compact::AfterSnapshotDurable, "a crash leaves neither the log nor the snapshot";
+        /// The term of a node after it has installed a snapshot.
+        snapshot_install_term: SnapshotInstallTerm = SnapshotInstallTerm::Own,
+            "its term falls, and it votes again in terms that are over";
+        /// The configuration of a node after a snapshot has replaced its log.
+        snapshot_install_config: SnapshotInstallConfig = SnapshotInstallConfig::OfSnapshot,
+            "a node counts by members that nobody agreed on";
     }
 }
 
@@ -99,6 +105,26 @@ impl RuleValue for LogKeep {
 }
 
 switch! {
+    /// The configuration of a node after a snapshot has replaced its log.
+    SnapshotInstallConfig {
+        /// That of the snapshot.
+        OfSnapshot = "of_snapshot",
+        /// Its own, if that had a higher index (openraft#1808).
+        HighestIndex = "highest_index",
+    }
+}
+
+switch! {
+    /// The term of a node after it has installed a snapshot.
+    SnapshotInstallTerm {
+        /// Its own.
+        Own = "own",
+        /// That of the last entry in the snapshot (WRaft#4 in the SandTable paper).
+        OfSnapshot = "of_snapshot",
+    }
+}
+
+switch! {
     /// Up to where a snapshot reaches.
     SnapshotAt {
         /// To the last applied entry.
@@ -119,6 +145,8 @@ switch! {
         NoSessions = "no_sessions",
         /// All but the term of the last entry.
         NoTerm = "no_term",
+        /// The latest configuration of the log, committed or not (canonical/raft#250).
+        LatestConfig = "latest_config",
     }
 }
 

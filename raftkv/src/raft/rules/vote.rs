@@ -18,7 +18,7 @@ group! {
         election_restriction: bool = true, "a leader without committed entries removes them everywhere";
         /// How logs are compared for a vote.
         vote_compare: VoteCompare = VoteCompare::Raft,
-            "index_only and term_only elect leaders without committed entries; both_ge and strict_gt may elect nobody";
+            "index_only, term_only and earlier_look elect leaders without committed entries; both_ge and strict_gt may elect nobody";
         /// What a candidate does with its own vote.
         vote_self: VoteSelf = VoteSelf::Yes,
             "no_count: a cluster bears one failure less; count_not_recorded: votes twice in a term, two leaders";
@@ -54,6 +54,36 @@ group! {
             "too short deposes working leaders, too long leaves the cluster without one";
         /// How often a leader shows that it lives.
         heartbeat_interval: Millis = Millis(50), "longer than the election timeout, it deposes working leaders";
+        /// When a node forgets its vote.
+        vote_reset: VoteReset = VoteReset::NewTerm,
+            "a node votes twice in a term: two leaders";
+        /// The reaction of a leader to a heartbeat of a later term.
+        heartbeat_term: HeartbeatTerm = HeartbeatTerm::StepDown,
+            "it writes entries under a term that it never won";
+    }
+}
+
+switch! {
+    /// The reaction of a leader to a heartbeat of a later term.
+    HeartbeatTerm {
+        /// It takes the term and follows.
+        StepDown = "step_down",
+        /// It takes the term and goes on as the leader (hashicorp/raft#695).
+        AdoptOnly = "adopt_only",
+    }
+}
+
+switch! {
+    /// When a node forgets its vote.
+    VoteReset {
+        /// Only in a new term.
+        NewTerm = "new_term",
+        /// Also when it becomes a follower within its term (nats-server#7698, CCF#8094).
+        StepDown = "step_down",
+        /// Also when it hears the leader of its term (camunda#5356).
+        LeaderHeard = "leader_heard",
+        /// Also when it becomes the leader (DaosRaft#1 in the SandTable paper).
+        Elected = "elected",
     }
 }
 
@@ -82,6 +112,8 @@ switch! {
         BothGe = "both_ge",
         /// The candidate's log must be strictly newer.
         StrictGt = "strict_gt",
+        /// With its log as it was at its commit index, before its last entries came (sofa-jraft#882).
+        EarlierLook = "earlier_look",
     }
 }
 

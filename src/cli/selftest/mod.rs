@@ -2,6 +2,8 @@
 //!
 //! Invariant: a cell is good only if every one of its runs had the expected verdict; inconclusive is a miss.
 
+mod leave_out;
+
 use std::fmt::Write as _;
 use std::io;
 use std::path::PathBuf;
@@ -21,6 +23,12 @@ use crate::stdout::print;
 /// The arguments of `raftcheck selftest`.
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
+    /// Only these questions, by name
+    #[arg(value_name = "ID", conflicts_with = "group")]
+    questions: Vec<String>,
+    /// Leave out one step at a time, and name the cells that pass without a decisive step
+    #[arg(long, value_enum, value_name = "STEPS", conflicts_with = "runs")]
+    leave_out: Option<leave_out::Steps>,
     /// How often each cell is run
     #[arg(long, default_value = "3", value_parser = clap::value_parser!(u64).range(1..=1000))]
     runs: u64,
@@ -47,8 +55,15 @@ pub(super) fn main(args: &Args) -> Exit {
             return Exit::Harness;
         }
     };
+    if let Some(unknown) = args.questions.iter().find(|id| catalogue.entry(id).is_none()) {
+        eprintln!("error: there is no question `{unknown}`; `raftcheck ask` lists them");
+        return Exit::Usage;
+    }
     let entries: Vec<&CatalogueEntry> = match &args.group {
-        None => catalogue.entries().collect(),
+        None => catalogue
+            .entries()
+            .filter(|entry| args.questions.is_empty() || args.questions.contains(&entry.id))
+            .collect(),
         Some(group) => match of_group(catalogue, group) {
             Ok(entries) => entries,
             Err(message) => {
@@ -69,6 +84,9 @@ pub(super) fn main(args: &Args) -> Exit {
         .into_iter()
         .filter(|entry| entry.runs().is_some() && super::ask::is_installed(entry))
         .collect();
+    if let Some(steps) = args.leave_out {
+        return leave_out::main(&testable, steps, &Runner::new(&args.out, args.seed, 1), args.jobs);
+    }
     let (exit, table) = run(args, &testable);
     print(&summary(&table));
     match (table.is_empty(), interrupt::interrupted()) {

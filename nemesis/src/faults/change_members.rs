@@ -1,0 +1,100 @@
+//! Asks a node to change the members of the cluster. Nobody takes the change back.
+//!
+//! ```yaml
+//! - change-members: { target: leader, how: [remove, add] }
+//! ```
+//!
+//! `remove-member` waits for each change before it asks for the next one. This fault does not wait, like two operators who do not know
+//! of each other. The store must refuse a change that is not safe. Each injection draws one of `how` that is possible:
+//!
+//! * `remove`: one voter goes. Two voters always stay.
+//! * `add`, `add-witness`: a node that was removed comes back, with the data that it has.
+//! * `replace`: a random set of nodes becomes the voters, all at once.
+//!
+//! The reader sees the change and the answer. If the node refuses, the fault is skipped.
+
+use checker::params::{Params, Setting, SettingType};
+use cluster::order::{MemberChange, MemberRole, Order, OrderKind};
+use cluster::system::NodeId;
+use rand::seq::{IndexedRandom, SliceRandom};
+use rand::{Rng, RngExt};
+
+use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
+use crate::select::Selector;
+use crate::settings::{self, TARGET};
+use crate::snapshot::ClusterSnapshot;
+use crate::target::{Ordered, Target};
+
+pub(crate) const KIND: FaultKind = FaultKind {
+    name: "change-members",
+    summary: "Asks for a change of the members, also while another one is under way.",
+    source: include_str!("change_members.rs"),
+    settings: &[
+        Setting { doc: "The node that is asked.", default: Some("leader"), ..TARGET },
+        Setting {
+            name: "how",
+            kind: SettingType::List(&SettingType::Word(&["remove", "add", "add-witness", "replace"])),
+            default: Some("[remove, add]"),
+            doc: "The change; each injection draws one of the list.",
+        },
+    ],
+    needs,
+    build,
+};
+
+const VOTERS_MIN: usize = 2;
+
+struct ChangeMembers {
+    selector: Selector,
+    ways: Vec<String>,
+}
+
+fn needs(_: &Params) -> Requirements {
+    Requirements { order: Some(OrderKind::Members), roles: true, returns: true, ..Requirements::default() }
+}
+
+fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
+    if nodes <= VOTERS_MIN {
+        return Err(format!("`change-members` needs 3 nodes; {nodes} cannot spare one"));
+    }
+    let ways = settings::words(params, "how")?.into_iter().map(str::to_owned).collect();
+    Ok(Box::new(ChangeMembers { selector: Selector::read(params, nodes)?, ways }))
+}
+
+/// A change of this kind, if one is possible.
+fn change(how: &str, voters: &[NodeId], mut nodes: Vec<NodeId>, rng: &mut dyn Rng) -> Option<MemberChange> {
+    nodes.shuffle(rng);
+    let outsider = nodes.iter().copied().find(|node| !voters.contains(node));
+    match how {
+        "remove" => {
+            Some(MemberChange::Remove { node: *voters.choose(rng).filter(|_| voters.len() > VOTERS_MIN)? })
+        }
+        "add" => Some(MemberChange::Add { node: outsider?, part: MemberRole::Voter }),
+        "add-witness" => Some(MemberChange::Add { node: outsider?, part: MemberRole::Witness }),
+        _ => {
+            nodes.truncate(rng.random_range(VOTERS_MIN..=nodes.len().max(VOTERS_MIN)));
+            nodes.sort_unstable();
+            Some(MemberChange::Replace { voters: nodes })
+        }
+    }
+}
+
+impl ChangeMembers {
+    fn order(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> Result<Ordered, String> {
+        let nodes = self.selector.select(snapshot, rng)?;
+        let mut asked = snapshot.nodes.iter().filter(|node| nodes.contains(&node.id));
+        let known = asked.find_map(|node| node.view.as_ref()?.0.config.as_ref());
+        let voters = known.map_or_else(|| snapshot.ids(), |config| config.voters.clone());
+        let possible: Vec<MemberChange> =
+            self.ways.iter().filter_map(|how| change(how, &voters, snapshot.ids(), rng)).collect();
+        let change = possible.choose(rng).ok_or("no such change is possible with these members")?;
+        Ok(Ordered { nodes, order: Order::Members(change.clone()) })
+    }
+}
+
+impl Fault for ChangeMembers {
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
+        self.order(snapshot, rng)
+            .map_or_else(TargetChoice::Skipped, |order| TargetChoice::Target(Target::Ordered(order)))
+    }
+}

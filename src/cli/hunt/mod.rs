@@ -1,0 +1,260 @@
+//! `raftcheck hunt`, and the options that it shares with `replay` and `shrink`.
+
+mod merge;
+pub(super) mod replay;
+pub(super) mod shrink;
+
+use std::io::IsTerminal;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use super::run::sources::{self, Source};
+use super::{amount, carried, stores};
+use crate::exit::Exit;
+use crate::hunt::lab::Lab;
+use crate::hunt::search::{Kept, Search};
+use crate::hunt::subject::Subject;
+use crate::hunt::summary::Summary;
+use crate::hunt::{Failure, found};
+use crate::suite::{self, Suite};
+use crate::{files, interrupt, runs, stdout};
+
+/// The arguments of `raftcheck hunt`.
+#[derive(Clone, Debug, clap::Args)]
+pub(super) struct Args {
+    /// A store or a suite, as a file or by name. A suite gives its store, workload, faults and checks
+    #[arg(value_name = "STORE|SUITE", default_value = "raftkv")]
+    subject: PathBuf,
+    /// How long to search
+    #[arg(long = "for", value_name = "TIME", default_value = "10m", value_parser = amount::duration)]
+    limit: Duration,
+    /// Replace a protocol rule, or a setting of the store file
+    #[arg(long, value_name = "RULE=VALUE")]
+    set: Vec<String>,
+    /// Hunt with the suite on this store
+    #[arg(long, value_name = "FILE|NAME")]
+    store: Option<PathBuf>,
+    /// The cell of the suite's matrix
+    #[arg(long, value_name = "NAME")]
+    cell: Option<String>,
+    /// The seed of the first episode; random if not given
+    #[arg(long)]
+    seed: Option<u64>,
+    /// Give every episode so many nodes
+    #[arg(long, value_parser = clap::value_parser!(u16).range(1..=9))]
+    nodes: Option<u16>,
+    /// Let the clocks go so many times as fast: 10x. By default up to 5x, for stores with slow timers
+    #[arg(long, value_parser = suite::speed)]
+    speed: Option<u32>,
+    /// Judge the histories of the clients only, and no traces of the nodes
+    #[arg(long)]
+    clients_only: bool,
+    /// Shrink a violation at once
+    #[arg(long)]
+    shrink: bool,
+    /// Take only this share of the seeds, such as 2/5, in one job of a CI matrix
+    #[arg(long, value_name = "I/N", default_value = "1/1", value_parser = part)]
+    part: (u64, u64),
+    /// Search nothing, and join the results of parts: their hunt-*.json files, or folders that hold them
+    #[arg(long, value_name = "FILE|DIR", num_args = 1.., conflicts_with_all = ["subject", "set", "part", "shrink"])]
+    merge: Vec<PathBuf>,
+    /// The folder that keeps the suites which have failed. They are tried first
+    #[arg(long, value_name = "DIR", default_value = found::FOLDER)]
+    found: PathBuf,
+    /// Do not try those suites first
+    #[arg(long)]
+    no_found: bool,
+    #[command(flatten)]
+    common: Common,
+}
+
+/// The options of all three commands.
+#[derive(Clone, Debug, clap::Args)]
+struct Common {
+    /// How many runs go on side by side. By default one for each core, and three with the bundled node
+    #[arg(long, value_parser = super::jobs)]
+    jobs: Option<usize>,
+    /// Where run directories go
+    #[arg(long, value_name = "DIR", default_value = "raftcheck-runs")]
+    out: PathBuf,
+    /// How to print the result
+    #[arg(long, value_enum, default_value = "human")]
+    format: Format,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+enum Format {
+    Human,
+    Json,
+}
+
+fn part(text: &str) -> Result<(u64, u64), String> {
+    let numbers = text.split_once('/').and_then(|(part, all)| part.parse().ok().zip(all.parse().ok()));
+    numbers
+        .filter(|(part, all)| (1..=*all).contains(part) && *all <= 1000)
+        .ok_or_else(|| "write 2/5 for the second of five parts; the first part is 1".to_owned())
+}
+
+/// Prints the reason of a failure, unless that was done already.
+pub(super) fn exit(result: Result<Exit, Failure>) -> Exit {
+    result.unwrap_or_else(|(exit, why)| {
+        if interrupt::interrupted() {
+            return Exit::Interrupted;
+        }
+        if !why.is_empty() {
+            eprintln!("error: {why}");
+        }
+        exit
+    })
+}
+
+fn told(exit: Exit) -> Failure {
+    (exit, String::new())
+}
+
+fn failed(why: impl ToString) -> Failure {
+    (Exit::Harness, why.to_string())
+}
+
+impl Common {
+    /// Makes sure that runs of this suite can begin, and begins to watch for Ctrl-C.
+    fn lab(&self, suite: &Suite) -> Result<Lab, Failure> {
+        super::can_write_runs(&self.out, [suite.title()]).map_err(told)?;
+        interrupt::watch().map_err(|error| failed(format!("cannot watch for signals: {error}")))?;
+        let version = runs::probe(suite, &suite.system.system)?;
+        Ok(Lab {
+            out: self.out.clone(),
+            jobs: self.jobs.unwrap_or_else(|| Subject::usual_jobs(suite)),
+            version,
+        })
+    }
+
+    fn print(&self, text: &str, json: &serde_json::Value) {
+        match self.format {
+            Format::Human => stdout::print(text),
+            Format::Json => stdout::print(&format!("{json:#}\n")),
+        }
+    }
+}
+
+/// Searches, or joins the results of searches.
+pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
+    if !args.merge.is_empty() {
+        return merge::main(&args.merge, &args.common);
+    }
+    let (mut subject, key) = subject(args)?;
+    if let Some(nodes) = args.nodes {
+        subject.fix_nodes(nodes);
+    }
+    if args.clients_only {
+        subject.judge_clients_only();
+    }
+    let folder = args.found.join(&key);
+    let files: Vec<Source> =
+        found::files(&folder).into_iter().filter(|_| !args.no_found).map(Source::File).collect();
+    let kept = sources::load(&files, &[], None, None).map_err(told)?;
+    let kept: Vec<Kept> = kept
+        .into_iter()
+        .map(|one| Kept { file: one.file, suite: one.suite, text: one.text.to_string() })
+        .collect();
+    let lab = args.common.lab(subject.suite())?;
+    let seed = args.seed.unwrap_or_else(runs::random_seed);
+    eprintln!(
+        "hunting {key} for {} from seed {seed}, with --jobs {}",
+        units::duration_text(args.limit.as_nanos() as u64),
+        lab.jobs
+    );
+    kept.iter().for_each(|one| eprintln!("first: {}", one.file));
+    subject.calibrate(args.speed, &lab)?;
+    if subject.beat_ns > 0 {
+        eprintln!(
+            "faults go by a beat of {}, and time runs at {}x",
+            units::duration_text(subject.beat_ns),
+            subject.suite().system.speed
+        );
+    }
+
+    let search = Search {
+        subject: &subject,
+        lab: &lab,
+        limit: args.limit,
+        seed,
+        part: args.part,
+        kept: &kept,
+        keep_in: Some(folder),
+    };
+    let summary = Summary { subject: key, ..with_status_line(&search)? };
+    let mut json = serde_json::json!(summary);
+    let result = args.common.out.join(format!("hunt-{}-of-{}.json", args.part.0, args.part.1));
+    let written = std::fs::create_dir_all(&args.common.out)
+        .and_then(|()| files::replace(&result, format!("{json:#}\n").as_bytes()));
+    let mut ending = summary.exit().worst(exit(written.map(|()| Exit::AsExpected).map_err(failed)));
+    let mut text = format!("\n{}", summary.text());
+    if ending == Exit::Interrupted {
+        text += &format!("To go on, run the same command with --seed {}\n", summary.next_seed);
+    }
+    if let Some(finding) = summary.findings.first().filter(|_| args.shrink && !summary.interrupted) {
+        if args.common.format == Format::Human {
+            stdout::print(&std::mem::take(&mut text));
+        }
+        // The file of an earlier hunt may have been edited by hand, so only a new one is replaced.
+        let file = finding.file.as_deref().filter(|file| kept.iter().all(|one| one.file != *file));
+        let shrunk = shrink::after_hunt(Path::new(&finding.directory), file.map(Path::new), &lab);
+        ending = ending.worst(exit(shrunk.map(|result| {
+            (text, json["shrunk"]) = result;
+            Exit::AsExpected
+        })));
+    }
+    args.common.print(&text, &json);
+    Ok(ending)
+}
+
+/// Reads the subject, and returns it with its name.
+fn subject(args: &Args) -> Result<(Subject, String), Failure> {
+    let (word, vocabulary) = (args.subject.display().to_string(), suite::vocabulary());
+    let is_suite = match std::fs::read(&args.subject) {
+        _ if vocabulary.system(&word).is_some() => false,
+        Ok(bytes) => suite::has_system(&bytes),
+        Err(_) => carried::find(&word).is_some(),
+    };
+    if !is_suite {
+        let word = args.store.as_ref().map_or(word, |store| store.display().to_string());
+        let vocabulary = stores::with_file(vocabulary, Path::new(&word), &word).map_err(told)?;
+        let subject = Subject::of_store(&word, &args.set, &vocabulary)?;
+        let key = found::key(&subject.suite().system.system, None, &args.set);
+        return Ok((subject, key));
+    }
+    let source = sources::of(std::slice::from_ref(&args.subject)).map_err(|why| (Exit::Usage, why))?;
+    let cells = sources::load(&source, &args.set, args.store.as_deref(), None).map_err(told)?;
+    let Some(one) = cells.iter().find(|one| one.suite.cell == args.cell) else {
+        let names: Vec<&str> = cells.iter().filter_map(|one| one.suite.cell.as_deref()).collect();
+        let advice = if names.is_empty() {
+            "has no matrix: leave out --cell".to_owned()
+        } else {
+            format!("has a matrix: give --cell one of {}", names.join(", "))
+        };
+        return Err((Exit::Usage, format!("{word} {advice}")));
+    };
+    Ok((
+        Subject::of_suite(one.suite.clone(), &one.text),
+        found::key(&one.suite.system.system, Some(&one.suite.title()), &args.set),
+    ))
+}
+
+/// Searches. A terminal shows one line that lives, and a log gets one line a minute.
+fn with_status_line(search: &Search<'_>) -> Result<Summary, Failure> {
+    const CLEAR: &str = "\r\x1b[K";
+    let (is_terminal, mut minutes) = (std::io::stderr().is_terminal(), 1.0);
+    let result = search.run(|summary| {
+        if is_terminal {
+            eprint!("{CLEAR}{}", summary.line());
+        } else if summary.seconds >= 60.0 * minutes {
+            minutes += 1.0;
+            eprintln!("{}", summary.line());
+        }
+    });
+    if is_terminal {
+        eprint!("{CLEAR}");
+    }
+    result
+}

@@ -1,0 +1,22 @@
+//! Finds violations that nobody has described, and makes them small: `hunt`, `replay` and `shrink`. See `docs/hunting.md`.
+//!
+//! An *episode* is a short suite with drawn `faults: steps`. Invariant: every episode and every result is the text of an ordinary
+//! suite, and goes through the ordinary reader and judge. Nothing here decides a verdict, and nothing here knows a bug.
+
+mod episode;
+pub mod found;
+pub mod lab;
+mod profile;
+pub mod replay;
+pub mod search;
+pub mod shrink;
+mod simpler;
+pub mod store;
+mod storms;
+pub mod subject;
+pub mod summary;
+#[cfg(test)]
+mod tests;
+
+/// The reason why a command cannot go on, with its exit code.
+pub type Failure = (crate::exit::Exit, String);

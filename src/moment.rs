@@ -1,0 +1,130 @@
+//! Moments: the events in a cluster that a fault can wait for, and the words that aim a fault at the node of such an event.
+//!
+//! A moment is evidence for aiming, and never for a verdict.
+
+use checker::params::{Param, Params};
+use serde::{Deserialize, Serialize};
+use stores::system::{Capabilities, NodeId};
+
+/// The place where the harness sees a moment.
+#[derive(Clone, Copy)]
+enum Source {
+    Harness,
+    Roles,
+    Trace,
+}
+
+macro_rules! moments {
+    ($($variant:ident $name:literal $source:ident $about:literal $never:literal,)*) => {
+        /// An event at one node. That node is the *actor*.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+        pub enum Moment { $(#[doc = $about] #[serde(rename = $name)] $variant,)* }
+
+        impl Moment {
+            /// All moments.
+            pub const ALL: &[Moment] = &[$(Moment::$variant),*];
+            /// Their names in suite files, in the same order.
+            pub const NAMES: &[&str] = &[$($name),*];
+            const SOURCES: &[Source] = &[$(Source::$source),*];
+            const ABSENCES: &[&str] = &[$($never),*];
+        }
+    };
+}
+
+moments! {
+    Leader "leader" Roles "A node is known to lead. This may be so at once." "no node was known to lead",
+    Campaign "campaign" Trace "A node stands for election." "no node stood for election",
+    Vote "vote" Trace "A node votes for another one." "no node voted for another one",
+    Elected "elected" Roles "A node becomes the leader." "no new leader was elected",
+    Deposed "deposed" Roles "A leader steps down." "no leader stepped down",
+    Transfer "transfer" Trace "A leader tells its successor to stand for election." "no leader handed over",
+    Append "append" Trace "A leader appends entries, which no follower has answered yet." "no leader appended an entry",
+    Ack "ack" Trace "A follower acknowledges entries." "no follower acknowledged an entry",
+    Commit "commit" Trace "A leader commits entries." "no leader committed an entry",
+    Truncate "truncate" Trace "A node removes entries from the end of its log." "no log was truncated",
+    Config "config" Trace "A leader appends a new configuration." "no change of the members began",
+    Rollback "rollback" Trace "A node goes back to an earlier configuration." "no configuration was rolled back",
+    Snapshot "snapshot" Trace "A node has taken a snapshot." "no snapshot was taken",
+    Install "install" Trace "A node has installed the snapshot of its leader." "no snapshot was installed",
+    Restart "restart" Harness "A node is back after its process had ended." "no node came back from a crash",
+    Healed "healed" Harness "A fault of a node has ended." "no fault ended before the final healing",
+    Write "write" Harness "A node acknowledges a client's write." "no write was acknowledged during the faults",
+}
+
+impl Moment {
+    /// The moment of this name.
+    pub fn named(name: &str) -> Option<Self> {
+        Self::ALL.iter().copied().find(|moment| moment.name() == name)
+    }
+
+    /// Its name in suite files.
+    pub fn name(self) -> &'static str {
+        Self::NAMES[self as usize]
+    }
+
+    /// Says that it never happened: "no snapshot was installed".
+    pub fn absence(self) -> &'static str {
+        Self::ABSENCES[self as usize]
+    }
+
+    /// Whether the harness can see it in such a store.
+    pub fn is_visible(self, store: &Capabilities) -> bool {
+        match Self::SOURCES[self as usize] {
+            Source::Harness => true,
+            Source::Roles => store.roles,
+            Source::Trace => store.trace,
+        }
+    }
+}
+
+/// The targets that depend on the actor of the last moment.
+pub const ACTOR_TARGETS: [&str; 5] = ["actor", "neighbour", "pair", "others", "rest"];
+
+/// The nodes that one of [`ACTOR_TARGETS`] means among so many nodes, as a target of the nemesis: `n1+n3`.
+fn nodes_of(target: &str, actor: NodeId, nodes: u16) -> Option<String> {
+    let neighbour = NodeId(actor.0 % nodes.max(1) + 1);
+    let (is_actor, is_neighbour, is_rest) = match target {
+        "actor" => (true, false, false),
+        "neighbour" => (false, true, false),
+        "pair" => (true, true, false),
+        "others" => (false, true, true),
+        "rest" => (false, false, true),
+        _ => return None,
+    };
+    let is_meant = |node: &NodeId| {
+        if *node == actor {
+            is_actor
+        } else if *node == neighbour {
+            is_neighbour
+        } else {
+            is_rest
+        }
+    };
+    Some((1..=nodes).map(NodeId).filter(is_meant).map(|node| node.to_string()).collect::<Vec<_>>().join("+"))
+}
+
+/// The settings of a fault with nodes in the place of [`ACTOR_TARGETS`]. `Err` says why a target means no node.
+pub fn aim(settings: &Params, actor: Option<NodeId>, nodes: u16) -> Result<Params, String> {
+    let mut aimed = settings.clone();
+    for name in ["target", "peer"] {
+        if let Some(Param::Text(word)) = aimed.0.get_mut(name)
+            && ACTOR_TARGETS.contains(&word.as_str())
+        {
+            let meant = nodes_of(word, actor.ok_or("its moment did not come")?, nodes)
+                .filter(|meant| !meant.is_empty());
+            *word = meant.ok_or_else(|| format!("`{name}: {word}` means no node of this cluster"))?;
+        }
+    }
+    Ok(aimed)
+}
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn targets_go_round_from_the_actor() {
+        let meant = ACTOR_TARGETS.map(|target| nodes_of(target, NodeId(5), 5).unwrap());
+        assert_eq!(meant, ["n5", "n1", "n1+n5", "n1+n2+n3+n4", "n2+n3+n4"]);
+        assert_eq!(nodes_of("leader", NodeId(1), 3), None);
+    }
+}

@@ -1,0 +1,169 @@
+//! Writes a suite as the text of a file. `hunt` and `shrink` hand their results over in this form.
+//!
+//! Invariant: the text reads back to the same system, workload, steps of faults and checks. Defaults are left out.
+//! Deliberately absent: mixes, choreographies, claims and matrices, which people write.
+
+use checker::params::{Param, Params, Setting, SettingType};
+use cluster::network::NetworkKind;
+use units::duration_text;
+
+use super::model::{DataPlace, Expect, FaultPlan, FaultStep, FaultUse, Suite, SystemUse};
+use super::settings;
+
+/// The whole file. `store` is the word after `use:`.
+pub fn suite(suite: &Suite, store: &str) -> String {
+    with_faults(suite, store, &suite.faults.as_ref().map(faults).unwrap_or_default())
+}
+
+/// The file with this text as its section `faults:`.
+pub fn with_faults(suite: &Suite, store: &str, faults: &str) -> String {
+    let using = &suite.workload;
+    let mut workload = vec![
+        format!("kind: {}", using.kind),
+        format!("clients: {}", using.clients),
+        using.rate.map_or_else(|| "rate: max".to_owned(), |rate| format!("rate: {rate}/s")),
+        format!("op-timeout: {}", duration_text(using.op_timeout_ns)),
+    ];
+    workload.extend(changed(workloads::find(&using.kind).map_or(&[], |kind| kind.settings), &using.settings));
+    let checks = suite.checks.iter().map(|used| {
+        let known = checker::properties::find(&used.check).map_or(&[][..], |kind| kind.settings);
+        match changed(known, &used.settings) {
+            given if given.is_empty() => used.check.clone(),
+            given => map([format!("{}: {}", used.check, map(given))]),
+        }
+    });
+    let expect = match &suite.expect {
+        Expect::Violates(names) => format!("{{ violates: [{}] }}", names.join(", ")),
+        Expect::Safe | Expect::Shows(_) => "safe".to_owned(),
+    };
+    [
+        format!("version: {}\nname: {}", suite.version, suite.name),
+        format!("system:\n  {}", system(&suite.system, store).join("\n  ")),
+        format!("workload: {}", map(workload)),
+        format!(
+            "warm-up: {}\nduration: {}",
+            duration_text(suite.warm_up_ns),
+            duration_text(suite.duration_ns)
+        ),
+        format!("{faults}quiesce: {}", duration_text(suite.quiesce_ns)),
+        format!("checks: {}", list(checks)),
+        format!("expect: {expect}\n"),
+    ]
+    .join("\n")
+}
+
+fn system(system: &SystemUse, store: &str) -> Vec<String> {
+    let mut lines = vec![format!("use: {}", word(store)), format!("nodes: {}", system.nodes)];
+    lines.extend((system.spares > 0).then(|| format!("spares: {}", system.spares)));
+    lines.extend((system.data == DataPlace::Memory).then(|| "data: memory".to_owned()));
+    lines.extend((system.network == NetworkKind::Kernel).then(|| "network: kernel".to_owned()));
+    lines.extend((system.speed > 1).then(|| format!("speed: {}x", system.speed)));
+    lines.extend(system.tcp_retry_ns.map(|ns| format!("tcp-retry: {}", duration_text(ns))));
+    let built_in = stores::registry::registry().iter().find(|kind| kind.name == system.system);
+    lines.extend(changed(built_in.map_or(&[], |kind| kind.settings), &system.settings));
+    if let Some(rules) = &system.rules {
+        let preset = system.described.is_none().then(|| format!("preset: {}", rules.preset));
+        let rules: Vec<String> = preset
+            .into_iter()
+            .chain(rules.set.iter().map(|(name, value)| format!("{name}: {}", word(value))))
+            .collect();
+        lines.extend((!rules.is_empty()).then(|| format!("rules: {}", map(rules))));
+    }
+    if !system.programs.is_empty() {
+        lines.push(format!(
+            "programs: {}",
+            map(system
+                .programs
+                .iter()
+                .map(|(name, program)| format!("{name}: {}", word(&program.path.to_string_lossy()))))
+        ));
+    }
+    if !system.program.is_empty() {
+        lines.push(format!(
+            "program: {}",
+            map(system.program.iter().map(|(node, name)| format!("{node}: {name}")))
+        ));
+    }
+    lines
+}
+
+/// The section `faults:` of a plan of steps. It is empty if no fault is left.
+pub fn faults(plan: &FaultPlan) -> String {
+    if plan.uses().next().is_none() {
+        return String::new();
+    }
+    let mut lines = vec!["faults:".to_owned(), "steps:".to_owned()];
+    lines.extend(plan.steps.iter().map(|one| format!("  - {}", step(one))));
+    lines.extend((plan.repeat > 1).then(|| format!("repeat: {}", plan.repeat)));
+    lines.extend(plan.within_ns.map(|ns| format!("within: {}", duration_text(ns))));
+    lines.extend(plan.permanent.as_ref().map(|used| format!("permanent: {}", map([fault(used)]))));
+    lines.join("\n  ") + "\n"
+}
+
+/// One step, without its dash.
+pub fn step(step: &FaultStep) -> String {
+    match step {
+        FaultStep::Fault(used) => fault(used),
+        FaultStep::Delay(ns) => format!("wait: {}", duration_text(*ns)),
+        FaultStep::Wait(moment) => format!("wait: {}", moment.name()),
+    }
+}
+
+/// One fault with its settings.
+pub fn fault(used: &FaultUse) -> String {
+    let known = nemesis::faults::find(&used.fault).map_or(&[][..], |kind| kind.settings);
+    format!("{}: {}", used.fault, map(changed(known, &used.settings)))
+}
+
+/// The settings that differ from their defaults, and those that a reader would miss. `for` comes last.
+fn changed(known: &[Setting], params: &Params) -> Vec<String> {
+    let defaults = settings::defaults(known);
+    let mut given: Vec<_> = params
+        .0
+        .iter()
+        .filter(|(name, value)| {
+            matches!(name.as_str(), "for" | "how" | "shape") || defaults.0.get(*name) != Some(value)
+        })
+        .collect();
+    let position = |name: &str| known.iter().position(|setting| setting.name == name);
+    given.sort_by_key(|(name, _)| (*name == "for", position(name)));
+    given
+        .into_iter()
+        .map(|(name, param)| format!("{name}: {}", value(param, position(name).map(|at| known[at].kind))))
+        .collect()
+}
+
+fn value(param: &Param, kind: Option<SettingType>) -> String {
+    match (param, kind) {
+        (Param::Range(low, high), _) if low != high => {
+            format!("{}..{}", duration_text(*low), duration_text(*high))
+        }
+        (Param::Duration(ns) | Param::Range(ns, _), _) => duration_text(*ns),
+        (Param::Count(bytes), Some(SettingType::Bytes { .. })) if bytes % 1024 == 0 => {
+            format!("{}KiB", bytes / 1024)
+        }
+        (Param::Count(number), _) => number.to_string(),
+        (Param::Number(rate), Some(SettingType::Rate)) => format!("{rate}/s"),
+        (Param::Number(share), _) => format!("{}%", (share * 1e8).round() / 1e6),
+        (Param::Flag(flag), _) => flag.to_string(),
+        (Param::Text(text), _) => word(text),
+        (Param::List(items), Some(SettingType::List(_))) if items.len() == 1 => value(&items[0], None),
+        (Param::List(items), _) => list(items.iter().map(|item| value(item, None))),
+        (Param::Weights(weights), _) => map(weights.iter().map(|(name, weight)| format!("{name}: {weight}"))),
+    }
+}
+
+/// A text, in quotes if YAML needs them.
+fn word(text: &str) -> String {
+    let is_plain = text.chars().all(|c| c.is_ascii_alphanumeric() || "-_./=".contains(c))
+        && !matches!(text, "" | "-" | "null");
+    if is_plain { text.to_owned() } else { serde_json::Value::from(text).to_string() }
+}
+
+fn map(entries: impl IntoIterator<Item = String>) -> String {
+    format!("{{ {} }}", entries.into_iter().collect::<Vec<_>>().join(", "))
+}
+
+fn list(items: impl Iterator<Item = String>) -> String {
+    format!("[{}]", items.collect::<Vec<_>>().join(", "))
+}
