@@ -93,7 +93,8 @@ impl Draft<'_> {
 
     /// The steps and the permanent fault of a storm.
     fn of_storms(&mut self) -> Option<(Vec<String>, Option<String>)> {
-        let mut steps = self.expand("$storm")?;
+        // Few storms fit a store that does not tell its leader.
+        let mut steps = self.expand("$storm").or_else(|| self.expand("wait: write; $strike"))?;
         // A second storm meets the cluster as the first one has left it.
         let second = self.expand("wait: 0.5..2T; $storm").unwrap_or_default();
         if faults_in(&steps) + faults_in(&second) <= *FAULTS.end() {

@@ -25,7 +25,7 @@ const HARMLESS: &[(&str, &[&str])] = &[
     ("snapshot", &["10", "40"]),
 ];
 
-/// These checks count majorities, so they do not fit a cluster with other quorums.
+/// These checks count majorities as the paper does. They do not fit other quorums, or configurations that count when applied.
 const OF_MAJORITIES: [&str; 3] = ["commit-has-quorum", "election-has-quorum", "quorum-overlap"];
 
 pub(super) fn is_bundled(system: &SystemUse) -> bool {
@@ -51,7 +51,10 @@ pub(super) fn make_fast(system: &mut SystemUse) -> Option<u64> {
 /// Whether a check fits the rules of this system.
 pub(super) fn fits(system: &SystemUse, check: &str) -> bool {
     !OF_MAJORITIES.contains(&check)
-        || system.rules.as_ref().is_none_or(|rules| !rules.set.contains_key("quorum"))
+        || system.rules.as_ref().is_none_or(|rules| {
+            rules.preset != "etcd-like"
+                && ["quorum", "config_effective"].iter().all(|rule| !rules.set.contains_key(*rule))
+        })
 }
 
 /// Draws the harmless settings.

@@ -82,9 +82,8 @@ impl TracedConfigurations {
                 let outgoing = trace.list(boot.outgoing).to_vec();
                 let found = VoterSets { index: 0, members, outgoing };
                 if !self.latest.as_ref().is_some_and(|(known, _)| known.same_sets(&found)) {
-                    // The members of the first start need no commit.
-                    self.committed = (boot.last_index == 0).then(|| found.clone());
                     self.latest = Some((found, position));
+                    self.committed = None;
                 }
             }
             // The line before told the configuration that the node has from now on. Its index may be lower than the last one.
