@@ -97,7 +97,7 @@ impl Trials for Bug {
         let has = |name| simpler::faults(suite).iter().any(|used| used.fault == name);
         let mut rate = Rate::default();
         while rate.runs < runs && !enough(&rate) {
-            rate.failed += u32::from(has("pause") && has("kill") && rate.runs % 4 != 0);
+            rate.failed += u32::from(has("pause") && has("kill") && !rate.runs.is_multiple_of(4));
             rate.runs += 1;
         }
         Ok(rate)
