@@ -34,7 +34,7 @@ pub(super) fn draw(subject: &Subject, seed: u64, banned: &[&str]) -> Result<Epis
     }
     let mut random = ChaCha12Rng::seed_from_u64(seed);
     let suite = subject.bases.choose(&mut random).unwrap_or(subject.suite()).clone();
-    let mut draft = Draft { subject, suite, random, banned: banned.to_vec() };
+    let mut draft = Draft { subject, suite, beat_ns: subject.beat_ns, random, banned: banned.to_vec() };
     draft.shape();
     let (steps, permanent) = match subject.faults {
         Faults::Mix => draft.of_mix(),
@@ -49,6 +49,7 @@ pub(super) fn draw(subject: &Subject, seed: u64, banned: &[&str]) -> Result<Epis
 struct Draft<'a> {
     subject: &'a Subject,
     suite: Suite,
+    beat_ns: u64,
     random: ChaCha12Rng,
     banned: Vec<&'a str>,
 }
@@ -63,11 +64,14 @@ impl Draft<'_> {
     }
 
     fn beats(&self, beats: f64) -> u64 {
-        round(beats * self.subject.beat_ns as f64)
+        round(beats * self.beat_ns as f64)
     }
 
     /// Draws everything but the faults.
     fn shape(&mut self) {
+        if self.subject.has_fast_timers && self.random.random_ratio(1, 5) {
+            self.beat_ns = profile::make_calm(&mut self.suite.system).unwrap_or(self.beat_ns);
+        }
         "hunt".clone_into(&mut self.suite.name);
         (self.suite.warm_up_ns, self.suite.duration_ns) = (0, self.beats(BEATS));
         self.suite.system.nodes = self.pick(&self.subject.sizes);
@@ -84,7 +88,8 @@ impl Draft<'_> {
         }
         self.suite.workload.clients = usize::from(self.suite.system.nodes) * self.pick(&[2, 3, 4]);
         // The rate is bounded by the processors, so it is drawn in true time.
-        let rate = self.pick(&[0.4, 0.6, 1.0]) * self.suite.workload.rate.unwrap_or(400.0);
+        let pace = self.subject.beat_ns as f64 / self.beat_ns as f64;
+        let rate = pace * self.pick(&[0.4, 0.6, 1.0]) * self.suite.workload.rate.unwrap_or(400.0);
         self.suite.workload.rate = Some((rate / f64::from(self.suite.system.speed)).ceil());
         let patience = self.pick(&[0.5, 1.0, 2.0, 3.0]);
         self.suite.workload.op_timeout_ns = self.beats(patience);
@@ -124,7 +129,7 @@ impl Draft<'_> {
     /// Steps of the grammar that the store can take.
     fn expand(&mut self, text: &str) -> Option<Vec<String>> {
         (0..TRIES).find_map(|_| {
-            let steps = storms::steps(text, self.subject.beat_ns, &mut self.random);
+            let steps = storms::steps(text, self.beat_ns, &mut self.random);
             let is_allowed = faults_in(&steps) <= *FAULTS.end()
                 && steps.iter().all(|step| !self.banned.contains(&verb(step)));
             let mut tried = steps.clone();

@@ -11,6 +11,9 @@ use crate::suite::SystemUse;
 
 const FAST_TIMERS: [(&str, &str); 2] = [("election_timeout", "60ms..120ms"), ("heartbeat_interval", "15ms")];
 const FAST_BEAT_NS: u64 = 120_000_000;
+/// With the fast timers, a restart takes as long as an election timeout. With these, it is much shorter, as in real clusters.
+const CALM_TIMERS: [(&str, &str); 2] = [("election_timeout", "180ms..300ms"), ("heartbeat_interval", "30ms")];
+const CALM_BEAT_NS: u64 = 300_000_000;
 
 /// Half of the episodes draw a value for each of these rules.
 const HARMLESS: &[(&str, &[&str])] = &[
@@ -46,6 +49,12 @@ pub(super) fn make_fast(system: &mut SystemUse) -> Option<u64> {
     }
     rules.set.extend(FAST_TIMERS.map(|(name, value)| (name.to_owned(), value.to_owned())));
     Some(FAST_BEAT_NS)
+}
+
+/// Replaces the fast timers by calmer ones, and returns their beat.
+pub(super) fn make_calm(system: &mut SystemUse) -> Option<u64> {
+    system.rules.as_mut()?.set.extend(CALM_TIMERS.map(|(name, value)| (name.to_owned(), value.to_owned())));
+    Some(CALM_BEAT_NS)
 }
 
 /// Whether a check fits the rules of this system.

@@ -62,6 +62,8 @@ pub struct Subject {
     pub beat_ns: u64,
     /// Whether the store was seen to replace its leader.
     pub(super) fails_over: bool,
+    /// Whether the hunt has set the timers of the store.
+    pub(super) has_fast_timers: bool,
 }
 
 impl Subject {
@@ -108,7 +110,7 @@ impl Subject {
             base.checks.retain(|check| profile::fits(&base.system, &check.check));
             base.quiesce_ns = base.quiesce_ns.max(QUIESCE_NS_MIN);
             if let Some(beat_ns) = profile::make_fast(&mut base.system) {
-                (subject.beat_ns, subject.fails_over) = (beat_ns, true);
+                (subject.beat_ns, subject.fails_over, subject.has_fast_timers) = (beat_ns, true, true);
             }
         }
         Ok(Self { bases, ..subject })
@@ -127,6 +129,7 @@ impl Subject {
             bases: vec![suite],
             beat_ns: 0,
             fails_over: false,
+            has_fast_timers: false,
         }
     }
 
