@@ -17,7 +17,7 @@ const BEATS: f64 = 12.0;
 /// The steps are taken again until the time is over, at most so often. A start of the cluster costs more than a turn.
 const TURNS: u32 = 4;
 /// How often a text of the grammar is drawn until the store can take it.
-const TRIES: usize = 200;
+const TRIES: usize = 60;
 /// The time for each check. A history that needs longer is not worth the wait.
 const CHECK_NS: u64 = 5_000_000_000;
 
@@ -38,7 +38,7 @@ pub(super) fn draw(subject: &Subject, seed: u64, banned: &[&str]) -> Result<Epis
     draft.shape();
     let (steps, permanent) = match subject.faults {
         Faults::Mix => draft.of_mix(),
-        _ => draft.of_storms().ok_or("no fault of a hunt can be done to this store")?,
+        _ => draft.of_storms(storms::in_turn(seed)).ok_or("no fault of a hunt can be done to this store")?,
     };
     let mut suite = draft.read(&steps, permanent.as_deref())?;
     let text = write::suite(&suite, &subject.store.word);
@@ -97,9 +97,10 @@ impl Draft<'_> {
     }
 
     /// The steps and the permanent fault of a storm.
-    fn of_storms(&mut self) -> Option<(Vec<String>, Option<String>)> {
+    fn of_storms(&mut self, first: &str) -> Option<(Vec<String>, Option<String>)> {
         // Few storms fit a store that does not tell its leader.
-        let mut steps = self.expand("$storm").or_else(|| self.expand("wait: write; $strike"))?;
+        let mut steps =
+            [first, "$storm", "wait: write; $strike"].into_iter().find_map(|text| self.expand(text))?;
         // A second storm meets the cluster as the first one has left it.
         let second = self.expand("wait: 0.5..2T; $storm").unwrap_or_default();
         if faults_in(&steps) + faults_in(&second) <= *FAULTS.end() {
@@ -132,10 +133,8 @@ impl Draft<'_> {
             let steps = storms::steps(text, self.beat_ns, &mut self.random);
             let is_allowed = faults_in(&steps) <= *FAULTS.end()
                 && steps.iter().all(|step| !self.banned.contains(&verb(step)));
-            let mut tried = steps.clone();
-            if text != "$storm" {
-                tried.insert(0, "wait: write".to_owned());
-            }
+            // An earlier step may have named the actor.
+            let tried = [&["wait: write".to_owned()], &steps[..]].concat();
             (is_allowed && self.read(&tried, None).is_ok()).then_some(steps)
         })
     }

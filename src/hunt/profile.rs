@@ -88,8 +88,9 @@ pub(super) fn vary(system: &mut SystemUse, op_timeout_ns: u64, random: &mut ChaC
             Param::Duration(super::storms::round(op_timeout_ns as f64 / 4.0)),
         );
     }
-    if random.random_ratio(1, 4) {
-        system.settings.0.insert("preload".to_owned(), Param::Count(256 << 10));
+    if random.random_ratio(1, 3) {
+        // Snapshots then have several parts, and the log may have several files.
+        system.settings.0.insert("preload".to_owned(), Param::Count(random.random_range(2..=10) << 16));
     }
 }
 

@@ -246,8 +246,12 @@ impl State {
         }
         let lines = fs::read_to_string(judged.directory.join("faults.jsonl")).unwrap_or_default();
         for line in lines.lines().filter_map(|line| serde_json::from_str::<FaultLine>(line).ok()) {
-            *summary.faults.entry(line.fault).or_default() +=
-                u64::from(matches!(line.event, FaultEvent::Installed { .. }));
+            let installed = match line.event {
+                FaultEvent::Installed { .. } => 1,
+                FaultEvent::Skipped { .. } => 0,
+                _ => continue,
+            };
+            *summary.faults.entry(line.fault).or_default() += installed;
         }
         self.failures_in_a_row = judged.harness_failure.as_ref().map_or(0, |_| self.failures_in_a_row + 1);
         if let Some(why) = judged.harness_failure.as_ref().filter(|_| self.failures_in_a_row >= FAILURES_MAX)

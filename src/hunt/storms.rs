@@ -25,6 +25,12 @@ pub(super) const DISKS: &[&str] = &["power-failure", "disk-slow", "disk-error", 
 pub(super) const CLOCKS: &[&str] = &["clock"];
 pub(super) const MEMBERS: &[&str] = &["change-members"];
 
+/// The storm of a seed. Seeds in a row take the storms in turn, so a short hunt misses none by chance.
+pub(super) fn in_turn(seed: u64) -> &'static str {
+    let all = &GRAMMAR["storm"];
+    &all[(seed % all.len() as u64) as usize]
+}
+
 /// The steps that a text of the grammar becomes, for a store with this beat.
 pub(super) fn steps(text: &str, beat_ns: u64, random: &mut ChaCha12Rng) -> Vec<String> {
     let mut text = text.to_owned();

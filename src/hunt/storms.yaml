@@ -14,20 +14,22 @@ storm:
   # Each new leader is cut off at once, so that the logs differ.
   - "wait: leader; $cut; wait: elected; $soon; $cut; wait: elected; $soon; <$cut|$crash>"
   - "$latency; wait: leader; $cut; wait: <elected|vote>; $cut; wait: elected; wait: <commit|ack>; $cut"
+  - "$latency; wait: leader; $isolate; wait: elected; $isolate; wait: elected; wait: commit; <$isolate|$crash>"
   # A deposed leader comes back while its successor fails.
   - "wait: leader; $cut; wait: healed; $soon; $around"
   # Votes are late or come twice, and voters restart.
   - "$bad-votes; wait: leader; $depose; wait: <vote|campaign|elected>; <$blink|$blink|$cut|$rivals>"
   - "$bad-votes; wait: leader; $depose; wait: <campaign|0.5..0.7T>; $rivals; wait: <vote|campaign>; <$rivals|$blink|>"
-  # One node does not hear the leader. Then the other nodes restart, or an election begins early.
-  - "wait: leader; $lose-neighbour; wait: 1..1.5T; $isolate; kill: { target: rest, limit: none, for: 0.01T }; wait: restart; $rivals"
-  - "wait: leader; $isolate; <||wait: 0.01..0.5T>; campaign: { target: neighbour }; wait: elected; $isolate; $rivals"
-  # The leader is cut off while its clock is wrong, or while it hands over.
-  - "wait: leader; <$clock; $soon; $isolate|$isolate; $clock|$isolate; $clock>"
-  - "$latency; wait: leader; transfer-leader: { target: neighbour }; wait: <transfer|0.05..0.2T>; <$deaf|$pause|$blink>"
+  # The leader is cut off, and an election begins early, perhaps after a restart of the voters.
+  - "$serving; $isolate; campaign: { target: neighbour }"
+  - "$serving; $isolate; kill: { target: others, limit: none, for: 0.01T }; wait: restart; campaign: { target: actor }"
+  # The leader is cut off while its clock is wrong, while it takes a snapshot, or while it hands over.
+  - "$serving; $isolate; $clock"
+  - "$serving; $isolate; $soon; take-snapshot: { target: actor }; wait: healed"
+  - "$serving; $late-news; transfer-leader: { target: neighbour }; <|wait: transfer; $deaf>"
   # A disk fails or lags, and then the power fails.
   - "wait: <leader|ack|write>; $bad-disk; wait: healed; $soon; $blackout"
-  - "wait: write; disk-error: { target: all, errors: 1, limit: none, for: 0.3..0.6T }; wait: healed; $blackout"
+  - "wait: write; disk-error: { target: all, errors: 1, limit: none, for: 0.3..0.6T }; wait: healed; $all-dark"
   - "wait: leader; <$depose|$rivals>; wait: <vote|campaign|truncate>; $blackout"
   - "wait: leader; disk-slow: { target: <actor|pair|others>, sync: 0.1..0.5T, for: 2..3T }; <$lose-neighbour|>; wait: 0.5..1T; $outage"
   - "wait: <write|commit|snapshot>; $outage; <$aimed|>"
@@ -39,16 +41,18 @@ storm:
   # A node falls behind and needs a snapshot.
   - "<$bad-snapshots|$bad-snapshots|>; wait: <leader|ack>; $absence; wait: 0.5..1T; take-snapshot: { target: others }; wait: <install|healed>; <$strike|$depose>"
   - "$echoes; wait: ack; $absence; wait: 0.5..1T; take-snapshot: { target: others }; wait: install"
-  - "$slow-disks; wait: <leader|ack>; take-snapshot: { target: actor }; wait: <0..0.2T|snapshot>; $crash"
+  - "$slow-disks; wait: <leader|ack>; take-snapshot: { target: all }; wait: <0.02..0.15T|snapshot>; <$crash|$outage>"
   - "wait: <leader|ack>; $crash-in-snapshot; wait: 0.1T; <$around|>"
   - "wait: <leader|ack>; $crash-at; <$around|>"
   # The members change while the leaders do.
-  - "wait: leader; $divide; $change; <wait: config; $change|>; wait: elected; <$divide|>; $change"
+  - "$serving; $divide; $change; wait: elected; <$divide|>; $change"
+  - "$serving; $split; $change; wait: config; $change; wait: config; $change"
+  - "$serving; $isolate; wait: 0.1..0.4T; $change; wait: elected; wait: commit; take-snapshot: { target: all }; wait: install"
   - "wait: leader; $change; wait: 0.2..0.5T; $change; wait: config; $soon; <$cut|$crash|$outage>"
-  - "wait: leader; $divide; $change; wait: config; $soon; $change; wait: config; <$change|take-snapshot: { target: all }>"
 
 # A state of the cluster for the whole episode.
 weather: [$latency, $latency, $slow-disks, $bad-entries, $bad-votes, $bad-snapshots]
+serving: ["wait: write; wait: leader"]
 aimed: ["wait: $moment; $soon; $strike"]
 moment: [leader, campaign, vote, elected, elected, deposed, append, ack, commit, snapshot, restart, healed, write, 0.2..1.5T]
 soon: ["", "", "wait: 0.01..0.1T", "wait: 0.05..0.5T"]
@@ -60,7 +64,8 @@ permanent:
   - "partition: { shape: <isolate-leader|isolate> }"
 
 isolate: ["partition: { shape: isolate, target: actor, for: 1.2..3T }"]
-divide: [$isolate, "partition: { shape: split, target: pair, for: 1.2..3T }"]
+split: ["partition: { shape: split, target: pair, for: 1.5..3T }"]
+divide: [$isolate, $split]
 cut:
   - $isolate
   - $divide
@@ -68,6 +73,7 @@ cut:
   - "partition: { shape: one-way, target: actor, direction: <outgoing|outgoing|incoming>, for: 1.2..3T }"
 deaf: ["partition: { shape: one-way, target: actor, direction: incoming, for: 1..2T }"]
 lose-neighbour: ["network: { target: actor, peer: neighbour, loss: 100%, for: 2.5..4T }"]
+late-news: ["network: { target: actor, direction: incoming, delay: 0.1..0.3T, for: 1..2T }"]
 lose-rest: ["network: { target: actor, peer: rest, loss: 100%, for: 2.5..4T }"]
 around:
   - "partition: { shape: <majority|bridge|ring|isolate-leader|isolate-leader>, for: 1..3T }"
@@ -83,7 +89,8 @@ pause: ["pause: { target: actor, limit: none, for: 1..2.5T }"]
 down: ["kill: {", "power-failure: { unsynced: <lost|lost|some>,"]
 crash: ["$down target: actor, limit: none, for: 0.3..2T }"]
 blink: ["$down target: actor, limit: none, for: 0.01T }"]
-blackout: ["power-failure: { target: <all|all|pair>, limit: none, for: 0.01..0.5T }"]
+all-dark: ["power-failure: { target: all, limit: none, for: 0.01..0.3T }"]
+blackout: [$all-dark, $all-dark, "power-failure: { target: pair, limit: none, for: 0.01..0.5T }"]
 outage:
   - $blackout
   - "$down target: <all|others|majority>, limit: none, for: 0.01..0.5T }"
@@ -99,7 +106,8 @@ bad-disk:
   - "disk-full: { target: <actor|pair|all>, as: <full|read-only>, limit: none, for: 0.3..1T }"
 # Leases allow for a drift of 10 % or so. The time of day may do anything.
 clock:
-  - "clock: { target: actor, clocks: wall, change: <back|back|forward|freeze>, by: 2..20T, for: 2..4T }"
+  - "clock: { target: actor, clocks: wall, change: back, by: 5..20T, for: 2..4T }"
+  - "clock: { target: actor, clocks: wall, change: <forward|freeze>, by: 2..20T, for: 2..4T }"
   - "clock: { target: actor, clocks: both, change: slow, drift: 9%, for: 2..4T }"
 
 rivals: ["campaign: { target: <all|others|neighbour> }"]
