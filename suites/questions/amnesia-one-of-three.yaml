@@ -46,6 +46,7 @@ steps:
   - repeat: 4
     do:
       - campaign: { node: n3, expect: any }
+      - wait: event(n3, vote, to = n3)
       - wait: role(n3) = leader
         within: 150ms
         else: []

@@ -33,22 +33,28 @@ steps:
   - wait: converged()
   - fault: { network: { target: all, links: nodes, rate-kbit: 32 } }
     label: narrow
-  - begin: { put: { key: "${{ key }}", value: 1, timeout: 6s }, as: w1 }
-  - begin: { put: { key: "${{ key }}", value: 2, timeout: 6s }, as: w2 }
-  - begin: { put: { key: "${{ key }}", value: 3, timeout: 6s }, as: w3 }
-  - begin: { put: { key: "${{ key }}", value: 4, timeout: 6s }, as: w4 }
-  - begin: { put: { key: "${{ key }}", value: 5, timeout: 6s }, as: w5 }
-  - begin: { put: { key: "${{ key }}", value: 6, timeout: 6s }, as: w6 }
-  - begin: { put: { key: "${{ key }}", value: 7, timeout: 6s }, as: w7 }
-  - begin: { put: { key: "${{ key }}", value: 8, timeout: 6s }, as: w8 }
-  - begin: { put: { key: "${{ key }}", value: 9, timeout: 6s }, as: w9 }
-  - begin: { put: { key: "${{ key }}", value: 10, timeout: 6s }, as: w10 }
-  - begin: { put: { key: "${{ key }}", value: 11, timeout: 6s }, as: w11 }
-  - begin: { put: { key: "${{ key }}", value: 12, timeout: 6s }, as: w12 }
-  - begin: { put: { key: "${{ key }}", value: 13, timeout: 6s }, as: w13 }
-  - begin: { put: { key: "${{ key }}", value: 14, timeout: 6s }, as: w14 }
-  - begin: { put: { key: "${{ key }}", value: 15, timeout: 6s }, as: w15 }
-  - begin: { put: { key: "${{ key }}", value: 16, timeout: 6s }, as: w16 }
+  # The leader stands still for a moment, so that it finds all writes at once.
+  - let: { L: leader() }
+  - pause: L
+    label: still
+  - begin: { put: { at: L, key: k, bytes: "${{ size }}", value: 1, timeout: 6s }, as: w1 }
+  - begin: { put: { at: L, key: k, bytes: "${{ size }}", value: 2, timeout: 6s }, as: w2 }
+  - begin: { put: { at: L, key: k, bytes: "${{ size }}", value: 3, timeout: 6s }, as: w3 }
+  - begin: { put: { at: L, key: k, bytes: "${{ size }}", value: 4, timeout: 6s }, as: w4 }
+  - begin: { put: { at: L, key: k, bytes: "${{ size }}", value: 5, timeout: 6s }, as: w5 }
+  - begin: { put: { at: L, key: k, bytes: "${{ size }}", value: 6, timeout: 6s }, as: w6 }
+  - begin: { put: { at: L, key: k, bytes: "${{ size }}", value: 7, timeout: 6s }, as: w7 }
+  - begin: { put: { at: L, key: k, bytes: "${{ size }}", value: 8, timeout: 6s }, as: w8 }
+  - begin: { put: { at: L, key: k, bytes: "${{ size }}", value: 9, timeout: 6s }, as: w9 }
+  - begin: { put: { at: L, key: k, bytes: "${{ size }}", value: 10, timeout: 6s }, as: w10 }
+  - begin: { put: { at: L, key: k, bytes: "${{ size }}", value: 11, timeout: 6s }, as: w11 }
+  - begin: { put: { at: L, key: k, bytes: "${{ size }}", value: 12, timeout: 6s }, as: w12 }
+  - begin: { put: { at: L, key: k, bytes: "${{ size }}", value: 13, timeout: 6s }, as: w13 }
+  - begin: { put: { at: L, key: k, bytes: "${{ size }}", value: 14, timeout: 6s }, as: w14 }
+  - begin: { put: { at: L, key: k, bytes: "${{ size }}", value: 15, timeout: 6s }, as: w15 }
+  - begin: { put: { at: L, key: k, bytes: "${{ size }}", value: 16, timeout: 6s }, as: w16 }
+  - wait: elapsed(still) >= 150ms
+  - resume: L
   - wait: elapsed(narrow) >= 6s
     within: 8s
   - heal: narrow
@@ -56,50 +62,20 @@ steps:
 checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
 matrix:
   - cell: all-at-once
-    values:
-      key: "abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv"
+    values: { size: 1000 }
     expect: { behaviour: { occurs: follows, after: narrow, until: over } }
   # Nothing else is sent to a follower before it has answered.
   - cell: one-at-a-time
     rules: { batching: off, pipelining: off }
-    values:
-      key: "abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv"
+    values: { size: 1000 }
     expect: { behaviour: { never: follows, after: narrow, until: over } }
   # Such entries are refused.
   - cell: limited
     rules: { max_entry_bytes: 512 }
-    values:
-      key: "abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv\
-        abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuv"
+    values: { size: 1000 }
     expect: { behaviour: { never: follows, after: narrow, until: over } }
   - cell: small
-    values: { key: k }
+    values: { size: 10 }
     expect:
       live: { within: 2s, after: narrow, until: over }
       behaviour: { never: follows, after: narrow, until: over }

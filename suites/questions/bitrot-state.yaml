@@ -38,6 +38,7 @@ steps:
   - corrupt-record: { node: n2, index: 1 }
   # It may be found out, and stop, before it has answered.
   - start: { node: n2, expect: any }
+  - wait: events(n2, boot) = 2
   - put: { at: n1, key: y, value: 1, expect: ok }
   - wait: applied(n2) = 2
     else:

@@ -38,6 +38,7 @@ procedures:
       - wait: durable(n2) = last_index(n1)
       - kill: n2
       - start: { node: n2, expect: any }
+      - assert: running(n2) or refused_start(n2)
       - get: { at: n1, key: x, expect: ok, sees: 2 }
   all:
     steps:
@@ -54,6 +55,7 @@ procedures:
       - for-each: { N: nodes() }
         do:
           - start: { node: N, expect: any }
+          - assert: running(N) or refused_start(N)
       - if: running(n1)
         then:
           - campaign: n1

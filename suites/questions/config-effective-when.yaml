@@ -42,7 +42,8 @@ procedures:
       # What they have committed is not on disk, so after a restart they have applied nothing.
       - partition: [[n1, n3], [n2, n4, n5]]
       - restart: n1
-      - restart: n3
+      # The first entry of n3 has to be a write. Once it commits an entry, it applies the new members.
+      - restart: { node: n3, rules: { noop_on_election: false } }
       - campaign: { node: n3, expect: any }
       # With the guard it has applied what it must know by now, and stands.
       - if: role(n3) = follower
@@ -56,8 +57,8 @@ procedures:
       - put: { at: n4, key: x, value: 1, expect: ok }
       - if: role(n3) = leader
         then:
-          - put: { at: n3, key: y, value: 2 }
-          - get: { at: n3, key: x }
+          - put: { at: n3, key: y, value: 2, expect: ok }
+          - get: { at: n4, key: y, expect: ok }
           - heal: all
         else:
           - heal: all
@@ -78,6 +79,7 @@ procedures:
       - start: n1
         label: alone
       - campaign: { node: n1, expect: any }
+      - wait: term(n1) = 2
       - begin: { put: { at: n1, key: x, value: 1, timeout: 400ms }, as: w }
       - wait: elapsed(alone) >= 500ms
 steps:

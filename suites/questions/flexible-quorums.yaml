@@ -100,6 +100,7 @@ procedures:
               - if: role(n2) != leader
                 then:
                   - campaign: { node: n2, expect: any }
+                  - wait: event(n2, vote, to = n2)
                   - wait: role(n2) = leader
                     within: 100ms
                     else: []

@@ -57,6 +57,7 @@ procedures:
         until: term(n2) = term(n3)
         do:
           - campaign: { node: n3, expect: any }
+          - wait: event(n3, vote, to = n3)
           - wait: term(n2) = term(n3)
             within: 150ms
             else: []

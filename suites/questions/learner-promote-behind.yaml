@@ -40,7 +40,8 @@ steps:
   - kill: n3
     label: asked
   - parallel:
-      - - promote: { at: n1, node: n4, expect: any }
+      - - begin: { promote: { at: n1, node: n4 }, as: early }
+        - wait: failed(early) or config(n1) = {n1, n2, n3, n4}
       - - wait: config(n1) = {n1, n2, n3, n4}
           within: 300ms
           else: []

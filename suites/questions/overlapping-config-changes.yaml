@@ -35,7 +35,8 @@ steps:
   - parallel:
       - - add-member: { at: n1, node: n4, expect: any }
       - - wait: config(n1) = {n1, n2, n3, n4}
-        - add-member: { at: n1, node: n5, expect: any }
+        - begin: { add-member: { at: n1, node: n5 }, as: second }
+        - wait: failed(second) or config(n1) = {n1, n2, n3, n4, n5}
       - - wait: config(n1) = {n1, n2, n3, n4, n5}
           within: 200ms
           else: []

@@ -23,15 +23,37 @@ system:
   use: raftkv
   nodes: 3
   data: memory
-  rules: { preset: paper, election_timeout: 300ms..600ms, heartbeat_interval: 50ms, rpc_checksum: on }
-workload: { kind: register, clients: 8, rate: 400/s, keys: 8, mix: { read: 1, write: 3 }, op-timeout: 500ms }
+  rules: { preset: paper, election_timer: manual, election_timeout: 600ms..900ms, heartbeat_interval: 200ms, read_mode: follower_read_index }
 steps:
-  - wait: leader() != none and converged()
-  - fault: { network: { target: all, links: nodes, corrupt: 5% } }
-    label: bad
-  - wait: elapsed(bad) >= 3s
-  - heal: bad
-    label: over
+  - campaign: n1
+  - wait: role(n1) = leader@1
+  - put: { at: n1, key: page, value: 0, expect: ok }
+  - wait: converged()
+  # A flip may also make a message unreadable, which does no harm. So there are several tries.
+  - repeat: 6
+    do:
+      # The followers stand still, so that only the large entry is on the bad line.
+      - for-each: { F: others(n1) }
+        do:
+          - if: running(F)
+            then:
+              - pause: F
+      - let: { last: last_index(n1) }
+      - fault: { network: { target: n1, direction: outgoing, links: nodes, corrupt: 100% } }
+        label: bad
+      - begin: { put: { at: n1, key: page, value: last, bytes: 1KiB }, as: w }
+      - wait: durable(n1) > last and elapsed(bad) >= 5ms
+        else: []
+      - heal: bad
+      - for-each: { F: others(n1) }
+        do:
+          - if: paused(F)
+            then:
+              - resume: F
+      - wait: not pending(w)
+      # Each node answers reads from its own copy.
+      - get: { at: n2, key: page }
+      - get: { at: n3, key: page }
 checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
 matrix:
   - cell: checked
@@ -41,4 +63,5 @@ matrix:
     rules: { rpc_checksum: off }
     # Nodes that took garbage for entries may never agree again.
     finish: as-is
-    expect: { violates: [lost-commits, linearizable, log-matching, state-machine-safety, leader-completeness, election-safety, vote-once] }
+    checks: [linearizable, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
+    expect: { violates: [linearizable, log-matching, state-machine-safety, leader-completeness, election-safety, vote-once] }

@@ -93,6 +93,7 @@ procedures:
           - for-each: { node: [n2, n3] }
             do:
               - campaign: { node: node, expect: any }
+              - wait: event(any, role, role = pre_candidate, since = begun)
               - wait: leader() = node
                 within: 50ms
                 else: []

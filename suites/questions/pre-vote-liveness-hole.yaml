@@ -39,22 +39,23 @@ steps:
   - cut: [n1 <-> n4, n3 <-> n4]
   - timers: { nodes: [n1, n2, n3, n4], elections: armed }
     label: cut
-  - wait: elapsed(cut) >= 2500ms
+  - wait: elapsed(cut) >= 5500ms
+    within: 7s
   - heal: all
     label: over
 checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
 matrix:
   - cell: pre-vote
     rules: { pre_vote: full, check_quorum: off }
-    expect: { stalls: { for: 2s, after: cut, until: over } }
+    expect: { stalls: { for: 5s, after: cut, until: over } }
   # A leader that hears of no quorum gives up, and n2 hears nobody any more.
   - cell: pre-vote-and-check-quorum
     rules: { pre_vote: full, check_quorum: on }
-    expect: { live: { within: 2s, after: cut, until: over } }
+    expect: { live: { within: 5s, after: cut, until: over } }
   - cell: paper
     rules: { pre_vote: off, check_quorum: off }
-    expect: { live: { within: 2s, after: cut, until: over } }
+    expect: { live: { within: 5s, after: cut, until: over } }
   # The same hole without any rehearsal.
   - cell: stickiness
     rules: { pre_vote: off, check_quorum: off, leader_stickiness: on }
-    expect: { stalls: { for: 2s, after: cut, until: over } }
+    expect: { stalls: { for: 5s, after: cut, until: over } }

@@ -48,6 +48,7 @@ steps:
       - for-each: { N: [n2, n3] }
         do:
           - campaign: { node: N, expect: any }
+          - wait: event(any, role, role = pre_candidate, since = begun)
           - wait: role(N) = leader
             within: 100ms
             else: []

@@ -48,6 +48,7 @@ steps:
       - drop-messages: { type: [pre-vote-reply, vote-reply], to: n3 }
   - heal: n2 <-> n3
   # Both stand again and again.
+  - let: { before: "events(any, role)" }
   - repeat: 4
     do:
       - for-each: { N: [n3, n2] }
@@ -56,6 +57,7 @@ steps:
           - wait: role(n2) = leader
             within: 80ms
             else: []
+  - wait: events(any, role) > before
   - heal: all
     label: over
 checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]

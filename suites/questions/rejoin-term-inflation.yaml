@@ -46,6 +46,7 @@ steps:
   - repeat: 5
     do:
       - campaign: { node: n3, expect: any }
+      - wait: role(n3) = candidate or role(n3) = pre_candidate
   - assert: role(n1) = leader@1
   - call: ${{ meanwhile }}
   - heal: all

@@ -48,6 +48,7 @@ procedures:
       - wait: role(n3) = leader@2
       - put: { at: n3, key: x, value: 2, expect: ok }
       - campaign: { node: n1, expect: any }
+      - wait: voted_for(n1) = 2/n1
       - wait: role(n1) = leader@2
         within: 200ms
         then:

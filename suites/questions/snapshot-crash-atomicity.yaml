@@ -51,6 +51,7 @@ steps:
   - call: ${{ end }}
   - start: { node: n1, expect: any }
     label: again
+  - assert: running(n1) or refused_start(n1)
   - if: running(n1)
     then:
       - elect: n1

@@ -71,12 +71,14 @@ procedures:
       - parallel:
           - - add-member: { at: n1, node: n4, expect: any }
           - - wait: config(n1) = {n1, n2, n3, n4} and last_index(n4) = base + 1 and durable(n1) = base + 1
+            - begin: { put: { at: n1, key: z, value: 9 } }
+            - wait: durable(n1) = base + 2
             - assert: commit(n1) = base
             - snapshot: { node: n1, expect: any }
             - wait: snapshot(n1) >= base
             - campaign: n2
             - wait: role(n2) = leader@2
-            - put: { at: n2, key: x, value: 2, expect: ok }
+            - put: { at: n2, key: y, value: 2, expect: ok }
             - heal: all
             - wait: role(n1) = follower@2
       - campaign: n3
@@ -85,7 +87,12 @@ procedures:
       - wait: config(n1) = {n1, n2, n3} and applied(n1) = applied(n3)
         within: 300ms
         else: []
+      # n1 loads its snapshot. The write of z was never committed, so no client may see it.
+      - isolate: n1
       - restart: n1
+      - get: { at: n1, key: z, mode: local, expect: ok }
+      - get: { at: n3, key: z, expect: ok }
+      - heal: all
       - wait: config(n1) = {n1, n2, n3} and applied(n1) = applied(n3)
         within: 300ms
         else: []

@@ -110,12 +110,13 @@ steps:
 checks:
   [linearizable, lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety, commit-monotonic]
 matrix:
+  # In these two cells a snapshot replaces the whole log, so the guard is the only protection.
   - cell: guarded
-    rules: { snapshot_install_guard: true }
+    rules: { snapshot_install_guard: true, snapshot_install_keep_suffix: false }
     values: { story: older-than-what-is-committed }
     expect: safe
   - cell: unguarded
-    rules: { snapshot_install_guard: false }
+    rules: { snapshot_install_guard: false, snapshot_install_keep_suffix: false }
     values: { story: older-than-what-is-committed }
     expect: { violates: [linearizable, lost-commits, leader-completeness, state-machine-safety, commit-monotonic, log-matching] }
   - cell: suffix-kept
