@@ -1,4 +1,4 @@
-//! Lists the files that the program carries: the catalogue of questions, the general suites, and the store files.
+//! Lists the files that the program carries: the catalogue of questions and the general suites.
 //!
 //! Invariant: every YAML file below `suites/questions` is in the one list, by its path from there, and every one that lies directly
 //! in `suites` in the other; nothing is named here, so a new suite is a new file and no more.
@@ -10,7 +10,6 @@ use std::{env, fs, io};
 const QUESTIONS: &str = "suites/questions";
 /// Questions that need other stores, as a path from [`QUESTIONS`]. They lie apart, so `run suites/questions` needs none installed.
 const STORE_QUESTIONS: &str = "../store-questions";
-const STORES: &str = "stores/files";
 const GENERAL: &str = "suites";
 
 fn main() -> io::Result<()> {
@@ -19,12 +18,7 @@ fn main() -> io::Result<()> {
     search(&root.join(QUESTIONS), &mut questions)?;
     search(&root.join(QUESTIONS).join(STORE_QUESTIONS), &mut questions)?;
     files(&root.join(GENERAL), &mut general)?;
-    println!("cargo::rerun-if-changed={STORES}");
-    let stores = fs::read_dir(root.join(STORES))?.flatten().map(|entry| entry.path());
-    let is_source = |path: &PathBuf| {
-        path.extension().is_some_and(|end| ["yaml", "py", "go"].iter().any(|known| end == *known))
-    };
-    list(&root.join(STORES), stores.filter(is_source).collect(), "stores.rs")?;
+    println!("cargo::rustc-env=OPT_LEVEL={}", env::var("OPT_LEVEL").unwrap_or_default());
     list(&root.join(QUESTIONS), questions, "questions.rs")?;
     list(&root.join(GENERAL), general, "suites.rs")
 }

@@ -34,7 +34,9 @@ impl RunDir {
     pub fn create(out: &Path, suite: &str, seed: u64) -> io::Result<Self> {
         let parent = out.join(suite);
         fs::create_dir_all(&parent).map_err(|error| named(&parent, error))?;
-        let stamp = jiff::Timestamp::now().strftime("%Y%m%dT%H%M%SZ").to_string();
+        let stamp = chrono::DateTime::<chrono::Utc>::from(std::time::SystemTime::now())
+            .format("%Y%m%dT%H%M%SZ")
+            .to_string();
         let base = format!("{stamp}-s{seed}");
         for attempt in 0..1000 {
             let name = if attempt == 0 { base.clone() } else { format!("{base}.{attempt}") };

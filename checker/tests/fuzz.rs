@@ -18,7 +18,7 @@ const UNLIMITED: Budget<'_> = Budget { expired: &|| false, memory_bytes: usize::
 const MUTATIONS: u32 = 20_000;
 
 fn corpus(target: &str) -> PathBuf {
-    PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("fuzz/corpus").join(target)
+    PathBuf::from(env!("CARGO_MANIFEST_DIR")).join(".fuzz/corpus").join(target)
 }
 
 const JEPSEN: &str = r#"{:type :invoke, :f :read, :value nil, :process 0, :time 5, :index 0}

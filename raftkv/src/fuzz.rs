@@ -1,7 +1,7 @@
 //! The fuzz targets: bytes from outside into the parts of a node that read them.
 //!
 //! Each body returns for any bytes, and the harness around it takes a panic for the finding. The bodies lie here, and not
-//! in `fuzz/`, so that the tests of the stable toolchain run them too over the checked-in corpus (`tests/fuzz.rs`).
+//! in `.fuzz/`, so that the tests of the stable toolchain run them too over the checked-in corpus (`tests/fuzz.rs`).
 //! Invariant: a body is a function of its bytes: no clock, no randomness, nothing left over from the call before.
 //! Not a part of the node; reference: the book of `cargo fuzz`.
 

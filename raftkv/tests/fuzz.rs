@@ -18,7 +18,7 @@ use rand_chacha::ChaCha8Rng;
 const MUTATIONS: u32 = 10_000;
 
 fn corpus(target: &str) -> PathBuf {
-    PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("fuzz/corpus").join(target)
+    PathBuf::from(env!("CARGO_MANIFEST_DIR")).join(".fuzz/corpus").join(target)
 }
 
 fn messages() -> Vec<Message> {

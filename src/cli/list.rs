@@ -163,7 +163,7 @@ fn carried_suite(suite: Carried) -> Item {
 
 /// Something of which there is no more to say than a sentence.
 fn sentence(name: &str, summary: &str) -> Item {
-    let page = format!("{name}\n  {summary}\n  See docs/questions.md.\n");
+    let page = format!("{name}\n  {summary}\n  See docs/steps.md.\n");
     Item { name: name.to_owned(), summary: summary.to_owned(), page }
 }
 

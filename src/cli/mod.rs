@@ -21,6 +21,7 @@ mod reference;
 mod run;
 mod selftest;
 mod stores;
+mod summary;
 mod try_store;
 
 use std::path::{Path, PathBuf};
@@ -28,6 +29,8 @@ use std::path::{Path, PathBuf};
 use clap::builder::Styles;
 use clap::builder::styling::{AnsiColor, Effects};
 use clap::{CommandFactory, Parser, Subcommand};
+use tracing_subscriber::filter::Targets;
+use tracing_subscriber::prelude::*;
 
 use crate::exit::Exit;
 use crate::judge::Judged;
@@ -59,7 +62,7 @@ pub struct Cli {
 enum Command {
     /// Answer a question about Raft by running it on real processes
     Ask(ask::Args),
-    /// Write a first file that describes a store of your own
+    /// Write a first store file, or a first suite
     Init(init::Args),
     /// Try a store of your own: start it, call it, kill its leader
     Try(try_store::Args),
@@ -73,13 +76,15 @@ enum Command {
     Shrink(hunt::shrink::Args),
     /// Judge a recorded run again, or a history that another tool recorded
     Check(check::Args),
+    /// Sum up recorded runs and hunts for a CI server
+    Summary(summary::Args),
     /// Write a history whose verdict is known
     Generate(generate::Args),
-    /// Show in 10 seconds what raftcheck finds: one rule of Raft switched off, then on
+    /// See raftcheck find a bug, in 10 seconds
     Demo(demo::Args),
-    /// List what a suite can say, and the suites that come with raftcheck
+    /// List the built-in suites, stores, workloads, faults, checks and rules
     List(list::Args),
-    /// Try every mechanism on this host and say how to fix what is missing
+    /// Test this host, and tell you how to fix each problem
     Doctor(doctor::Args),
     /// Run the whole catalogue of questions as a test of raftcheck itself
     Selftest(selftest::Args),
@@ -99,6 +104,11 @@ enum Command {
     Completions {
         /// Which shell
         shell: clap_complete::Shell,
+    },
+    /// Write the manual pages
+    Man {
+        /// Their folder, such as ~/.local/share/man/man1
+        dir: PathBuf,
     },
     /// Run one node of the bundled Raft KV
     Node(raftkv::node::Args),
@@ -179,24 +189,33 @@ fn carry_out(cli: Cli) -> Exit {
             stdout::print(&String::from_utf8_lossy(&script));
             Exit::AsExpected
         }
-        Command::Node(args) => node(raftkv::node::run(args)),
+        Command::Summary(args) => hunt::exit(summary::main(&args)),
+        Command::Man { dir } => exit_of(
+            std::fs::create_dir_all(&dir)
+                .and_then(|()| clap_mangen::generate_to(Cli::command(), &dir))
+                .map_err(|error| format!("{}: {error}", dir.display())),
+        ),
+        Command::Node(args) => exit_of(raftkv::node::run(args)),
         Command::MaelstromHost { settings, command } => {
-            node(::stores::described::maelstrom::host::run(&settings, &command))
+            exit_of(::stores::described::maelstrom::host::run(&settings, &command))
         }
-        Command::NodeEdit(args) => node(raftkv::offline::run(&args)),
+        Command::NodeEdit(args) => exit_of(raftkv::offline::run(&args)),
         Command::Record(args) => crate::recording::main(&args),
         Command::InsideTry(args) => crate::trial::main(&args),
     }
 }
 
-/// Sends what raftcheck has to say of itself to standard error: warnings, or what RAFTCHECK_LOG asks for.
+/// Sends warnings to standard error. RAFTCHECK_LOG chooses other levels: `debug`, or `warn,cluster=trace`.
 fn log() {
-    let filter = tracing_subscriber::EnvFilter::try_from_env("RAFTCHECK_LOG")
-        .unwrap_or_else(|_| tracing_subscriber::EnvFilter::new("warn"));
-    tracing_subscriber::fmt().with_env_filter(filter).with_writer(std::io::stderr).init();
+    let asked = std::env::var("RAFTCHECK_LOG").ok().and_then(|text| text.parse().ok());
+    let filter = asked.unwrap_or_else(|| Targets::new().with_default(tracing::Level::WARN));
+    tracing_subscriber::registry()
+        .with(tracing_subscriber::fmt::layer().with_writer(std::io::stderr))
+        .with(filter)
+        .init();
 }
 
-fn node<E: std::fmt::Display>(result: Result<(), E>) -> Exit {
+fn exit_of<E: std::fmt::Display>(result: Result<(), E>) -> Exit {
     match result {
         Ok(()) => Exit::AsExpected,
         Err(error) => {

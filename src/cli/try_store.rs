@@ -67,7 +67,13 @@ fn read(args: &Args) -> Result<suite::Suite, Exit> {
         serde_json::Value::from(name.as_str()),
         args.nodes
     );
-    let read = suite::read_file_for((&name, None), "the store", text.as_bytes(), &args.set, &vocabulary);
+    let read = suite::read_file_for(
+        suite::Replaced::store(&name),
+        "the store",
+        text.as_bytes(),
+        &args.set,
+        &vocabulary,
+    );
     read.map(|(mut file, _)| file.suites.swap_remove(0)).map_err(|problems| {
         eprintln!("{problems}");
         Exit::Usage

@@ -75,7 +75,7 @@ impl Subject {
                 "version: 1\nname: hunt\nsystem: {{ nodes: 3, data: memory }}\nworkload: {{ kind: {workload} }}\nduration: 1s\n"
             );
             match suite::read_file_for(
-                (name, None),
+                suite::Replaced::store(name),
                 "the suite of the hunt",
                 text.as_bytes(),
                 sets,

@@ -171,3 +171,8 @@ fn read_steps(dir: &RunDir, recorded: &mut RecordedRun) {
     let steps = lines(&dir.file("steps.jsonl")).filter_map(|line| serde_json::from_slice(&line).ok());
     recorded.steps = steps.collect();
 }
+
+/// Reads the traces of a run once more, as far as the budget allows.
+pub fn traces_again(dir: &RunDir, budget: &Budget<'_>) -> PackedTrace {
+    traces::read(dir, &mut read(dir), budget)
+}

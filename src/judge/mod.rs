@@ -21,6 +21,7 @@ use checker::history::{Recording, visible};
 use checker::verdict::{Cause, Counterexample, Coverage, Evidence, Verdict, counted};
 
 pub use claims::{CONTROL, ControlRun};
+pub use evidence::traces_again;
 pub use judged::{Check, Expected, FaultCounts, Judged, JudgedThreshold, ThresholdMeaning};
 pub use limits::{JudgeLimits, MemoryCeiling};
 

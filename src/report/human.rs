@@ -165,6 +165,7 @@ fn brief(judged: &Judged, style: Style) -> String {
         text.push_str(&details(judged, style));
         let _ = writeln!(text, "  run directory {}", judged.directory.display());
         text.push_str(&page(judged));
+        text.extend(how_often(judged));
         let _ = writeln!(text, "  {}", judged.reproduce);
     }
     text
@@ -204,12 +205,20 @@ fn full(judged: &Judged, advice: &str, style: Style) -> String {
     text.push_str(&details(judged, style));
     let _ = writeln!(text, "  run directory {}", judged.directory.display());
     text.push_str(&page(judged));
-    text.push_str(advice);
+    text.push_str(&how_often(judged).unwrap_or_else(|| advice.to_owned()));
     let _ = writeln!(text, "{} {}", word(judged.exit, style), judged.headline);
     if judged.exit != Exit::AsExpected {
         let _ = writeln!(text, "{}", judged.reproduce);
     }
     text
+}
+
+/// Tells that the same seed may not fail again, and how to measure that.
+fn how_often(judged: &Judged) -> Option<String> {
+    judged.checks.iter().any(Check::is_unexpected).then(|| {
+        let run = crate::shell::quote(&crate::files::shown(&judged.directory)).to_string();
+        format!("  a seed does not fix the timing. To see how often it fails again: raftcheck replay {run} --runs 20\n")
+    })
 }
 
 /// Where the page of the run is, if it could be written.

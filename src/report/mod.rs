@@ -1,5 +1,6 @@
 //! What is shown of runs. A reporter sees events and verdicts, and nothing else of a run.
 
+pub mod ci;
 pub mod explain;
 pub mod html;
 mod human;
@@ -8,6 +9,7 @@ mod junit;
 mod style;
 
 use crate::events::RunEvent;
+use crate::exit::Exit;
 use crate::judge::Judged;
 use crate::plan::Plan;
 
@@ -53,4 +55,18 @@ impl Reporter for Silent {
     fn event(&self, _: &Plan, _: &RunEvent) {}
     fn judged(&self, _: &Judged) {}
     fn finished(&self, _: &[Judged]) {}
+}
+
+/// The result of a run in a word.
+fn word(exit: Exit) -> &'static str {
+    match exit {
+        Exit::AsExpected => "PASS",
+        Exit::Differs => "FAIL",
+        Exit::Inconclusive => "INCONCLUSIVE",
+        Exit::Vacuous => "VACUOUS",
+        Exit::Thresholds => "THRESHOLD MISSED",
+        Exit::Unavailable => "UNAVAILABLE",
+        Exit::Interrupted => "INTERRUPTED",
+        Exit::Harness | Exit::Usage => "HARNESS FAILURE",
+    }
 }

@@ -190,7 +190,7 @@ fn environment(system_version: &str) -> serde_json::Value {
         "format": crate::rundir::FORMAT,
         "raftcheck": env!("CARGO_PKG_VERSION"),
         "system": system_version,
-        "started": jiff::Timestamp::now().to_string(),
+        "started": chrono::DateTime::<chrono::Utc>::from(std::time::SystemTime::now()).to_rfc3339_opts(chrono::SecondsFormat::AutoSi, true),
         "kernel": text(kernel.as_ref().map(|kernel| kernel.release().to_owned())),
         "machine": text(kernel.as_ref().map(|kernel| kernel.machine().to_owned())),
         "cpus": std::thread::available_parallelism().map(std::num::NonZero::get).ok(),

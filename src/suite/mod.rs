@@ -75,10 +75,26 @@ pub fn read_file(
     read_tree(file, bytes, sets, vocabulary, |_| {})
 }
 
-/// Reads a suite file for the store that is called `store` in the vocabulary, whatever store the suite was written for. Returns
-/// what had to be left out of it, too, in sentences.
+/// The parts of a suite that the command line replaces.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Replaced<'a> {
+    /// The name of another store in the vocabulary.
+    pub store: Option<&'a str>,
+    /// Another kind of workload for that store.
+    pub workload: Option<&'a str>,
+    pub nodes: Option<u16>,
+}
+
+impl<'a> Replaced<'a> {
+    /// Only the store is replaced.
+    pub fn store(name: &'a str) -> Self {
+        Self { store: Some(name), ..Self::default() }
+    }
+}
+
+/// Reads a suite file with some parts replaced. Also returns a sentence for each part that had to be left out.
 pub fn read_file_for(
-    (store, workload): (&str, Option<&str>),
+    replaced: Replaced<'_>,
     file: &str,
     bytes: &[u8],
     sets: &[String],
@@ -86,10 +102,12 @@ pub fn read_file_for(
 ) -> Result<(SuiteFile, Vec<String>), Problems> {
     let mut notes = Vec::new();
     let adapt = |root: &mut tree::YamlNode| {
-        notes = vocabulary
-            .system(store)
-            .map(|store| store::adapt(root, store, workload, vocabulary))
-            .unwrap_or_default();
+        if let Some(nodes) = replaced.nodes {
+            store::resize(root, nodes);
+        }
+        if let Some(store) = replaced.store.and_then(|name| vocabulary.system(name)) {
+            notes = store::adapt(root, store, replaced.workload, vocabulary);
+        }
     };
     let read = read_tree(file, bytes, sets, vocabulary, adapt)?;
     Ok((read, notes))

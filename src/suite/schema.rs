@@ -79,7 +79,7 @@ fn steps(description: &str) -> Value {
     json!({
         "description": description,
         "type": ["array", "null"],
-        "items": object("A verb and what it is done to; see docs/questions.md.", properties, &[]),
+        "items": object("A verb and what it is done to; see docs/steps.md.", properties, &[]),
     })
 }
 

@@ -18,3 +18,6 @@ pub mod registry;
 pub mod rules;
 pub mod system;
 pub mod view;
+
+/// The store files that come with raftcheck, and their programs: names and texts, sorted by name.
+pub static FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/files.rs"));

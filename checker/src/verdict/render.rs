@@ -19,7 +19,9 @@ pub fn render_since(property: &str, verdict: &Verdict, zero: i64) -> String {
     let _ = match verdict {
         Verdict::Holds(coverage) => {
             let power = match coverage.power.and_then(|power| power.percent()) {
-                Some(percent) => format!("; {percent} % of likely wrong answers would have been noticed"),
+                Some(percent) => {
+                    format!("; in this history, {percent} % of stale answers would have been noticed")
+                }
                 None => String::new(),
             };
             let examined = counted(coverage.examined, &coverage.unit);
@@ -115,7 +117,7 @@ mod tests {
     fn the_power_of_a_history_is_told_in_percent() {
         let power = Some(Power { tried: 7, refuted: 2 });
         let holds = Verdict::Holds(Coverage { examined: 3, unit: "operations".to_owned(), power });
-        insta::assert_snapshot!(render("linearizable", &holds), @"linearizable: no violation found in 3 operations; 28 % of likely wrong answers would have been noticed");
+        insta::assert_snapshot!(render("linearizable", &holds), @"linearizable: no violation found in 3 operations; in this history, 28 % of stale answers would have been noticed");
     }
 
     #[test]

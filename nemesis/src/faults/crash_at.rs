@@ -6,7 +6,7 @@
 //!
 //! `kill` comes at any moment, and the moments at which a crash is hard to survive are short: between a write and its sync, between
 //! applying and answering, in the middle of a record. Here the node itself does it there, with SIGKILL, the next time that it comes
-//! by, after it has passed `skip` times. Each injection draws one of `point`. The places are described in [raftkv.md](raftkv.md#control);
+//! by, after it has passed `skip` times. Each injection draws one of `point`. The places are described in [raftkv.md](raftkv.md#failpoints);
 //! some are passed by a leader only, or only while a snapshot or a new configuration is under way.
 //!
 //! A node that never comes to the point is disarmed when the fault ends, and the fault is reported as without effect.

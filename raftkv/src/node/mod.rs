@@ -22,6 +22,9 @@ pub use args::{Args, Member};
 use args::{ClusterArgs, arm, rule_text, rules};
 use threads::{ControlThread, new_runtime, run_snapshots, run_writer, spawn};
 
+use tracing_subscriber::filter::Targets;
+use tracing_subscriber::prelude::*;
+
 use crate::clock::drawn_seed;
 use crate::datadir::{DataDir, DataDirError, FirstStart, Identity};
 use crate::driver::{Driver, Outputs, micros_since};
@@ -84,18 +87,13 @@ fn io_error(what: impl Into<String>) -> impl FnOnce(std::io::Error) -> NodeError
 
 /// Runs a node until it is told to stop (SIGTERM, SIGINT) or cannot go on.
 pub fn run(args: Args) -> Result<(), NodeError> {
+    let asked =
+        std::env::var("RAFTKV_LOG").ok().filter(|text| !text.is_empty()).and_then(|text| text.parse().ok());
+    let filter = asked.unwrap_or_else(|| Targets::new().with_default(tracing::Level::INFO));
+    let lines =
+        tracing_subscriber::fmt::layer().with_target(false).with_ansi(false).with_writer(std::io::stderr);
     // A subscriber that the program has set already is as good.
-    let _ = tracing_subscriber::fmt()
-        .with_env_filter(
-            tracing_subscriber::EnvFilter::builder()
-                .with_default_directive(tracing::Level::INFO.into())
-                .with_env_var("RAFTKV_LOG")
-                .from_env_lossy(),
-        )
-        .with_target(false)
-        .with_ansi(false)
-        .with_writer(std::io::stderr)
-        .try_init();
+    let _ = tracing_subscriber::registry().with(lines).with(filter).try_init();
     let runtime = new_runtime()?;
     // Before anything can be asked of the node, so that no signal is missed.
     let entered = runtime.enter();

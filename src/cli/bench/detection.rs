@@ -57,7 +57,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     if values.is_empty() {
         return Err((
             Exit::Usage,
-            "no unsafe rule value contains a text of --only; docs/raftkv.md lists them".to_owned(),
+            "no unsafe rule value contains a text of --only; docs/detection.md lists them".to_owned(),
         ));
     }
     interrupt::watch().map_err(|error| (Exit::Harness, error.to_string()))?;

@@ -207,6 +207,7 @@ fn page(
         findings,
         timeline: HistoryTimeline::default(),
         picture,
+        messages: None,
         tables: Vec::new(),
         remarks: Vec::new(),
     }

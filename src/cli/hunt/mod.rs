@@ -16,7 +16,7 @@ use crate::hunt::search::{Kept, Search};
 use crate::hunt::subject::Subject;
 use crate::hunt::summary::Summary;
 use crate::hunt::{Failure, found};
-use crate::suite::{self, Suite};
+use crate::suite::{self, Replaced, Suite};
 use crate::{files, interrupt, runs, stdout};
 
 /// The arguments of `raftcheck hunt`.
@@ -152,7 +152,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let folder = args.found.join(&key);
     let files: Vec<Source> =
         found::files(&folder).into_iter().filter(|_| !args.no_found).map(Source::File).collect();
-    let kept = sources::load(&files, &[], None, None).map_err(told)?;
+    let kept = sources::load(&files, &[], None, Replaced::default()).map_err(told)?;
     let kept: Vec<Kept> = kept
         .into_iter()
         .map(|one| Kept { file: one.file, suite: one.suite, text: one.text.to_string() })
@@ -164,6 +164,9 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         units::duration_text(args.limit.as_nanos() as u64),
         lab.jobs
     );
+    if env!("OPT_LEVEL") == "0" {
+        eprintln!("note: this build is not optimised, so it hunts slowly. Build it with --release");
+    }
     kept.iter().for_each(|one| eprintln!("first: {}", one.file));
     subject.calibrate(args.speed, &lab)?;
     if subject.beat_ns > 0 {
@@ -225,7 +228,8 @@ fn subject(args: &Args) -> Result<(Subject, String), Failure> {
         return Ok((subject, key));
     }
     let source = sources::of(std::slice::from_ref(&args.subject)).map_err(|why| (Exit::Usage, why))?;
-    let cells = sources::load(&source, &args.set, args.store.as_deref(), None).map_err(told)?;
+    let cells =
+        sources::load(&source, &args.set, args.store.as_deref(), Replaced::default()).map_err(told)?;
     let Some(one) = cells.iter().find(|one| one.suite.cell == args.cell) else {
         let names: Vec<&str> = cells.iter().filter_map(|one| one.suite.cell.as_deref()).collect();
         let advice = if names.is_empty() {

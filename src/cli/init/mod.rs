@@ -1,4 +1,4 @@
-//! `raftcheck init`: writes a first store file with comments, and a client program to start from.
+//! `raftcheck init`: writes a first store file with its client program, or a first suite. All have comments.
 
 use std::fs::OpenOptions;
 use std::io::Write;
@@ -13,8 +13,8 @@ use crate::suite::shipped;
 /// The arguments of `raftcheck init`.
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
-    /// The name of your store; its file is NAME.yaml
-    #[arg(default_value = "my-kv", value_parser = name)]
+    /// The name of your store or suite. Its file is NAME.yaml
+    #[arg(default_value = "my-kv", default_value_if("suite", "true", "my-suite"), value_parser = name)]
     name: String,
     /// How clients speak to it: by HTTP, by the protocol of Redis, or through a program that you write
     #[arg(long, value_name = "KIND", default_value = "http")]
@@ -26,6 +26,12 @@ pub(super) struct Args {
     #[arg(long, value_name = "STORE", conflicts_with_all = ["from", "language"])]
     #[arg(value_parser = PossibleValuesParser::new(shipped::names()))]
     like: Option<String>,
+    /// Write a suite instead of a store file
+    #[arg(long, conflicts_with_all = ["from", "language", "like"])]
+    suite: bool,
+    /// The store of that suite. By default it is the bundled one
+    #[arg(long, value_name = "FILE|NAME", requires = "suite")]
+    store: Option<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
@@ -60,6 +66,7 @@ pub(super) fn main(args: &Args) -> Exit {
     let file = format!("{}.yaml", args.name);
     let (text, programs) = match &args.like {
         Some(store) => copy(store, &args.name),
+        None if args.suite => (suite(args), Vec::new()),
         None => template(args),
     };
     let files = [vec![(file.as_str(), text.as_str())], programs].concat();
@@ -74,8 +81,13 @@ pub(super) fn main(args: &Args) -> Exit {
         }
         stdout::print(&format!("wrote {path}\n"));
     }
-    let task = if args.like.is_some() { "change it as you need" } else { "fill in the lines marked with <-" };
-    stdout::print(&format!("Now {task}, and type: raftcheck try {file}\n"));
+    let task = if args.like.is_some() || args.suite {
+        "change it as you need"
+    } else {
+        "fill in the lines marked with <-"
+    };
+    let next = if args.suite { "run" } else { "try" };
+    stdout::print(&format!("Now {task}, and type: raftcheck {next} {file}\n"));
     Exit::AsExpected
 }
 
@@ -86,6 +98,12 @@ fn copy(store: &str, name: &str) -> StoreFiles {
     let mut files = shipped::files(store);
     let (_, text) = files.next().unwrap_or_default();
     (text.replace(&format!("\nname: {store}\n"), &format!("\nname: {name}\n")), files.collect())
+}
+
+fn suite(args: &Args) -> String {
+    // JSON's quotes are also YAML's.
+    let store = serde_json::json!(args.store.as_deref().unwrap_or("raftkv")).to_string();
+    include_str!("suite.yaml").replace("NAME", &args.name).replace("STORE", &store)
 }
 
 fn template(args: &Args) -> StoreFiles {

@@ -20,6 +20,7 @@ use crate::plan::Packets;
 use crate::report::{self, NotRun, Reporter};
 use crate::runs::{self, After, RunRequest, in_order, random_seed};
 use crate::shell;
+use crate::suite::Replaced;
 use sources::LoadedSuite;
 
 /// The arguments of `raftcheck run`.
@@ -49,15 +50,16 @@ pub(super) struct Args {
     /// With --store: let the clients do this instead of the workload of the suites
     #[arg(long, value_name = "KIND", requires = "store", value_parser = workload_names())]
     workload: Option<String>,
+    /// Give the suites so many nodes. A cell with its own number keeps it
+    #[arg(long, value_parser = clap::value_parser!(u16).range(1..=9))]
+    nodes: Option<u16>,
     /// Replace a protocol rule of the suites, or a setting of the store file
     #[arg(long, value_name = "RULE=VALUE")]
     set: Vec<String>,
-    /// Read the suites, say which runs they ask for or what is wrong with them, and start nothing. With --format json, with
-    /// the plan of each run
+    /// Check the suites, list their runs, and start nothing. --format json adds the plan of each run
     #[arg(long, conflicts_with = "keep_running")]
     dry_run: bool,
-    /// What connects nodes and clients, in the place of what the suites say: the packet switch, which does everything to
-    /// frames, or a bridge of the kernel, which only cuts links
+    /// The network between the hosts. The packet switch can do all faults. The kernel's bridge can only cut links
     #[arg(long, value_name = "KIND")]
     net: Option<Net>,
     /// Let the clocks of the nodes, and all durations of the suites, go so many times as fast: 10x
@@ -69,7 +71,7 @@ pub(super) struct Args {
     /// Do not run those suites
     #[arg(long)]
     no_found: bool,
-    /// Write every packet between nodes and clients, and what became of it, to network.pcapng in the run directory
+    /// Write every packet and its fate to network.pcapng in the run directory
     #[arg(long)]
     pcap: bool,
     /// Leave the nodes running at the end, until Ctrl-C
@@ -148,7 +150,12 @@ pub(super) fn main(args: &Args) -> Exit {
 fn wanted(args: &Args) -> Result<Vec<LoadedSuite>, Exit> {
     let sources = sources::of(&args.paths).map_err(|message| usage(&message))?;
     let loaded = cells::choose(
-        sources::load(&sources, &args.set, args.store.as_deref(), args.workload.as_deref())?,
+        sources::load(
+            &sources,
+            &args.set,
+            args.store.as_deref(),
+            Replaced { workload: args.workload.as_deref(), nodes: args.nodes, store: None },
+        )?,
         &args.cell,
     );
     let mut loaded = connected_by(args.net, loaded.map_err(|message| usage(&message))?);
@@ -187,7 +194,7 @@ fn found_before(args: &Args, loaded: &[LoadedSuite]) -> Result<Vec<LoadedSuite>,
         .collect();
     let files: Vec<_> =
         keys.iter().flat_map(|key| found::files(&args.found.join(key))).map(sources::Source::File).collect();
-    let mut kept = sources::load(&files, &[], None, None)?;
+    let mut kept = sources::load(&files, &[], None, Replaced::default())?;
     for one in &mut kept {
         one.is_found = true;
         eprintln!("note: {} has failed in a hunt, so it runs first; --no-found leaves it out", one.file);
@@ -276,6 +283,7 @@ impl Job<'_> {
                 ..RunRequest::new(suite, text, command, self.seed)
             };
         }
+        command.extend(args.nodes.map(|nodes| format!(" --nodes {nodes}")));
         command.extend(args.speed.map(|speed| format!(" --speed {speed}x")));
         if let Some(cell) = &suite.cell {
             command.push_str(&format!(" --cell {}", shell::quote(cell)));

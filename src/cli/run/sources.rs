@@ -14,7 +14,7 @@ use crate::cli::stores;
 use crate::exit::Exit;
 use crate::report::Style;
 use crate::shell;
-use crate::suite::{self, Colour, Problems, Suite, Vocabulary};
+use crate::suite::{self, Colour, Problems, Replaced, Suite, Vocabulary};
 
 /// Where a suite comes from.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -116,7 +116,7 @@ fn nowhere(path: &Path) -> String {
     }
     match crate::suggest::did_you_mean(&name, &carried) {
         Some(near) => format!("{NEITHER}; {near}"),
-        None => format!("{NEITHER}; see `raftcheck list suites`, or name a file"),
+        None => format!("{NEITHER}; see `raftcheck list suites`, or write one with `raftcheck init --suite`"),
     }
 }
 
@@ -134,7 +134,7 @@ pub(in crate::cli) fn load(
     sources: &[Source],
     sets: &[String],
     store: Option<&Path>,
-    workload: Option<&str>,
+    replaced: Replaced<'_>,
 ) -> Result<Vec<LoadedSuite>, Exit> {
     let store_name = store.map(|path| path.display().to_string());
     let mut vocabulary = suite::vocabulary();
@@ -153,19 +153,22 @@ pub(in crate::cli) fn load(
             }
         };
         let (file, word) = (source.name(), source.word());
-        let read = match &store_name {
-            Some(store) => suite::read_file_for((store, workload), &file, &bytes, sets, &vocabulary),
-            None => match with_own_store(vocabulary.clone(), source, &bytes) {
-                Ok(vocabulary) => {
-                    suite::read_file(&file, &bytes, sets, &vocabulary).map(|read| (read, Vec::new()))
-                }
-                Err(_) => {
-                    wrong += 1;
-                    continue;
-                }
-            },
+        let words = if store.is_some() {
+            Ok(vocabulary.clone())
+        } else {
+            with_own_store(vocabulary.clone(), source, &bytes)
         };
-        match read {
+        let Ok(words) = words else {
+            wrong += 1;
+            continue;
+        };
+        match suite::read_file_for(
+            Replaced { store: store_name.as_deref(), ..replaced },
+            &file,
+            &bytes,
+            sets,
+            &words,
+        ) {
             Ok((read, notes)) => {
                 notes.iter().for_each(|note| eprintln!("note: {file}: {note}"));
                 if let Some(warnings) = &read.warnings {

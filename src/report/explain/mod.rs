@@ -138,14 +138,11 @@ fn holds(property: &str, coverage: &Coverage, material: &ExplainContext<'_>) -> 
     };
     if let Some((power, percent)) = coverage.power.and_then(|power| Some((power, power.percent()?))) {
         examined.push(format!(
-            "power: of {} likely wrong answers, {} would have been noticed for certain ({percent} %)",
+            "power: {} old values were tried in the place of real answers. This history refutes {} of them ({percent} %)",
             power.tried, power.refuted
         ));
     }
-    let limits = vec![
-        "It says that this recording can be explained, not that the store is correct: another run may show more."
-            .to_owned(),
-    ];
+    let limits = vec!["This is true for this recording only. Another run may find a violation.".to_owned()];
     plain(
         sentence,
         vec![Section::new("What was examined", examined), Section::new("What it does not say", limits)],

@@ -35,10 +35,18 @@ pub fn render(page: &Page) -> String {
     text.push_str("<main>\n");
     let (found, others): (Vec<&VerdictCard>, Vec<&VerdictCard>) =
         page.findings.iter().partition(|finding| !finding.explanation.actors.is_empty());
-    found.iter().for_each(|finding| counterexample(&mut text, finding));
-    viewer(&mut text, page);
-    over_time(&mut text, page);
-    verdicts(&mut text, &others);
+    if let Some((first, rest)) = found.split_first() {
+        counterexample(&mut text, first);
+        messages(&mut text, page);
+        rest.iter().for_each(|finding| counterexample(&mut text, finding));
+        viewer(&mut text, page);
+        over_time(&mut text, page);
+        verdicts(&mut text, "Other verdicts", &others);
+    } else {
+        over_time(&mut text, page);
+        verdicts(&mut text, "Verdicts", &others);
+        viewer(&mut text, page);
+    }
     remarks(&mut text, page);
     page.tables.iter().for_each(|one| table(&mut text, one));
     text.push_str("</main>\n");
@@ -60,6 +68,7 @@ fn class(tone: Tone) -> &'static str {
     match tone {
         Tone::Good => "good",
         Tone::Bad => "bad",
+        Tone::Expected => "expected",
         Tone::Unclear => "unclear",
     }
 }
@@ -118,6 +127,16 @@ fn counterexample(text: &mut String, finding: &VerdictCard) {
     actors(text, explanation);
     circle(text, explanation);
     points(text, explanation);
+    text.push_str("</section>\n");
+}
+
+fn messages(text: &mut String, page: &Page) {
+    let Some(messages) = &page.messages else { return };
+    text.push_str(
+        "<section><h2>Between the nodes</h2>\n<p class=\"hint\">Time goes down, not to scale. A vote or an ack was sent, and may \
+         have been lost. An append arrived. Heartbeats are not shown.</p>\n",
+    );
+    text.push_str(&super::sequence::svg(messages));
     text.push_str("</section>\n");
 }
 
@@ -226,11 +245,11 @@ fn over_time(text: &mut String, page: &Page) {
     text.push_str("</p></section>\n");
 }
 
-fn verdicts(text: &mut String, findings: &[&VerdictCard]) {
+fn verdicts(text: &mut String, title: &str, findings: &[&VerdictCard]) {
     if findings.is_empty() {
         return;
     }
-    text.push_str("<section><h2>Other verdicts</h2>\n");
+    let _ = writeln!(text, "<section><h2>{title}</h2>");
     for finding in findings {
         let explanation = &finding.explanation;
         let _ = write!(

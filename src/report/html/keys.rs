@@ -240,8 +240,7 @@ fn note(
     };
     let operation = material.recording.operation(breaks.operation);
     format!(
-        "The numbers are an order of the longest beginning of this key that has one: {} operations. It breaks at {} ({}, {}): no \
-         order explains this answer and everything before it.",
+        "No order explains all answers, so the numbers stop after {} operations. It breaks at {} ({}, {}).",
         order.operations.len(),
         clip(&describe(operation.op, operation.reply()), LONG),
         letter(breaks.operation),

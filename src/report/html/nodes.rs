@@ -137,7 +137,7 @@ fn down(trace: &Trace, node: TracedNode, (from, to): (u64, u64)) -> Item {
         start: from,
         end: Some(to),
         shape: BarShape::Down,
-        words: "down: nothing is told by it from here until it starts again, or until the end".to_owned(),
+        words: "down: its trace is silent during this time".to_owned(),
         who: clip(trace.name(node), LONG),
         ..Item::default()
     }

@@ -5,6 +5,7 @@ use serde::{Serialize, Serializer};
 
 use super::HistoryTimeline;
 use super::escape::clip;
+use super::sequence::Sequence;
 use crate::report::explain::Explanation;
 
 /// Everything on a page.
@@ -28,6 +29,8 @@ pub struct Page {
     pub timeline: HistoryTimeline,
     /// The operations around what was found.
     pub picture: Chart,
+    /// The messages between nodes before the first counterexample.
+    pub messages: Option<Sequence>,
     /// Whatever else there is.
     pub tables: Vec<Table>,
     /// Remarks for the reader.
@@ -41,6 +44,8 @@ pub enum Tone {
     Good,
     /// A violation.
     Bad,
+    /// A violation that the suite expects or allows.
+    Expected,
     /// No answer, or one that nobody waits for.
     Unclear,
 }

@@ -1,20 +1,22 @@
 //! The page of one run, from what it recorded and how that was judged.
 
 use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
 
 use checker::history::formats::Clock;
 use checker::history::{Operation, Outcome, Recording};
 use checker::linearizability::FailedCas;
 use checker::properties::{self, PropertyInput};
 use checker::trace::Trace;
-use checker::verdict::Verdict;
+use checker::verdict::{Budget, Verdict};
 use nemesis::target::Effect;
 
 use super::escape::clip;
+use super::messages;
 use super::page::{Band, Chart, Mark, Page, Table, Tone, VerdictCard};
 use super::{CallEnd, HistoryTimeline, keys, nodes, story};
 use crate::exit::Exit;
-use crate::judge::{Check, Expected, Judged, Judgement, ThresholdMeaning};
+use crate::judge::{Check, Expected, Judged, Judgement, ThresholdMeaning, traces_again};
 use crate::plan::Plan;
 use crate::records::{ExitRecord, FaultEvent, FaultLine, PhaseRecord};
 use crate::report::explain::{Actor, ExplainContext, LineMapping, explain};
@@ -22,6 +24,8 @@ use crate::rundir::RunDir;
 
 /// Rows of the table of faults, and bands of the picture.
 const FAULTS: usize = 400;
+/// Traces that take longer to read get no diagram.
+const TRACE_TIME: Duration = Duration::from_secs(5);
 /// Characters of a text.
 const LONG: usize = 240;
 /// The line of the first event in `history.jsonl`: its header comes before.
@@ -47,7 +51,7 @@ struct Ran<'r> {
 pub fn page(dir: &RunDir, judgement: &Judgement) -> Page {
     let Judgement { judged, recorded, plan, room } = judgement;
     let environment = dir.read_json("env.json").unwrap_or_default();
-    of(&Ran {
+    let mut page = of(&Ran {
         judged,
         plan,
         recording: &recorded.history,
@@ -57,7 +61,17 @@ pub fn page(dir: &RunDir, judgement: &Judgement) -> Page {
         phases: recorded.record.as_ref().map_or(&[], |record| &record.phases),
         exits: recorded.record.as_ref().map_or(&[], |record| &record.unexpected_exits),
         environment: &environment,
-    })
+    });
+    if let Some(first) = page.findings.first().filter(|first| !first.explanation.actors.is_empty()) {
+        let begun = Instant::now();
+        let trace =
+            traces_again(dir, &Budget { expired: &|| begun.elapsed() > TRACE_TIME, memory_bytes: room / 2 });
+        // A part of the traces would show nodes as silent that were not.
+        if trace.len() == recorded.trace_events && recorded.trace_damage.is_none() {
+            page.messages = messages::around(&trace, &recorded.faults.lines, &first.explanation.actors);
+        }
+    }
+    page
 }
 
 /// How the operations of a run are to be understood.
@@ -83,7 +97,7 @@ fn of(ran: &Ran<'_>) -> Page {
     let calls = || ran.recording.operations().map(call);
     Page {
         title: format!("{} · seed {}", judged.suite, judged.seed),
-        word: word(judged.exit).to_owned(),
+        word: crate::report::word(judged.exit).to_owned(),
         tone: match judged.exit {
             Exit::AsExpected => Tone::Good,
             Exit::Differs | Exit::Harness | Exit::Usage => Tone::Bad,
@@ -95,6 +109,7 @@ fn of(ran: &Ran<'_>) -> Page {
         timeline: HistoryTimeline::of(calls),
         picture,
         findings,
+        messages: None,
         tables: [
             story::table(&judged.steps),
             thresholds(judged),
@@ -119,30 +134,20 @@ pub(crate) fn call(operation: Operation<'_>) -> (u64, u64, CallEnd) {
     (operation.invoked.time, ended, how)
 }
 
-fn word(exit: Exit) -> &'static str {
-    match exit {
-        Exit::AsExpected => "PASS",
-        Exit::Differs => "FAIL",
-        Exit::Inconclusive => "INCONCLUSIVE",
-        Exit::Vacuous => "VACUOUS",
-        Exit::Thresholds => "THRESHOLD MISSED",
-        Exit::Unavailable => "UNAVAILABLE",
-        Exit::Interrupted => "INTERRUPTED",
-        Exit::Harness | Exit::Usage => "HARNESS FAILURE",
-    }
-}
-
 fn finding(check: &Check, material: &ExplainContext<'_>) -> VerdictCard {
     let (word, tone) = match (&check.verdict, check.expected) {
-        (Verdict::Violated(_), _) => ("VIOLATED", Tone::Bad),
-        (Verdict::Holds(_), Expected::Violated) => ("no violation found", Tone::Unclear),
-        (Verdict::Holds(_), _) => ("no violation found", Tone::Good),
+        (Verdict::Violated(_), Expected::Holds) => ("VIOLATED", Tone::Bad),
+        (Verdict::Violated(_), Expected::Violated) => ("found, as expected", Tone::Expected),
+        (Verdict::Violated(_), Expected::Tolerated) => ("found", Tone::Expected),
+        (Verdict::Holds(_), Expected::Violated) => ("not found", Tone::Unclear),
+        (Verdict::Holds(_), _) => ("ok", Tone::Good),
         (Verdict::Inconclusive(_), _) => ("inconclusive", Tone::Unclear),
     };
     let note = match check.expected {
-        Expected::Holds => "has to hold",
-        Expected::Violated => "the suite expects a violation",
-        Expected::Tolerated => "not what the suite asks about",
+        Expected::Holds => "",
+        Expected::Violated if check.is_violated() => "",
+        Expected::Violated => "the suite allows a violation here",
+        Expected::Tolerated => "for information only",
     };
     VerdictCard {
         word: word.to_owned(),

@@ -58,6 +58,22 @@ pub(in super::super) fn adapt(
     notes
 }
 
+/// Gives the system of a suite so many nodes. A cell that has its own number keeps it.
+pub(in super::super) fn resize(root: &mut YamlNode, nodes: u16) {
+    if let YamlValue::Map(suite) = &mut root.value
+        && let Some(system) = suite.iter_mut().find(|entry| entry.key == "system")
+        && let YamlValue::Map(entries) = &mut system.value.value
+    {
+        let key_place = system.key_place.clone();
+        entries.retain(|entry| entry.key != "nodes");
+        entries.push(MapEntry {
+            key: "nodes".to_owned(),
+            value: text(&nodes.to_string(), &key_place),
+            key_place,
+        });
+    }
+}
+
 /// Replaces the workload if the user names another one, or if the store does not have its functions.
 fn calls(
     workload: &mut YamlNode,

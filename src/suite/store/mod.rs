@@ -25,7 +25,7 @@ use super::settings::{malformed, word};
 use super::tree::{self, YamlNode, YamlValue};
 use super::{characters, encoding, scalars};
 use crate::suggest;
-pub(super) use adapt::adapt;
+pub(super) use adapt::{adapt, resize};
 pub use schema::store_schema;
 
 /// What every text about a node may hold.

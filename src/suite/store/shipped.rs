@@ -8,11 +8,10 @@ use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
 use cluster::system::Unavailable;
+use stores::FILES;
 use stores::described::Description;
 
 use super::read_store;
-
-static FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/stores.rs"));
 
 /// The names of all stores.
 pub fn names() -> impl Iterator<Item = &'static str> {

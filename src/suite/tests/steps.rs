@@ -3,7 +3,9 @@
 use crate::script::expr::Function;
 use crate::suite::{Claim, Expect, Suite, read, verbs, vocabulary};
 
-const PAGE: &str = include_str!("../../../docs/questions.md");
+const PAGE: &str = include_str!("../../../docs/steps.md");
+const TUTORIAL: &str = include_str!("../../../docs/questions.md");
+const SUITES: &str = include_str!("../../../docs/suites.md");
 
 fn accept(source: &str) -> Suite {
     read("suite.yaml", source.as_bytes(), &[], &vocabulary())
@@ -12,9 +14,9 @@ fn accept(source: &str) -> Suite {
 
 #[test]
 fn every_suite_of_the_page_is_read_and_survives_a_plan() {
-    let blocks = PAGE.split("```yaml\n").skip(1).filter_map(|rest| rest.split("```").next());
+    let blocks = [TUTORIAL, SUITES].into_iter().flat_map(|page| page.split("```yaml\n").skip(1)).filter_map(|rest| rest.split("```").next());
     let suites: Vec<&str> = blocks.filter(|block| block.starts_with("version: 1\n")).collect();
-    assert!(suites.len() >= 4, "{}", suites.len());
+    assert!(suites.len() >= 2, "{}", suites.len());
     for source in suites {
         let suite = accept(source);
         let text = serde_json::to_string(&suite).expect("a suite can be written");

@@ -85,7 +85,7 @@ fn a_suite_of_another_store_runs_on_this_one_without_what_it_cannot_do() {
                  checks: [linearizable, election-safety]\nthresholds: { ops_ok: [count>=3000] }\nexpect: safe\n";
     let vocabulary = with_store(vocabulary(), "my-kv.yaml", my_kv());
     let read = read_file_for(
-        ("my-kv.yaml", None),
+        crate::suite::Replaced { store: Some("my-kv.yaml"), workload: None, nodes: None },
         "theirs.yaml",
         suite.as_bytes(),
         &["reads=local".to_owned()],

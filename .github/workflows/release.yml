@@ -1,0 +1,22 @@
+# A tag such as v0.2.0 builds the packages, tests them, and drafts a release.
+name: release
+on:
+  push:
+    tags: ["v*"]
+permissions:
+  contents: write
+jobs:
+  release:
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v4
+        with: { persist-credentials: false }
+      - run: rustup toolchain install 1.95 --profile minimal --no-self-update && rustup default 1.95
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - run: packaging/build target/packages
+      - name: The tag is the version of the program
+        run: test "$(target/packages/raftcheck-x86_64-linux --version)" = "raftcheck ${GITHUB_REF_NAME#v}"
+      - run: packaging/test target/packages
+      - run: gh release create "$GITHUB_REF_NAME" target/packages/* --draft --notes-file CHANGELOG.md
+        env:
+          GH_TOKEN: ${{ github.token }}

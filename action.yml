@@ -1,0 +1,66 @@
+name: raftcheck
+description: Break your replicated store, and check what its clients saw
+branding: { icon: zap, color: red }
+
+inputs:
+  store:
+    description: Your store file, or the name of a built-in store. Leave it out if your suites name their store.
+  suites:
+    description: Files, folders or names of suites. Without this input and without a hunt, partition, kill and pause run.
+  hunt:
+    description: How long to search with random faults after the suites, such as 5m.
+  arguments:
+    description: More options for both commands, such as `--nodes 3 --jobs 2`. They are split at spaces.
+
+outputs:
+  runs:
+    description: The folder with the run directories and junit.xml.
+    value: ${{ steps.gate.outputs.runs }}
+
+runs:
+  using: composite
+  steps:
+    - id: source
+      shell: bash
+      run: |
+        cd "$GITHUB_ACTION_PATH"
+        digest=$(find . /etc/os-release -name .git -prune -o -xtype f -print0 | sort -z | xargs -0 sha256sum | sha256sum)
+        echo "key=raftcheck-$RUNNER_ARCH-${digest%% *}" >>"$GITHUB_OUTPUT"
+    - id: cache
+      uses: actions/cache/restore@v4
+      with:
+        path: ${{ runner.temp }}/raftcheck
+        key: ${{ steps.source.outputs.key }}
+    - if: steps.cache.outputs.cache-hit != 'true'
+      shell: bash
+      run: |
+        rustup toolchain install 1.95 --profile minimal --no-self-update
+        cargo +1.95 install --locked --profile dist --path "$GITHUB_ACTION_PATH" \
+          --root "$RUNNER_TEMP/raftcheck" --target-dir "$RUNNER_TEMP/raftcheck-build"
+    # It is saved now, so that a job which finds a bug keeps the program too.
+    - if: steps.cache.outputs.cache-hit != 'true'
+      uses: actions/cache/save@v4
+      with:
+        path: ${{ runner.temp }}/raftcheck
+        key: ${{ steps.source.outputs.key }}
+    # Ubuntu 24.04 forbids user namespaces by default. Your own runners are not changed.
+    - if: runner.environment == 'github-hosted'
+      shell: bash
+      run: sudo sysctl -e -w kernel.apparmor_restrict_unprivileged_userns=0
+    - id: gate
+      shell: bash
+      env:
+        STORE: ${{ inputs.store }}
+        SUITES: ${{ inputs.suites }}
+        HUNT: ${{ inputs.hunt }}
+        ARGUMENTS: ${{ inputs.arguments }}
+      run: |
+        echo "$RUNNER_TEMP/raftcheck/bin" >>"$GITHUB_PATH"
+        PATH="$RUNNER_TEMP/raftcheck/bin:$PATH" "$GITHUB_ACTION_PATH/packaging/gate"
+    - if: ${{ !cancelled() && steps.gate.outputs.runs != '' }}
+      uses: actions/upload-artifact@v4
+      with:
+        name: ${{ steps.gate.outputs.name }}
+        path: |
+          ${{ steps.gate.outputs.runs }}
+          !${{ steps.gate.outputs.runs }}/**/nodes/*/data/**
