@@ -72,13 +72,24 @@ fn public_commands_have_manual_pages() {
 #[test]
 fn every_link_of_the_manual_leads_to_a_file_and_a_heading() {
     let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR"));
-    let pages = ["", "docs", "checker", "raftkv"].into_iter().flat_map(|folder| root.join(folder).read_dir().unwrap());
-    for page in pages.map(|entry| entry.unwrap().path()).filter(|path| path.extension().is_some_and(|end| end == "md")) {
+    let pages = ["", "docs", "checker", "raftkv"]
+        .into_iter()
+        .flat_map(|folder| root.join(folder).read_dir().unwrap());
+    for page in pages
+        .map(|entry| entry.unwrap().path())
+        .filter(|path| path.extension().is_some_and(|end| end == "md"))
+    {
         let text = std::fs::read_to_string(&page).unwrap();
-        for link in text.split("](").skip(1).filter_map(|rest| rest.split(')').next()).filter(|link| !link.contains("://")) {
+        for link in text
+            .split("](")
+            .skip(1)
+            .filter_map(|rest| rest.split(')').next())
+            .filter(|link| !link.contains("://"))
+        {
             let (file, anchor) = link.split_once('#').unwrap_or((link, ""));
             let target = if file.is_empty() { page.clone() } else { page.with_file_name(file) };
-            let is_heading = |line: &str| line.to_lowercase().replace(' ', "-").ends_with(&format!("#-{anchor}"));
+            let is_heading =
+                |line: &str| line.to_lowercase().replace(' ', "-").ends_with(&format!("#-{anchor}"));
             let has_heading = || std::fs::read_to_string(&target).unwrap().lines().any(is_heading);
             assert!(target.exists() && (anchor.is_empty() || has_heading()), "{}: {link}", page.display());
         }

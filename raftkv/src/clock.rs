@@ -36,7 +36,7 @@ impl LeaseTime {
 }
 
 /// A seed that differs between starts.
-pub(crate) fn drawn_seed() -> u64 {
+pub fn drawn_seed() -> u64 {
     use std::hash::{BuildHasher, RandomState};
     RandomState::new().hash_one(std::process::id())
 }

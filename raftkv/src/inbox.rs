@@ -63,7 +63,7 @@ pub(crate) enum ClientRequest {
 
 /// How a request ended.
 #[derive(Debug)]
-pub(crate) enum RequestResult {
+pub enum RequestResult {
     /// The state machine's reply, at this index of the log.
     Done { index: u64, reply: CommandReply },
     /// Refused without effect.

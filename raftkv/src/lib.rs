@@ -5,6 +5,7 @@ pub mod datadir;
 mod driver;
 pub mod failpoints;
 pub mod fuzz;
+pub mod host;
 pub mod http;
 mod inbox;
 pub mod kept;

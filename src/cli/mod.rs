@@ -112,6 +112,8 @@ enum Command {
     },
     /// Run one node of the bundled Raft KV
     Node(raftkv::node::Args),
+    /// Run one node of another bundled design, such as Paxos
+    DesignNode(designs::Args),
     /// Run a program that speaks the protocol of Maelstrom, as one node
     #[command(hide = true)]
     MaelstromHost { settings: String, command: Vec<String> },
@@ -196,6 +198,7 @@ fn carry_out(cli: Cli) -> Exit {
                 .map_err(|error| format!("{}: {error}", dir.display())),
         ),
         Command::Node(args) => exit_of(raftkv::node::run(args)),
+        Command::DesignNode(args) => exit_of(designs::run(&args)),
         Command::MaelstromHost { settings, command } => {
             exit_of(::stores::described::maelstrom::host::run(&settings, &command))
         }

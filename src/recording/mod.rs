@@ -404,7 +404,7 @@ pub fn system_of(using: &SystemUse) -> Result<Arc<dyn System>, String> {
             .collect();
         return Ok(Arc::new(Described::new(Description::clone(description), &chosen)?));
     }
-    let kind = cluster::systems::registry()
+    let kind = crate::suite::built_in_systems()
         .iter()
         .find(|kind| kind.name == using.system)
         .ok_or_else(|| format!("no system is called {}", using.system))?;

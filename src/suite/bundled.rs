@@ -1,13 +1,16 @@
-//! The bundled store's entry in the registry, completed by what its node says of itself.
+//! The entries of the bundled stores in the registry, with the rules that their nodes have.
 //!
 //! It lies here because the program alone knows both: `stores` does not know the node, and the node knows no harness.
 
 use std::sync::LazyLock;
 
 use cluster::systems::{self, SystemKind};
+use designs::DesignKind;
 use raftkv::failpoints::Point;
 use raftkv::raft::rules::{PRESETS, Rules};
+use stores::registry::SystemOptions;
 use stores::rules::{RuleBook, RuleEntry, RuleUse};
+use stores::view::ViewField;
 
 static RULES: LazyLock<RuleBook> = LazyLock::new(rules);
 static FAILPOINTS: LazyLock<Vec<&str>> =
@@ -16,6 +19,53 @@ static FAILPOINTS: LazyLock<Vec<&str>> =
 /// The entry, with rules and failpoints.
 pub(super) fn kind() -> SystemKind {
     SystemKind { rules: Some(&RULES), failpoints: &FAILPOINTS, ..systems::raftkv::KIND }
+}
+
+/// All stores that need no store file.
+pub fn built_in_systems() -> &'static [SystemKind] {
+    static KINDS: LazyLock<Vec<SystemKind>> = LazyLock::new(|| {
+        systems::registry_with(&[kind()]).into_iter().chain(designs::ALL.iter().map(design)).collect()
+    });
+    &KINDS
+}
+
+fn design(design: &'static DesignKind) -> SystemKind {
+    let rules = RuleBook {
+        presets: vec![("default".to_owned(), "The safe form of the design.".to_owned())],
+        default_preset: "default".to_owned(),
+        rules: design
+            .switches
+            .iter()
+            .map(|switch| RuleEntry::new(switch.name, switch.doc, switch.values, switch.values[0]))
+            .collect(),
+        check: Box::leak(Box::new(|name: &str, value: &str| design.check(name, value))),
+        validate: &|_| Ok(()),
+    };
+    let build = |options: &SystemOptions| {
+        stores::raftkv::design::build(design.name, design.functions, design.has_leader, options)
+    };
+    SystemKind {
+        name: design.name,
+        summary: design.summary,
+        // Of the bundled node's settings, only `resend-after` is about the client.
+        settings: &systems::raftkv::KIND.settings[..1],
+        example: format!("{{ use: {}, nodes: 3 }}", design.name).leak(),
+        recovery: Some("10s"),
+        rules: Some(Box::leak(Box::new(rules))),
+        failpoints: &[],
+        tells: if design.has_leader {
+            &[
+                ViewField::LastLogIndex,
+                ViewField::Messages,
+                ViewField::Role,
+                ViewField::Term,
+                ViewField::Config,
+            ]
+        } else {
+            &[ViewField::LastLogIndex, ViewField::Messages]
+        },
+        build: Box::leak(Box::new(build)),
+    }
 }
 
 fn rules() -> RuleBook {

@@ -31,6 +31,7 @@ use std::path::Path;
 
 use checker::params::{Params, Setting};
 
+pub use bundled::built_in_systems;
 pub use claim::{Behaviour, Claim, ClaimedEvent, Degrades, Factor, Liveness, ProgressKind, RunSection, When};
 pub use decode::{STRICT_CHECKS, speed};
 pub use diagnostics::{Colour, Diagnostic, Located, Problems, Severity, SourceSpan, SourceText};

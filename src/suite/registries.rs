@@ -24,7 +24,7 @@ use crate::script::expr::Function;
 pub fn vocabulary() -> Vocabulary {
     static SHIPPED: LazyLock<Vec<SystemEntry>> =
         LazyLock::new(|| shipped::descriptions().filter_map(described).collect());
-    let mut vocabulary = vocabulary_of(&cluster::systems::registry_with(&[bundled::kind()]));
+    let mut vocabulary = vocabulary_of(bundled::built_in_systems());
     vocabulary.systems.extend_from_slice(&SHIPPED);
     vocabulary
 }

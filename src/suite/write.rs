@@ -59,7 +59,7 @@ fn system(system: &SystemUse, store: &str) -> Vec<String> {
     lines.extend((system.network == NetworkKind::Kernel).then(|| "network: kernel".to_owned()));
     lines.extend((system.speed > 1).then(|| format!("speed: {}x", system.speed)));
     lines.extend(system.tcp_retry_ns.map(|ns| format!("tcp-retry: {}", duration_text(ns))));
-    let built_in = stores::registry::registry().iter().find(|kind| kind.name == system.system);
+    let built_in = super::built_in_systems().iter().find(|kind| kind.name == system.system);
     lines.extend(changed(built_in.map_or(&[], |kind| kind.settings), &system.settings));
     if let Some(rules) = &system.rules {
         let preset = system.described.is_none().then(|| format!("preset: {}", rules.preset));

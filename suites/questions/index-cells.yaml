@@ -57,6 +57,20 @@ big-value:
 bitrot-state:
   "off": { en: "states are not compared", zh: "不比较状态" }
   "on": { en: "hashes of states are compared", zh: "比较状态哈希" }
+byzantine-minority:
+  honest-vote: { en: "an honest voter", zh: "诚实的投票者" }
+  double-vote: { en: "one of three votes twice", zh: "三个里有一个投两票" }
+  double-vote-of-4: { en: "one of four votes twice", zh: "四个里有一个投两票" }
+  honest-ack: { en: "an honest follower", zh: "诚实的 follower" }
+  false-ack: { en: "a follower acknowledges entries that it drops", zh: "follower 确认了自己没保存的日志" }
+  honest-term: { en: "a follower refuses the old leader", zh: "follower 拒绝旧 leader" }
+  old-term: { en: "a follower answers the old leader in the old term", zh: "follower 用旧 term 回应旧 leader" }
+  forged-entry: { en: "a member invents an entry, with a valid MAC", zh: "成员伪造日志，MAC 有效" }
+  forged-entry-of-4: { en: "one of four members invents an entry", zh: "四个成员里有一个伪造日志" }
+  outsider-and-mac: { en: "an outsider invents an entry; MACs are checked", zh: "外人伪造日志，校验 MAC" }
+  outsider: { en: "an outsider invents an entry; no MAC", zh: "外人伪造日志，不校验 MAC" }
+  flipped-bit-and-chain: { en: "a bit flips at the leader; hash chain", zh: "leader 上一位翻转，有哈希链" }
+  flipped-bit: { en: "a bit flips at the leader; no hash chain", zh: "leader 上一位翻转，没有哈希链" }
 cas-unknown:
   unknown-and-takes-effect-later: { en: "reported as unknown, takes effect later", zh: "报告未知，稍后生效" }
   unknown-and-never-takes-effect: { en: "reported as unknown, never takes effect", zh: "报告未知，从未生效" }
@@ -177,6 +191,9 @@ dual-leader-service:
   read-index: { en: "ReadIndex", zh: "ReadIndex" }
   lease: { en: "lease reads", zh: "租约读" }
   local: { en: "local reads", zh: "本地读" }
+dueling-proposers:
+  random-backoff: { en: "a proposer waits for a random time; a write succeeds", zh: "proposer 随机退避，写成功" }
+  no-backoff: { en: "a proposer tries again at once", zh: "proposer 立即重试" }
 duplicate-request-proxy:
   two-ways-recognised: { en: "sent on two ways, with deduplication", zh: "从两条路径发出，有去重" }
   two-ways-not-recognised: { en: "sent on two ways, without deduplication", zh: "从两条路径发出，无去重" }
@@ -439,6 +456,12 @@ minority-leader-writes:
 mixed-fsync-minority:
   all-sync: { en: "all nodes sync", zh: "所有节点都 fsync" }
   one-does-not: { en: "one node never syncs", zh: "一个节点从不 fsync" }
+multi-raft-scaling:
+  eight-groups: { en: "8 groups, by hash", zh: "8 个组，按哈希" }
+  one-group: { en: "one group", zh: "一个组" }
+  hot-range: { en: "8 groups, by range; the keys share a prefix", zh: "8 个组，按范围，key 前缀相同" }
+  balanced: { en: "64 groups with a balancer; the restarted node leads again", zh: "64 个组，有均衡，重启的节点重新当 leader" }
+  unbalanced: { en: "64 groups without a balancer; the restarted node leads nothing", zh: "64 个组，没有均衡，重启的节点不再当 leader" }
 network-half-open:
   leader: { en: "the leader's connections stall", zh: "leader 的连接卡住" }
   follower: { en: "a follower's connections stall", zh: "follower 的连接卡住" }
@@ -463,6 +486,22 @@ nondeterministic-apply:
 noop-commit-lag:
   no-op: { en: "with a no-op", zh: "有 no-op" }
   none: { en: "without a no-op", zh: "没有 no-op" }
+nwr-quorum:
+  write-back: { en: "an unfinished write; readers write back (ABD)", zh: "写未完成，读者回写（ABD）" }
+  newest-version: { en: "an unfinished write; readers take the newest version", zh: "写未完成，读者只取最新版本" }
+  w2-r2: { en: "a finished write with W=2, R=2", zh: "已完成的写，W=2，R=2" }
+  w3-r1: { en: "a finished write with W=3, R=1", zh: "已完成的写，W=3，R=1" }
+  w1-r1: { en: "a finished write with W=1, R=1", zh: "已完成的写，W=1，R=1" }
+  logical-versions: { en: "a fast clock; versions are counters", zh: "时钟偏快，版本是计数器" }
+  wall-clock-versions: { en: "a fast clock; versions are times", zh: "时钟偏快，版本是时间戳" }
+  compare-and-set: { en: "two compare-and-sets at once, with write-back", zh: "两个并发的 CAS，有回写" }
+nwr-with-leader:
+  confirmed-reads: { en: "the leader shows only values that a majority has", zh: "leader 只返回多数派已有的值" }
+  own-copy: { en: "the leader reads its own copy", zh: "leader 直接读自己的副本" }
+  recovery: { en: "a new leader asks a majority first", zh: "新 leader 先询问多数派" }
+  no-recovery: { en: "a new leader keeps its own copies", zh: "新 leader 只用自己的副本" }
+  epochs: { en: "replicas refuse the old leader", zh: "副本拒绝旧 leader" }
+  no-fencing: { en: "replicas obey both leaders", zh: "副本对两个 leader 都服从" }
 old-leader-commits-old-entry:
   no-op: { en: "the new leader commits a no-op", zh: "新 leader 提交 no-op" }
   reads-wait: { en: "reads wait for its first commit", zh: "读等待它的第一次提交" }
@@ -514,6 +553,12 @@ partition-matrix:
   cut-clients: { en: "clients are cut off", zh: "客户端被断开" }
   loss: { en: "packets are lost", zh: "丢包" }
   delay: { en: "packets are late", zh: "延迟" }
+paxos-chosen-not-read:
+  one-acceptor: { en: "a chosen value; the reader looks at one acceptor", zh: "值已选定，读者只看一个 acceptor" }
+  agreeing-majority: { en: "a chosen value; the reader wants a majority that agrees", zh: "值已选定，读者要求多数派一致" }
+  latest-of-a-majority: { en: "an unfinished write; the reader takes the latest value", zh: "写未完成，读者取编号最大的值" }
+  full-round: { en: "a chosen value; the reader runs both phases", zh: "值已选定，读者走完两个阶段" }
+  full-round-unfinished: { en: "an unfinished write; the reader runs both phases", zh: "写未完成，读者走完两个阶段" }
 poison-entry:
   everywhere-and-stops: { en: "it panics everywhere, the node stops", zh: "所有节点 panic，节点停止" }
   everywhere-and-is-left-out: { en: "it panics everywhere, the entry is skipped", zh: "所有节点 panic，跳过该日志" }
@@ -549,6 +594,14 @@ prevote-mixed-upgrade:
   n2-upgraded: { en: "only n2 has PreVote", zh: "只有 n2 有 PreVote" }
   n3-upgraded: { en: "only n3 has PreVote", zh: "只有 n3 有 PreVote" }
   unanswered: { en: "requests get no answer", zh: "请求得不到回复" }
+primary-backup-failover:
+  async: { en: "asynchronous; both backups lag", zh: "异步复制，两个副本都落后" }
+  semi-sync: { en: "semi-synchronous; both backups lag", zh: "半同步，两个副本都落后" }
+  promote-any: { en: "semi-synchronous; any backup is promoted", zh: "半同步，任选一个副本提升" }
+  promote-the-best: { en: "semi-synchronous; the most advanced log wins", zh: "半同步，以最新的日志为准" }
+  no-fencing: { en: "the old primary is not fenced", zh: "旧主没有被隔离" }
+  fencing: { en: "the old primary is fenced", zh: "旧主已被隔离" }
+  raft: { en: "Raft; one follower lags", zh: "Raft，一个 follower 落后" }
 read-index-new-leader-noop:
   required-and-no-op: { en: "reads wait for a commit, with a no-op", zh: "读等待提交，有 no-op" }
   required-without-no-op: { en: "reads wait for a commit, without a no-op", zh: "读等待提交，没有 no-op" }
@@ -695,6 +748,10 @@ session-monotonic-reads:
   read-before-without-index: { en: "after its own read, without an index", zh: "自己读过之后，不带 index" }
   read-before-with-index: { en: "after its own read, with the index", zh: "自己读过之后，带 index" }
   another-client-with-index: { en: "another client reads", zh: "另一个客户端来读" }
+shard-migration:
+  table-moves: { en: "the table moves with the frozen shard", zh: "去重表随冻结的分片一起迁移" }
+  table-stays: { en: "only the data moves", zh: "只迁移数据" }
+  served-early: { en: "the new group serves before the old one has stopped", zh: "旧组还没停，新组就开始服务" }
 shrink-5-to-3-with-2-down:
   dead-first: { en: "the dead nodes go first", zh: "先移除宕机的节点" }
   joint: { en: "one joint change", zh: "一次联合变更" }
@@ -707,6 +764,8 @@ simultaneous-candidates:
 single-leader-bottleneck:
   at-all-nodes: { en: "reads at all nodes", zh: "在所有节点读" }
   at-the-leader: { en: "reads at the leader", zh: "只在 leader 读" }
+  writes-in-eight-groups: { en: "writes in 8 groups", zh: "写分到 8 个组" }
+  writes-in-one-group: { en: "writes in one group", zh: "写都在一个组" }
 single-node-durability:
   after-fsync: { en: "acknowledged after fsync", zh: "fsync 后确认" }
   immediately: { en: "acknowledged at once", zh: "立即确认" }
@@ -797,6 +856,11 @@ stranded-higher-term:
   answered: { en: "it answers with its term", zh: "它带着自己的 term 回复" }
   unanswered: { en: "it does not answer", zh: "它不回复" }
   pre-vote: { en: "with PreVote", zh: "有 PreVote" }
+sync-all-replication:
+  majority-and-a-pause: { en: "two of three must confirm, one is paused", zh: "三个里两个确认即可，一个暂停" }
+  all-and-a-pause: { en: "all must confirm, one is paused", zh: "必须全部确认，一个暂停" }
+  majority-and-a-slow-line: { en: "two of three must confirm, one is slow", zh: "三个里两个确认即可，一个很慢" }
+  all-and-a-slow-line: { en: "all must confirm, one is slow", zh: "必须全部确认，一个很慢" }
 term-check-off:
   checked: { en: "old terms are refused", zh: "拒绝旧 term" }
   unchecked: { en: "old terms are accepted", zh: "接受旧 term" }
@@ -812,6 +876,11 @@ ttl-lease-clock:
 two-clusters-one-id:
   not-checked: { en: "the cluster id is not checked", zh: "不检查集群 id" }
   checked: { en: "the cluster id is checked", zh: "检查集群 id" }
+two-phase-commit-blocks:
+  wait: { en: "the participant waits for the coordinator", zh: "参与者等待协调者" }
+  ask-and-one-knows: { en: "it asks another participant, which has the decision", zh: "询问另一个参与者，对方已收到决定" }
+  ask-and-nobody-knows: { en: "it asks another participant, which is in doubt too", zh: "询问另一个参与者，对方也不知道" }
+  guess: { en: "it aborts after a timeout", zh: "超时后自行回滚" }
 unavailability-during-election:
   killed-300-600: { en: "the leader is killed, timeout 300 to 600 ms", zh: "leader 被 kill，超时 300 到 600 ms" }
   killed-100-200: { en: "the leader is killed, timeout 100 to 200 ms", zh: "leader 被 kill，超时 100 到 200 ms" }

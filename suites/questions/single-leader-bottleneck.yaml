@@ -20,11 +20,28 @@ question:
       groups have no common order and nothing is atomic across them.
   sources: ["thesis 10 and 6.4"]
 system:
-  use: raftkv
+  use: ${{ store }}
   nodes: 3
   data: memory
-  rules: { preset: production, election_timeout: 500ms..1000ms, heartbeat_interval: 50ms }
 workload: { kind: register, clients: 24, rate: 100000/s, keys: 64, mix: { read: 19, write: 1 }, op-timeout: 4s }
+procedures:
+  # Here the lines between the nodes are narrow. One leader uses two of them, and three leaders use six.
+  large-writes:
+    steps:
+      - wait: not no_leader()
+        for: 700ms
+      - fault: { network: { target: all, links: nodes, rate-kbit: 600 } }
+        label: thin
+      - parallel:
+          - [{ repeat: 16, do: [put: { key: user0, value: 1, bytes: 2KiB, timeout: 3s }] }]
+          - [{ repeat: 16, do: [put: { key: user1, value: 1, bytes: 2KiB, timeout: 3s }] }]
+          - [{ repeat: 16, do: [put: { key: user2, value: 1, bytes: 2KiB, timeout: 3s }] }]
+          - [{ repeat: 16, do: [put: { key: user3, value: 1, bytes: 2KiB, timeout: 3s }] }]
+          - [{ repeat: 16, do: [put: { key: user4, value: 1, bytes: 2KiB, timeout: 3s }] }]
+          - [{ repeat: 16, do: [put: { key: user5, value: 1, bytes: 2KiB, timeout: 3s }] }]
+          - [{ repeat: 16, do: [put: { key: user6, value: 1, bytes: 2KiB, timeout: 3s }] }]
+          - [{ repeat: 16, do: [put: { key: user7, value: 1, bytes: 2KiB, timeout: 3s }] }]
+          - [{ repeat: 16, do: [put: { key: user8, value: 1, bytes: 2KiB, timeout: 3s }] }]
 steps:
   - wait: leader() != none
   - fault: { network: { target: all, links: clients, rate-kbit: 500 } }
@@ -33,8 +50,24 @@ steps:
 checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
 matrix:
   - cell: at-all-nodes
-    rules: { read_mode: follower_read_index }
+    values: { store: raftkv }
+    rules: { election_timeout: 500ms..1000ms, read_mode: follower_read_index }
     expect: safe
   - cell: at-the-leader
-    rules: { read_mode: read_index }
+    values: { store: raftkv }
+    rules: { election_timeout: 500ms..1000ms, read_mode: read_index }
     expect: { degrades: { measure: throughput.mean, at-least: 1.4x, control: at-all-nodes } }
+  - cell: writes-in-eight-groups
+    values: { store: multi-raft }
+    rules: { groups: 8 }
+    workload: { kind: register, clients: 1, rate: 2/s }
+    steps: [call: large-writes]
+    checks: [linearizable, lost-commits]
+    expect: safe
+  - cell: writes-in-one-group
+    values: { store: multi-raft }
+    rules: { groups: 1 }
+    workload: { kind: register, clients: 1, rate: 2/s }
+    steps: [call: large-writes]
+    checks: [linearizable, lost-commits]
+    expect: { degrades: { measure: throughput.mean, at-least: 1.2x, control: writes-in-eight-groups } }

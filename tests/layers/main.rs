@@ -7,7 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 /// The crates of the workspace beside the command itself.
-const CRATES: [&str; 7] = ["units", "checker", "workloads", "stores", "cluster", "nemesis", "raftkv"];
+const CRATES: [&str; 8] =
+    ["units", "checker", "workloads", "stores", "cluster", "nemesis", "raftkv", "designs"];
 
 fn root() -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR"))
@@ -77,7 +78,8 @@ fn the_bundled_node_and_the_harness_know_nothing_of_each_other() {
     // They only write durations and sizes alike.
     assert_eq!(edges["raftkv"], BTreeSet::from(["units".to_owned()]));
     assert_eq!(dependencies("units"), BTreeSet::new());
-    for (folder, dependencies) in &edges {
+    assert_eq!(edges["designs"], BTreeSet::from(["raftkv".to_owned()]));
+    for (folder, dependencies) in edges.iter().filter(|(folder, _)| **folder != "designs") {
         assert!(!dependencies.contains("raftkv"), "{folder} must not depend on raftkv");
         let manifest = read(&root().join(folder).join("Cargo.toml"));
         let for_tests = section(&manifest, "dev-dependencies");

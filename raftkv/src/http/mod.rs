@@ -37,6 +37,8 @@ use std::io;
 use std::net::TcpListener;
 use std::time::Duration;
 
+use tokio::sync::{mpsc, oneshot};
+
 use crate::inbox::Inbox;
 use crate::peers::gate::Gate;
 use crate::raft::rules::Rules;
@@ -73,6 +75,8 @@ pub(crate) struct HttpConfig {
     pub(crate) control: ControlAccess,
     /// Where messages of the peers are held and dropped.
     pub(crate) gate: Gate,
+    /// Where questions for the status go if another design than Raft is served.
+    pub(crate) guest: Option<mpsc::UnboundedSender<oneshot::Sender<serde_json::Value>>>,
 }
 
 /// How long clients may take. How long the node may take for an answer is the driver's business.

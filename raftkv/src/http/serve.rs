@@ -219,6 +219,14 @@ impl Server {
     }
 
     async fn status(&self) -> FullResponse {
+        if let Some(guest) = &self.config.guest {
+            let (sender, receiver) = oneshot::channel();
+            // If the node has ended, the receiver learns of it.
+            let _ = guest.send(sender);
+            let Ok(mut status) = receiver.await else { return respond::unknown("this node is stopping") };
+            status["messages"] = messages::status(&self.config.gate);
+            return respond::object(StatusCode::OK, &status);
+        }
         let (sender, receiver) = oneshot::channel();
         self.inbox.put(NodeEvent::Status(sender));
         // Asked at the control port, which a held node still serves.
@@ -265,6 +273,7 @@ mod tests {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
         let config = HttpConfig {
+            guest: None,
             addresses: AddressBook::new(0, [].into()),
             boot: 1,
             body_max: 1 << 20,

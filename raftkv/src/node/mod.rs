@@ -278,6 +278,7 @@ impl Ready {
         let first = parts.cluster.members.iter().map(|(&id, address)| (id, address.ip())).collect();
         let addresses = AddressBook::new(args.client_port, first);
         let http_config = HttpConfig {
+            guest: None,
             addresses: addresses.clone(),
             boot: parts.boot,
             body_max: BODY_MAX.max(parts.raft.max_entry_bytes()),

@@ -21,7 +21,7 @@ use std::time::Duration;
 
 use super::{Backlog, Deliver, size};
 use crate::raft::io::NodeId;
-use crate::raft::message::{Ballot, Message};
+use crate::raft::message::{Ballot, GuestKind, Message};
 
 /// How many messages are held and recorded at most, and their bytes.
 const KEPT_MAX: usize = 4096;
@@ -478,6 +478,9 @@ impl MessageSummary {
             Message::InstallReply(_) => MessageType::InstallReply,
             Message::ReadIndex(_) => MessageType::ReadIndex,
             Message::ReadIndexReply(_) => MessageType::ReadIndexReply,
+            Message::Guest(GuestKind::Question, _) => MessageType::Probe,
+            Message::Guest(GuestKind::Write, _) => MessageType::AppendEntries,
+            Message::Guest(GuestKind::Answer, _) => MessageType::AppendReply,
         };
         let entries = match message {
             Message::AppendEntries(append) => append

@@ -281,6 +281,7 @@ fn size(message: &Message) -> usize {
             SMALL + append.entries.iter().map(|entry| entry.size_bytes()).sum::<usize>()
         }
         Message::InstallSnapshot(part) => SMALL + part.data.len(),
+        Message::Guest(_, bytes) => SMALL + bytes.len(),
         _ => SMALL,
     }
 }

@@ -42,6 +42,19 @@ pub enum Message {
     ReadIndex(ReadIndex),
     /// The answer to it, once the leader is confirmed.
     ReadIndexReply(ReadIndexReply),
+    /// A message of another design that uses this transport. A Raft node never sends it, and ignores it.
+    Guest(GuestKind, #[serde(with = "bytes")] Vec<u8>),
+}
+
+/// The purpose of a [`Message::Guest`], so that experiments can hold back one phase of a protocol.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum GuestKind {
+    /// It asks for state or for a promise. Experiments call it `probe`.
+    Question,
+    /// It carries data to store. Experiments call it `append-entries`.
+    Write,
+    /// It answers either. Experiments call it `append-reply`.
+    Answer,
 }
 
 impl Message {
@@ -61,6 +74,7 @@ impl Message {
             Message::InstallReply(m) => m.term,
             Message::ReadIndex(m) => m.term,
             Message::ReadIndexReply(m) => m.term,
+            Message::Guest(..) => 0,
         }
     }
 }

@@ -354,6 +354,7 @@ impl Raft {
             Message::InstallReply(reply) => self.on_install_reply(now, from, &reply),
             Message::ReadIndex(question) => self.on_read_index(now, from, &question),
             Message::ReadIndexReply(reply) => self.on_read_index_reply(now, &reply),
+            Message::Guest(..) => {}
         }
     }
 

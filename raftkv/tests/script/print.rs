@@ -158,6 +158,7 @@ pub(super) fn message(message: &Message) -> String {
             InstallOutcome::StaleTerm => format!("InstallReply term {} stale", m.term),
         },
         Message::ReadIndex(m) => format!("ReadIndex term {}", m.term),
+        Message::Guest(kind, _) => format!("Guest {kind:?}"),
         Message::ReadIndexReply(m) => format!("ReadIndexReply term {} index {}", m.term, m.index),
         Message::TimeoutNow(m) => format!("TimeoutNow term {}", m.term),
         Message::StateHash(m) => {

@@ -3,6 +3,7 @@
 mod checker;
 mod detection;
 mod greedy;
+mod groups;
 mod large;
 mod mechanisms;
 mod network;
@@ -48,6 +49,8 @@ enum Part {
     Checker(checker::Args),
     /// How long `hunt` takes to find each unsafe rule value of the bundled node
     Detection(detection::Args),
+    /// Puts, syncs, heartbeats and leaders of the design `multi-raft`, on loopback
+    Groups,
 }
 
 /// One measured number.
@@ -149,6 +152,9 @@ impl Bar {
 pub(super) fn main(args: &Args) -> Exit {
     match &args.part {
         Some(Part::Checker(args)) => return checker::main(args),
+        Some(Part::Groups) => {
+            return super::hunt::exit(groups::main().map_err(|error| (Exit::Harness, error.to_string())));
+        }
         Some(Part::Detection(args)) => return super::hunt::exit(detection::main(args)),
         None => {}
     }

@@ -121,6 +121,10 @@ impl Rows<'_> {
                 let range =
                     entries.first().zip(entries.last()).map(|(first, last)| (first.index, last.index));
                 let row = range.and_then(|range| self.grow(event, RowShape::Event(node), "append", range));
+                if row.is_some() {
+                    // An ack or a commit of these entries must stand below them.
+                    self.growing.retain(|(shape, verb, _), _| *verb == "append" || !matches!(*shape, RowShape::Event(own) | RowShape::Message { from: own, .. } if own == node));
+                }
                 self.unanswered.entry((node, term)).or_default().extend(row);
             }
             TraceEventKind::Ack(leader, index) => {

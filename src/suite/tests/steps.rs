@@ -14,7 +14,10 @@ fn accept(source: &str) -> Suite {
 
 #[test]
 fn every_suite_of_the_page_is_read_and_survives_a_plan() {
-    let blocks = [TUTORIAL, SUITES].into_iter().flat_map(|page| page.split("```yaml\n").skip(1)).filter_map(|rest| rest.split("```").next());
+    let blocks = [TUTORIAL, SUITES]
+        .into_iter()
+        .flat_map(|page| page.split("```yaml\n").skip(1))
+        .filter_map(|rest| rest.split("```").next());
     let suites: Vec<&str> = blocks.filter(|block| block.starts_with("version: 1\n")).collect();
     assert!(suites.len() >= 2, "{}", suites.len());
     for source in suites {

@@ -5,6 +5,7 @@
 //! begin; they pass through as text.
 
 mod client;
+pub mod design;
 mod edits;
 mod messages;
 mod orders;

@@ -1,0 +1,73 @@
+# The lines between nodes are narrow, and clients write large values. Or one node is killed and comes back.
+# What must be seen: only spread leaders use all six lines, and only a balancer gives the returning node work again.
+version: 1
+name: multi-raft-scaling
+question:
+  group: J
+  asked: [S0-023, S0-041, S0-063, S0-064, S0-065, S0-117]
+  en: "How do several Raft groups spread leaders and load?"
+  zh: "multi-Raft 怎样分散 leader 和负载？"
+  answer:
+    en: "Each shard has its own group and leader, and a scheduler moves leaders so that every machine has its share. The groups of a machine share syncs and heartbeats; one hot key still has only one leader."
+    zh: "每个分片有自己的 Raft 组和 leader，由调度器把 leader 均匀分到各台机器。同一台机器上的组共用 fsync 和心跳；一个热点 key 仍然只有一个 leader。"
+  why:
+    en: |
+      Hashes spread keys evenly, but a scan must then ask every group. Ranges keep neighbours together, so a common prefix loads one leader.
+      All nodes here share one machine, so the narrow lines stand for the limit of a node. `raftcheck bench groups` counts syncs and heartbeats.
+    zh: |
+      哈希让 key 分布均匀，但范围扫描要问每个组。按范围分片让相邻的 key 在一起，于是相同前缀的 key 都压在一个 leader 上。
+      这里所有节点共用一台机器，所以用窄带宽代表单个节点的上限。fsync 和心跳的次数见 `raftcheck bench groups`。
+  sources: ["thesis 3.10"]
+system: { use: multi-raft, nodes: 3, data: memory }
+procedures:
+  load:
+    steps:
+      - wait: not no_leader()
+        for: 700ms
+      - fault: { network: { target: all, links: nodes, rate-kbit: 600 } }
+        label: narrow
+      - parallel:
+          - [{ repeat: 16, do: [put: { key: user0, value: 1, bytes: 2KiB, timeout: 3s }] }]
+          - [{ repeat: 16, do: [put: { key: user1, value: 1, bytes: 2KiB, timeout: 3s }] }]
+          - [{ repeat: 16, do: [put: { key: user2, value: 1, bytes: 2KiB, timeout: 3s }] }]
+          - [{ repeat: 16, do: [put: { key: user3, value: 1, bytes: 2KiB, timeout: 3s }] }]
+          - [{ repeat: 16, do: [put: { key: user4, value: 1, bytes: 2KiB, timeout: 3s }] }]
+          - [{ repeat: 16, do: [put: { key: user5, value: 1, bytes: 2KiB, timeout: 3s }] }]
+          - [{ repeat: 16, do: [put: { key: user6, value: 1, bytes: 2KiB, timeout: 3s }] }]
+          - [{ repeat: 16, do: [put: { key: user7, value: 1, bytes: 2KiB, timeout: 3s }] }]
+          - [{ repeat: 16, do: [put: { key: user8, value: 1, bytes: 2KiB, timeout: 3s }] }]
+  failure:
+    steps:
+      - wait: not no_leader()
+      - kill: n3
+        label: gone
+      - wait: elapsed(gone) >= 2500ms
+      - start: n3
+      - wait: role(n3) = ${{ role }}
+        for: 1500ms
+        within: 10s
+      - put: { key: user0, value: 1 }
+steps:
+  - call: ${{ story }}
+checks: [linearizable, lost-commits]
+matrix:
+  - cell: eight-groups
+    rules: { groups: 8 }
+    values: { story: load, role: leader }
+    expect: safe
+  - cell: one-group
+    rules: { groups: 1 }
+    values: { story: load, role: leader }
+    expect: { degrades: { measure: throughput.mean, at-least: 1.2x, control: eight-groups } }
+  - cell: hot-range
+    rules: { shard: range }
+    values: { story: load, role: leader }
+    expect: { degrades: { measure: throughput.mean, at-least: 1.2x, control: eight-groups } }
+  - cell: balanced
+    rules: { groups: 64, leader_balance: on }
+    values: { story: failure, role: leader }
+    expect: safe
+  - cell: unbalanced
+    rules: { groups: 64, leader_balance: off }
+    values: { story: failure, role: follower }
+    expect: safe
