@@ -147,7 +147,7 @@ impl FaultKind {
     /// The reference page without its last paragraph, and that one: what shows that the fault took effect.
     pub fn page_and_proof(&self) -> (String, String) {
         let page = self.page();
-        match page.rfind("\n\nThe reader sees") {
+        match page.rfind("\n\nYou see") {
             Some(at) => (page[..=at].to_owned(), page[at + 2..].to_owned()),
             None => (page, String::new()),
         }

@@ -12,24 +12,19 @@ pub const FOR: Setting = Setting {
     name: "for",
     kind: SettingType::DurationRange,
     default: Some("2s..5s"),
-    doc: "How long the fault lasts; a range is drawn from.",
+    doc: "How long the fault lasts. A range gives a random time.",
 };
 
 /// Which node or nodes.
-pub const TARGET: Setting = Setting {
-    name: "target",
-    kind: SettingType::Target,
-    default: Some("any"),
-    doc: "Which node or nodes it is done to.",
-};
+pub const TARGET: Setting =
+    Setting { name: "target", kind: SettingType::Target, default: Some("any"), doc: "The node or nodes." };
 
 /// How many nodes may be down or paused at one time.
 pub const LIMIT: Setting = Setting {
     name: "limit",
     kind: SettingType::Word(&["minority", "none"]),
     default: Some("minority"),
-    doc: "`minority`: skipped where more than a minority of the nodes (but at least one) would be down or paused at one \
-          time, unless `target` is `majority` or `all`; those that are only slow do not count. `none`: no such limit.",
+    doc: "With `minority`, the fault is skipped if it would leave no majority. `target: majority` and `all` ignore that.",
 };
 
 /// How many bits of a file are flipped.

@@ -27,7 +27,7 @@ enum What {
 
 #[derive(Clone, Debug, clap::Args)]
 struct HistoryArgs {
-    /// What kind of store
+    /// The kind of store
     #[arg(long, default_value = "register", value_parser = model::named())]
     model: ModelOption,
     /// How many operations
@@ -45,7 +45,7 @@ struct HistoryArgs {
     /// Whether each value is written once, or how many there are
     #[arg(long, default_value = "unique", value_name = "unique|N", value_parser = values)]
     values: Values,
-    /// What is wrong with it
+    /// The bug to put into the history
     #[arg(long, value_enum, default_value = "none")]
     violation: Violation,
     /// Where the choices come from: the same seed gives the same bytes

@@ -145,7 +145,13 @@ fn system(system: &suite::SystemEntry) -> Item {
     let item = entry(&system.entry);
     match suite::shipped::files(system.entry.name).next() {
         Some((_, text)) => Item { page: format!("{}\n{text}", item.page), ..item },
-        None => item,
+        // The rules of the bundled Raft have a list of their own.
+        None if system.entry.name == stores::raftkv::KIND.name => item,
+        None => {
+            let rules: String =
+                system.rules.iter().flat_map(rules).map(|rule| format!("\n{}", rule.page)).collect();
+            Item { page: item.page + &rules, ..item }
+        }
     }
 }
 
@@ -192,7 +198,7 @@ fn items(topic: Topic, vocabulary: &Vocabulary) -> Vec<Item> {
         Topic::Rules => vocabulary
             .systems
             .iter()
-            .filter(|system| system.description.is_none())
+            .filter(|system| system.entry.name == stores::raftkv::KIND.name)
             .filter_map(|system| system.rules.as_ref())
             .flat_map(rules)
             .collect(),

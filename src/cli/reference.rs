@@ -17,8 +17,8 @@ const HEAD: &str = "# Reference of the faults
 
 <!-- Written by `raftcheck list faults --markdown` from the files in `nemesis/src/faults/`. Change those, not this page. -->
 
-Each is an entry of a suite's `faults: mix:`, and may have a `weight` there; in a choreography it stands in a step `fault:`.
-[faults.md](faults.md) says what faults are made of and how they meet.
+Use a fault in the `mix` of a suite, with an optional `weight`, or in a step `fault`.
+[faults.md](faults.md) explains how several faults combine.
 ";
 
 /// The selectors of nodes that a system without roles cannot resolve.
@@ -26,7 +26,7 @@ const ROLES: &str = "`target: leader`, `target: follower`";
 
 /// The whole page.
 pub(super) fn faults() -> String {
-    let mut page = format!("{HEAD}\n| fault | what it does |\n|---|---|\n");
+    let mut page = format!("{HEAD}\n| fault | effect |\n|---|---|\n");
     for kind in registry() {
         // Writing to a String cannot fail.
         let _ = writeln!(page, "| [`{0}`](#{0}) | {1} |", kind.name, kind.summary);

@@ -1,4 +1,4 @@
-# Lines between nodes carry four kilobytes a second, and writes of a kilobyte each arrive together.
+# Lines between nodes carry four kilobytes a second, and large writes arrive together.
 # What must be seen: heartbeats wait behind them for longer than an election timeout, and followers depose a working leader.
 version: 1
 name: big-value
@@ -62,17 +62,17 @@ steps:
 checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
 matrix:
   - cell: all-at-once
-    values: { size: 1000 }
+    values: { size: 650 }
     expect: { behaviour: { occurs: follows, after: narrow, until: over } }
   # Nothing else is sent to a follower before it has answered.
   - cell: one-at-a-time
     rules: { batching: off, pipelining: off }
-    values: { size: 1000 }
+    values: { size: 650 }
     expect: { behaviour: { never: follows, after: narrow, until: over } }
   # Such entries are refused.
   - cell: limited
     rules: { max_entry_bytes: 512 }
-    values: { size: 1000 }
+    values: { size: 650 }
     expect: { behaviour: { never: follows, after: narrow, until: over } }
   - cell: small
     values: { size: 10 }

@@ -4,14 +4,12 @@
 //! - add-member: { part: voter, for: 1s..3s }
 //! ```
 //!
-//! It is what an operator does who enlarges a cluster, or replaces a machine: the newcomer is started, added as a learner, promoted
-//! once it has caught up, and counts from then on, so that one more is needed for a majority. With `part: learner` it gets the log
-//! and never counts. At the end the leader removes it, and its process ends. It keeps its data: the next time it comes back as a
-//! member that was away.
+//! The new node starts as a learner, and is promoted once it has caught up. With `part: learner` it never votes. At the end,
+//! the leader removes it and its process ends. It keeps its data for the next time.
 //!
-//! The spare host is one of `spares` in `system`, and a suite uses them for new members or for twins, not for both.
+//! You need `spares` in `system`. A suite uses them for new members or for twins, not for both.
 //!
-//! The reader sees who had it committed that it is a member, and later that it is none.
+//! You see which leader committed each change.
 
 use checker::params::{Params, Setting, SettingType};
 use cluster::order::{MemberRole, OrderKind};

@@ -4,12 +4,10 @@
 //! - campaign: { target: follower }
 //! ```
 //!
-//! It is what a node does whose clock ran ahead or whose network was gone for a moment. With PreVote or leader stickiness the
-//! others refuse while they hear a leader; without them the cluster changes its leader each time. Neither is unsafe. A node that
-//! has promised its leader not to elect another one yet (a lease) refuses, and the fault is skipped. It is over as soon as the
-//! node has begun, so it takes no `for`.
+//! This models a fast clock or a short network failure. With PreVote or stickiness, the other nodes refuse while they hear a
+//! leader. Otherwise the leader changes. Both are safe. If a lease binds the node, the fault is skipped. It takes no `for`.
 //!
-//! The reader sees that the node began; who led afterwards stands in the traces.
+//! You see that the node began. The traces show the next leader.
 
 use checker::params::Params;
 use cluster::order::{Order, OrderKind};

@@ -4,10 +4,10 @@
 //! - cascade: { target: majority, how: kill, every: 300ms, for: 2s..4s }
 //! ```
 //!
-//! It is a failure that spreads: each node that goes leaves its load and its leadership to the next. Between two of them the
-//! others have `every` to elect a leader, which the next step may take away again. The order is drawn.
+//! This models a failure that spreads. The order is random. Between two failures, the other nodes have the time `every` to
+//! elect a leader.
 //!
-//! The reader sees which nodes went, in which order, and that they were still out at the end.
+//! You see the order of the nodes, and that they were still out at the end.
 
 use std::time::Duration;
 

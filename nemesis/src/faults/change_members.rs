@@ -11,7 +11,7 @@
 //! * `add`, `add-witness`: a node that was removed comes back, with the data that it has.
 //! * `replace`: a random set of nodes becomes the voters, all at once.
 //!
-//! The reader sees the change and the answer. If the node refuses, the fault is skipped.
+//! You see the change and the answer. If the node refuses, the fault is skipped.
 
 use checker::params::{Params, Setting, SettingType};
 use cluster::order::{MemberChange, MemberRole, Order, OrderKind};

@@ -4,26 +4,19 @@
 //! - clock: { target: leader, change: [fast, slow], clocks: both, drift: 20%, for: 2s..8s }
 //! ```
 //!
-//! Each injection draws one of `change`:
+//! Each injection draws one `change`:
 //!
-//! * `forward`: a step forward by `by`.
-//! * `back`: a step back by `by`; wall clocks only.
-//! * `fast`, `slow`: faster or slower by `drift`: at 20% a fast clock goes 1.2 s in a second, a slow one 0.8 s.
+//! * `forward`, `back`: a step of `by`. Only wall clocks go back.
+//! * `fast`, `slow`: another speed. With `drift: 20%`, a second has 1.2 s or 0.8 s.
 //! * `freeze`: the clock stands still.
-//! * `strobe`: there and back again: in every second `period` the clock is `by` ahead; wall clocks only.
+//! * `strobe`: a wall clock is `by` ahead in every second `period`.
 //!
-//! `clocks` says which ones: `wall` is the time of day, which programs stamp records and lifetimes with; `monotonic` the
-//! time since boot, by which they measure timeouts and leases; `both` moves them alike. A monotonic clock never goes back.
-//! Waits go by the moved clock as well: what sleeps for 100 ms on a clock of twice the speed sleeps for 50. Not moved are
-//! CLOCK_MONOTONIC_RAW, file times, and the timers inside the kernel's TCP.
+//! Programs use the `wall` clock for dates and expiry, and the `monotonic` clock for timeouts and leases. Waits follow the
+//! moved clock. [clocks.md](clocks.md) has the details and the limits. Its tracer makes clocks and waits a little slower;
+//! `raftcheck bench` measures that.
 //!
-//! Only processes of the node are affected, never the host nor another node. When the fault ends, wall clocks step back to
-//! the true time; monotonic ones go on at the true speed from where they are, since they must not go back.
-//!
-//! The reader sees by how much each moved clock differs from the true one, and whether a process of the node has read it
-//! since; a fault during which none did is reported as without effect. A node whose programs could not all be given clocks
-//! is skipped. Nodes of a suite with this fault run under a tracer, which makes every reading of a clock and every wait a
-//! little dearer; `raftcheck bench` says by how much a reading.
+//! You see the offset of each clock, and whether the node has read it. A node is skipped if one of its programs cannot get its
+//! own clocks.
 
 use checker::params::{Params, Setting, SettingType};
 use cluster::clock::{ClockFamily, ClockSetting, ClockShift, Strobe, TRUE_SPEED_PPM};

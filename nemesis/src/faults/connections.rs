@@ -4,17 +4,13 @@
 //! - connections: { target: leader, how: [reset, stall], links: all, for: 1s..3s }
 //! ```
 //!
-//! * `reset`: the next segment of each old connection is answered with a reset to both ends, as by a firewall that was
-//!   restarted and has lost its table. Who is silent is not told.
-//! * `stall`: nothing of an old connection gets through, and neither end is told: the half-open connection, which a program
-//!   notices only by its own timeouts. When the fault ends, TCP sends what was lost again.
+//! * `reset`: both ends get a reset at the next segment, as from a restarted firewall.
+//! * `stall`: nothing gets through, and neither end is told. TCP sends the data again when the fault ends.
 //!
-//! A connection is new if its first segment comes while the fault lasts. Programs that cannot replace a connection, or that wait
-//! for an answer on a dead one, are found by this and not by a partition. If `how` is a list, each injection draws one.
+//! This finds programs that cannot replace a dead connection. A partition does not find those. A connection is new if it begins
+//! during the fault. If another fault changes the link, all earlier connections count as old.
 //!
-//! Where another fault changes the rule of a link meanwhile, connections that began before that count as old ones.
-//!
-//! The reader sees how many frames were dropped and how many were answered with resets.
+//! You see the number of dropped frames and of resets.
 
 use checker::params::{Params, Setting, SettingType};
 use cluster::control::{Connections as Old, LinkRule, Shaping};

@@ -4,11 +4,10 @@
 //! - corrupt-record: { target: follower, back: 10, for: 200ms..1s }
 //! ```
 //!
-//! The entry is the one `back` places before the last one that the node knew to be committed. It is a disk that returns something
-//! else than what was written. **A store that checks what it reads refuses to start**, which is right and is reported; one that does
-//! not, or that drops the entry and what follows, has broken a promise.
+//! The entry lies `back` places before the node's commit index. **A store with checksums refuses to start.** That is correct,
+//! and is reported. A store that uses or drops the entry has broken a promise.
 //!
-//! The reader sees which record was damaged, as the node's own library printed it.
+//! You see which record was damaged.
 
 use checker::params::{Params, Setting, SettingType};
 use cluster::system::{FileEdit, NodeId};

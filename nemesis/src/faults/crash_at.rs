@@ -4,14 +4,11 @@
 //! - crash-at: { target: leader, point: [after_local_append, before_fsync, mid_apply], for: 500ms..2s }
 //! ```
 //!
-//! `kill` comes at any moment, and the moments at which a crash is hard to survive are short: between a write and its sync, between
-//! applying and answering, in the middle of a record. Here the node itself does it there, with SIGKILL, the next time that it comes
-//! by, after it has passed `skip` times. Each injection draws one of `point`. The places are described in [raftkv.md](raftkv.md#failpoints);
-//! some are passed by a leader only, or only while a snapshot or a new configuration is under way.
+//! The hardest moments for a crash are short, so `kill` rarely hits them. Here the node sends itself SIGKILL at a
+//! [failpoint](raftkv.md#failpoints), after `skip` passes. Each injection draws one `point`. Some points need a leader, a
+//! snapshot or a change of members.
 //!
-//! A node that never comes to the point is disarmed when the fault ends, and the fault is reported as without effect.
-//!
-//! The reader sees which nodes were armed, and which of them had crashed there by the end.
+//! You see which nodes crashed. If none reached the point, the fault had no effect.
 
 use checker::params::{Params, Setting, SettingType};
 use cluster::order::{Failpoint, FailpointAction, OrderKind};

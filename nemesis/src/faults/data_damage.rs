@@ -5,24 +5,18 @@
 //! - data-damage: { target: follower, how: [flip-bits, truncate], file: "wal/*", for: 1s..3s }
 //! ```
 //!
-//! * `flip-bits`: `bits` bits of the file change, among those that were written; which, the seed decides.
-//! * `truncate`: the file loses its last `bytes` bytes.
-//! * `delete-file`: the file is removed.
-//! * `wipe`: everything is removed.
-//! * `restore`: everything is as it was `age` earlier. The node is killed for the copy and started again, and killed once more for
-//!   the restoring; by then `age` has passed since.
-//! * `restore-file`: the same with one file alone, while the others stay as they are: a disk that has lost a write to it.
-//! * `swap`: two nodes, the target and another one, get each other's data.
+//! * `flip-bits`: changes `bits` written bits of the file.
+//! * `truncate`: removes its last `bytes` bytes.
+//! * `delete-file`, `wipe`: remove the file, or all files.
+//! * `restore-file`, `restore`: take the file, or all files, back by `age`. The node is killed twice, first for the copy.
+//! * `swap`: exchanges the data of the target and another node.
 //!
-//! The file is the first by name that `file` matches; `*` stands for any characters. `disk-damage` does most of this to disks in
-//! memory. This one works on plain directories, so it needs nothing of the host, and leaves the data for a look afterwards.
+//! The first file that matches `file` is used, and `*` matches any text. Unlike `disk-damage`, this needs no FUSE.
 //!
-//! **No Raft promises to survive a node that forgets what it had acknowledged**: all but `flip-bits` break the promises of one node,
-//! and an entry or a vote that it was counted for can be lost. A node that notices, and refuses to start, keeps the others safe;
-//! that it does not come back is then reported as well. `flip-bits` is found by checksums, or is not. A suite that uses this usually
-//! expects a violation.
+//! **Raft does not survive a node that forgets its promises**, so such a suite usually expects a violation. Checksums can find
+//! flipped bits. A node that refuses to start keeps the others safe, and its absence is reported.
 //!
-//! The reader sees which file was changed, and how.
+//! You see which file was changed, and how.
 
 use std::time::Duration;
 

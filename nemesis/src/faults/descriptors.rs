@@ -4,14 +4,10 @@
 //! - descriptors: { target: any, spare: 0, for: 1s..3s }
 //! ```
 //!
-//! It is what a leak of descriptors comes to: `accept`, `open` and `connect` fail with EMFILE, in the middle of whatever the node
-//! does. It keeps what it has open, and each of its processes may have `spare` more. A node that does not expect it may spin,
-//! hang, or end; one that ends is started again when the fault is over, and that is not held against it.
+//! This models a leak of descriptors. `accept`, `open` and `connect` fail with EMFILE. Each process keeps its open files, and
+//! may open `spare` more. The fault lowers the soft limit `RLIMIT_NOFILE`. A node may end, and is then restarted.
 //!
-//! Needs nothing but Linux: the soft limit (`RLIMIT_NOFILE`) of the running processes is lowered, and put back.
-//!
-//! The reader sees how many descriptors the node has open, and whether it could open any more at the end. Nobody is told how often
-//! that was refused.
+//! You see the number of open descriptors, and whether the limit was reached at the end.
 
 use checker::params::{Params, Setting, SettingType};
 use cluster::limits::Limits;

@@ -5,18 +5,15 @@
 //! - disk-damage: { target: follower, how: flip-bits, bits: 1, for: 1s..3s }
 //! ```
 //!
-//! * `flip-bits`: `bits` bits of one file that has any content change; which, the seed decides.
-//! * `truncate`: one file loses its last `bytes` bytes.
-//! * `delete-file`: one file is removed.
-//! * `wipe`: the disk is empty.
-//! * `rollback`: the disk is as a copy of it would be that was made `age` ago, with what was durable then.
+//! * `flip-bits`: changes `bits` bits of one file.
+//! * `truncate`: removes the last `bytes` bytes of one file.
+//! * `delete-file`, `wipe`: remove one file, or all files.
+//! * `rollback`: restores the durable state of `age` ago.
 //!
-//! **No Raft promises to survive a disk that forgets what it had acknowledged**: `truncate`, `delete-file`, `wipe` and
-//! `rollback` break the promises of one node, and an entry or a vote that it was counted for can be lost. A node that
-//! notices, and refuses to start, keeps the others safe; that it does not come back is then reported as well. `flip-bits` is
-//! found by checksums, or is not. A suite that uses this usually expects a violation.
+//! **Raft does not survive a node that forgets its promises**, so such a suite usually expects a violation. Checksums can find
+//! flipped bits. A node that refuses to start keeps the others safe, and its absence is reported.
 //!
-//! The reader sees which file was damaged, or how far the disk went back. Where nothing could change, it says so.
+//! You see the damaged file, or the age of the restored state. You also see if nothing changed.
 
 use checker::params::{Params, Setting, SettingType};
 use cluster::cluster::{DiskHistory, FailingDisk};

@@ -4,17 +4,11 @@
 //! - disk-error: { target: leader, on: sync, errors: 1, for: 1s..3s }
 //! ```
 //!
-//! What a failed sync should have made durable is not durable, and no later sync makes it so: the kernel counts those pages
-//! as written, as ext4 and XFS have done since 2018. A node that tries again and goes on has lost them, which only a power
-//! failure shows. **A node that stops is right**: the exit is not counted against it, and the node is started again, on a
-//! sound disk, when the fault ends.
+//! After a failed sync, no later sync saves those pages. A node that retries has lost them, but only a power failure shows
+//! that. **A node that stops is correct**, and is restarted when the fault ends. Without `/dev/fuse`, [only syncs fail, and
+//! nothing is lost](disks.md#without-fuse).
 //!
-//! Without `/dev/fuse` only syncs can fail, and a later one does save what a failed one did not: that run shows what a node does with
-//! the error, not what it has lost by it.
-//!
-//! Reads that the kernel answers from its cache do not reach the disk. The caches are emptied when the fault begins.
-//!
-//! The reader sees how many syncs, writes and reads were really answered with an error.
+//! You see how many syncs, writes and reads got an error.
 
 use checker::params::{Params, Setting, SettingType};
 use cluster::disk::DiskFault;

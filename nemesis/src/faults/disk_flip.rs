@@ -4,12 +4,10 @@
 //! - disk-flip: { target: any, share: 1%, for: 1s..3s }
 //! ```
 //!
-//! Nobody is told. The node reads what it wrote from its memory or from the kernel's cache until it starts again, or until another
-//! fault empties that cache, so that the damage is found late: combine it with `kill` or `power-failure`. A store that checks what
-//! it reads notices, and a node that refuses to start then is right, and is reported. One that does not check takes the garbage in.
-//! The wrong bits stay when the fault ends. `disk-damage` flips bits of what lies on a disk already.
+//! The node gets no error. Caches hide the damage until a restart, so combine this with `kill` or `power-failure`. A store with
+//! checksums then refuses to start. That is correct, and is reported. The wrong bits stay when the fault ends.
 //!
-//! The reader sees how many writes were stored with a wrong bit.
+//! You see how many writes have a wrong bit.
 
 use checker::params::{Params, Setting, SettingType};
 

@@ -4,11 +4,10 @@
 //! - disk-full: { target: any, as: [full, read-only], for: 1s..3s }
 //! ```
 //!
-//! A full disk refuses what would need a new page (ENOSPC); what is there can be read, overwritten, synced and removed. A
-//! disk that is read-only refuses every change (EROFS); that is what a kernel makes of a disk whose journal fails. When the
-//! fault ends there is room again. A node that stops is right, and is started again.
+//! A full disk refuses new pages with ENOSPC. You can still read, overwrite, sync and remove data. A read-only disk refuses
+//! every change with EROFS, as after a failure of its journal. A node may stop, and is then restarted.
 //!
-//! The reader sees how many requests were really refused.
+//! You see how many requests were refused.
 
 use checker::params::{Params, Setting, SettingType};
 use cluster::disk::DiskFault;

@@ -4,12 +4,10 @@
 //! - disk-slow: { target: leader, sync: 20ms, for: 1s..4s }
 //! ```
 //!
-//! With `hold: syncs` a sync that begins during the fault ends with it. What it was asked to save is not durable meanwhile:
-//! a power failure of the node would lose it, and a correct node has not acknowledged it. A thread that waits cannot be
-//! killed by a signal alone; `raftcheck` lets it go first. Writes to the same file wait after its sync, as the kernel
-//! locks the file. Without `/dev/fuse` they go on, and only syncs can be slow.
+//! With `hold: syncs`, each sync waits until the fault ends. Its data is not durable meanwhile, so a correct node does not
+//! acknowledge it. Writes to that file wait too. Without `/dev/fuse`, only syncs are slow.
 //!
-//! The reader sees how many syncs and reads had to wait, and how many waited until the end.
+//! You see how many syncs and reads waited, and how many until the end.
 
 use checker::params::{Params, Setting, SettingType};
 use cluster::disk::{DiskFault, Wait};

@@ -4,14 +4,10 @@
 //! - edit-hard-state: { target: follower, raise: 20, vote: [nobody, anybody], for: 200ms..600ms }
 //! ```
 //!
-//! It is a node that stood for election again and again where nobody heard it, and a good deal quicker than by waiting for that: it
-//! comes back with a term that no other node has seen, and the leader steps down when it hears of it. With `vote: anybody` it has
-//! also voted in that term, for a node that the seed draws, and may vote for no other one there.
+//! This models a node that campaigned many times while it was cut off. Its high term makes the leader step down. With `vote:
+//! anybody`, it has also voted for a random node. **Raft is safe against this**, because no promise is taken back.
 //!
-//! **Every Raft is safe against it**: terms only rise, and nothing that was promised is taken back. What does take back a promise
-//! is `lose-vote` and `lose-term`.
-//!
-//! The reader sees both terms and votes, as the node's own library printed them.
+//! You see the old and the new term and vote.
 
 use checker::params::{Params, Setting, SettingType};
 use cluster::system::FileEdit;

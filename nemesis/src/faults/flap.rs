@@ -4,11 +4,10 @@
 //! - flap: { target: leader, down: 150ms, up: 250ms, links: nodes, for: 3s..6s }
 //! ```
 //!
-//! It is a loose cable, or a route that is announced and withdrawn. While a link is dead its frames vanish, as on a cut. Turns
-//! that are about as long as an election timeout are the worst: each life is long enough to begin an election and too short to end
-//! it. All links of the fault begin with a life, at their first frame.
+//! This models a loose cable or an unstable route. Each link begins alive, at its first frame. Times near the election timeout
+//! are the worst: elections begin, and cannot finish.
 //!
-//! The reader sees how many frames were dropped, on how many links.
+//! You see the number of dropped frames and of links.
 
 use checker::params::{Params, Setting, SettingType};
 use cluster::control::{LinkRule, Shaping};

@@ -4,10 +4,10 @@
 //! - kill: { target: leader, for: 1s..3s }
 //! ```
 //!
-//! A process that is killed loses what it held in memory, and nothing that it handed to the kernel: pages that were
-//! written and not yet fsynced survive. It tests recovery, not durability.
+//! The process loses its memory. Written data survives, even without a sync. So this tests recovery, and `power-failure` tests
+//! durability.
 //!
-//! The reader sees which nodes were killed, that the kernel had reaped them, and when they were started again.
+//! You see which nodes ended, and when they were restarted.
 
 use checker::params::Params;
 use rand::Rng;

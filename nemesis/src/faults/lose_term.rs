@@ -4,11 +4,10 @@
 //! - lose-term: { target: follower, for: 100ms..500ms }
 //! ```
 //!
-//! The node comes back in the term of the last entry of its log. It takes messages of leaders that it has already helped to depose,
-//! and votes again in terms in which it has voted: **no Raft is safe against it**, and a suite that uses it usually expects a
-//! violation. Where the term is that of the last entry already, only the vote is lost.
+//! The node returns in the term of its last entry. It may then obey deposed leaders, and vote twice. **Raft is not safe against
+//! this.** If its last entry is of the current term, only the vote is lost.
 //!
-//! The reader sees the term and the vote that were forgotten, as the node's own library printed them.
+//! You see the forgotten term and vote.
 
 use checker::params::Params;
 use cluster::system::FileEdit;

@@ -4,11 +4,10 @@
 //! - lose-vote: { target: follower, for: 500ms..1s }
 //! ```
 //!
-//! The term stays. A node that votes a second time in one term can give two candidates a majority each: **no Raft is safe
-//! against it**, and a suite that uses it usually expects a violation. For a violation the node must be back before the
-//! election that it voted in is over, so keep `for` short.
+//! The term stays. A second vote in one term can elect two leaders, so **Raft is not safe against this**. The node must return
+//! during that election, so keep `for` short.
 //!
-//! The reader sees the vote that was forgotten, as the node's own library printed it.
+//! You see the forgotten vote.
 
 use checker::params::Params;
 use cluster::system::FileEdit;

@@ -4,20 +4,13 @@
 //! - memory: { target: any, headroom-kib: 0, for: 2s..4s }
 //! ```
 //!
-//! Each process keeps what it has and may get `headroom-kib` more. Beyond that the kernel refuses: `brk`, `mmap` and `mprotect` fail
-//! with ENOMEM, `malloc` returns nothing, no thread can be started. Most programs end then, in the middle of whatever they do; one
-//! that ends is started again when the fault is over, and that is not held against it. A program that has enough in reserve asks for
-//! nothing for a while, so give it work and time.
+//! Each process may get `headroom-kib` more. Then allocations and new threads fail with ENOMEM. A node may end, and is then
+//! restarted. A program with a reserve needs work and time to reach the limit.
 //!
-//! It is **not what the memory limit of a container does**. A control group counts pages when they are first touched, the page cache
-//! among them, takes back what it can, and then kills (SIGKILL) without a word. Here memory counts from when it is asked for, used or
-//! not; nothing is taken back, the page cache and files that are mapped to be read do not count, and the program is told and may act on
-//! it. A limit that is far above the use of a container bites a program here that reserves much and uses little.
+//! The fault lowers the soft limit `RLIMIT_DATA`. **This differs from a container's limit.** Reserved memory counts, even if it
+//! is never used. The page cache does not count, and the kernel kills nothing.
 //!
-//! Needs nothing but Linux: the soft limit of data (`RLIMIT_DATA`) of the running processes is lowered, and put back as it was.
-//!
-//! The reader sees how much writable memory the node has by the kernel's count (`VmData`) and how much more it can get, and whether it
-//! ended of it. One that lives on counts as untouched unless it has used up its headroom: nobody is told how often more was refused.
+//! You see the node's `VmData`, its headroom, and whether it ended. If it lives and has headroom left, the fault had no effect.
 
 use checker::params::{Params, Setting, SettingType};
 use cluster::limits::Limits;

@@ -4,18 +4,16 @@
 //! - messages: { target: leader, kinds: [append-reply], how: drop, share: 30%, for: 2s..5s }
 //! ```
 //!
-//! With `direction: incoming` it concerns what arrives at the nodes of `target`, with `outgoing` what one node sends to all others.
-//! `delay` makes messages late by `by`, and others overtake them; `drop` loses them; `duplicate` lets them arrive twice; `hold` lets
-//! none through until the fault ends, and then all of them, in order; `replay` lets them pass, and when the fault ends, they and
-//! those that were held or recorded before arrive once more. `share` takes a part of them, the same ones every time; after `count`
-//! of them at a node it is over. A network does all of this to datagrams and would hit every
-//! type alike; to hit one is how a rare order of events is made likely. Raft needs no more of its messages than that none is
-//! forged, so that nothing of this is unsafe.
+//! * `delay`: they arrive `by` later, so others overtake them.
+//! * `drop`, `duplicate`: they are lost, or arrive twice.
+//! * `hold`: they arrive in order when the fault ends.
+//! * `replay`: they pass, and arrive again at the end. So do messages that were held or recorded before.
 //!
-//! A type of message is under at most one fault at each node: another one that wants it there is skipped and says who has it.
+//! `direction` picks the messages to the target, or those from it. `share` picks a fixed part, and `count` limits their number
+//! at each node. Raft is safe against all of this. It only makes rare orders of events likely. A second fault for the same kind
+//! and node is skipped.
 //!
-//! The reader sees to how many messages it was done. A node that ends meanwhile takes the count with it, and so does a rule that has
-//! come to its `count`.
+//! You see the number of messages. It is missing if the node ended, or if `count` was reached.
 
 use checker::params::{Params, Setting, SettingType};
 use cluster::control::ProcessState;

@@ -5,25 +5,18 @@
 //! - network: { target: leader, delay: 40ms, jitter: 20ms, loss: 5%, reorder: 2%, for: 2s..6s }
 //! ```
 //!
-//! * `delay` and `jitter`: every frame arrives later by `delay`, more or less `jitter`. Frames keep their order.
-//! * `loss`: this share of the frames is lost. With `burst` above 1, losses come in rows of that many in the mean.
+//! * `delay`, `jitter`: frames arrive late, in their order.
+//! * `loss`, `burst`: this share is lost, in rows of this mean length.
 //! * `duplicate`: this share arrives twice.
-//! * `reorder`: this share arrives up to 10 ms later than its place, and others overtake it.
-//! * `corrupt`: in this share one bit of the payload changes, and no checksum below the program notices.
-//! * `rate-kbit`: the line carries so many kilobits a second. What would wait for more than half a second is lost.
+//! * `reorder`: this share arrives up to 10 ms behind its place.
+//! * `corrupt`: in this share one bit changes. The checksums of the network do not notice it.
+//! * `rate-kbit`: the speed of the line. A frame that would wait for more than 500 ms is lost.
 //!
-//! Where none of these is given, lines are late: 50 ms, more or less 20 ms.
+//! Without any of these, the delay is 50 ms with a jitter of 20 ms. `links` and `direction` pick the links of the target. A
+//! frame has up to 64 KiB. TCP repairs everything but `corrupt`, so the other settings only cost time. When the fault ends,
+//! waiting frames arrive at once.
 //!
-//! The links are those of the nodes of `target` with the other nodes (`links: nodes`), with the clients (`links: clients`)
-//! or both (`links: all`); `direction` says whether what they send or what they receive is treated so. A frame is what the
-//! sender's kernel hands out: up to 64 KiB of a TCP stream, which TCP repeats, reorders and delivers once. So a lost or
-//! repeated frame costs time, and only `corrupt` reaches a program that uses TCP.
-//!
-//! Overlapping faults add up: delays are summed, and a frame gets through where every one lets it. When the fault ends, what
-//! waits on its links is delivered at that instant.
-//!
-//! The reader sees how many frames were dropped, delayed, duplicated, reordered and corrupted, on how many links. A fault
-//! during which nobody used its links is reported as without effect.
+//! You see how many frames were changed in each way. If nobody used the links, the fault had no effect.
 
 use checker::params::{Params, Setting, SettingType};
 use cluster::control::{Connections, Endpoint, Link, LinkRule, Shaping};

@@ -25,7 +25,7 @@
 //!
 //! Overlapping partitions add up: a link passes when no active fault cuts it.
 //!
-//! The reader sees who was cut from whom, the instant of the cut, and how many frames were dropped until it was healed. A
+//! You see who was cut from whom, the instant of the cut, and how many frames were dropped until it was healed. A
 //! partition during which nobody tried to use a cut link is reported as without effect.
 
 use checker::params::{Params, Setting, SettingType};

@@ -4,11 +4,10 @@
 //! - pause: { target: leader, for: 1s..4s }
 //! ```
 //!
-//! A paused process keeps its connections and its belief in its role. It is what a long garbage collection, a suspended
-//! virtual machine or a saturated disk looks like from outside, and the way to find a leader that answers from a lease that
-//! ran out while it slept.
+//! A paused process keeps its connections, and still believes in its role. This models a long garbage collection or a stopped
+//! virtual machine. It finds leaders that answer after their lease has ended.
 //!
-//! The reader sees which nodes the kernel showed as stopped, at the beginning and still at the end.
+//! You see that the kernel showed the nodes as stopped, at the beginning and at the end.
 
 use checker::params::Params;
 use rand::Rng;

@@ -4,19 +4,15 @@
 //! - power-failure: { target: all, unsynced: [lost, some], for: 200ms..1s }
 //! ```
 //!
-//! Unlike `kill`, after which everything that was written is still there, this leaves a node what it fsynced and nothing
-//! that it can rely on beside that. With `unsynced: lost` all of the rest is gone; with `unsynced: some` each page of 4 KiB
-//! survives with the share `keep`, and of those that do a share `torn` is a mixture of old and new sectors of 512 bytes.
-//! New names, renames and removals survive in the order in which they were made up to a random one.
+//! `unsynced: lost` drops all data that was not synced. `unsynced: some` keeps and tears random pages of 4 KiB.
+//! [disks.md](disks.md#durability) has the model.
 //!
-//! `directories` says when names become durable. `journal` is what ext4 and XFS do: any fsync makes all earlier names
-//! durable. `strict` is what POSIX promises: a name is durable once its directory was fsynced. Stores that rely on the journal (etcd does for the directory above its own) lose files then. One entry of a suite with `strict`
-//! makes it apply to the whole suite.
+//! One `directories: strict` applies to the whole suite. Stores that rely on the journal of ext4 lose files then, and etcd is
+//! one of them.
 //!
-//! **A store that makes durable what it promises is safe against it**, on any number of nodes. While it is down, a node's
-//! connections are closed by the kernel, as after a kill: other nodes notice at once.
+//! **A store that syncs before it promises is safe against this**, on any number of nodes.
 //!
-//! The reader sees how many pages and names each node lost, kept and found torn. Where everything was durable it says so.
+//! You see how many pages and names were lost, kept and torn.
 
 use checker::params::{Params, Setting, SettingType};
 use cluster::cluster::FailingDisk;

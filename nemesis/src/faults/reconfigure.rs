@@ -4,10 +4,9 @@
 //! - reconfigure: { target: minority, rules: [pre_vote=off, check_quorum=off], for: 2s..5s }
 //! ```
 //!
-//! It is half of a rolling upgrade: for a while, nodes that follow different rules run together. Whether that is safe depends on
-//! the rules; a rule that only one node follows, such as a way to store its vote, is as safe as on all of them.
+//! For a while, nodes with different rules run together, as in a rolling upgrade. Safety depends on the rules.
 //!
-//! The reader sees that the nodes answered under the new rules, or what a node said that refused them.
+//! You see that the nodes answered under the new rules, or the error of a node that refused them.
 
 use checker::params::{Params, Setting, SettingType};
 use rand::Rng;

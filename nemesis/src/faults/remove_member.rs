@@ -4,12 +4,11 @@
 //! - remove-member: { target: follower, for: 1s..3s }
 //! ```
 //!
-//! It is what an operator does who replaces a machine. The member keeps running with all that it knows and does not learn of its
-//! removal unless somebody tells it: without PreVote or leader stickiness its elections disturb the others (thesis, section
-//! 4.2.3). Removing and adding again are changes of one server each, which overlap safely only under the rules of chapter 4. It
-//! comes back with what it promised, so that it may vote at once. With `target: leader` the leader removes itself.
+//! The removed member keeps running, and may not learn of its removal. Without PreVote or stickiness, its elections disturb the
+//! others (thesis, section 4.2.3). It returns with its data, so it may vote at once. With `target: leader`, the leader removes
+//! itself.
 //!
-//! The reader sees the index of the entry that removed it, and who added it again.
+//! You see the entry that removed the member, and the leader that added it again.
 
 use checker::params::Params;
 use cluster::order::OrderKind;

@@ -4,11 +4,10 @@
 //! - rolling-restart: { target: all, how: stop, out: 300ms, between: 500ms }
 //! ```
 //!
-//! It is how a cluster is upgraded or its machines are rebooted. Never is more than one node out because of it, so a cluster
-//! that is otherwise healthy serves throughout, but for the elections. The order is drawn. It is over when the last node is
-//! back, so it takes no `for`; `out` is how long each is out, `between` how long until the next one goes.
+//! This models an upgrade. One node is out at a time, in random order. Each is out for `out`, and the next one follows after
+//! `between`. The fault takes no `for`.
 //!
-//! The reader sees the order in which they went.
+//! You see the order of the nodes.
 
 use checker::params::{Params, Setting, SettingType};
 use rand::Rng;

@@ -4,15 +4,10 @@
 //! - starve: { target: leader, share: 10%, period: 100ms, for: 2s..4s }
 //! ```
 //!
-//! It is a container whose processor quota is used up in every period, or a virtual machine whose host has sold too much of
-//! itself. Unlike a paused node it always answers in the end, just too late: heartbeats come in bursts, leases run out between
-//! two instructions, and elections are won by a node that sleeps through its term.
+//! This models a container that uses up its processor quota. The node always answers, but late. Heartbeats come in bursts, and
+//! leases end between two instructions. The fault sends SIGSTOP and SIGCONT in turns, so it also stops a node that only waits.
 //!
-//! All processes of the node are stopped (SIGSTOP) and continued (SIGCONT) by turns. A quota of the kernel counts time on the
-//! processor; this counts any time, so that a node that only waits is stopped as well. Priorities are no way for a program without
-//! privileges, which cannot raise again what it lowered.
-//!
-//! The reader sees how often and for how long the node stood still, and how much of the processor it used in the time that it had.
+//! You see how often and how long the node stood still, and its processor time.
 
 use checker::params::{Params, Setting, SettingType};
 use cluster::limits::{Duty, Limits};

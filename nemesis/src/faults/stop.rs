@@ -4,11 +4,10 @@
 //! - stop: { target: any, for: 2s..5s, grace: 5s }
 //! ```
 //!
-//! This is the shutdown that an operator or a service manager does. A node that does not end within `grace` is never
-//! killed for it: the fault is reported as indeterminate. Should the node end later, its exit still counts as caused by
-//! this fault, and healing starts it again.
+//! This is the shutdown of a service manager. A node that does not end within `grace` is not killed, and the fault is
+//! indeterminate. If it ends later, the final healing restarts it.
 //!
-//! The reader sees which nodes were asked, and that they ended by themselves.
+//! You see that the nodes ended by themselves.
 
 use std::time::Duration;
 

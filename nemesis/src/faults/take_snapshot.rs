@@ -4,10 +4,10 @@
 //! - take-snapshot: { target: leader }
 //! ```
 //!
-//! Afterwards the front of the log is gone, and a follower that lacks it has to be sent the snapshot: the way to make a
-//! short suite pass through the code that a long one reaches. It is over as soon as the node has begun, so it takes no `for`.
+//! The front of the log goes, so a follower that lags needs the snapshot. This lets a short suite reach that code. The fault
+//! takes no `for`.
 //!
-//! The reader sees that the node began. One that has nothing new to write refuses, and the fault is skipped.
+//! You see that the node began. If it has nothing new, the fault is skipped.
 
 use checker::params::Params;
 use cluster::order::{Order, OrderKind};

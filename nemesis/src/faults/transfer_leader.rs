@@ -4,11 +4,10 @@
 //! - transfer-leader: { target: follower }
 //! ```
 //!
-//! It is what an operator does before maintenance. A leader brings the follower up to date, takes no new commands meanwhile,
-//! and tells it to stand for election at once, without PreVote (thesis, section 3.10). A lease of the old leader must not
-//! outlive it. It is over as soon as the leader has answered, so it takes no `for`.
+//! The leader takes no new commands, and brings the follower up to date. The follower then stands for election without PreVote
+//! (thesis, section 3.10). The old leader's lease must end first. The fault takes no `for`.
 //!
-//! The reader sees what the leader answered. Skipped while no leader is known, or if `target` is the leader itself.
+//! You see the leader's answer. The fault is skipped if no leader is known, or if the target leads.
 
 use checker::params::{Params, Setting};
 use cluster::order::{Order, OrderKind};

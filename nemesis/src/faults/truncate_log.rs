@@ -4,11 +4,10 @@
 //! - truncate-log: { target: follower, entries: 3, for: 1s..3s }
 //! ```
 //!
-//! It is a disk that forgot what it had acknowledged. **No Raft is safe against it in general**: an entry that this node
-//! helped to commit may be left on fewer than a majority. A suite that uses it usually expects a violation, and one that
-//! does not should aim it at a single node that could not have been counted.
+//! This models a disk that forgets acknowledged entries. **Raft is not safe against this**, because a committed entry may lose
+//! its majority. If you expect no violation, aim at one node that no commit has counted.
 //!
-//! The reader sees which entries were removed, as the node's own library printed them.
+//! You see the removed entries.
 
 use checker::params::{Params, Setting, SettingType};
 use cluster::system::FileEdit;

@@ -4,22 +4,19 @@
 //! - twin: { target: any, data: [shared, copy, empty], for: 1s..3s }
 //! ```
 //!
-//! * `shared`: on the data directory of the first one, as by a supervisor that starts what runs already. A store locks it.
-//! * `copy`: on a copy of its data, as by a machine that was restored from an image while the original lives. The node is killed
-//!   for the copy and started again. Both have made the same promises and can make different ones from now on.
-//! * `empty`: with nothing, as by a machine that was set up anew under a name that is in use.
+//! Each injection draws one `data`:
 //!
-//! Each injection draws one of `data`. **Raft takes it for granted that this never happens**: members are known by their names, and
-//! two that share one can vote for two candidates. A store that tells the directories behind the names apart survives it; the
-//! bundled node does (`node_identity`). One that ends when it notices is right to, and that is not held against it.
+//! * `shared`: the twin uses the same directory. A store should lock it.
+//! * `copy`: it has a copy, like a restored machine. The first node is restarted for the copy.
+//! * `empty`: it has nothing, like a new machine with an old name.
 //!
-//! What the twin tells in its trace is judged as that of a process of its own ("n2 on n4"): it cannot know what the other one has
-//! promised since. That two lead in one term, or that something is lost, is found anyway.
+//! **Raft assumes that this never happens.** Two processes with one name can vote twice. A store survives if it tells their
+//! directories apart, as `node_identity` does. The twin may end when it notices.
 //!
-//! Needs a spare host: `spares: 1` in `system`. It is at another address than the first one, so peers do not turn to it by
-//! themselves; what it sends comes under the node's name.
+//! You need `spares: 1` in `system`. The twin has another address, and sends under the node's name. Its trace is judged as that
+//! of a separate process.
 //!
-//! The reader sees whether the twin answered, or what it said when it ended, and whether it ran until the end.
+//! You see whether the twin answered and ran until the end, or its last words.
 
 use checker::params::{Params, Setting, SettingType};
 use rand::Rng;

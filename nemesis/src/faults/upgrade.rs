@@ -4,18 +4,10 @@
 //! - upgrade: { target: any, for: 2s..5s }
 //! ```
 //!
-//! Nodes of two releases run together meanwhile, on data that the other one has written. `programs` in `system` names the builds
-//! of the store, and `program` which of them nodes run from the beginning:
+//! Nodes of two releases then run together, on each other's data. `programs` in `system` [names the
+//! builds](suites.md#several-builds-of-the-store). Each node changes to a random other one, so this is a downgrade for some.
 //!
-//! ```yaml
-//! system: { use: etcd, nodes: 3, programs: { old: /opt/etcd-3.5/etcd }, program: { n1: old } }
-//! ```
-//!
-//! `own` is the program that the suite runs anyway. A node changes to one that it does not run; of several the seed chooses. So
-//! it is an upgrade for some nodes and a downgrade for others, and each is taken back. Steps can change programs for good:
-//! `restart: { node: n1, program: own }`.
-//!
-//! The reader sees which program took the place of which, and that the nodes answered, or what a node said that refused.
+//! You see the old and the new program, and that the nodes answered. A node that refused shows its error.
 
 use checker::params::Params;
 use cluster::programs::OWN;

@@ -47,8 +47,8 @@ fn names_are_unique_and_in_kebab_case_and_pages_are_complete() {
         assert!(kebab(kind.name) && kind.settings.iter().all(|setting| kebab(setting.name)), "{}", kind.name);
         assert!(kind.summary.ends_with('.'), "{}", kind.name);
         let (page, proof) = kind.page_and_proof();
-        assert!(proof.starts_with("The reader sees") && !proof.trim_end().contains("\n\n"), "{proof}");
-        assert!(page.contains("```yaml") && !page.contains("The reader sees"), "{}", kind.name);
+        assert!(proof.starts_with("You see") && !proof.trim_end().contains("\n\n"), "{proof}");
+        assert!(page.contains("```yaml") && !page.contains("You see"), "{}", kind.name);
         let settings: BTreeSet<&str> = kind.settings.iter().map(|setting| setting.name).collect();
         assert_eq!(settings.len(), kind.settings.len(), "{} has a setting twice", kind.name);
     }

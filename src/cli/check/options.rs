@@ -28,7 +28,7 @@ pub(super) enum InputFormat {
     PorcupineKv,
 }
 
-/// What a history of transactions has to be.
+/// The isolation level of transactions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum Level {
     /// Writes are not interleaved
@@ -45,7 +45,7 @@ pub(super) enum Level {
     StrictSerializable,
 }
 
-/// What a read of nil says.
+/// The meaning of a read of nil.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum NilRead {
     /// Nothing
@@ -54,7 +54,7 @@ pub(super) enum NilRead {
     Exact,
 }
 
-/// What a failed CAS says.
+/// The meaning of a failed CAS.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum FailedCasOption {
     /// Nothing
@@ -76,25 +76,25 @@ pub(super) enum YesNo {
 #[derive(Clone, Debug, Default, clap::Args)]
 #[command(next_help_heading = "For history files")]
 pub(super) struct Options {
-    /// What wrote the file [default: auto]
+    /// The format of the file [default: auto]
     #[arg(long, value_enum, value_name = "FORMAT")]
     pub(super) input_format: Option<InputFormat>,
-    /// What it is judged against [default: auto]
+    /// The model of the store [default: auto]
     #[arg(long, value_enum)]
     pub(super) model: Option<ModelOption>,
-    /// What a history of transactions has to be [default: strict-serializable]
+    /// The isolation level of transactions [default: strict-serializable]
     #[arg(long, value_enum, value_name = "LEVEL")]
     pub(super) consistency: Option<Level>,
     /// Whether every value is a pair [key value] of jepsen.independent
     #[arg(long, value_enum, num_args = 0..=1, require_equals = true, default_missing_value = "yes", value_name = "yes|no")]
     pub(super) independent: Option<YesNo>,
-    /// What every key holds before the history, as EDN [default: nil]
+    /// The first value of every key, as EDN [default: nil]
     #[arg(long, value_name = "VALUE", allow_hyphen_values = true)]
     pub(super) initial: Option<String>,
-    /// What a read of nil says [default: any for Knossos, otherwise exact]
+    /// The meaning of a read of nil [default: any for Knossos, otherwise exact]
     #[arg(long, value_enum)]
     pub(super) nil_reads: Option<NilRead>,
-    /// What a failed CAS says [default: observe for raftcheck and porcupine-etcd, otherwise drop]
+    /// The meaning of a failed CAS [default: observe for raftcheck and porcupine-etcd, otherwise drop]
     #[arg(long, value_enum)]
     pub(super) failed_cas: Option<FailedCasOption>,
     #[command(flatten)]
@@ -107,7 +107,7 @@ pub(super) struct Options {
 #[derive(Clone, Debug, Default, clap::Args)]
 #[command(next_help_heading = "Limits")]
 pub(super) struct BudgetOptions {
-    /// The longest time for one history or run, its reading included [default: 60s; in a run what its suite gives each check]
+    /// The longest time for one history or run, its reading included [default: 60s; for a run, each check's timeout]
     #[arg(long, value_name = "DURATION", value_parser = amount::duration)]
     timeout: Option<Duration>,
     /// The most memory for one history or run and its judgement, about [default: 2GiB, or half of what the system allows]
@@ -119,7 +119,7 @@ pub(super) struct BudgetOptions {
 #[derive(Clone, Debug, Default, clap::Args)]
 #[command(next_help_heading = "To understand a verdict")]
 pub(super) struct DisplayOptions {
-    /// Explain the verdict: a small timeline, what contradicts what, what would make it hold
+    /// Explain the verdict: a small timeline, and the reasons
     #[arg(long)]
     pub(super) explain: bool,
     /// Write one self-contained page with the verdict and a picture of the operations
@@ -271,7 +271,7 @@ impl Options {
         given.into_iter().find(|(given, _)| *given).map(|(_, name)| name)
     }
 
-    /// What a history of transactions has to be.
+    /// The isolation level of transactions.
     pub(super) fn level(&self) -> Consistency {
         match self.consistency.unwrap_or(Level::StrictSerializable) {
             Level::ReadUncommitted => Consistency::ReadUncommitted,
