@@ -205,7 +205,7 @@ impl Raft {
     /// A snapshot up to `last`, whose configuration stood at an index of the log or is not known, has replaced the log
     /// up to there; what follows is in the log.
     pub(super) fn configurations_replaced(&mut self, last: u64, recorded: Option<(u64, Configuration)>) {
-        let before = self.configurations.latest().0;
+        let before = (self.configurations.latest().0, self.configurations.latest().1.clone());
         // Without one only what this node started with is left.
         let (index, configuration) = recorded.unwrap_or_else(|| self.configurations.known[0].clone());
         let revision = self.configurations.revision + 1;
@@ -213,7 +213,8 @@ impl Raft {
             Configurations::recovered(index, configuration, self.log.range(last + 1, u64::MAX));
         self.configurations.revision += revision;
         let (index, configuration) = self.configurations.latest();
-        if index != before {
+        // Another leader may have put another configuration at the same index.
+        if (index, configuration) != (before.0, &before.1) {
             let configuration = configuration.clone();
             self.trace_configuration(index, configuration, ConfigState::Commit);
         }
