@@ -104,10 +104,10 @@ pub fn read_file_for(
     let mut notes = Vec::new();
     let adapt = |root: &mut tree::YamlNode| {
         if let Some(nodes) = replaced.nodes {
-            store::resize(root, nodes);
+            store::resize(root, nodes, &mut notes);
         }
         if let Some(store) = replaced.store.and_then(|name| vocabulary.system(name)) {
-            notes = store::adapt(root, store, replaced.workload, vocabulary);
+            notes.extend(store::adapt(root, store, replaced.workload, vocabulary));
         }
     };
     let read = read_tree(file, bytes, sets, vocabulary, adapt)?;

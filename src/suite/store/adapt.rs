@@ -59,7 +59,12 @@ pub(in super::super) fn adapt(
 }
 
 /// Gives the system of a suite so many nodes. A cell that has its own number keeps it.
-pub(in super::super) fn resize(root: &mut YamlNode, nodes: u16) {
+pub(in super::super) fn resize(root: &mut YamlNode, nodes: u16, notes: &mut Vec<String>) {
+    for (shape, needed) in [("ring", 4), ("bridge", 3)] {
+        if nodes < needed && drop_shape(root, shape) > 0 {
+            notes.push(format!("the shape `{shape}` is left out: it needs {needed} nodes"));
+        }
+    }
     if let YamlValue::Map(suite) = &mut root.value
         && let Some(system) = suite.iter_mut().find(|entry| entry.key == "system")
         && let YamlValue::Map(entries) = &mut system.value.value
@@ -71,6 +76,21 @@ pub(in super::super) fn resize(root: &mut YamlNode, nodes: u16) {
             value: text(&nodes.to_string(), &key_place),
             key_place,
         });
+    }
+}
+
+/// Removes a shape of partitions from each list that has another one. Returns how often it was removed.
+fn drop_shape(node: &mut YamlNode, shape: &str) -> usize {
+    let in_entry = |entry: &mut MapEntry| match &mut entry.value.value {
+        YamlValue::List(items) if entry.key == "shape" && items.len() > 1 => items
+            .extract_if(.., |item| matches!(&item.value, YamlValue::Scalar(word) if word.text == shape))
+            .count(),
+        _ => drop_shape(&mut entry.value, shape),
+    };
+    match &mut node.value {
+        YamlValue::Map(entries) => entries.iter_mut().map(in_entry).sum(),
+        YamlValue::List(items) => items.iter_mut().map(|item| drop_shape(item, shape)).sum(),
+        _ => 0,
     }
 }
 
