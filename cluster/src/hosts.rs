@@ -121,7 +121,7 @@ impl Hosts {
     /// Makes the hosts of `nodes` nodes, and the ports that a switch has to connect: the clients' first, then the
     /// nodes' in order. The calling thread's network namespace becomes the clients' host.
     pub fn build(nodes: u16) -> io::Result<(Self, Vec<Port>)> {
-        Self::connected(nodes, |cables| cables.iter().map(|cable| Port::open(cable.index)).collect())
+        Self::connected(nodes, open_ports)
     }
 
     /// Makes the hosts of `nodes` nodes, connected by what `connect` makes of the cables' ends: the clients' first, then the
@@ -177,9 +177,19 @@ fn ids(nodes: u16) -> impl Iterator<Item = NodeId> {
     (1..=nodes).map(NodeId)
 }
 
+/// The name of the interface in the middle that belongs to a port.
+pub(crate) fn cable_name(port: usize) -> String {
+    format!("p{port}")
+}
+
+/// Opens a port of the switch on each cable.
+pub(crate) fn open_ports(cables: &[Cable]) -> io::Result<Vec<Port>> {
+    cables.iter().map(|cable| Port::open(cable.index)).collect()
+}
+
 /// Lays a cable from the middle (whose namespace this thread is in) to a host.
 fn plug(netlink: &mut RouteSocket, number: usize, mac: Mac, host: &Netns) -> io::Result<Cable> {
-    let name = format!("p{number}");
+    let name = cable_name(number);
     let near = VethEnd { name: &name, mac: [0x02, 0x78, mac[2], mac[3], mac[4], mac[5]] };
     netlink.add_veth(&near, &VethEnd { name: INTERFACE, mac }, host.as_fd())?;
     let index = index_of(&name)?;

@@ -41,8 +41,8 @@ impl Network {
     pub fn build(kind: NetworkKind, nodes: u16, seed: u64) -> io::Result<(Hosts, Self)> {
         match kind {
             NetworkKind::Switch => {
-                let (hosts, ports) = Hosts::build(nodes)?;
-                Ok((hosts, Self::Switch(Switch::start(ports, seed)?)))
+                let (hosts, switch) = Switch::build(nodes, seed)?;
+                Ok((hosts, Self::Switch(switch)))
             }
             NetworkKind::Kernel => {
                 let (hosts, bridge) = Bridge::build(nodes)?;
@@ -92,7 +92,7 @@ impl Network {
         match self {
             Self::Switch(switch) => {
                 switch.lost_power(node);
-                Ok(())
+                switch.health()
             }
             Self::Kernel(_) => Err(ControlError::Unsupported(ONLY_CUTS.to_owned())),
         }

@@ -33,7 +33,48 @@ fn main() -> ExitCode {
         },
         Scene { name: "old_connections_stall_and_new_ones_pass", play: Play::Inside(connections_stall) },
         Scene { name: "what_became_of_frames_is_captured", play: Play::Inside(captured) },
+        Scene { name: "a_link_loses_nothing_while_it_changes_its_way", play: Play::Inside(ways_change) },
+        Scene { name: "the_switch_works_without_the_shortcut", play: Play::Inside(without_the_shortcut) },
     ])
+}
+
+/// A line with any delay goes through the switch's thread, and a healed one through the kernel.
+fn ways_change(_: &Path) {
+    const FRAMES: u32 = 20_000;
+    let network = network(Switch, 2);
+    let (a, b) = (network.udp(1), network.udp(2));
+    b.set_read_timeout(Some(Duration::from_secs(10))).unwrap();
+    std::thread::scope(|scope| {
+        let traffic = scope.spawn(|| {
+            for number in 0..FRAMES {
+                a.send_to(&number.to_le_bytes(), b.local_addr().unwrap()).unwrap();
+                let mut received = [0; 4];
+                b.recv(&mut received).expect("no frame is lost");
+                assert_eq!(u32::from_le_bytes(received), number, "no frame comes twice");
+            }
+        });
+        while !traffic.is_finished() {
+            for rule in [LinkRule::Shape(Shaping { delay_us: 1, ..Shaping::default() }), LinkRule::Pass] {
+                network.cut(&[(node(1), node(2))], rule);
+                let before = network.stats(1, 2).passed;
+                common::eventually("frames pass", || {
+                    traffic.is_finished() || network.stats(1, 2).passed > before
+                });
+            }
+        }
+    });
+    assert_eq!(network.stats(1, 2).passed, u64::from(FRAMES));
+}
+
+fn without_the_shortcut(_: &Path) {
+    let (hosts, ports) = cluster::hosts::Hosts::build(2).unwrap();
+    let links = cluster::network::Network::Switch(cluster::switch::Switch::start(ports, 1).unwrap());
+    let network = Network { links, hosts };
+    let (a, b) = (network.udp(1), network.udp(2));
+    network.cut(&[(node(1), node(2))], LinkRule::Drop);
+    assert_eq!((arriving(&a, &b, 5), arriving(&b, &a, 5)), (0, 5));
+    network.cut(&[(node(1), node(2))], LinkRule::Pass);
+    connection(&network, &listener(&network));
 }
 
 /// A TCP connection from n1 to n2, which says one byte each way first.

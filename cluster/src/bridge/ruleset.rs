@@ -26,24 +26,17 @@ use std::io;
 use crate::hosts::CONTROL;
 use crate::links::{LinkRule, LinkStats};
 use crate::netlink::nftables::{
-    FRAME_IN, FRAME_OUT, FRAME_PROTOCOL, NftBatch, NftComparison, NftRule, NftVerdict, Nftables, REGISTER,
-    SetExtras,
+    DESTINATION, FRAME_IN, FRAME_OUT, FRAME_PROTOCOL, LinkKey, NftBatch, NftComparison, NftRule, NftTable,
+    NftVerdict, Nftables, REGISTER, SOURCE, SetExtras, link_key,
 };
 
 use super::step;
 
-const TABLE: &str = "raftcheck";
+const TABLE: NftTable = NftTable::Bridge;
 const CHAIN: &str = "forward";
 const CUT: &str = "cut";
 const DROPPED: &str = "dropped";
 const PASSED: &str = "passed";
-
-/// Where the addresses stand in the header of IPv4.
-const SOURCE: u32 = 12;
-const DESTINATION: u32 = 16;
-
-/// A link as the filter names it: the interfaces by which a frame comes in and leaves.
-type Key = [u8; 8];
 
 /// The installed filter.
 #[derive(Debug)]
@@ -58,13 +51,13 @@ impl Ruleset {
     pub(super) fn install(ports: &[u32]) -> io::Result<Self> {
         let mut ruleset = Self { filter: Nftables::open()?, ports: ports.to_vec() };
         let numbers = || 0..ruleset.ports.len();
-        let links: Vec<Key> = numbers()
+        let links: Vec<LinkKey> = numbers()
             .flat_map(|from| numbers().filter(move |to| *to != from).map(move |to| (from, to)))
             .map(|pair| ruleset.key(pair))
             .collect();
         let mut batch = NftBatch::of(TABLE);
         batch.add_table();
-        let key_bytes = size_of::<Key>() as u32;
+        let key_bytes = size_of::<LinkKey>() as u32;
         batch.add_set(CUT, 1, key_bytes, SetExtras::Keys);
         batch.add_set(DROPPED, 2, key_bytes, SetExtras::Counters);
         batch.add_set(PASSED, 3, key_bytes, SetExtras::Counters);
@@ -81,7 +74,7 @@ impl Ruleset {
 
     /// Cuts these links and no others.
     pub(super) fn set_cut(&mut self, cut: &[(usize, usize)]) -> io::Result<()> {
-        let keys: Vec<Key> = cut.iter().map(|pair| self.key(*pair)).collect();
+        let keys: Vec<LinkKey> = cut.iter().map(|pair| self.key(*pair)).collect();
         let mut batch = NftBatch::of(TABLE);
         batch.clear(CUT);
         batch.add_keys(CUT, &keys);
@@ -97,11 +90,8 @@ impl Ruleset {
         Ok((rule, LinkStats { passed, dropped, ..LinkStats::default() }))
     }
 
-    fn key(&self, (from, to): (usize, usize)) -> Key {
-        let mut key = [0; 8];
-        key[..4].copy_from_slice(&self.ports[from].to_ne_bytes());
-        key[4..].copy_from_slice(&self.ports[to].to_ne_bytes());
-        key
+    fn key(&self, (from, to): (usize, usize)) -> LinkKey {
+        link_key(self.ports[from], self.ports[to])
     }
 }
 

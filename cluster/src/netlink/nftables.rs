@@ -1,7 +1,7 @@
-//! As much of nf_tables as the bridge of a run needs: sets of keys, rules that look frames up in them, counters.
+//! As much of nf_tables as the network of a run needs: sets of keys, rules that look frames up in them, counters.
 //!
-//! Invariant: a batch is carried out as a whole, at one instant, or not at all. Deliberately lacks everything but the bridge
-//! family: no table of the host, or of a node, is ever named here.
+//! Invariant: a batch is carried out as a whole, at one instant, or not at all. Only the namespace between the hosts gets
+//! a table: no table of the host, or of a node, is ever named here.
 //! Reference: linux/netfilter/nf_tables.h, linux/netfilter/nfnetlink.h; nft(8) for what the objects mean.
 
 use std::io;
@@ -9,9 +9,8 @@ use std::io;
 use super::Socket;
 use super::message::{self, NetlinkRequest};
 
-/// `struct nfgenmsg` for the bridge family.
-const BRIDGE: [u8; 4] = [libc::NFPROTO_BRIDGE as u8, 0, 0, 0];
-/// The same for the frame of a batch: the number of the subsystem, the high byte first.
+const NAME: &str = "raftcheck";
+/// `struct nfgenmsg` for the frame of a batch: the number of the subsystem, the high byte first.
 const SUBSYSTEM: [u8; 4] = [0, 0, 0, libc::NFNL_SUBSYS_NFTABLES as u8];
 
 // Attributes of linux/netfilter/nf_tables.h, which libc lacks.
@@ -23,6 +22,9 @@ const CHAIN_POLICY: u16 = 5;
 const CHAIN_TYPE: u16 = 7;
 const HOOK_NUMBER: u16 = 1;
 const HOOK_PRIORITY: u16 = 2;
+const HOOK_DEVICES: u16 = 4;
+const DEVICE_NAME: u16 = 1;
+const FORWARD_REGISTER: u16 = 1;
 const SET_TABLE: u16 = 1;
 const SET_NAME: u16 = 2;
 const SET_FLAGS: u16 = 3;
@@ -72,6 +74,31 @@ pub(crate) const FRAME_OUT: u32 = libc::NFT_META_OIF as u32;
 /// Its EtherType, the high byte first.
 pub(crate) const FRAME_PROTOCOL: u32 = libc::NFT_META_PROTOCOL as u32;
 
+/// The offsets of the addresses in the header of IPv4.
+pub(crate) const SOURCE: u32 = 12;
+pub(crate) const DESTINATION: u32 = 16;
+
+/// A link as a filter names it: the interfaces by which a frame comes in and leaves.
+pub(crate) type LinkKey = [u8; 8];
+
+/// The key of the link between two interfaces.
+pub(crate) fn link_key(from: u32, to: u32) -> LinkKey {
+    let mut key = [0; 8];
+    key[..4].copy_from_slice(&from.to_ne_bytes());
+    key[4..].copy_from_slice(&to.to_ne_bytes());
+    key
+}
+
+/// The table of a run, by its family.
+#[derive(Clone, Copy, Debug)]
+#[repr(u8)]
+pub(crate) enum NftTable {
+    /// It sees the frames of a bridge.
+    Bridge = libc::NFPROTO_BRIDGE as u8,
+    /// It sees the frames of single interfaces.
+    Netdev = libc::NFPROTO_NETDEV as u8,
+}
+
 /// The fate of a frame.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum NftVerdict {
@@ -115,7 +142,7 @@ impl Nftables {
     }
 
     /// Whether a key is in a set.
-    pub(crate) fn has(&mut self, table: &str, set: &str, key: &[u8]) -> io::Result<bool> {
+    pub(crate) fn has(&mut self, table: NftTable, set: &str, key: &[u8]) -> io::Result<bool> {
         match self.0.query(element(table, set, key)) {
             Ok(_) => Ok(true),
             Err(error) if error.raw_os_error() == Some(libc::ENOENT) => Ok(false),
@@ -124,11 +151,11 @@ impl Nftables {
     }
 
     /// How often a key of a set that keeps counters was looked up.
-    pub(crate) fn lookups(&mut self, table: &str, set: &str, key: &[u8]) -> io::Result<u64> {
+    pub(crate) fn lookups(&mut self, table: NftTable, set: &str, key: &[u8]) -> io::Result<u64> {
         let answer = self.0.query(element(table, set, key))?;
         let path = [ELEMENTS, LIST_ELEMENT, ELEMENT_EXPRESSION, EXPRESSION_DATA, COUNTER_PACKETS];
         answer
-            .get(BRIDGE.len()..)
+            .get(SUBSYSTEM.len()..)
             .and_then(|attributes| message::at(attributes, &path))
             .and_then(|packets| packets.try_into().ok())
             .map(u64::from_be_bytes)
@@ -136,9 +163,9 @@ impl Nftables {
     }
 }
 
-fn message(kind: i32, flags: i32) -> NetlinkRequest {
+fn message(table: NftTable, kind: i32, flags: i32) -> NetlinkRequest {
     let kind = (libc::NFNL_SUBSYS_NFTABLES << 8) | kind;
-    NetlinkRequest::new(kind as u16, flags, &BRIDGE)
+    NetlinkRequest::new(kind as u16, flags, &[table as u8, 0, 0, 0])
 }
 
 fn frame(kind: i32) -> NetlinkRequest {
@@ -146,14 +173,14 @@ fn frame(kind: i32) -> NetlinkRequest {
 }
 
 /// The question for one element.
-fn element(table: &str, set: &str, key: &[u8]) -> NetlinkRequest {
-    let mut request = message(libc::NFT_MSG_GETSETELEM, 0);
-    name_elements(&mut request, table, set, &[key]);
+fn element(table: NftTable, set: &str, key: &[u8]) -> NetlinkRequest {
+    let mut request = message(table, libc::NFT_MSG_GETSETELEM, 0);
+    name_elements(&mut request, set, &[key]);
     request
 }
 
-fn name_elements<K: AsRef<[u8]>>(request: &mut NetlinkRequest, table: &str, set: &str, keys: &[K]) {
-    request.text(ELEMENTS_TABLE, table);
+fn name_elements<K: AsRef<[u8]>>(request: &mut NetlinkRequest, set: &str, keys: &[K]) {
+    request.text(ELEMENTS_TABLE, NAME);
     request.text(ELEMENTS_SET, set);
     if keys.is_empty() {
         return;
@@ -170,13 +197,13 @@ fn name_elements<K: AsRef<[u8]>>(request: &mut NetlinkRequest, table: &str, set:
 /// Changes that take effect together, to one table.
 #[derive(Debug)]
 pub(crate) struct NftBatch {
-    table: &'static str,
+    table: NftTable,
     requests: Vec<NetlinkRequest>,
 }
 
 impl NftBatch {
     /// An empty one.
-    pub(crate) fn of(table: &'static str) -> Self {
+    pub(crate) fn of(table: NftTable) -> Self {
         Self { table, requests: Vec::new() }
     }
 
@@ -190,19 +217,31 @@ impl NftBatch {
 
     /// Makes the table, which must not be there.
     pub(crate) fn add_table(&mut self) {
-        let mut request = message(libc::NFT_MSG_NEWTABLE, libc::NLM_F_CREATE | libc::NLM_F_EXCL);
-        request.text(TABLE_NAME, self.table);
+        let mut request = message(self.table, libc::NFT_MSG_NEWTABLE, libc::NLM_F_CREATE | libc::NLM_F_EXCL);
+        request.text(TABLE_NAME, NAME);
         self.requests.push(request);
     }
 
     /// Makes a chain that decides about the frames which a bridge passes from one port to another. What no rule of it
     /// decides, `policy` does.
     pub(crate) fn add_forward_chain(&mut self, name: &str, policy: NftVerdict) {
-        let mut request = message(libc::NFT_MSG_NEWCHAIN, libc::NLM_F_CREATE | libc::NLM_F_EXCL);
-        request.text(CHAIN_TABLE, self.table);
+        self.add_chain(name, policy, |hook| hook.number(HOOK_NUMBER, FORWARD_HOOK));
+    }
+
+    /// Makes a chain that sees the frames which arrive at these interfaces, before any protocol does.
+    pub(crate) fn add_ingress_chain(&mut self, name: &str, interfaces: impl Iterator<Item = String>) {
+        self.add_chain(name, NftVerdict::Accept, |hook| {
+            hook.number(HOOK_NUMBER, libc::NF_NETDEV_INGRESS as u32);
+            hook.nest(HOOK_DEVICES, |list| interfaces.for_each(|name| list.text(DEVICE_NAME, &name)));
+        });
+    }
+
+    fn add_chain(&mut self, name: &str, policy: NftVerdict, place: impl FnOnce(&mut NetlinkRequest)) {
+        let mut request = message(self.table, libc::NFT_MSG_NEWCHAIN, libc::NLM_F_CREATE | libc::NLM_F_EXCL);
+        request.text(CHAIN_TABLE, NAME);
         request.text(CHAIN_NAME, name);
         request.nest(CHAIN_HOOK, |hook| {
-            hook.number(HOOK_NUMBER, FORWARD_HOOK);
+            place(hook);
             hook.number(HOOK_PRIORITY, 0);
         });
         request.number(CHAIN_POLICY, policy.code());
@@ -212,8 +251,8 @@ impl NftBatch {
 
     /// Makes a set of keys of this many bytes. `number` differs from that of the other sets of the batch.
     pub(crate) fn add_set(&mut self, name: &str, number: u32, key_bytes: u32, keeps: SetExtras) {
-        let mut request = message(libc::NFT_MSG_NEWSET, libc::NLM_F_CREATE | libc::NLM_F_EXCL);
-        request.text(SET_TABLE, self.table);
+        let mut request = message(self.table, libc::NFT_MSG_NEWSET, libc::NLM_F_CREATE | libc::NLM_F_EXCL);
+        request.text(SET_TABLE, NAME);
         request.text(SET_NAME, name);
         request.number(SET_FLAGS, 0);
         request.number(SET_KEY_LENGTH, key_bytes);
@@ -229,24 +268,33 @@ impl NftBatch {
 
     /// Takes all keys out of a set.
     pub(crate) fn clear(&mut self, set: &str) {
-        let mut request = message(libc::NFT_MSG_DELSETELEM, 0);
-        name_elements::<[u8; 0]>(&mut request, self.table, set, &[]);
+        let mut request = message(self.table, libc::NFT_MSG_DELSETELEM, 0);
+        name_elements::<[u8; 0]>(&mut request, set, &[]);
         self.requests.push(request);
     }
 
     /// Puts keys into a set.
     pub(crate) fn add_keys<K: AsRef<[u8]>>(&mut self, set: &str, keys: &[K]) {
+        self.change_keys(libc::NFT_MSG_NEWSETELEM, libc::NLM_F_CREATE, set, keys);
+    }
+
+    /// Takes keys out of a set, which must have them.
+    pub(crate) fn remove_keys<K: AsRef<[u8]>>(&mut self, set: &str, keys: &[K]) {
+        self.change_keys(libc::NFT_MSG_DELSETELEM, 0, set, keys);
+    }
+
+    fn change_keys<K: AsRef<[u8]>>(&mut self, kind: i32, flags: i32, set: &str, keys: &[K]) {
         for some in keys.chunks(KEYS_PER_MESSAGE) {
-            let mut request = message(libc::NFT_MSG_NEWSETELEM, libc::NLM_F_CREATE);
-            name_elements(&mut request, self.table, set, some);
+            let mut request = message(self.table, kind, flags);
+            name_elements(&mut request, set, some);
             self.requests.push(request);
         }
     }
 
     /// Adds a rule at the end of a chain. The first of its expressions that does not hold ends it.
     pub(crate) fn add_rule(&mut self, chain: &str, fill: impl FnOnce(&mut NftRule<'_>)) {
-        let mut request = message(libc::NFT_MSG_NEWRULE, libc::NLM_F_CREATE | libc::NLM_F_APPEND);
-        request.text(RULE_TABLE, self.table);
+        let mut request = message(self.table, libc::NFT_MSG_NEWRULE, libc::NLM_F_CREATE | libc::NLM_F_APPEND);
+        request.text(RULE_TABLE, NAME);
         request.text(RULE_CHAIN, chain);
         request.nest(RULE_EXPRESSIONS, |list| fill(&mut NftRule(list)));
         self.requests.push(request);
@@ -283,11 +331,33 @@ impl NftRule<'_> {
 
     /// Loads four bytes of the network header, from this offset on.
     pub(crate) fn load_header(&mut self, offset: u32, register: u32) {
+        self.load_bytes(libc::NFT_PAYLOAD_NETWORK_HEADER, offset, 4, register);
+    }
+
+    /// Loads the Ethernet address of the receiver into this register and the next one.
+    pub(crate) fn load_receiver(&mut self, register: u32) {
+        self.load_bytes(libc::NFT_PAYLOAD_LL_HEADER, 0, 6, register);
+    }
+
+    /// Loads a constant.
+    pub(crate) fn load_value(&mut self, bytes: &[u8], register: u32) {
+        self.expression("immediate", |data| {
+            data.number(IMMEDIATE_REGISTER, register);
+            data.nest(IMMEDIATE_DATA, |value| value.attribute(DATA_VALUE, bytes));
+        });
+    }
+
+    /// Sends the frame out through the interface whose index is in the register.
+    pub(crate) fn forward(&mut self, register: u32) {
+        self.expression("fwd", |data| data.number(FORWARD_REGISTER, register));
+    }
+
+    fn load_bytes(&mut self, header: i32, offset: u32, length: u32, register: u32) {
         self.expression("payload", |data| {
             data.number(PAYLOAD_REGISTER, register);
-            data.number(PAYLOAD_BASE, libc::NFT_PAYLOAD_NETWORK_HEADER as u32);
+            data.number(PAYLOAD_BASE, header as u32);
             data.number(PAYLOAD_OFFSET, offset);
-            data.number(PAYLOAD_LENGTH, 4);
+            data.number(PAYLOAD_LENGTH, length);
         });
     }
 
@@ -328,7 +398,7 @@ mod tests {
 
     #[test]
     fn the_last_change_of_a_batch_is_the_one_that_is_answered() {
-        let mut batch = NftBatch::of("t");
+        let mut batch = NftBatch::of(NftTable::Bridge);
         batch.clear("s");
         batch.add_keys("s", &vec![[7; 8]; KEYS_PER_MESSAGE + 1]);
         let requests = batch.requests();

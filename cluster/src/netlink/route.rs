@@ -164,12 +164,19 @@ impl RouteSocket {
         let answer = self.0.query(NetlinkRequest::new(libc::RTM_GETLINK, 0, &ifinfomsg(port, 0)))?;
         let attributes = answer.get(IFINFOMSG..).unwrap_or_default();
         let state = [libc::IFLA_LINKINFO, libc::IFLA_INFO_SLAVE_DATA, IFLA_BRPORT_STATE];
-        let has_queue =
-            message::at(attributes, &[libc::IFLA_QDISC]).is_some_and(|queue| queue != NO_QUEUE_YET);
-        Ok(has_queue
-            && message::at(attributes, &[libc::IFLA_OPERSTATE]) == Some(&[OPERATIONAL])
-            && message::at(attributes, &state) == Some(&[FORWARDING]))
+        Ok(is_operational(attributes) && message::at(attributes, &state) == Some(&[FORWARDING]))
     }
+
+    /// Whether an interface sends the frames that it is given.
+    pub(crate) fn can_send(&mut self, index: u32) -> io::Result<bool> {
+        let answer = self.0.query(NetlinkRequest::new(libc::RTM_GETLINK, 0, &ifinfomsg(index, 0)))?;
+        Ok(is_operational(answer.get(IFINFOMSG..).unwrap_or_default()))
+    }
+}
+
+fn is_operational(attributes: &[u8]) -> bool {
+    message::at(attributes, &[libc::IFLA_QDISC]).is_some_and(|queue| queue != NO_QUEUE_YET)
+        && message::at(attributes, &[libc::IFLA_OPERSTATE]) == Some(&[OPERATIONAL])
 }
 
 /// The index of an interface in the network namespace of the calling thread.

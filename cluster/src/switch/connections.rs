@@ -102,6 +102,11 @@ impl Rebooted {
         self.0.insert(port, HashSet::new());
     }
 
+    /// Whether the host behind this port has ever lost power.
+    pub(super) fn has(&self, port: usize) -> bool {
+        self.0.contains_key(&port)
+    }
+
     /// Whether the host that a segment comes from can still know of its connection. Every segment has to be shown, because
     /// either end may begin one.
     pub(super) fn knows(&mut self, from: usize, to: usize, segment: &Segment) -> bool {

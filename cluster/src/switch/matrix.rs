@@ -1,6 +1,7 @@
 //! The rules of all directed links, and the decision about one frame.
 //!
-//! Invariant: [`decide`] is the only place where the fate of a frame is chosen, and counts what it chose.
+//! Invariant: [`decide`] is the only place where the fate of a frame is chosen, and counts what it chose. On the
+//! [undisturbed](Matrix::undisturbed) links it would pass every frame.
 
 use std::net::Ipv4Addr;
 use std::time::Instant;
@@ -185,6 +186,13 @@ impl Matrix {
             }
         }
         Ok(changed)
+    }
+
+    /// The links whose frames need no decision, by their ports.
+    pub(super) fn undisturbed(&self) -> Vec<(usize, usize)> {
+        let ports = || (0..self.ports).filter(|port| !self.rebooted.has(*port));
+        let links = ports().flat_map(|from| ports().map(move |to| (from, to)));
+        links.filter(|&(from, to)| from != to && self.rule(from, to) == LinkRule::Pass).collect()
     }
 
     /// The rule of a link by its ports.

@@ -4,6 +4,9 @@
 //! change hold from one instant on, and when [`Switch::set_links`] returns, no frame that an older rule let through is
 //! still on its way inside the switch: what waits on a link whose rule changes is sent at that instant, in order, or, if the
 //! link is cut, gone. Changing a rule does not wait for the switch's thread to be scheduled.
+//! Undisturbed links take a shortcut through the kernel, if it has one. A link leaves the shortcut under that lock, before any frame
+//! moves by the new rules. A frame that another core has just taken through the shortcut still arrives. At the instant of healing,
+//! a frame on the shortcut may overtake one that the thread has not read yet.
 //! Deliberately lacks address learning, broadcast and ARP: every host knows every other from the start.
 //! Reference: packet(7).
 
@@ -12,6 +15,7 @@ mod connections;
 mod matrix;
 pub(crate) mod port;
 mod shaping;
+mod shortcut;
 mod waiting;
 
 use std::io;
@@ -25,6 +29,7 @@ use rand::SeedableRng;
 use rand_chacha::ChaCha8Rng;
 use stores::error::ControlError;
 
+use crate::hosts::{Hosts, open_ports, port_number};
 use crate::links::{Link, LinkRule, LinkStats};
 use crate::system::NodeId;
 
@@ -33,6 +38,7 @@ use matrix::{Frame, FrameDecision, Matrix, decide};
 pub use port::Port;
 use port::VNET_HEADER;
 use shaping::Delivery;
+use shortcut::Shortcut;
 use waiting::DelayedFrames;
 
 /// Frames that one port may deliver before the others get their turn.
@@ -62,9 +68,37 @@ struct State {
     random: ChaCha8Rng,
     troubles: SwitchErrors,
     capture: Option<Capture>,
+    shortcut: Option<Shortcut>,
+    /// Why a link could not be taken off the shortcut. The rules do not hold from then on.
+    failure: Option<String>,
 }
 
 impl State {
+    /// The links that may take the shortcut.
+    fn undisturbed(&self) -> Vec<(usize, usize)> {
+        if self.capture.is_some() { Vec::new() } else { self.matrix.undisturbed() }
+    }
+
+    /// Brings the frames of disturbed links to the thread.
+    fn close_shortcuts(&mut self) {
+        let links = self.undisturbed();
+        if let Some(Err(error)) = self.shortcut.as_mut().map(|shortcut| shortcut.keep_only(&links)) {
+            self.failure = Some(format!("the kernel did not hand a link over to the switch: {error}"));
+        }
+    }
+
+    /// Leaves the undisturbed links to the kernel. If it refuses, the thread carries them.
+    fn open_shortcuts(&mut self) {
+        let links = self.undisturbed();
+        let Some(shortcut) = &mut self.shortcut else { return };
+        if let Err(error) = shortcut.install() {
+            tracing::debug!("the kernel has no shortcut for the switch: {error}");
+            self.shortcut = None;
+        } else if let Err(error) = shortcut.open(&links) {
+            tracing::debug!("the kernel did not take a link over from the switch: {error}");
+        }
+    }
+
     /// Writes a frame down, if frames are captured.
     fn note(&mut self, frame: &[u8], note: Note) {
         if let Some(capture) = &mut self.capture {
@@ -96,7 +130,28 @@ pub struct Switch {
 }
 
 impl Switch {
-    /// Connects the ports (the clients' first) with every link passing. What bad lines do is drawn from `seed`.
+    /// Makes the hosts of `nodes` nodes and connects them, with the kernel's shortcut if there is one. The calling thread's network
+    /// namespace becomes the clients' host.
+    pub fn build(nodes: u16, seed: u64) -> io::Result<(Hosts, Self)> {
+        let (hosts, (ports, shortcut)) =
+            Hosts::connected(nodes, |cables| Ok((open_ports(cables)?, Shortcut::new(cables).ok())))?;
+        let switch = Self::start(ports, seed)?;
+        let mut state = switch.shared.lock();
+        state.shortcut = shortcut;
+        state.open_shortcuts();
+        drop(state);
+        Ok((hosts, switch))
+    }
+
+    /// `Err` if the rules do not hold any more.
+    pub(crate) fn health(&self) -> Result<(), ControlError> {
+        if self.thread.as_ref().is_none_or(JoinHandle::is_finished) {
+            return Err(ControlError::Failed("the switch has stopped".into()));
+        }
+        self.shared.lock().failure.clone().map_or(Ok(()), |why| Err(ControlError::Failed(why)))
+    }
+
+    /// Connects the ports (the clients' first) with every link passing, and no shortcut. What bad lines do is drawn from `seed`.
     pub fn start(ports: Vec<Port>, seed: u64) -> io::Result<Self> {
         // SAFETY: a plain eventfd call.
         let fd = unsafe { libc::eventfd(0, libc::EFD_CLOEXEC | libc::EFD_NONBLOCK) };
@@ -111,6 +166,8 @@ impl Switch {
             random: ChaCha8Rng::seed_from_u64(seed),
             troubles: SwitchErrors::default(),
             capture: None,
+            shortcut: None,
+            failure: None,
         };
         let shared = Arc::new(Shared { ports, state: Mutex::new(state) });
         let (for_thread, stop_for_thread) = (Arc::clone(&shared), stop.try_clone()?);
@@ -124,8 +181,11 @@ impl Switch {
     /// asks nodes is left out.
     pub fn capture(&self, path: &Path) -> io::Result<()> {
         let capture = Capture::create(path, self.shared.ports.len())?;
-        self.shared.lock().capture = Some(capture);
-        Ok(())
+        let mut state = self.shared.lock();
+        state.capture = Some(capture);
+        state.close_shortcuts();
+        drop(state);
+        self.health().map_err(io::Error::other)
     }
 
     /// Hands what was captured so far to the operating system.
@@ -135,11 +195,10 @@ impl Switch {
 
     /// Replaces the rules of these links at one instant, and returns it.
     pub fn set_links(&self, rules: &[(Link, LinkRule)]) -> Result<Instant, ControlError> {
-        if self.thread.as_ref().is_none_or(JoinHandle::is_finished) {
-            return Err(ControlError::Failed("the switch has stopped".into()));
-        }
         let mut state = self.shared.lock();
-        for (from, to) in state.matrix.set(rules)? {
+        let changed = state.matrix.set(rules)?;
+        state.close_shortcuts();
+        for (from, to) in changed {
             for bytes in state.waiting.take(from, to) {
                 match state.matrix.rule(from, to) {
                     LinkRule::Drop => {
@@ -153,23 +212,37 @@ impl Switch {
                 }
             }
         }
-        Ok(Instant::now())
+        let effective = Instant::now();
+        state.open_shortcuts();
+        drop(state);
+        self.health().map(|()| effective)
     }
 
     /// From now on the host of this node sends nothing of the connections that it has, but resets: it has lost power, and its
     /// kernel's queues are gone.
     pub fn lost_power(&self, node: NodeId) {
-        self.shared.lock().matrix.lost_power(node);
+        let mut state = self.shared.lock();
+        state.matrix.lost_power(node);
+        state.close_shortcuts();
     }
 
     /// The rule and the counters of a link; of one that does not exist, the defaults.
     pub fn link(&self, link: Link) -> (LinkRule, LinkStats) {
-        self.shared.lock().matrix.get(link)
+        let mut state = self.shared.lock();
+        let (rule, mut stats) = state.matrix.get(link);
+        let ports = (port_number(link.from), port_number(link.to));
+        match state.shortcut.as_mut().map_or(Ok(0), |shortcut| shortcut.passed(ports)) {
+            Ok(passed) => stats.passed += passed,
+            Err(error) => tracing::warn!("the kernel does not tell about the link {link:?}: {error}"),
+        }
+        (rule, stats)
     }
 
     /// The errors of the network so far.
     pub fn troubles(&self) -> SwitchErrors {
-        self.shared.lock().troubles
+        let mut state = self.shared.lock();
+        state.troubles.overruns += self.shared.ports.iter().map(Port::overruns).sum::<u64>();
+        state.troubles
     }
 }
 
@@ -259,10 +332,6 @@ fn drain(number: usize, port: &Port, buffer: &mut [u8], shared: &Shared) {
                 send_shaped(shared, &mut state, &frame, going, (&buffer[..length], note));
             }
         }
-    }
-    let overruns = port.overruns();
-    if overruns > 0 {
-        shared.lock().troubles.overruns += overruns;
     }
 }
 

@@ -11,9 +11,8 @@ use std::os::fd::{AsRawFd, FromRawFd, OwnedFd, RawFd};
 /// The size of the vnet header before each frame.
 pub(super) const VNET_HEADER: usize = 10;
 
-/// Two options of linux/if_packet.h which libc lacks.
+/// An option of linux/if_packet.h which libc lacks.
 const PACKET_QDISC_BYPASS: i32 = 20;
-const PACKET_IGNORE_OUTGOING: i32 = 23;
 /// Room for a burst while the switch's thread waits for a core.
 const RECEIVE_BUFFER_BYTES: i32 = 16 << 20;
 /// How often a frame is offered to a host whose queue is full.
@@ -44,7 +43,6 @@ impl Port {
         // SAFETY: the descriptor is new and belongs to nobody else.
         let port = Self { fd: unsafe { OwnedFd::from_raw_fd(fd) } };
         port.option(libc::SOL_PACKET, libc::PACKET_VNET_HDR, 1)?;
-        port.option(libc::SOL_PACKET, PACKET_IGNORE_OUTGOING, 1)?;
         // A new interface gets its queue only when the kernel's link watcher comes by, up to a second later, and loses
         // what is sent before. Ports need no queue. The hosts' ends are set up second and get theirs at once.
         port.option(libc::SOL_PACKET, PACKET_QDISC_BYPASS, 1)?;
@@ -74,7 +72,8 @@ impl Port {
         // SAFETY: all zeroes is a valid value of this plain structure.
         let mut address: libc::sockaddr_ll = unsafe { std::mem::zeroed() };
         address.sll_family = libc::AF_PACKET as u16;
-        address.sll_protocol = (libc::ETH_P_ALL as u16).to_be();
+        // A socket for all protocols would also get a copy of the frames that take the shortcut.
+        address.sll_protocol = (libc::ETH_P_IP as u16).to_be();
         address.sll_ifindex = index as i32;
         let length = size_of::<libc::sockaddr_ll>() as u32;
         // SAFETY: the pointer and the length describe `address`, which outlives the call.

@@ -4,7 +4,6 @@ use std::time::{Duration, Instant};
 
 use cluster::clock::NodeClock;
 use cluster::control::{Endpoint, Link, LinkRule};
-use cluster::hosts::Hosts;
 use cluster::sandbox::{self, Entered};
 use cluster::switch::Switch;
 use cluster::system::NodeId;
@@ -63,8 +62,7 @@ pub(super) fn inside() -> Exit {
 }
 
 fn switch_figures(begun: Instant) -> Result<Vec<Sample>, String> {
-    let (_hosts, ports) = Hosts::build(NODES).map_err(|error| error.to_string())?;
-    let switch = Switch::start(ports, 1).map_err(|error| error.to_string())?;
+    let (_hosts, switch) = Switch::build(NODES, 1).map_err(|error| error.to_string())?;
     let ready = begun.elapsed();
     let mut cuts: Vec<Duration> = Vec::new();
     for round in 0..CUTS {
