@@ -128,6 +128,7 @@ impl Clients {
             calls: self.calls,
             phases,
             peak_memory_bytes: 0,
+            processor_ns: 0,
             unexpected_exits: Vec::new(),
             excused_exits: Vec::new(),
             recovered_after: Some(0),

@@ -34,6 +34,9 @@ pub struct RunRecord {
     pub phases: Vec<PhaseRecord>,
     /// The most memory that the recording process held, in bytes.
     pub peak_memory_bytes: u64,
+    /// The processor time of the recording process without the nodes, in nanoseconds. Older runs have 0.
+    #[serde(default)]
+    pub processor_ns: Nanos,
     /// Nodes that ended although no fault ended them.
     pub unexpected_exits: Vec<ExitRecord>,
     /// Nodes that ended of what a fault did to their disk, memory or descriptors.

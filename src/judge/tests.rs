@@ -59,6 +59,7 @@ fn run(out: &std::path::Path, calls: u64, wrong: bool) -> RunDir {
         calls: CallCounts::default(),
         phases: vec![phase(Phase::Faults, 0), phase(Phase::FinalReads, 2 * calls as usize)],
         peak_memory_bytes: 0,
+        processor_ns: 0,
         unexpected_exits: Vec::new(),
         excused_exits: Vec::new(),
         recovered_after: None,

@@ -27,6 +27,8 @@ use cluster::control::ClusterControl;
 use cluster::network::NetworkKind;
 use cluster::sandbox::{self, Entered};
 use cluster::system::{NodeId, System, Unavailable};
+use nix::sys::resource::{UsageWho, getrusage};
+use nix::sys::time::TimeValLike;
 use stores::described::{Described, Description};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
@@ -286,6 +288,7 @@ fn write_record(dir: &RunDir, record: TimelineSummary, result: &Result<(), Strin
         calls: record.calls,
         phases: record.phases,
         peak_memory_bytes: peak_memory_bytes(),
+        processor_ns: processor_ns(),
         unexpected_exits: record.unexpected_exits,
         excused_exits: record.excused_exits,
         recovered_after: record.recovered_after,
@@ -295,9 +298,14 @@ fn write_record(dir: &RunDir, record: TimelineSummary, result: &Result<(), Strin
     dir.write_json("run.json", &record).map_err(|error| error.to_string())
 }
 
+/// The processor time of this process so far, without its children.
+pub(crate) fn processor_ns() -> u64 {
+    getrusage(UsageWho::RUSAGE_SELF)
+        .map_or(0, |usage| (usage.user_time() + usage.system_time()).num_nanoseconds() as u64)
+}
+
 /// The high-water mark of this process's resident set.
 fn peak_memory_bytes() -> u64 {
-    use nix::sys::resource::{UsageWho, getrusage};
     // The kernel counts in KiB.
     getrusage(UsageWho::RUSAGE_SELF).map_or(0, |usage| usage.max_rss() as u64 * 1024)
 }

@@ -14,7 +14,7 @@ use ::checker::verdict::{Budget, Verdict};
 use nix::sys::resource::{UsageWho, getrusage};
 use serde::{Deserialize, Serialize};
 
-use super::{greedy, large, recorded};
+use super::{greedy, large, porcupine, recorded};
 use crate::cli::child::{self, StderrMode};
 use crate::exit::Exit;
 use crate::interrupt;
@@ -36,6 +36,9 @@ pub(super) struct Args {
     /// Measure these histories instead, without their reading
     #[arg(value_name = "FILE", conflicts_with = "large")]
     files: Vec<PathBuf>,
+    /// Compare with Porcupine. This needs Go, and a clone of github.com/anishathalye/porcupine in DIR
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["large", "files", "json"])]
+    porcupine: Option<PathBuf>,
     /// Judge this case, by number, in this process
     #[arg(long, hide = true)]
     case: Option<usize>,
@@ -79,6 +82,10 @@ pub(super) fn main(args: &Args) -> Exit {
     }
     if let Err(error) = interrupt::watch() {
         return child::failed(&format!("cannot watch for signals: {error}"));
+    }
+    if let Some(source) = &args.porcupine {
+        return porcupine::main(source, args.repeat)
+            .map_or_else(|error| child::failed(&error.to_string()), |()| Exit::AsExpected);
     }
     if args.large {
         return large::main(args.repeat, args.json);

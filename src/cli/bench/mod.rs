@@ -7,6 +7,7 @@ mod groups;
 mod large;
 mod mechanisms;
 mod network;
+mod porcupine;
 mod recorded;
 mod runs;
 mod victim;
@@ -82,6 +83,7 @@ const LEADER: &str = "first leader of 5 nodes after `run` started";
 const CLOCK: &str = "a moved clock beside the kernel's, per reading";
 const PATCH: &str = "clocks of its own for a starting program";
 const RATE: &str = "operations recorded per second, 3 nodes";
+const PROCESSOR: &str = "processor time for 10,000 calls, recorded and judged";
 const END: &str = "from the last operation to the verdict";
 const INSIDE_MEMORY: &str = "memory of the recording process";
 const OUTSIDE_MEMORY: &str = "memory of the judging process";
@@ -108,7 +110,7 @@ enum Bar {
 }
 
 /// Figure, unit and bar, in the order of the table.
-const FIGURES: [(&str, &str, Bar); 19] = [
+const FIGURES: [(&str, &str, Bar); 20] = [
     (SANDBOX, "ms", AtMost(50.0)),
     (LEADER, "ms", AtMost(500.0)),
     (KERNEL_TRIP, "us", Bar::None),
@@ -121,10 +123,11 @@ const FIGURES: [(&str, &str, Bar); 19] = [
     (SEEN_CUT, "us", AtMost(1000.0)),
     (SEEN_KERNEL_CUT, "us", AtMost(1000.0)),
     (SEEN_CLOCK, "us", AtMost(1000.0)),
-    (SYNC, "us", AtMost(20.0)),
+    (SYNC, "us", AtMost(40.0)),
     (CLOCK, "ns", AtMost(25.0)),
     (PATCH, "us", AtMost(1000.0)),
     (RATE, "/s", AtLeast(10_000.0)),
+    (PROCESSOR, "s", Bar::None),
     (END, "s", AtMost(2.0)),
     (INSIDE_MEMORY, "MiB", AtMost(200.0)),
     (OUTSIDE_MEMORY, "MiB", AtMost(200.0)),

@@ -6,11 +6,12 @@ use checker::trace::{TraceBuilder, TraceEventKind, TracedRole};
 use nix::sys::resource::{UsageWho, getrusage};
 use tempfile::TempDir;
 
-use super::{END, INSIDE_MEMORY, LEADER, OUTSIDE_MEMORY, RATE, Sample};
+use super::{END, INSIDE_MEMORY, LEADER, OUTSIDE_MEMORY, PROCESSOR, RATE, Sample};
 use crate::events::Phase;
 use crate::exit::Exit;
 use crate::interrupt;
 use crate::judge::Judged;
+use crate::recording::processor_ns;
 use crate::records::{RunRecord, Started};
 use crate::report::Silent;
 use crate::rundir::RunDir;
@@ -59,16 +60,18 @@ fn sample(figure: &str, value: f64) -> Sample {
 }
 
 fn with_faults() -> Result<Vec<Sample>, String> {
-    let begun = now();
+    let (begun, spent) = (now(), processor_ns());
     let Measured { judged, dir, _out } = run(FAULTS)?;
-    let ended = now();
+    let (ended, judging_ns) = (now(), processor_ns() - spent);
     let started: Started = dir.read_json("started.json").map_err(|error| error.to_string())?;
     let record: RunRecord = dir.read_json("run.json").map_err(|error| error.to_string())?;
     let leader = first_leader(&dir, &started)?;
     let leader_ms = (started.unix_ns.saturating_sub(begun) + leader) as f64 / 1e6;
+    let calls = judged.calls.ok + judged.calls.failed + judged.calls.unknown;
     let last_operation = started.unix_ns + judged.lasted;
     Ok(vec![
         sample(LEADER, leader_ms),
+        sample(PROCESSOR, (record.processor_ns + judging_ns) as f64 / 1e9 * 10_000.0 / calls as f64),
         sample(END, ended.saturating_sub(last_operation) as f64 / 1e9),
         sample(INSIDE_MEMORY, record.peak_memory_bytes as f64 / f64::from(1 << 20)),
     ])

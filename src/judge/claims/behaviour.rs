@@ -194,6 +194,7 @@ mod tests {
             calls: CallCounts::default(),
             phases: vec![phase(Phase::Faults, 2), phase(Phase::Healing, 5)],
             peak_memory_bytes: 0,
+            processor_ns: 0,
             unexpected_exits: Vec::new(),
             excused_exits: Vec::new(),
             recovered_after: None,
