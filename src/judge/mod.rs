@@ -93,6 +93,12 @@ pub fn checks_so_far(suite: &Suite, dir: &RunDir) -> Vec<Check> {
     checks
 }
 
+/// The check that a run violates once a node has ended by itself.
+pub(crate) fn check_of_exit(suite: &Suite) -> Check {
+    let verdict = violated(String::new(), Vec::new());
+    Check { name: NODES_STAY_UP.to_owned(), expected: expected(NODES_STAY_UP, suite), took_ms: 0, verdict }
+}
+
 fn verdicts(dir: &RunDir, ending: RecorderExit, limits: &JudgeLimits) -> io::Result<Judgement> {
     let RecorderExit { failure, unavailable, killed_by_user } = ending;
     let plan: Plan = dir.read_json("plan.json")?;

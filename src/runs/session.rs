@@ -143,6 +143,7 @@ impl Session<'_> {
             match &event {
                 RunEvent::HarnessFailure { message } => heard.failure = Some(message.clone()),
                 RunEvent::Unavailable { message } => heard.unavailable = Some(message.clone()),
+                RunEvent::NodeExited { .. } => supervisor.iter_mut().for_each(Supervisor::node_exited),
                 RunEvent::Progress { at, .. } => {
                     if let Some(signal) =
                         supervisor.as_mut().and_then(|one| one.signal(&self.plan.suite, dir, *at))

@@ -27,12 +27,19 @@ pub(super) struct Supervisor<'a> {
     wishes: Supervision<'a>,
     begun: Instant,
     next_look: Option<Instant>,
+    /// Whether a node has ended by itself.
+    has_lost_a_node: bool,
 }
 
 impl<'a> Supervisor<'a> {
     pub(super) fn new(wishes: Supervision<'a>) -> Self {
         let begun = Instant::now();
-        Self { wishes, begun, next_look: Some(begun + LOOK_EVERY) }
+        Self { wishes, begun, next_look: Some(begun + LOOK_EVERY), has_lost_a_node: false }
+    }
+
+    /// Takes note that a node has ended by itself. The records tell that only when the run is over.
+    pub(super) fn node_exited(&mut self) {
+        self.has_lost_a_node = true;
     }
 
     /// The signal for a run that has come to the time `at`, if it should end.
@@ -44,7 +51,8 @@ impl<'a> Supervisor<'a> {
         let mut checks = judge::checks_so_far(suite, dir);
         checks.retain(self.wishes.is_sought);
         // Up to `at`, all files are complete.
-        let is_proved = judge::first_violation(&checks).is_some_and(|complete| complete < at);
+        let is_proved = judge::first_violation(&checks).is_some_and(|complete| complete < at)
+            || (self.has_lost_a_node && (self.wishes.is_sought)(&judge::check_of_exit(suite)));
         self.next_look = (!is_proved).then(|| Instant::now() + LOOK_EVERY.max(self.begun.elapsed() / 3));
         is_proved.then_some(Signal::SIGINT)
     }
