@@ -619,7 +619,6 @@ impl Driver {
             lease_left: raft.lease_until.and_then(left),
             log: log_tail(self.raft.log()),
             raft,
-            rules: self.raft.rules().list(),
             keys: self.machine.store().keys(),
             sessions: self.machine.store().sessions(),
             pending: self.pending.len(),

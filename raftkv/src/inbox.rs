@@ -77,8 +77,6 @@ pub enum RequestResult {
 pub(crate) struct NodeStatus {
     /// The core's state.
     pub(crate) raft: Status,
-    /// The rules in force.
-    pub(crate) rules: Vec<(&'static str, String)>,
     /// How much longer a leader's lease lasts, as far as it knows.
     pub(crate) lease_left: Option<Duration>,
     /// The end of the log: index, term and kind of each entry, oldest first.

@@ -1,6 +1,6 @@
 //! The file that a node's trace goes to.
 //!
-//! Invariant: each line is one `write(2)` to a file opened with `O_APPEND`, done before what it describes can be seen by
+//! Invariant: the lines of one step are one `write(2)` to a file opened with `O_APPEND`, done before that step can be seen by
 //! anybody else, and the times of the lines never go backwards. A line that cannot be written stops the node: a trace with
 //! a hole would accuse it falsely or hide what it did.
 //! Format: docs/trace.md.
@@ -23,14 +23,14 @@ pub struct TraceFile {
 #[derive(Debug)]
 struct State {
     file: File,
-    line: String,
+    lines: String,
 }
 
 impl TraceFile {
     /// Appends to the file at `path`, creating it if there is none.
     pub fn open(path: &Path, node: NodeId) -> io::Result<Self> {
         let file = OpenOptions::new().append(true).create(true).open(path)?;
-        Ok(Self { node, state: Mutex::new(State { file, line: String::new() }) })
+        Ok(Self { node, state: Mutex::new(State { file, lines: String::new() }) })
     }
 
     /// Writes one line per event. The clock is read under the lock, so that the order of lines is that of their times.
@@ -39,13 +39,12 @@ impl TraceFile {
             return Ok(());
         }
         let mut state = self.state.lock().unwrap_or_else(|poisoned| poisoned.into_inner());
-        let State { file, line } = &mut *state;
+        let State { file, lines } = &mut *state;
+        lines.clear();
         for event in events {
-            line.clear();
-            event.write_line(monotonic_raw_nanos(), self.node, line);
-            file.write_all(line.as_bytes())?;
+            event.write_line(monotonic_raw_nanos(), self.node, lines);
         }
-        Ok(())
+        file.write_all(lines.as_bytes())
     }
 }
 

@@ -143,7 +143,7 @@ impl Server {
 
     async fn handle(&self, request: Request<Incoming>) -> Result<FullResponse, Refused> {
         match request::route(request.method(), request.uri().path())? {
-            HttpRoute::Status => Ok(self.status().await),
+            HttpRoute::Status => Ok(self.status(request.uri().query()).await),
             HttpRoute::Control(path) => self.control(&path, request).await,
             HttpRoute::Get(key, shape) => {
                 let ask =
@@ -218,7 +218,7 @@ impl Server {
         body.map_err(|_| Refused::slow_body())?
     }
 
-    async fn status(&self) -> FullResponse {
+    async fn status(&self, query: Option<&str>) -> FullResponse {
         if let Some(guest) = &self.config.guest {
             let (sender, receiver) = oneshot::channel();
             // If the node has ended, the receiver learns of it.
@@ -233,7 +233,7 @@ impl Server {
         tokio::select! {
             biased;
             status = receiver => match status {
-                Ok(status) => respond::json_response(StatusCode::OK, status::body(&status, &self.config)),
+                Ok(status) => respond::json_response(StatusCode::OK, status::body(&status, &self.config, query)),
                 Err(_) => respond::unknown("this node is stopping"),
             },
             () = control::core_is_held() => control::held(&self.config.gate),

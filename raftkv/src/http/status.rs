@@ -1,6 +1,9 @@
 //! The body of `/status`.
 
-use serde_json::{Map, Value as Json, json};
+use std::collections::BTreeMap;
+
+use serde::Serialize;
+use serde_json::{Value as Json, json};
 
 use super::{HttpConfig, messages};
 use crate::failpoints;
@@ -8,13 +11,21 @@ use crate::inbox::NodeStatus;
 use crate::raft::io::NodeId;
 use crate::versions::RELEASE;
 
-/// The node's state as JSON. Nodes are named `n1`, `n2`, ...
-pub(super) fn body(status: &NodeStatus, config: &HttpConfig) -> String {
+/// The two long parts stand apart, so that they need no tree of JSON values.
+#[derive(Serialize)]
+struct Body<'a> {
+    #[serde(flatten)]
+    state: Json,
+    log: &'a [(u64, u64, &'static str)],
+    #[serde(skip_serializing_if = "Option::is_none")]
+    rules: Option<BTreeMap<&'static str, String>>,
+}
+
+/// The node's state as JSON. Nodes are named `n1`, `n2`, ... The query `rules=false` leaves out the rules, which never change.
+pub(super) fn body(status: &NodeStatus, config: &HttpConfig, query: Option<&str>) -> String {
     let raft = &status.raft;
     let name = |id: Option<NodeId>| id.map(|id| id.to_string());
     let names = |ids: &[NodeId]| ids.iter().map(NodeId::to_string).collect::<Vec<_>>();
-    let rules: Map<String, Json> =
-        status.rules.iter().map(|(rule, value)| ((*rule).to_owned(), Json::from(value.as_str()))).collect();
     let progress: Vec<Json> = raft
         .progress
         .iter()
@@ -28,7 +39,7 @@ pub(super) fn body(status: &NodeStatus, config: &HttpConfig) -> String {
             })
         })
         .collect();
-    json!({
+    let state = json!({
         "id": raft.id.to_string(),
         "role": raft.role,
         "term": raft.term,
@@ -51,15 +62,14 @@ pub(super) fn body(status: &NodeStatus, config: &HttpConfig) -> String {
         "config_committed": raft.config_committed,
         "lease_left_ms": status.lease_left.map(|left| left.as_secs_f64() * 1000.0),
         "progress": progress,
-        "rules": rules,
         "boot": config.boot,
         "release": RELEASE,
-        "log": status.log,
         "keys": status.keys,
         "sessions": status.sessions,
         "pending": status.pending,
         "messages": messages::status(&config.gate),
         "held": failpoints::registry().held(),
-    })
-    .to_string()
+    });
+    let rules = (query != Some("rules=false")).then(|| config.rules.list().into_iter().collect());
+    serde_json::to_string(&Body { state, log: &status.log, rules }).expect("all keys are texts")
 }

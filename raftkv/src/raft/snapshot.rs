@@ -62,8 +62,10 @@ impl Snapshots {
             // expansion factor" (thesis, section 5.1.2); the factor is 1. So however large the state is, snapshots write
             // about as much as the log does; after a fixed number of entries, each would write the whole state.
             SnapshotEvery::Outgrown => {
+                // Section 5.1.2 of the thesis: with this factor, snapshots take about a fifth of the writes to the disk.
+                const EXPANSION: u64 = 4;
                 let last_size = self.latest.as_ref().map_or(0, |latest| latest.size);
-                since >= SnapshotEvery::OUTGROWN_ENTRIES_MIN && self.bytes >= last_size
+                since >= SnapshotEvery::OUTGROWN_ENTRIES_MIN && self.bytes / EXPANSION >= last_size
             }
             SnapshotEvery::Entries(entries) => since >= entries,
             SnapshotEvery::Bytes(bytes) => since > 0 && self.bytes >= bytes,
@@ -253,8 +255,8 @@ mod tests {
         };
         assert!(due(&None, SnapshotEvery::Outgrown, enough, 0), "the first one");
         assert!(!due(&None, SnapshotEvery::Outgrown, enough - 1, 5000), "too few entries");
-        assert!(!due(&latest, SnapshotEvery::Outgrown, enough * 9, 999), "small entries, a large state");
-        assert!(due(&latest, SnapshotEvery::Outgrown, enough, 1000));
+        assert!(!due(&latest, SnapshotEvery::Outgrown, enough * 9, 3999), "small entries, a large state");
+        assert!(due(&latest, SnapshotEvery::Outgrown, enough, 4000));
         assert!(due(&latest, SnapshotEvery::Entries(3), 3, 0));
         assert!(due(&latest, SnapshotEvery::Bytes(9), 1, 9));
         assert!(!due(&latest, SnapshotEvery::Off, u64::MAX, u64::MAX));

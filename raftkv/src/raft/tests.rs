@@ -125,6 +125,19 @@ fn what_is_kept_for_a_stalled_transfer_is_bounded_in_bytes() {
 }
 
 #[test]
+fn the_trace_tells_when_a_snapshot_brings_other_members_for_the_same_index() {
+    let members = |ids: [u16; 2]| Configuration::new(ids.map(NodeId).to_vec());
+    let traced = |of_snapshot| {
+        let payload = Payload::Configuration(Box::new(members([1, 2])));
+        let mut raft = node(&[], None, vec![Entry { index: 1, term: 1, payload }]);
+        raft.out.trace.clear();
+        raft.configurations_replaced(1, Some((1, members(of_snapshot))));
+        raft.out.trace.len()
+    };
+    assert_eq!((traced([1, 2]), traced([1, 3])), (0, 1));
+}
+
+#[test]
 fn a_snapshot_at_the_end_of_all_indices_is_ignored() {
     let id = SnapshotId { last: Position { index: u64::MAX, term: 1 }, checksum: 0 };
     let part = InstallSnapshot { term: 1, id, total: 1, offset: 0, data: vec![0] };

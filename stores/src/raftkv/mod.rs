@@ -226,7 +226,7 @@ impl System for RaftKv {
 
     fn observe<'a>(&'a self, node: &'a NodeSpec, timeout: Duration) -> BoxFuture<'a, Option<View>> {
         Box::pin(async move {
-            let url = format!("{}/status", own_url(node, CONTROL_PORT));
+            let url = format!("{}/status?rules=false", own_url(node, CONTROL_PORT));
             let request = HttpRequest::new(Method::GET, url, Vec::new());
             let answer = self.observer.send(request, Instant::now() + timeout).await.ok()?;
             let status: Json = serde_json::from_slice(&answer.body).ok()?;

@@ -45,7 +45,7 @@ group! {
 pub enum SnapshotEvery {
     /// Never: only by order.
     Off,
-    /// After [`SnapshotEvery::OUTGROWN_ENTRIES_MIN`] applied entries, and once these are as large as the last snapshot.
+    /// After [`SnapshotEvery::OUTGROWN_ENTRIES_MIN`] applied entries, and once these are four times as large as the last snapshot.
     Outgrown,
     /// After so many applied entries.
     Entries(u64),
