@@ -43,8 +43,9 @@ procedures:
       - heal: all
         label: begun
       - campaign: n3
+      # The request waits behind the one that the cut has lost, until TCP sends that again.
       - wait: role(n3) = leader
-        within: 250ms
+        within: 1500ms
         else: []
       - heal: all
         label: over

@@ -202,6 +202,8 @@ impl Cluster {
         };
         match (settled, process.exit_status()) {
             (true, _) => Ok(()),
+            // It went on, and ended at once. That end is reported like any other.
+            (false, Some(_)) if signal == NodeSignal::Resume => Ok(()),
             (false, Some(status)) => Err(ControlError::WrongState(format!("{id} has ended ({status})"))),
             (false, None) => {
                 let message = format!("{id} did not obey {signal:?} within {SETTLE_LIMIT:?}");
