@@ -34,18 +34,22 @@ impl Zone {
 
 /// Two zones (positions in the slice) that must each come before the other, if there are any.
 pub(super) fn conflict(zones: &[Zone]) -> Option<(usize, usize)> {
-    let mut forward: Vec<usize> = (0..zones.len()).filter(|&at| zones[at].is_forward()).collect();
-    forward.sort_by_key(|&at| (zones[at].f(), zones[at].s()));
-    for pair in forward.windows(2) {
-        if zones[pair[1]].f() < zones[pair[0]].s() {
-            return Some((pair[0], pair[1]));
+    // The instants are copied, so that sorting and searching stay within one array.
+    let instants = zones.iter().enumerate().map(|(at, zone)| (zone.f(), zone.s(), at));
+    let mut forward: Vec<(u32, u32, usize)> = instants.filter(|(f, s, _)| f < s).collect();
+    forward.sort_unstable();
+    for (&(_, s, earlier), &(f, _, later)) in forward.iter().zip(forward.iter().skip(1)) {
+        if f < s {
+            return Some((earlier, later));
         }
     }
     // The forward zones are disjoint from here on, so only the last one that starts before can hold a backward one.
     for (at, zone) in zones.iter().enumerate().filter(|(_, zone)| !zone.is_forward()) {
-        let before = forward.partition_point(|&other| zones[other].f() < zone.s());
-        if before > 0 && zone.f() < zones[forward[before - 1]].s() {
-            return Some((forward[before - 1], at));
+        let before = forward.partition_point(|&(f, ..)| f < zone.s());
+        if let Some(&(_, s, holder)) = forward[..before].last()
+            && zone.f() < s
+        {
+            return Some((holder, at));
         }
     }
     None

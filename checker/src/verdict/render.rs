@@ -20,7 +20,9 @@ pub fn render_since(property: &str, verdict: &Verdict, zero: i64) -> String {
         Verdict::Holds(coverage) => {
             let power = match coverage.power.and_then(|power| power.percent()) {
                 Some(percent) => {
-                    format!("; in this history, {percent} % of stale answers would have been noticed")
+                    format!(
+                        "; a read of another recent value would have been noticed in at least {percent} % of the cases"
+                    )
                 }
                 None => String::new(),
             };
@@ -117,7 +119,7 @@ mod tests {
     fn the_power_of_a_history_is_told_in_percent() {
         let power = Some(Power { tried: 7, refuted: 2 });
         let holds = Verdict::Holds(Coverage { examined: 3, unit: "operations".to_owned(), power });
-        insta::assert_snapshot!(render("linearizable", &holds), @"linearizable: no violation found in 3 operations; in this history, 28 % of stale answers would have been noticed");
+        insta::assert_snapshot!(render("linearizable", &holds), @"linearizable: no violation found in 3 operations; a read of another recent value would have been noticed in at least 28 % of the cases");
     }
 
     #[test]

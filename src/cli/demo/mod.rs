@@ -25,14 +25,17 @@ const UNSAFE: &str = include_str!("unsafe.yaml");
 const SAFE: &str = include_str!("safe.yaml");
 
 const BEFORE: &str = "\
-Every node answers reads from what it has (read_mode: local). A follower lags behind, and a leader that was cut off does
-not know that the others have elected a new one. Three real nodes, partitions around the leader, real clients:
+Three real nodes serve clients while the network is cut around the leader.
+First, each node answers reads from its own copy (read_mode: local). That copy may be old.
 ";
 const BETWEEN: &str = "
-Now with the rule on: the leader answers, once a majority has confirmed that it still leads (read_mode: read_index).
+Now only the leader answers. First a majority must confirm that it still leads (read_mode: read_index).
 ";
 const AFTER: &str = "
-On your own: raftcheck run partition. More suites: raftcheck list suites. What else can be broken: raftcheck list faults.
+Next, try:
+  raftcheck run partition    a longer test with five nodes
+  raftcheck init my-kv       a file that describes your own store
+  raftcheck list suites      all built-in tests
 ";
 
 /// Shows both sides.
