@@ -33,6 +33,7 @@ fn main() -> ExitCode {
         },
         Scene { name: "old_connections_stall_and_new_ones_pass", play: Play::Inside(connections_stall) },
         Scene { name: "what_became_of_frames_is_captured", play: Play::Inside(captured) },
+        Scene { name: "the_shortest_cut_drops_its_frames", play: Play::Inside(shortest_cut) },
         Scene { name: "a_link_loses_nothing_while_it_changes_its_way", play: Play::Inside(ways_change) },
         Scene { name: "the_switch_works_without_the_shortcut", play: Play::Inside(without_the_shortcut) },
     ])
@@ -64,6 +65,18 @@ fn ways_change(_: &Path) {
         }
     });
     assert_eq!(network.stats(1, 2).passed, u64::from(FRAMES));
+}
+
+fn shortest_cut(_: &Path) {
+    let network = network(Switch, 2);
+    let (a, b) = (network.udp(1), network.udp(2));
+    for _ in 0..200 {
+        network.cut(&[(node(1), node(2))], LinkRule::Drop);
+        a.send_to(&[0], b.local_addr().unwrap()).unwrap();
+        network.cut(&[(node(1), node(2))], LinkRule::Pass);
+    }
+    // Now and then a busy kernel leaves a frame to a thread of its own, which comes after the healing.
+    assert!(network.stats(1, 2).dropped >= 190, "{:?}", network.stats(1, 2));
 }
 
 fn without_the_shortcut(_: &Path) {

@@ -3,7 +3,7 @@
 //! Invariant: a frame is judged and sent on under one lock, and rules change under the same lock. So all rules of one
 //! change hold from one instant on, and when [`Switch::set_links`] returns, no frame that an older rule let through is
 //! still on its way inside the switch: what waits on a link whose rule changes is sent at that instant, in order, or, if the
-//! link is cut, gone. Changing a rule does not wait for the switch's thread to be scheduled.
+//! link is cut, gone. Frames that the thread has not read yet are judged by the old rules first.
 //! Undisturbed links take a shortcut through the kernel, if it has one. A link leaves the shortcut under that lock, before any frame
 //! moves by the new rules. A frame that another core has just taken through the shortcut still arrives. At the instant of healing,
 //! a frame on the shortcut may overtake one that the thread has not read yet.
@@ -18,8 +18,9 @@ mod shaping;
 mod shortcut;
 mod waiting;
 
-use std::io;
-use std::os::fd::{AsRawFd, FromRawFd, OwnedFd};
+use std::fs::File;
+use std::io::{self, Read, Write};
+use std::os::fd::{AsRawFd, FromRawFd};
 use std::path::Path;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::JoinHandle;
@@ -43,6 +44,8 @@ use waiting::DelayedFrames;
 
 /// Frames that one port may deliver before the others get their turn.
 const BATCH: usize = 64;
+/// Frames of one port that are judged before the rules change. A host that never stops sending must not hold the change up.
+const BACKLOG_MAX: usize = 4096;
 /// The largest frame: 64 KiB of segmentation offload, the Ethernet header, the vnet header, and room.
 const FRAME_MAX: usize = 1 << 17;
 
@@ -60,6 +63,8 @@ pub struct SwitchErrors {
 struct Shared {
     ports: Vec<Port>,
     state: Mutex<State>,
+    /// An eventfd that makes the thread look at the state.
+    bell: File,
 }
 
 struct State {
@@ -71,6 +76,9 @@ struct State {
     shortcut: Option<Shortcut>,
     /// Why a link could not be taken off the shortcut. The rules do not hold from then on.
     failure: Option<String>,
+    /// Room for one frame.
+    buffer: Vec<u8>,
+    is_stopping: bool,
 }
 
 impl State {
@@ -116,6 +124,22 @@ impl Shared {
         troubles.lost += u64::from(sent.lost);
     }
 
+    fn ring(&self) {
+        // It fails only if the bell has been ringing for ever.
+        let _ = (&self.bell).write(&1u64.to_ne_bytes());
+    }
+
+    /// Locks the state, after it has judged the frames that wait at these ports. On a busy host the thread may be far behind.
+    fn caught_up(&self, ports: impl IntoIterator<Item = usize>) -> MutexGuard<'_, State> {
+        let mut state = self.lock();
+        let due = state.waiting.next();
+        ports.into_iter().for_each(|port| drain(self, &mut state, port, BACKLOG_MAX));
+        if state.waiting.next() != due {
+            self.ring();
+        }
+        state
+    }
+
     fn lock(&self) -> MutexGuard<'_, State> {
         // The state is plain numbers, valid after a panic too.
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
@@ -125,7 +149,6 @@ impl Shared {
 /// A running switch; stops when dropped.
 pub struct Switch {
     shared: Arc<Shared>,
-    stop: OwnedFd,
     thread: Option<JoinHandle<()>>,
 }
 
@@ -159,7 +182,7 @@ impl Switch {
             return Err(io::Error::last_os_error());
         }
         // SAFETY: the descriptor is new and belongs to nobody else.
-        let stop = unsafe { OwnedFd::from_raw_fd(fd) };
+        let bell = unsafe { File::from_raw_fd(fd) };
         let state = State {
             matrix: Matrix::new(ports.len()),
             waiting: DelayedFrames::default(),
@@ -168,13 +191,13 @@ impl Switch {
             capture: None,
             shortcut: None,
             failure: None,
+            buffer: vec![0; FRAME_MAX],
+            is_stopping: false,
         };
-        let shared = Arc::new(Shared { ports, state: Mutex::new(state) });
-        let (for_thread, stop_for_thread) = (Arc::clone(&shared), stop.try_clone()?);
-        let thread = std::thread::Builder::new()
-            .name("switch".into())
-            .spawn(move || forward(&stop_for_thread, &for_thread))?;
-        Ok(Self { shared, stop, thread: Some(thread) })
+        let shared = Arc::new(Shared { ports, state: Mutex::new(state), bell });
+        let for_thread = Arc::clone(&shared);
+        let thread = std::thread::Builder::new().name("switch".into()).spawn(move || forward(&for_thread))?;
+        Ok(Self { shared, thread: Some(thread) })
     }
 
     /// Writes all frames from now on to a new pcapng file, with what became of them; see `capture.rs`. What the harness itself
@@ -195,7 +218,7 @@ impl Switch {
 
     /// Replaces the rules of these links at one instant, and returns it.
     pub fn set_links(&self, rules: &[(Link, LinkRule)]) -> Result<Instant, ControlError> {
-        let mut state = self.shared.lock();
+        let mut state = self.shared.caught_up(0..self.shared.ports.len());
         let changed = state.matrix.set(rules)?;
         state.close_shortcuts();
         for (from, to) in changed {
@@ -228,9 +251,9 @@ impl Switch {
 
     /// The rule and the counters of a link; of one that does not exist, the defaults.
     pub fn link(&self, link: Link) -> (LinkRule, LinkStats) {
-        let mut state = self.shared.lock();
-        let (rule, mut stats) = state.matrix.get(link);
         let ports = (port_number(link.from), port_number(link.to));
+        let mut state = self.shared.caught_up([ports.0]);
+        let (rule, mut stats) = state.matrix.get(link);
         match state.shortcut.as_mut().map_or(Ok(0), |shortcut| shortcut.passed(ports)) {
             Ok(passed) => stats.passed += passed,
             Err(error) => tracing::warn!("the kernel does not tell about the link {link:?}: {error}"),
@@ -248,9 +271,8 @@ impl Switch {
 
 impl Drop for Switch {
     fn drop(&mut self) {
-        let one = 1u64.to_ne_bytes();
-        // SAFETY: the buffer is valid for its length.
-        unsafe { libc::write(self.stop.as_raw_fd(), one.as_ptr().cast(), one.len()) };
+        self.shared.lock().is_stopping = true;
+        self.shared.ring();
         if let Some(thread) = self.thread.take() {
             let _ = thread.join();
         }
@@ -258,12 +280,11 @@ impl Drop for Switch {
 }
 
 /// The switch's thread: until told to stop, takes frames up and passes them on.
-fn forward(stop: &OwnedFd, shared: &Shared) {
+fn forward(shared: &Shared) {
     let ports = &shared.ports;
     let readable = |fd| libc::pollfd { fd, events: libc::POLLIN, revents: 0 };
     let mut fds: Vec<libc::pollfd> = ports.iter().map(|port| readable(port.as_raw_fd())).collect();
-    fds.push(readable(stop.as_raw_fd()));
-    let mut buffer = vec![0; FRAME_MAX];
+    fds.push(readable(shared.bell.as_raw_fd()));
     loop {
         let timeout = release(shared);
         let timeout = timeout.map(|timeout| libc::timespec {
@@ -277,11 +298,15 @@ fn forward(stop: &OwnedFd, shared: &Shared) {
             continue;
         }
         if fds[ports.len()].revents != 0 {
-            return;
+            // Reading silences the bell.
+            let _ = (&shared.bell).read(&mut [0; 8]);
+            if shared.lock().is_stopping {
+                return;
+            }
         }
-        for (number, port) in ports.iter().enumerate() {
-            if fds[number].revents != 0 {
-                drain(number, port, &mut buffer, shared);
+        for (number, port) in fds[..ports.len()].iter().enumerate() {
+            if port.revents != 0 {
+                drain(shared, &mut shared.lock(), number, BATCH);
             }
         }
     }
@@ -301,11 +326,13 @@ fn send_due(shared: &Shared, state: &mut State) {
     }
 }
 
-fn drain(number: usize, port: &Port, buffer: &mut [u8], shared: &Shared) {
-    for _ in 0..BATCH {
-        let Some(length) = port.receive(buffer) else { break };
+/// Judges the frames that wait at a port, up to `most`.
+fn drain(shared: &Shared, state: &mut State, number: usize, most: usize) {
+    let Some(port) = shared.ports.get(number) else { return };
+    let mut buffer = std::mem::take(&mut state.buffer);
+    for _ in 0..most {
+        let Some(length) = port.receive(&mut buffer) else { break };
         let Some(frame) = Frame::parse(number, &buffer[..length]) else { continue };
-        let mut state = shared.lock();
         let now = Instant::now();
         let State { matrix, random, .. } = &mut *state;
         match decide(&frame, matrix, now, random) {
@@ -329,10 +356,11 @@ fn drain(number: usize, port: &Port, buffer: &mut [u8], shared: &Shared) {
                     matrix.count_corrupted(frame.from, to);
                 }
                 let note = if changed { Note::Corrupt } else { Note::None };
-                send_shaped(shared, &mut state, &frame, going, (&buffer[..length], note));
+                send_shaped(shared, state, &frame, going, (&buffer[..length], note));
             }
         }
     }
+    state.buffer = buffer;
 }
 
 /// Sends a frame over a bad line: now or later, once or twice.
