@@ -12,10 +12,18 @@ use crate::suite::{Behaviour, ClaimedEvent, When};
 
 /// Two clocks of a host differ by less than one part in so many.
 const SLEW: u64 = 1000;
+/// These steps let the nodes go on. A node may react before the end of such a step is recorded.
+const RELEASING: [&str; 3] = ["heal", "release", "resume"];
 
 pub(super) fn judge(claim: &Behaviour, recorded: &RecordedRun) -> Result<Verdict, String> {
     let mut window = super::window(&claim.part, recorded)?;
     if claim.when == When::Occurs {
+        if let Some(label) = &claim.part.after {
+            let step = super::labelled(label, recorded)?;
+            if RELEASING.iter().any(|verb| step.step.starts_with(verb)) {
+                window.from = step.from;
+            }
+        }
         // Traces go by a clock that nobody corrects, steps by one that the host may be slowing down or speeding up just now.
         (window.from, window.to) = (window.from - window.from / SLEW, window.to + window.to / SLEW);
     }
@@ -240,6 +248,20 @@ mod tests {
             judge(&claim(When::Occurs, ClaimedEvent::Truncates), &run),
             Ok(Verdict::Violated(_))
         ));
+    }
+
+    #[test]
+    fn a_reaction_to_a_healing_may_come_before_the_end_of_that_step() {
+        let holds = |step: &str, when| {
+            let line = serde_json::json!({ "from": 2, "t": 4, "line": 1, "step": step, "label": "x", "seen": "", "came": "done" });
+            let mut run = recorded(&LINES, EndRecord::Complete);
+            run.steps.push(serde_json::from_value(line).unwrap());
+            let mut claim = claim(when, ClaimedEvent::Follows);
+            claim.part.after = Some("x".to_owned());
+            matches!(judge(&claim, &run), Ok(Verdict::Holds(_)))
+        };
+        assert!(holds("heal: all", When::Occurs) && holds("heal: all", When::Never));
+        assert!(!holds("wait: converged()", When::Occurs));
     }
 
     #[test]
