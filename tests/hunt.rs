@@ -66,3 +66,18 @@ fn the_nodes_and_the_run_go_by_one_faster_clock() {
             .unwrap();
     assert!(record["moments"]["campaign"].as_u64() >= Some(1), "{record}");
 }
+
+#[test]
+fn an_episode_ends_when_a_node_ends_by_itself() {
+    let folder = tempfile::tempdir().unwrap();
+    let steps = "{ steps: [wait: snapshot, wait: commit, power-failure: { target: all, limit: none, for: 20ms }], repeat: 20 }";
+    suite(folder.path(), "rules: { snapshot: 10, log_keep: 0, snapshot_write: tmp_rename }", steps);
+    let done =
+        finish(raftcheck(&["hunt", "s.yaml", "--jobs", "1", "--for", "60s"]).current_dir(folder.path()));
+    if done.stderr.contains("/dev/fuse") {
+        return println!("NOT TESTED: {}", done.stderr);
+    }
+    done.exits(1).prints("nodes-stay-up");
+    let runs = support::run_dirs(&folder.path().join("raftcheck-runs"));
+    assert_eq!(support::json(&runs.last().unwrap().join("run.json"))["end"], "interrupted");
+}

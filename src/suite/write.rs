@@ -161,7 +161,8 @@ fn word(text: &str) -> String {
 }
 
 fn map(entries: impl IntoIterator<Item = String>) -> String {
-    format!("{{ {} }}", entries.into_iter().collect::<Vec<_>>().join(", "))
+    let entries = entries.into_iter().collect::<Vec<_>>().join(", ");
+    if entries.is_empty() { "{}".to_owned() } else { format!("{{ {entries} }}") }
 }
 
 fn list(items: impl Iterator<Item = String>) -> String {

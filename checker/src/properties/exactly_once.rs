@@ -86,8 +86,10 @@ fn repeated(
         *count += 1;
         let Some(calls) = appends.get(&(key, item)) else { continue };
         if *count > calls.len() {
-            let summary =
-                format!("{item} stands {count} times in {key}, and was appended {} times", calls.len());
+            let summary = format!(
+                "{item} stands {count} times in {key}, and was appended {}",
+                crate::verdict::counted(calls.len() as u64, "times")
+            );
             let mut shown = vec![read];
             shown.extend(calls.iter().take(3));
             return Some(sessions.violated(summary, &shown));

@@ -127,7 +127,7 @@ fn missing_element<'h>(updates: &[Call<'h>], reads: &[Call<'h>]) -> Result<Loss<
     let mut gone = gone.filter_map(|call| Some((*call, *reads.iter().find(|read| call.ret < read.call)?)));
     Ok(gone.next().map(|(gone, read)| {
         let item = gone.puts().map(Value::to_string).unwrap_or_default();
-        let why = format!("{item} of {gone} is gone: the final read {read} does not show it");
+        let why = format!("{item} of {gone} is gone: the final read ({read}) does not show it");
         (vec![gone, read], Contradiction { calls: vec![0, 1], why })
     }))
 }

@@ -71,7 +71,7 @@ pub(super) struct Args {
 /// The options of all three commands.
 #[derive(Clone, Debug, clap::Args)]
 struct Common {
-    /// How many runs go on side by side. By default one for each core, and three with the bundled node
+    /// How many runs go on side by side. By default each core gets one, or three with the bundled node
     #[arg(long, value_parser = super::jobs)]
     jobs: Option<usize>,
     /// Where run directories go

@@ -228,19 +228,19 @@ fn over_time(text: &mut String, page: &Page) {
     }
     text.push_str("<section><h2>Over time</h2>\n");
     text.push_str(&figure);
-    text.push_str("<p class=\"legend\"><span class=\"key fill-ok\"></span>answered <span class=\"key fill-failed\"></span>failed \
-                   <span class=\"key fill-unknown\"></span>unknown");
-    if !page.picture.lines {
-        text.push_str(" <span class=\"key line-median\"></span>median latency <span class=\"key line-p99\"></span>99th percentile");
-    }
-    if !page.timeline.gaps.is_empty() {
-        text.push_str(" <span class=\"key fill-gap\"></span>nothing answered");
-    }
-    if !page.picture.bands.is_empty() {
-        text.push_str(" <span class=\"key fill-band\"></span>fault");
-    }
-    if page.picture.marks.iter().any(|mark| mark.kind == "leader") {
-        text.push_str(" <span class=\"key triangle\"></span>new leader");
+    text.push_str("<p class=\"legend\">");
+    let keys = [
+        ("fill-ok", "answered", true),
+        ("fill-failed", "failed", true),
+        ("fill-unknown", "unknown", true),
+        ("line-median", "median latency", !page.picture.lines),
+        ("line-p99", "99th percentile", !page.picture.lines),
+        ("fill-gap", "nothing answered", !page.timeline.gaps.is_empty()),
+        ("fill-band", "fault", !page.picture.bands.is_empty()),
+        ("triangle", "new leader", page.picture.marks.iter().any(|mark| mark.kind == "leader")),
+    ];
+    for (class, words, _) in keys.iter().filter(|(.., is_drawn)| *is_drawn) {
+        text.push_str(&format!("<span><span class=\"key {class}\"></span>{words}</span> "));
     }
     text.push_str("</p></section>\n");
 }

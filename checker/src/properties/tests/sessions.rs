@@ -190,7 +190,7 @@ fn a_client_sees_what_it_wrote() {
 fn an_update_counts_once() {
     let twice = "1 append k 5 10-20 ?
                  2 r k [5,5] 30-40 +";
-    assert_violated(&on("exactly-once", twice), "5 stands 2 times in k, and was appended 1 times");
+    assert_violated(&on("exactly-once", twice), "5 stands 2 times in k, and was appended 1 time");
     assert_holds(&on("exactly-once", "1 append k 5 10-20 ?\n3 append k 5 10-20 +\n2 r k [5,5] 30-40 +"));
     assert_violated(
         &on("exactly-once", "1 append k 5 10-20 +\n3 append k 5 11-12 -\n2 r k [5,5] 30-40 +"),
