@@ -107,10 +107,19 @@ impl Shrinker<'_> {
             self.simplify(&mut suite, changes, share)?;
         }
         let is_complete = !self.is_late();
-        let rate = self.raise(&mut suite, GOOD_RATE)?;
+        let mut rate = self.raise(&mut suite, GOOD_RATE)?;
         let mut without = Vec::new();
-        for (number, used) in simpler::faults(&suite).into_iter().enumerate() {
-            without.push((write::fault(used), self.measure(&simpler::without(&suite, number..number + 1))?));
+        while let Some(fault) = simpler::faults(&suite).get(without.len()).map(|used| write::fault(used)) {
+            let smaller = simpler::without(&suite, without.len()..without.len() + 1);
+            let left = self.measure(&smaller)?;
+            // The other changes may have made a fault needless.
+            if is_complete && left.share() >= GOOD_RATE {
+                suite = smaller;
+                rate = self.measure(&suite)?;
+                without.clear();
+            } else {
+                without.push((fault, left));
+            }
         }
         Ok(Some(Shrunk { suite, rate, without, is_complete }))
     }
