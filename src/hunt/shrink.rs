@@ -91,7 +91,7 @@ impl Shrinker<'_> {
             (self.tell)(format!(
                 "it fails in {rate} runs only, so a step was luck: once more, with more runs"
             ));
-            suite = whole;
+            suite = whole.clone();
             self.drop_faults(&mut suite, share, 5)?;
             rate = self.measure(&suite)?;
         }
@@ -106,8 +106,13 @@ impl Shrinker<'_> {
         ] {
             self.simplify(&mut suite, changes, share)?;
         }
-        let is_complete = !self.is_late();
+        let mut is_complete = !self.is_late();
         let mut rate = self.raise(&mut suite, GOOD_RATE)?;
+        if rate.failed == 0 && !interrupt::interrupted() {
+            (self.tell)("the smaller suite does not fail any more, so the first one stays".to_owned());
+            (suite, is_complete) = (whole, false);
+            rate = self.measure(&suite)?;
+        }
         let mut without = Vec::new();
         while let Some(fault) = simpler::faults(&suite).get(without.len()).map(|used| write::fault(used)) {
             let smaller = simpler::without(&suite, without.len()..without.len() + 1);

@@ -125,6 +125,25 @@ fn shrinking_leaves_the_faults_that_matter() {
     assert_eq!([0.5, 0.2].map(clean_runs_to_refuse), [11, 29]);
 }
 
+/// Every suite fails in the short trials of the search. In a measurement of 20 runs, only suites with a fault do.
+struct Luck;
+
+impl Trials for Luck {
+    fn rate(&self, suite: &Suite, runs: u32, _: &(dyn Fn(&Rate) -> bool + Sync)) -> Result<Rate, String> {
+        let fails = runs != 20 || !simpler::faults(suite).is_empty();
+        Ok(Rate { runs, failed: if fails { runs } else { 0 }, ..Rate::default() })
+    }
+}
+
+#[test]
+fn shrinking_never_ends_with_a_suite_that_failed_by_luck() {
+    let deadline = Instant::now() + Duration::from_secs(3600);
+    let shrinker = Shrinker { trials: &Luck, runs: 20, deadline, tell: &drop };
+    let suite = with_steps(&subject("raftkv", &[]), "pause").unwrap();
+    let shrunk = shrinker.shrink(suite, "linearizable").unwrap().unwrap();
+    assert_eq!((shrunk.rate.failed, shrunk.without.len(), shrunk.is_complete), (20, 1, false));
+}
+
 #[test]
 fn a_moment_is_unreached_only_if_no_part_reached_it() {
     let part = |part, install| Summary {

@@ -1,4 +1,4 @@
-# Nearly only reads, while every disk takes 20 ms to sync.
+# Nearly only reads, while every disk takes 60 ms to sync and a message takes 5 ms.
 # What must be seen: a read through the log waits for the disks of a majority; the others do not.
 version: 1
 name: read-throughput
@@ -29,7 +29,9 @@ workload: { kind: register, clients: 8, rate: 300/s, keys: 64, mix: { read: 19, 
 warm-up: 300ms
 steps:
   - wait: leader() != none
-  - fault: { disk-slow: { target: all, sync: 20ms } }
+  - fault: { network: { target: all, links: nodes, delay: 5ms } }
+    label: far
+  - fault: { disk-slow: { target: all, sync: 60ms } }
     label: slow
   - wait: elapsed(slow) >= 2s
 checks: [linearizable]

@@ -25,7 +25,8 @@ system:
   use: raftkv
   nodes: 3
   data: memory
-  rules: { preset: paper, election_timer: manual, noop_on_election: false }
+  # The comparison of hashes would stop the diverged node before a client sees the damage.
+  rules: { preset: paper, election_timer: manual, noop_on_election: false, periodic_hash_check: off }
 steps:
   - campaign: n1
   - wait: role(n1) = leader@1
