@@ -70,8 +70,10 @@ fn the_nodes_and_the_run_go_by_one_faster_clock() {
 #[test]
 fn an_episode_ends_when_a_node_ends_by_itself() {
     let folder = tempfile::tempdir().unwrap();
-    let steps = "{ steps: [wait: snapshot, wait: commit, power-failure: { target: all, limit: none, for: 20ms }], repeat: 20 }";
-    suite(folder.path(), "rules: { snapshot: 10, log_keep: 0, snapshot_write: tmp_rename }", steps);
+    let long = include_str!("../suites/found/nodes-stay-up-260277.yaml")
+        .replace("duration: 1s400ms", "duration: 50s")
+        .replace("repeat: 4", "repeat: 100");
+    fs::write(folder.path().join("s.yaml"), long).unwrap();
     let done =
         finish(raftcheck(&["hunt", "s.yaml", "--jobs", "1", "--for", "60s"]).current_dir(folder.path()));
     if done.stderr.contains("/dev/fuse") {

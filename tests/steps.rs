@@ -221,7 +221,8 @@ fn an_order_that_nobody_can_carry_out_yet_begins_and_ends_later() {
     passes(
         "",
         ", membership: single",
-        "  - isolate: n1
+        "  - wait: commit(n1) >= 1
+  - isolate: n1
   - begin: { remove-member: { at: n1, node: n3 }, as: x }
   - wait: config(n1) = {n1, n2} and pending(x)
   - begin: { remove-member: { at: n1, node: n2 }, as: y }

@@ -60,7 +60,8 @@ matrix:
     rules: { rpc_checksum: on }
     expect: safe
   - cell: not-checked
-    rules: { rpc_checksum: off }
+    # The comparison of hashes would stop the diverged node in the middle of the story.
+    rules: { rpc_checksum: off, periodic_hash_check: off }
     # Nodes that took garbage for entries may never agree again.
     finish: as-is
     checks: [linearizable, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]

@@ -33,8 +33,8 @@ steps:
   - wait: role(n1) = leader@1
   - put: { at: n1, key: k, value: 0, expect: ok }
   - wait: log(n2) = [1] and log(n3) = [1]
-  # n3 will never see it: one message vanishes.
-  - drop-messages: { type: append-entries, from: n1, to: n3, index: 2, count: 1 }
+  # n3 will never see it.
+  - drop-messages: { type: append-entries, from: n1, to: n3, index: 2 }
     label: lost
   - hold-fsync: n1
   - begin: { put: { at: n1, key: k, value: 1 }, as: a }
@@ -44,6 +44,7 @@ steps:
     else: []
   # The command that was on its way is lost at n1.
   - power-loss: n1
+  - release-messages: lost
   - cut: n1 <-> n2
   - start: n1
   - assert: log(n1) = [1]

@@ -56,6 +56,7 @@ steps:
   # No client writes during the upgrade. Old and new nodes would already differ in their tables of sessions.
   - wait: converged()
   - call: ${{ versions }}
+  - wait: converged() and match(n1, n2) = last_index(n1) and match(n1, n3) = last_index(n1)
   # The answer to the client is lost with the leader, and it asks the next one.
   - crash-at: { node: n1, point: after_apply_before_reply }
   - begin: { append: { at: n1, key: list, value: 2, retries: by-hand }, as: w }

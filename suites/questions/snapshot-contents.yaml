@@ -59,9 +59,12 @@ procedures:
   # The command was applied, its answer lost, and n3 knows it from its snapshot alone.
   sessions:
     steps:
+      # So the entry is committed with n2, which leads next.
+      - cut: n1 <-> n3
       - crash-at: { node: n1, point: after_apply_before_reply }
       - begin: { append: { at: n1, key: list, value: 2, retries: by-hand }, as: w }
       - wait: exited(n1) and unanswered(w)
+      - heal: n1 <-> n3
       - campaign: n2
       - wait: role(n2) = leader@2
       - append: { at: n2, key: list, value: 3, expect: ok }

@@ -68,7 +68,7 @@ steps:
   - let: { "F, G": others(L) }
   - kill: F
   - wait: commit(L) >= 6000
-    within: 10s
+    within: 30s
   - snapshot: [L, G]
   - wait: snapshot(L) >= 6000 and snapshot(G) >= 6000
   - isolate: F

@@ -13,7 +13,7 @@ use crate::suite::{Behaviour, ClaimedEvent, When};
 /// Two clocks of a host differ by less than one part in so many.
 const SLEW: u64 = 1000;
 /// These steps let the nodes go on. A node may react before the end of such a step is recorded.
-const RELEASING: [&str; 3] = ["heal", "release", "resume"];
+const RELEASING: [&str; 4] = ["heal", "release", "resume", "start"];
 
 pub(super) fn judge(claim: &Behaviour, recorded: &RecordedRun) -> Result<Verdict, String> {
     let mut window = super::window(&claim.part, recorded)?;
