@@ -54,14 +54,19 @@ steps:
       # Each node answers reads from its own copy.
       - get: { at: n2, key: page }
       - get: { at: n3, key: page }
+      # A node may end on a damaged message. The next try must know that.
+      - for-each: { F: others(n1) }
+        do:
+          - wait: exited(F) or applied(F) = commit(n1)
+            within: 1s
+            else: []
 checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
 matrix:
   - cell: checked
     rules: { rpc_checksum: on }
     expect: safe
   - cell: not-checked
-    # The comparison of hashes would stop the diverged node in the middle of the story.
-    rules: { rpc_checksum: off, periodic_hash_check: off }
+    rules: { rpc_checksum: off }
     # Nodes that took garbage for entries may never agree again.
     finish: as-is
     checks: [linearizable, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
