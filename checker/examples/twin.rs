@@ -18,7 +18,7 @@ use checker::linearizability::twin::{self, TwinReport};
 /// Histories of a model before it is the next one's turn.
 const SLICE: u64 = 100_000;
 
-/// What one model has come to.
+/// The results of one model so far.
 struct Progress {
     specification: Specification,
     total: TwinReport,

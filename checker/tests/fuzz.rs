@@ -82,8 +82,7 @@ fn of_numbers() -> String {
     TRANSACTIONS.replace(" x ", " 1 ").replace(" y ", " 2 ")
 }
 
-/// Honest inputs of a target: a byte that says how, and the text.
-/// What histories seldom hold.
+/// Forms that are rare in histories.
 const STRANGE: &str = r#"{:process "a", :type :invoke, :f :write, :value #{\( \a}, :time -5, :final? true}
 {:process "a", :type :ok, :f :write, :value #:b{:a #"x\"y", :c #inst "2024"}, :error #<X y>, :index 3}
 {:process :watcher, :type :info, :f :note, :value ^:a [1.50 1/2 #'a/b ##Inf]}

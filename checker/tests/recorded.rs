@@ -111,7 +111,7 @@ fn what_a_queue_that_was_found_empty_had_lost_is_counted() {
     assert!(!holds(&judge_lines(&bag(9), Specification::UnorderedQueue)));
 }
 
-/// What a drain left it does not say, as in Jepsen's `total-queue`; a dequeue that found nothing does.
+/// A drain does not prove that the queue is empty, as in Jepsen's `total-queue`. A dequeue that found nothing does prove it.
 #[test]
 fn a_drain_does_not_say_that_nothing_is_left() {
     let lost = |end: &str| format!("0 :invoke :enqueue 1\n0 :ok :enqueue 1\n0 :invoke {end}\n0 :ok {end}");

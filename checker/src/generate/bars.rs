@@ -161,7 +161,7 @@ fn key_value() -> History {
     })
 }
 
-/// What a course asks of its students' stores: get, put and append of texts, here with CAS and deletes, all on one key.
+/// A typical course assignment for a store: get, put and append of texts. This history adds CAS and deletes, all on one key.
 fn texts() -> History {
     served(25, 1, |key, state, n, below| {
         let value = Value::Text(format!("{n}.").into());

@@ -5,7 +5,7 @@ use crate::history::{Key, Op, ProcessId, Reply, Value};
 /// A call that was invoked.
 pub(super) struct InvokedCall {
     pub(super) op: Op,
-    /// What it answered, once it took effect.
+    /// The reply to the call, once the call took effect.
     pub(super) reply: Option<Reply>,
     /// Whether its outcome will be unknown.
     pub(super) doomed: bool,

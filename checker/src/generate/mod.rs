@@ -365,7 +365,7 @@ impl<'s> Simulation<'s> {
             (Specification::Kv, 4) => Op::Delete { key },
             (Specification::CasRegister | Specification::Kv, 2 | 5) => {
                 let expected = match &self.clients[client].seen {
-                    // What a client saw last is a guess that often is right.
+                    // The last value that the client saw is often a correct guess.
                     Some((seen_key, seen)) if *seen_key == key => seen.clone(),
                     _ => self.store.peek(&key),
                 };

@@ -39,7 +39,7 @@ pub(super) fn pair_of(reads: bool, x: &Value, y: &Value) -> Value {
     Value::List(vec![step("x", x), step("y", y)])
 }
 
-/// What a read of two registers answers.
+/// The answer to a read of two registers.
 pub(super) fn pair_seen(x: &Value, y: &Value) -> Value {
     let step = |register: &str, value: &Value| {
         Value::List(vec![Value::Text("r".into()), Value::Text(register.into()), value.clone()])
@@ -70,7 +70,7 @@ impl ModelStore {
         &mut self.cells[at]
     }
 
-    /// What a read would see.
+    /// The value that a read would see.
     pub(super) fn peek(&mut self, key: &Key) -> Value {
         match self.cell(key) {
             Cell::Scalar(value) => value.clone(),

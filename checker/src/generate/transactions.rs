@@ -49,7 +49,7 @@ enum Step {
 /// A transaction that has not ended.
 struct Open {
     steps: Vec<Step>,
-    /// What its reads saw, one after the other, once it took effect.
+    /// The lists that its reads saw, in order, once the transaction took effect.
     seen: Option<Vec<Vec<u64>>>,
     unknown: bool,
 }

@@ -6,7 +6,7 @@
 use super::{Op, Outcome, Reply, Value};
 
 impl Value {
-    /// What it holds beside itself, in bytes.
+    /// The heap memory that this value owns, in bytes.
     pub(super) fn heap_bytes(&self) -> usize {
         match self {
             Value::Nil | Value::Int(_) => 0,
@@ -26,7 +26,7 @@ impl Value {
 }
 
 impl Op {
-    /// What it holds beside itself and its key, in bytes.
+    /// The heap memory that this operation owns, in bytes. Its key is not counted.
     pub(super) fn heap_bytes(&self) -> usize {
         match self {
             Op::Read { .. } | Op::Delete { .. } | Op::Members { .. } => 0,
@@ -38,7 +38,7 @@ impl Op {
 }
 
 impl Outcome {
-    /// What it holds beside itself, in bytes.
+    /// The heap memory that this outcome owns, in bytes.
     pub(super) fn heap_bytes(&self) -> usize {
         match self {
             Outcome::Ok(Reply::Value(value) | Reply::Mismatch(Some(value))) => value.heap_bytes(),

@@ -18,15 +18,15 @@ pub enum Op {
     /// Write one register blindly.
     Write {
         key: Key,
-        /// What it holds afterwards.
+        /// The value of the key after the write.
         value: Value,
     },
     /// Write `new` if the register holds `expected`.
     Cas {
         key: Key,
-        /// What it must hold before.
+        /// The value that the key must hold before the CAS.
         expected: Value,
-        /// What it holds afterwards.
+        /// The value of the key after the CAS.
         new: Value,
     },
     /// Remove the key.
@@ -52,7 +52,7 @@ pub enum Op {
         key: Key,
         /// The name of the function.
         function: Arc<str>,
-        /// What it was called with; [`Value::Nil`] if with nothing.
+        /// The argument of the call; [`Value::Nil`] if there is none.
         argument: Value,
     },
 }
@@ -62,7 +62,7 @@ pub enum Op {
 pub enum Reply {
     /// The call took effect and has nothing to say (write, append, add, delete, a CAS that swapped).
     Done,
-    /// What a read saw.
+    /// The value that a read saw.
     Value(Value),
     /// A CAS found another value than the expected one; that value where the system tells it.
     Mismatch(Option<Value>),

@@ -125,7 +125,7 @@ impl Recording {
         self.rows.iter_mut().flat_map(|row| [&mut row.invoked_at, &mut row.completed_at])
     }
 
-    /// What was asked: one entry, or one for many operations that ask the same.
+    /// The requests. Several operations with the same request may share one entry.
     pub(super) fn ops_mut(&mut self) -> &mut [Op] {
         &mut self.ops
     }
@@ -135,7 +135,7 @@ impl Recording {
         &mut self.outcomes
     }
 
-    /// What each operation asked and how it ended. A value that was read belongs to one operation only.
+    /// The request and the outcome of each operation. A value that was read belongs to one operation only.
     pub(super) fn ends_mut(&mut self) -> impl Iterator<Item = (&Op, &mut Outcome)> {
         let (ops, outcomes) = (&self.ops, &mut self.outcomes);
         let ended = self.rows.iter().filter(|row| row.outcome != NONE);
@@ -222,7 +222,7 @@ pub struct Recorder {
     /// The one that most of them share.
     done: Option<u32>,
     nodes: FxHashMap<Box<str>, u32>,
-    /// What the values of the recording hold beside themselves, in bytes.
+    /// The heap memory that the values of the recording own, in bytes.
     heap: usize,
 }
 
@@ -321,7 +321,7 @@ impl Recorder {
         (row != NONE).then_some(Busy { number, row })
     }
 
-    /// What such a call asks.
+    /// The request of this open call.
     pub(super) fn asked(&self, call: Busy) -> &Op {
         &self.recording.ops[self.recording.rows[call.row as usize].op as usize]
     }

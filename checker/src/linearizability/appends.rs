@@ -70,6 +70,6 @@ pub(super) fn decide(calls: &[Call<'_>], budget: &Budget<'_>) -> SearchResult {
 pub(super) fn explain(calls: &[Call<'_>], budget: &Budget<'_>) -> Option<Contradiction> {
     let words = Spelling::of(calls).ok()?.words(calls, ToldStates::Certain);
     let found = register::explain(&words.calls(calls), budget)?;
-    // What is left of the register may rest on what others saw of the key.
+    // The remaining calls of the register may depend on states of the key that other calls saw.
     Some(shrink::sharpen(calls, words.of_the_key(calls, found), &Kind::List, budget))
 }

@@ -47,7 +47,7 @@ impl<'h> Call<'h> {
         self.op.is_read() || matches!(self.reply, Some(Reply::Mismatch(_)))
     }
 
-    /// What it puts there, if it takes effect: a value, an element.
+    /// The value or element that the call stores, if it takes effect.
     pub(crate) fn puts(&self) -> Option<&'h Value> {
         const NIL: &Value = &Value::Nil;
         match self.op {

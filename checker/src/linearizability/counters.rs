@@ -77,7 +77,7 @@ impl<'c, 'h> Counter<'c, 'h> {
         let read = &self.calls[at];
         let mut picked = vec![at];
         let mut sum = 0;
-        // Whatever may have been subtracted belongs to the proof; of what was added as much as it takes.
+        // The proof includes every subtraction that may have happened. It includes only as many additions as it needs.
         for &(add, by) in self.adds.iter().filter(|&&(add, by)| by < 0 && self.calls[add].call <= read.ret) {
             picked.push(add);
             sum += by;
@@ -218,7 +218,7 @@ impl Sums {
     }
 }
 
-/// What has happened so far, and what may.
+/// The calls that have taken effect so far, and the open calls that still may.
 struct Lazy {
     /// Open adds, the one that returns first on top. Some have happened already.
     open: BinaryHeap<Reverse<(u32, usize)>>,

@@ -152,12 +152,12 @@ impl Facts {
         Facts { saw, put, registers, makers, initial }
     }
 
-    /// What this call saw, or needs.
+    /// The versions that this call saw, or needs.
     pub(super) fn saw(&self, at: usize) -> &[Version] {
         self.saw.of(at)
     }
 
-    /// What this call put, or puts if it happens.
+    /// The versions that this call put, or puts if it takes effect.
     pub(super) fn put(&self, at: usize) -> &[Version] {
         self.put.of(at)
     }
@@ -167,7 +167,7 @@ impl Facts {
         &self.registers
     }
 
-    /// What each register holds before everything.
+    /// The initial version of each register.
     pub(super) fn initial(&self) -> &[Version] {
         &self.initial
     }
@@ -207,8 +207,8 @@ impl Facts {
         Some(ShortestCalls { calls: tight, rank, because })
     }
 
-    /// What is seen for a short time only can come and go at once, as soon as all who see it have begun; what is seen for long
-    /// has to wait until somebody returns who saw it. (The order of Gibbons & Korach's zones.)
+    /// A value that is seen only briefly can be put and replaced at once, as soon as all its readers have begun. A value that
+    /// is seen for a long time must wait until one of its readers returns. (This is the order of Gibbons & Korach's zones.)
     fn ranks(&self, calls: &[Call<'_>]) -> Vec<u32> {
         let mut latest: Vec<u32> = calls.iter().map(|call| call.call).collect();
         let mut certain: Vec<usize> = (0..calls.len()).filter(|&at| calls[at].ret != OPEN).collect();

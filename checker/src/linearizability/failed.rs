@@ -21,7 +21,7 @@ const NAMED: usize = 3;
 /// How often one trial may look at the budget.
 const LOOKS: u64 = 64;
 
-/// What failed calls have to do with a contradiction.
+/// The role of failed calls in a contradiction.
 pub(super) struct Suspects {
     /// Why these operations contradict each other.
     pub(super) why: String,
@@ -105,7 +105,7 @@ fn needed<'h>(
     budget: &Budget<'_>,
 ) -> Option<Suspects> {
     let core: Vec<Call<'h>> = found.calls.iter().map(|&at| calls[at]).collect();
-    // What values tell was looked at already; among values that repeat almost any failed call could explain something.
+    // Calls that are tied by values were already examined. If values repeat, almost any failed call could explain something.
     if against.judge(&core).ok()?.ties() == CallTies::Values {
         return None;
     }

@@ -18,7 +18,7 @@ pub(super) struct Foresight<'f> {
     wanted: Vec<u32>,
     /// By version: how many calls are still to put it, or may do so again.
     to_come: Vec<u32>,
-    /// What was there before each put of the calls that are placed.
+    /// For each put of the placed calls: the version that it replaced.
     before: Vec<Version>,
 }
 

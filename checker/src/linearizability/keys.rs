@@ -22,7 +22,7 @@ const WORTH_A_THREAD: usize = 20_000;
 /// How often the judgement of one key may look at the budget, round after round; after these, as often as it wants.
 const ROUNDS: [u64; 3] = [64, 64 * 16, 64 * 256];
 
-/// What is to be done.
+/// The keys to judge, with their model and budget.
 pub(super) struct KeyWork<'w, 'h> {
     keys: &'w [(&'h Key, Vec<Call<'h>>)],
     against: JudgedAgainst<'w>,

@@ -36,11 +36,11 @@ pub(super) trait Judge: Sync {
     /// Why calls that the search found violated are, where there is a better way to tell than to leave out what one can.
     fn explain(&self, calls: &[Call<'_>], budget: &Budget<'_>) -> Option<Contradiction>;
 
-    /// What tells which calls may be left out of a violation.
+    /// The ties between calls. They decide which calls may be left out of a violation.
     fn ties(&self) -> CallTies;
 }
 
-/// What ties calls to each other, so that none of them may be left out of a violation alone.
+/// The kind of tie between calls. A tied call must not be left out of a violation alone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum CallTies {
     /// The values that they put and saw, as in registers, lists and sets: what was put is there until it is replaced.
@@ -214,7 +214,7 @@ impl<M: Model> Judge for OfModel<'_, M> {
     }
 }
 
-/// What the keys of a history are judged against.
+/// The model against which the keys of a history are judged.
 #[derive(Clone, Copy)]
 pub(super) enum JudgedAgainst<'m> {
     /// Each against what its operations call for.
@@ -226,7 +226,7 @@ pub(super) enum JudgedAgainst<'m> {
 }
 
 impl<'m> JudgedAgainst<'m> {
-    /// What keys of this specification are judged against.
+    /// The model against which keys of this specification are judged.
     pub(super) fn of(specification: Specification) -> Self {
         Kind::of(specification).map_or(JudgedAgainst::Store, JudgedAgainst::Kind)
     }

@@ -116,7 +116,8 @@ fn backward(calls: &[Call<'_>], holds: &[Hold], early: usize, late: usize) -> Co
     Contradiction { calls: picked, why }
 }
 
-/// What each owner held; or that its own calls contradict each other; or that they are not covered.
+/// The periods in which each owner held the lock. `Err` if the calls of one owner contradict each other, or if the rule does
+/// not cover the calls.
 fn holds(calls: &[Call<'_>]) -> Result<Vec<Hold>, KeyResult> {
     let mut owners: BTreeMap<&Value, Vec<usize>> = BTreeMap::new();
     for (at, call) in calls.iter().enumerate() {
@@ -138,7 +139,7 @@ fn holds(calls: &[Call<'_>]) -> Result<Vec<Hold>, KeyResult> {
     Ok(holds)
 }
 
-/// What one owner held, whose calls follow each other.
+/// Collects the periods in which one owner held the lock. The calls of this owner follow each other.
 fn of_owner(calls: &[Call<'_>], own: &[usize], holds: &mut Vec<Hold>) -> Result<(), Contradiction> {
     let mut held: Option<usize> = None;
     let mut before: Option<Hold> = None;

@@ -74,7 +74,7 @@ pub enum FailedCas {
     Drop,
 }
 
-/// What one key turned out to be.
+/// The result for one key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum KeyResult {
     /// Linearizable, in this order (positions in the slice of calls; unknown calls that are left out had no effect).
@@ -242,7 +242,7 @@ fn check_keys<'h>(
     }
 }
 
-/// What one key turned out to be, before a violation is made small.
+/// The result for one key, before a violation is shrunk.
 enum Decision {
     Holds(Vec<usize>),
     /// Violated, as the exact rule says.

@@ -73,9 +73,9 @@ const NONE: u32 = u32::MAX;
 
 /// The values of one key by number. Each is looked at several times, and a number is cheaper to compare.
 struct Values {
-    /// What each call saw, and what it put.
+    /// For each call: the value that it saw, and the value that it put.
     of_calls: Vec<(u32, u32)>,
-    /// Who put each value.
+    /// The writers of each value.
     makers: Vec<ValueWriters>,
 }
 

@@ -41,7 +41,7 @@ pub(super) fn find(calls: &[Call<'_>], facts: &Facts, expired: &dyn Fn() -> bool
     None
 }
 
-/// What must come before what.
+/// The constraints on the order: which call must come before which.
 struct Order<'a> {
     facts: &'a Facts,
     members: &'a [usize],
@@ -77,7 +77,7 @@ impl<'a> Order<'a> {
         fresh
     }
 
-    /// What comes after what comes after something comes after it as well (Warshall).
+    /// Computes the transitive closure: if a is before b and b is before c, then a is before c (Warshall).
     fn close(&mut self) {
         for middle in 0..self.members.len() {
             let row = self.after[middle * self.words..(middle + 1) * self.words].to_vec();
@@ -123,7 +123,7 @@ impl<'a> Order<'a> {
                     }
                     self.has(maker, writer)
                 }
-                // What was there at first was there before all of them.
+                // The initial value comes before all writers.
                 None => true,
             };
             if is_later {

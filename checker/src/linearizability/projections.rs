@@ -14,7 +14,7 @@ use crate::history::{Key, Op, Reply, Value};
 use crate::model::{RegisterStep, steps};
 use crate::verdict::Budget;
 
-/// What the transactions do to one register.
+/// The operations of the transactions on one register.
 #[derive(Default)]
 struct Projection {
     /// The positions of the transactions.
@@ -71,16 +71,16 @@ fn of_one(calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
     }
 }
 
-/// What a transaction does to one register.
+/// The effect of a transaction on one register.
 #[derive(Clone, Copy, Default)]
 pub(super) struct ProjectedEffect<'h> {
-    /// What it found there.
+    /// The value that the transaction found in the register.
     pub(super) found: Option<&'h Value>,
-    /// What it left there.
+    /// The value that the transaction left in the register.
     pub(super) put: Option<&'h Value>,
 }
 
-/// What a call does to each register that it names. Or what there is to say of one that has no such meaning.
+/// The effect of a call on each register that it names. `Err` says why the call has no such effects.
 pub(super) fn effects<'h>(
     call: &Call<'h>,
 ) -> Result<BTreeMap<&'h Value, ProjectedEffect<'h>>, NotProjectable> {

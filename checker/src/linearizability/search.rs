@@ -21,7 +21,7 @@ use super::{Call, OPEN, witness};
 use crate::model::{Class, Model};
 use crate::verdict::{Budget, Cause};
 
-/// What the search came to.
+/// The result of the search.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum SearchResult {
     /// An order.
@@ -488,7 +488,7 @@ impl<M: Model> Search<'_, '_, '_, '_, M> {
                 return moves;
             }
         }
-        // What is tried first stands last; what is known to have happened before the unknown.
+        // The call to try first is last in the list. Calls that are known to have happened are tried before unknown calls.
         open.sort_by_key(|&call| std::cmp::Reverse(plan.rank[plan.done[call]]));
         // Of calls that are alike the one that returns first may as well be the first: the others can take its place later.
         let first =

@@ -1,12 +1,13 @@
 //! Makes a violation small: the fewest calls that still contradict each other.
 //!
-//! Invariant: every step keeps the proof. A call may be left out only if a history with it being linearizable implies
-//! that one without it is. What that allows depends on the model: see [`values`] and [`registers`] where values tell what a
-//! call can have seen, and [`parts`] elsewhere; calls that only look may always go. What completed after some instant may be taken as
-//! unknown. When the budget ends, the smallest set so far is the answer.
+//! Invariant: every step keeps the proof. A call may be left out only under this condition: if the history with the call is
+//! linearizable, then so is the history without it. The model decides which calls meet the condition. See [`values`] and
+//! [`registers`] for models whose values show which writes a call can have seen. See [`parts`] for other models. Read-only
+//! calls may always be left out. A call that completed after some instant may be treated as unknown. When the budget ends, the
+//! smallest set so far is the answer.
 //!
-//! What is left is minimal: nothing more can be left out this way without the contradiction going with it. That is meant of
-//! the calls as they were: what was forgotten of them on the way is remembered at the end, which may make others needless.
+//! The result is minimal: if one more call is left out in this way, the contradiction disappears. This is true of the original
+//! calls. Details that were forgotten during shrinking are restored at the end, which may make other calls unnecessary.
 
 pub(super) mod parts;
 mod registers;
@@ -101,13 +102,13 @@ pub(super) fn sharpen<'h>(
     }
     let why = match judge.rule(&calls_of(&core), budget) {
         KeyResult::Violated(Contradiction { why, .. }) => why,
-        // What is left is beyond the rule, and a contradiction anyway.
+        // The rule does not decide the remaining calls, but they are still a contradiction.
         _ => unordered(core.len()),
     };
     Contradiction { calls: core.iter().map(|k| k.position).collect(), why }
 }
 
-/// What there is to say of a contradiction that no rule knows.
+/// The explanation of a contradiction that no rule recognises.
 pub(super) fn unordered(operations: usize) -> String {
     format!("no possible order of these {operations} operations explains what they saw")
 }
@@ -117,7 +118,7 @@ pub(super) fn calls_of<'h>(kept: &[KeptCall<'h>]) -> Vec<Call<'h>> {
     kept.iter().map(|kept| kept.call).collect()
 }
 
-/// What may be left out of this range, and what goes with it, left out.
+/// Removes the calls of this range that may be left out, and the calls that are tied to them.
 pub(super) fn without<'h>(
     kept: &[KeptCall<'h>],
     judge: &dyn Judge,
@@ -213,7 +214,7 @@ fn shortest_prefix<'h>(
     }
 }
 
-/// What is known of the calls at this instant: those that begin later do not exist, those that return later are open.
+/// The calls as they are known at this instant. Calls that begin later do not exist. Calls that return later are open.
 pub(super) fn prefix<'h>(calls: &[Call<'h>], judge: &dyn Judge, until: u32) -> Vec<KeptCall<'h>> {
     cut_off(&keep_all(calls), judge, until)
 }

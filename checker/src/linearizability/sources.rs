@@ -13,7 +13,7 @@ use rustc_hash::FxHashMap;
 use super::{Call, OPEN, instants};
 use crate::history::{Op, Value};
 
-/// Who put a value, by the instant of the call.
+/// The writers of a value, sorted by the instant of the call.
 #[derive(Default)]
 pub(super) struct ValueWriters {
     /// Instant of the call; position of the one that returns last among those up to here. Most values of a history of unique
@@ -62,14 +62,14 @@ impl<V: Copy + PartialEq> LatestCall<V> {
     }
 }
 
-/// What was seen and cannot have been there, by the positions of calls.
+/// A value that was seen but cannot have been there. The fields are positions of calls.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Stale {
     /// It saw a value.
     reader: usize,
     /// The last that can have put it there, if anything can.
     maker: Option<usize>,
-    /// What left another value in between; nothing, if there was no value to be overwritten.
+    /// The call that left another value in between; `None` if there was no value to overwrite.
     change: Option<usize>,
 }
 
@@ -163,7 +163,7 @@ impl ValueWriters {
     }
 }
 
-/// What the register held just after a completed call of a known answer, where that is known.
+/// The value of the register just after a completed call with a known answer, if that value is known.
 pub(super) fn leaves<'h>(call: &Call<'h>) -> Option<&'h Value> {
     call.puts().or_else(|| call.observes())
 }
@@ -176,7 +176,7 @@ pub(super) fn by_return(calls: &[Call<'_>]) -> Vec<usize> {
     known
 }
 
-/// Who put each value.
+/// The writers of each value.
 fn makers<'h>(calls: &[Call<'h>]) -> FxHashMap<&'h Value, ValueWriters> {
     let mut by_call: Vec<usize> = (0..calls.len()).collect();
     by_call.sort_by_key(|&at| calls[at].call);

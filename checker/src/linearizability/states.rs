@@ -11,7 +11,7 @@ use rustc_hash::FxHashMap;
 use super::Call;
 use crate::model::Model;
 
-/// What a state takes beside its own bytes: its places in the tables.
+/// The memory that a state needs in addition to its own bytes: its entries in the tables.
 const PLACES: usize = 96;
 
 /// How many bytes in memory stand for one that a hash reads: trees are half full, and small values take the place of large.

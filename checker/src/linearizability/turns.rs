@@ -51,7 +51,7 @@ pub(super) fn judge(calls: &[Call<'_>]) -> KeyResult {
     KeyResult::Holds(mutex.order)
 }
 
-/// What has happened so far, and what may.
+/// The calls that have taken effect so far, and the open calls that still may.
 struct Lazy {
     /// By turn: open calls, the one that returns first on top. Some have happened already.
     open: [BinaryHeap<Reverse<(u32, usize)>>; 2],

@@ -21,7 +21,7 @@ use crate::verdict::Budget;
 const INITIAL: usize = 0;
 const NONE: usize = usize::MAX;
 
-/// What is known of one value.
+/// The known facts about one value.
 #[derive(Clone, Copy)]
 struct Known {
     producer: usize,
@@ -219,7 +219,7 @@ impl<'c, 'h> Values<'c, 'h> {
                 self.walk(self.id_of(value), at, &mut chained, &mut chains)?;
             }
         }
-        // What a CAS replaced was made by a CAS, and so on round: none of them can be the first.
+        // The remaining CAS calls form a cycle: each replaced a value that another one wrote. None of them can be the first.
         let happened = |at: &usize| {
             let call = &self.calls[*at];
             matches!(call.op, Op::Cas { .. })

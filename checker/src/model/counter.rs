@@ -6,9 +6,10 @@
 //! | `inc`, `increment`; `dec`, `decrement` | always | it is 1, or `n`, more or less |
 //! | `read` -> `v` | while it is `v` | - |
 //!
-//! All changes are an `add` of [`Op::Other`] once a history is read ([`Op::Add`] is that of a set). A `:fail` had no effect; an add of unknown outcome may count or not.
-//! What an add answers means nothing. This is stricter than Jepsen's `checker/counter`, which allows any value between the
-//! adds that ended and those that began: here one order must explain all reads.
+//! Once a history is read, all changes are an `add` of [`Op::Other`] ([`Op::Add`] is the add of a set). A `:fail` had no
+//! effect. An add with an unknown outcome may or may not count. The reply to an add is ignored. This model is stricter than
+//! Jepsen's `checker/counter`, which allows any value between the adds that ended and those that began. Here one order must
+//! explain all reads.
 
 use super::{Class, Model};
 use crate::history::formats::Specification;

@@ -21,7 +21,7 @@ use crate::history::{Op, Reply, Value};
 #[derive(Clone, Copy, Debug, Default)]
 pub struct FifoQueue;
 
-/// What an operation does to a queue.
+/// The effect of an operation on a queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Passing<'o> {
     /// It puts this.
@@ -67,7 +67,7 @@ impl<'o> Passing<'o> {
 }
 
 impl Model for FifoQueue {
-    /// What is in it, the first one first.
+    /// The elements of the queue, the oldest first.
     type State = VecDeque<Value>;
 
     fn initial(&self) -> VecDeque<Value> {

@@ -20,7 +20,7 @@ use crate::history::{Op, Reply, Value};
 #[derive(Clone, Copy, Debug, Default)]
 pub struct List;
 
-/// What a value holds one after the other: a scalar is the only one, nil is none.
+/// The pieces of a value, in order. A scalar is one piece. Nil has no pieces.
 pub(crate) fn pieces(value: &Value) -> &[Value] {
     match value {
         Value::Nil => &[],

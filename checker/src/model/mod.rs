@@ -61,7 +61,7 @@ pub enum Class {
 
 /// A sequential specification of one key.
 pub trait Model: Sync {
-    /// What the key holds.
+    /// The content of the key.
     type State: Clone + Eq + Hash;
 
     /// Before any operation.

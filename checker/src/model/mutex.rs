@@ -16,7 +16,7 @@ use crate::history::{Op, Reply};
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Mutex;
 
-/// What an operation on a lock wants.
+/// The purpose of an operation on a lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Turn {
     /// To have it.

@@ -27,7 +27,7 @@ pub(crate) fn owner(op: &Op) -> Option<&Value> {
 }
 
 impl Model for OwnerMutex {
-    /// Who holds it.
+    /// The owner that holds the lock.
     type State = Option<Value>;
 
     fn initial(&self) -> Option<Value> {

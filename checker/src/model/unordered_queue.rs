@@ -39,10 +39,11 @@ impl Batch {
 }
 
 impl Model for UnorderedQueue {
-    /// What an unknown dequeue took is left open until it matters: batches, the oldest first.
+    /// The elements in batches, the oldest first. The element that an unknown dequeue took stays undecided until it matters.
     ///
-    /// The unknown dequeues can be told apart from what is left exactly if no batch and those before it hold fewer
-    /// elements than unknown dequeues (Hall). Where they hold just as many, all of them are gone.
+    /// Take any batch together with all batches before it. They must hold at least as many elements as unknown dequeues.
+    /// Exactly then can each unknown dequeue have taken a different element (Hall). If they hold just as many, all these
+    /// elements are gone.
     type State = Vec<Batch>;
 
     fn initial(&self) -> Vec<Batch> {

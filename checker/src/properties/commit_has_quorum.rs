@@ -31,7 +31,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     judge_packed: judge,
 };
 
-/// What all nodes together say of acknowledgements.
+/// The acknowledgements that the traces of all nodes report.
 struct Acks {
     /// The furthest of a follower to a leader in a term, with its event.
     furthest: FxHashMap<(TracedNode, u64, TracedNode), (u64, usize)>,
@@ -85,7 +85,7 @@ fn acks(trace: &PackedTrace, budget: &Budget<'_>) -> Result<Acks, Cause> {
     walk.spent().map_or(Ok(acks), Err)
 }
 
-/// What follows from a commit without a majority; `None` if it had one.
+/// The verdict for a commit without a majority; `None` if the commit had a majority.
 fn missing(
     trace: &PackedTrace,
     acks: &Acks,
@@ -106,7 +106,7 @@ fn missing(
     }
     let everybody = latest.everybody();
     let who = trace.name(event.node);
-    // What a node without a whole trace acknowledged, nobody knows.
+    // If the trace of a node is incomplete, its acknowledgements are unknown.
     if trace.lacks_lines() || everybody.iter().any(|node| !acks.told[node.0 as usize]) {
         let reason = format!(
             "{who} committed index {} in term {}, and whether a majority had it stood in lines that are lost",

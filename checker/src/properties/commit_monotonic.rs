@@ -33,7 +33,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     // The highest commit since the node's start.
     let mut highest: FxHashMap<TracedNode, (u64, usize)> = FxHashMap::default();
-    // What each node applied first at each index.
+    // The first entry that each node applied at each index.
     let mut applied: Vec<ByIndex<Row>> = vec![ByIndex::default(); trace.nodes.len()];
     let mut examined = 0;
     let mut walk = Walk::new(trace, budget);

@@ -5,7 +5,7 @@
 
 use crate::trace::{ConfigState, PackedTrace, SnapshotState, Span, TraceEvent, TraceEventKind, TracedNode};
 
-/// Who counts: one set, or two of which both need a majority.
+/// The voters that count: one set, or two sets that each need a majority.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct VoterSets {
     /// Its place in the log; 0 for the one that the node started with.

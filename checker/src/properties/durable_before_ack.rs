@@ -34,7 +34,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
         let disk = &mut disks[event.node.0 as usize];
         let claimed = claimed(trace, &event);
         examined += u64::from(claimed.is_some());
-        // What was acknowledged in an earlier term than that of a removal may be told after it.
+        // An acknowledgement from an earlier term than a removal may appear in the trace after that removal.
         let judged = disk.known && event.term >= disk.removed_in;
         if let Some(index) = claimed.filter(|index| judged && *index > disk.durable) {
             let who = trace.name(event.node);
@@ -69,7 +69,7 @@ fn claimed(trace: &PackedTrace, event: &TraceEvent) -> Option<u64> {
     }
 }
 
-/// What a node has on its disk, as it says.
+/// The state of a node's disk, according to its trace.
 #[derive(Clone, Default)]
 struct Disk {
     durable: u64,

@@ -44,7 +44,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
         }
         let operation = sessions.operation(read);
         let found = match value {
-            // What was written as a whole may hold anything.
+            // A key that was overwritten as a whole may hold any value.
             _ if sessions.replaces(operation.op.key()) => None,
             Value::List(items) => repeated(&sessions, &appends, read, items),
             Value::Int(sum) => {

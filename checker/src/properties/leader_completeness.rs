@@ -84,7 +84,7 @@ struct Commit {
     position: usize,
 }
 
-/// What leaders committed, by index. Of several commits of one index the one in the lowest term is kept.
+/// The entries that leaders committed, by index. If an index was committed several times, the commit in the lowest term is kept.
 #[derive(Default)]
 struct Committed {
     commits: ByIndex<Commit>,
@@ -105,7 +105,8 @@ impl Committed {
             match event.what {
                 TraceEventKind::Boot(_) => leads.0 = None,
                 TraceEventKind::Role(TracedRole::Leader, _) => {
-                    // What it noted in a lower term stays as it is; in a higher one it was too high.
+                    // Commits that this node recorded in a lower term stay valid. Those of a higher term must be recorded again
+                    // with this term.
                     log.done = if event.term < leads.1 { 0 } else { log.done };
                     *leads = (Some(event.term), event.term);
                 }

@@ -58,7 +58,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     walk.holds(examined, "appended entries")
 }
 
-/// What is known of each index and term.
+/// The first known entry for each index and term.
 #[derive(Default)]
 struct Known {
     /// Of the term that was seen first at an index.
@@ -68,7 +68,7 @@ struct Known {
 }
 
 impl Known {
-    /// What is known of an entry, which is `new` if that is nothing.
+    /// The first known record of an entry. If there is none, `new` becomes that record.
     fn first(&mut self, trace: &PackedTrace, entry: TracedEntry, new: First) -> First {
         let usual = self.usual.get_or_set(entry.index, new);
         if trace.entry(usual.row).term == entry.term {

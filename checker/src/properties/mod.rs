@@ -51,11 +51,11 @@ use crate::verdict::{Budget, Cause, Verdict};
 /// The input of a property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PropertyInput {
-    /// What the clients saw.
+    /// The operations that the clients saw.
     History,
     /// That, and reads of every key after all faults were healed.
     HistoryAndFinalReads,
-    /// What the nodes wrote down.
+    /// The events that the nodes recorded.
     Trace,
 }
 

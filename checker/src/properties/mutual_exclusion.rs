@@ -42,7 +42,7 @@ struct Grant {
     at: usize,
 }
 
-/// What somebody did as the holder of a lock.
+/// A call that a client made while it held a lock.
 #[derive(Clone, Copy)]
 struct HolderCall {
     grant: Grant,
@@ -133,7 +133,7 @@ fn not_grown(sessions: &SessionIndex<'_>, before: Grant, grant: Grant) -> Verdic
     sessions.violated(summary, &[before.at, grant.at])
 }
 
-/// What holders did, by lock and key, in the order of the invocations.
+/// The calls of lock holders, by lock and key, in the order of the invocations.
 fn calls<'h>(sessions: &SessionIndex<'h>) -> FxHashMap<(&'h Key, &'h Key), Vec<HolderCall>> {
     let mut held: FxHashMap<ProcessId, Vec<(&'h Key, Grant)>> = FxHashMap::default();
     let mut calls: FxHashMap<(&'h Key, &'h Key), Vec<HolderCall>> = FxHashMap::default();

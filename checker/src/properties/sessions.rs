@@ -16,7 +16,7 @@ pub(super) struct SessionIndex<'h> {
     recording: &'h Recording,
     keys: FxHashMap<&'h Key, Updates<'h>>,
     budget: &'h Budget<'h>,
-    /// What is held for the keys, in bytes.
+    /// The memory used for the keys, in bytes.
     held: usize,
 }
 
@@ -50,7 +50,7 @@ impl Updates<'_> {
     }
 }
 
-/// What one update takes here: its value in a table that is half empty, and its place in the list.
+/// The memory for one update: its value in a half-empty table, and its entry in the list.
 const UPDATE: usize = 2 * size_of::<(&Value, u32)>() + size_of::<(u32, u32)>();
 
 /// Operations between two looks at the budget.
@@ -210,7 +210,7 @@ fn returned(recording: &Recording, at: u32) -> usize {
     recording.operation(at as usize).acknowledged().map_or(usize::MAX, |point| point.index)
 }
 
-/// What an answered read saw.
+/// The value that an answered read saw.
 pub(super) fn saw<'h>(operation: &Operation<'h>) -> Option<&'h Value> {
     match (operation.op.is_read(), operation.reply()) {
         (true, Some(Reply::Value(value))) => Some(value),
@@ -223,7 +223,7 @@ pub(super) fn changes(operation: &Operation<'_>) -> bool {
     matches!(operation.op, Op::Delete { .. }) || puts(operation).is_some()
 }
 
-/// What an update puts there, if it takes effect.
+/// The value that an update stores, if it takes effect.
 pub(super) fn puts<'h>(operation: &Operation<'h>) -> Option<&'h Value> {
     match operation.op {
         Op::Write { value, .. } | Op::Append { value, .. } | Op::Add { value, .. } => Some(value),

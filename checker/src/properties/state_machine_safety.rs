@@ -27,7 +27,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     judge_packed: judge,
 };
 
-/// What is known of the entry that was applied at an index.
+/// The known facts about the entry that was applied at an index.
 #[derive(Clone, Copy)]
 struct Applied {
     term: u64,

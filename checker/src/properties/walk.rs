@@ -14,7 +14,7 @@ pub(super) struct Walk<'t> {
     trace: &'t PackedTrace,
     events: Events<'t>,
     budget: &'t Budget<'t>,
-    /// What the property holds, in bytes.
+    /// The memory that the property uses, in bytes.
     held: usize,
     spent: Option<Cause>,
 }

@@ -6,7 +6,7 @@
 
 use super::{Boot, Commit, PackedTrace, Span, Trace, TraceEvent, TraceEventKind, TracedConfig};
 
-/// What a node told last.
+/// The last event of a node.
 #[derive(Clone, Copy)]
 struct Last {
     position: usize,

@@ -93,7 +93,7 @@ impl PackedLog {
         self.slots.observe(event.what, |span| trace.rows(span), |row| trace.entry(row).term);
     }
 
-    /// What is at this index.
+    /// The slot at this index.
     pub(crate) fn at(&self, index: u64) -> PackedSlot<Row> {
         self.slots.at(index)
     }
@@ -119,7 +119,7 @@ impl PackedLog {
     }
 }
 
-/// What is known of one index, as [`LogSlot`] for entries of any form.
+/// The known state of one index. It is like [`LogSlot`], but for entries of any form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PackedSlot<S> {
     Holds(S),
@@ -226,7 +226,7 @@ impl<S: Copy> Slots<S> {
     }
 
     fn boot(&mut self, boot: Boot, term: impl Fn(S) -> u64) {
-        // What a snapshot covers is there, also where the log after it is lost.
+        // The entries that a snapshot covers exist, even if the log after the snapshot is lost.
         let last = boot.last_index.max(boot.snapshot_index).min(PLACES);
         let agrees =
             last == 0 || (last == boot.last_index && self.term_at(last, term) == Some(boot.last_term));
@@ -247,7 +247,7 @@ impl<S: Copy> Slots<S> {
     /// it stay: the node says with a truncation if they do not.
     fn install(&mut self, index: u64, term: u64) {
         let at = index.min(PLACES) as usize;
-        // What is not known any more contradicts nothing, but for the term of the last entry.
+        // Forgotten entries cannot contradict anything. Only the term of the last entry still can.
         self.change(index.min(self.last_index() + 1));
         if self.slots.len() < at {
             self.slots.resize(at, None);

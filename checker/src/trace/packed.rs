@@ -28,12 +28,12 @@ pub struct PackedTrace {
     entries: Vec<TracedEntry>,
     lists: Vec<TracedNode>,
     known_lists: FxHashMap<Vec<TracedNode>, Span>,
-    /// What is told too seldom to be worth packing.
+    /// Events that are too rare to be worth packing.
     rare: Vec<TraceEventKind>,
     blocks: Vec<Block>,
     /// The bytes of all blocks but the last.
     closed: usize,
-    /// What can be expected of the next event.
+    /// The state from which the next event is predicted.
     state: State,
     len: usize,
 }
@@ -41,12 +41,12 @@ pub struct PackedTrace {
 /// Some events in a row.
 #[derive(Clone, Debug)]
 struct Block {
-    /// What could be expected of the first one.
+    /// The state from which the first event of the block was predicted.
     before: State,
     bytes: Vec<u8>,
 }
 
-/// What the next event is compared with.
+/// The state that the next event is compared with.
 #[derive(Clone, Debug, Default)]
 struct State {
     time: u64,
@@ -375,7 +375,7 @@ pub struct Events<'t> {
     trace: &'t PackedTrace,
     /// The number of the next block.
     block: usize,
-    /// What is left of the block before that one.
+    /// The unread bytes of the current block.
     bytes: &'t [u8],
     state: State,
     position: usize,

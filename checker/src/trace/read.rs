@@ -69,7 +69,7 @@ pub fn read_at_speed(
     })
 }
 
-/// What was read of one trace since the last time.
+/// The part of one trace that was read since the last time.
 struct Piece {
     events: Trace,
     failed: Option<TraceReadError>,
@@ -262,7 +262,7 @@ mod tests {
         read(2, texts.iter().map(source).collect(), &budget)
     }
 
-    /// What happened, with names in the place of numbers.
+    /// The events, with node names instead of numbers.
     fn told(trace: &PackedTrace) -> Vec<(u64, String, String)> {
         let to = |event: TraceEvent| match event.what {
             TraceEventKind::Vote(to) => trace.name(to).to_owned(),

@@ -103,7 +103,7 @@ pub(super) fn search(
             };
             let (any, mut best) = (!begun.is_empty(), None);
             let looked = shortest((transactions, versions), &shape, begun, limit, (watch, &mut best));
-            // What was found counts, also where the budget ended before there was a shorter one.
+            // A cycle that was found counts, even if the budget ended before a shorter one was found.
             if let Some(cycle) = best {
                 lengths.insert(goal, cycle.len());
                 let reads = cycle.iter().filter(|link| link.kind == DependencyKind::Rw).count();
@@ -198,7 +198,7 @@ fn shortest(
             }
             let before = orders.visited();
             if let Some(cycle) = orders.cycle(from, shape, limit) {
-                // Whatever closes a long way round is on it, and may well close a shorter one.
+                // The dependency that closes a long cycle lies on that cycle. It may also close a shorter one.
                 next.extend(cycle.iter().map(|link| link.from));
                 limit = cycle.len();
                 *best = Some(cycle);

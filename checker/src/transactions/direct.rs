@@ -71,8 +71,8 @@ pub(super) fn anomalies(
     Ok(disputed)
 }
 
-/// What was noticed of each element on the way through the reads: a table, because there may be hundreds of
-/// millions of looks.
+/// Marks for each element, set during the pass over the reads. They are a table, because there may be hundreds of millions of
+/// lookups.
 struct Marks {
     /// The last read that showed it, counted from 1.
     latest: Vec<u32>,
@@ -209,7 +209,7 @@ fn lost_update(
                 MicroOp::Read { seen: None, .. } => {}
                 MicroOp::Append(element) => {
                     let key = transactions.key_of(*element);
-                    // What it read after its own append says nothing of the version before.
+                    // A read after the transaction's own append says nothing about the version before.
                     let Some(read) = first.entry(key).or_insert(None).take() else { continue };
                     let version = (key, read.len(), read.last().copied());
                     if let Some(other) = updates.insert(version, number as u32) {

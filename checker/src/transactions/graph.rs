@@ -10,7 +10,7 @@ use super::watch::BudgetWatch;
 use super::{Element, Fate, MicroOp, Transactions};
 use crate::verdict::Cause;
 
-/// What a dependency follows from.
+/// The cause of a dependency.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum DependencyKind {
     /// The second appended after the first.
@@ -143,7 +143,7 @@ fn took_effect(transactions: &Transactions, versions: &Versions, number: u32) ->
     }
 }
 
-/// Who appended to a list what nobody read.
+/// The transactions that appended an element that nobody read.
 struct Unread {
     /// For each list, ascending.
     by: Vec<Vec<u32>>,
@@ -191,7 +191,7 @@ impl Unread {
     }
 }
 
-/// Who appended the element, unless that was rolled back.
+/// The transaction that appended the element, unless it was rolled back.
 fn writer(transactions: &Transactions, writers: &Writers, element: Element) -> Option<u32> {
     let number = writers.of_element(element)?.transaction;
     (transactions.list[number as usize].fate != Fate::Aborted).then_some(number)

@@ -64,7 +64,7 @@ pub enum MicroOp {
     Read {
         /// Its number in [`Transactions::keys`].
         key: u32,
-        /// What was seen; `None` where the transaction did not commit.
+        /// The elements that the read saw; `None` if the transaction did not commit.
         seen: Option<Box<[Element]>>,
     },
 }

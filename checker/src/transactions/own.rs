@@ -1,4 +1,4 @@
-//! What the steps of a single transaction contradict: each other.
+//! Finds steps of a single transaction that contradict each other.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -8,16 +8,16 @@ use super::explain::{called, element, list};
 use super::versions::Versions;
 use super::{Element, Fate, MicroOp, Transactions};
 
-/// What a transaction knows of a list from its own earlier steps.
+/// A transaction's knowledge of a list, from its own earlier steps.
 #[derive(Default)]
 pub(super) struct KnownList<'t> {
-    /// What it last read.
+    /// The list that it read last.
     read: Option<&'t [Element]>,
     /// The most that it read.
     longest: &'t [Element],
-    /// What it appended since the last read.
+    /// The elements that it appended since the last read.
     appended: Vec<Element>,
-    /// What it last appended, and where that stands in the longest list that anybody read.
+    /// The element that it appended last, and the position of that element in the longest list that anybody read.
     last: Option<(Element, Option<u32>)>,
 }
 

@@ -1,10 +1,11 @@
 //! Histories of transactions as Jepsen and elle-cli write them.
 //!
-//! EDN: `{:type :ok, :f :txn, :value [[:append 253 1] [:r 255 [3 4]]], :process 0, :time 17}`, one map after the other or
-//! all in one vector. JSON: the same with strings for keywords, one object a line or all in one array. Jepsen's `history.txt`:
-//! `0`, `:ok`, `:txn` and the steps between tabs.
-//! What is no client's is left out (see [`processes`](crate::history::processes)). A history can consist of completions alone, as
-//! in Elle's examples: then nobody knows when its transactions began, and time orders none of them.
+//! EDN: `{:type :ok, :f :txn, :value [[:append 253 1] [:r 255 [3 4]]], :process 0, :time 17}`, one map after the other or all
+//! in one vector. JSON: the same with strings for keywords, one object a line or all in one array. Jepsen's `history.txt`: `0`,
+//! `:ok`, `:txn` and the steps between tabs.
+//! Entries that belong to no client are left out (see [`processes`](crate::history::processes)). A history can consist of
+//! completions alone, as in Elle's examples. Then the start times of its transactions are unknown, and time orders none of
+//! them.
 
 mod detect;
 mod record;
@@ -89,7 +90,7 @@ pub fn read_from(
     Ok(reader.finish()?)
 }
 
-/// What helps where the transactions are on registers.
+/// The hint for transactions on registers.
 const OF_REGISTERS: &str = "; registers are judged with --model multi-register";
 
 /// Turns entries into transactions.
@@ -102,7 +103,7 @@ struct Builder {
     elements: FxHashMap<(u32, Value), Element>,
     /// The elements that are numbers, by list. One table a list: those that are in use fit into a cache.
     numbers: Vec<FxHashMap<i64, Element>>,
-    /// What was last read of each list: the next read begins in the same way.
+    /// The last read of each list. The next read begins with the same elements.
     latest_reads: Vec<Vec<(i64, Element)>>,
     open: FxHashMap<ProcessId, usize>,
     entries: usize,
@@ -110,7 +111,7 @@ struct Builder {
     processes: Processes,
     /// Whether there are completions alone.
     uncalled: bool,
-    /// What the transactions hold, in bytes.
+    /// The memory that the transactions use, in bytes.
     transactions_bytes: usize,
 }
 
@@ -145,7 +146,7 @@ impl Sink for Builder {
     fn take_brief(&mut self, brief: &Brief<'_>, place: TextPosition) -> Result<(), String> {
         match self.record(brief, place) {
             Some(()) => Ok(()),
-            // Whatever is special about it, or wrong.
+            // An unusual or wrong entry takes the general path.
             None => self.accept(&brief.entry(), place),
         }
     }

@@ -26,7 +26,7 @@ pub(super) struct Link {
     pub(super) key: u32,
 }
 
-/// What a cycle has to be like.
+/// The required form of a cycle.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Shape {
     /// The kind of its first dependency.
@@ -71,7 +71,7 @@ impl Line {
     }
 }
 
-/// What a step does with a list.
+/// The action of a step on a list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Act {
     Append,
@@ -127,7 +127,7 @@ fn add_updates(versions: &Versions, touches: &mut Vec<Touch>, first: usize) {
     }
 }
 
-/// Who touched a list.
+/// The transactions that appended to a list or read it.
 #[derive(Default)]
 struct List {
     appended: Line,
@@ -278,7 +278,7 @@ impl<'t> Orders<'t> {
             for (member, link) in next.drain(..) {
                 let second = usize::from(shape.reads == Reads::Apart && link.kind == DependencyKind::Rw);
                 let to = 2 * member as usize + second;
-                // What may go on with any dependency can do all that the other place can.
+                // A place that may continue with any dependency can reach everything that the other place can.
                 let known = |place: usize| self.came[place].search == self.search;
                 if known(to) || (second == 1 && known(to - 1)) {
                     continue;
@@ -317,7 +317,7 @@ impl<'t> Orders<'t> {
         }
     }
 
-    /// What comes directly after a place and was not looked at yet.
+    /// Collects the direct successors of a place that were not visited yet.
     fn follow(&mut self, place: usize, kinds: Kinds, next: &mut Vec<(u32, Link)>) {
         let from = self.members[place / 2];
         let transaction = &self.transactions.list[from as usize];
@@ -396,7 +396,7 @@ impl<'t> Orders<'t> {
 }
 
 impl Shape {
-    /// What may follow in a place.
+    /// The kinds of dependency that may follow a place.
     fn after(&self, second: usize) -> Kinds {
         match second {
             0 => self.others,

@@ -170,7 +170,7 @@ fn the_notations_of_elle_cli_say_the_same() {
     assert!(!looks_like(b"{:process 0 :type :invoke :f :append :value [1 2]}"));
 }
 
-/// What reads alone do not tell is told by what follows.
+/// If the reads alone do not show the kind of history, the later entries decide.
 #[test]
 fn lists_and_registers_are_told_apart_by_their_writes_or_by_what_was_read() {
     let reads = "{:process 0 :type :invoke :f :txn :value [[:r x nil] [:r y nil]]}\n";

@@ -54,7 +54,7 @@ impl Writers {
         Ok(Self(writers))
     }
 
-    /// Who appended it, if anybody did.
+    /// The append that wrote this element, if there is one.
     pub(super) fn of_element(&self, element: Element) -> Option<AppendSite> {
         Some(self.0[element.0 as usize]).filter(|writer| writer.transaction != NONE)
     }

@@ -54,7 +54,7 @@ impl Power {
     }
 }
 
-/// What to say where somebody saw the effect of a call that is recorded as failed.
+/// The hint for a call that is recorded as failed, although another call saw its effect.
 pub(crate) const PERHAPS_UNKNOWN: &str =
     "If that was a timeout or a lost connection, record it as unknown (:info): it may have taken effect";
 

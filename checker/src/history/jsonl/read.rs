@@ -103,7 +103,7 @@ impl JsonlReader {
         self.timed != Some(false)
     }
 
-    /// Who made the calls.
+    /// The processes that made the calls.
     pub(crate) fn into_processes(self) -> Processes {
         self.processes
     }

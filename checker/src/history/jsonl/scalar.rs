@@ -15,7 +15,7 @@ pub(super) fn present<'de, D: de::Deserializer<'de>, T: Deserialize<'de>>(
     T::deserialize(from).map(Some)
 }
 
-/// What a process or a key is called.
+/// The name of a process or a key.
 pub(super) enum JsonName<'a> {
     Number(i64),
     Text(Cow<'a, str>),
@@ -59,7 +59,7 @@ impl<'de> Visitor<'de> for NameVisitor {
 #[derive(Clone)]
 pub(super) struct JsonScalar(pub(super) Value);
 
-/// What a CAS found.
+/// The value that a CAS found.
 pub(super) enum CasFound {
     Told(JsonScalar),
     Untold,
@@ -126,7 +126,7 @@ impl<'de> Visitor<'de> for ValueVisitor {
     }
 }
 
-/// What JSON has no notation for stands in an object of one field: a word, a set, a map of which the keys are no texts.
+/// JSON has no notation for a word, a set, or a map whose keys are not texts. Each is written as an object with one field.
 pub(super) const WORD: &str = "$word";
 pub(super) const SET: &str = "$set";
 pub(super) const MAP: &str = "$map";

@@ -1,4 +1,4 @@
-//! What is written is read back; what is damaged is named.
+//! A written history reads back unchanged. Errors name the damaged part.
 
 use proptest::prelude::*;
 

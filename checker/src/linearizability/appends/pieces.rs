@@ -12,7 +12,7 @@ use crate::model::pieces;
 
 pub(super) const NIL: &Value = &Value::Nil;
 
-/// What a key holds: a text, or what stands in a list.
+/// The content of a key: a text, or the items of a list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum KeyContent<'h> {
     Text(&'h str),
@@ -28,7 +28,7 @@ impl<'h> KeyContent<'h> {
         }
     }
 
-    /// What stands here; nothing, if that would tear a letter apart.
+    /// The content in this range; `None` if the range would split a character.
     fn part(self, range: Range<usize>) -> Option<KeyContent<'h>> {
         match self {
             KeyContent::Text(text) => text.get(range).map(KeyContent::Text),
@@ -75,12 +75,12 @@ enum Way {
     No,
     Empty,
     Put,
-    /// What was appended last is so long.
+    /// It ends with an appended piece of this length.
     Appended(u32),
     Several,
 }
 
-/// What was put and appended, and what states can be made of it.
+/// The pieces that were put and appended, and the states that can be built from them.
 pub(super) struct Pieces<'h> {
     /// Whether keys hold texts; otherwise they hold lists.
     texts: bool,

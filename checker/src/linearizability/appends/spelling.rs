@@ -24,7 +24,7 @@ struct Seen<'h> {
     left: KeyContent<'h>,
     /// The name of the state before it.
     before: &'h Value,
-    /// Who saw it.
+    /// The position of the call that saw the append.
     by: usize,
 }
 
@@ -37,7 +37,7 @@ enum Name<'h> {
     None,
 }
 
-/// What the register is told of states that were perhaps never there.
+/// The assumptions that the register gets about states that may never have existed.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum ToldStates {
     /// That a refused CAS did not find them, whatever was before; and that no CAS of unknown outcome did. An order of this
@@ -207,7 +207,7 @@ fn disagree(calls: &[Call<'_>], (a, b): (usize, usize), append: Append<'_>) -> U
     Unclear::Contradiction(Contradiction { calls: vec![a, b, append.at], why })
 }
 
-/// What a register is told.
+/// The calls of the key, translated into operations on a register.
 pub(super) struct Words {
     /// By position of the call.
     acts: Vec<(Op, Option<Reply>)>,

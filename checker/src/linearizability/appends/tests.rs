@@ -104,7 +104,7 @@ fn numbered_pieces_need_no_search() {
     assert!(matches!(judge(&view(&owned), &unlimited()), KeyResult::Violated(_)));
 }
 
-/// What is appended twice, or can be read in two ways, is searched for an order.
+/// If a piece is appended twice, or a value can be split in two ways, the checker searches for an order.
 #[test]
 fn ambiguous_pieces_are_searched() {
     let twice = [append("a", 1, 2), append("a", 1, 3), put("aa", 4, 5), append("a", 4, 5)];

@@ -7,7 +7,7 @@ use super::configuration::OpenCalls;
 use super::plan::{CallEvent, RegisterEffect, SweepPlan};
 use super::slots::Slots;
 
-/// Who makes a value and who looks for it.
+/// The calls that write a value, and the calls that look for it.
 #[derive(Clone, Default)]
 pub(super) struct Traffic<const W: usize> {
     /// Completed reads and CAS that look for it and have not returned.
@@ -86,7 +86,7 @@ impl<'p, const W: usize> Board<'p, W> {
         }
     }
 
-    /// What the call in this slot does.
+    /// The effect of the call in this slot.
     pub(super) fn act(&self, slot: usize) -> RegisterEffect {
         // A slot is given to calls that do something.
         self.plan.acts[self.calls[slot]].unwrap_or(RegisterEffect::Write(0))
@@ -164,7 +164,7 @@ impl<'p, const W: usize> Board<'p, W> {
             (TimeDirection::Back, 0, RegisterEffect::Write(value)) => {
                 self.traffic[value as usize].written_by = None
             }
-            // What came last goes first.
+            // The call that was pushed last is removed first.
             (TimeDirection::Back, 0, RegisterEffect::Cas(from, to)) => {
                 self.traffic[to as usize].swapped_to_by.pop();
                 self.traffic[from as usize].swapped_from_by.pop();

@@ -49,7 +49,7 @@ use sweep::Sweep;
 pub(super) use window::cut;
 pub(super) use window::is_contradiction;
 
-/// What makes a pruning rule sound. Tests leave one out to see that it is needed.
+/// A condition that makes a pruning rule sound. Tests leave one out to show that it is needed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Condition {
     /// No write is absorbed while a refused CAS is still to find the state different from something.
@@ -69,7 +69,7 @@ enum Width {
     Beam(usize, Taste),
 }
 
-/// What makes a configuration promising.
+/// The criterion by which a configuration counts as promising.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Taste {
     /// Few unknown calls used.
@@ -78,7 +78,7 @@ enum Taste {
     FewWrites,
 }
 
-/// What the register holds before everything.
+/// The value of the register before the first call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum InitialValue {
     /// Its initial value.
@@ -111,7 +111,7 @@ enum Ended {
     Spent(Cause),
 }
 
-/// What came out.
+/// The result of the decision.
 pub(super) enum Decided<'h> {
     /// An order.
     Holds(Vec<usize>),
@@ -150,7 +150,7 @@ pub(super) fn decide<'h>(calls: &[Call<'h>], budget: &Budget<'_>) -> Option<Deci
     let mut last = None;
     for manner in relaxed.into_iter().chain([exact]) {
         last = match sweep_all(&plan, manner, InitialValue::Initially, budget) {
-            // What does not replay would be a mistake of ours: others shall decide then.
+            // An order that does not replay would be a bug in this code. In that case another method decides.
             (Ended::Arrived(order), _) if witness::replay(calls, &Register, &order) => {
                 Some(Decided::Holds(order))
             }

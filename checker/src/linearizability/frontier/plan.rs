@@ -17,7 +17,7 @@ const ANY: u32 = 1;
 /// A state that no call will ever look for.
 pub(super) const UNSEEN: u32 = u32::MAX;
 
-/// What a call does to the register, if it takes effect.
+/// The effect of a call on the register, if the call takes effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum RegisterEffect {
     /// It finds this value and leaves it.

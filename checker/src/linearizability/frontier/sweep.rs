@@ -21,7 +21,7 @@ const READY: usize = 4;
 /// ... and how many it extends on the way.
 const EXTENDED: usize = 16;
 
-/// Who takes effect.
+/// The call that takes effect.
 #[derive(Clone, Copy)]
 enum Actor {
     Slot(usize),
@@ -332,7 +332,7 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
         }
     }
 
-    /// What the open calls that have not taken effect wait for.
+    /// Finds the values that the open calls wait for. Only calls that have not taken effect count.
     fn find_needs(&self, from: &SearchState<W>, needs: &mut Needs) {
         needs.anything = !(self.board.refusals & !from.placed).is_empty();
         needs.values.clear();
@@ -352,7 +352,7 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
         }
     }
 
-    /// What follows if this act takes effect; `None` if that leads nowhere.
+    /// The state after this act takes effect; `None` if that state is a dead end.
     fn place(&mut self, from: &SearchState<W>, act: RegisterEffect, actor: Actor) -> Option<SearchState<W>> {
         let state = act.makes()?;
         let mut next = from.clone();

@@ -9,7 +9,7 @@ use crate::history::{Key, Op, Reply, Value};
 use crate::linearizability::tests::{Flavour, KEY, Owned, generate, histories, seed, unlimited, view};
 use crate::linearizability::{OPEN, brute};
 
-/// What the calls of [`crowded`] are.
+/// The kinds of calls that [`crowded`] generates.
 #[derive(Clone, Copy)]
 enum Mix {
     /// Reads, writes, CAS, unknown outcomes.

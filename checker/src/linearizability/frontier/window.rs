@@ -1,9 +1,9 @@
 //! A stretch of a history that is a contradiction by itself, whatever came before it.
 //!
-//! What happened before the stretch is forgotten: the register may hold anything at first, a call that was open at the
-//! edge may have taken effect outside, or not at all, and so may every unknown one, as often as is of use. Each of these
-//! only allows more. So if even then there is no way, there is none in the whole history; and the stretch is all that
-//! a reader has to look at.
+//! The history before the stretch is forgotten. The register may hold any value at first. A call that was open at the edge may
+//! have taken effect outside the stretch, or not at all. The same is true of every unknown call, which may be used as often as
+//! needed. Each of these assumptions only allows more orders. So if the stretch still has no order, the whole history has none.
+//! A reader then needs to look only at the stretch.
 
 use super::plan::{CallEvent, SweepPlan};
 use super::{Ended, InitialValue, Manner, Width, sweep_all};

@@ -194,8 +194,8 @@ impl<'c, 'h> Elements<'c, 'h> {
             }
             needed.extend(first.map(|b| (at, b)));
         }
-        // Who was put for certain earlier has no later deadline. So the first dequeue takes what was there first, and if that
-        // leaves something too late, so does every other choice.
+        // An element that was certainly put earlier does not have a later deadline. So the first dequeue takes the oldest
+        // element. If this choice takes some element too late, every other choice does too.
         needed.sort_by_key(|&(at, _)| self.known[at].put.ret);
         for (position, &(at, b)) in needed.iter().enumerate() {
             match self.unseen.get(position).map(|&unseen| ElementSide::of(self.calls, unseen)) {

@@ -54,7 +54,7 @@ pub(super) fn makers(calls: &[Call<'_>], mut picked: Vec<usize>) -> Vec<usize> {
     picked
 }
 
-/// What a call does to each register; nothing, if that makes no sense.
+/// The effect of a call on each register; empty if the call has no such effects.
 fn of<'h>(call: &Call<'h>) -> impl Iterator<Item = (&'h Value, ProjectedEffect<'h>)> {
     effects(call).into_iter().flatten()
 }

@@ -11,7 +11,7 @@ use crate::model::pieces;
 
 const NIL: &Value = &Value::Nil;
 
-/// What a call that puts this value puts there: the value, and what stands in it. Nothing is a nil.
+/// The parts that a call stores when it puts this value: the value itself and its pieces. An empty value also counts as nil.
 pub(super) fn parts(value: &Value) -> impl Iterator<Item = &Value> + Clone {
     let nothing = pieces(value).is_empty().then_some(NIL);
     std::iter::once(value).chain(pieces(value)).chain(nothing)

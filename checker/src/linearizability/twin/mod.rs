@@ -224,7 +224,7 @@ fn small<M: Model>(
         KeyResult::Violated(found) => {
             report.rule_violated += 1;
             assert!(!truth, "the rule says {found:?}: {}", about());
-            // What values tell is only shown after it was made whole.
+            // A proof that rests on values is completed before it is shown, so it is not checked here.
             if kind.ties() == CallTies::Parts {
                 assert_proof(calls, model, &found.calls, about);
             }
@@ -305,8 +305,8 @@ fn assert_proof<'h, M: Model>(
     small
 }
 
-/// Whatever may be left out of a proof (see [`shrink`]) must be needed by it: a call that only observes, a part, an update
-/// whose value nobody who is left can have seen.
+/// A proof must need every call that may be left out of it (see [`shrink`]). Such a call is a read-only call, a part, or an
+/// update whose value no remaining call can have seen.
 fn assert_minimal<M: Model>(small: &[Call<'_>], model: &M, judge: &dyn Judge, about: &dyn Fn() -> String) {
     let kept: Vec<KeptCall<'_>> =
         small.iter().enumerate().map(|(position, &call)| KeptCall { call, position }).collect();

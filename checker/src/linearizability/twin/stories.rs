@@ -9,7 +9,7 @@ use crate::model::{
     Register, UnorderedQueue, pieces,
 };
 
-/// What is the same for all calls of one history.
+/// The parameters that all calls of one history share.
 pub(super) struct StoryContext {
     /// Values are used once each.
     unique: bool,
@@ -58,14 +58,14 @@ pub(super) trait CallGenerator<T>: Model {
     /// A call by this process, the n-th of the history.
     fn call(&self, taste: T, process: u64, n: u64, about: &StoryContext, random: &mut Random) -> Op;
 
-    /// What it could answer in this state.
+    /// The replies that the operation could get in this state.
     fn answers(&self, state: &Self::State, op: &Op) -> Vec<Reply>;
 
-    /// What it could answer at all.
+    /// A random reply that the operation could get in some state.
     fn falsehood(&self, op: &Op, n: u64, random: &mut Random) -> Reply;
 }
 
-/// What histories are wanted.
+/// The kind of history to generate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Extent {
     /// So few calls that all orders can be tried, some with false answers.
@@ -233,7 +233,7 @@ impl CallGenerator<RegisterKind> for Register {
     }
 }
 
-/// What is done to a key to which is appended.
+/// The other operations on a key that receives appends.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Appends {
     /// Nothing else, and it is read as a list.

@@ -20,7 +20,7 @@ fn terms_never_fall() {
         // Only in memory, and nobody heard of it.
         "n1 0 boot boot=1\nn1 3 term\nn1 0 boot boot=2",
         "n1 0 boot boot=1\nn1 4 fsync index=3 hard_state=false\nn1 3 boot boot=2",
-        // What became durable is told late.
+        // The trace reports durable changes late.
         "n1 0 boot boot=1\nn1 4 term\nn1 3 vote to=n2\nn1 3 ack to=n2 index=1\nn1 4 boot boot=2",
         "n1 3 term\nn2 1 term",
     ] {
@@ -67,7 +67,7 @@ fn roles_change_as_in_figure_4() {
                 n1 5 role role=candidate
                 n1 5 role role=follower";
     assert_holds(&on_trace("role-transitions", fine));
-    // What came before the first line is not known.
+    // The role before the first line is unknown.
     assert_holds(&on_trace("role-transitions", "n1 3 role role=leader"));
 }
 
@@ -183,7 +183,7 @@ fn neighbours_in_the_log_share_a_node() {
                  n1 1 config index=2 members=n3,n4,n5 outgoing=n1,n2,n3 state=append
                  n1 1 config index=3 members=n3,n4,n5 state=append";
     assert_holds(&on_trace("quorum-overlap", joint));
-    // What was rolled back is no neighbour of what came instead.
+    // A configuration that was rolled back is not adjacent to the one that replaced it.
     let back = "n1 1 config index=1 members=n1,n2,n3,n4 state=append
                 n1 1 config index=2 members=n1,n2,n3,n4,n5 state=append
                 n1 2 config index=1 members=n1,n2,n3,n4 state=rollback

@@ -156,7 +156,7 @@ fn a_client_never_goes_back() {
                       2 r k 6 50-60 +
                       2 r k 5 70-80 +";
     assert_holds(&on("monotonic-reads", concurrent));
-    // What was concurrent in between does not hide the step back.
+    // A concurrent write in between does not hide the step back.
     let around = "1 w k 5 10-20 +
                   1 w k 6 30-40 +
                   4 w k 7 15-40 +

@@ -9,7 +9,7 @@ use super::*;
 use crate::trace::logs::{LogSlot, NodeLog};
 use crate::trace::{TraceEventKind, TracedEntry, TracedRole};
 
-/// Who leads without an entry that was committed in an earlier term: the position of the election, and the index.
+/// Finds a leader that lacks an entry committed in an earlier term. Returns the position of the election, and the index.
 fn twin(trace: &Trace) -> Option<(usize, u64)> {
     let mut committed: BTreeMap<u64, (TracedEntry, u64)> = BTreeMap::new();
     let mut logs = vec![NodeLog::default(); trace.nodes.len()];

@@ -25,7 +25,7 @@ pub fn looks_like(text: &[u8]) -> bool {
     matches!(signs.latest, Some(Sign::Lists | Sign::Reads))
 }
 
-/// What an entry, or a step, is a sign of.
+/// The kind of history that an entry or a step indicates.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Sign {
     /// Transactions on lists.

@@ -7,7 +7,7 @@ use super::super::anomaly::Time;
 use super::super::*;
 use super::orders::random;
 
-/// What a transaction depends on another for.
+/// The reason why one transaction depends on another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Reason {
     Ww,
