@@ -347,7 +347,7 @@ async fn paced(cli: &Cli, nodes: &Nodes, leader: SocketAddr, rate: u64) -> f64 {
     (after - cpu) / began.elapsed().as_secs_f64()
 }
 
-/// What the nodes use when nobody asks for anything, in percent of a core for each.
+/// The processor use of idle nodes, in percent of a core for each node.
 async fn idle(nodes: &Nodes) -> f64 {
     const TIME: Duration = Duration::from_secs(5);
     let cpu: f64 = cpu_times(nodes).iter().sum();

@@ -24,7 +24,7 @@ impl LeaseTime {
         })
     }
 
-    /// What it shows now. A clock that shows times before its own beginning is taken to show that.
+    /// The current reading of the clock. A time before the clock's own beginning counts as that beginning.
     pub(crate) fn now(self) -> Micros {
         let mut time = libc::timespec { tv_sec: 0, tv_nsec: 0 };
         // SAFETY: the pointer is to a live timespec, which is all that the call writes. It fails only for a clock that does not

@@ -53,7 +53,7 @@ pub enum DataDirError {
         path: PathBuf,
         /// Whose it is.
         found: Identity,
-        /// Who asks.
+        /// The identity of the node that wants to open the directory.
         wanted: Identity,
     },
     /// It has no contents, and nobody said that it should not.
@@ -65,7 +65,7 @@ pub enum DataDirError {
     Empty {
         /// The directory.
         path: PathBuf,
-        /// Who asks.
+        /// The node that wants to open the directory.
         node: NodeId,
     },
     /// A newer release has written it.
@@ -132,7 +132,7 @@ pub enum FirstStart {
     NotAnnounced,
 }
 
-/// What the file says. Release 0.1.0 knows the first three parts, and drops the others when it is started here.
+/// The content of the file. Release 0.1.0 knows the first three parts. It drops the others when it is started in this directory.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct Deed {
     #[serde(flatten)]
@@ -150,7 +150,7 @@ struct Deed {
     has_log: bool,
 }
 
-/// What every release finds in the file, whatever else newer ones write.
+/// The fields that every release finds in the file, even if newer releases add others.
 #[derive(Deserialize)]
 struct Head {
     format: u32,
@@ -168,7 +168,7 @@ fn drawn() -> String {
 #[derive(Debug)]
 pub struct DataDir {
     path: PathBuf,
-    /// What its file says; `None` if it was not asked.
+    /// The content of its file; `None` if the directory was only locked.
     deed: Option<Deed>,
     /// Holds the lock.
     _lock: File,
@@ -221,7 +221,7 @@ impl DataDir {
         }
         this.deed = Some(deed);
         match this.write_deed() {
-            // What was added to it can wait for the next start; whose it is cannot.
+            // Additions to the file can wait for the next start. The owner of a new directory must be written now.
             Err(error) if !is_new && error.is_for_lack_of_room() => tracing::warn!("{error}"),
             written => written?,
         }
@@ -434,7 +434,7 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let (path, mine) = (dir.path().join(IDENTITY), Identity::new(NodeId(1), "c"));
         let text = |path| fs::read_to_string(path).unwrap();
-        // What 0.1.0 has written.
+        // The file as release 0.1.0 wrote it.
         fs::write(&path, r#"{"format":1,"node":1,"cluster":"c","directory":"d0","standing":"voter"}"#)
             .unwrap();
         let mut opened = DataDir::open(dir.path(), &mine).unwrap();

@@ -112,7 +112,7 @@ pub fn http_request(bytes: &[u8]) {
         let Some(colon) = line.iter().position(|&byte| byte == b':') else { break };
         request = request.header(&line[..colon], &line[colon + 1..]);
     }
-    // What is no HTTP does not come so far.
+    // A request that is not valid HTTP never gets this far.
     if let Ok(request) = request.body(()) {
         http::understands(&request.into_parts().0, rest);
     }
@@ -155,7 +155,7 @@ impl Scratch {
 
 impl Drop for Scratch {
     fn drop(&mut self) {
-        // What is left over is in memory, and the name is not used again.
+        // Leftover files are only in memory, and the name is not used again.
         let _ = std::fs::remove_dir_all(&self.0);
     }
 }
@@ -280,7 +280,7 @@ impl Script<'_> {
         NodeId(u16::from(self.byte() % 6))
     }
 
-    /// What happens next in a cluster of `nodes`.
+    /// The next action in a cluster of `nodes`.
     fn act(&mut self, nodes: u16) -> Option<PoolAction> {
         if self.0.is_empty() {
             return None;

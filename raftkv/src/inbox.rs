@@ -23,7 +23,7 @@ use crate::snapshot::SnapshotResult;
 use crate::store::CommandReply;
 use crate::writer::WriteReport;
 
-/// What can happen to a node.
+/// An event that a node has to handle.
 #[derive(Debug)]
 pub(crate) enum NodeEvent {
     /// A peer's message arrived.
@@ -50,7 +50,7 @@ pub(crate) struct ClientCall {
     pub(crate) answer: oneshot::Sender<RequestResult>,
 }
 
-/// What a client asks.
+/// The request of a client.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum ClientRequest {
     /// A command through the log.

@@ -1,12 +1,12 @@
 //! Exactly-once writes: the result of the last command of each client session, as part of the replicated state.
 //!
-//! Invariant: under the correct rules everything here is decided from the log alone (index, session, sequence number, the
-//! log's time), so that all replicas that applied the same prefix hold the same sessions and answer a duplicate with the
-//! same *stored result*. Sessions end when they were not used for a while, and are bounded by count: the one that was used
-//! longest ago, in log order, goes first. Once any session has ended, a session that is not known may only begin with its
-//! first number; a later number is refused, because it may be a duplicate of a command whose result is forgotten.
-//! What it lacks on purpose: registration of sessions (their ids are the clients' choice), so the first command of a session
-//! that has ended is taken for a new one; and a clock of its own.
+//! Invariant: under the correct rules every decision here depends on the log alone (index, session, sequence number, the log's
+//! time). So all replicas that applied the same prefix hold the same sessions. They answer a duplicate with the same *stored
+//! result*. A session ends when it was not used for a while. The number of sessions is also limited: the least recently used
+//! one, in log order, ends first. Once any session has ended, an unknown session may begin only with its first number. A later
+//! number is refused, because it may be a duplicate of a command whose result is forgotten.
+//! Left out on purpose: a separate clock, and the registration of sessions (clients choose their ids). So the first command of
+//! an ended session is treated as a new command.
 //! Reference: section 6.3 of the Raft thesis.
 
 use std::collections::BTreeMap;
@@ -40,7 +40,7 @@ pub(crate) struct SessionUse {
     pub(crate) time_ms: u64,
 }
 
-/// What the sessions say of a command.
+/// The result of checking a command against the sessions.
 #[derive(Debug, PartialEq)]
 pub(crate) enum SessionCheck {
     /// It was not applied before.

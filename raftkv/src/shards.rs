@@ -41,7 +41,7 @@ fn part_of<Q: Hash + ?Sized>(key: &Q) -> usize {
 }
 
 impl<K: Eq + Hash + Clone, V: Clone> Shards<K, V> {
-    /// What a key is bound to.
+    /// The value of a key.
     pub(crate) fn get<Q: Eq + Hash + ?Sized>(&self, key: &Q) -> Option<&V>
     where
         K: Borrow<Q>,

@@ -11,9 +11,9 @@
 //! | the image of a state that is kept | `store::image::VERSION` | its fourth byte |
 //! | the messages between nodes | `peers::codec::PROTOCOL` | the first number of a connection |
 //!
-//! A change that an older release cannot read raises the number of its part, and that of the directory too: an older
+//! A change that an older release cannot read raises the number of its part, and the number of the directory too. An older
 //! release then refuses the directory before it touches anything.
-//! What it lacks on purpose: the migrations. Each reader knows the older formats of its own part.
+//! Left out on purpose: the migrations. Each reader knows the older formats of its own part.
 
 use std::fmt;
 

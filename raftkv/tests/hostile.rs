@@ -1,5 +1,4 @@
-//! Whatever other nodes say, in whatever order, under whatever rules: a node answers or ignores it and never
-//! panics.
+//! A node answers or ignores every message from other nodes, and never panics. This holds in any order and under any rules.
 
 use proptest::prelude::*;
 use raftkv::raft::control::{AdminCommand, MemberKind, MembershipChange, Poke, Timer};
@@ -21,7 +20,7 @@ fn node() -> impl Strategy<Value = NodeId> {
     prop_oneof![8 => (0_u16..6).prop_map(NodeId), 1 => Just(NodeId(u16::MAX))]
 }
 
-/// What no correct node would make: voters out of order, twice or none at all, witnesses that do not vote.
+/// Configurations that no correct node would make: voters out of order, duplicate voters, no voters, or witnesses that do not vote.
 fn configuration() -> impl Strategy<Value = Configuration> {
     let nodes = || proptest::collection::vec(node(), 0..4);
     (nodes(), nodes(), nodes(), nodes()).prop_map(|(voters, outgoing, learners, witnesses)| {

@@ -103,7 +103,7 @@ pub struct HeldAtPoint {
     pub key: Option<String>,
 }
 
-/// What a hit means.
+/// The effect of hitting a failpoint.
 enum Verdict {
     Pass,
     Crash,

@@ -17,7 +17,7 @@ macro_rules! points {
             /// All of them, in the order of the declaration.
             pub const ALL: &[Point] = &[$(Point::$variant),+];
 
-            /// What it is called on the command line, over HTTP and in `/status`.
+            /// The name of the point on the command line, over HTTP and in `/status`.
             pub fn name(self) -> &'static str {
                 match self {
                     $(Point::$variant => $name,)+

@@ -78,7 +78,7 @@ pub(crate) fn answering(applied: &[Entry], index: u64) -> Option<At> {
     armed(Point::AfterReplyBeforeCommitBroadcast).then(|| entry.into())
 }
 
-/// What the commands in a message to `to` are, if the point after its sending is armed.
+/// Collects the commands in a message to `to`, if the point after sending is armed.
 #[inline]
 pub(crate) fn sending(to: NodeId, message: &Message, commands: &mut Vec<At>) {
     if armed(Point::AfterSend)

@@ -1,8 +1,9 @@
 //! Where clients find the members, for the hint where the leader is and for carrying writes to it.
 //!
-//! Invariant: every node that may lead is in it, also a node that joined later: it holds the first members and everybody whom a
-//! configuration has named with an address since. A wrong address costs a client a detour, never an answer that is wrong.
-//! What it lacks on purpose: forgetting. Who was removed may still be named as the last known leader.
+//! Invariant: the book holds every node that may lead, including nodes that joined later. It holds the first members, and every
+//! node that a configuration has since named with an address. A wrong address costs a client a detour, but never causes a wrong
+//! answer.
+//! Left out on purpose: forgetting. A removed node may still be named as the last known leader.
 //! Reference: section 6.2 of the thesis on how clients find the leader.
 
 use std::collections::BTreeMap;

@@ -14,9 +14,9 @@
 //! | `PUT /control/failpoints` | `{"point":"mid_apply","action":"hold","skip":2,"index":7,"key":"x","to":"n2"}` | arm one |
 //! | `DELETE /control/failpoints[/{point}]` | | disarm and release one, or all |
 //!
-//! Invariant: an answer of `200` means that the order was carried out, or begun where the table of the core says so; `409`
-//! that nothing was done; `504` that nobody knows. A body is checked as a whole before anything is done.
-//! What it lacks on purpose: permissions. A node that was not started with `--control` refuses all of this.
+//! Invariant: `200` means that the order was carried out, or that it was begun if the table of the core says so. `409` means
+//! that nothing was done. `504` means that the outcome is unknown. The whole body is checked before anything is done.
+//! Left out on purpose: permissions. A node that was not started with `--control` refuses all these requests.
 
 use std::net::IpAddr;
 use std::time::Duration;
@@ -51,7 +51,7 @@ pub(super) enum AdminRequest {
     Arm(FailpointPlan),
     /// Disarm one, or all.
     Disarm(Option<Point>),
-    /// What is armed and who is held.
+    /// List the armed failpoints and the held threads.
     List,
     /// Something for the gate of the messages.
     Messages(gate::GateOrder),

@@ -1,9 +1,9 @@
-//! Writes that reach a node which does not lead: told where to go, or carried there.
+//! Writes that reach a node that does not lead. The node either redirects the client or forwards the write.
 //!
-//! Invariant: what is answered is what is known. A request that provably had no effect is sent again; one that may have had
-//! one is sent again only as the same command of the same session, which the state machine recognises. Otherwise the
-//! answer is that nobody knows. A forwarded request is not forwarded again.
-//! What it lacks on purpose: connections that are kept. This is a path for clients that know no better.
+//! Invariant: an answer states only known facts. A request that provably had no effect is sent again. A request that may have
+//! had an effect is sent again only as the same command of the same session, which the state machine recognises. Otherwise the
+//! answer is "unknown". A forwarded request is not forwarded again.
+//! Left out on purpose: persistent connections. This path is for simple clients.
 //! Reference: section 6.2 of the Raft thesis, which names both ways.
 
 use std::collections::hash_map::RandomState;
@@ -130,7 +130,7 @@ async fn superseded(inbox: &Inbox, asked: Option<NodeId>) {
     }
 }
 
-/// Who leads, as this node knows now.
+/// The current leader, as far as this node knows.
 async fn leader_now(inbox: &Inbox) -> Option<NodeId> {
     let (sender, receiver) = oneshot::channel();
     inbox.put(NodeEvent::Status(sender));

@@ -44,7 +44,7 @@ pub(super) fn carry_out(gate: &Gate, order: GateOrder) -> FullResponse {
     }
 }
 
-/// What the gate has and did.
+/// The state and the counters of the gate.
 pub(super) fn status(gate: &Gate) -> Json {
     let state = gate.state();
     let seen = |all: &[MessageSummary]| all.iter().map(message).collect::<Vec<_>>();

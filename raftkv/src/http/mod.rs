@@ -22,7 +22,7 @@
 //! | `GET /status` | the state of the node |
 //! | `/control/...` | see [`control`] |
 //!
-//! What it lacks on purpose: TLS, authentication, HTTP/2.
+//! Left out on purpose: TLS, authentication, HTTP/2.
 
 mod addresses;
 mod control;
@@ -54,7 +54,7 @@ pub const KEY_MAX: usize = 1024;
 /// limit of 1024 descriptors, so that clients cannot keep the node from opening its next segment.
 pub const CONNECTIONS_MAX: usize = 768;
 
-/// What the server knows of its node.
+/// The server's information about its node.
 #[derive(Clone, Debug)]
 pub(crate) struct HttpConfig {
     /// Where clients find the members.

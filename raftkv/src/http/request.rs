@@ -61,11 +61,11 @@ impl Refused {
     }
 }
 
-/// What a path and a method mean.
+/// The meaning of a path and a method.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum HttpRoute {
     Status,
-    /// What is after `/control/`.
+    /// The rest of the path after `/control/`.
     Control(String),
     Get(String, ReadShape),
     Write(String, WriteVerb),
@@ -80,7 +80,7 @@ pub(super) enum ReadShape {
     Set,
 }
 
-/// What a write does.
+/// The kind of a write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum WriteVerb {
     Put,
@@ -157,7 +157,7 @@ fn decode_key(encoded: &str) -> Result<String, Refused> {
     String::from_utf8(bytes).map_err(|_| Refused::bad("the key is not UTF-8"))
 }
 
-/// What a read asks of the node. `rule` is the mode that the rules in force prescribe.
+/// Builds the node's request for a read. `rule` is the mode that the current rules prescribe.
 pub(super) fn read(
     key: String,
     query: Option<&str>,
@@ -196,7 +196,7 @@ fn modes() -> String {
     ReadMode::values().join(", ")
 }
 
-/// What a write asks of the node.
+/// Builds the node's request for a write.
 pub(super) fn write(
     key: String,
     verb: WriteVerb,
@@ -236,7 +236,7 @@ pub(super) fn write(
     Ok(ClientRequest::Propose(Proposal { stamp_ms: wall_clock_ms(), session, command }.encode()))
 }
 
-/// What a write is beside what it writes.
+/// The options of a write, apart from its value.
 #[derive(Debug, Default, PartialEq, Eq)]
 struct Parameters {
     ttl_ms: Option<u64>,

@@ -1,7 +1,7 @@
 //! The arguments of a node, and the cluster that they describe.
 //!
-//! Invariant: arguments that contradict each other are refused before anything is opened or made.
-//! What it lacks on purpose: defaults of rules, which the presets have, and addresses of members that come later, which the log has.
+//! Invariant: arguments that contradict each other are refused before anything is opened or created.
+//! Left out on purpose: the defaults of rules, which are in the presets, and the addresses of later members, which are in the log.
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
@@ -89,7 +89,7 @@ fn milliseconds(text: &str) -> Result<u64, units::UnitError> {
 /// A member and its address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Member {
-    /// Who.
+    /// The id of the member.
     pub id: NodeId,
     /// Where.
     pub address: IpAddr,
@@ -112,7 +112,7 @@ pub(super) struct ClusterArgs {
     pub(super) members: BTreeMap<NodeId, SocketAddr>,
     /// This node's client address.
     pub(super) own: SocketAddr,
-    /// What a data directory is bound to: the name and the initial members.
+    /// The identity that a data directory is bound to: the cluster's name and the initial members.
     pub(super) identity: String,
 }
 
@@ -142,7 +142,7 @@ impl ClusterArgs {
         Ok(Self { members, own, identity: format!("{}/{}", args.cluster, names.join(",")) })
     }
 
-    /// What this node believes before it has a log. One that comes later believes nothing.
+    /// The configuration that this node assumes before it has a log. It is empty for a node that joins later.
     pub(super) fn first_members(&self, args: &Args) -> Configuration {
         if args.join {
             return Configuration::default();

@@ -244,7 +244,7 @@ impl Ready {
         };
         let (client_listener, peer_listener) = (listen(args.client_port)?, listen(args.peer_port)?);
         let client_address = client_listener.local_addr().map_err(io_error("look at the client port"))?;
-        // What is spawned here begins to run when the runtime does.
+        // Tasks that are spawned here begin to run when the runtime runs.
         let entered = runtime.enter();
         let (inbox, arrivals) = Inbox::new();
         let (jobs, jobs_received) = channel::<WriteJob>();
@@ -373,7 +373,7 @@ fn recovered_machine(
     }
 }
 
-/// What a node is made of.
+/// The parts of a node.
 struct Parts {
     raft: Raft,
     machine: Machine,

@@ -1,9 +1,9 @@
 //! Damage to the files of a stopped node.
 //!
-//! Invariants: the directory is locked while its files change; a named file lies inside the directory; what was drawn at
-//! random can be drawn again, from the seed in the line of proof. The file that says whose a directory is goes first and comes
+//! Invariants: the directory is locked while its files change. A named file lies inside the directory. Every random choice can
+//! be repeated from the seed in the line of proof. The file that names the owner of a directory is removed first and written
 //! last, so that no node starts on half a copy.
-//! What it lacks on purpose: any regard for what the files mean. The node has to notice.
+//! Left out on purpose: any knowledge of the meaning of the files. The node has to notice the damage.
 
 use std::fs::{self, File, OpenOptions};
 use std::io;

@@ -104,7 +104,7 @@ pub fn encode<T: Serialize>(value: &T, out: &mut Vec<u8>) {
     out[start..start + HEADER].copy_from_slice(&header);
 }
 
-/// What stands before a payload.
+/// The header that precedes a payload.
 pub(crate) fn header(payload: &[u8]) -> [u8; HEADER] {
     let mut header = [0; HEADER];
     header[..4].copy_from_slice(&(payload.len() as u32).to_le_bytes());

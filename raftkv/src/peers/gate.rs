@@ -11,7 +11,7 @@
 //! * Without rules it costs one relaxed load per message.
 //! * Messages that one order lets through arrive together, in the order in which they came, with none between them.
 //!
-//! What it lacks on purpose: links (cuts and bad lines are the network's own), and randomness that cannot be repeated.
+//! Left out on purpose: links (the network itself makes cuts and bad lines), and randomness that cannot be repeated.
 
 use std::collections::VecDeque;
 use std::fmt;
@@ -202,7 +202,7 @@ impl Armed {
     }
 }
 
-/// What becomes of one message.
+/// The decision about one message.
 enum Verdict {
     Pass,
     PassTwice,

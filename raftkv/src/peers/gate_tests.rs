@@ -50,7 +50,7 @@ fn what_is_held_comes_out_in_order_or_not_at_all() {
     assert_eq!((rounds(&arrived), gate.state().held.len()), (vec![], 6));
     assert_eq!(gate.order(GateOrder::Release(kinds(&[MessageType::Heartbeat]), Some(2))), Ok(2));
     assert_eq!(rounds(&arrived), [1, 2]);
-    // What was released can come again.
+    // A released message can be replayed.
     assert_eq!(gate.order(GateOrder::Replay(GateFilter::default(), Some(1))), Ok(1));
     assert_eq!(rounds(&arrived), [1]);
     assert_eq!(gate.order(GateOrder::Discard(GateFilter::default(), Some(1))), Ok(1));

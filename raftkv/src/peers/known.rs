@@ -11,8 +11,8 @@
 //!
 //! * A vote is for the process that asked for it, and the other one under its name does not count it (`raft::election`).
 //!
-//! What it cannot do: tell two copies apart that never speak to the same member, nor a copy that was started oftener than
-//! the original; from then on it is the original that is not listened to.
+//! Limits: this check cannot tell two copies apart if they never speak to the same member. It also cannot detect a copy that
+//! was started more often than the original. From then on the original is ignored instead of the copy.
 //! Reference: KIP-853 of Apache Kafka (directory ids of voters); section 4.4 of the thesis on identities.
 
 use std::collections::BTreeMap;
@@ -184,7 +184,7 @@ mod tests {
         let known = open(&Rules::default());
         assert_eq!(known.judge(n2, &at("a", 4, 11)), PeerAdmission::New);
         known.remember(n2, at("a", 4, 11)).unwrap();
-        // What follows holds after a restart of this node too.
+        // The following checks hold after a restart of this node too.
         let known = open(&Rules::default());
         assert_eq!(
             known.judge(n2, &at("a", 4, 11)),

@@ -175,7 +175,7 @@ impl Outbox {
     }
 }
 
-/// What waits for one peer.
+/// The messages that wait for one peer.
 #[derive(Debug, Default)]
 struct Queue {
     patience: QueueLimit,
@@ -255,7 +255,7 @@ impl Queue {
         self.lock().carrier.as_ref().is_some_and(|(known, _)| *known == address)
     }
 
-    /// What waits goes to this address by this task from now on, and no longer by the one before.
+    /// From now on this task sends the waiting messages to this address. The previous task is stopped.
     fn is_emptied_by(&self, address: SocketAddr, task: AbortHandle) {
         let mut waiting = self.lock();
         waiting.connected = Connected::No;

@@ -160,7 +160,7 @@ fn who_speaks_as_a_member_is_answered_although_nobody_has_told_of_it() {
     send_until_received(&away, 4, &at_new);
 }
 
-/// What a node says first.
+/// The first message that a node sends.
 fn hello(from: u16, to: u16, directory: &str) -> codec::Hello {
     codec::Hello {
         protocol: codec::PROTOCOL,

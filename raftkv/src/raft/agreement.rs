@@ -20,7 +20,7 @@ const STATES_MAX: usize = 4096;
 /// How often a leader asks.
 const INTERVAL_MS: u64 = 500;
 
-/// What this node knows of its own state and of others'.
+/// This node's knowledge of its own state and of the states of other nodes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Agreement {
     /// Index and hash, by index.

@@ -1,14 +1,15 @@
 //! How one configuration becomes another.
 //!
-//! Invariant: of two configurations that may both be in force somewhere, every two quorums meet, because a change goes
-//! through a configuration in which both sides must agree, or adds or removes one voter, and the next one begins only
-//! when this one is committed and the leader has committed in its own term. Majorities meet by that alone; a change after
-//! which quorums of fixed sizes would not is refused.
-//! What is still to be done is found by comparing the latest configuration with what was ordered, so a new leader has
-//! nothing to remember: it leaves a joint configuration no matter which leader entered it, and an order that its leader did not finish
-//! is given again.
-//! References: section 6 of the paper; chapter 4 of the thesis; Ongaro, "bug in single-server membership changes",
-//! raft-dev, July 2015.
+//! Invariant: if two configurations may both be in force somewhere, every quorum of one meets every quorum of the other. This
+//! holds for two reasons. First, a change either passes through a configuration in which both sides must agree, or adds or
+//! removes one voter. Second, the next change begins only when this one is committed and the leader has committed in its own
+//! term. For majorities that is enough. With quorums of fixed sizes, a change is refused if the quorums would not meet after
+//! it.
+//! The leader finds the remaining steps by comparing the latest configuration with the order. So a new leader has nothing to
+//! remember. It leaves a joint configuration no matter which leader entered it. An order that its leader did not finish is
+//! given again.
+//! References: section 6 of the paper; chapter 4 of the thesis; Ongaro, "bug in single-server membership changes", raft-dev,
+//! July 2015.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -57,7 +58,7 @@ struct Ongoing {
 pub(super) struct Changes(VecDeque<Ongoing>);
 
 impl Changes {
-    /// What a leader that gives up has to say about each of them.
+    /// The outcome that a leader reports for each ongoing change when it steps down.
     pub(super) fn abandoned(self) -> impl Iterator<Item = (RequestId, OrderOutcome)> {
         self.0.into_iter().map(|ongoing| {
             let outcome = match ongoing.index {
@@ -71,7 +72,7 @@ impl Changes {
     }
 }
 
-/// What comes next for an order.
+/// The next step of an order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Next {
     /// The latest configuration is what was ordered.
@@ -82,7 +83,7 @@ enum Next {
 }
 
 impl MembershipChange {
-    /// What `latest` becomes by it.
+    /// The configuration that results from applying this change to `latest`.
     fn applied_to(&self, latest: &Configuration) -> Configuration {
         match self {
             MembershipChange::Add { node, address, part } => {
@@ -138,7 +139,7 @@ impl Raft {
             return;
         }
         if let Some(leading) = &mut self.leading {
-            // What a learner has shown for an earlier order says nothing about what it can do now.
+            // The progress of a learner during an earlier order does not show that it can keep up now.
             leading.keeps_up.clear();
         }
         let mut ongoing = Ongoing { request, change, index: None, trials: BTreeMap::new() };

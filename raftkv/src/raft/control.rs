@@ -34,7 +34,7 @@ pub enum MembershipChange {
         node: NodeId,
         /// Where it is, for the transport.
         address: String,
-        /// What it is to be.
+        /// The role of the new member.
         part: MemberKind,
     },
     /// Make a learner a voter.
@@ -123,7 +123,7 @@ impl Raft {
         };
         let last_index = self.log.last_index();
         match poke {
-            // What is poked is what a broken leader could believe: there are no entries outside of its own log.
+            // A poke sets only values that a broken leader could believe. No entry exists outside of its own log.
             Poke::NextIndex(_, index) => progress.next_index = index.clamp(1, last_index + 1),
             Poke::MatchIndex(_, index) => progress.believe(index.min(last_index)),
         }

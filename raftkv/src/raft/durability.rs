@@ -26,7 +26,7 @@ struct InFlight {
     bytes: usize,
 }
 
-/// What the rules want to be on disk.
+/// The state that the rules require on disk.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct RequiredOnDisk {
     /// The term and vote that a crash must leave.
@@ -125,7 +125,7 @@ impl Durability {
         self.issued_index
     }
 
-    /// What has to be written so that the disk catches up with the memory, if anything.
+    /// The write that brings the disk up to date with the memory, if one is needed.
     pub(super) fn take(&mut self, now: Micros, wanted: RequiredOnDisk, log: &Log) -> Option<Persist> {
         let last_index = log.last_index();
         if wanted.entries == Entries::Kept {
@@ -228,7 +228,7 @@ impl Durability {
     }
 }
 
-/// What has to be there before something may be said.
+/// The state that must be on disk before a message may be sent.
 impl Raft {
     /// A write is handed out: says so, and to whom it matters.
     pub(super) fn announce(&mut self, persist: &Persist) {
@@ -240,7 +240,7 @@ impl Raft {
         }
     }
 
-    /// What a crash must leave.
+    /// The state that must survive a crash.
     pub(super) fn wanted_on_disk(&self) -> RequiredOnDisk {
         let term = match self.rules.storage.persist_term {
             // Correct rule: currentTerm is "persistent state on all servers" (figure 2). It is what fences off

@@ -29,7 +29,7 @@ impl Raft {
         }
         self.heard_leader(now, from);
         if self.disk_is_full() {
-            // What is not taken need not be acknowledged; the leader sends it again.
+            // Entries that are not accepted need no acknowledgement. The leader sends them again.
             return;
         }
         let trimmed = self.without_what_the_base_covers(append);
@@ -64,7 +64,7 @@ impl Raft {
         let base = self.log.base();
         let skip = base.index.checked_sub(append.prev_index).filter(|&skip| skip > 0)?;
         let (covered, new) = append.entries.split_at(append.entries.len().min(skip as usize));
-        // What the leader has at the base is compared if the message tells.
+        // If the message contains the leader's entry at the base, the term of that entry is compared.
         let told = covered.last().filter(|last| last.index == base.index).map_or(base.term, |last| last.term);
         Some(AppendEntries {
             prev_index: base.index,

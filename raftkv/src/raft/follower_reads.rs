@@ -36,7 +36,7 @@ struct Late {
     arrived: Micros,
 }
 
-/// What a node keeps of such reads.
+/// The state that a node keeps for such reads.
 #[derive(Clone, Debug)]
 pub(super) struct FollowerReads {
     next_tag: u64,
@@ -66,7 +66,7 @@ impl Raft {
         let shares = self.read_batch() == Toggle::On;
         let reads = &mut self.follower_reads;
         match reads.questions.back_mut() {
-            // What was asked already does not cover a read that arrived later.
+            // A question that was already sent does not cover a read that arrived later.
             Some(last) if shares && last.asked.is_none() && last.arrived == now => {
                 last.requests.push(request)
             }

@@ -48,7 +48,7 @@ pub(super) struct Sending {
     entries: Entries,
 }
 
-/// What becomes of a follower's entries while it is being sent a snapshot.
+/// The handling of a follower's entries while the follower is being sent a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Entries {
     /// They wait, because those before them are in the snapshot only.
@@ -295,7 +295,8 @@ impl Raft {
         // one part at a time and nothing else.
         let (taken, verification) = match self.rules.snapshot.snapshot_transfer {
             SnapshotTransfer::ChunkedVerified => {
-                // What an earlier leader sends no more, or this one has given up, must not come in between.
+                // Late parts must not interrupt the transfer. They may come from an earlier leader, or from a snapshot that
+                // this leader gave up.
                 let newer = (term, id.last.index) >= (receiving.term, receiving.id.last.index);
                 if receiving.id != id && newer {
                     receiving = fresh;

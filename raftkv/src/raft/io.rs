@@ -55,7 +55,7 @@ pub enum Input {
     Read {
         /// Returned with the answer.
         request: RequestId,
-        /// What the client asks for.
+        /// The kind of read that the client asks for.
         ask: ReadAsk,
     },
     /// Everything up to and including this [`Persist`] is as durable as it asked for.
@@ -68,7 +68,7 @@ pub enum Input {
     Order {
         /// Returned with the answer.
         request: RequestId,
-        /// What is to be done.
+        /// The order to carry out.
         order: AdminCommand,
     },
 }
@@ -172,7 +172,7 @@ impl Persist {
 pub enum Refusal {
     /// This node does not lead, or no longer does.
     NotLeader {
-        /// Who does, as far as it knows.
+        /// The leader, as far as this node knows.
         leader: Option<NodeId>,
     },
     /// It leads, but cannot take the request now (too much in flight, a transfer is under way).

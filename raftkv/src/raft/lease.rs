@@ -1,13 +1,13 @@
 //! Leases: answering reads without asking anybody.
 //!
 //! Invariant: while a leader holds a lease, no other leader can have been elected. The lease rests on the answers of a quorum
-//! to one round of heartbeats. Each of these followers had received its heartbeat after the round was sent, and from then on
-//! it elects nobody for the shortest election timeout of its own clock. So the lease ends that much later than the
-//! *sending*, on the leader's clock, less the factor by which the clocks may differ in speed.
-//! What a follower promised it keeps whatever happens: through a new term that it hears of and, because the promise
-//! is on no disk, for a while after every restart. Only the leader itself can release it, by handing over; then it gives the lease
-//! up first, for the rest of its term.
-//! Deliberately without time of its own: the driver hands in what the clock of the rule `lease_clock` shows.
+//! to one round of heartbeats. Each of these followers received its heartbeat after the round was sent. From then on it elects
+//! nobody for the shortest election timeout, measured on its own clock. So the lease lasts for that timeout from the *sending*,
+//! on the leader's clock. It is shortened by the factor by which the clocks may differ in speed.
+//! A follower always keeps its promise, even if it hears of a new term. The promise is not on disk, so the follower also keeps
+//! it for a while after every restart. Only the leader can release the promise, by handing over. The leader then first gives up
+//! the lease for the rest of its term.
+//! This module deliberately reads no clock: the driver passes in the reading of the clock that the rule `lease_clock` names.
 //! Reference: section 6.4.1 of the thesis; Gray and Cheriton, "Leases", 1989.
 
 use std::collections::VecDeque;
@@ -20,10 +20,10 @@ use super::trace::Role;
 /// So many rounds without an answer are remembered.
 const ROUNDS_MAX: usize = 1024;
 
-/// What every node keeps for leases.
+/// The state that every node keeps for leases.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Leases {
-    /// What the clock of leases shows.
+    /// The reading of the lease clock.
     pub(super) clock: Micros,
     /// Until when this node has promised not to elect another leader.
     bound_until: Option<Micros>,

@@ -81,7 +81,7 @@ pub enum Payload {
     Command(CommandBytes),
     /// The members from here on. Boxed: what is rare must not make every entry as large as itself.
     Configuration(Box<Configuration>),
-    /// What a witness keeps of a command: the hash of its entry.
+    /// The part of a command that a witness keeps: the hash of its entry.
     Digest(u64),
 }
 

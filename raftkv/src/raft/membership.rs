@@ -109,9 +109,9 @@ impl Raft {
         self.rules.membership.config_effective
     }
 
-    /// What a voter tells a candidate that it refuses: how much is committed. Where a configuration counts when it is applied, a
-    /// node that has not heard of its commitment asks those who are removed by it. They may have the longer log and must not
-    /// lead, so that nobody could win any more (`maybe_commit_by_vote` of tikv/raft-rs does the same).
+    /// The commit position that a voter sends to a candidate that it refuses. This matters if a configuration takes effect when
+    /// it is applied. A node that has not heard of the commit still asks the removed nodes for votes. They may have the longer
+    /// log but must not lead, so no node could win any more (`maybe_commit_by_vote` of tikv/raft-rs does the same).
     pub(super) fn told_with_a_refusal(&self) -> Position {
         match (self.config_effective(), self.log.term(self.commit)) {
             (ConfigEffective::OnApply, Some(term)) => Position { index: self.commit, term },
@@ -119,7 +119,8 @@ impl Raft {
         }
     }
 
-    /// What is committed is so for everybody; whether this node has the same there, its term tells (log matching).
+    /// A committed entry is committed for all nodes. Its term shows whether this node has the same entry at that index (log
+    /// matching).
     pub(super) fn learn_from_a_refusal(&mut self, committed: Position) {
         if self.log.term(committed.index) == Some(committed.term) {
             self.raise_commit(committed.index, None);
@@ -265,7 +266,7 @@ impl Raft {
     }
 }
 
-/// What is enough under it.
+/// The quorums under the configuration.
 impl Raft {
     pub(super) fn quorum_sizes(&self) -> QuorumSizes {
         // Correct rule: a majority elects and a majority commits (section 5.2 and 5.3 of the paper). Other sizes

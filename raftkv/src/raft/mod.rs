@@ -139,7 +139,7 @@ pub struct Raft {
 
     role: Role,
     leader: Option<NodeId>,
-    /// Who led when one was last known, in whatever term.
+    /// The last known leader, in any term.
     last_leader: Option<NodeId>,
     agreement: Agreement,
     commit: u64,

@@ -16,7 +16,7 @@ const OFFER_EVERY_TIMEOUTS: u64 = 10;
 /// That doubles with each offer that led to nothing, so many times at most: to three minutes with the default timeouts.
 const DOUBLINGS_MAX: u32 = 6;
 
-/// What a node has done for those that are preferred to it.
+/// The record of how a node has given way to nodes with a higher priority.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct PriorityState {
     /// Election timeouts that it let pass since it last heard of a leader.

@@ -97,7 +97,7 @@ pub(super) struct Progress {
     /// lost or overtook each other and doubles with every step forward, or else each such mishap would send
     /// all of them again.
     pub(super) window: usize,
-    /// What was sent and not answered.
+    /// The messages that were sent and not answered yet.
     pub(super) inflight: Inflight,
     /// The snapshot that it is being sent; nothing else meanwhile, unless it is a witness that has the entries before.
     pub(super) sending: Option<Sending>,

@@ -22,7 +22,7 @@ pub struct Configuration {
     voters: Vec<NodeId>,
     /// C-old of a joint configuration (section 6 of the paper): both need a quorum. Empty otherwise.
     outgoing: Vec<NodeId>,
-    /// Who gets the log and does not count (thesis, section 4.2.1).
+    /// The nodes that get the log but do not count for a quorum (thesis, section 4.2.1).
     learners: Vec<NodeId>,
     /// Those of the voters that keep no state machine.
     witnesses: Vec<NodeId>,

@@ -22,7 +22,7 @@ use super::witness::{EntryRetention, WITNESS_HAS_NO_STATE};
 /// A leader that is not confirmed takes no more questions of followers than these.
 const QUESTIONS_MAX: usize = 1 << 16;
 
-/// Who waits for an index.
+/// The requester that waits for a read index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ReadRequester {
     /// A client of this node.

@@ -41,7 +41,7 @@ const INFLIGHT_BYTES_MAX: usize = 8 << 20;
 /// answers too.
 const RESEND_AFTER_MS: u64 = 40;
 
-/// What a client waits for at an index of the log.
+/// The kind of request for which a client waits at an index of the log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum RequestKind {
     /// Its command is there.
@@ -58,7 +58,7 @@ pub(super) struct PendingRequest {
     pub(super) kind: RequestKind,
 }
 
-/// What a node knows only while it leads.
+/// The state that a node has only while it leads.
 #[derive(Clone, Debug)]
 pub(super) struct LeaderState {
     pub(super) progress: BTreeMap<NodeId, Progress>,

@@ -21,7 +21,7 @@ pub use super::snapshot_io::{
 use super::trace::{EventKind, SnapshotState};
 use super::witness::EntryRetention;
 
-/// What a node knows of its own snapshots.
+/// A node's knowledge of its own snapshots.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Snapshots {
     /// The newest durable one.
@@ -32,7 +32,7 @@ pub(super) struct Snapshots {
     pub(super) setbacks: FailedInstalls,
     /// The last entry of the one that is being taken.
     taking: Option<u64>,
-    /// Who ordered the one that is being taken.
+    /// The requests that ordered the snapshot that is being taken.
     orders: Vec<RequestId>,
     /// The last applied entry when the last one was begun.
     begun_at: u64,
@@ -205,7 +205,7 @@ impl Raft {
         // This is a matter of cost: a follower that needs a forgotten entry needs the whole state instead, and if it takes
         // longer than the leader takes to forget again, it never catches up.
         let kept = index.saturating_sub(self.rules.snapshot.log_keep.0);
-        // What the disk was not handed yet cannot be taken from it.
+        // Entries that were not handed to the disk yet cannot be removed from it.
         let index = kept.min(self.kept_for_transfers(index)).min(self.durability.issued_index());
         if index <= self.log.base().index {
             return;

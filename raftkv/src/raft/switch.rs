@@ -6,7 +6,7 @@ use std::fmt::Debug;
 
 /// A type whose values can be written in a suite file.
 pub trait RuleValue: Sized + Clone + Debug + PartialEq {
-    /// What may be written, for messages and the reference page.
+    /// The allowed values, for messages and the reference page.
     fn values() -> Vec<&'static str>;
     /// Reads a value.
     fn parse(text: &str) -> Option<Self>;

@@ -57,7 +57,7 @@ fn written(term: Option<u64>, entry: (u64, u64)) -> Written {
     Written { term, entries: vec![entry], acks: 1 }
 }
 
-/// What `inputs` lead to.
+/// The writes that `inputs` cause.
 fn writes(inputs: Vec<Input>) -> Vec<Written> {
     let mut raft = node(&[("read_mode", "read_index")], None, Vec::new());
     let mut inputs = VecDeque::from(inputs);

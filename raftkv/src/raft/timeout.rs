@@ -17,7 +17,7 @@ pub enum Timer {
 pub(super) struct ElectionTimeout {
     /// From which it is drawn.
     pub(super) range: MillisRange,
-    /// What happens at its end.
+    /// Whether the timer fires by itself when the timeout ends, or only by order.
     pub(super) timer: Timer,
     pub(super) drawn: u64,
 }

@@ -305,7 +305,7 @@ impl fmt::Display for Line<'_> {
     }
 }
 
-/// What a configuration does not have is left out.
+/// Empty parts of a configuration are left out.
 fn write_config(f: &mut fmt::Formatter<'_>, config: &ConfigEvent) -> fmt::Result {
     let ConfigEvent { index, configuration, state } = config;
     let (members, state) = (Nodes(configuration.voters()), state.as_str());

@@ -36,14 +36,14 @@ struct Transfer {
     due: Micros,
 }
 
-/// What a node knows about handing over.
+/// A node's state for leadership transfers.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Transfers {
     /// It outlives the leader's term: whether it succeeded is known when the next leader is heard.
     under_way: Option<Transfer>,
     /// The last term in which a target was told to take over.
     offered_in: Option<u64>,
-    /// Who did not take over the last time.
+    /// The target of the last transfer, if that transfer failed.
     missed_by: Option<NodeId>,
 }
 
@@ -192,7 +192,7 @@ impl Raft {
         let (state, outcome) = match (ended, transfer.stage) {
             (Ok(()), _) => (Handover::Done, OrderOutcome::Done(None)),
             (Err(reason), Stage::CatchingUp) => (Handover::GivenUp, OrderOutcome::Refused(reason)),
-            // What was sent may still arrive.
+            // The message to the target may still arrive.
             (Err(reason), Stage::Told) => (Handover::GivenUp, OrderOutcome::Unknown(reason)),
         };
         self.trace(EventKind::Transfer(transfer.target, state));

@@ -18,10 +18,10 @@ use super::rules::Witness;
 use super::snapshot_io::SnapshotMeta;
 use super::trace::{EventKind, SnapshotState};
 
-/// What clients are told.
+/// The error message for clients.
 pub(super) const WITNESS_HAS_NO_STATE: &str = "this node is a witness and has no state; ask another node";
 
-/// What a node does with the entries that it gets.
+/// The way in which a node handles the entries that it receives.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum EntryRetention {
     /// It keeps and applies them.
@@ -31,7 +31,7 @@ pub(super) enum EntryRetention {
 }
 
 impl Raft {
-    /// What the witnesses of this cluster keep.
+    /// The data that the witnesses of this cluster keep.
     pub(super) fn witness(&self) -> Witness {
         // Correct rule: a voter acknowledges what is on its stable storage (figure 2 of the paper). A voter that forgets
         // index and term of an entry votes for a candidate that lacks it (section 5.4.1), and a voter that forgets its
@@ -39,7 +39,7 @@ impl Raft {
         self.rules.membership.witness
     }
 
-    /// What this node keeps. A witness that is removed stays one until it is a member again.
+    /// The data that this node keeps. A removed witness stays a witness until it is a member again.
     pub(super) fn keeping(&self) -> EntryRetention {
         let configuration = self.configuration();
         let was_removed = !configuration.contains(self.id) && self.handed_out < self.applied;
@@ -64,7 +64,7 @@ impl Raft {
         Ok(())
     }
 
-    /// What of a leader's entries goes into the log.
+    /// A leader's entries in the form in which this node stores them in its log.
     pub(super) fn as_kept(&self, entries: &[Entry]) -> Vec<Entry> {
         match self.keeping() {
             EntryRetention::Log(Witness::LogMeta) => entries.iter().map(Entry::digest).collect(),

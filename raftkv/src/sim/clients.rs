@@ -94,7 +94,7 @@ impl SimClients {
         Self { all: (1..=CLIENTS as u64).map(client).collect(), sessions: CLIENTS as u64 }
     }
 
-    /// What a client sends to a node whose clock shows `clock_ms`.
+    /// The next command that a client sends to a node whose clock shows `clock_ms`.
     pub(super) fn next(
         &mut self,
         random: &mut ChaCha8Rng,

@@ -16,9 +16,9 @@ pub struct SimClocks {
     shown: u64,
     /// Thousandths of the speed of true time.
     rate_permille: u64,
-    /// What `CLOCK_BOOTTIME` is ahead.
+    /// The offset of `CLOCK_BOOTTIME` from the monotonic clock.
     suspended: u64,
-    /// What `CLOCK_REALTIME` is ahead of that.
+    /// The offset of `CLOCK_REALTIME` from `CLOCK_BOOTTIME`.
     set: i64,
 }
 

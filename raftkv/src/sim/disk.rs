@@ -31,7 +31,7 @@ pub(crate) enum Crash {
     Power,
 }
 
-/// What a starting node finds.
+/// The data that a starting node finds.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Contents {
     pub(super) hard_state: HardState,
@@ -56,11 +56,11 @@ impl Contents {
 #[derive(Debug, Default)]
 pub(super) struct SimDisk {
     pub(super) snapshots: SimSnapshots,
-    /// What is on the platter.
+    /// The durable data.
     synced: Contents,
-    /// What was written since, in order, and by when it has to be synced.
+    /// The writes since the last sync, in order, each with its deadline for a sync.
     cached: VecDeque<(Persist, Option<Micros>)>,
-    /// What is on its way.
+    /// The writes in progress.
     open: VecDeque<SimWrite>,
     /// Until when there is no room.
     pub(super) full_until: Micros,
@@ -199,7 +199,7 @@ impl SimDisk {
         }
     }
 
-    /// What a starting node finds, or why it refuses to start with that.
+    /// The data that a starting node finds; `Err` says why the node refuses to start with it.
     pub(super) fn recover(&self) -> Result<(Contents, Option<Snapshot>), String> {
         let snapshot = self.snapshots.recover();
         let covered = snapshot.as_ref().map_or(0, |snapshot| snapshot.meta.id.last.index);

@@ -41,7 +41,7 @@ fn leases_are_safe(chosen: &Rules) -> bool {
 /// Together with a message per entry these would take longer to catch up than a run waits.
 const SLOW: &[&str] = &["pipelining", "batching", "max_inflight"];
 
-/// What is drawn for each of those rules, the default where the caller has chosen.
+/// Draws a value for each of those rules. A rule that the caller has chosen is left out of the result.
 pub(super) fn rules(
     random: &mut ChaCha8Rng,
     chosen: &Rules,

@@ -40,19 +40,19 @@ pub enum Invariant {
     StateHash,
     /// A client's command takes effect once, however often it was sent.
     ExactlyOnce,
-    /// What a client was told is done stays in the log.
+    /// A write that was acknowledged to a client stays in the log.
     AcknowledgedStays,
     /// While a leader holds a lease nobody else is elected.
     LeaseExclusive,
     /// A leader has the votes of a quorum, and each was given to it in its term.
     ElectionQuorum,
-    /// What a leader commits by counting is on the disks of a quorum.
+    /// An entry that a leader commits by counting is on the disks of a quorum.
     CommitQuorum,
-    /// What a leader commits by counting cannot be lost: with the logs as they are, nobody who lacks it could be elected.
+    /// An entry that a leader commits by counting cannot be lost: with the current logs, no node that lacks it could be elected.
     CommitPermanent,
     /// The configuration that a node goes by stands in its log, or in what its snapshot covers.
     ConfigurationInLog,
-    /// What a follower acknowledges is on its disk.
+    /// An entry that a follower acknowledges is on its disk.
     DurableAck,
     /// Any two quorums of adjacent configurations meet.
     QuorumOverlap,
@@ -84,7 +84,7 @@ struct Committed {
     by_term: u64,
 }
 
-/// What all nodes together have shown so far.
+/// The facts that all nodes together have shown so far.
 #[derive(Debug, Default)]
 pub(super) struct InvariantChecker {
     leaders: BTreeMap<u64, NodeId>,

@@ -93,12 +93,12 @@ impl Members {
         self.first.voters().len() as u16
     }
 
-    /// What was drawn; nothing in a run without changes.
+    /// The plan that was drawn; `None` in a run without changes.
     pub(super) fn coming(&self) -> Option<&MembershipPlan> {
         self.coming.as_ref()
     }
 
-    /// What `node` is told about the members before it has a log.
+    /// The configuration that `node` is given before it has a log.
     pub(super) fn initial(&self, node: NodeId) -> Configuration {
         if self.first.contains(node) { self.first.clone() } else { Configuration::default() }
     }
@@ -114,7 +114,7 @@ impl Members {
         self.random.random_range(0..5) == 0
     }
 
-    /// What is asked of a leader whose configuration is `latest`.
+    /// Draws a change to request from a leader whose configuration is `latest`.
     pub(super) fn draw_change(&mut self, latest: &Configuration, all: &[NodeId]) -> MembershipChange {
         let mut any = |nodes: &[NodeId]| nodes[self.random.random_range(0..nodes.len())];
         let strangers: Vec<NodeId> = all.iter().copied().filter(|&node| !latest.contains(node)).collect();

@@ -41,7 +41,7 @@ pub(super) enum SimFault {
     Heal,
 }
 
-/// What becomes of the nodes that heard a deserted leader to the end.
+/// The fate of the nodes that heard a deserted leader until the end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum AfterDesertion {
     /// They go on.

@@ -1,10 +1,10 @@
 //! The invariants between nodes at one moment, and between a node and its disk.
 //!
-//! [`super::invariants`] judges what nodes showed, one after the other. The rules here need the whole world: the clocks and
-//! disks of several nodes. They hold before anything is lost, so a broken rule shows here although no client was hurt yet.
-//! Invariant of this file: it reads and changes nothing but what it keeps for itself.
-//! What it lacks: the overlap of configurations that stand in the logs of two leaders. Under the correct rules such siblings
-//! exist (the older one can no longer be agreed upon), so only what becomes of them is judged.
+//! [`super::invariants`] judges the events of nodes one after the other. The rules here need the whole world: the clocks and
+//! disks of several nodes. They hold before anything is lost, so a broken rule shows here before any client is harmed.
+//! Invariant of this file: it only reads the world, and changes only its own state.
+//! Not checked: the overlap of configurations in the logs of two leaders. Such siblings exist under the correct rules (the
+//! older one can no longer be agreed upon). So only their consequences are judged.
 //! Reference: section 10.2.1 of the thesis for the copies that count, 4.1 for adjacent configurations, 6.4.1 for leases.
 
 use std::collections::HashMap;

@@ -1,11 +1,11 @@
-//! A small cluster of which somebody else decides every step, and whose messages are never forgotten.
+//! A small cluster in which the caller decides every step. Its messages are never forgotten.
 //!
-//! The simulation draws what happens; here a fuzzer chooses. Whatever was sent can be delivered at any later time, any number
-//! of times and in any order, across restarts and terms, and every kind of message comes up because the nodes send it
-//! themselves. Writes end when the fuzzer says so, and a crash keeps as much of them as it says.
-//! Invariant: every message is one that a correct node sent to its addressee, so with correct rules all of
-//! [`super::invariants`] has to hold; that is judged after every step, and a finding is a panic.
-//! What it lacks: the state machine, clients and their reads' answers, and clocks that differ. The simulation has those.
+//! The simulation draws its events at random; here a fuzzer chooses them. Every sent message can be delivered at any later
+//! time, any number of times and in any order, across restarts and terms. Every kind of message occurs, because the nodes send
+//! the messages themselves. The fuzzer decides when writes end, and how much of them survives a crash.
+//! Invariant: a correct node sent every message to its addressee. So with correct rules all of [`super::invariants`] must hold.
+//! This is checked after every step, and a finding causes a panic.
+//! Left out: the state machine, clients and the answers to their reads, and clocks that differ. The simulation has those.
 
 use super::disk::{Crash, SimDisk, WriteResult, votes};
 use super::invariants::{Invariant, InvariantChecker};

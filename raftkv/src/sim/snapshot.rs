@@ -23,7 +23,7 @@ use crate::raft::snapshot::{
 use crate::raft::trace::EntryMark;
 use crate::store::Store;
 
-/// What was applied, in order.
+/// The applied entries, in order.
 pub(super) type AppliedState = Vec<EntryMark>;
 
 /// Bytes of one entry in a snapshot.
@@ -55,7 +55,7 @@ impl Snapshot {
         self.meta.id.last.index >= other.meta.id.last.index
     }
 
-    /// What is in these bytes, if they are a snapshot at all.
+    /// Decodes these bytes; `None` if they are not a snapshot.
     fn decode(bytes: Vec<u8>) -> Option<Self> {
         let (len, rest) = bytes.split_first_chunk()?;
         let (header, marks) = rest.split_at_checked(usize::try_from(u64::from_le_bytes(*len)).ok()?)?;
@@ -86,7 +86,7 @@ pub(super) fn store_of(take: &SnapshotRequest, store: &Store) -> Store {
     store
 }
 
-/// What came of some work.
+/// The result of a piece of work.
 #[derive(Debug)]
 pub(super) enum WorkResult {
     Report(SnapshotReport),
@@ -245,7 +245,7 @@ impl SimSnapshots {
         self.newest.as_ref().map_or(0, |snapshot| snapshot.meta.id.last.index)
     }
 
-    /// What a starting node finds.
+    /// The snapshot that a starting node finds.
     pub(super) fn recover(&self) -> Option<Snapshot> {
         self.newest.clone()
     }

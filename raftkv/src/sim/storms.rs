@@ -1,12 +1,11 @@
-//! Storms: faults that answer what the cluster does, so that rare orders of events become frequent.
+//! Storms: faults that react to the cluster, so that rare orders of events become frequent.
 //!
 //! A random fault seldom hits the moment between the election of a leader and its first entry, or the last milliseconds of a
-//! lease. Each seed draws one storm or none; a storm watches for a kind of moment and strikes there, and nothing in it knows
-//! of a rule. It is drawn and directed by a generator of its own, so that a seed without one is as it would be without this
-//! file.
-//! Invariant: everything that a storm does to a cluster could also happen by chance: messages are cut, late or repeated,
-//! nodes restart, members change, clocks differ by less than the correct rules allow.
-//! What it lacks: learning from what earlier seeds have reached; a seed has to give the same run on its own.
+//! lease. Each seed draws one storm or none. A storm watches for one kind of moment and strikes then. It knows nothing about
+//! the rules. Storms have their own random generator, so a seed without a storm runs as if this file did not exist.
+//! Invariant: every action of a storm could also happen by chance. Messages are cut, late or repeated. Nodes restart, and
+//! members change. Clocks differ by less than the correct rules allow.
+//! Left out: learning from the results of earlier seeds. A seed must give the same run on its own.
 //! Reference: Ganesan et al., "Redundancy does not imply fault tolerance", FAST 2017, for faults at chosen moments; Ozkan et
 //! al., "Randomized testing of distributed systems with probabilistic guarantees", OOPSLA 2018.
 
@@ -93,7 +92,7 @@ const VOTES_US_MAX: u64 = 200_000;
 /// How much slower a slow disk is.
 const SLOW_DISK: u64 = 20;
 
-/// What a storm does next.
+/// The next action of a storm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum StormAction {
     /// This node is asked to change the members.
@@ -194,7 +193,7 @@ fn at_the_edge(random: &mut ChaCha8Rng, shape: &mut Scenario) {
 }
 
 impl World {
-    /// What a step of a node showed may be a moment to strike at.
+    /// Watches the effects of a node's step for a moment to strike.
     pub(super) fn watch(&mut self, id: NodeId, effects: &Effects) {
         match self.storm_state.storm {
             Storm::None | Storm::Echoes | Storm::Overtaking => {}
@@ -288,7 +287,7 @@ impl World {
     fn strike_at_leaders(&mut self, id: NodeId, effects: &Effects) {
         if effects.trace.iter().any(|event| leads(&event.kind)) && !self.storm_state.one_in(4) {
             let way = self.report.shape.latency_us_max;
-            // What it appends first reaches nobody, or some of the others.
+            // The first entry of the new leader reaches no other node, or only some of them.
             let delay = if self.storm_state.one_in(2) {
                 0
             } else {

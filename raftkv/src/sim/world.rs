@@ -71,7 +71,7 @@ impl Ord for Scheduled {
 pub(super) struct SimNode {
     pub(super) raft: Option<Raft>,
     pub(super) disk: SimDisk,
-    /// What it has been told and not taken in yet.
+    /// The inputs that the node has received but not handled yet.
     pub(super) inbox: VecDeque<Input>,
     /// When it takes that in.
     pub(super) wakes: Option<Micros>,
@@ -84,7 +84,7 @@ pub(super) struct SimNode {
     pub(super) clocks: SimClocks,
 }
 
-/// What a client waits for.
+/// The reply that a client waits for.
 #[derive(Clone, Debug)]
 pub(super) enum AwaitedReply {
     Write(SentCommand),
@@ -101,7 +101,7 @@ pub(super) struct World {
     pub(super) rules: Rules,
     pub(super) nodes: Vec<SimNode>,
     pub(super) network: SimNetwork,
-    /// What the snapshots of all nodes hold; one that is not here was put together of several.
+    /// The contents of the snapshots of all nodes. A snapshot that is missing here was assembled from parts of several.
     pub(super) stores: HashMap<SnapshotId, Store>,
     pub(super) queue: BinaryHeap<Reverse<Scheduled>>,
     pub(super) scheduled: u64,
@@ -317,7 +317,7 @@ impl World {
         &mut self.nodes[id.0 as usize - 1]
     }
 
-    /// What a node's clocks show now.
+    /// The current readings of a node's clocks.
     pub(super) fn clocks_of(&self, id: NodeId) -> Now {
         self.nodes[id.0 as usize - 1].clocks.now(self.now, self.rules.read.lease_clock)
     }

@@ -26,7 +26,7 @@ const TEMPORARY: &str = ".tmp";
 /// The file that a leader's parts go into.
 const RECEIVED: &str = "received.tmp";
 
-/// What was just done, for failpoints and for tests that crash there.
+/// The step that was just done, for failpoints and for tests that crash there.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum SaveStep {
     /// A part of this file was written.
@@ -43,7 +43,7 @@ pub(super) enum SaveStep {
     Removed(PathBuf),
 }
 
-/// Who is told of each step.
+/// A callback that is told of each step.
 #[cfg(test)]
 pub(super) type SaveObserver = Box<dyn FnMut(&SaveStep) + Send>;
 

@@ -8,9 +8,9 @@
 //! sequence of [`Piece`]s of the state machine. A file without its end was not written to the end. The checksum that names
 //! the snapshot in messages is that over all bytes of the file.
 //!
-//! Invariants: decoding any bytes returns a state or an error; it allocates no more than the file is long. In every release a
-//! file begins with the first 7 letters above and a block that begins with the number of the format.
-//! What it lacks on purpose: compression, and any order of the keys that two nodes would share.
+//! Invariants: decoding any bytes returns a state or an error. It allocates no more than the length of the file. In every
+//! release a file begins with the first 7 letters above, followed by a block that begins with the number of the format.
+//! Left out on purpose: compression, and an order of the keys that is the same on two nodes.
 
 use std::io::{self, Read, Write};
 
@@ -28,7 +28,7 @@ const FORMAT: u32 = 1;
 /// A block is closed when it has grown to this.
 const BLOCK: usize = 64 << 10;
 
-/// What a snapshot says of itself.
+/// The metadata of a snapshot.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Header {
     pub(super) format: u32,

@@ -1,11 +1,11 @@
 //! Snapshots on disk: the file format, the directory, and the thread that writes, receives and reads them.
 //!
-//! Invariants: a snapshot that was reported durable is there after any crash, whole, and an older one goes only after that;
-//! a file that is damaged is refused, never loaded in part. At most one part of a file is in memory for each message.
-//! What it lacks on purpose: any choice of what to take, send or install. That is the core's (`raft/snapshot.rs`,
-//! `raft/install.rs`), as is the removal of the log after a snapshot.
-//! Reference: chapter 5 of the thesis; Pillai et al., "All File Systems Are Not Created Equal", OSDI 2014, for what a rename
-//! promises without the two syncs around it.
+//! Invariants: a snapshot that was reported durable survives any crash completely. An older snapshot is removed only after
+//! that. A damaged file is refused, never loaded in part. At most one part of a file is in memory for each message.
+//! Left out on purpose: the choice of which snapshot to take, send or install. The core makes that choice (`raft/snapshot.rs`,
+//! `raft/install.rs`). The core also removes the log after a snapshot.
+//! Reference: chapter 5 of the thesis; Pillai et al., "All File Systems Are Not Created Equal", OSDI 2014, for the guarantees
+//! of a rename without the two syncs around it.
 
 mod directory;
 mod format;

@@ -122,7 +122,7 @@ fn a_flipped_bit_is_refused_unless_nobody_looks() {
     assert_ne!(store.hash(), state("a").hash(), "a state that no replica has");
 }
 
-/// What a start finds on a disk as a crash leaves it.
+/// The snapshot that a starting node finds on the disk after a crash.
 fn found(image: &Path, rules: &Rules) -> String {
     match Directory::open(image, rules).and_then(|directory| directory.load_newest()) {
         Ok(Some((meta, store))) => {

@@ -18,7 +18,7 @@ use crate::raft::snapshot::{
 };
 use crate::store::{Frozen, Store};
 
-/// What the thread is asked to do.
+/// A job for the thread.
 #[derive(Debug)]
 pub(crate) enum SnapshotJob {
     /// Write a snapshot of the state as it was. A caller that waits for its end learns of it by the end of the channel.
@@ -42,7 +42,7 @@ pub(crate) struct Worker {
     directory: Directory,
     /// The newest snapshot and its file.
     newest: Option<(SnapshotId, PathBuf)>,
-    /// What is being sent to whom. An open file can be read to its end although a newer snapshot has removed its name.
+    /// The snapshot that is being sent to each node. An open file stays readable even if a newer snapshot has removed its name.
     open: FxHashMap<NodeId, Sending>,
 }
 

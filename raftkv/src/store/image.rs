@@ -15,7 +15,7 @@ use crate::sessions::{FrozenSessions, SessionImage};
 use crate::shards::Shards;
 use crate::versions::Newer;
 
-/// What every image begins with, before its version.
+/// The first bytes of every image, before its version.
 const MAGIC: [u8; 3] = *b"kv\x00";
 const VERSION: u8 = 2;
 

@@ -49,7 +49,7 @@ pub struct Applied {
     pub remember: Option<SessionCall>,
 }
 
-/// What a key is bound to, and since when.
+/// The value of a key, and its version.
 #[derive(Clone, Debug)]
 struct Cell {
     value: StoredValue,
@@ -408,7 +408,7 @@ impl Store {
         }
     }
 
-    /// What a bug in a state machine does. The entry comes from an experiment.
+    /// Simulates a bug in the state machine. The entry comes from an experiment.
     fn poison(&mut self, index: u64, poison: Poison) -> CommandReply {
         if poison.only.is_none_or(|node| node == self.local.node) {
             panic!("the command at {index} was made to panic");
@@ -418,7 +418,7 @@ impl Store {
     }
 }
 
-/// What an element is added to.
+/// The kind of collection that an element is added to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Collection {
     List,

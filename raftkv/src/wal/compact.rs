@@ -52,7 +52,7 @@ impl Spans {
         (self.last, self.written) = (index, index);
     }
 
-    /// What was staged stands in the present segment.
+    /// Notes that the staged entries are now in the current segment.
     pub(super) fn written(&mut self) {
         if let Some(left) = self.left.take() {
             self.forget_behind(left);

@@ -32,7 +32,7 @@ pub(super) enum Op {
     SyncDirectory(PathBuf),
 }
 
-/// What is to fail.
+/// The operation that must fail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Failure {
     /// The next sync, once.
@@ -102,7 +102,7 @@ fn stop_watching() -> Vec<(Op, bool)> {
 struct CachedFile {
     cached: Vec<u8>,
     synced: Vec<u8>,
-    /// What the next sync would write.
+    /// The data that the next sync would write.
     dirty: Vec<(u64, Vec<u8>)>,
 }
 
@@ -120,7 +120,7 @@ struct Machine {
     synced: BTreeMap<PathBuf, usize>,
 }
 
-/// What the power failure spares of what was not synced.
+/// The part of the unsynced data that survives the power failure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Spared {
     Nothing,
@@ -258,7 +258,7 @@ fn moments(played: &Played, mut look: impl FnMut(&Machine, usize)) {
     look(&machine, played.calls.len());
 }
 
-/// What was durable after so many calls, and what was being written.
+/// The state that was durable after this number of calls, and the state that was being written.
 fn promised(played: &Played, calls: usize) -> (&Model, Option<&Model>) {
     let after = played.durable.partition_point(|(at, _)| *at <= calls);
     (&played.durable[after - 1].1, played.durable.get(after).map(|(_, model)| model))

@@ -7,11 +7,11 @@
 //! All numbers are little endian. The checksum covers everything but itself, so a flipped bit anywhere is seen. The
 //! ordinal counts the frames of the whole log, so that a frame cannot be mistaken for one of another place.
 //!
-//! `synced` is the ordinal of the last frame that was known to be on the disk when this one was written; under the honest
-//! rules the one before. The invariant that the reader lives on: a bad frame with a good one after it that was written
-//! when the bad one was on the disk was damaged later (corruption); any other bad frame was being written when the machine
-//! stopped (a torn tail, which nobody was ever promised).
-//! What this file lacks on purpose: any knowledge of what a payload means.
+//! `synced` is the ordinal of the last frame that was known to be on disk when this frame was written. Under the correct rules
+//! that is the previous frame. The reader relies on this invariant: a bad frame was damaged later (corruption) if a good frame
+//! after it was written when the bad one was already on disk. Any other bad frame was being written when the machine stopped.
+//! It is a torn tail, which was never promised to anybody.
+//! Left out on purpose: any knowledge of the meaning of a payload.
 
 use crate::raft::rules::Rules;
 
@@ -47,7 +47,7 @@ fn checksum(frame: &[u8]) -> u32 {
     hasher.finalize()
 }
 
-/// What stands at one offset of a segment.
+/// The content at one offset of a segment.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum FrameScan<'a> {
     /// A whole frame.

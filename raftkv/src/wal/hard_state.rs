@@ -36,7 +36,7 @@ pub(super) fn write(directory: &Path, hard_state: HardState) -> Result<File, Wal
     call().map_err(|e| WalError::io("write", &path, e))
 }
 
-/// What it says, as far as that can be read; `None` if there is none.
+/// The hard state in the file, as far as it can be read; `None` if there is no file.
 pub(super) fn read(directory: &Path) -> Option<HardState> {
     let text = fs::read_to_string(path(directory)).ok()?;
     let mut words = text.split_whitespace();

@@ -207,7 +207,7 @@ fn replay_from(
     Ok((replay.recovered, WritePosition { file, sequence, capacity, offset, last, ordinal, spans }))
 }
 
-/// What the end of a segment may look like.
+/// The allowed state of the end of a segment.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Tail {
     /// It is the last one: the write under way may be there in part.
@@ -281,7 +281,7 @@ impl Replay<'_> {
         Ok(())
     }
 
-    /// What proves that the bad frame at `offset` was whole once, if anything does.
+    /// The evidence that the bad frame at `offset` was once complete, if there is any.
     fn corruption(&self, bytes: &[u8], offset: usize, tail: Tail) -> Option<String> {
         let Some(last) = self.ordinal else { return Some("the first frame is damaged".into()) };
         if tail == Tail::MustBeWhole {

@@ -80,7 +80,7 @@ fn recovered(directory: &Path) -> Model {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 48, ..ProptestConfig::default() })]
 
-    /// Whatever is written in whatever groups, over however many segments and restarts, comes back.
+    /// All written data is read back, for any grouping and any number of segments and restarts.
     #[test]
     fn what_was_committed_comes_back(drafts in drafts(), group in 1..4usize, restart_every in 1..12usize) {
         let dir = scratch();
@@ -223,7 +223,7 @@ impl Script {
     }
 }
 
-/// What the disk holds of the write under way.
+/// The part of the write in progress that reached the disk.
 #[derive(Clone, Copy, Debug)]
 enum Torn {
     /// The rest of the pre-zeroed space is still zero.

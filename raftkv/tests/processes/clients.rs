@@ -57,7 +57,7 @@ fn an_unknown_end_is_called_unknown() {
         others.iter().for_each(|id| cluster.kill(*id));
         let response = cluster.request(leader, "PUT", "/kv/x", "1").unwrap();
         assert_eq!((response.status, &response.json()["error"]), (status, &json!(error)), "{reply}");
-        // What was called a failure takes effect as soon as the others are back.
+        // The write takes effect as soon as the other nodes are back, even if it was reported as failed.
         others.iter().for_each(|id| cluster.start(*id));
         let value = |cluster: &Cluster| cluster.ask("GET", "/kv/x", &[], "").json();
         until("the write takes effect", || (value(&cluster) == json!({ "value": "1" })).then_some(()));

@@ -53,7 +53,7 @@ fn assert_killed(status: ExitStatus) {
     assert_eq!(status.signal(), Some(libc::SIGKILL), "{status:?}");
 }
 
-/// What the cluster says about a key.
+/// The value of a key, as the cluster reports it.
 fn value(cluster: &Cluster, key: &str) -> Value {
     cluster.ask("GET", &format!("/kv/{key}"), &[], "").json()["value"].clone()
 }
@@ -398,7 +398,7 @@ fn a_snapshot_holds_up_clients_only_if_it_is_told_to() {
     assert!(!answers_during_a_snapshot("snapshot_mode=blocking"));
 }
 
-/// What a counter shows that was told to count three times, when the node was killed between the third time and its index.
+/// The value of a counter after three increments. The node is killed after the third increment, before it records the index.
 fn counted_across_a_crash(state_machine: &str, applied_index: &str) -> Value {
     let rules = [format!("state_machine={state_machine}"), format!("applied_index={applied_index}")];
     let mut cluster = controlled(1, &format!("--rule {} --rule {}", rules[0], rules[1]));

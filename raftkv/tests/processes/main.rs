@@ -1,9 +1,9 @@
 //! Nodes as their users run them: real processes with real sockets, disks and signals, one module per subject.
 //!
-//! Every wait here is for something that a node reports, traces or does; nothing is measured. A node process is this
-//! program itself, started again as [`node_process`], so that nothing has to be built beforehand.
-//! What it lacks: a network that loses anything. Partitions and delays are in the scripts (`tests/scripts.rs`), in the
-//! simulation, and in the suites of raftcheck.
+//! Every wait here is for something that a node reports, traces or does. Nothing is measured. A node process is this program
+//! itself, started again as [`node_process`], so nothing has to be built beforehand.
+//! Left out: a network that loses messages. Partitions and delays are in the scripts (`tests/scripts.rs`), in the simulation,
+//! and in the suites of raftcheck.
 
 mod clients;
 mod cluster;

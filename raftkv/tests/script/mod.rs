@@ -77,7 +77,7 @@ struct Write {
     messages: Vec<(NodeId, Message)>,
 }
 
-/// What the files of a node hold.
+/// The content of a node's files.
 #[derive(Clone, Default)]
 struct Files {
     hard_state: HardState,
@@ -88,9 +88,9 @@ struct Files {
 #[derive(Default)]
 struct Node {
     raft: Option<Raft>,
-    /// What a starting process finds.
+    /// The data that a starting process finds.
     written: Files,
-    /// What is left after a power failure.
+    /// The data that survives a power failure.
     synced: Files,
     /// When the latter becomes the former by itself.
     late: Option<u64>,
@@ -133,7 +133,7 @@ pub(crate) struct Script {
     /// Which side of a partition each node is on, while there is one.
     sides: Option<BTreeMap<NodeId, usize>>,
     witnesses: BTreeSet<NodeId>,
-    /// What the snapshots of all nodes say of themselves.
+    /// The metadata of the snapshots of all nodes.
     headers: Vec<SnapshotMeta>,
     /// How many bytes of a snapshot a message carries.
     chunk: usize,

@@ -57,7 +57,7 @@ pub(super) fn persist(persist: &Persist) -> String {
     parts.into_iter().flatten().collect::<Vec<_>>().join(", ")
 }
 
-/// What a power failure took from the files.
+/// Describes the data that a power failure removed from the files.
 pub(super) fn loss(written: &Files, synced: &Files) -> String {
     let state = (written.hard_state != synced.hard_state)
         .then(|| format!("{} becomes {}", hard_state(written.hard_state), hard_state(synced.hard_state)));
@@ -177,7 +177,7 @@ pub(super) fn message(message: &Message) -> String {
 pub(super) fn state(raft: &Raft) -> String {
     let status = raft.status();
     let vote = status.voted_for.map_or("nobody".to_owned(), |node| node.to_string());
-    // Who the members are is told once it is in the log.
+    // The members are printed once a configuration is in the log.
     let members = match status.config_index {
         0 => String::new(),
         index => format!(" members of {index}: {}", configuration(raft.configuration())),

@@ -20,7 +20,7 @@ pub(super) struct Stored {
     bytes: Vec<u8>,
 }
 
-/// What a node has beside its log.
+/// The state of a node apart from its log.
 #[derive(Default)]
 pub(super) struct Shelf {
     /// The commands that were applied.
@@ -29,9 +29,9 @@ pub(super) struct Shelf {
     /// The snapshot on its disk.
     pub(super) stored: Option<Stored>,
     received: Vec<u8>,
-    /// What arrives is not what is kept.
+    /// Whether received data is corrupted when it is stored.
     spoils: bool,
-    /// What is not done yet, with the state at its time.
+    /// The pending work, each item with the state at the time of its request.
     work: VecDeque<(SnapshotWork, Vec<String>)>,
     frozen: bool,
 }
@@ -109,7 +109,7 @@ impl Script {
         })
     }
 
-    /// What every node has applied.
+    /// Prints the commands that each node has applied.
     pub(super) fn machines(&mut self) {
         let show = |(id, node): (&NodeId, &super::Node)| {
             format!("{id} has applied {}: {}", node.shelf.applied, node.shelf.state.join(" "))
@@ -126,7 +126,7 @@ impl Script {
             let stored = shelf.stored.as_ref().filter(|stored| stored.meta.id == restore);
             shelf.state = commands(&stored.ok_or("a snapshot that is not there is restored")?.bytes);
             shelf.applied = restore.last.index;
-            // What `value` shows begins anew: a script that asks for it asks who has applied what.
+            // The store that `value` shows starts empty again. A script uses `value` to ask which node has applied which command.
             if let Some(machine) = machine {
                 machine.restore(restore.last.index, Store::default())?;
             }

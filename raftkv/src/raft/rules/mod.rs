@@ -88,13 +88,13 @@ pub struct RuleDescription {
     pub group: &'static str,
     /// Its name.
     pub name: &'static str,
-    /// What may be written.
+    /// The allowed values.
     pub values: Vec<&'static str>,
     /// The correct value.
     pub default: String,
-    /// What it governs.
+    /// The behaviour that the rule governs.
     pub governs: &'static str,
-    /// What the other values break.
+    /// The guarantees that the other values break.
     pub breaks: &'static str,
 }
 

@@ -74,7 +74,7 @@ impl RuleValue for SnapshotEvery {
             Ok(entries) => Self::Entries(entries),
             Err(_) => Self::Bytes(units::bytes(text).ok()?),
         };
-        // What no number can hold is a mistake in the unit.
+        // A size too large for the number type means that the unit is wrong.
         let is_possible = !matches!(every, Self::Entries(0) | Self::Bytes(0 | u64::MAX));
         is_possible.then_some(every)
     }
