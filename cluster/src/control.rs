@@ -87,7 +87,7 @@ pub trait ClusterControl: Send + Sync {
     /// Edits the files of a node that is down and returns the proof that it did something.
     fn edit(&self, node: NodeId, edit: FileEdit) -> BoxFuture<'_, Result<String, ControlError>>;
 
-    /// What a node says of itself; `None` if it does not answer within `timeout`, or cannot be asked.
+    /// The state that a node reports; `None` if it does not answer within `timeout`, or cannot be asked.
     fn look(&self, node: NodeId, timeout: Duration) -> BoxFuture<'_, Option<View>> {
         let _ = (node, timeout);
         Box::pin(async { None })
@@ -144,7 +144,7 @@ pub trait ClusterControl: Send + Sync {
         LimitState::default()
     }
 
-    /// What a family of the node's clocks does; `None` if the node goes by the host's clocks.
+    /// The state of one family of the node's clocks; `None` if the node uses the host's clocks.
     fn clock(&self, _node: NodeId, _family: ClockFamily) -> Option<ClockState> {
         None
     }

@@ -35,7 +35,7 @@ fn tail(path: &Path) -> std::io::Result<String> {
     read_from(path, 0)
 }
 
-/// What stands after the offset, but no more than the end of it.
+/// The text after the offset, limited to the last `TAIL_BYTES` of the file.
 fn read_from(path: &Path, offset: u64) -> std::io::Result<String> {
     let mut file = File::open(path)?;
     let length = file.metadata()?.len();

@@ -74,7 +74,7 @@ struct Inner {
     asked: Option<NodeSignal>,
     /// Whether the last of `Pause` and `Resume` was a `Pause`.
     paused: bool,
-    /// What a throttle asked for last.
+    /// The state that a throttle requested last.
     held: ThrottleState,
     /// The limits that it is under; at its end, those that it may have ended of.
     limits: Limits,
@@ -86,7 +86,7 @@ struct Inner {
     answered: bool,
 }
 
-/// What a throttle asks of a process, beneath any pause.
+/// The state that a throttle requests for a process. A pause overrides it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum ThrottleState {
     /// It runs, unless it is paused.
@@ -457,7 +457,7 @@ fn reap(child: i32) -> Option<ExitStatus> {
     (reaped == child).then(|| ExitStatus::from_raw(status))
 }
 
-/// What the process goes through between fork and exec.
+/// The hooks that the process runs between fork and exec.
 #[derive(Clone, Copy)]
 struct PreExecHooks {
     watched: Option<watched::SyncFilterFd>,

@@ -1,8 +1,8 @@
 //! Several builds of one store in one cluster: which nodes run which.
 //!
-//! Invariant: a node keeps its program from one start to the next until a start names another one, and its files are edited by
-//! that program too: a newer one might leave them in a format that it does not read.
-//! What it lacks on purpose: any idea of versions. A name is what a suite calls a program.
+//! Invariant: a node keeps its program from one start to the next, until a start names another one. The same program also edits
+//! the node's files, because a newer program might leave them in a format that the node cannot read.
+//! Left out on purpose: any notion of versions. A name is only the suite's label for a program.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;

@@ -67,7 +67,7 @@ pub enum SandboxError {
         /// "an ordinary user" or "root".
         who: &'static str,
         step: &'static str,
-        /// What the kernel said.
+        /// The kernel's error.
         source: io::Error,
         /// The exact command or change.
         fix: String,
@@ -76,7 +76,7 @@ pub enum SandboxError {
     #[error("cannot set the sandbox up: {step}: {source}")]
     Setup {
         step: &'static str,
-        /// What the kernel said.
+        /// The kernel's error.
         source: io::Error,
     },
 }
@@ -91,7 +91,7 @@ pub fn enter() -> Result<Entered, SandboxError> {
         return Err(SandboxError::Threads(threads));
     }
     let who = if geteuid().is_root() { "root" } else { "an ordinary user" };
-    // What is buffered now would otherwise be printed by both processes.
+    // Otherwise both processes would print the buffered output.
     let _ = io::stdout().flush();
     // An inherited SIG_IGN would make the kernel reap our children before we can ask how they ended.
     default_disposition(Signal::SIGCHLD)?;

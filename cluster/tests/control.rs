@@ -378,7 +378,7 @@ fn messages(directory: &Path) {
         let again = tell(&cluster, N3, gate(MessageOrder::Replay(pick(&appends, None)))).await;
         assert!(again.contains("messages 1"), "{again}");
 
-        // What is dropped is repeated by the leader, and counted.
+        // Dropped messages are counted, and the leader sends again.
         let acks = filter(&[MessageKind::AppendReply], N3);
         let drop = MessageRule { count: Some(2), ..MessageRule::new(MessageAction::Drop, acks) };
         tell(&cluster, N2, gate(MessageOrder::Arm(drop))).await;

@@ -72,7 +72,7 @@ async fn power_failure(cluster: &Cluster, survival: Survival) -> String {
     proof
 }
 
-/// What stores do with files, each compared with what a local file system does.
+/// Runs the file operations that stores use, and compares each result with a local file system.
 fn programs_find_a_file_system(directory: &Path) {
     if !possible() {
         return;
@@ -203,7 +203,7 @@ fn mapped_file(directory: &Path) {
             *bytes = 1;
             assert_eq!(libc::msync(map, 4096, libc::MS_SYNC), 0);
             *bytes.add(4096) = 2;
-            // What a reader sees and what is durable differ now.
+            // The data that a reader sees now differs from the durable data.
             let mut seen = [0; 1];
             file.read_exact_at(&mut seen, 4096).unwrap();
             assert_eq!(seen, [2]);

@@ -226,7 +226,7 @@ fn networks_follow_one_another(kind: NetworkKind) {
     }
 }
 
-/// What healing one cut leaves of another, and that all of it is gone at the end.
+/// Healing one cut leaves the other cuts in place. At the end all cuts are gone.
 fn cuts_add_up_and_are_healed_one_by_one(kind: NetworkKind) {
     let network = network(kind, 3);
     let (a, b, c) = (network.udp(1), network.udp(2), network.udp(3));

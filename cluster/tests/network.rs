@@ -1,4 +1,4 @@
-//! What the switch does to frames beside cutting links (that: `links.rs`), watched from sockets inside the hosts.
+//! Tests the effects of the switch on frames, observed from sockets inside the hosts. Cut links are tested in `links.rs`.
 
 mod common;
 #[path = "common/network.rs"]

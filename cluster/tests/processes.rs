@@ -280,7 +280,7 @@ fn a_node_that_does_not_start(directory: &Path) {
         options = scripts(SLEEPER, 1, directory);
         options.run_dir = "/proc/nowhere".into();
         assert!(matches!(error(options).await, StartError::Prepare(..)));
-        // What a failed start began is gone once its end was seen.
+        // The processes of a failed start are gone once their exit was seen.
         let deadline = Instant::now() + Duration::from_secs(10);
         while !others().is_empty() {
             assert!(Instant::now() < deadline, "left over: {:?}", others());
@@ -405,7 +405,7 @@ fn serves_through_a_partition(system: Arc<dyn System>, directory: &Path) {
             if end.outcome == Outcome::Ok(Reply::Value(Value::Int(2))) && view.leader.is_some() {
                 break;
             }
-            // Whatever else an answer says, it never takes the acknowledged write back.
+            // No answer may take the acknowledged write back.
             assert!(
                 matches!(end.outcome, Outcome::Failed(_) | Outcome::Ok(Reply::Value(Value::Int(2)))),
                 "{end:?}"

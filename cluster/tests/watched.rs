@@ -197,7 +197,7 @@ fn refused(directory: &Path) {
         let edit = DiskEdit::PowerFailure { survival: Survival::Nothing };
         let answer = cluster.edit_disk(N1, edit, 1).await;
         assert!(matches!(answer, Err(ControlError::Unsupported(_))), "{answer:?}");
-        // What was written is there after the run.
+        // The written data is still there after the run.
         cluster.stop_all(Duration::from_millis(200)).await;
         cluster.save_disks().unwrap();
         assert!(cluster.spec(N1).unwrap().data_dir.join("log").exists());

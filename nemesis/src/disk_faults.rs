@@ -21,12 +21,12 @@ pub(crate) struct DiskFaultChooser {
     troubles: Vec<DiskFault>,
 }
 
-/// What such a fault needs, whatever the trouble.
+/// The requirements of such a fault, for any kind of disk trouble.
 pub(crate) fn needs(params: &Params) -> Requirements {
     Requirements { disk: Some(FailingDisk::default()), ..Selector::needs(params) }
 }
 
-/// What such a fault needs with this trouble, if its settings make one.
+/// The requirements of such a fault with this trouble, if its settings describe a valid one.
 pub(crate) fn needs_for(trouble: Result<DiskFault, String>, params: &Params) -> Requirements {
     let disk = trouble.map(|trouble| FailingDisk::for_trouble(&trouble)).unwrap_or_default();
     Requirements { disk: Some(disk), ..Selector::needs(params) }

@@ -16,7 +16,7 @@ pub(crate) struct Editing {
     edit: FileEdit,
 }
 
-/// What such a fault needs.
+/// The requirements of such a fault.
 pub(crate) fn needs(params: &Params) -> Requirements {
     Requirements { edits: true, ..Selector::needs(params) }
 }

@@ -87,7 +87,7 @@ pub(crate) fn still_in(nodes: &[NodeId], state: ProcessState, control: &dyn Clus
     }
 }
 
-/// What to do with a node that is found down.
+/// The action for a node that is found down.
 #[derive(Clone, Copy)]
 pub(crate) enum AfterExit {
     Start,

@@ -328,12 +328,12 @@ impl Nemesis {
 }
 
 impl ActiveFaults {
-    /// What all active faults hold, also those that are being undone.
+    /// The claims of all active faults, including those that are being undone.
     fn all_claims(&self) -> Claims {
         Claims(self.ledger.active().iter().map(|entry| (entry.id, entry.target.clone())).collect())
     }
 
-    /// What the other faults say about the rules of links: those that are being undone have no say any more.
+    /// The claims of the other faults on the rules of links. Faults that are being undone no longer count.
     fn claims_beside(&self, id: FaultId) -> Claims {
         let counts = |other: FaultId| {
             other != id && self.slots.get(&other).is_some_and(|slot| slot.stage == Stage::Active)
@@ -354,7 +354,7 @@ impl ActiveFaults {
         self.end(id);
     }
 
-    /// What is held while the process fault of this node is being undone, if it is.
+    /// The lock that is held while the process fault of this node is being undone; `None` at other times.
     fn undoing(&self, node: NodeId) -> Option<Arc<tokio::sync::Mutex<()>>> {
         let slot = self.slots.get(&self.all_claims().holder(node)?)?;
         (slot.stage == Stage::Ending).then(|| slot.busy.clone())

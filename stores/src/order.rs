@@ -76,7 +76,7 @@ pub enum MemberChange {
     Add {
         /// Which. The cluster knows its address.
         node: NodeId,
-        /// What it is to be.
+        /// The role of the new member.
         part: MemberRole,
     },
     /// Make a learner a voter.
@@ -293,7 +293,7 @@ mod tests {
             let text = serde_json::to_string(&order).unwrap();
             assert_eq!(serde_json::from_str::<Order>(&text).unwrap(), order, "{text}");
         }
-        // What earlier versions wrote.
+        // The form that earlier versions wrote.
         let old = r#"{"transfer":{"to":2}}"#;
         assert_eq!(serde_json::from_str::<Order>(old).unwrap(), Order::Transfer { to: Some(NodeId(2)) });
     }

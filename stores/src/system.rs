@@ -151,7 +151,7 @@ pub enum WriteMode {
     /// Nothing else.
     #[default]
     Plain,
-    /// What it wrote, or the lock that it took, ends by itself.
+    /// The written value, or the lock that was taken, expires by itself.
     Expiring {
         /// After so many milliseconds.
         ttl_ms: u64,
@@ -192,7 +192,7 @@ pub trait System: Send + Sync {
     /// The name in suite files.
     fn name(&self) -> &'static str;
 
-    /// What it can be asked for.
+    /// The features that the system supports.
     fn capabilities(&self) -> Capabilities;
 
     /// Looks for its programs; called before the sandbox is entered. Returns the version, for `env.json`.
@@ -235,7 +235,7 @@ pub trait System: Send + Sync {
         Box::pin(async { Ok(()) })
     }
 
-    /// What the process of a member does once the cluster has removed it.
+    /// The behaviour of a member's process after the cluster has removed the member.
     fn after_removal(&self) -> AfterRemoval {
         AfterRemoval::default()
     }

@@ -140,7 +140,7 @@ pub enum EntryKind {
     Command,
     /// A configuration.
     Config,
-    /// What a witness keeps of a command.
+    /// The part of a command that a witness keeps.
     Digest,
 }
 

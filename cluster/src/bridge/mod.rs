@@ -94,7 +94,7 @@ impl Bridge {
     }
 
     fn lock(&self) -> MutexGuard<'_, Filter> {
-        // What was asked last is written after the kernel's answer, so it is sound after a panic too.
+        // The last request is recorded only after the kernel has answered, so the state is valid after a panic too.
         self.filter.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -81,7 +81,7 @@ impl Ruleset {
         self.filter.commit(batch)
     }
 
-    /// What the kernel does with the frames of a link, and has done.
+    /// The kernel's rule for the frames of a link, and its counters.
     pub(super) fn read(&mut self, pair: (usize, usize)) -> io::Result<(LinkRule, LinkStats)> {
         let key = self.key(pair);
         let rule = if self.filter.has(TABLE, CUT, &key)? { LinkRule::Drop } else { LinkRule::Pass };

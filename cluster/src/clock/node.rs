@@ -211,7 +211,7 @@ impl NodeClock {
     }
 }
 
-/// What lets one process of a sandbox trace another, as far as that can be told.
+/// Advice on how to let one process of a sandbox trace another, as far as the cause is known.
 fn fix() -> &'static str {
     let scope = std::fs::read_to_string("/proc/sys/kernel/yama/ptrace_scope").unwrap_or_default();
     if scope.trim() == "3" {

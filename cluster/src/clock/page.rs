@@ -24,7 +24,7 @@ const TRACER: usize = 2048 + 64;
 /// The size of the page.
 pub(super) const BYTES: usize = 4096;
 
-/// What one clock shows. All times in nanoseconds of the kernel's clock of the same id.
+/// The parameters of one clock. All times are in nanoseconds of the kernel's clock with the same id.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct ClockRecord {
     /// The true time from which on the second line holds, and at which it begins.
@@ -60,7 +60,7 @@ impl ClockRecord {
         Self { origin: self.boundary, before: self.after, speed_before: self.speed_after, ..self }
     }
 
-    /// What the clock shows at this true time: the same as the machine code computes.
+    /// The reading of the clock at this true time. The machine code computes the same value.
     #[cfg(test)]
     pub(super) fn shows(&self, real: u64) -> u64 {
         let strobed = self.strobe_period != 0
@@ -70,7 +70,7 @@ impl ClockRecord {
         self.steady(real).wrapping_add(strobe)
     }
 
-    /// What it would show without the strobe.
+    /// The reading of the clock without the strobe.
     pub(super) fn steady(&self, real: u64) -> u64 {
         let is_before = (real.wrapping_sub(self.boundary) as i64) < 0;
         let (origin, base, speed) = if is_before {
@@ -113,7 +113,7 @@ impl ClockRecord {
     }
 }
 
-/// What the tracer of a node counts.
+/// The counters of a node's tracer.
 #[derive(Clone, Copy, Debug)]
 #[repr(usize)]
 pub(super) enum TracerCounter {

@@ -10,7 +10,7 @@ use std::io::Write;
 use super::page::BYTES;
 use super::vdso::Vdso;
 
-/// What a tracer knows before it is forked.
+/// The data that a tracer gets before it is forked.
 pub(super) struct PatchKit {
     pub(super) vdso: Vdso,
     pub(super) code: &'static [u8],
@@ -27,7 +27,7 @@ pub(super) enum PatchError {
     Step(PatchStep, i32),
 }
 
-/// What is done to a program, in this order.
+/// The steps of patching a program, in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u32)]
 pub(super) enum PatchStep {
@@ -46,7 +46,7 @@ pub(super) enum PatchStep {
 }
 
 impl PatchStep {
-    /// What a number of a counter means, in words.
+    /// Describes the step with this number, which comes from a counter.
     pub(super) fn in_words(number: u64) -> &'static str {
         match number {
             1 => "waiting for the end of execve",

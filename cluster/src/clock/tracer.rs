@@ -69,7 +69,7 @@ impl Tracer {
         StoppedThreads(Arc::clone(&self.page))
     }
 
-    /// What the node's first process calls [`TracerSocket::enter`] on.
+    /// The socket on which the node's first process calls [`TracerSocket::enter`].
     pub(crate) fn door(&self) -> Option<TracerSocket> {
         self.door.as_ref().map(|door| TracerSocket(door.as_raw_fd()))
     }
@@ -135,7 +135,7 @@ fn socket_pair() -> io::Result<(OwnedFd, OwnedFd)> {
 
 /// The tracer's whole life.
 fn run(kit: &PatchKit, page: &ClockPage, door: RawFd, mut waits: Waits) -> ! {
-    // Whatever else this process has open belongs to the harness: a socket or a pipe kept open here would never end.
+    // All other descriptors of this process belong to the harness. A socket or a pipe that stayed open here would never end.
     close_all_but(door, kit.page_fd);
     // SAFETY: the name is a C string.
     unsafe { libc::prctl(libc::PR_SET_NAME, c"clock-tracer".as_ptr()) };

@@ -8,13 +8,13 @@ use super::code;
 /// The longest image that is compared.
 const HEAD_BYTES: usize = 512;
 
-/// What has to be known of the image. Offsets are from its beginning.
+/// The required facts about the image. Offsets count from its beginning.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Vdso {
-    /// What the image begins with.
+    /// The first bytes of the image.
     pub(super) head: Vec<u8>,
-    /// What has to be subtracted from an address to get a symbol's value, beside where the image is: the address that the
-    /// image is linked to.
+    /// The address that the image is linked to. Together with the image's actual address, it converts an address to a symbol's
+    /// value.
     pub(super) linked_at: u64,
     /// The function `clock_gettime`.
     pub(super) clock_gettime: u64,

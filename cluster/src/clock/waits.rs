@@ -38,7 +38,7 @@ pub(super) struct Waits {
     stopped: Vec<i32>,
 }
 
-/// What holds a thread.
+/// The reason why a thread is stopped.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum WaitReason {
     /// A stop of its group.
@@ -373,7 +373,7 @@ mod tests {
         }
     }
 
-    /// What the filter says to a call with these arguments, computed as the kernel does.
+    /// The filter's verdict on a call with these arguments, computed in the same way as in the kernel.
     fn verdict(call: libc::c_long, arguments: [u64; 4]) -> u32 {
         let (mut at, mut loaded) = (0, 0);
         loop {

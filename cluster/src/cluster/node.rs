@@ -26,19 +26,19 @@ use super::{ClockSource, ClusterOptions, Medium};
 
 /// A host and its node.
 pub(super) struct NodeHost {
-    /// What it is, apart from what later starts made of it.
+    /// The original specification of the node, without the changes of later starts.
     spec: NodeSpec,
     pub(super) place: ProcessHome,
     /// Where its copies of data lie.
     pub(super) copies: std::path::PathBuf,
     pub(super) mounted: bool,
-    /// What its data lies on, if that can fail.
+    /// The storage of its data, if that storage can fail.
     pub(super) disk: Option<FaultyStorage>,
     /// Which errors of that a process may end of.
     disk_blame: Mutex<DiskBlame>,
     /// Its clocks, if it does not go by the host's.
     pub(super) clock: Option<NodeClock>,
-    /// What its process may use of the machine, if that is limited.
+    /// The limits on the resources of its process, if there are any.
     pub(super) limited: HostLimits,
     process: Mutex<Option<Arc<NodeProcess>>>,
     identity: Mutex<StartIdentity>,
@@ -55,7 +55,7 @@ struct DiskBlame {
     over: Option<Instant>,
 }
 
-/// What a host is started as, from one start to the next.
+/// The identity with which a host is started. It is kept from one start to the next.
 #[derive(Clone, Debug, Default)]
 pub(super) struct StartIdentity {
     /// Rules of its own.
@@ -71,7 +71,7 @@ pub(super) struct StartIdentity {
 }
 
 impl StartIdentity {
-    /// What the host is from a start on.
+    /// The identity of the host after this start.
     pub(super) fn started(&self, how: &StartAs) -> Self {
         let own = self.clone();
         Self {
@@ -167,7 +167,7 @@ impl NodeHost {
         &self.spec.data_dir
     }
 
-    /// What it is at present.
+    /// The current specification of the node.
     pub(super) fn spec(&self, nodes: &[NodeHost]) -> NodeSpec {
         let identity = self.identity().clone();
         let mut spec = self.spec.clone();

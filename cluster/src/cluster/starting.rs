@@ -129,7 +129,7 @@ impl Cluster {
         }
     }
 
-    /// What this system, or this host, cannot be started as.
+    /// Fails if this system or this host cannot be started in this way.
     fn check_start(&self, node: &NodeHost, how: &StartAs) -> Result<(), ControlError> {
         let start = StartOptions {
             rules: how.rules.clone().unwrap_or_default(),

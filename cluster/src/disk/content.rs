@@ -252,7 +252,7 @@ impl File {
         match survival {
             Survival::Nothing => lost.pages += dirty.len() as u64,
             Survival::Some { keep_ppm, torn_ppm } => {
-                // What was written after the file was cut can only be there if the cut is.
+                // Data that was written after a truncation can survive only if the truncation survives.
                 let lengths_are_kept = chance(keep_ppm, rng);
                 let behind = match lengths {
                     Some(lengths) if lengths_are_kept => {

@@ -63,9 +63,9 @@ const REMEMBER_FOR: Duration = Duration::from_secs(30);
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum DiskEdit {
-    /// What was not made durable is lost, all or in part.
+    /// Data that was not made durable is lost, completely or in part.
     PowerFailure {
-        /// What survives of it.
+        /// The part of that data that survives.
         survival: Survival,
     },
     /// Everything is as it was a while ago.
@@ -181,7 +181,7 @@ impl Disk {
         let effective = Instant::now();
         if let Some(server) = server.as_ref() {
             server.send(&answers);
-            // What the kernel has cached would be read without asking the disk.
+            // Otherwise the kernel would serve reads from its cache and never ask the disk.
             server.send(&files.into_iter().map(wire::forget_cache_of).collect::<Vec<_>>());
         }
         effective

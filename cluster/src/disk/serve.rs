@@ -51,7 +51,7 @@ enum Then {
     Answer(FuseReply),
 }
 
-/// What became of a request.
+/// The result of a request.
 enum Outcome {
     Reply(FuseReply),
     Wait(Wait, Then),
@@ -61,7 +61,7 @@ enum Outcome {
 
 type Result<T> = std::result::Result<T, Errno>;
 
-/// What is done to a request that waits.
+/// The way to release a waiting request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ReleaseMode {
     /// It is carried out.
@@ -243,7 +243,7 @@ impl Core {
                 let mode = body.u32()?;
                 body.skip(8)?;
                 let kind = InodeKind::File(super::content::File::default());
-                // What follows the entry is the answer to an open: no handle, no flags.
+                // The reply to an open follows the entry. It has no handle and no flags.
                 self.make(node, body.name()?, kind, mode, maker).map(|entry| entry.zeros(16))
             }
             op::FALLOCATE => {

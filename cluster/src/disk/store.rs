@@ -20,7 +20,7 @@ use super::names::{Metadata, NameChange, NameTable};
 /// The number of the root directory, as FUSE wants it.
 pub(crate) const ROOT: u64 = 1;
 
-/// What a name leads to.
+/// The kind of object that a name refers to.
 #[derive(Clone, Debug)]
 pub(crate) enum InodeKind {
     File(File),
@@ -43,7 +43,7 @@ pub(crate) struct Inode {
     references: u64,
 }
 
-/// Who makes a file, and when.
+/// The owner of a new file, and its creation time.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct FileCreator {
     pub(crate) owner: (u32, u32),
@@ -59,7 +59,7 @@ pub(crate) enum SyncKind {
     Data,
 }
 
-/// What a rename does about a name that exists.
+/// The behaviour of a rename if the target name exists.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Existing {
     Replace,
@@ -480,7 +480,7 @@ impl DiskStore {
         lost
     }
 
-    /// What is left after the kernel has let go of everything: files without a name are gone.
+    /// Updates the store after the kernel has released everything. Files without a name are removed.
     pub(crate) fn unmounted(&mut self) {
         self.forget_unreachable();
         // A file that only a power failure could bring back is gone with the chance of one.

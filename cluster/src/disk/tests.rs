@@ -54,8 +54,8 @@ fn step() -> impl Strategy<Value = Step> {
 
 type Names = BTreeMap<Name, u64>;
 
-/// What the twin remembers: every content since the last sync of a file, the durable one first, and all states of the
-/// names since they were durable.
+/// The twin remembers every content of a file since its last sync, the durable one first. It also remembers all states of the
+/// names since they were last durable.
 struct Twin {
     store: DiskStore,
     directory: u64,
@@ -99,7 +99,7 @@ impl Twin {
         self.names = self.names.split_off(self.names.len() - 1);
         self.fresh.clear();
         for (file, states) in self.files.iter_mut().filter(|(_, states)| states.len() > 1) {
-            // What was cut off in between never comes back.
+            // Data that was truncated in between never comes back.
             *states = vec![self.journal[file].clone(), states.pop().unwrap()];
         }
     }

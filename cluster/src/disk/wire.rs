@@ -120,7 +120,7 @@ impl<'a> Body<'a> {
     }
 }
 
-/// What FUSE_SETATTR asks for.
+/// The attributes that FUSE_SETATTR sets.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct SetAttributes {
     pub(crate) mode: Option<u32>,

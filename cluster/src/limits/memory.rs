@@ -1,8 +1,9 @@
 //! The memory that the processes of a node may have.
 //!
-//! What is counted is what the kernel counts for `RLIMIT_DATA`: pages that the process may write and that are its own, from the
-//! moment at which it asks for them, whether it ever touches them or not. A request that would go beyond fails with ENOMEM;
-//! nothing is taken back, and nobody is killed. The stack of the first thread and files that are mapped to be read do not count.
+//! The limit counts the same memory as the kernel's `RLIMIT_DATA`: the private, writable pages of the process. A page counts
+//! from the moment when the process asks for it, even if the process never touches it. A request above the limit fails with
+//! ENOMEM. No memory is taken back, and no process is killed. The stack of the first thread and read-only mappings of files do
+//! not count.
 
 use super::LimitError;
 use super::soft::{self, Lowered, Resource};

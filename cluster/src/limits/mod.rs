@@ -36,14 +36,14 @@ pub(crate) enum LimitError {
 #[derive(Debug, Default)]
 pub(crate) struct HostLimits(Mutex<Option<Applied>>);
 
-/// What was done to one process.
+/// The limits that were applied to one process.
 #[derive(Debug)]
 struct Applied {
     process: Arc<NodeProcess>,
     limits: Limits,
     lowered: Vec<Lowered>,
     throttle: Option<Throttle>,
-    /// What its processes had used of the processor before.
+    /// The processor time that the node's processes had used before.
     used_before: Duration,
 }
 

@@ -18,7 +18,7 @@ pub(super) enum Resource {
     Data,
 }
 
-/// What the soft limits were before they were lowered.
+/// The soft limits before they were lowered.
 #[derive(Debug)]
 pub(super) struct Lowered {
     resource: Resource,

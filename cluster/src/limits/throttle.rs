@@ -1,13 +1,13 @@
 //! A node that runs for a part of each period only.
 //!
-//! Invariant: when a throttle is dropped, its node runs, unless a pause holds it. It stops and continues the whole group, so that
-//! it stands still as under a pause, and goes on with all that has become due meanwhile.
-//! A thread of its own, because a turn must not wait for the harness's event loop.
+//! Invariant: when a throttle is dropped, its node runs, unless a pause holds it. The throttle stops and continues the whole
+//! process group. The node stands still as in a pause, and then does all the work that became due meanwhile.
+//! The throttle has its own thread, because a turn must not wait for the harness's event loop.
 //!
-//! It is what the kernel does to a control group whose quota is used up, but for one thing: a quota counts the time on the
-//! processor, and this counts any time, so that a node that waits uses its turn up as well.
-//! What it lacks on purpose: priorities. An unprivileged process cannot raise again what it lowered, and beside a mostly idle
-//! machine a low priority starves nobody.
+//! The kernel does the same to a control group that has used up its quota. There is one difference: a quota counts processor
+//! time, but the throttle counts all time. So a node that waits also uses up its turn.
+//! Left out on purpose: priorities. An unprivileged process cannot raise a priority again after lowering it. And on a mostly
+//! idle machine a low priority starves no process.
 
 use std::io;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
@@ -24,8 +24,8 @@ pub(super) struct Throttle {
     thread: Option<JoinHandle<()>>,
 }
 
-/// What a throttle did. Where a signal is on its way, the node counts as running: it stood still for at least so long, and ran
-/// for at most so long.
+/// The statistics of a throttle. While a signal is on its way, the node counts as running. So `stopped` is a lower bound, and
+/// `ran` is an upper bound.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Turns {
     pub(super) stops: u64,
@@ -66,7 +66,7 @@ impl Throttle {
         Ok(Self { shared, thread: Some(thread) })
     }
 
-    /// What it did so far.
+    /// The statistics so far.
     pub(super) fn turns(&self) -> Turns {
         let state = self.shared.lock();
         let running = state.runs_since.map_or(Duration::ZERO, |since| since.elapsed());

@@ -91,7 +91,7 @@ pub(super) fn attributes(bytes: &[u8]) -> impl Iterator<Item = (u16, &[u8])> {
     })
 }
 
-/// What lies at the end of a path of nested attributes; the first of each kind.
+/// The content at the end of a path of nested attributes. At each level the first attribute of the kind is used.
 pub(super) fn at<'a>(bytes: &'a [u8], path: &[u16]) -> Option<&'a [u8]> {
     path.iter().try_fold(bytes, |bytes, wanted| {
         attributes(bytes).find(|(kind, _)| kind == wanted).map(|(_, content)| content)
@@ -124,7 +124,7 @@ mod tests {
         assert_eq!(at(&bytes, &[4, 5, 6]), Some(&[8, 9][..]));
         assert_eq!(at(&bytes, &[4, 6]), None);
         for length in 0..bytes.len() {
-            // Whatever is there is read to its end, and what is cut off is not.
+            // Complete attributes are read to their end. A truncated attribute is not read.
             assert!(attributes(&bytes[..length]).count() <= 2, "{length} bytes");
         }
         assert_eq!(attributes(&[0, 0, 0, 0, 1]).count(), 0, "shorter than its own head");

@@ -105,7 +105,7 @@ impl Socket {
     }
 }
 
-/// What the kernel says to a request.
+/// The kernel's answer to a request.
 #[derive(Debug, PartialEq, Eq)]
 enum Answer<'a> {
     /// It was carried out.

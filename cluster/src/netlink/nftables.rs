@@ -117,7 +117,7 @@ pub(crate) enum NftComparison {
     IsNot,
 }
 
-/// What a set keeps beside its keys.
+/// The data that a set keeps in addition to its keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum SetExtras {
     /// Nothing.

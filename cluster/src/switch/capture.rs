@@ -35,7 +35,7 @@ const OPTION_IF_TIME_RESOLUTION: u16 = 9;
 const NANOSECONDS: u8 = 9;
 const OPTION_USER_APPLICATION: u16 = 4;
 
-/// What happened to a frame, for people.
+/// The fate of a frame, as a note for people.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Note {
     /// It was delivered at once, as it was.

@@ -21,7 +21,7 @@ use super::shaping::{self, Delivery, FrameFate, Lane};
 const CLIENTS_PORT: usize = 0;
 const ETHERTYPE_IPV4: [u8; 2] = [0x08, 0x00];
 
-/// What a decision needs to know about a frame.
+/// The facts about a frame that a decision needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Frame {
     pub(super) from: usize,
@@ -30,7 +30,7 @@ pub(super) struct Frame {
     bytes: usize,
     source: Ipv4Addr,
     destination: Ipv4Addr,
-    /// What it is of TCP.
+    /// Its TCP segment, if it has one.
     segment: Option<Segment>,
 }
 
@@ -62,7 +62,7 @@ impl Frame {
     }
 }
 
-/// What happens to a frame.
+/// The decision about a frame.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum FrameDecision {
     /// It leaves at once through this port.
@@ -121,7 +121,7 @@ pub(super) fn decide(
     }
 }
 
-/// What becomes of a frame of a TCP connection that was there before the rule of its link, if that touches those.
+/// Decides on a frame of a TCP connection that is older than the rule of its link. `None` if the rule does not affect the frame.
 fn decide_by_connection(frame: &Frame, matrix: &mut Matrix) -> Option<FrameDecision> {
     let LinkRule::Shape(Shaping { connections, .. }) = matrix.rule(frame.from, frame.to) else { return None };
     let segment = frame.segment.filter(|_| connections != Connections::Pass)?;

@@ -20,7 +20,7 @@ const REORDER_US_MAX: u32 = 10_000;
 /// Shares are counted in parts of this.
 const WHOLE: u32 = 1_000_000;
 
-/// What a link remembers of the frames before.
+/// The state that a link keeps about earlier frames.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Lane {
     /// When the last frame that kept its place leaves.
@@ -33,7 +33,7 @@ pub(super) struct Lane {
     since: Option<Instant>,
 }
 
-/// What becomes of a frame.
+/// The fate of a frame.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum FrameFate {
     /// It is gone.
@@ -145,7 +145,7 @@ fn payload(ethernet: &mut [u8]) -> Option<&mut [u8]> {
     let ip = ethernet.get_mut(ETHERNET_HEADER..)?;
     let length = usize::from(u16::from_be_bytes([*ip.get(2)?, *ip.get(3)?]));
     let (header, protocol) = (usize::from(*ip.first()? & 0x0f) * 4, *ip.get(9)?);
-    // What follows the packet is padding.
+    // The bytes after the packet are padding.
     let end = length.min(ip.len());
     let segment = ip.get_mut(header..end)?;
     let skip = match protocol {

@@ -45,7 +45,7 @@ pub(crate) enum Play {
     Actor(fn(&Path)),
 }
 
-/// What an outside scene starts its actors with.
+/// The setup with which an outside scene starts its actors.
 pub(crate) struct Stage {
     program: PathBuf,
     bundled: Option<PathBuf>,
@@ -330,5 +330,5 @@ pub(crate) async fn start(options: ClusterOptions) -> (Arc<Cluster>, Exits) {
     Cluster::start(options).await.unwrap_or_else(|error| panic!("{error}"))
 }
 
-/// What [`Cluster::start`] reports exits through.
+/// The channel through which [`Cluster::start`] reports exits.
 pub(crate) type Exits = tokio::sync::mpsc::UnboundedReceiver<cluster::cluster::NodeExited>;

@@ -83,7 +83,7 @@ enum Change {
     Strobe,
 }
 
-/// What "10000h" is: no step makes a clock show a time before 1970.
+/// The value of "10000h". With this limit no step makes a clock show a time before 1970.
 const STEP_NS_MAX: u64 = 10_000 * 3600 * 1_000_000_000;
 
 struct Clock {
@@ -141,7 +141,7 @@ fn change(word: &str) -> Result<Change, String> {
 }
 
 impl Clock {
-    /// What must not be asked for.
+    /// Refuses settings that are not allowed.
     fn check(&self) -> Result<(), String> {
         if self.changes.is_empty() {
             return Err("`change` names no change".to_owned());

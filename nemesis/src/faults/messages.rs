@@ -160,7 +160,7 @@ impl Messages {
         if self.direction == Direction::Incoming {
             return Ok(Gated { nodes, rule });
         }
-        // What a node sends is caught where it arrives.
+        // The messages that a node sends are caught at their receivers.
         rule.filter.from = nodes.first().copied();
         let running = snapshot.nodes.iter().filter(|node| node.process == ProcessState::Running);
         let others: Vec<NodeId> = running.map(|node| node.id).filter(|id| !nodes.contains(id)).collect();

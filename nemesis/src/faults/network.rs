@@ -91,7 +91,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
     build,
 };
 
-/// What is bad about a line of which nothing is said.
+/// The default shaping, used if the settings name no defect of the line.
 const LATE: Shaping = Shaping {
     delay_us: 50_000,
     jitter_us: 20_000,

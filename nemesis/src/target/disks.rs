@@ -88,7 +88,7 @@ fn counters(nodes: &[NodeId], control: &dyn ClusterControl) -> Vec<DiskStats> {
 /// Reads one counter of a disk.
 type DiskCounter = fn(&DiskStats) -> u64;
 
-/// What a disk in trouble does to requests, in words, and its counter.
+/// The effects of a faulty disk on requests: a description and a counter for each.
 const ANSWERS: [(&str, DiskCounter); 8] = [
     ("syncs failed with EIO", |stats| stats.sync_errors),
     ("writes failed with EIO", |stats| stats.write_errors),

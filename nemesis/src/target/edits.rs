@@ -95,7 +95,7 @@ async fn kill_and_edit_disks(edited: &DiskEdited, control: &dyn ClusterControl) 
     outcome_of_edits(nodes, results, "its disk is as it was")
 }
 
-/// What came of the edits of these nodes, which were killed for them. One that failed says what that means.
+/// The outcome of the edits of these nodes, which were killed for the edits. For a failed edit, `means` states the consequence.
 fn outcome_of_edits(nodes: &[NodeId], results: Vec<Result<String, ControlError>>, means: &str) -> Injection {
     let (mut proofs, mut failed) = (Vec::new(), Vec::new());
     for (node, result) in nodes.iter().zip(results) {

@@ -92,7 +92,7 @@ fn install(limited: &Limited, control: &dyn ClusterControl) -> Injection {
     Injection::Installed(Installed { proof: proofs.join(", "), effective })
 }
 
-/// What the kernel shows of a node that has just been put under a limit.
+/// Describes a node that has just been put under a limit, as the kernel shows it.
 fn shown(state: &LimitState) -> String {
     match (state.left, state.memory_left) {
         (Some(left), _) => format!("has {} descriptors open and can open {left}", state.open),
@@ -114,7 +114,7 @@ fn lift(nodes: &[NodeId], control: &dyn ClusterControl) -> Result<(), String> {
     Ok(())
 }
 
-/// What the limits did until now. Asked while they are still in place.
+/// The effect of the limits so far. This is called while they are still in place.
 fn effect(limited: &Limited, control: &dyn ClusterControl) -> Effect {
     let seen = |node: &NodeId| match control.process(*node) {
         ProcessState::Down => Ok(format!("{node} ended")),
@@ -130,7 +130,7 @@ fn effect(limited: &Limited, control: &dyn ClusterControl) -> Effect {
     if met.is_empty() { Effect::None(not.join("; ")) } else { Effect::Seen(met.join("; ")) }
 }
 
-/// What a node has met of its limits; `Err` if that is nothing.
+/// Describes the limit that a node has reached; `Err` if it has reached none.
 fn met(node: NodeId, state: &LimitState) -> Result<String, String> {
     if state.limits == Limits::default() {
         return Err(format!("{node} is another process by now, under no limit"));

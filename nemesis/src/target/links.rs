@@ -121,7 +121,7 @@ impl Family for Cut {
 /// Reads one counter of a link.
 type Counter = fn(&LinkStats) -> u64;
 
-/// What can happen to a frame beside passing, in words, and its counter.
+/// The things that can happen to a frame other than passing: a description and a counter for each.
 const TOUCHES: [(&str, Counter); 6] = [
     ("dropped", |stats| stats.dropped),
     ("delayed", |stats| stats.delayed),

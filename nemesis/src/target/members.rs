@@ -199,8 +199,8 @@ async fn change_until(
     }
 }
 
-/// Who leads, and its members, once they are committed. Of several who say that they lead, the one of the highest term: the
-/// others were deposed and do not know of later changes. A member on a spare host may lead like any other.
+/// The leader and its members, once they are committed. If several nodes claim to lead, the one with the highest term is
+/// chosen. The others were deposed and do not know of later changes. A member on a spare host may lead like any other.
 async fn leader(control: &dyn ClusterControl) -> Option<(NodeId, Membership)> {
     let runs = |host: &NodeId| control.process(*host) == ProcessState::Running;
     let nodes: Vec<NodeId> = control.nodes().into_iter().chain(control.spares()).filter(runs).collect();

@@ -40,7 +40,7 @@ pub(crate) struct State {
     pub(crate) orders: Vec<(NodeId, Order)>,
     /// How nodes answer orders, if not that they have begun.
     pub(crate) refusals: BTreeMap<NodeId, ControlError>,
-    /// What nodes say of their messages.
+    /// The message state that each node reports.
     pub(crate) messages: BTreeMap<NodeId, MessageState>,
     /// The rules that nodes were started under, if they were started under their own.
     pub(crate) own_rules: BTreeMap<NodeId, Vec<(String, String)>>,
@@ -228,7 +228,7 @@ impl State {
         }
     }
 
-    /// What a node that runs says of itself. The first one leads.
+    /// The state that a running node reports. The first such node leads.
     fn view(&self, node: NodeId) -> Option<View> {
         let running = |node: &NodeId| self.processes.get(node) == Some(&ProcessState::Running);
         let first = self.processes.keys().find(|node| running(node) && !self.refusals.contains_key(node));

@@ -124,7 +124,7 @@ fn a_mix_that_cannot_work_is_refused() {
     assert!(refused(swapped).contains("`kill`: `for`: the range begins"));
 }
 
-/// What happens at one instant of a played schedule. Undoing comes first where both fall together.
+/// An event at one instant of a played schedule. If both fall on the same instant, undoing comes first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Step {
     Undo,

@@ -10,7 +10,7 @@ use std::ops::Range;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 
-/// What the placeholders stand for.
+/// The values of the placeholders.
 pub(super) type PlaceholderValues = BTreeMap<String, String>;
 
 /// A placeholder in a text.

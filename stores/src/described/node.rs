@@ -38,7 +38,7 @@ const PREPARE_INTERVAL: Duration = Duration::from_millis(100);
 /// A store that a file describes.
 pub struct Described {
     description: Arc<Description>,
-    /// What the suite has chosen, by name.
+    /// The settings that the suite has chosen, by name.
     settings: PlaceholderValues,
     ops: &'static [&'static str],
     watcher: Watcher,
@@ -73,7 +73,7 @@ impl Described {
         names
     }
 
-    /// What the placeholders of a node stand for.
+    /// The values of the placeholders for a node.
     fn names(&self, node: &NodeSpec) -> PlaceholderValues {
         let mut names = self.of_store();
         names.extend(self.member(node.id, node.address));

@@ -57,7 +57,7 @@ impl Pattern {
 }
 
 impl Meanings {
-    /// What the answer means. Refusals come first: some stores send them with a status that looks good.
+    /// The meaning of the answer. Refusals are matched first, because some stores send them with a status that looks good.
     pub(super) fn of(&self, answer: &StoreAnswer) -> Meaning {
         let rows = [
             (&self.failed, Meaning::Failed),

@@ -33,7 +33,7 @@ pub(super) struct Watcher {
 /// A command, and the node that it is about.
 type Asked = (NodeId, Vec<String>);
 
-/// What a command said last.
+/// The latest answer of a command.
 #[derive(Default)]
 struct Seen {
     answer: Option<(Instant, Option<StoreAnswer>)>,
@@ -45,7 +45,7 @@ impl Watcher {
         Self { wire: Wire::for_observer(CONTROL.into()), commands: Mutex::default() }
     }
 
-    /// What a node says of itself; `None` if it does not serve.
+    /// The state that a node reports; `None` if the node does not serve.
     pub(super) async fn look(
         &self,
         description: &Description,
@@ -95,7 +95,7 @@ impl Watcher {
         }
     }
 
-    /// What a command said last. Starts it again if it is not running.
+    /// The latest answer of a command. Starts the command again if it is not running.
     fn last_said(&self, node: NodeId, words: Vec<String>) -> Option<StoreAnswer> {
         let mut commands = self.commands.lock().unwrap_or_else(PoisonError::into_inner);
         let place = Arc::clone(commands.entry((node, words.clone())).or_default());
@@ -122,7 +122,7 @@ pub(super) fn run(words: &[String]) -> Option<StoreAnswer> {
     command.args(arguments).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null());
     let mut child = command.spawn().ok()?;
     let output = child.stdout.take()?;
-    // What it prints is read beside the wait, so that a long answer does not hold it up.
+    // The output is read during the wait, so that a long answer does not block the command.
     let reader = std::thread::spawn(move || {
         let mut text = Vec::new();
         let _ = output.take(1 << 20).read_to_end(&mut text);

@@ -29,7 +29,7 @@ const START_GRACE: Duration = Duration::from_secs(10);
 /// A client that a program speaks for.
 pub(super) struct ProgramClient {
     command: Vec<String>,
-    /// What the program is told first.
+    /// The first message to the program.
     greeting: Json,
     home: NodeId,
     op_timeout: Duration,

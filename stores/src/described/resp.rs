@@ -165,7 +165,7 @@ mod tests {
 
     const COMMAND: &[u8] = b"*2\r\n$3\r\nGET\r\n$3\r\nkey\r\n";
 
-    /// What the client makes of a reply of these bytes.
+    /// The client's result for a reply with these bytes.
     async fn replied(bytes: &'static str) -> Result<StoreAnswer, String> {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let node = listener.local_addr().unwrap();

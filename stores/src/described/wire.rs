@@ -23,7 +23,7 @@ const LINE_ANSWER_MAX: u64 = 1 << 20;
 /// A complete answer.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct StoreAnswer {
-    /// What it is in one word, if it is no text: `404`, `nil`, `READONLY`.
+    /// The answer in one word, if it is not a text: `404`, `nil`, `READONLY`.
     pub(super) code: String,
     /// Whether its protocol calls it a success.
     pub(super) good: bool,

@@ -13,7 +13,7 @@ pub(crate) fn own_url(node: &NodeSpec, port: u16) -> String {
     format!("http://{}:{port}", node.address)
 }
 
-/// What became of an order.
+/// The outcome of an order.
 pub(crate) fn told(order: &Order, answer: Result<HttpResponse, HttpError>) -> Result<String, ControlError> {
     match answer {
         Ok(answer) if answer.status == 200 => {
@@ -37,7 +37,7 @@ pub(crate) fn told(order: &Order, answer: Result<HttpResponse, HttpError>) -> Re
     }
 }
 
-/// What an answer says beside yes.
+/// The details of a positive answer.
 fn details(answer: &HttpResponse) -> String {
     match serde_json::from_slice(&answer.body) {
         Ok(serde_json::Value::Object(details)) if details.values().any(serde_json::Value::is_number) => {

@@ -8,7 +8,7 @@ use tokio::net::{TcpListener, TcpStream};
 
 use crate::system::NodeId;
 
-/// What the server does with one connection.
+/// The behaviour of the server on one connection.
 #[derive(Clone, Debug)]
 pub(crate) enum Act {
     /// Answers one request with this status and body, and keeps the connection.

@@ -18,15 +18,15 @@ pub(super) struct KeyValue {
     pub(super) value: String,
 }
 
-/// What a transaction answered.
+/// The answer to a transaction.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct TxnResponse {
     pub(super) succeeded: bool,
-    /// What its failure branch read.
+    /// The values that its failure branch read.
     pub(super) found: Vec<KeyValue>,
 }
 
-/// What a status other than 200 says of an effect.
+/// The meaning of a status other than 200: whether the request may have had an effect.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum GatewayError {
     /// The request was no request that etcd would take.
@@ -67,7 +67,7 @@ pub(super) fn put(key: &str, value: &str) -> Json {
     json!({ "key": base64(key), "value": base64(value) })
 }
 
-/// What a transaction compares the key with.
+/// The state that a transaction compares the key with.
 pub(super) enum CompareTarget<'a> {
     Absent,
     Value(&'a str),
@@ -127,8 +127,8 @@ pub(super) fn refusal(status: u16, body: &[u8]) -> GatewayError {
     }
 }
 
-/// What etcd says of a change of members that it did not even propose, with a status that otherwise leaves the outcome open:
-/// a member has not been connected for long enough (`ErrUnhealthy` in its server.go).
+/// The message of etcd for a change of members that it did not even propose. Its status alone would leave the outcome open. The
+/// cause is a member that has not been connected for long enough (`ErrUnhealthy` in etcd's server.go).
 pub(super) const UNHEALTHY: &str = "etcdserver: unhealthy cluster";
 
 /// A register or a list, as [`list_text`] wrote it.

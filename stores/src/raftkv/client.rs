@@ -39,7 +39,7 @@ pub(super) enum ReadStart {
     AtHome,
 }
 
-/// What the rules make of it: the last one of a name counts.
+/// The node at which reads start under these rules. If a rule is named several times, the last value counts.
 pub(super) fn reading(rules: &[(String, String)]) -> ReadStart {
     match rules.iter().rev().find(|(name, _)| name == "read_mode") {
         Some((_, mode)) if mode.starts_with("follower_") => ReadStart::AtHome,
@@ -54,7 +54,7 @@ pub(super) struct RaftKvClient {
     reading: ReadStart,
     /// How the node is told to answer reads; by its rules if absent.
     mode: Option<&'static str>,
-    /// What its writes are beside that.
+    /// The options of its writes.
     write_mode: WriteMode,
     /// The highest index whose effects an answer has shown.
     seen: AtomicU64,
@@ -67,10 +67,10 @@ pub(super) struct RaftKvClient {
 /// Numbers the sessions of all clients of this program.
 static SESSIONS: AtomicU64 = AtomicU64::new(0);
 
-/// What a client's present process writes under. A node takes a write whose number is not above the last one of its
-/// session for a repetition and answers without applying it, so that no two processes may share a session, nor one
-/// process that goes on under another client. And a node that has forgotten old sessions takes a new one only if it
-/// begins with its first number.
+/// The session under which a client's current process writes. A node treats a write as a repetition if its number is not above
+/// the last number of its session. It then answers without applying the write. So two processes must not share a session.
+/// Neither may a process that continues under another client. Also, a node that has forgotten old sessions accepts a new one
+/// only if it begins with its first number.
 #[derive(Default)]
 struct Session {
     process: Option<ProcessId>,
@@ -301,7 +301,7 @@ fn query(mode: Option<&str>) -> String {
     mode.map(|mode| format!("?mode={mode}")).unwrap_or_default()
 }
 
-/// What an answer says of a call.
+/// The meaning of an answer for a call.
 #[derive(Debug, PartialEq)]
 enum Meaning {
     Done(Reply),
@@ -365,7 +365,7 @@ fn token(body: &Json) -> Option<i64> {
     body.get("token").and_then(Json::as_i64)
 }
 
-/// Who has the lock instead.
+/// Names the owner that holds the lock instead.
 fn held(body: &Json) -> String {
     let Some(actual) = body.get("actual").filter(|actual| !actual.is_null()) else {
         return "nobody has the lock".to_owned();

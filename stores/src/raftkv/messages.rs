@@ -22,7 +22,7 @@ pub(super) fn body(order: &MessageOrder) -> Json {
     }
 }
 
-/// What the node says of its messages; `None` if it says nothing of them.
+/// The message state that the node reports; `None` if it reports none.
 pub(super) fn state(messages: &Json) -> Option<MessageState> {
     let number = |name: &str| messages.get(name).and_then(Json::as_u64);
     let seen = |name: &str| messages.get(name)?.as_array()?.iter().map(seen).collect::<Option<Vec<_>>>();

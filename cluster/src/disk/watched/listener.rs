@@ -68,7 +68,7 @@ impl SyncFilter {
         Ok(Self { inner, outer })
     }
 
-    /// What the process calls [`SyncFilterFd::enter`] on.
+    /// The descriptor on which the process calls [`SyncFilterFd::enter`].
     pub(crate) fn door(&self) -> SyncFilterFd {
         SyncFilterFd(self.inner.as_raw_fd())
     }
@@ -122,7 +122,7 @@ impl SyncFilterFd {
 #[derive(Debug)]
 pub(crate) struct Listener(OwnedFd);
 
-/// What a listener has to tell.
+/// An event that a listener reports.
 pub(super) enum ListenerEvent {
     /// A sync that waits for its answer.
     Call(SyncCall),
@@ -132,7 +132,7 @@ pub(super) enum ListenerEvent {
     End,
 }
 
-/// What a process is told that wants to sync.
+/// The reply to a process that wants to sync.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum SyncReply {
     /// The kernel carries it out.

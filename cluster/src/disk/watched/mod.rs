@@ -72,7 +72,7 @@ impl WatchedDirectory {
 
     pub(crate) fn state(&self) -> DiskState {
         let mut state = self.locked();
-        // Who was killed waits no more.
+        // A killed process no longer waits.
         state.held.retain(|held| held.listener.is_waiting(held.id));
         DiskState { trouble: state.trouble, stats: state.stats, waiting: state.held.len() as u64 }
     }
