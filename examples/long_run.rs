@@ -242,7 +242,7 @@ impl Cluster {
         self.replicate(now)
     }
 
-    /// What the nodes tell of a call.
+    /// Writes the trace events of the nodes for one call.
     fn carry_out(&mut self, now: u64, op: &Op) -> std::io::Result<()> {
         if op.is_read() {
             return self.tell(now, self.leader, EventKind::Read("read_index", self.last));

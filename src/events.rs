@@ -65,7 +65,7 @@ pub enum RunEvent {
         at: u64,
         /// Calls so far.
         calls: CallCounts,
-        /// What is known of leadership: "n3 leads term 7".
+        /// The known state of leadership: "n3 leads term 7".
         leader: Option<String>,
         /// The faults in force, as short texts.
         active: Vec<String>,
@@ -91,17 +91,17 @@ pub enum RunEvent {
     },
     /// The nodes are kept running for the user to look at.
     Kept {
-        /// What to type in order to reach them.
+        /// The command to type in order to reach the nodes.
         hint: String,
     },
     /// The run could not be carried out; says nothing about the system under test.
     HarnessFailure {
-        /// What happened, where, and what to do.
+        /// The message: the problem, its place, and the remedy.
         message: String,
     },
     /// This host cannot run it.
     Unavailable {
-        /// What is missing and how to get it.
+        /// The message: the missing requirement, and how to get it.
         message: String,
     },
     /// The run is over and its directory complete.

@@ -90,7 +90,7 @@ fn over(path: &Path, bytes: &[u8]) -> io::Result<()> {
 /// Writes a file beside it and puts that in its place. Half a file helps nobody, and on a full disk its place does: it goes with the
 /// error.
 fn swap(path: &Path, bytes: &[u8], before: Option<&fs::Metadata>) -> io::Result<()> {
-    // What the user's mask leaves of it.
+    // The user's umask reduces these permissions.
     let new = tempfile::Builder::new()
         .prefix(".raftcheck-")
         .permissions(Permissions::from_mode(0o666))

@@ -50,7 +50,7 @@ impl LineFile {
             }
             Err(error) => {
                 self.buffer.clear();
-                // What was written of this buffer may end in the middle of a line: go back to the last known end.
+                // The written part of this buffer may end in the middle of a line. Go back to the last known end.
                 let repaired = self.file.set_len(self.written);
                 let state = match repaired {
                     Ok(()) => format!("the {} bytes before it are kept and valid", self.written),

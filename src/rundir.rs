@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize, Serializer};
 
 use crate::files;
 
-/// What the recording process itself has to say. Locked as long as that process lives.
+/// The log of the recording process itself. It is locked as long as that process lives.
 const LOG: &str = "harness.log";
 
 /// The version of the run directory's layout and of all files in it. A newer one is refused.
@@ -69,7 +69,7 @@ impl RunDir {
 
     /// Whether this release can read it.
     fn check_format(&self) -> io::Result<()> {
-        /// What every release finds in these files, whatever else newer ones write.
+        /// The fields that every release finds in these files, even if newer releases add others.
         #[derive(Deserialize)]
         struct Head {
             format: u32,
@@ -267,7 +267,7 @@ mod tests {
         let latest = out.path().join("s/latest").canonicalize().unwrap();
         assert!(made.contains(&latest), "{}", latest.display());
     }
-    /// What a zip or an artifact of CI makes of the link: a copy of the run, a text, or a folder of somebody's.
+    /// A zip file or a CI artifact may turn the link into a copy of the run, a text file, or some other folder.
     #[test]
     fn runs_can_be_added_to_a_copy_of_run_directories() {
         let out = tempfile::tempdir().unwrap();

@@ -32,7 +32,7 @@ pub fn typed() -> String {
     std::iter::once("raftcheck".to_owned()).chain(arguments).collect::<Vec<_>>().join(" ")
 }
 
-/// What no shell gives a meaning to. `=` has one in zsh, at the beginning of a word.
+/// Whether the character has no special meaning in any shell. `=` has one in zsh, at the beginning of a word.
 fn is_plain(character: char) -> bool {
     character.is_alphanumeric() || "/._-+=:,@".contains(character)
 }

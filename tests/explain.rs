@@ -25,7 +25,7 @@ fn check(place: &Place, name: &str, text: &str, options: &[&str]) -> Done {
     finish(raftcheck(&["check"]).arg(place.write(name, text)).args(options))
 }
 
-/// What follows the verdict.
+/// The output after the verdict.
 fn explanation(done: &Done) -> &str {
     done.stdout.split_once("\n\n").map_or("", |(_, explanation)| explanation)
 }

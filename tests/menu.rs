@@ -27,7 +27,7 @@ fn proofs(run: &Path) -> Vec<String> {
     lines.iter().filter(|line| line["event"] == "installed").map(text).collect()
 }
 
-/// What became of their effects.
+/// The recorded effects of the faults of a run.
 fn effects(run: &Path) -> Vec<String> {
     let lines = json_lines(&run.join("faults.jsonl"));
     lines.iter().filter_map(|line| Some(line["effect"]["seen"].as_str()?.to_owned())).collect()
@@ -76,7 +76,7 @@ fn what_a_node_has_stored_is_damaged_and_the_damage_is_named() {
     for (how, proof) in ways {
         let place = Place::new();
         let mix = format!("data-damage: {{ target: n3, how: {how}, limit: none, for: 100ms..200ms }}");
-        // What a store that has lost something may then answer is not asked here: no Raft is safe against all of these.
+        // This test does not check the answers of a store that has lost data. No Raft is safe against all these faults.
         let rest = "checks: [election-safety]\nexpect: safe\n";
         let text = suite(", rules: { preset: production }", "1500ms", &[&mix], rest);
         let done = place.run(&text, &["--seed", "9"]);

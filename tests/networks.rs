@@ -42,7 +42,7 @@ fn possible() -> bool {
     })
 }
 
-/// What the suite came to run on.
+/// The network that the suite actually ran on.
 fn network(place: &Place) -> Value {
     json(&place.only_run().join("plan.json"))["suite"]["system"]["network"].clone()
 }

@@ -30,7 +30,7 @@ const NOBODY: u32 = 65534;
 /// In the environment of every process that a test starts here.
 const MARKER: &str = "RAFTCHECK_TEST_MARKER";
 
-/// Who runs raftcheck.
+/// The user who runs raftcheck.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum User {
     /// The user who runs the tests.
@@ -126,7 +126,7 @@ fn kills() -> usize {
     std::env::var("RAFTCHECK_KILLS").map_or(KILLS, |kills| kills.parse().expect("a number"))
 }
 
-/// What the kernel knew of a run just before it was killed.
+/// The processes and namespaces of a run just before it was killed.
 struct Before {
     processes: BTreeSet<Process>,
     namespaces: BTreeSet<PathBuf>,
@@ -142,7 +142,7 @@ impl Before {
         Self { processes, namespaces }
     }
 
-    /// Whatever of it is still there.
+    /// The processes and namespaces that still exist.
     fn left(&self) -> Vec<String> {
         let running: BTreeSet<Process> = processes::all().into_iter().map(|(process, _)| process).collect();
         let spaces = processes::network_namespaces();
@@ -153,7 +153,7 @@ impl Before {
     }
 }
 
-/// What one kill hit.
+/// The state of the run that one kill hit.
 struct Hit {
     /// Whether the harness was still running.
     running: bool,

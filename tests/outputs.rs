@@ -51,7 +51,7 @@ fn the_command_that_repeats_a_run_can_be_pasted_whatever_the_file_is_called() {
     assert_eq!(again.stdout.lines().last(), Some(line), "{again}");
     assert!(again.stdout.starts_with("fails/two  seed 7"), "{again}");
 
-    // What lies in a directory that is not UTF-8 is judged like everything else.
+    // A run in a directory whose name is not UTF-8 is judged like any other.
     let latest = place.path().join(out).join("fails/two/latest");
     let judged = finish(raftcheck(&["check", "--format", "json"]).arg(&latest)).exits(1);
     assert_eq!(json(&judged.stdout)["runs"][0]["seed"], 7, "{judged}");

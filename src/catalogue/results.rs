@@ -169,8 +169,8 @@ impl Sample {
     }
 }
 
-/// What proves the result of a run: the first violation with its operations or events; or else what was left open; or
-/// else what held, and how much of it was looked at.
+/// The evidence for the result of a run. This is the first violation with its operations or events. Without a violation, it is
+/// the reason why the run stayed undecided. Otherwise it is the checks that held, and how much they examined.
 fn evidence(judged: &Judged) -> Vec<String> {
     let rendered = |wanted: fn(&Verdict) -> bool| {
         let check = judged.checks.iter().find(|check| wanted(&check.verdict))?;

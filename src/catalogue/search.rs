@@ -167,7 +167,7 @@ impl Catalogue {
     }
 }
 
-/// What has the form of a number, in two parts: "s1-23" is "S1-" and "23".
+/// Splits a query that has the form of a number into two parts: "s1-23" gives "S1-" and "23".
 fn numbered(query: &str) -> Option<(String, &str)> {
     let (source, number) = query.split_at(query.find('-')? + 1);
     let digits = source.strip_prefix(['s', 'S'])?.strip_suffix('-')?;

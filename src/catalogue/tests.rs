@@ -174,7 +174,7 @@ fn a_number_that_does_not_exist_is_no_word_to_search_for() {
     assert!(matches!(catalogue().find("S99-1"), QueryResult::NoNumber(None)));
 }
 
-/// What a question needs stands in its file. A case for one question in Rust would make its answer worthless.
+/// A question's file holds all that the question needs. A special case for it in Rust would make its answer worthless.
 #[test]
 fn no_source_names_a_question() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));

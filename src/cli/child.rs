@@ -14,7 +14,7 @@ use nix::unistd::{Pid, getppid};
 use crate::exit::Exit;
 use crate::{interrupt, runs};
 
-/// What happens to what the child says on standard error.
+/// The handling of the child's standard error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum StderrMode {
     Shown,

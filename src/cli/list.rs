@@ -233,7 +233,7 @@ pub(super) fn default(setting: &Setting) -> String {
     setting.default.map_or_else(|| ", must be given".to_owned(), |default| format!(", default {default}"))
 }
 
-/// What may stand after a setting's key.
+/// Describes the values that a setting accepts.
 pub(super) fn form(kind: SettingType) -> String {
     match kind {
         SettingType::Duration => "a duration (250ms)".to_owned(),

@@ -143,7 +143,7 @@ pub struct Output {
 pub fn main() -> Exit {
     let exit = match Cli::try_parse() {
         Ok(cli) => carry_out(cli),
-        // What was asked for: help, or the version.
+        // The user asked for help or for the version.
         Err(error) if !error.use_stderr() => {
             stdout::note(error.print());
             Exit::AsExpected

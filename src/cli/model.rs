@@ -6,7 +6,7 @@ use checker::history::formats::Specification;
 use clap::ValueEnum;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 
-/// What a history is judged against, or made for.
+/// The model that a history is judged against, or generated for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ModelOption {
     /// Found in the history.

@@ -61,7 +61,7 @@ fn settings(settings: &[Setting]) -> String {
     table + "\n"
 }
 
-/// What a system or the host must have, in one sentence, and what single settings need beside that.
+/// The requirements on the system or the host, in one sentence, followed by the extra requirements of single settings.
 fn needs(kind: &FaultKind) -> String {
     let defaults = suite::defaults(kind.settings);
     let always: BTreeSet<&str> = (kind.needs)(&defaults).in_words().into_iter().collect();

@@ -6,7 +6,7 @@ use super::{DirectorCommand, DirectorSettings, FaultTime};
 use crate::events::Phase;
 use crate::records::Nanos;
 
-/// What an interruption means in the current phase.
+/// The meaning of an interruption in the current phase.
 pub(super) enum Interruption {
     /// Faults may be in force: undo them.
     Heal,

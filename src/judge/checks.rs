@@ -49,12 +49,12 @@ fn of_trace(kind: &PropertyKind) -> bool {
     kind.needs == PropertyInput::Trace
 }
 
-/// What a check may cost.
+/// The budget of a check.
 struct Cost<'c> {
     /// Whether the time for all checks is over.
     expired: &'c (dyn Fn() -> bool + Sync),
     limits: &'c JudgeLimits,
-    /// What the evidence takes of the memory, in bytes.
+    /// The memory that the evidence uses, in bytes.
     held: usize,
 }
 
@@ -80,15 +80,15 @@ fn property(
                 trace,
             };
             match (kind.judge_packed)(&run, &check.settings, &budget) {
-                // What can be read proves a violation anyway, and never that there is none.
+                // Incomplete evidence can still prove a violation. It can never prove that there is none.
                 Verdict::Violated(found) => Verdict::Violated(found),
                 Verdict::Inconclusive(cause) => {
                     Verdict::Inconclusive(spent(kind.needs, recorded).cloned().unwrap_or(cause))
                 }
                 Verdict::Holds(coverage) => match missing(kind.needs, recorded) {
                     Some(missing) => Verdict::Inconclusive(missing),
-                    // Who asks for it by name wants an answer, and a run without any of it was no test. Of what clients did
-                    // there is a threshold.
+                    // A user who names a check wants an answer, and a run with nothing to examine did not test it. Checks of
+                    // client operations have a threshold instead.
                     None if coverage.examined == 0 && check.named && of_trace(kind) => {
                         undecided(format!("there were no {}", coverage.unit))
                     }

@@ -74,7 +74,7 @@ impl RecordedRun {
         phases.iter().find(|phase| phase.phase == Phase::FinalReads).map(|phase| phase.events)
     }
 
-    /// What the nodes held in memory, one sample after the other.
+    /// The memory use of the nodes, one sample after the other.
     pub(super) fn memory_samples(&self) -> impl Iterator<Item = MemorySample> {
         // A cut last line is a sample less, no more.
         self.memory.iter().flat_map(|path| lines(path)).filter_map(|line| serde_json::from_slice(&line).ok())
@@ -105,7 +105,7 @@ pub(super) fn read(dir: &RunDir) -> RecordedRun {
         Err(error) => recorded.damage = Some(error.to_string()),
     }
     for exit in recorded.record.iter().flat_map(|record| &record.excused_exits) {
-        // What a panic advises is not what it says.
+        // Skip the `note:` line of a panic. It is advice, not the panic message.
         let mut lines = exit.last.lines().rev().map(str::trim);
         let said = lines.find(|line| !line.is_empty() && !line.starts_with("note: ")).unwrap_or_default();
         let said = visible(said);

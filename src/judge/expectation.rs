@@ -18,7 +18,7 @@ pub(super) enum Interrupted {
     AtOnce,
 }
 
-/// What is known beside the verdicts.
+/// The facts about a run other than its verdicts.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct RunContext<'a> {
     /// The harness failed, for this reason.

@@ -14,7 +14,7 @@ use crate::suite::{CheckUse, Expect, Suite};
 /// How certain it is that one violation comes with another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Bond {
-    /// Whatever violates the first violates the second.
+    /// Every violation of the first also violates the second.
     Certain,
     /// The second is how the first shows most of the time.
     Usual,
@@ -90,7 +90,7 @@ mod tests {
 
     const HEAD: &str = "version: 1\nname: s\nsystem: { use: raftkv, nodes: 3 }\nsteps: [{ elect: n1 }]\n";
 
-    /// What becomes of a suite that ends like this and finds these violations; `true` for as expected.
+    /// Whether a suite with this ending goes as expected when it finds these violations.
     fn fine(expect_and_checks: &str, found: &[&str]) -> bool {
         let text = format!("{HEAD}{expect_and_checks}\n");
         let suite = crate::suite::read("s.yaml", text.as_bytes(), &[], &crate::suite::vocabulary())

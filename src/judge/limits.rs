@@ -150,7 +150,7 @@ fn of_groups(groups: &str, mounts: &str, read: &dyn Fn(&Path) -> Option<String>)
             _ => continue,
         };
         let Some((root, mount)) = hierarchy(mounts, kind) else { continue };
-        // What a namespace hides lies above its root.
+        // The groups that a namespace hides lie above its root.
         let below = Path::new(group).strip_prefix(&root).unwrap_or(Path::new(""));
         let directory = mount.join(below);
         for directory in directory.ancestors().take_while(|directory| directory.starts_with(&mount)) {

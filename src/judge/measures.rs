@@ -66,7 +66,7 @@ pub(super) fn measure(
     Some((value, *unit))
 }
 
-/// What is measured while faults came and went.
+/// A measure over the period in which faults were injected and undone.
 fn during_faults(name: &str, aggregate: &str, node: Option<&str>, recorded: &RecordedRun) -> Option<f64> {
     let phases = &recorded.record.as_ref()?.phases;
     let window = window(phases, &recorded.history)?;

@@ -121,7 +121,7 @@ fn verdicts(dir: &RunDir, ending: RecorderExit, limits: &JudgeLimits) -> io::Res
     }
     implied::mark(&mut checks, suite);
     let thresholds = measures::thresholds(suite, &recorded);
-    // What the host does not allow has left nothing to read, and that is no failure of its own.
+    // A run that the host does not allow leaves nothing to read. That is not a separate failure.
     let end = recorded.record.as_ref().map(|record| record.end);
     // A user who kills a run gets what was written until then. One that had left its record was over.
     let at_once = killed_by_user && end.is_none();

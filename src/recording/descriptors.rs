@@ -5,8 +5,8 @@
 
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
 
-/// What the recording process needs beside the connections of its clients: files, sockets of the network, and its own questions
-/// to the nodes.
+/// The descriptors that the recording process needs apart from its clients' connections. They are for files, the sockets of the
+/// network, and its own requests to the nodes.
 const OWN: u64 = 256;
 
 /// Raises the soft limit as far as the clients need it. `Err` says why that is not possible, and what to change.

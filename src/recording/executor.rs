@@ -42,7 +42,7 @@ const ARM_TIMEOUT: Duration = Duration::from_secs(3);
 const ARM_INTERVAL: Duration = Duration::from_millis(2);
 const ANSWER_LIMIT: Duration = Duration::from_millis(250);
 
-/// What became of a fault that a step began or ended, for the record.
+/// An event of a fault that a step began or ended, for the record.
 pub(super) struct StepFaultEvent {
     pub(super) id: u64,
     pub(super) fault: String,
@@ -64,7 +64,7 @@ pub(super) struct StepExecutor {
     seed: u64,
 }
 
-/// What is in force.
+/// The faults that are in force.
 #[derive(Default)]
 struct ActiveFaults {
     last: u64,
@@ -235,7 +235,7 @@ impl StepExecutor {
         let mut active = self.active.lock().await;
         let Some((id, fault)) = active.nodes.remove(&node) else { return Ok(()) };
         let ended = self.nemesis.undo(id).await?;
-        // What undoing finds is the work of the step that ended it.
+        // The state that undoing finds was caused by the step that ended the fault.
         let effect = Effect::Seen("until a step had it running again".to_owned());
         active.event(id, &fault, &node.to_string(), FaultEvent::Undone { how: ended.undone.done, effect });
         Ok(())

@@ -24,7 +24,7 @@ use crate::plan::Plan;
 use crate::recorder::LineFile;
 use crate::records::{FaultEvent, FaultLine, Nanos};
 
-/// What became of a fault, as told by the task that did it.
+/// The result of a fault, as reported by the task that carried it out.
 pub(super) enum FaultReport {
     /// An injection came back.
     Injected { id: u64, result: Result<Injection, NemesisError>, returned: Instant },
@@ -39,7 +39,7 @@ pub(super) struct FaultRunner {
     nemesis: Arc<Nemesis>,
     planned: BTreeMap<u64, Planned>,
     plan: Plan,
-    /// What each fault that was tried is done to, and when it was asked for.
+    /// For each fault that was tried: its target, and the time when it was requested.
     tried: BTreeMap<u64, (String, Nanos)>,
     /// The kinds of faults that steps have begun.
     of_steps: BTreeMap<u64, String>,
@@ -91,7 +91,7 @@ impl FaultRunner {
         self.line(t, id, event)
     }
 
-    /// What the active faults hold.
+    /// The claims of the active faults.
     pub(super) fn claims(&self) -> Claims {
         self.nemesis.claims()
     }

@@ -251,7 +251,7 @@ fn timeline(
     })
 }
 
-/// What the clients ask for.
+/// Builds the workload that generates the clients' requests.
 fn workload(plan: &Plan) -> Result<Box<dyn Workload>, String> {
     let using = &plan.suite.workload;
     if using.kind == SCRIPTED {
@@ -261,7 +261,7 @@ fn workload(plan: &Plan) -> Result<Box<dyn Workload>, String> {
     (kind.build)(&using.settings, using.clients, plan.streams.workload)
 }
 
-/// Who takes the steps.
+/// Builds the runner that executes the steps.
 fn scripted(
     plan: &Plan,
     dir: &RunDir,

@@ -31,7 +31,7 @@ use crate::records::{FaultEvent, Nanos, StoryLine};
 /// Where a client that may turn to any node begins.
 const HOME: NodeId = NodeId(1);
 
-/// What a choreography needs of the recording process.
+/// The parts of the recording process that a choreography needs.
 pub(super) struct ScriptRunner {
     pub(super) executor: StepExecutor,
     pub(super) tail: Tail,
@@ -51,7 +51,7 @@ pub(super) enum ExpectedExit {
     Always,
 }
 
-/// Who is connected, to whom, how it reads, and what its writes are.
+/// The client, the node that it is connected to, its read mode, and its write mode.
 type Connection = (String, Option<NodeId>, &'static str, WriteMode);
 
 /// An operation of a step on its way.
@@ -258,7 +258,7 @@ fn excused(ticket: u64, action: &Action, cluster: &Cluster) -> (ExpectedExit, Ve
             (ExpectedExit::Always, orders.iter().filter_map(|(_, order)| removed(order)).collect())
         }
         Action::Start { nodes, .. } => (ExpectedExit::Started(ticket), nodes.clone()),
-        // What was spoiled or lost may be noticed late.
+        // A node may notice damaged or lost data late.
         Action::Edit { nodes, .. } | Action::PowerLoss { nodes } => (ExpectedExit::Always, nodes.clone()),
         // A node that is killed, or kills itself because it was told to, needs none.
         _ => (ExpectedExit::Always, Vec::new()),

@@ -25,7 +25,7 @@ impl Tail {
         Self { files: files.into_iter().map(|(node, path)| (node, (path, 0))).collect(), origin }
     }
 
-    /// What was written since the last time.
+    /// The lines that were written since the last call.
     pub(super) fn read(&mut self) -> Vec<(NodeId, TraceLine)> {
         let mut lines = Vec::new();
         for (node, (path, offset)) in &mut self.files {

@@ -230,7 +230,7 @@ fn page(judged: &Judged) -> String {
 /// Of more steps of one line of the suite, only the first and the last are shown.
 const OF_ONE_LINE: usize = 8;
 
-/// What the steps of a choreography did and saw.
+/// Describes the actions and observations of the steps of a choreography.
 fn story(judged: &Judged, style: Style) -> String {
     let mut text = String::new();
     for steps in judged.steps.chunk_by(is_one_more) {

@@ -1,4 +1,4 @@
-//! What is shown of runs. A reporter sees events and verdicts, and nothing else of a run.
+//! The reports of runs. A reporter sees only the events and verdicts of a run.
 
 pub mod ci;
 pub mod explain;

@@ -24,7 +24,7 @@ use crate::plan::Plan;
 use crate::report::{Reporter, html};
 use crate::rundir::{RunDir, named};
 
-/// What to run, and where to put it.
+/// The plan to run, and the place for its output.
 pub(super) struct Session<'a> {
     pub(super) plan: &'a Plan,
     pub(super) supervision: Option<Supervision<'a>>,
@@ -36,7 +36,7 @@ pub(super) struct Session<'a> {
     pub(super) out: &'a Path,
     /// Whether the nodes are left running at the end, for the user to look at.
     pub(super) after: After,
-    /// What the run measured that this one is compared with.
+    /// The measurements of the control run, which this run is compared with.
     pub(super) control: Option<&'a ControlRun>,
 }
 
@@ -49,7 +49,7 @@ pub enum After {
     Keep,
 }
 
-/// What the recording process said about itself.
+/// The problems that the recording process reported about itself.
 #[derive(Debug, Default)]
 struct Heard {
     failure: Option<String>,
@@ -183,7 +183,7 @@ fn lost(status: ExitStatus) -> Option<String> {
     }
 }
 
-/// What a reader of the run needs to know about the host.
+/// The facts about the host that a reader of the run needs.
 fn environment(system_version: &str) -> serde_json::Value {
     let kernel = nix::sys::utsname::uname().ok();
     let text = |value: Option<OsString>| value.map(|value| value.to_string_lossy().into_owned());

@@ -115,7 +115,7 @@ pub fn demand(expr: &Expr, wanted: &[Type], world: &CheckContext<'_>, out: &mut 
     if out.len() == before { found } else { Type::Anything }
 }
 
-/// What was probably meant by a value of another type; empty where that is not clear.
+/// A hint at the probable intent behind a value of the wrong type; empty if the intent is not clear.
 fn way_out(expr: &Expr, found: Type, wanted: &[Type]) -> &'static str {
     match &expr.kind {
         ExprKind::Name(name) if wanted.contains(&Type::Node) && name == "leader" => {

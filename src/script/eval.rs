@@ -49,7 +49,7 @@ pub enum ExprValue {
     Position(i128, i128),
     /// A list.
     Numbers(Vec<Datum>),
-    /// What an operation returned.
+    /// The value that an operation returned.
     Reply(Datum),
 }
 
@@ -167,13 +167,13 @@ impl EvalContext<'_> {
         Some(ExprValue::Role(role, None))
     }
 
-    /// What is known of a node's process since the step began.
+    /// The state of a node's process, if it was observed since the step began.
     fn process(&self, node: NodeId) -> Option<(&ObservedNode, ProcessState)> {
         let seen = self.scene.nodes.get(&node)?;
         (seen.process_at >= self.since).then_some((seen, seen.process))
     }
 
-    /// What a node said since the step began.
+    /// The state that a node reported since the step began.
     fn view(&self, node: NodeId) -> Option<&View> {
         let seen = self.scene.nodes.get(&node)?;
         seen.asked.filter(|asked| *asked >= self.since)?;

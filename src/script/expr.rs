@@ -194,7 +194,7 @@ pub enum Type {
     Position,
     /// A list of numbers.
     Numbers,
-    /// What an operation returned.
+    /// The value that an operation returned.
     Reply,
     /// Not known before it is used: the argument of a procedure that nobody calls.
     Anything,

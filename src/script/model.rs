@@ -74,9 +74,9 @@ pub enum Verb {
         nodes: Nodes,
         /// Kills them first where they run.
         first: BeforeStart,
-        /// What is particular about it.
+        /// The options of this start.
         how: StartUse,
-        /// What has to come of it.
+        /// The expected outcome.
         expect: StartExpect,
     },
     /// Kills nodes, and everything that they had not synced is gone.
@@ -146,7 +146,7 @@ pub enum Verb {
     Order {
         nodes: Nodes,
         order: OrderUse,
-        /// What has to come of it.
+        /// The expected outcome.
         expect: OrderExpect,
         /// Whether the step ends when the order does.
         ground: RunMode,
@@ -164,7 +164,7 @@ pub enum Verb {
         op: String,
         /// To whom; to any node if absent.
         at: Option<Text>,
-        /// What has to come of it.
+        /// The expected outcome.
         expect: Vec<OpExpect>,
     },
     /// Waits for something.
@@ -172,9 +172,9 @@ pub enum Verb {
         until: Text,
         /// For how long it has to hold, in nanoseconds.
         hold_ns: u64,
-        /// What follows if it comes about.
+        /// The steps to take if the condition comes true.
         then: Vec<ScriptStep>,
-        /// What follows if it does not; the run ends if absent.
+        /// The steps to take if it does not. If they are absent, the run ends.
         otherwise: Option<Vec<ScriptStep>>,
     },
     /// Demands something.

@@ -128,7 +128,7 @@ fn tokens(text: &str) -> Result<Vec<Spanned>, ParseError> {
     Ok(tokens)
 }
 
-/// What stands between two quotes, and how long it is with them. A quote that stands twice is one of the text.
+/// The text between two quotes, and its length including the quotes. A doubled quote is one quote character of the text.
 fn quoted(rest: &str, quote: char) -> Option<(String, usize)> {
     let mut text = String::new();
     let mut at = 1;

@@ -11,7 +11,7 @@ use super::tree::{Quoting, YamlNode, YamlScalar, YamlValue};
 /// Keys whose values are read by people alone.
 const FREE_TEXT: [&str; 2] = ["note", "question"];
 
-/// What a character is taken for.
+/// The character that people mistake another character for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Twin {
     /// A plain space.
@@ -22,7 +22,7 @@ enum Twin {
     Sign(char),
 }
 
-/// What people take this character for, and what it is called.
+/// The character that people mistake `c` for, and the name of `c`.
 fn twin(c: char) -> Option<(Twin, &'static str)> {
     Some(match c {
         '\u{a0}' | '\u{202f}' => (Twin::Space, "a no-break space"),
@@ -101,7 +101,7 @@ fn as_it_looks(text: &str) -> Option<String> {
     (clean != text).then(|| clean.trim().to_owned())
 }
 
-/// What stands between two typographic quotes.
+/// The text between two typographic quotes.
 fn in_curly_quotes(text: &str) -> Option<&str> {
     let is_quote = |c: char| matches!(twin(c), Some((Twin::Sign('"' | '\''), _)));
     let inner = text.strip_prefix(is_quote)?.strip_suffix(is_quote)?;

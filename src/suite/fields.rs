@@ -10,7 +10,7 @@ use crate::suggest;
 /// The entries of one map while it is read.
 pub(super) struct Fields<'n> {
     entries: &'n [MapEntry],
-    /// What the map describes: "the suite", "`partition`".
+    /// The thing that the map describes: "the suite", "`partition`".
     owner: String,
     /// Where to point when a key is missing.
     place: SourceSpan,
@@ -38,7 +38,7 @@ impl<'n> Fields<'n> {
         Self { entries: &[], owner: owner.into(), place, allowed: Vec::new() }
     }
 
-    /// What the map describes.
+    /// The thing that the map describes.
     pub(super) fn owner(&self) -> &str {
         &self.owner
     }

@@ -23,7 +23,7 @@ pub enum Language {
     En,
 }
 
-/// What a suite answers.
+/// The question that a suite answers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Question {
     /// The group that it belongs to: one capital letter.

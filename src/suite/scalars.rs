@@ -94,7 +94,7 @@ pub(super) fn count(text: &str, min: u64, max: u64) -> Read<u64> {
     }
 }
 
-/// What a rate can be per, in seconds.
+/// The time units of a rate, each with its length in seconds.
 const PER: [(&str, f64); 3] = [("s", 1.0), ("m", 60.0), ("h", 3600.0)];
 
 /// `400/s` per second.

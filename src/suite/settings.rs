@@ -14,7 +14,7 @@ use super::scalars::{self, UnitError};
 use super::tree::{self, YamlNode, YamlValue};
 use crate::suggest;
 
-/// What the settings of an entry are read against.
+/// The context for reading the settings of an entry.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Scope {
     /// How many nodes there are, where that could be read.
@@ -286,7 +286,7 @@ fn groups(node: &YamlNode, name: &str, scope: &Scope, out: &mut Diagnostics) -> 
     (out.len() == before).then_some(Param::List(read))
 }
 
-/// What may stand there, as a noun.
+/// Describes the allowed values, as a noun phrase.
 pub(super) fn describe(kind: SettingType) -> String {
     match kind {
         SettingType::Duration => "a duration such as `250ms`".to_owned(),

@@ -57,7 +57,7 @@ pub(super) struct MapEntry {
 }
 
 impl YamlNode {
-    /// What stands here, for "expected a duration, not a list".
+    /// Names the kind of this value, for "expected a duration, not a list".
     pub(super) fn kind(&self) -> &'static str {
         match self.value {
             YamlValue::Null => "nothing",

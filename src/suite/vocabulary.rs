@@ -102,7 +102,7 @@ pub enum EvidenceSource {
     Model,
     /// The same, and what clients read of the healed cluster in the end.
     FinalReads,
-    /// Whatever every run has.
+    /// Evidence that every run has.
     Any,
     /// The traces of the nodes.
     Trace,

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use checker::history::{Key, Op, Outcome, Reply, Value};
 use cluster::system::NodeId;
 
-/// What a call came to, for the advice at the end.
+/// The result of a call, for the advice at the end.
 pub(super) struct TrialCall {
     op: String,
     succeeded: bool,
@@ -81,7 +81,7 @@ pub(super) fn name(op: &Op) -> String {
     }
 }
 
-/// What an outcome was taken for, with the store's own words.
+/// Describes how an outcome was classified, with the store's own words.
 pub(super) fn meant(outcome: &Outcome) -> String {
     match outcome {
         Outcome::Ok(Reply::Done) => "-> ok".to_owned(),

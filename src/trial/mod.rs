@@ -212,7 +212,7 @@ impl Trial {
         found.map(|(_, node)| node)
     }
 
-    /// What listens where, and files that are open for writing outside of the directories of the nodes.
+    /// Prints the addresses where a node listens, and the files that are open for writing outside the directories of the nodes.
     fn places(&self) {
         let Some(node) = self.cluster.nodes().first().copied() else { return };
         let listens: Vec<String> = self.cluster.listens(node).iter().map(ToString::to_string).collect();

@@ -29,7 +29,7 @@ fn left_behind() -> Vec<(String, Place)> {
     archives.into_iter().map(unpack).collect()
 }
 
-/// What was decided: the exit, the calls, and the name, verdict and size of each check.
+/// The decided parts of a verdict: the exit, the calls, and the name, verdict and size of each check.
 fn decided(verdict: &Value) -> Vec<Value> {
     let checks = verdict["checks"].as_array().unwrap().iter();
     let checks = checks.flat_map(|check| {

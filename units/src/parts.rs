@@ -44,7 +44,7 @@ pub(crate) fn sum<'t>(text: &'t str, units: &[(&str, u64)]) -> Result<u64, Parts
 /// A number without a sign.
 struct Number {
     whole: u128,
-    /// What stands after the point, in units of 10^-[`FRACTION_DIGITS`].
+    /// The digits after the point, in units of 10^-[`FRACTION_DIGITS`].
     fraction: u128,
 }
 

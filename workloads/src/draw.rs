@@ -14,7 +14,7 @@ use rand_chacha::ChaCha8Rng;
 use crate::settings;
 use crate::values::check_clients;
 
-/// What one operation draws.
+/// The random choices for one operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Draw {
     /// Which function, as an index into the words of the [`FunctionMix`].
@@ -163,7 +163,7 @@ mod tests {
         assert!(FunctionMix::new(&["read", "write"], &huge).unwrap_err().contains("too large"));
     }
 
-    /// What a seed means must not change between releases: a recorded plan is run again by its seed.
+    /// The draws of a seed must not change between releases, because a recorded plan is run again by its seed.
     #[test]
     fn the_first_draws_of_a_seed_are_fixed() {
         let mut draws = Draws::new(1, 2, 8, mix(1, 1));

@@ -16,7 +16,7 @@ use crate::runs::{self, RunRequest, random_seed};
 use crate::shell;
 use crate::suite::Suite;
 
-/// What became of an entry.
+/// The result of planning or running an entry.
 pub(in crate::cli) enum EntryRun {
     /// Nothing was run: its cells, with what they expect.
     Planned(Vec<(String, String)>),
@@ -24,7 +24,7 @@ pub(in crate::cli) enum EntryRun {
     Run(EntryOutcome),
 }
 
-/// What came out of the runs of an entry.
+/// The outcome of the runs of an entry.
 pub(in crate::cli) struct EntryOutcome {
     /// The worst exit code of all.
     pub(in crate::cli) exit: Exit,
@@ -157,7 +157,7 @@ impl<'a> Runner<'a> {
     }
 }
 
-/// What would be run.
+/// The cells that would be run.
 pub(super) fn dry(entry: &CatalogueEntry, runs: &Runs, names: &[String]) -> Result<EntryRun, String> {
     let cells = chosen(entry, runs, names)?.into_iter();
     Ok(EntryRun::Planned(

@@ -145,7 +145,7 @@ pub(super) fn language() -> Language {
     }
 }
 
-/// What a query comes to.
+/// The entries that a query selects.
 enum Chosen<'c> {
     /// Nothing was asked.
     Nothing,

@@ -140,7 +140,7 @@ pub(super) fn not_yet(entry: &CatalogueEntry, catalogue: &Catalogue, language: L
     text
 }
 
-/// What a cell expects, where nothing is run.
+/// Lists the expectation of each cell, for a dry run.
 pub(super) fn planned(cells: &[(String, String)]) -> String {
     let width = cells.iter().map(|(cell, _)| cell.len()).max().unwrap_or(0);
     let mut text = String::new();

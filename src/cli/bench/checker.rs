@@ -51,7 +51,7 @@ pub(super) const MEMORY_BYTES: usize = 2 << 30;
 pub(super) const GREEDY_TIME: Duration = Duration::from_secs(10);
 pub(super) const GREEDY_MEMORY_BYTES: usize = 1 << 30;
 
-/// What the process of one case found.
+/// The measurements from the process of one case.
 #[derive(Debug, Serialize, Deserialize)]
 struct Measured {
     case: String,

@@ -66,7 +66,7 @@ struct Sample {
 struct Row {
     figure: &'static str,
     unit: &'static str,
-    /// What the project asks of itself; empty for a figure that others are compared with.
+    /// The project's target; empty for a figure that is only a baseline for others.
     bar: String,
     /// Whether the median is within it.
     met: Option<bool>,
@@ -98,7 +98,7 @@ const SEEN_CUT: &str = "from asking for a cut to the last datagram at its victim
 const SEEN_KERNEL_CUT: &str = "... over the kernel's bridge";
 const SEEN_CLOCK: &str = "from asking for a clock change until its victim sees it";
 
-/// What the project asks of itself, in the unit of the figure.
+/// The project's target, in the unit of the figure.
 #[derive(Clone, Copy, Debug)]
 enum Bar {
     /// No more than this.

@@ -26,7 +26,7 @@ const TRIPS: usize = 2000;
 const FIRST_TRIPS: usize = 200;
 /// How long a stream flows.
 const STREAM_TIME: Duration = Duration::from_millis(700);
-/// What is written and read of it at once.
+/// The number of bytes that are written or read at once.
 const CHUNK: usize = 128 << 10;
 /// Cuts whose effect is looked for.
 const CUTS: usize = 40;
@@ -105,7 +105,7 @@ fn round_trip_us(kind: NetworkKind) -> io::Result<f64> {
     Ok(micros(trips[trips.len() / 2]))
 }
 
-/// What one TCP stream carries, in Gb/s.
+/// The throughput of one TCP stream, in Gb/s.
 fn stream_gigabits(kind: NetworkKind) -> io::Result<f64> {
     let (hosts, _network) = Network::build(kind, 2, 1)?;
     let (mut near, mut far) = connection(&hosts)?;

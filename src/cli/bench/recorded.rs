@@ -18,7 +18,7 @@ use crate::cli::check;
 use crate::exit::Exit;
 use crate::stdout::print;
 
-/// What one file, or all of them, took.
+/// The times measured for one file, or for all files.
 #[derive(Debug, Serialize)]
 struct Measured {
     file: String,

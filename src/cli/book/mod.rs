@@ -100,7 +100,7 @@ fn check(
     if wrong.is_empty() { Exit::AsExpected } else { Exit::Differs }
 }
 
-/// What is older than its suite, or was never run.
+/// Lists the results that are older than their suite or have no suite, and the suites that were never run.
 fn older(path: &Path, catalogue: &Catalogue, results: &Results) -> Vec<String> {
     let testable = catalogue.entries().filter_map(|entry| Some((entry, entry.runs()?)));
     let again = shell::path(path);

@@ -8,7 +8,7 @@ use std::io::{self, Read};
 use encoding_rs::{Encoding, UTF_16BE, UTF_16LE};
 use encoding_rs_io::DecodeReaderBytesBuilder;
 
-/// What UTF-8 begins with where a byte-order mark was put before it.
+/// The byte-order mark at the beginning of a UTF-8 text.
 const MARK: [u8; 3] = [0xef, 0xbb, 0xbf];
 
 /// The text of a source in UTF-8.
@@ -53,7 +53,7 @@ impl<R: Read> Read for Newlines<R> {
     }
 }
 
-/// What may help where a text is no UTF-8.
+/// Advice for a text that is not UTF-8.
 pub(super) fn advice(head: &[u8]) -> Option<&'static str> {
     // The last character may be cut off.
     let is_utf8 = std::str::from_utf8(head).map_or_else(|error| error.error_len().is_none(), |_| true);

@@ -74,7 +74,8 @@ pub(super) enum InputCount {
 }
 
 impl InputCount {
-    /// What to note of an option that means nothing for this history; an error if there is no other that it was typed for.
+    /// The note about an option that does not apply to this history. It is an error if there is no other input that the option
+    /// could be meant for.
     pub(super) fn left_out(self, name: &str, option: &str, why: &str) -> Result<String, String> {
         match self {
             InputCount::Alone => Err(format!("{name}: {option} is for {why}")),
@@ -137,7 +138,7 @@ fn check(file: &Path, options: &Options, input_count: InputCount) -> Result<Rend
     Ok(show::operations(&judged))
 }
 
-/// What one history may cost: its text, and whatever is done with it.
+/// The budget of one history. It covers reading the text and all later work.
 pub(super) struct Cost<'b> {
     /// When it was opened.
     pub(super) begun: Instant,
@@ -165,7 +166,7 @@ fn judge(
     let Terms { format, specification, reading, initial, cost: Cost { begun, budget, limits } } = terms;
     let calls = recorded.recording.counts().all();
     let keys = recorded.recording.keys();
-    // Who named the model asks about all reads.
+    // If the user named the model, all reads are checked.
     let finals_only = options.specification().is_none() && recorded.promises_finals(specification);
     let before = Before::put(&mut recorded, specification, &keys, &initial);
     let memory_bytes = budget.memory_bytes.saturating_sub(recorded.recording.bytes());
@@ -300,7 +301,7 @@ fn initial(
 /// An initial value is a write that ended before everything else. It is no operation of the history, and a call that reads
 /// of the history does not meet it as one.
 struct Before {
-    /// Who made these writes; nobody else has this name.
+    /// The process that made these writes. No other process has this name.
     process: ProcessId,
     writes: u64,
 }

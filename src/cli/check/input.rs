@@ -89,8 +89,8 @@ pub(super) struct JepsenStore {
 }
 
 impl JepsenStore {
-    /// What is in a test directory, in a store, or in a part of one. Links in it are not followed, because `latest` and
-    /// `current` lead to tests that are there under their own names. Fails with a message if it cannot be looked into.
+    /// Lists the contents of a test directory, a store, or a part of a store. Links are not followed, because `latest` and
+    /// `current` lead to tests that are also there under their own names. Fails with a message if the directory cannot be read.
     pub(super) fn of(directory: &Path) -> Result<JepsenStore, String> {
         let mut store = JepsenStore::default();
         store.collect(directory, DEPTH)?;

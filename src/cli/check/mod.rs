@@ -43,7 +43,7 @@ pub(super) fn usual_reading(format: Format) -> Reading {
     Options::default().reading(format)
 }
 
-/// What the paths lead to.
+/// The runs and histories that the paths lead to.
 #[derive(Default)]
 struct Found {
     runs: Vec<PathBuf>,

@@ -216,12 +216,12 @@ impl Options {
         given.into_iter().find(|(given, _)| *given).map(|(_, name)| name)
     }
 
-    /// What the judgement of one history may cost.
+    /// The limits for judging one history.
     pub(super) fn limits(&self) -> JudgeLimits {
         JudgeLimits::of(self.budget.memory, Some(self.budget.timeout.unwrap_or(TIMEOUT)))
     }
 
-    /// What the judgement of one run may cost.
+    /// The limits for judging one run.
     pub(super) fn limits_of_run(&self) -> JudgeLimits {
         JudgeLimits::of(self.budget.memory, self.budget.timeout)
     }

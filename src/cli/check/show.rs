@@ -22,7 +22,7 @@ pub(super) const PROPERTY: &str = "linearizable";
 pub(super) const NOTHING_READ: &str =
     "nothing was read, and writes alone contradict nothing, so this history could not have shown anything";
 
-/// What somebody should know of the lines of a file.
+/// Remarks for the user about the lines of a file.
 pub(super) fn remarks(cut_off: Option<usize>, times_back: Option<usize>) -> Vec<String> {
     let cut_off = cut_off
         .map(|line| format!("line {line} is cut off and was left out: the recorder ended while it wrote it"));
@@ -41,7 +41,7 @@ pub(super) struct RenderedHistory {
     pub(super) human: String,
     /// For programs.
     pub(super) value: serde_json::Value,
-    /// What it means for the exit code.
+    /// The exit code for this result.
     pub(super) exit: Exit,
 }
 
@@ -112,7 +112,7 @@ pub(super) fn finished(all: Vec<serde_json::Value>, exits: &[Exit], output: Outp
     }
 }
 
-/// What became of several histories, in one line.
+/// The results of several histories, in one line.
 fn summary(exits: &[Exit]) -> String {
     let kinds = [
         (Exit::Differs, "violated"),
@@ -152,7 +152,7 @@ fn value(judged: &JudgedHistory) -> serde_json::Value {
     })
 }
 
-/// What the times of a history are.
+/// The unit of the times in a history.
 pub(super) fn times(clock: Clock) -> &'static str {
     match clock {
         Clock::Nanoseconds | Clock::Since(_) => "nanoseconds",

@@ -40,7 +40,7 @@ const INTERVAL: Duration = Duration::from_millis(10);
 struct Trial {
     family: &'static str,
     fault: &'static str,
-    /// What differs from the defaults of the fault.
+    /// The settings that differ from the defaults of the fault.
     settings: &'static [(&'static str, &'static str)],
 }
 
@@ -82,7 +82,7 @@ pub(super) async fn tried(cluster: &Arc<Cluster>, report: &dyn Fn(&Finding)) -> 
     Ok(())
 }
 
-/// What came of one try.
+/// The result of one try.
 enum Came {
     /// It did this.
     Worked(String),

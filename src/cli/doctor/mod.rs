@@ -101,7 +101,7 @@ fn table(findings: &[Finding]) -> String {
     text + &format!("\n{}\n", conclusion(findings))
 }
 
-/// What all of it means for somebody who wants to run suites here.
+/// The conclusion for a user who wants to run suites on this host.
 fn conclusion(findings: &[Finding]) -> String {
     let lacks = |needed: bool| {
         let of_host = findings.iter().filter(|finding| finding.what != HERE);

@@ -22,7 +22,7 @@ struct Planned<'a> {
     file: &'a str,
     expect: String,
     reproduce: String,
-    /// What `plan.json` of the run directory would hold.
+    /// The plan that `plan.json` of the run directory would hold.
     plan: Plan,
 }
 

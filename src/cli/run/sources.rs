@@ -28,7 +28,7 @@ pub(in crate::cli) enum Source {
 pub(in crate::cli) struct LoadedSuite {
     /// The name of its file in messages.
     pub(in crate::cli) file: String,
-    /// What stands for it on a command line. No other file has the same.
+    /// The word that names the suite on a command line. No other file has the same word.
     pub(in crate::cli) word: String,
     pub(in crate::cli) text: Arc<str>,
     pub(in crate::cli) suite: Suite,
@@ -101,7 +101,7 @@ impl Source {
     }
 }
 
-/// What may have been meant by a path that leads nowhere.
+/// The message for a path that does not exist. It suggests the suite that the user may have meant.
 fn nowhere(path: &Path) -> String {
     const NEITHER: &str = "there is no such file, and raftcheck carries no suite of that name";
     let carried: Vec<&str> = carried::all().map(Carried::name).collect();

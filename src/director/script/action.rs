@@ -41,13 +41,13 @@ pub enum Action {
     /// Cut links, all at one instant.
     Cut {
         links: Vec<Link>,
-        /// What it is, for people.
+        /// A description for people.
         what: String,
     },
     /// The same, in the place of the partition before.
     Partition {
         links: Vec<Link>,
-        /// What it is, for people.
+        /// A description for people.
         what: String,
     },
     /// Let links pass again.
@@ -138,7 +138,7 @@ pub enum Attempt {
     Later,
 }
 
-/// What is needed to make an action of a verb.
+/// The context that is needed to turn a verb into an action.
 pub(super) struct ActionResolver<'m> {
     pub(super) context: EvalContext<'m>,
     /// Every node, spare ones included.
@@ -376,7 +376,7 @@ impl ActionResolver<'_> {
         })
     }
 
-    /// What a write is beside what it writes.
+    /// The options of a write, apart from its value.
     pub(super) fn write_mode(&self, used: &WriteUse) -> Option<WriteMode> {
         Some(match used {
             WriteUse::Plain => WriteMode::Plain,

@@ -15,7 +15,7 @@ use crate::records::Nanos;
 use crate::script::eval::EvalContext;
 use crate::script::expr::{Comparison, Expr, ExprKind, Function};
 
-/// What nodes said longer ago than this before a wait began is not used to explain how it ended.
+/// The maximum age of a node's report when a wait begins. Older reports are not used to explain how the wait ended.
 const RECENT: Nanos = 1_000_000_000;
 
 /// The links that steps have cut.
@@ -148,7 +148,7 @@ impl Player {
         ))
     }
 
-    /// What a node said of itself lately.
+    /// The state that a node reported recently.
     fn recent(&self, node: NodeId, since: Nanos) -> Option<&View> {
         let seen = self.scene.nodes.get(&node)?;
         seen.view.as_ref().filter(|_| seen.asked.is_some_and(|asked| asked >= since))

@@ -39,7 +39,7 @@ pub enum ScriptEvent {
         node: NodeId,
         /// When it was asked.
         asked: Nanos,
-        /// What it said, if it answered.
+        /// The state that the node reported, if it answered.
         view: Option<Box<View>>,
         /// Its process when it was asked.
         process: ProcessState,
@@ -50,7 +50,7 @@ pub enum ScriptEvent {
         /// Its process now.
         process: ProcessState,
     },
-    /// What an action came to.
+    /// An action has ended.
     Executed {
         /// The number of the action.
         ticket: u64,
@@ -137,7 +137,7 @@ struct NamedClient {
     written: u64,
 }
 
-/// What is known of an operation beside its outcome.
+/// The facts about an operation other than its outcome.
 struct Operation {
     name: Option<String>,
     op: Op,
@@ -265,7 +265,7 @@ impl Player {
                 Op::Add { .. } | Op::Members { .. } => Op::Members { key },
                 _ => Op::Read { key },
             };
-            // Who has a lock in the end is nothing that anybody wrote.
+            // Locks get no final read: the holder of a lock is not a value that a client wrote.
             let is_lock = locks.contains(operation.op.key());
             if !is_lock && !reads.contains(&read) {
                 reads.push(read);
@@ -291,7 +291,7 @@ impl Player {
         if let Some(name) = name {
             self.scene.operations.insert(name, known);
         }
-        // Who may still send an operation again has it open: a session takes its writes one after another.
+        // An operation stays open while its client may still send it again. A session takes its writes one after another.
         if let Some(client) = client.filter(|_| ends).and_then(|client| self.clients.get_mut(&client)) {
             client.open = None;
             if matches!(outcome, Outcome::Unknown(_)) {
@@ -301,7 +301,7 @@ impl Player {
         }
     }
 
-    /// What every node looks like, as far as it is known.
+    /// Describes the state of every node, as far as it is known.
     fn views(&self) -> Vec<String> {
         let asked = |seen: &ObservedNode| match seen.asked {
             // A node that no step has looked at lately may have changed since.
@@ -313,7 +313,7 @@ impl Player {
     }
 }
 
-/// What a node looked like last.
+/// Describes the last known state of a node.
 fn in_words(seen: &ObservedNode) -> String {
     let process = match seen.process {
         ProcessState::Down => return "down".to_owned(),

@@ -8,7 +8,7 @@ use crate::script::model::{Nodes, Script, ScriptStep, Verb};
 /// A position in a program.
 pub(super) type Pc = usize;
 
-/// What a step is called in the story.
+/// The title of a step in the story.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Title {
     pub(super) line: usize,
@@ -25,7 +25,7 @@ pub(super) struct Instruction {
     pub(super) what: Opcode,
 }
 
-/// What an instruction does.
+/// The operation of an instruction.
 #[derive(Clone, Debug)]
 pub(super) enum Opcode {
     /// A verb that holds no steps.

@@ -339,7 +339,7 @@ fn a_choreography_that_never_waits_is_stopped() {
     assert_eq!(play.player.progress(), ScriptProgress::Missed);
 }
 
-/// What a node says that follows n1 and has this entry last.
+/// The view of a node that follows n1 and has this last entry.
 fn follows(index: u64, term: u64) -> View {
     View {
         role: Some(Role::Follower),

@@ -20,7 +20,7 @@ pub(super) struct Thread {
     pub(super) pc: Pc,
     pub(super) state: ThreadState,
     pub(super) bindings: Bindings,
-    /// What was bound outside of the procedures that it is in.
+    /// The bindings from outside the procedures that the thread is in.
     saved: Vec<Bindings>,
     loops: Vec<Loop>,
     /// When the steps began that hold the present one, the innermost last.
@@ -61,7 +61,7 @@ enum Loop {
     Nodes(VecDeque<NodeId>),
 }
 
-/// What came of an instruction.
+/// The result of an instruction.
 pub(super) enum InstructionResult {
     /// Go there at once; the step is done if there is something to tell.
     Go(Pc, Option<(StepStatus, String)>),
@@ -376,7 +376,7 @@ impl Player {
         if since.is_some_and(|since| now - since >= hold_ns) {
             return InstructionResult::Go(then, Some((StepStatus::Done, self.observed(index, until, now))));
         }
-        // What began to hold in time may take its time.
+        // If the condition began to hold in time, its holding period may go past the deadline.
         if since.is_some() || !self.is_late(index, instruction.step, now) {
             return InstructionResult::Stay;
         }
@@ -471,7 +471,7 @@ impl Player {
             return InstructionResult::Go(next, None);
         };
         *left = left.saturating_sub(1);
-        // What cannot be known yet, like who leads while nobody does, takes another turn, but not for ever.
+        // Some values cannot be known yet, such as the leader while no node leads. Then the loop takes another turn, up to a limit.
         *unknown = if holds == Some(None) { *unknown + 1 } else { 0 };
         if !done && *left > 0 && *unknown < UNKNOWN_TURNS {
             return InstructionResult::Go(body, None);
@@ -526,7 +526,7 @@ impl Player {
         InstructionResult::Go(next, None)
     }
 
-    /// What a thread waits for.
+    /// Adds the things that a thread waits for to `wants`.
     pub(super) fn wants_of(&self, thread: &Thread, wants: &mut WatchList) {
         if thread.state != ThreadState::Looking {
             return;
@@ -572,7 +572,7 @@ fn about(function: Function, args: &[Expr], context: &EvalContext<'_>) -> Option
 pub(super) fn filled_in(text: &str, bindings: &Bindings) -> String {
     let is_word = |c: char| c.is_ascii_alphanumeric() || c == '_' || c == '-';
     let (mut filled, mut rest) = (String::with_capacity(text.len()), text);
-    // What stands in quotes is a text, and no use of a name.
+    // A word in quotes is text, not a use of a name.
     let mut quotes = 0;
     while let Some(start) = rest.find(is_word) {
         quotes += rest[..start].matches('"').count();

@@ -8,7 +8,7 @@ use checker::trace::{Trace, TraceEventKind, TracedNode, TracedRole};
 
 use super::Window;
 
-/// What a window of a run holds of leadership.
+/// The statistics of leadership in one window of a run.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Leadership {
     /// Nodes that became leader.

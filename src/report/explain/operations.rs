@@ -17,7 +17,7 @@ const TRIED: usize = 16;
 const LOOKS: u32 = 64;
 const MEMORY: usize = 1 << 26;
 
-/// What forces the contradiction, and what would resolve it. `complete`: these are all its operations.
+/// The facts that force the contradiction, and the changes that would resolve it. `complete`: these are all its operations.
 pub(super) fn points(
     actors: &[Actor],
     complete: bool,
@@ -42,7 +42,7 @@ pub(super) fn points(
     ]
 }
 
-/// What of the history was looked at.
+/// Describes the part of the history that was examined.
 pub(super) fn examined(material: &ExplainContext<'_>) -> Vec<String> {
     let recorded = || material.recording.operations().filter(|o| !material.origin.is_added(o));
     let count = |keep: &dyn Fn(&Operation<'_>) -> bool| recorded().filter(keep).count();
@@ -88,7 +88,7 @@ fn shorten(lines: &mut Vec<String>) {
     }
 }
 
-/// Who ended before whom began, without what follows from the rest.
+/// Lists which operation ended before which other one began. Pairs that follow from other pairs are left out.
 fn precedences(core: &[Operation<'_>], actors: &[Actor], material: &ExplainContext<'_>) -> Vec<String> {
     let before =
         |a: usize, b: usize| core[a].acknowledged().is_some_and(|end| end.index < core[b].invoked.index);
@@ -134,7 +134,7 @@ fn precedences(core: &[Operation<'_>], actors: &[Actor], material: &ExplainConte
     lines
 }
 
-/// What the answer of one operation says of the key at its effect.
+/// Describes the state of the key when one operation took effect, according to its answer.
 fn says(
     operation: &Operation<'_>,
     actor: &Actor,
@@ -171,7 +171,7 @@ fn says(
     }
 }
 
-/// Who of these put the value there.
+/// Names the operations among these that wrote the value.
 fn origin(value: &Value, core: &[Operation<'_>], actors: &[Actor]) -> String {
     let puts = |operation: &Operation<'_>| match operation.op {
         Op::Write { value: put, .. } => put == value,
@@ -257,7 +257,7 @@ fn leaving_out(core: &[Operation<'_>], actors: &[Actor], material: &ExplainConte
     }
 }
 
-/// What the reads would have had to see.
+/// The values that the reads would have had to see.
 fn other_answers(core: &[Operation<'_>], actors: &[Actor], material: &ExplainContext<'_>) -> Vec<String> {
     let mut values: Vec<Value> = vec![Value::Nil];
     for operation in core {

@@ -198,7 +198,7 @@ fn points(text: &mut String, explanation: &Explanation) {
     text.push_str("</div>\n");
 }
 
-/// What the script fills. Without it a reader learns why there is nothing.
+/// The section that the script fills. Without the script, it tells the reader why it is empty.
 fn viewer(text: &mut String, page: &Page) {
     if page.picture.tabs.is_empty() {
         return;

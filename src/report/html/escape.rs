@@ -35,7 +35,7 @@ pub(super) fn script(json: &str) -> String {
     safe
 }
 
-/// What the text takes in the data of the script, in bytes and at most.
+/// An upper bound on the size of the text in the script's data, in bytes.
 pub(super) fn cost(text: &str) -> usize {
     let escaped = |byte: u8| byte < 0x20 || matches!(byte, b'<' | b'>' | b'&' | b'"' | b'\\');
     text.len() + 5 * text.bytes().filter(|&byte| escaped(byte)).count()

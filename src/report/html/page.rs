@@ -31,7 +31,7 @@ pub struct Page {
     pub picture: Chart,
     /// The messages between nodes before the first counterexample.
     pub messages: Option<Sequence>,
-    /// Whatever else there is.
+    /// All other information.
     pub tables: Vec<Table>,
     /// Remarks for the reader.
     pub remarks: Vec<String>,

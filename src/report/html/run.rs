@@ -31,7 +31,7 @@ const LONG: usize = 240;
 /// The line of the first event in `history.jsonl`: its header comes before.
 const FIRST_LINE: u64 = 2;
 
-/// What there is to show of a run.
+/// The data to show for a run.
 struct Ran<'r> {
     judged: &'r Judged,
     plan: &'r Plan,
@@ -78,7 +78,7 @@ pub fn page(dir: &RunDir, judgement: &Judgement) -> Page {
 pub(crate) fn material(recording: &Recording, room: usize) -> ExplainContext<'_> {
     ExplainContext {
         recording,
-        // What a key of a run is, its operations tell.
+        // The operations on a key of a run determine its model.
         specification: checker::linearizability::specification_of_run(recording),
         failed_cas: FailedCas::Observe,
         clock: Clock::Nanoseconds,

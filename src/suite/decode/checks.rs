@@ -33,7 +33,7 @@ pub(super) fn read(
     out: &mut Diagnostics,
 ) -> Option<Vec<CheckUse>> {
     let is_eventual = system.entry.and_then(|system| system.description?.converges_ns).is_some();
-    // What steps call is any function of a store; the operations tell which model they are of.
+    // Steps may call any function of a store. Their operations determine the model.
     let fits = |check: &str| match workload {
         Some(workload) if is_eventual && workload.optional_checks.contains(&CONVERGES) => check == CONVERGES,
         Some(workload) if workload.checks.contains(&check) => true,
@@ -72,13 +72,13 @@ pub(super) fn read(
     (out.len() == before).then_some(checks)
 }
 
-/// What some checks of the history do not know.
+/// A feature of the steps that some checks of the history do not support.
 struct Misfit<'w> {
-    /// What steps do, as a reason.
+    /// The action of the steps, worded as a reason.
     does: &'w str,
-    /// What the checks do not know.
+    /// The feature that the checks do not know.
     unknown: &'w str,
-    /// What they would make of it.
+    /// The way in which the checks would misread it.
     label: &'w str,
     help: &'w str,
 }
@@ -162,7 +162,7 @@ fn name_of(item: &YamlNode) -> Option<&str> {
     }
 }
 
-/// What applies where the suite names no checks.
+/// The checks that apply if the suite names none.
 fn all_that_fit(
     system: &SystemSection<'_>,
     finish: Finish,

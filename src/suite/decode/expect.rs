@@ -19,7 +19,7 @@ use crate::suggest;
 /// The most that a measure can be said to be worse.
 const FACTOR_MAX: f64 = 1e6;
 
-/// What an expectation is read against.
+/// The context for reading an expectation.
 pub(super) struct ExpectContext<'c> {
     pub(super) checks: Option<&'c [CheckUse]>,
     pub(super) system: &'c SystemSection<'c>,

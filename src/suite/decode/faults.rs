@@ -28,7 +28,7 @@ pub(in super::super) enum SectionPresence {
     No,
 }
 
-/// What could be read of the faults. The inner `None` of `value` is a suite without any.
+/// The readable part of the faults. An inner `None` in `value` means a suite without faults.
 pub(in super::super) struct FaultsSection {
     pub(in super::super) value: Option<Option<FaultPlan>>,
     pub(in super::super) given: SectionPresence,

@@ -12,7 +12,7 @@ use crate::suite::diagnostics::{Diagnostic, Diagnostics};
 use crate::suite::model::BoundComparison;
 use crate::suite::vocabulary::{CountCeiling, Vocabulary};
 
-/// What could be read of a suite, as far as its parts have to fit together.
+/// The readable parts of a suite that have to fit together.
 pub(super) struct Draft<'d> {
     pub(super) clients: Option<usize>,
     pub(super) rate: Option<&'d Rate>,

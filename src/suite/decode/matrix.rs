@@ -16,7 +16,7 @@ use crate::suggest;
 /// The most cells of a matrix.
 const CELLS_MAX: usize = 100;
 
-/// What a cell is called in messages that has no name. No cell can have this one.
+/// The name in messages for a cell without a name. No real cell can have this name.
 const NAMELESS: &str = "?";
 
 /// Sections that a cell can have in place of the suite's.
@@ -40,7 +40,7 @@ pub(super) struct Cell {
     pub(super) name: String,
     /// The suite's tree with this cell's changes.
     pub(super) root: YamlNode,
-    /// What each template stands for here.
+    /// The value of each template in this cell.
     pub(super) notes: Vec<(SourceSpan, String)>,
 }
 

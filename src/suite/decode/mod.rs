@@ -45,12 +45,12 @@ use steps::HasSteps;
 
 /// The version of the format that this reader knows.
 pub(super) const VERSION: u64 = 1;
-/// What applies where the suite says nothing.
+/// The default if the suite sets no value.
 pub(super) const WARM_UP: &str = "1s";
 /// See [`WARM_UP`].
 pub(super) const QUIESCE: &str = "5s";
 
-/// What applies in a suite with steps.
+/// The default in a suite with steps.
 pub(super) const STEPS_WARM_UP: &str = "0s";
 /// See [`STEPS_WARM_UP`].
 pub(super) const STEPS_QUIESCE: &str = "2s";
@@ -62,7 +62,7 @@ pub(super) struct Timed {
     pub(super) place: SourceSpan,
 }
 
-/// What stands in a file: the question, and one suite, or one per cell of its matrix.
+/// The content of a file: the question, and either one suite or one suite per cell of its matrix.
 pub(super) type DecodedFile = (Option<Question>, Vec<Suite>);
 
 /// Reads the whole file.
@@ -81,7 +81,7 @@ pub(super) fn file(
     let cells = matrix::read(root, matrix, out);
     matrix::refuse_sets(matrix, sets, out);
     if cells.is_empty() {
-        // What else is wrong does not depend on the cells.
+        // Still report the other mistakes. They do not depend on the cells.
         suite(root, sets, &[], vocabulary, out);
         return None;
     }
@@ -226,7 +226,7 @@ fn like_a_directory(text: &str) -> String {
     }
 }
 
-/// What a name that is also that of a directory has to be.
+/// The rule for a name that is also used as a directory name.
 pub(super) const DIRECTORY_NAMES: &str =
     "use at most 64 lower-case letters, digits, `-`, `_` and `.`, the first a letter or digit";
 
@@ -333,7 +333,7 @@ fn unknown(place: &SourceSpan, what: &str, name: &str, known: &[&str]) -> Diagno
     Diagnostic::new(place.clone(), format!("there is no {what} `{name}`")).label(label).help(help)
 }
 
-/// What an entry says of its own settings, shown at the setting that it names first.
+/// An entry's complaint about its own settings. It is shown at the first setting that it names.
 fn misfit(why: &str, read: &settings::LocatedSettings, place: &SourceSpan) -> Diagnostic {
     let bare = why.strip_prefix('`').unwrap_or(why);
     let name = bare.split([':', '`', ' ']).next().unwrap_or("");

@@ -16,10 +16,10 @@ use crate::suggest;
 
 /// The most nodes of a cluster.
 pub(in super::super) const NODES_MAX: u64 = 9;
-/// What applies where the suite says nothing.
+/// The default if the suite sets no value.
 pub(in super::super) const NODES: u16 = 5;
 
-/// What could be read of the system.
+/// The readable part of the system.
 #[derive(Default)]
 pub(in super::super) struct SystemSection<'v> {
     pub(super) value: Option<SystemUse>,
@@ -34,7 +34,7 @@ impl SystemSection<'_> {
         self.nodes.map(|nodes| nodes + self.spares)
     }
 
-    /// What settings of other sections are read against.
+    /// The context for reading the settings of other sections.
     pub(super) fn scope(&self) -> Scope {
         Scope { nodes: self.nodes }
     }

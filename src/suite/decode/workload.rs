@@ -16,7 +16,7 @@ use crate::suggest;
 
 /// The most clients.
 pub(in super::super) const CLIENTS_MAX: u64 = workloads::CLIENTS_MAX as u64;
-/// What applies where the suite says nothing.
+/// The default if the suite sets no value.
 pub(in super::super) const CLIENTS: usize = 10;
 /// See [`CLIENTS`].
 pub(in super::super) const RATE: f64 = 400.0;
@@ -33,7 +33,7 @@ pub(in super::super) struct Rate {
     pub(in super::super) per_second: Option<f64>,
 }
 
-/// What could be read of the workload.
+/// The readable part of the workload.
 #[derive(Default)]
 pub(super) struct WorkloadSection<'v> {
     pub(super) value: Option<WorkloadUse>,

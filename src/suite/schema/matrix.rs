@@ -12,7 +12,7 @@ const OWN: [&str; 3] = ["version", "name", "question"];
 pub(super) fn suite(alone: &Value, vocabulary: &Vocabulary) -> Value {
     let mut suite = alone.clone();
     suite["description"] = Value::from("A suite for each cell of a matrix.");
-    // What the suite does may stand in its cells alone.
+    // The actions of the suite may be defined in its cells alone.
     suite.as_object_mut().and_then(|suite| suite.remove("anyOf"));
     let Some(properties) = suite["properties"].as_object_mut() else { return suite };
     properties.remove("expect");

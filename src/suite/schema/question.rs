@@ -5,7 +5,7 @@ use serde_json::{Map, Value, json};
 use super::super::decode;
 use super::{object, one_or_more, words};
 
-/// What the suite answers.
+/// The schema of the question that the suite answers.
 pub(super) fn question() -> Value {
     let groups: Vec<String> = decode::GROUPS.chars().map(String::from).collect();
     let mut group = words(groups.iter().map(String::as_str));

@@ -12,9 +12,9 @@ use super::super::tree::{self, MapEntry, Quoting, YamlNode, YamlScalar, YamlValu
 use super::super::vocabulary::{SystemEntry, Vocabulary, WorkloadEntry};
 use crate::moment::{ACTOR_TARGETS, Moment};
 
-/// What of `system` says nothing about the store itself.
+/// The keys of `system` that say nothing about the store itself.
 const KEPT: [&str; 6] = ["speed", "tcp-retry", "nodes", "spares", "data", "network"];
-/// What of `workload` says nothing about what is called.
+/// The keys of `workload` that say nothing about the operations.
 const CLIENTS: [&str; 3] = ["clients", "rate", "op-timeout"];
 /// Solutions of exercises are not written for speed.
 const MAELSTROM_RATE: &str = "50/s";
@@ -173,7 +173,7 @@ fn faults(suite: &mut Vec<MapEntry>, store: &SystemEntry, vocabulary: &Vocabular
         use_journal(item, notes);
     }
     items.retain(|item| {
-        // What is wrong with the fault itself is for the reader to show.
+        // The suite reader reports mistakes in the fault itself.
         let used = decode::fault(item, &SystemSection::default(), vocabulary, &mut Diagnostics::default());
         let Some((kind, used)) = used.and_then(|used| Some((vocabulary.fault(&used.fault)?, used))) else {
             return true;

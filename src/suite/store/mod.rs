@@ -28,9 +28,9 @@ use crate::suggest;
 pub(super) use adapt::{adapt, resize};
 pub use schema::store_schema;
 
-/// What every text about a node may hold.
+/// The placeholders that every text about a node may contain.
 const OF_NODES: [&str; 8] = ["name", "number", "index", "address", "port", "data", "folder", "count"];
-/// What the text for one member of a list may hold.
+/// The placeholders that the text for one member of a list may contain.
 const OF_MEMBERS: [&str; 5] = ["name", "number", "index", "address", "port"];
 
 /// How long the nodes of a Maelstrom program get to agree, as in Maelstrom, and to accept writes again.

@@ -23,7 +23,7 @@ fn errors_read_as_written() {
     assert!(wrong.is_empty(), "{}\nRAFTCHECK_BLESS=1 accepts the new reports", wrong.join("\n"));
 }
 
-/// What differs, if anything does.
+/// The difference, if there is one.
 fn compare(directory: &Path, name: &str) -> Option<String> {
     let source =
         fs::read_to_string(directory.join(format!("{name}.yaml"))).expect("a case is a readable file");

@@ -211,7 +211,7 @@ fn cells_choose_among_procedures() {
     let steps: Vec<usize> =
         file.suites.iter().map(|suite| suite.script.as_ref().unwrap().steps.len()).collect();
     assert_eq!(steps, [1, 1]);
-    // What no cell calls is still refused.
+    // A procedure that no cell calls is still refused.
     let source = STORIES.replace("story: pause", "story: kill");
     let problems = read_file("suite.yaml", source.as_bytes(), &[], &vocabulary()).unwrap_err().to_string();
     assert!(problems.contains("no step calls the procedure `pause`"), "{problems}");

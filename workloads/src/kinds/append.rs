@@ -10,9 +10,9 @@
 //!   op-timeout: 1s
 //! ```
 //!
-//! What the reader will see: calls like `append l2-0 17003` and `read l2-0 -> [1000, 17003]`. A list shows the whole
-//! order in which its elements were accepted: an element that is missing was lost, one that stands there twice was
-//! applied twice (a retry without deduplication), and two reads that are not prefixes of one another diverged.
+//! The history shows calls like `append l2-0 17003` and `read l2-0 -> [1000, 17003]`. A list shows the whole order in which its
+//! elements were accepted. A missing element was lost. An element that appears twice was applied twice (a retry without
+//! deduplication). Two reads diverged if neither is a prefix of the other.
 //!
 //! Deliberately absent: several lists in one transaction. Reference: Kingsbury and Alvaro, "Elle: Inferring Isolation
 //! Anomalies from Experimental Observations" (VLDB 2020), on why appends say so much.

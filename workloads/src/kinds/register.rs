@@ -10,10 +10,10 @@
 //!   op-timeout: 1s
 //! ```
 //!
-//! What the reader will see: calls like `write r3-0 17003` and `read r3-0 -> 17003`. A value tells its writer (the 17th
-//! value of client 3), and every value is written once. A compare-and-set expects a value that was seen or written
-//! lately: mostly the newest that any client knows, so that a fair share succeeds, and else the client's own last one,
-//! so that mismatches occur too. Where nothing is known of a key, it becomes a write.
+//! The history shows calls like `write r3-0 17003` and `read r3-0 -> 17003`. A value identifies its writer (the 17th value of
+//! client 3), and every value is written once. A compare-and-set expects a value that was recently seen or written. Mostly this
+//! is the newest value that any client knows, so that a fair share succeeds. Otherwise it is the client's own last value, so
+//! that mismatches occur too. If no value of a key is known, the compare-and-set becomes a write.
 //!
 //! Deliberately absent: a compare-and-set of an absent key, which not every store can express.
 
@@ -82,7 +82,7 @@ struct Register {
     draws: Draws,
     keys: KeyPool,
     values: UniqueValues,
-    /// What was seen of the keys in use.
+    /// The values that were seen for the keys in use.
     known: BTreeMap<Key, Known>,
     /// Which client a process id belongs to, for those with an open call.
     clients: BTreeMap<ProcessId, usize>,

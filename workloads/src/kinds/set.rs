@@ -10,9 +10,9 @@
 //!   op-timeout: 1s
 //! ```
 //!
-//! What the reader will see: calls like `add s1-0 17003` and `members s1-0 -> [1000, 17003]`. Every element is added
-//! once, so that an acknowledged element which a later read does not return is lost, and one that nobody added is made
-//! up. Cheap to judge at any length, which makes it the workload for long runs.
+//! The history shows calls like `add s1-0 17003` and `members s1-0 -> [1000, 17003]`. Every element is added once. So an
+//! acknowledged element is lost if a later read does not return it. An element that nobody added is made up. This workload is
+//! cheap to judge at any length, which makes it the choice for long runs.
 //!
 //! Deliberately absent: removal, which would turn the question "was it lost" into a search.
 

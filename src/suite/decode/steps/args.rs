@@ -12,7 +12,7 @@ use crate::script::model::Nodes;
 use crate::script::parse::{self, ParseError};
 use crate::suggest;
 
-/// What a single node or several are.
+/// The types for a single node and for several nodes.
 pub(super) const NODES: [Type; 2] = [Type::Node, Type::Nodes];
 
 /// Whether a name may be given to something.
@@ -222,7 +222,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         read.into_iter().collect()
     }
 
-    /// What stands after a verb that takes nodes alone, or a map of which one key is them.
+    /// Reads the argument of a verb. It is either the nodes alone, or a map that has the nodes under one key.
     pub(super) fn nodes_and(
         &self,
         given: &super::Given<'n>,

@@ -45,7 +45,7 @@ pub(in super::super) enum HasSteps {
     No,
 }
 
-/// What could be read of the choreography. The inner `None` of `value` is a suite without one.
+/// The readable part of the choreography. An inner `None` in `value` means a suite without a choreography.
 pub(super) struct Steps {
     pub(super) value: Option<Option<Script>>,
 }
@@ -453,7 +453,7 @@ impl<'r, 'n> Reader<'r, 'n> {
     }
 }
 
-/// Who reads what stands after this verb.
+/// The function that reads the argument of this verb.
 fn reader_of<'r, 'n>(verb: &str) -> ReadVerb<'r, 'n> {
     match verb {
         "kill" | "stop" | "pause" | "resume" => Reader::signal,

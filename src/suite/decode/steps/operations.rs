@@ -53,9 +53,9 @@ const OUTCOMES: [(&str, OpExpect); 4] = [
 /// The longest value: the whole of it stands in the history.
 const VALUE_BYTES_MAX: u64 = 16 << 20;
 
-/// What a value of an operation can be.
+/// The possible types of an operation's value.
 const VALUE: [Type; 2] = [Type::Number, Type::Reply];
-/// What a read can be expected to see.
+/// The possible types of a read's expected result.
 const SEEN: [Type; 4] = [Type::Number, Type::Reply, Type::Numbers, Type::Vote];
 
 impl<'r, 'n> Reader<'r, 'n> {
@@ -188,7 +188,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         })
     }
 
-    /// What a write is beside what it writes. Only who turns to one node can ask for more than a plain one.
+    /// Reads the options of a write, apart from its value. Only a write that goes to one named node can have options.
     fn write_mode(
         &self,
         word: &str,
@@ -244,7 +244,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         None
     }
 
-    /// What is written, and what is expected to be there.
+    /// Reads the value to write, and the value that is expected to be there.
     fn values(
         &self,
         function: OpFunction,

@@ -14,7 +14,7 @@ use crate::script::expr::{Expr, ExprKind, Text, Type};
 use crate::script::parse;
 use crate::suggest;
 
-/// What a name can be bound to.
+/// The types that a name can be bound to.
 const BINDABLE: [Type; 9] = [
     Type::Node,
     Type::Nodes,
@@ -105,7 +105,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         None
     }
 
-    /// What a name is bound to, with its type.
+    /// The value that a name is bound to, with its type.
     pub(super) fn bound(&self, node: &YamlNode, out: &mut Diagnostics) -> Option<(Text, Type)> {
         let YamlScalar { text, style } = scalar(node, "a value", out)?;
         let text = text.trim();
@@ -151,8 +151,8 @@ fn in_quotes(text: &str) -> String {
     format!("a text stands in quotes: `{text:?}`")
 }
 
-/// What probably is no calculation: `2026-01-01`, `555-1234`. It is the text that every reader of YAML takes it for. Where
-/// blanks make it look like one, and where zeros get lost, a warning says what is stored.
+/// Handles values that are probably not calculations: `2026-01-01`, `555-1234`. They are texts, as for every YAML reader. If
+/// blanks make a value look like a calculation, or if zeros get lost, a warning says which value is stored.
 fn calculated(node: &YamlNode, text: &str, expr: &Expr, out: &mut Diagnostics) -> Option<Text> {
     let warn = |message: String, out: &mut Diagnostics| {
         out.warn(Diagnostic::new(node.place.clone(), message).help(in_quotes(text)));
