@@ -1,5 +1,5 @@
-# Clocks of nodes differ by up to 9% while the leader answers from a lease, which allows for 10%, and the time of day, on which
-# only lifetimes may depend, jumps and strobes. No read may be stale.
+# The leader answers reads from a lease while the clocks of nodes differ by up to 9%. The lease allows for 10%.
+# The time of day also jumps, once or back and forth, but only lifetimes may depend on it. No read may be stale.
 version: 1
 name: clock
 system: { use: raftkv, nodes: 5, rules: { preset: production, read_mode: lease } }

@@ -1,5 +1,5 @@
-# Lines that come and go, and connections that are reset, or dead without a word, among the nodes and with the clients.
-# Connecting again may not lose, repeat or reorder anything that a client was told.
+# Links go down and up, and connections are reset or stall silently. This hits the nodes and their clients.
+# A new connection must not lose, repeat or reorder any operation that was acknowledged.
 version: 1
 name: connections
 system: { use: raftkv, nodes: 3, rules: { preset: production } }

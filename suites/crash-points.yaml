@@ -1,5 +1,5 @@
-# Nodes kill themselves at the places of their work where a crash is hard to survive: between a write and its sync, half-way through
-# a record, between applying and answering, in the middle of a snapshot or of a change of members.
+# Nodes kill themselves at points where a crash is hard to survive. They crash between a write and its sync,
+# between applying and answering, or in the middle of a record, a snapshot or a change of members.
 version: 1
 name: crash-points
 system: { use: raftkv, nodes: 5, rules: { preset: production, snapshot: "200", log_keep: "50" } }
@@ -19,7 +19,7 @@ faults:
     - crash-at: { target: any, point: [snapshot_write, snapshot_fsync, snapshot_rename, snapshot_compact], for: 500ms..2s, weight: 2 }
     - campaign: { target: any }
     - remove-member: { target: any, for: 300ms..1s }
-    # Who has just come back is the one that lacks the most.
+    # The node that has just come back lags the most.
     - partition: { shape: isolate, target: healed, for: 300ms..800ms, weight: 2 }
 quiesce: 5s
 checks:

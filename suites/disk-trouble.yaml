@@ -1,5 +1,5 @@
-# Disks that are slow, hang, fail, are full or become read-only, under nodes that must not acknowledge what is not durable.
-# A node that stops because its disk failed does right; it is started again on a sound disk.
+# Disks become slow, hang, fail, fill up or become read-only. A node must acknowledge only durable data.
+# A node may stop when its disk fails. It is then started again on a healthy disk.
 version: 1
 name: disk-trouble
 system: { use: raftkv, nodes: 5, rules: { preset: production } }

@@ -1,5 +1,5 @@
-# Cuts the power of nodes, of one, several or all of them at once: what they had not fsynced is gone, or a part of it, with
-# pages that are half old and half new. What was acknowledged must survive, because it was durable before.
+# Cuts the power of one, several or all nodes at once. They lose all or some unsynced data, and pages may be half old and half new.
+# Every acknowledged write must survive, because it was durable before its acknowledgement.
 version: 1
 name: disk
 system: { use: raftkv, nodes: 5, rules: { preset: production } }

@@ -1,5 +1,5 @@
-# One machine's disk forgets the end of its log again and again, and any node may forget whom it voted for when it is killed.
-# Two rules survive that: an entry is on one node more than an election could miss, and who may have voted abstains for the term.
+# One node loses the end of its log again and again, and any node may lose its vote when it is killed. Two rules keep the cluster safe.
+# A commit needs one more copy than usual. A restarted node that may have voted gives no vote in that term.
 version: 1
 name: forgetful-disk
 system:
@@ -7,7 +7,7 @@ system:
   nodes: 5
   rules:
     preset: production
-    # Whoever is elected has votes of three. Of the four that have an entry, three remember it: none of them votes for who lacks it.
+    # A leader needs three votes. An entry needs four copies, so three remain after a loss. Those nodes refuse a candidate without it.
     quorum: "election=3,replication=4"
     vote_loss_guard: abstain_term
 workload: { kind: register, clients: 10, rate: 400/s, keys: 8, mix: { read: 5, write: 4, cas: 1 }, op-timeout: 1s }
@@ -15,7 +15,7 @@ duration: 10s
 faults:
   every: 700ms..1200ms
   mix:
-    # Always the same one: two forgetful disks would be one too many.
+    # Always the same node. The cluster would not survive two such disks.
     - truncate-log: { target: n5, entries: 5, for: 200ms..600ms, weight: 2 }
     - lose-vote: { target: any, for: 100ms..400ms, weight: 2 }
     - campaign: { target: any, weight: 2 }

@@ -1,5 +1,5 @@
-# Kills nodes with SIGKILL, the leader above all and sometimes every node at once, and starts them again.
-# What was acknowledged must survive, because it was on disk before the acknowledgement.
+# Kills nodes with SIGKILL, and starts them again. It mostly kills the leader, and sometimes all nodes at once.
+# Every acknowledged write must survive, because it was on disk before its acknowledgement.
 version: 1
 name: kill
 system: { use: raftkv, nodes: 5, rules: { preset: production } }

@@ -1,5 +1,5 @@
-# Clocks of leaders and followers run apart by up to what the lease allows for, while leaders are cut off from everybody but their
-# clients: a deposed one must have stopped answering from its lease before the next one answers.
+# Clocks drift apart as far as the lease allows, while leaders are cut off from the other nodes. Clients still reach them.
+# A deposed leader must stop answering from its lease before the next leader answers.
 version: 1
 name: lease-drift
 system:
@@ -12,7 +12,7 @@ duration: 10s
 faults:
   every: 300ms..800ms
   mix:
-    # 1.2 * 1.2 is 1.44, below the bound, also where one of them drifts one way and the others the other way.
+    # One clock may be slow while others are fast. They then differ by 1.2 * 1.2 = 1.44, which is below the bound.
     - clock: { target: leader, change: slow, drift: 16%, clocks: both, for: 2s..4s, weight: 2 }
     - clock: { target: minority, change: fast, drift: 20%, clocks: both, for: 2s..4s }
     - partition: { shape: isolate-leader, for: 1s..1500ms, weight: 3 }

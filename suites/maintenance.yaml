@@ -1,5 +1,5 @@
-# What operators do to machines: rolling restarts, members that are removed and added again, nodes that run under other rules for
-# a while, and failures that spread meanwhile. Nothing of it may lose or reorder anything.
+# Operators restart nodes one by one, remove and add members, and change the rules of a node for a while.
+# Meanwhile, failures spread from node to node. No operation may be lost or reordered.
 version: 1
 name: maintenance
 system: { use: raftkv, nodes: 5, rules: { preset: production } }

@@ -1,5 +1,5 @@
-# Single types of messages between the nodes are late, lost, repeated, or held back and let go all at once.
-# A network does all of that to datagrams; here it hits just the votes, just the acknowledgements, just the entries.
+# Delays, drops, repeats or holds back chosen types of messages between the nodes. Held messages then arrive all at once.
+# A network does this to any datagram. Here a fault hits only some types, such as votes, acknowledgements or entries.
 version: 1
 name: messages
 system: { use: raftkv, nodes: 5, rules: { preset: production } }
@@ -17,7 +17,7 @@ faults:
     - messages: { target: leader, direction: outgoing, kinds: [append-entries], how: drop, for: 300ms..600ms }
     - messages: { target: leader, kinds: [append-reply], how: replay, for: 400ms..1s }
     - messages: { target: minority, kinds: [append-entries, heartbeat], how: replay, for: 400ms..1s }
-    # Elections, for the rules of votes to have something to bite on.
+    # These cause elections, so that the faults of votes have messages to hit.
     - campaign: { target: follower, weight: 2 }
     - transfer-leader: { target: follower, weight: 2 }
 quiesce: 5s

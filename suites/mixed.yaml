@@ -1,12 +1,12 @@
-# All families of faults that a Raft has to survive, several at a time, under clients that add to sets: links, connections, messages,
-# processes, resources, clocks, disks, members, orders. Every element that was acknowledged must be in its set at the end.
+# All families of faults that Raft must survive, several at a time: links, connections, messages, processes, resources, clocks,
+# disks, members and orders. Clients add elements to sets. Every acknowledged element must be in its set at the end.
 version: 1
 name: mixed
 system: { use: raftkv, nodes: 5, rules: { preset: production } }
 workload: { kind: set, clients: 10, rate: 400/s, keys: 8, op-timeout: 1s }
 duration: 30s
 faults:
-  # Faults last longer than the time between them, so they overlap; at most two nodes are down or paused at a time.
+  # Faults last longer than the time between them, so they overlap. At most two nodes are down or paused at a time.
   every: 300ms..1s
   mix:
     - partition: { shape: [majority, isolate-leader, bridge, ring, one-way], for: 1s..3s, weight: 3 }

@@ -1,5 +1,5 @@
-# Bad lines: late, lossy in bursts, out of order, repeating and slow, for some nodes or all of them, several at a time.
-# TCP hides most of it from the nodes, but not the time that it costs: leaders are deposed and messages come late.
+# Links delay, reorder and repeat packets, lose them in bursts, or have a low rate. The faults overlap, and hit some or all nodes.
+# TCP hides most of this from the nodes, but that takes time. So messages come late, and leaders are deposed.
 version: 1
 name: network
 system: { use: raftkv, nodes: 5, rules: { preset: production } }

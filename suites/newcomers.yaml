@@ -1,5 +1,5 @@
-# Members come and go while leaders are killed and cut off: a sixth one is added, promoted once it has caught up, and removed again,
-# and one of the five is removed and comes back. Whoever counts at a moment, two majorities never miss each other.
+# Members come and go while leaders are killed and cut off. A sixth node is added, promoted when it has caught up, and removed again.
+# One of the five is removed and comes back. At every moment, any two majorities must have a node in common.
 version: 1
 name: newcomers
 system: { use: raftkv, nodes: 5, spares: 1, rules: { preset: production } }

@@ -1,5 +1,5 @@
-# What operators do to a cluster, healthy or not: leadership handed over, elections out of turn, snapshots at any moment, with nodes
-# killed and cut off in between, or back with a term that nobody has heard of. Nothing of it may lose or reorder anything.
+# Operators move the leader, start elections and take snapshots at any moment. Meanwhile, nodes are killed and cut off,
+# or come back with a term that no other node knows. No operation may be lost or reordered.
 version: 1
 name: operations
 system: { use: raftkv, nodes: 5, rules: { preset: production } }

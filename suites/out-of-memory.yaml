@@ -1,5 +1,5 @@
-# Nodes get no further memory, and end at whatever they needed it for, the leader above all. Snapshots and many clients see to it that
-# they need some. What a node had acknowledged by then is on its disk.
+# Nodes get no more memory, and end when they need some. This often hits the leader. Snapshots and many clients make nodes need memory.
+# Every write that a node has acknowledged until then must be on its disk.
 version: 1
 name: out-of-memory
 system: { use: raftkv, nodes: 5, rules: { preset: production } }

@@ -6,7 +6,7 @@ system: { use: raftkv, nodes: 5, rules: { preset: production } }
 workload: { kind: register, clients: 10, rate: 400/s, keys: 8, mix: { read: 5, write: 4, cas: 1 }, op-timeout: 1s }
 duration: 30s
 faults:
-  # No fault outlasts the time to the next one, so that there is one partition at a time.
+  # Each fault ends before the next one begins, so there is one partition at a time.
   every: 2s..4s
   mix:
     - partition: { shape: [majority, isolate-leader, isolate, bridge, ring, one-way], for: 1s..2s, weight: 5 }

@@ -1,5 +1,5 @@
-# Stops nodes with SIGSTOP and lets them go on: a leader that slept through its own deposition wakes up still leading.
-# It must not answer a read or acknowledge a write from before its sleep.
+# Pauses nodes with SIGSTOP, and resumes them. A leader may be replaced during its pause, and then still believes that it leads.
+# It must not answer a read or acknowledge a write from before its pause.
 version: 1
 name: pause
 system: { use: raftkv, nodes: 5, rules: { preset: production } }

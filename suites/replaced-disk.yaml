@@ -1,5 +1,5 @@
-# One machine gets an empty disk again and again. It comes back without a vote (`on_empty_dir: rejoin_as_learner`), takes the log
-# from the others, and so cannot help to elect anybody who lacks what it once acknowledged.
+# One node gets an empty disk again and again. It comes back as a learner (`on_empty_dir: rejoin_as_learner`), and copies the log.
+# A learner cannot vote. So it cannot help to elect a candidate that lacks the entries that it once acknowledged.
 version: 1
 name: replaced-disk
 system: { use: raftkv, nodes: 5, rules: { preset: production, on_empty_dir: rejoin_as_learner, node_identity: configured } }
@@ -8,7 +8,7 @@ duration: 10s
 faults:
   every: 600ms..1s
   mix:
-    # Always the same one: what it acknowledged is on two others at least.
+    # Always the same node. Each committed entry that it loses is still on at least two other nodes.
     - data-damage: { target: n5, how: wipe, for: 200ms..500ms, weight: 3 }
     - campaign: { target: any, weight: 2 }
     - partition: { shape: isolate-leader, for: 500ms..1s, weight: 2 }

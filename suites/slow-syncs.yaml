@@ -1,5 +1,5 @@
-# Syncs that are late, hang or fail, beside kills. It needs no disks in memory, so that any user can run it.
-# A node that stops because a sync failed does right; it is started again on a sound disk.
+# Syncs are slow, hang or fail, and nodes are killed. This suite needs no disks in memory, so any user can run it.
+# A node may stop when a sync fails. It is then started again on a healthy disk.
 version: 1
 name: slow-syncs
 system: { use: raftkv, nodes: 5, rules: { preset: production } }

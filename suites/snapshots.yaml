@@ -1,5 +1,5 @@
-# Snapshots every 200 entries, of which 50 stay in the log: a node that was down, cut off or paused for a second needs
-# the leader's snapshot, and every restart begins with one.
+# Nodes take a snapshot every 200 entries, and keep 50 entries in the log. Every restart begins with a snapshot.
+# A node that was down, cut off or paused for a second needs the leader's snapshot.
 version: 1
 name: snapshots
 system: { use: raftkv, nodes: 5, rules: { preset: production, snapshot: "200", log_keep: "50" } }

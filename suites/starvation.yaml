@@ -1,5 +1,5 @@
-# Nodes that run for a tenth of the time, or may open nothing more, the leader above all. They always answer in the end, just too
-# late, and nothing that they say late may count.
+# Nodes run for only a tenth of the time, or cannot open more files and sockets. This often hits the leader.
+# They always answer in the end, but too late. A late answer must do no harm.
 version: 1
 name: starvation
 system: { use: raftkv, nodes: 5, rules: { preset: production } }

@@ -1,5 +1,5 @@
-# A node is started a second time on another machine: on its own data directory, on a copy of it, or with nothing, while leaders
-# are killed and cut off. The directory is locked, and peers listen to one directory under a name only.
+# A node is started a second time on another machine, while leaders are killed and cut off. The twin has the same data directory,
+# a copy of it, or an empty one. A lock protects the directory, and peers accept only one directory for each name.
 version: 1
 name: twins
 system: { use: raftkv, nodes: 5, spares: 2, rules: { preset: production } }

@@ -1,5 +1,5 @@
-# The leader acknowledges what is in its own log (`ack_at: local_append`), and is cut off again and again.
-# The next leader does not have what it took in alone: acknowledged writes are lost.
+# The leader acknowledges a write as soon as it is in its own log (`ack_at: local_append`). It is cut off again and again.
+# The next leader does not have the writes from that time, so acknowledged writes are lost.
 version: 1
 name: acknowledged-alone
 system: { use: raftkv, nodes: 5, rules: { ack_at: local_append } }

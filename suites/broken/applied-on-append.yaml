@@ -1,5 +1,5 @@
 # Entries are applied as soon as they are in the log (`apply_at: append`), and the leader is cut off again and again.
-# What it takes in alone is in its state already when the next leader's entries take the place of these.
+# It applies entries that no other node has. The next leader replaces them in the log, but they stay in the state.
 version: 1
 name: applied-on-append
 system: { use: raftkv, nodes: 5, rules: { apply_at: append } }

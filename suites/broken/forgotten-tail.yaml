@@ -1,5 +1,5 @@
-# The disks of a majority forget the end of their logs at once, and no rule of the protocol can make up for that.
-# What was acknowledged last was on a majority, and this is the majority that it was on.
+# All nodes lose the end of their logs at once. No rule of the protocol can repair that.
+# The last acknowledged writes were on a majority, but every node of that majority has lost them.
 version: 1
 name: forgotten-tail
 system: { use: raftkv, nodes: 3, rules: { preset: production } }

@@ -1,5 +1,5 @@
-# Nodes come back without their term and the vote in it, one after the other, while others stand for election.
-# They vote a second time in terms in which they had voted, and listen to leaders that they had helped to depose.
+# One node after the other restarts without its term and its vote, while other nodes stand for election.
+# Such a node votes a second time in a term, and follows a leader that it had helped to depose.
 version: 1
 name: forgotten-terms
 system: { use: raftkv, nodes: 5, data: memory, rules: { preset: paper, noop_on_election: false, election_timeout: 60ms..120ms, heartbeat_interval: 20ms } }

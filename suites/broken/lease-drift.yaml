@@ -1,11 +1,11 @@
-# The clocks of leaders go at less than half the speed of the others', and a lease allows for a tenth (`lease_clock_drift_bound: 1.1`).
-# A leader that is cut off answers from a lease that has long ended for the others, who have elected another one.
+# The leader's clock runs at less than half speed, but the lease allows for a drift of only 10% (`lease_clock_drift_bound: 1.1`).
+# When the leader is cut off, the other nodes elect a new one. The old leader still answers reads from its lease.
 version: 1
 name: lease-drift-unbounded
 system:
   use: raftkv
   nodes: 5
-  # A lease lasts 363 ms of the leader's own time; at 0.4 of the speed that is 909 ms. Voters listen to others after 400 ms.
+  # A lease lasts 363 ms on the leader's clock. At a speed of 0.4, that is 909 ms. Followers may vote for another node after 400 ms.
   rules: { preset: production, read_mode: lease, lease_clock_drift_bound: 1.1, election_timeout: 400ms..600ms, heartbeat_interval: 40ms }
 workload: { kind: register, clients: 10, rate: 400/s, keys: 2, mix: { read: 6, write: 4 }, op-timeout: 500ms }
 duration: 12s

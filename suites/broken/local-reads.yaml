@@ -1,5 +1,5 @@
-# Every node answers reads from what it has (`read_mode: local`), and the leader is cut off again and again.
-# A deposed leader, which clients still reach, then answers with values that have been overwritten elsewhere.
+# Every node answers reads from its own state (`read_mode: local`), and the leader is cut off again and again.
+# Clients still reach the deposed leader. It answers with values that the new leader has overwritten.
 version: 1
 name: local-reads
 system: { use: raftkv, nodes: 5, rules: { read_mode: local } }

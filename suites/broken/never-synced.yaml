@@ -1,5 +1,5 @@
-# Nothing is ever forced to the disk (`fsync: never`), and the power of all nodes fails at once.
-# After a mere kill everything would still be there; now what was acknowledged is gone, and votes with it.
+# Nodes never sync their files (`fsync: never`), and the power of all nodes fails at once.
+# A kill alone would lose nothing. The power failure loses acknowledged writes, and votes too.
 version: 1
 name: never-synced
 system: { use: raftkv, nodes: 3, rules: { fsync: never, fsync_dir: false } }

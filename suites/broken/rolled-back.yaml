@@ -1,5 +1,5 @@
-# All machines come back with their disks as they were two seconds earlier, as after a restore of snapshots of virtual machines.
-# What was acknowledged since is on none of them, and none of them can know.
+# All nodes come back with their disks as they were two seconds earlier. This happens if you restore snapshots of virtual machines.
+# No node has the writes that were acknowledged since then, and no node can notice that.
 version: 1
 name: rolled-back
 system: { use: raftkv, nodes: 3, rules: { preset: production } }

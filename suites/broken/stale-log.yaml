@@ -1,5 +1,5 @@
-# The log of every machine goes back to what it was a second earlier, and the rest of their disks does not: a file system that has lost
-# the last writes to one file. What was acknowledged since is on none of them.
+# The log of every node goes back by one second, but its other files do not. This happens if a file system loses the last writes
+# to one file. No node has the writes that were acknowledged in that second.
 version: 1
 name: stale-log
 system: { use: raftkv, nodes: 3, rules: { preset: production, node_identity: configured } }

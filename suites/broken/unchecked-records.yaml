@@ -1,5 +1,5 @@
-# A store that does not check what it reads from its log, on disks that return something else than what was written.
-# The garbage is applied when the node starts again, on that node only.
+# The store does not check the records that it reads from its log, and the disks return damaged data.
+# A node applies the damaged record when it starts again. The other nodes apply the correct one.
 version: 1
 name: unchecked-records
 system: { use: raftkv, nodes: 5, rules: { preset: production, wal_checksum: false } }
@@ -9,7 +9,7 @@ faults:
   every: 500ms..1s
   mix:
     - corrupt-record: { target: any, back: 3, for: 100ms..200ms, weight: 4 }
-    # One disk only: who finds that more than the content of a record is wrong refuses to start for good.
+    # Only one disk. If the damage hits more than the content of a record, the node never starts again.
     - disk-flip: { target: n5, share: 15%, for: 500ms..1s, weight: 2 }
     - kill: { target: n5, for: 50ms..100ms }
 quiesce: 5s

@@ -1,5 +1,5 @@
-# A majority loses everything at once and comes back as if it were new (`on_empty_dir: join_as_voter`).
-# What was acknowledged was on that majority, and it is a majority that elects the next leader.
+# All nodes lose all their data at once, and come back as if they were new (`on_empty_dir: join_as_voter`).
+# The empty nodes elect the next leader, so the acknowledged writes are lost.
 version: 1
 name: wiped-majority
 system: { use: raftkv, nodes: 3, rules: { preset: production, on_empty_dir: join_as_voter, node_identity: configured } }

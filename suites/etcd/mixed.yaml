@@ -1,5 +1,5 @@
-# All families of faults that any process can take, on etcd: links, processes, clocks, disks, resources.
-# The disks keep what was fsynced, names in the order of a journal: etcd relies on that, and so does everybody.
+# Runs etcd under all families of faults that work on any process: links, processes, clocks, disks and resources.
+# The disks keep synced data, and make file names durable in order, as a journal does. etcd relies on that, like other programs.
 version: 1
 name: etcd-mixed
 system: { use: etcd, nodes: 3 }
@@ -7,7 +7,7 @@ workload: { kind: register, clients: 6, rate: 200/s, keys: 6, mix: { read: 5, wr
 warm-up: 2s
 duration: 45s
 faults:
-  # etcd elects after 1 s to 2 s.
+  # etcd starts an election after 1 s to 2 s.
   every: 1s..3s
   mix:
     - partition: { shape: [majority, isolate-leader, one-way], for: 2s..3s, weight: 2 }

@@ -1,5 +1,5 @@
-# The leader answers reads from its own state while its lease lasts (`read_mode: lease`), and is cut off, paused and killed
-# again and again, or told to hand over: its lease must have ended before another leader answers.
+# The leader answers reads from its own state while its lease lasts (`read_mode: lease`). Again and again, it is cut off, paused,
+# killed or told to hand over. Its lease must end before another leader answers.
 version: 1
 name: lease
 system: { use: raftkv, nodes: 5, rules: { preset: production, read_mode: lease } }
@@ -11,7 +11,7 @@ faults:
     - partition: { shape: [isolate-leader, majority, one-way], for: 1s..2s, weight: 2 }
     - pause: { target: leader, for: 500ms..2s, weight: 2 }
     - kill: { target: leader, for: 500ms..2s }
-    # The one who takes over stands for election at once, so the lease of the one who hands over has to end first.
+    # The successor stands for election at once, so the old leader must end its lease first.
     - transfer-leader: { target: follower, weight: 2 }
 quiesce: 5s
 checks:

@@ -1,5 +1,5 @@
-# etcd as a file describes it. Its reads and writes are linearizable while leaders are cut off, paused and killed.
-# Serializable reads are old, as etcd documents.
+# etcd, described by a store file. Its reads and writes are linearizable while leaders are cut off, paused and killed.
+# Serializable reads can return old values, as the etcd manual says.
 version: 1
 name: etcd-gateway
 system: { use: etcd-gateway, nodes: 3 }

@@ -36,7 +36,7 @@ matrix:
   - cell: repeated-request
     values: { follower-read: read-index }
     expect: { violates: [linearizable] }
-  # The same faults without a request of F: the old leader does not answer.
+  # The same faults, but F asks for no read index. The old leader then does not answer.
   - cell: no-request
     values: { follower-read: local }
     expect: safe

@@ -1,5 +1,5 @@
-# ZooKeeper keeps its writes, and a read after a write is fresh, while leaders are cut off, paused and killed.
-# A plain read is old, as ZooKeeper documents.
+# ZooKeeper keeps its writes while leaders are cut off, paused and killed. A read that follows a write returns the current value.
+# A plain read can return an old value, as the ZooKeeper manual says.
 version: 1
 name: zookeeper
 system: { use: zookeeper, nodes: 3 }

@@ -1,5 +1,5 @@
-# A rolling upgrade: one node after the other changes its program for good, on its old data, while clients work, leaders are cut off and
-# a node dies. The same way leads back. docs/compatibility.md tells from which release to which that is possible.
+# A rolling upgrade: one node after the other gets the new program, and keeps its data. Meanwhile clients work, leaders are cut off and
+# a node is killed. A downgrade works the same way. docs/compatibility.md lists the releases that work together.
 version: 1
 name: upgrade-rolling
 system:
@@ -17,16 +17,16 @@ steps:
   - wait: not no_leader()
   - for-each: { N: nodes() }
     do:
-      # In order: a leader hands over to a node that may be of the other release.
+      # A clean stop. A leader first hands over to another node, which may run the other release.
       - stop: N
       - start: { node: N, program: "${{ to }}" }
       - wait: role(N) = follower or role(N) = leader
-      # The others elect a leader without this one, who has to take over from it when it is back.
+      # The other nodes elect a new leader. The old leader must catch up with it when the cut heals.
       - let: { L: leader() }
       - isolate: L
       - wait: leader() != L
       - heal: all
-      # One more dies without a word and comes back as the program that it was.
+      # The new leader is killed, and restarts with the same program.
       - let: { V: leader() }
       - restart: V
       - snapshot: { node: N, expect: any }
