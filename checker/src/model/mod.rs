@@ -43,8 +43,8 @@ use crate::history::{Op, Reply, Value};
 
 /// How an operation depends on the state and changes it.
 ///
-/// A class is a promise. What is said too strongly makes verdicts wrong; what is said too weakly makes them slow, and
-/// [`Class::Conditional`] is always true.
+/// A class is a promise. A promise that is too strong makes verdicts wrong, and one that is too weak makes them slow.
+/// [`Class::Total`] is always safe.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Class {
     /// Never changes the state: if it is legal now, it is placed now. One of unknown outcome is left out.
