@@ -448,6 +448,12 @@ impl ScriptStep {
         }
     }
 
+    /// Whether it only acts: neither it nor a step inside of it waits for a condition or asserts one.
+    fn only_acts(&self) -> bool {
+        !matches!(self.verb, Verb::Wait { .. } | Verb::Assert(_))
+            && self.inner().into_iter().flatten().all(Self::only_acts)
+    }
+
     fn inner_mut(&mut self) -> Vec<&mut [ScriptStep]> {
         match &mut self.verb {
             Verb::Wait { then, otherwise, .. } => {
@@ -486,7 +492,14 @@ impl Script {
         all(&self.steps, visit);
     }
 
-    /// The same, to change them.
+    /// Whether the step with this label only acts. A node may react to such a step before its end is recorded.
+    pub fn acts_at(&self, label: &str) -> bool {
+        let mut acts = false;
+        self.walk(&mut |step| acts |= step.label.as_deref() == Some(label) && step.only_acts());
+        acts
+    }
+
+    /// The same as [`Script::walk`], to change the steps.
     pub fn walk_mut(&mut self, visit: &mut dyn FnMut(&mut ScriptStep)) {
         fn all(steps: &mut [ScriptStep], visit: &mut dyn FnMut(&mut ScriptStep)) {
             for step in steps {

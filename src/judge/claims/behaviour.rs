@@ -8,21 +8,23 @@ use checker::verdict::{Evidence, Verdict};
 
 use super::super::evidence::RecordedRun;
 use super::{CUT_OFF, holds, seconds, violated};
+use crate::script::model::Script;
 use crate::suite::{Behaviour, ClaimedEvent, When};
 
 /// Two clocks of a host differ by less than one part in so many.
 const SLEW: u64 = 1000;
-/// These steps let the nodes go on. A node may react before the end of such a step is recorded.
-const RELEASING: [&str; 4] = ["heal", "release", "resume", "start"];
 
-pub(super) fn judge(claim: &Behaviour, recorded: &RecordedRun) -> Result<Verdict, String> {
+pub(super) fn judge(
+    claim: &Behaviour,
+    script: Option<&Script>,
+    recorded: &RecordedRun,
+) -> Result<Verdict, String> {
     let mut window = super::window(&claim.part, recorded)?;
     if claim.when == When::Occurs {
-        if let Some(label) = &claim.part.after {
-            let step = super::labelled(label, recorded)?;
-            if RELEASING.iter().any(|verb| step.step.starts_with(verb)) {
-                window.from = step.from;
-            }
+        if let Some(label) = &claim.part.after
+            && script.is_some_and(|script| script.acts_at(label))
+        {
+            window.from = super::label_begin(label, recorded)?;
         }
         // Traces go by a clock that nobody corrects, steps by one that the host may be slowing down or speeding up just now.
         (window.from, window.to) = (window.from - window.from / SLEW, window.to + window.to / SLEW);
@@ -211,6 +213,10 @@ mod tests {
         RecordedRun { trace: builder.finish(), record: Some(record), ..RecordedRun::default() }
     }
 
+    fn judge(claim: &Behaviour, recorded: &RecordedRun) -> Result<Verdict, String> {
+        super::judge(claim, None, recorded)
+    }
+
     fn claim(when: When, event: ClaimedEvent) -> Behaviour {
         Behaviour { when, event, node: None, term: None, part: RunSection::default() }
     }
@@ -251,17 +257,26 @@ mod tests {
     }
 
     #[test]
-    fn a_reaction_to_a_healing_may_come_before_the_end_of_that_step() {
+    fn a_reaction_may_come_before_the_end_of_a_step_that_acts() {
         let holds = |step: &str, when| {
             let line = serde_json::json!({ "from": 2, "t": 4, "line": 1, "step": step, "label": "x", "seen": "", "came": "done" });
             let mut run = recorded(&LINES, EndRecord::Complete);
             run.steps.push(serde_json::from_value(line).unwrap());
             let mut claim = claim(when, ClaimedEvent::Follows);
             claim.part.after = Some("x".to_owned());
-            matches!(judge(&claim, &run), Ok(Verdict::Holds(_)))
+            let text = format!(
+                "version: 1\nname: t\nsystem: {{ use: raftkv, nodes: 3 }}\nsteps:\n  - {{ {step}, label: x }}\nexpect: safe\n"
+            );
+            let suite = crate::suite::read("t", text.as_bytes(), &[], &crate::suite::vocabulary());
+            let suite = suite.unwrap_or_else(|problems| panic!("{problems}"));
+            matches!(super::judge(&claim, suite.script.as_ref(), &run), Ok(Verdict::Holds(_)))
         };
-        assert!(holds("heal: all", When::Occurs) && holds("heal: all", When::Never));
-        assert!(!holds("wait: converged()", When::Occurs));
+        for step in ["heal: all", "restart: n1", "campaign: n2", "parallel: [[kill: n1], [kill: n2]]"] {
+            assert!(holds(step, When::Occurs) && holds(step, When::Never), "{step}");
+        }
+        for step in ["wait: converged()", "parallel: [[kill: n1], [wait: converged()]]"] {
+            assert!(!holds(step, When::Occurs), "{step}");
+        }
     }
 
     #[test]

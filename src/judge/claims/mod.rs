@@ -30,12 +30,12 @@ pub(super) fn judge(suite: &Suite, dir: &RunDir, recorded: &RecordedRun) -> Vec<
             name: claim.name().to_owned(),
             expected: Expected::Holds,
             took_ms: 0,
-            verdict: verdict(claim, dir, recorded),
+            verdict: verdict(claim, suite, dir, recorded),
         })
         .collect()
 }
 
-fn verdict(claim: &Claim, dir: &RunDir, recorded: &RecordedRun) -> Verdict {
+fn verdict(claim: &Claim, suite: &Suite, dir: &RunDir, recorded: &RecordedRun) -> Verdict {
     // Nobody knows who was answered in the part of the history that was not read.
     if let (Claim::Live(liveness) | Claim::Stalls(liveness), Some(cause)) = (claim, &recorded.history_spent)
         && liveness.of != ProgressKind::Elections
@@ -44,7 +44,7 @@ fn verdict(claim: &Claim, dir: &RunDir, recorded: &RecordedRun) -> Verdict {
     }
     let part = |part: &RunSection| window(part, recorded);
     let judged = match claim {
-        Claim::Behaviour(claim) => behaviour::judge(claim, recorded),
+        Claim::Behaviour(claim) => behaviour::judge(claim, suite.script.as_ref(), recorded),
         Claim::Live(claim) => part(&claim.part).and_then(|window| liveness::live(claim, window, recorded)),
         Claim::Stalls(claim) => {
             part(&claim.part).and_then(|window| liveness::stalls(claim, window, recorded))
