@@ -54,7 +54,7 @@ struct Cli {
     /// Let the nodes write their traces
     #[arg(long)]
     trace: bool,
-    /// What is asked
+    /// The kinds of requests to measure
     #[arg(long, value_delimiter = ',', default_value = "puts,gets")]
     loads: Vec<Load>,
     /// Also measure the processor time of the nodes at so many puts per second, and when nobody asks for anything

@@ -22,12 +22,12 @@ pub struct Args {
     /// The data directory of a stopped node
     #[arg(long, value_name = "DIR")]
     pub data_dir: PathBuf,
-    /// What to do to it
+    /// The edit to make
     #[command(subcommand)]
     pub edit: OfflineEdit,
 }
 
-/// What can be done to the files of a stopped node.
+/// The edits that you can make to the files of a stopped node.
 #[derive(Clone, Debug, clap::Subcommand)]
 pub enum OfflineEdit {
     /// Remove the last entries of the log

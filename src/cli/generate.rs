@@ -42,16 +42,16 @@ struct HistoryArgs {
     /// How many keys
     #[arg(long, default_value = "1", value_parser = clap::value_parser!(u32).range(1..=10_000_000))]
     keys: u32,
-    /// Whether each value is written once, or how many there are
+    /// The number of different values, or `unique` to write each value only once
     #[arg(long, default_value = "unique", value_name = "unique|N", value_parser = values)]
     values: Values,
     /// The bug to put into the history
     #[arg(long, value_enum, default_value = "none")]
     violation: Violation,
-    /// Where the choices come from: the same seed gives the same bytes
+    /// The seed of the random choices. The same seed gives the same bytes
     #[arg(long, default_value = "1")]
     seed: u64,
-    /// Where it goes; without it, to standard output
+    /// The file to write; standard output if not given
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
     /// history.jsonl of raftcheck, or history.edn of Jepsen [default: jsonl; edn for list-append]
@@ -63,7 +63,7 @@ struct HistoryArgs {
 enum Violation {
     /// It is linearizable
     None,
-    /// One read shows what was there before an acknowledged change
+    /// One read returns the value from before an acknowledged change
     Stale,
     /// An acknowledged change never takes effect
     Lost,
@@ -89,7 +89,7 @@ fn values(text: &str) -> Result<Values, String> {
     match (text, text.parse()) {
         ("unique", _) => Ok(Values::Unique),
         (_, Ok(count)) if count > 0 => Ok(Values::Few(count)),
-        _ => Err("values are `unique`, or as many as a number says".to_owned()),
+        _ => Err("write `unique`, or the number of different values".to_owned()),
     }
 }
 

@@ -19,10 +19,10 @@ use super::reference;
 /// The arguments of `raftcheck list`.
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
-    /// What to list; everything if not given
+    /// The topic to list; all topics if not given
     #[arg(value_enum)]
     topic: Option<Topic>,
-    /// One entry, in full; a suite as it can be copied
+    /// Show this entry in full. A suite is printed so that you can copy it
     name: Option<String>,
     /// With `faults`: the whole reference as a Markdown page
     #[arg(long, conflicts_with = "name")]
@@ -30,7 +30,7 @@ pub(super) struct Args {
     markdown: bool,
 }
 
-/// What can be listed.
+/// The topics that you can list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum Topic {
     Systems,
@@ -41,7 +41,7 @@ enum Topic {
     Rules,
     Steps,
     Conditions,
-    /// Those that `raftcheck run` knows by name
+    /// The suites that `raftcheck run` knows by name
     Suites,
     /// The keys of a store file
     StoreKeys,

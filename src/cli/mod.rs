@@ -96,7 +96,7 @@ enum Command {
     Bench(bench::Args),
     /// Print the JSON schema of suite files
     Schema {
-        /// Print that of store files instead
+        /// Print the schema of store files instead
         #[arg(long)]
         store: bool,
     },
@@ -156,7 +156,7 @@ pub fn main() -> Exit {
     match stdout::finish() {
         Ok(()) => exit,
         Err(error) => {
-            eprintln!("error: what was printed is incomplete: {error}");
+            eprintln!("error: the output is incomplete: {error}");
             exit.worst(Exit::Harness)
         }
     }

@@ -63,7 +63,7 @@ impl FinalReads {
         }
         let key = Key::new(FINAL_WRITES);
         if self.written == 0 {
-            // What is written here is part of the final state.
+            // These writes are part of the final state, so their key is read too.
             self.waiting.push_back(Op::Read { key: key.clone() });
         }
         self.written += 1;

@@ -213,7 +213,7 @@ pub fn again(dir: &RunDir, limits: &JudgeLimits) -> io::Result<Judgement> {
     });
     let Judgement { mut judged, recorded, plan, room } = verdicts(dir, ending, limits)?;
     if was_complete && ran_out(&judged) {
-        judged.remarks.push("verdict.json keeps the verdict of before, which was complete".to_owned());
+        judged.remarks.push("verdict.json keeps the earlier verdict, which was complete".to_owned());
     } else if let Err(error) = dir.write_json("verdict.json", &judged) {
         judged.remarks.push(format!("the verdict could not be written: {error}"));
     }

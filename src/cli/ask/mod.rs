@@ -25,22 +25,22 @@ use cells::{EntryOutcome, EntryRun, Runner};
 /// The arguments of `raftcheck ask`.
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
-    /// A question's name, its number (S1-023), or words of it in English or Chinese; the groups if not given
+    /// A question's name, its number (S1-023), or words of it in English or Chinese. Leave it out to list the groups
     #[arg(value_name = "ID|NUMBER|WORDS")]
     query: Vec<String>,
-    /// Every question that runs decide
+    /// Ask every question that a run can decide
     #[arg(long, conflicts_with = "query")]
     all: bool,
-    /// The questions of a group: a letter
+    /// Ask the questions of the group with this letter
     #[arg(long, value_name = "LETTER", conflicts_with_all = ["query", "all"])]
     group: Option<String>,
     /// Only this cell of the matrix; may be given several times
     #[arg(long, value_name = "NAME")]
     cell: Vec<String>,
-    /// Shows what would be run, and runs nothing
+    /// Show the planned runs, and start nothing
     #[arg(long)]
     dry_run: bool,
-    /// How many questions are asked at the same time; answers that are about speed suffer from it
+    /// How many questions are asked at the same time. More than one makes answers about speed less exact
     #[arg(long, value_name = "N", default_value = "1", value_parser = crate::cli::jobs)]
     jobs: usize,
     /// How often each cell is run
@@ -49,16 +49,16 @@ pub(super) struct Args {
     /// The seed of the first run; random if not given
     #[arg(long)]
     seed: Option<u64>,
-    /// The language of questions and answers; by default that of your question, or else of the environment
+    /// The language of questions and answers. By default it is the language of your question, or else of the environment
     #[arg(long, value_enum)]
     lang: Option<Language>,
-    /// Prints one JSON document instead
+    /// Print one JSON document instead
     #[arg(long)]
     json: bool,
     /// Where run directories go
     #[arg(long, value_name = "DIR", default_value = "raftcheck-runs")]
     out: PathBuf,
-    /// Puts the results into this file, in place of earlier ones of the same questions
+    /// Write the results into this file. They replace earlier results of the same questions
     #[arg(long, value_name = "FILE")]
     results: Option<PathBuf>,
 }

@@ -33,7 +33,7 @@ pub(super) struct Args {
     /// temporary files
     #[arg(long)]
     large: bool,
-    /// Measure these histories instead, without their reading
+    /// Measure these histories instead. The time to read them is not counted
     #[arg(value_name = "FILE", conflicts_with = "large")]
     files: Vec<PathBuf>,
     /// Compare with Porcupine. This needs Go, and a clone of github.com/anishathalye/porcupine in DIR

@@ -43,7 +43,7 @@ pub(super) struct Args {
     victim: bool,
 }
 
-/// What is measured by itself.
+/// The measurements that have a subcommand of their own.
 #[derive(Clone, Debug, clap::Subcommand)]
 enum Part {
     /// How long the judge takes for histories from easy to hard

@@ -24,7 +24,7 @@ const RESULTS: &str = "results.json";
 /// The arguments of `raftcheck book`.
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
-    /// Where the book lies, with the results that `ask --results` wrote
+    /// The directory of the book. It also holds the results that `ask --results` wrote
     #[arg(long, value_name = "DIR", default_value = "docs/answers")]
     out: PathBuf,
     /// The results; `results.json` in the book's directory if not given
@@ -87,7 +87,8 @@ fn check(
         }
     }
     match leftovers(&args.out, pages) {
-        Ok(files) => wrong.extend(files.iter().map(|file| format!("{} is no page any more", file.display()))),
+        Ok(files) => wrong
+            .extend(files.iter().map(|file| format!("{} is no longer a page of the book", file.display()))),
         Err(error) => wrong.push(error.to_string()),
     }
     // Where nothing was run, that was said already.

@@ -202,7 +202,8 @@ fn judge(
                 || matches!(format, Format::Raftcheck | Format::PorcupineEtcd | Format::PorcupineKv);
             if options.initial.is_none() && !known {
                 remarks.push(
-                    "every key was taken to be nil at first; if it was not, say --initial VALUE".to_owned(),
+                    "every key was assumed to start as nil; if that is wrong, pass --initial VALUE"
+                        .to_owned(),
                 );
             }
             Exit::Differs

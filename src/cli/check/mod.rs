@@ -27,8 +27,8 @@ use options::Options;
 /// The arguments of `raftcheck check`.
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
-    /// Run directories; or history files of raftcheck, Jepsen, Knossos or Porcupine, a Jepsen store or a test directory
-    /// of it, or `-` for standard input
+    /// Run directories, or history files of raftcheck, Jepsen, Knossos or Porcupine. You can also name a Jepsen store or
+    /// one of its test directories. `-` is standard input
     #[arg(required = true, value_name = "PATH")]
     paths: Vec<PathBuf>,
     #[command(flatten)]
@@ -90,7 +90,7 @@ fn nothing_in(path: &Path) -> String {
         _ if is_run(&latest) => format!("; its latest run is {}", latest.display()),
         Some(run) => format!("; the runs of its suites lie below it, such as {}", run.display()),
         None if store.is_dir() => format!("; the tests of Jepsen are judged with: raftcheck check {}", store.display()),
-        None => "; and it holds no history.edn or history.txt of Jepsen, as a test directory or a store of them does".to_owned(),
+        None => "; and it holds no history.edn or history.txt of Jepsen, so it is not a Jepsen test or store either".to_owned(),
     };
     format!("{} is not a run directory: it has no plan.json{advice}", path.display())
 }
@@ -156,7 +156,7 @@ fn check_runs(args: &Args, runs: &[PathBuf]) -> Exit {
     for directory in runs {
         if RunDir::open(directory).is_ok_and(|dir| dir.is_going_on()) {
             eprintln!(
-                "error: {}: this run is still going on, and is judged when it ends; a copy of the directory can be judged before",
+                "error: {}: this run is still going on, and is judged when it ends. To judge it now, check a copy of the directory",
                 directory.display()
             );
             exit = exit.worst(Exit::Inconclusive);

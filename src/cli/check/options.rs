@@ -14,7 +14,7 @@ use crate::judge::JudgeLimits;
 /// The formats by the names of the tools that write them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum InputFormat {
-    /// Told by the first entry of the file
+    /// Detect the format from the first entry of the file
     Auto,
     /// history.jsonl of raftcheck
     Raftcheck,
@@ -48,27 +48,27 @@ pub(super) enum Level {
 /// The meaning of a read of nil.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum NilRead {
-    /// Nothing
+    /// A read of nil says nothing
     Any,
-    /// That the key was absent
+    /// The key was absent
     Exact,
 }
 
 /// The meaning of a failed CAS.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum FailedCasOption {
-    /// Nothing
+    /// A failed CAS says nothing
     Drop,
-    /// That the key did not hold the expected value at some point of the call
+    /// The key did not hold the expected value at some point of the call
     Observe,
 }
 
 /// Yes or no.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum YesNo {
-    /// They are
+    /// The values are such pairs
     Yes,
-    /// They are not
+    /// The values are not such pairs
     No,
 }
 
@@ -103,19 +103,19 @@ pub(super) struct Options {
     pub(super) showing: DisplayOptions,
 }
 
-/// What a verdict may cost, of runs and of histories.
+/// The limits of time and memory for a verdict. They apply to runs and to histories.
 #[derive(Clone, Debug, Default, clap::Args)]
 #[command(next_help_heading = "Limits")]
 pub(super) struct BudgetOptions {
-    /// The longest time for one history or run, its reading included [default: 60s; for a run, each check's timeout]
+    /// The time limit for reading and judging one history or run [default: 60s; for a run, each check's timeout]
     #[arg(long, value_name = "DURATION", value_parser = amount::duration)]
     timeout: Option<Duration>,
-    /// The most memory for one history or run and its judgement, about [default: 2GiB, or half of what the system allows]
+    /// The approximate memory limit for judging one history or run [default: 2GiB, or half of what the system allows]
     #[arg(long, value_name = "SIZE", value_parser = amount::bytes)]
     memory: Option<usize>,
 }
 
-/// What is shown beside the verdict, of runs and of histories.
+/// The options that show more than the verdict. They apply to runs and to histories.
 #[derive(Clone, Debug, Default, clap::Args)]
 #[command(next_help_heading = "To understand a verdict")]
 pub(super) struct DisplayOptions {

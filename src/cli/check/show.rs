@@ -24,12 +24,13 @@ pub(super) const NOTHING_READ: &str =
 
 /// Remarks for the user about the lines of a file.
 pub(super) fn remarks(cut_off: Option<usize>, times_back: Option<usize>) -> Vec<String> {
-    let cut_off = cut_off
-        .map(|line| format!("line {line} is cut off and was left out: the recorder ended while it wrote it"));
+    let cut_off = cut_off.map(|line| {
+        format!("line {line} is cut off and was left out: the recorder ended in the middle of that line")
+    });
     let times_back = times_back.map(|line| {
         format!(
-            "times go back in line {line}, and the order of the lines is what counts: were the logs of several clients joined? \
-             Then sort the lines by time"
+            "times go back in line {line}, but only the order of the lines counts. If you joined the logs of several clients, \
+             sort the lines by time"
         )
     });
     cut_off.into_iter().chain(times_back).collect()

@@ -125,7 +125,10 @@ fn tried_inside() -> io::Result<Vec<Finding>> {
     let text = String::from_utf8_lossy(&output.stdout);
     let findings: Vec<Finding> = text.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
     if findings.is_empty() {
-        return Err(io::Error::other(format!("the trial process ended without a word ({})", output.status)));
+        return Err(io::Error::other(format!(
+            "the trial process ended without any findings ({})",
+            output.status
+        )));
     }
     Ok(findings)
 }

@@ -40,10 +40,10 @@ pub(super) struct Args {
     /// The seed of the first episode; random if not given
     #[arg(long)]
     seed: Option<u64>,
-    /// Give every episode so many nodes
+    /// The number of nodes in every episode
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=9))]
     nodes: Option<u16>,
-    /// Let the clocks go so many times as fast: 10x. By default up to 5x, for stores with slow timers
+    /// Speed up the clocks by this factor, such as 10x. By default, stores with slow timers get up to 5x
     #[arg(long, value_parser = suite::speed)]
     speed: Option<u32>,
     /// Judge the histories of the clients only, and no traces of the nodes
@@ -55,7 +55,7 @@ pub(super) struct Args {
     /// Take only this share of the seeds, such as 2/5, in one job of a CI matrix
     #[arg(long, value_name = "I/N", default_value = "1/1", value_parser = part)]
     part: (u64, u64),
-    /// Search nothing, and join the results of parts: their hunt-*.json files, or folders that hold them
+    /// Join the results of parts instead of searching. Name their hunt-*.json files, or folders that hold them
     #[arg(long, value_name = "FILE|DIR", num_args = 1.., conflicts_with_all = ["subject", "set", "part", "shrink"])]
     merge: Vec<PathBuf>,
     /// The folder that keeps the suites which have failed. They are tried first

@@ -38,10 +38,10 @@ struct Options {
     /// The check that must stay violated [default: the first one that the run violated]
     #[arg(long, value_name = "NAME")]
     check: Option<String>,
-    /// How long to try smaller suites. The last measurements come on top [default: 3m]
+    /// How long to try smaller suites. The final measurements take extra time [default: 3m]
     #[arg(long = "for", value_name = "TIME", value_parser = amount::duration)]
     limit: Option<Duration>,
-    /// How many runs make a rate [default: 20]
+    /// How many runs are used to measure a failure rate [default: 20]
     #[arg(long, value_parser = clap::value_parser!(u32).range(1..=1000))]
     runs: Option<u32>,
 }

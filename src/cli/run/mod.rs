@@ -26,7 +26,7 @@ use sources::LoadedSuite;
 /// The arguments of `raftcheck run`.
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
-    /// Suite files, directories to search for them, or suites that the program carries (see `raftcheck list suites`)
+    /// Suite files, directories to search for them, or built-in suites (see `raftcheck list suites`)
     #[arg(required = true, value_name = "FILE|DIR|NAME")]
     paths: Vec<PathBuf>,
     /// The seed of the first run; random if not given
@@ -47,10 +47,10 @@ pub(super) struct Args {
     /// Run the suites on this store instead of their own: a store file, or the name of a built-in store
     #[arg(long, value_name = "FILE|NAME")]
     store: Option<PathBuf>,
-    /// With --store: let the clients do this instead of the workload of the suites
+    /// With --store: run this workload instead of the workload of the suites
     #[arg(long, value_name = "KIND", requires = "store", value_parser = workload_names())]
     workload: Option<String>,
-    /// Give the suites so many nodes. A cell with its own number keeps it
+    /// The number of nodes for the suites. A cell with its own number keeps it
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=9))]
     nodes: Option<u16>,
     /// Replace a protocol rule of the suites, or a setting of the store file
@@ -62,7 +62,7 @@ pub(super) struct Args {
     /// The network between the hosts. The packet switch can do all faults. The kernel's bridge can only cut links
     #[arg(long, value_name = "KIND")]
     net: Option<Net>,
-    /// Let the clocks of the nodes, and all durations of the suites, go so many times as fast: 10x
+    /// Speed up the clocks of the nodes and all durations of the suites by this factor, such as 10x
     #[arg(long, value_parser = crate::suite::speed)]
     speed: Option<u32>,
     /// The folder of suites that `hunt` has kept. Those of the same store and settings run first
@@ -85,7 +85,7 @@ fn workload_names() -> PossibleValuesParser {
     PossibleValuesParser::new(workloads::registry().iter().map(|kind| kind.name))
 }
 
-/// What connects nodes and clients.
+/// The network that connects nodes and clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 enum Net {
     /// The packet switch

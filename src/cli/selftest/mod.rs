@@ -32,7 +32,7 @@ pub(super) struct Args {
     /// How often each cell is run
     #[arg(long, default_value = "3", value_parser = clap::value_parser!(u64).range(1..=1000))]
     runs: u64,
-    /// How many questions are asked at the same time; answers that are about speed suffer from it
+    /// How many questions are asked at the same time. More than one makes answers about speed less exact
     #[arg(long, value_name = "N", default_value = "1", value_parser = super::jobs)]
     jobs: usize,
     /// Only the questions of this group: a letter

@@ -1,7 +1,7 @@
 //! A measure against that of another cell of the same matrix.
 //!
-//! What the control run measured lies in the run directory of the run that is compared with it, so that judging again
-//! comes to the same. Invariant: without a measured control there is no verdict.
+//! The measures of the control run are stored in the directory of the run that is compared with it. So you get the same
+//! verdict when you judge that run again. Invariant: without a measured control there is no verdict.
 
 use std::path::PathBuf;
 

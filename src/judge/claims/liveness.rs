@@ -1,9 +1,10 @@
 //! Progress within a bound, and its absence for one.
 //!
-//! What counts is the time during which clients *ask*: from the moment on at which a call of the kind is made or still
-//! open, until one of that kind is answered. A pause in which nobody asks is no outage; a stretch goes on over the gap
-//! between two attempts only if that is at most a quarter of the bound. Deliberately absent: rates; a single answer ends
-//! a stretch.
+//! Only the time during which clients *ask* counts. A stretch begins when a call of the claimed kind is made or is still
+//! open. It ends when a call of that kind is answered. Time without requests is not an outage. A stretch continues over
+//! the gap between two attempts only if the gap is at most a quarter of the bound.
+//!
+//! Left out on purpose: rates. A single answer ends a stretch.
 
 use checker::history::Operation;
 use checker::trace::{TraceEventKind, TracedRole};
@@ -115,7 +116,7 @@ fn asked(claim: &Liveness, window: Window, recorded: &RecordedRun) -> Vec<Stretc
     stretches(recorded.history.operations().filter(wanted), window, claim.bound_ns / 4)
 }
 
-/// What a point in time means to somebody who waits for an answer.
+/// An event in the life of a call, as the waiting client sees it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Point {
     Asked,

@@ -52,17 +52,17 @@ fn verdict(claim: &Claim, suite: &Suite, dir: &RunDir, recorded: &RecordedRun) -
         Claim::Degrades(claim) => control::degrades(claim, dir, recorded),
     };
     let judged = match (claim, judged) {
-        // Whatever was seen then was seen in another scenario than the one that is claimed about.
+        // The run missed its scenario, so its observations say nothing about the claim.
         _ if recorded.record.as_ref().is_some_and(|record| record.missed.is_some()) => {
             Err("the scenario did not come about".to_owned())
         }
         (_, judged) if recorded.is_whole() => judged,
-        // What happened did happen, whatever came later; so did that nobody was answered for so long.
+        // The recording is cut off. A recorded event still counts, and so does a recorded time without answers.
         (Claim::Behaviour(_), judged) => judged,
         (Claim::Live(claim), Ok(Verdict::Violated(found))) if claim.of != ProgressKind::Elections => {
             Ok(Verdict::Violated(found))
         }
-        // What else there is to claim needs all that the nodes wrote, or all that came later.
+        // All other verdicts need the complete traces of the nodes, or the rest of the run.
         _ => Err(CUT_OFF.to_owned()),
     };
     judged.unwrap_or_else(|reason| Verdict::Inconclusive(Cause::Evidence { reason }))

@@ -170,7 +170,7 @@ fn inconclusive(cause: &Cause) -> Explanation {
             ],
         ),
         Cause::Evidence { reason } => (
-            "what was recorded does not decide it",
+            "the recording is not enough for a verdict",
             reason,
             &["a longer run, or one that is recorded to its end; nothing is wrong with the budget"],
         ),

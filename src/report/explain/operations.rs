@@ -102,7 +102,7 @@ fn precedences(core: &[Operation<'_>], actors: &[Actor], material: &ExplainConte
             let (name, other) = (&actors[a].letter, &actors[b].letter);
             lines.push(match (actors[a].who.as_str(), actors[a].end) {
                 ("initially", _) | (_, None) => {
-                    format!("{name} is before {other}: it is what the key held at first")
+                    format!("{name} is before {other}: it is the initial value of the key")
                 }
                 (_, Some(end)) if end > actors[b].start => format!(
                     "{name} stands before {other} in the file, so {name} comes first; the times say otherwise, {} and {}",
@@ -251,7 +251,7 @@ fn leaving_out(core: &[Operation<'_>], actors: &[Actor], material: &ExplainConte
     match needed.len() {
         0 => None,
         all if all == core.len() => {
-            Some("any one of these operations less: each is needed for the contradiction".to_owned())
+            Some("leaving out any one of these operations: each is needed for the contradiction".to_owned())
         }
         _ => Some(format!("without {} the others can be explained", needed.join(", or without "))),
     }

@@ -204,8 +204,8 @@ fn viewer(text: &mut String, page: &Page) {
         return;
     }
     text.push_str(
-        "<section id=\"picture\"><h2>The picture</h2>\n<noscript><p class=\"hint\">The picture needs a script. Everything that \
-         was found is in words and tables on this page without it. It covers:</p><ul>",
+        "<section id=\"picture\"><h2>The picture</h2>\n<noscript><p class=\"hint\">The picture needs a script. You can read all \
+         findings without it, in the text and tables of this page. The picture covers:</p><ul>",
     );
     for tab in &page.picture.tabs {
         let _ = write!(

@@ -228,11 +228,12 @@ fn note(
     let Some(order) = order else {
         if !has_room(key, material) {
             return format!(
-                "Numbers are missing: an order of {} operations takes more memory than there is for drawing.",
+                "Numbers are missing: an order of {} operations needs more memory than the picture may use.",
                 key.own.len()
             );
         }
-        return "Numbers are missing: no order of this key was found in the time for drawing.".to_owned();
+        return "Numbers are missing: no order of this key was found within the time limit of the picture."
+            .to_owned();
     };
     let Some(breaks) = order.breaks_at else {
         return "The numbers are one order that explains every answer; a dot is the moment of the effect."

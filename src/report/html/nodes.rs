@@ -51,8 +51,8 @@ pub(super) fn tab(trace: &Trace, exits: &[ExitRecord], label: &str, core: &[Acto
     Tab {
         label: label.to_owned(),
         unit: "events",
-        note: "A thick bar leads, a hatched one stands for election, a thin one follows, a dashed line is a node that is down; \
-               a diamond is one event."
+        note: "A thick bar is a leader, a hatched bar is a candidate, and a thin bar is a follower. A dashed line is a node that is \
+               down. A diamond is one event."
             .to_owned(),
         reason: String::new(),
         violated: proof > 0,

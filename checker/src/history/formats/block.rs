@@ -9,17 +9,17 @@ use super::entry::{HistoryEntry, Sink, TextPosition};
 use super::layout::{Layouts, Line};
 use super::stream::{MoreInput, Notation, Stop, StreamState, StreamStep, scan, step};
 
-/// What a block consists of.
+/// The result of parsing one block.
 pub(super) struct Parsed<'a> {
     items: Vec<Item>,
     /// Those that have no layout, each with its place in this text.
     entries: Vec<(HistoryEntry<'a>, TextPosition)>,
     layouts: Layouts,
-    /// What follows them is the beginning of an entry.
+    /// The number of bytes that were read. The rest of the block is the beginning of an entry.
     pub(super) consumed: usize,
-    /// Where that begins.
+    /// The position where that rest begins.
     pub(super) end: TextPosition,
-    /// What is wrong after them.
+    /// The error that follows the items, if there is one.
     pub(super) error: Option<FormatError>,
 }
 
@@ -71,7 +71,7 @@ pub(super) fn parse(notation: Notation, text: &[u8]) -> Parsed<'_> {
     Parsed { items, entries, layouts, consumed, end, error }
 }
 
-/// What was read so far.
+/// The part of a block that was read so far.
 struct Block<'a> {
     items: Vec<Item>,
     entries: Vec<(HistoryEntry<'a>, TextPosition)>,
@@ -138,7 +138,7 @@ mod tests {
     use super::*;
     use crate::generate::Random;
 
-    /// What was read, as text, with its places; how much of the text it took, or what is wrong.
+    /// The entries that were read, as text with their positions. Then the number of bytes consumed, or the error.
     type Seen = (Vec<(String, TextPosition)>, Result<usize, FormatError>);
 
     #[derive(Default)]

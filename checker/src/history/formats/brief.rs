@@ -6,7 +6,7 @@
 use super::edn::Edn;
 use super::entry::{Field, HistoryEntry};
 
-/// What an entry is.
+/// The type of an entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum BriefKind {
     Invoke,

@@ -63,7 +63,7 @@ impl<'a> HistoryEntry<'a> {
         self.fields[field as usize].get_or_insert(value);
     }
 
-    /// What a field holds.
+    /// The value of a field.
     pub(crate) fn get(&self, field: Field) -> Option<&Edn<'a>> {
         self.fields[field as usize].as_ref()
     }

@@ -7,7 +7,7 @@
 use super::{Recorded, Specification};
 use crate::history::{EventBody, History, Op, Outcome, Recording};
 
-/// What an answer says that is not asked about.
+/// The reason for the unknown outcome that replaces the answer of a read which is not judged.
 const NOT_FINAL: &str = "a read that is not the last one";
 
 impl Recorded {

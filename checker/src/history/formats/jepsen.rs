@@ -1,7 +1,7 @@
 //! Jepsen's `history.edn` (one map a line, Maelstrom's too), Knossos' files (one vector of maps), and both in JSON.
 //!
-//! What is no client's is left out (see [`processes`](super::processes)). Where there is no `:time`, the number of the line
-//! is the time. A completion of a call that failed or is unknown carries no value that counts.
+//! Entries that belong to no client are left out (see [`processes`](super::processes)). Without `:time`, the line number
+//! is the time. If a call failed or its outcome is unknown, the value in its completion is ignored.
 
 mod record;
 
@@ -18,12 +18,12 @@ use crate::history::processes::Processes;
 use crate::history::recording::Idle;
 use crate::history::{Key, Op, Outcome, ProcessId, Recorder, Reply, Value, names};
 
-/// What becomes of a read of nil that is not to count.
+/// The reason that is recorded in place of the answer when a read of nil is ignored.
 pub(super) const SAYS_NOTHING: &str = "a read of nil, which says nothing";
 /// The key of a history that has one only.
 const ONLY: &str = "x";
 
-/// What the open call asks, as far as its end depends on it.
+/// The kind of the open call. It decides how the completion is read.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Asked {
     Read,
@@ -190,7 +190,7 @@ impl Sink for Builder<'_> {
     fn take_brief(&mut self, brief: &Brief<'_>, place: TextPosition) -> Result<(), String> {
         match self.record(brief, place) {
             Some(()) => Ok(()),
-            // Whatever is special about it, or wrong.
+            // The entry is unusual or wrong, so it takes the general path.
             None => self.accept(&brief.entry(), place),
         }
     }

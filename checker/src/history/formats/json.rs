@@ -68,7 +68,7 @@ fn object(text: &[u8], start: usize, more: MoreInput) -> Result<Option<(serde_js
     let end = values.byte_offset();
     match value {
         None => Ok(None),
-        // What is no object, such as a number, might go on.
+        // A value that is not an object, such as a number, may continue in the next input.
         Some(Ok(value)) if value.is_object() || end < rest.len() || more == MoreInput::Never => {
             Ok(Some((value, start + end)))
         }

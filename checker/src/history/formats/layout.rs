@@ -1,9 +1,13 @@
 //! The layout of lines: a program that writes a history writes the same keys in the same order again and again.
 //!
-//! What stands between the values of a line is remembered, and where the next line has the same bytes there, only its
-//! values are read. Invariant: a line is read as [`EdnReader`] reads it, or not at all. That reader goes from the end of one
-//! value to the beginning of the next by what stands between them alone; this holds as long as the next byte begins a
-//! value, and the bytes before it end in a blank, so that no word goes on. What it lacks: values that are no [`Atom`]s.
+//! A layout remembers the gaps: the bytes between the values of a line. If the next line has the same gaps, only its
+//! values are read.
+//!
+//! Invariant: a line is read as [`EdnReader`] reads it, or not at all. The way of that reader from one value to the next
+//! depends only on the gap. This holds if the byte after the gap begins a value and the gap ends in a blank, so that no
+//! word continues.
+//!
+//! Left out on purpose: values that are not [`Atom`]s.
 
 use super::brief::{Atom, Brief, BriefCall, BriefKind};
 use super::edn::{ENDS, EdnReader};
@@ -61,14 +65,14 @@ impl Layouts {
         }
     }
 
-    /// What a line says.
+    /// The content of a line.
     pub(super) fn brief(&self, line: &Line) -> Brief<'_> {
         let Line { process, time, index, kind, call, value: (from, to), .. } = *line;
         Brief { process, time, index, kind, call, value: &self.atoms[from..to] }
     }
 }
 
-/// Whose the values are, each with what stands before it; and what stands after the last.
+/// The field of each value, with the gap before it. `end` is the gap after the last value.
 #[derive(Debug, PartialEq, Eq)]
 struct Layout {
     values: Vec<(Gap, Option<Field>)>,
@@ -142,7 +146,7 @@ impl Layout {
     }
 }
 
-/// What stands between two values, as numbers that are compared at once.
+/// The bytes between two values. They are stored as numbers, so that they can be compared at once.
 #[derive(Debug, PartialEq, Eq)]
 struct Gap {
     bytes: [u128; 2],

@@ -15,7 +15,7 @@ use super::entry::{Field, HistoryEntry};
 use super::stream::{EntrySink, MoreInput, Stop, StreamState, is_cut};
 use super::{Format, FormatError};
 
-/// What becomes of lines that are no operations.
+/// The handling of lines that are not operations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum OtherLines {
     /// They are an error: the file should hold nothing else.
@@ -24,7 +24,7 @@ pub(super) enum OtherLines {
     Skipped,
 }
 
-/// Who writes the operations of a log.
+/// The name of the logger that writes the operations in a log.
 const WRITER: &str = "jepsen.util";
 
 /// Where a line of a log goes on after the name of its writer, and which log has such lines.
@@ -35,7 +35,7 @@ fn message(line: &str) -> Option<(usize, Format)> {
     Some((behind + sign.len(), format))
 }
 
-/// What the second word of an operation can be.
+/// The possible second words of an operation.
 const TYPES: [&str; 4] = [":invoke", ":ok", ":fail", ":info"];
 
 /// Hands out the operations of a text, and says how much of the text they took.

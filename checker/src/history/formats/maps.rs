@@ -16,7 +16,7 @@ fn map_of(outcome: Option<&Outcome>) -> Option<&Value> {
     }
 }
 
-/// What a history is judged as if its functions are those of a register.
+/// Chooses the specification for a history whose functions are those of a register.
 pub(super) fn tell(recorded: &Recorded, otherwise: Specification) -> Result<Specification, UnknownFunction> {
     let read = || recorded.recording.operations().filter_map(|operation| map_of(operation.outcome));
     if read().next().is_none() {

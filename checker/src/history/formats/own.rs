@@ -51,7 +51,7 @@ impl Own {
                 self.recorder.invoke(event.time, event.process, node, op)
             }
             EventBody::Complete(mut outcome) => {
-                // What a nil means that another call answered is for its model to say.
+                // This applies to reads only. If another call answers nil, the model decides its meaning.
                 let read = self.recorder.open(event.process).is_some_and(Op::is_read);
                 let nil = outcome == Outcome::Ok(Reply::Value(Value::Nil));
                 if read && nil && self.nil_reads == NilReads::Ignored {

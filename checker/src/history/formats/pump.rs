@@ -20,7 +20,7 @@ const BLOCK: usize = 256 << 10;
 /// Where the text comes from.
 struct Source<'s> {
     read: &'s mut (dyn Read + Send),
-    /// What follows the last whole line.
+    /// The bytes after the last whole line.
     rest: Vec<u8>,
     /// The number of the next block.
     number: usize,
@@ -38,7 +38,7 @@ struct Merger<'s> {
     stopped: Option<Result<(), ReadError>>,
 }
 
-/// What the two threads share.
+/// The state that the two threads share.
 struct Shared<'s> {
     source: Mutex<Source<'s>>,
     merger: Mutex<Merger<'s>>,

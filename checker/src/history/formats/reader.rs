@@ -77,7 +77,7 @@ impl<'r> Reader<'r> {
     }
 }
 
-/// What can be said of the whole only.
+/// Makes the changes that need the whole history.
 fn settled(format: Format, mut recorded: Recorded) -> Result<Recorded, FormatError> {
     if format == Format::PorcupineKv {
         porcupine::as_lists(&mut recorded)?;

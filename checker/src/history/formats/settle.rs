@@ -42,7 +42,7 @@ pub(super) fn settle(
             })
         }
         S::Set => {
-            // What was read is a collection of elements, whatever kind of one.
+            // A read returns a collection of elements. The kind of collection does not matter.
             for outcome in recorded.recording.outcomes_mut() {
                 if let Outcome::Ok(Reply::Value(value @ Value::Set(_))) = outcome {
                     *value = items(value).map_or(Value::Nil, Value::List);
@@ -185,7 +185,7 @@ fn queue(op: &Op, _: ProcessId) -> Result<Op, String> {
     }
 }
 
-/// What a dequeue says.
+/// The outcome of a dequeue with this reply.
 fn took(reply: Reply, nil_reads: NilReads) -> Outcome {
     match (reply, nil_reads) {
         (Reply::Value(Value::Nil) | Reply::Done, NilReads::Ignored) => {

@@ -73,7 +73,7 @@ pub(super) enum StreamState {
 pub(crate) struct Stream {
     notation: Notation,
     state: StreamState,
-    /// What was not taken yet, and where it begins.
+    /// The bytes that were not consumed yet. They begin at `place`.
     pending: Vec<u8>,
     place: TextPosition,
     /// Fewer bytes than this hold no whole entry.

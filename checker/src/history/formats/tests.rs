@@ -136,7 +136,7 @@ fn texts_are_taken_apart_into_pieces() {
     assert!(read(Format::PorcupineKv, ambiguous.as_bytes(), &Reading::default()).is_err());
 }
 
-/// What nobody looks at may hold anything that EDN knows.
+/// A field that the reader ignores may hold any EDN value.
 #[test]
 fn every_escape_and_every_symbolic_value_of_edn_is_read() {
     let text = r#"{:type :info, :value ##NaN, :process :nemesis}

@@ -85,7 +85,7 @@ impl Times {
         Some(time as u64)
     }
 
-    /// What the times are, and the line in which they first go back. `times` are all that were taken.
+    /// Returns the clock, and the first line in which the times go back. Pass all times that were taken as `times`.
     pub(crate) fn finish<'t>(self, times: impl Iterator<Item = &'t mut u64>) -> (Clock, Option<usize>) {
         let clock = self.clock.unwrap_or_default();
         if self.least == 0 {

@@ -15,9 +15,9 @@ group! {
         session_timeout: Millis = Millis(3_600_000), "shorter than a client's patience, its repetitions are refused";
         /// By which clock a key with a time to live ends.
         ttl_clock: TtlClock = TtlClock::LogTime, "a key ends at different places of the log: replicas diverge";
-        /// What a client is told whose request was taken in and has no known end.
+        /// The reply to a client whose request was accepted but has no known outcome.
         timeout_reply: TimeoutReply = TimeoutReply::Unknown, "a write that was reported as failed takes effect later";
-        /// What a node does with a write when it does not lead.
+        /// How a node handles a write when it is not the leader.
         forward_writes: ForwardWrites = ForwardWrites::Redirect, "proxy: safe, but a second one that repeats (see client_retry)";
         /// Under which number a node repeats a write that it carries to the leader (`forward_writes: proxy`).
         client_retry: ClientRetry = ClientRetry::SameSeq, "a write whose answer was lost takes effect twice";
@@ -25,9 +25,9 @@ group! {
         leader_hint: LeaderHint = LeaderHint::DropOnTermChange, "nodes that remember old leaders send clients to and fro";
         /// Whether replicas compare the hashes of their states.
         periodic_hash_check: Toggle = Toggle::On, "a replica that has silently diverged serves reads and may lead";
-        /// What beside the log has a say in the results of the state machine.
+        /// The input, other than the log, that affects the results of the state machine.
         apply_nondeterminism: ApplyNondeterminism = ApplyNondeterminism::None, "replicas that applied the same entries differ";
-        /// What becomes of a node on which applying an entry panics.
+        /// How a node reacts to a panic while it applies an entry.
         on_apply_panic: OnApplyPanic = OnApplyPanic::StopNode, "a replica that skipped what others applied differs from them";
     }
 }
@@ -67,7 +67,7 @@ switch! {
 }
 
 switch! {
-    /// What beside the log has a say in the results of the state machine.
+    /// The input, other than the log, that affects the results of the state machine.
     ApplyNondeterminism {
         /// Nothing.
         None = "none",
@@ -81,7 +81,7 @@ switch! {
 }
 
 switch! {
-    /// What becomes of a node on which applying an entry panics.
+    /// How a node reacts to a panic while it applies an entry.
     OnApplyPanic {
         /// It stops.
         StopNode = "stop_node",
@@ -101,7 +101,7 @@ switch! {
 }
 
 switch! {
-    /// What a client is told whose request was taken in and has no known end.
+    /// The reply to a client whose request was accepted but has no known outcome.
     TimeoutReply {
         /// That nobody knows.
         Unknown = "unknown",
@@ -111,7 +111,7 @@ switch! {
 }
 
 switch! {
-    /// What a node does with a write when it does not lead.
+    /// How a node handles a write when it is not the leader.
     ForwardWrites {
         /// It tells its client who leads.
         Redirect = "redirect",

@@ -9,7 +9,7 @@ group! {
         commit_only_current_term: bool = true, "a committed entry of an older term is overwritten (figure 8)";
         /// Whether a new leader appends an empty entry.
         noop_on_election: bool = true, "entries of earlier terms stay uncommitted, and reads wait, until a write comes";
-        /// What a new leader does with entries that it does not know to be committed.
+        /// How a new leader handles entries that it does not know to be committed.
         uncommitted_on_election: UncommittedOnElection = UncommittedOnElection::Keep,
             "entries whose commitment it has not heard of yet are lost, though acknowledged";
         /// Which commit index a heartbeat carries.
@@ -71,7 +71,7 @@ switch! {
 }
 
 switch! {
-    /// What a new leader does with the entries that it does not know to be committed.
+    /// How a new leader handles entries that it does not know to be committed.
     UncommittedOnElection {
         /// It keeps them and commits them below an entry of its own term.
         Keep = "keep",

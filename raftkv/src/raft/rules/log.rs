@@ -9,7 +9,7 @@ group! {
         consistency_check: bool = true, "logs with the same last entry differ before it (a gap is still refused)";
         /// When a follower truncates.
         append_conflict: AppendConflict = AppendConflict::OnConflict, "truncate_always: an old message removes acknowledged entries; trust_after_base: a divergent tail stays";
-        /// What a leader takes from a successful reply.
+        /// The index that a leader counts as replicated after a successful reply.
         match_from: MatchFrom = MatchFrom::Ack, "entries that the follower does not have count as replicated";
         /// How far a follower follows the leader's commit index.
         follower_commit_cap: FollowerCommitCap = FollowerCommitCap::LastNew, "a divergent tail is taken as committed";
@@ -57,7 +57,7 @@ switch! {
 }
 
 switch! {
-    /// What a leader takes from a successful reply.
+    /// The index that a leader counts as replicated after a successful reply.
     MatchFrom {
         /// The index that the follower named.
         Ack = "ack",

@@ -4,7 +4,7 @@ use super::super::quorum::majority;
 use super::super::switch::{Count, RuleValue, switch};
 
 group! {
-    /// Who counts, and how that changes.
+    /// The members that count for a quorum, and changes of membership.
     MembershipRules {
         /// How many members elect a leader and how many commit an entry.
         quorum: QuorumSizes = QuorumSizes::MAJORITIES,
@@ -27,9 +27,9 @@ group! {
             "earlier: nobody else may be able to commit its removal; never: a stranger leads";
         /// Whether new members get the log before they count.
         learners: bool = true, "a new member raises the majority and cannot help to reach it: writes wait";
-        /// What a learner must show before it counts.
+        /// The log entries that a learner must have before it becomes a voter.
         promote_check: PromoteCheck = PromoteCheck::CaughtUp, "a new member raises the majority before it can help to reach it, as without learners";
-        /// What voters without a state machine keep of the log.
+        /// The part of the log that a voter without a state machine keeps.
         witness: Witness = Witness::None,
             "vote_only forgets what it has promised: lost commits; log_meta cannot help to get data back";
         /// Whether they may lead for a while.
@@ -195,7 +195,7 @@ switch! {
 }
 
 switch! {
-    /// What a learner must have before it counts.
+    /// The log entries that a learner must have before it becomes a voter.
     PromoteCheck {
         /// Nearly everything that the leader has.
         CaughtUp = "caught_up",
@@ -205,7 +205,7 @@ switch! {
 }
 
 switch! {
-    /// What a voter without a state machine keeps of the log.
+    /// The part of the log that a voter without a state machine keeps.
     Witness {
         /// There are no such voters.
         None = "none",

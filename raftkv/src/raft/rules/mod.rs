@@ -134,11 +134,11 @@ rules! {
     commit: CommitRules,
     /// Reads.
     read: ReadRules,
-    /// What is on disk when, and what a node believes of it.
+    /// When data reaches the disk, and how far a node trusts that data.
     storage: StorageRules,
     /// Clients, their sessions, and what is applied when.
     client: ClientRules,
-    /// Who counts, and how that changes.
+    /// The members that count for a quorum, and changes of membership.
     membership: MembershipRules,
     /// Snapshots and compaction.
     snapshot: SnapshotRules,

@@ -8,7 +8,7 @@ group! {
         /// How reads are answered.
         read_mode: ReadMode = ReadMode::ReadIndex,
             "local and follower_local: stale reads from a deposed leader or a lagging follower; lease: needs clocks";
-        /// What confirms the leader.
+        /// The proof that a leader still leads, before it answers a read.
         read_index_confirm: ReadIndexConfirm = ReadIndexConfirm::FreshRound, "a deposed leader answers stale reads";
         /// Whether reads wait until an entry of the leader's term is committed.
         read_index_requires_current_term_commit: bool = true,
@@ -58,7 +58,7 @@ switch! {
 }
 
 switch! {
-    /// What confirms a leader for a read.
+    /// The proof that a leader still leads, before it answers a read.
     ReadIndexConfirm {
         /// A quorum of answers to heartbeats that were sent after the read arrived.
         FreshRound = "fresh_round",

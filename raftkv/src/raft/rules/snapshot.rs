@@ -12,7 +12,7 @@ group! {
         log_keep: LogKeep = LogKeep(5_000), "few make late followers load the whole state again and again";
         /// Up to where a snapshot reaches.
         snapshot_at: SnapshotAt = SnapshotAt::Applied, "a state with entries that were never committed cannot be rolled back";
-        /// What a snapshot holds beside the keys.
+        /// The data that a snapshot holds in addition to the keys.
         snapshot_contents: SnapshotContents = SnapshotContents::Full,
             "no_config, latest_config: two majorities; no_sessions: a retried command counts twice; no_term: nothing fits behind it";
         /// How a snapshot file is written.
@@ -26,7 +26,7 @@ group! {
         /// How a snapshot travels.
         snapshot_transfer: SnapshotTransfer = SnapshotTransfer::ChunkedVerified,
             "parts of two snapshots make a state that never was";
-        /// Who writes a snapshot.
+        /// The thread that writes a snapshot.
         snapshot_mode: SnapshotMode = SnapshotMode::BackgroundCopy,
             "heartbeats stop while a large state is written, and the leader is deposed";
         /// When the log before a snapshot goes.
@@ -135,7 +135,7 @@ switch! {
 }
 
 switch! {
-    /// What a snapshot holds beside the keys.
+    /// The data that a snapshot holds in addition to the keys.
     SnapshotContents {
         /// The place it reaches to, the configuration in force there, the sessions of clients.
         Full = "full",
@@ -173,9 +173,11 @@ switch! {
 }
 
 switch! {
-    /// Who writes a snapshot. There is no `fork_cow`: a process with several threads may call next to nothing between
-    /// fork and exec, so a child that encodes a map is no sound design here. Sharing parts of the map until they change
-    /// does what the pages of a forked child would do, and is how the state gets to the thread of `background_copy`.
+    /// The thread that writes a snapshot.
+    ///
+    /// There is no `fork_cow`. A process with several threads may call almost nothing between fork and exec, so a child
+    /// cannot safely encode a map. Instead, the thread of `background_copy` gets a copy that shares parts of the map until
+    /// they change. This has the same effect as the shared pages of a forked child.
     SnapshotMode {
         /// A thread, from a copy that shares what does not change meanwhile.
         BackgroundCopy = "background_copy",

@@ -1,16 +1,16 @@
-//! The rules about what is on disk when, and what a node believes of it.
+//! The rules about when data reaches the disk, and how far a node trusts that data.
 
 use super::super::switch::{Millis, RuleValue, Toggle, switch};
 
 group! {
-    /// What is on disk when, and what a node believes of it.
+    /// When data reaches the disk, and how far a node trusts that data.
     StorageRules {
         /// Where the term lives.
         persist_term: PersistTerm = PersistTerm::Durable,
             "a restarted node follows a deposed leader and votes again in terms that are over";
         /// Whether a node that starts with a term below that of its last entry takes the entry's.
         term_from_log_on_boot: bool = true, "a node that lost its term follows leaders older than its own log";
-        /// What a restarted node does about a vote that it may have forgotten.
+        /// How a restarted node guards against a vote that it may have forgotten.
         vote_loss_guard: VoteLossGuard = VoteLossGuard::None,
             "abstain_term repairs a lost vote at the price of a slower election after restarts";
         /// Whether the log is written to disk.
@@ -24,22 +24,22 @@ group! {
             "a crash leaves half a term or no vote, and the node votes twice or does not know its term";
         /// Whether what is read from the log is checked.
         wal_checksum: bool = true, "a flipped bit is applied, on one node only";
-        /// What becomes of a damaged frame of the log.
+        /// How a node handles a damaged frame of the log.
         wal_tail_repair: WalTailRepair = WalTailRepair::TruncateTornLast,
             "truncate_at_first_bad drops acknowledged entries; refuse needs an operator after every power failure";
         /// When a leader's entries leave for its followers.
         leader_disk: LeaderDisk = LeaderDisk::Parallel, "before_send adds the leader's disk to the latency of every write";
         /// How many writes share a sync.
         log_sync: LogSync = LogSync::GroupCommit, "serial waits for the disk once for every entry";
-        /// What a node does when the disk refuses to sync.
+        /// How a node reacts when the disk refuses to sync.
         on_fsync_error: OnFsyncError = OnFsyncError::Crash,
             "a second sync succeeds without the data, and a power failure loses acknowledged entries";
-        /// What a node does when there is no room for its log.
+        /// How a node reacts when there is no room for its log.
         on_disk_full: OnDiskFull = OnDiskFull::StopAccepting, "ignore acknowledges entries that are nowhere";
-        /// What a node does when a leader, or the commit index that it kept, shows that its log was longer.
+        /// How a node reacts when a leader, or its own stored commit index, shows that its log was once longer.
         on_log_regression: OnLogRegression = OnLogRegression::Accept,
             "refuse trades the node for the certainty that no forgetful disk votes on";
-        /// What a node does that finds nothing where its data should be, without --bootstrap.
+        /// How a node reacts to an empty data directory when it starts without --bootstrap.
         on_empty_dir: OnEmptyDir = OnEmptyDir::Refuse,
             "join_as_voter lets a node that lost its disk vote against what it acknowledged";
         /// By what a node is known to the others.
@@ -73,7 +73,7 @@ switch! {
 }
 
 switch! {
-    /// What a restarted node does about a vote that it may have forgotten.
+    /// How a restarted node guards against a vote that it may have forgotten.
     VoteLossGuard {
         /// Nothing: the vote is on disk.
         None = "none",
@@ -103,7 +103,7 @@ switch! {
 }
 
 switch! {
-    /// What a node does when the disk refuses to sync.
+    /// How a node reacts when the disk refuses to sync.
     OnFsyncError {
         /// It stops: nobody knows what of the write is there.
         Crash = "crash",
@@ -115,7 +115,7 @@ switch! {
 }
 
 switch! {
-    /// What becomes of a damaged frame of the log.
+    /// How a node handles a damaged frame of the log.
     WalTailRepair {
         /// It goes if it is the last and was never synced; otherwise the node does not start.
         TruncateTornLast = "truncate_torn_last",
@@ -137,7 +137,7 @@ switch! {
 }
 
 switch! {
-    /// What a node does when there is no room for its log.
+    /// How a node reacts when there is no room for its log.
     OnDiskFull {
         /// It promises nothing until there is room again.
         StopAccepting = "stop_accepting",
@@ -149,7 +149,7 @@ switch! {
 }
 
 switch! {
-    /// What a node does that finds nothing where its data should be, and was not told that this is its first start.
+    /// How a node reacts to an empty data directory when it was not told that this is its first start.
     OnEmptyDir {
         /// It takes part as if it had never promised anything.
         JoinAsVoter = "join_as_voter",
@@ -171,7 +171,7 @@ switch! {
 }
 
 switch! {
-    /// What a node does that learns that its log was longer.
+    /// How a node reacts when it learns that its log was once longer.
     OnLogRegression {
         /// It takes the entries again and goes on.
         Accept = "accept",

@@ -19,7 +19,7 @@ group! {
         /// How logs are compared for a vote.
         vote_compare: VoteCompare = VoteCompare::Raft,
             "index_only, term_only and earlier_look elect leaders without committed entries; both_ge and strict_gt may elect nobody";
-        /// What a candidate does with its own vote.
+        /// How a candidate handles its own vote.
         vote_self: VoteSelf = VoteSelf::Yes,
             "no_count: a cluster bears one failure less; count_not_recorded: votes twice in a term, two leaders";
         /// How votes are counted.
@@ -142,7 +142,7 @@ switch! {
 }
 
 switch! {
-    /// What a candidate does with its own vote.
+    /// How a candidate handles its own vote.
     VoteSelf {
         /// It records it, and counts it once it is on disk.
         Yes = "yes",

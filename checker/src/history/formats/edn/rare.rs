@@ -11,7 +11,7 @@ impl<'a> EdnReader<'a> {
         !matches!(self.peek_at(1), Some(b'{' | b'#' | b'"' | b'\'' | b'<' | b':'))
     }
 
-    /// What begins with a `#`.
+    /// Reads a form that begins with `#`.
     #[cold]
     pub(super) fn dispatched(&mut self) -> Result<Edn<'a>, FormatError> {
         match self.peek_at(1) {

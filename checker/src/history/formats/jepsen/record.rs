@@ -89,7 +89,7 @@ impl Builder<'_> {
     }
 }
 
-/// What an operation was told, or tells.
+/// The argument or the result of an operation.
 enum Told {
     One(Value),
     Two(Value, Value),

@@ -23,7 +23,7 @@ fn a_process_with_a_name_is_a_client_unless_it_is_a_nemesis() {
     assert_eq!(processes(&recorded), [0, 1, 7, 2, 0]);
     let named: Vec<(u64, &str)> = recorded.names.iter().map(|(id, name)| (id.0, name.as_str())).collect();
     assert_eq!(named, [(0, ":a"), (1, "\"a\""), (2, "b")]);
-    // What only makes notes makes no calls; what does both is damaged.
+    // A process that only writes notes is not a client. If a process writes notes and makes calls, the file is damaged.
     let note = "{:process :watcher, :type :info, :f :leader, :value \"n1\"}\n";
     let recorded = jepsen(&format!("{note}{}{note}", of("a")));
     assert_eq!((recorded.recording.len(), recorded.names[0].1.as_str()), (1, "a"));

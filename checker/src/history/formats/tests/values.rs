@@ -4,7 +4,7 @@ use super::super::*;
 use super::edn_history as history;
 use crate::history::{EventBody, Op, Reply, Value};
 
-/// What is written, and what a read sees.
+/// Parses a history of one write and one read. Returns the written value and the value that was read.
 fn written_and_read(format: Format, written: &str, read: &str) -> (Value, Value) {
     let text = match format {
         Format::JepsenJson => format!(
@@ -111,7 +111,7 @@ fn what_is_equal_in_clojure_or_json_is_one_value() {
     assert_eq!(written, seen);
 }
 
-/// What Clojure prints in places that nobody looks at, and in values.
+/// The forms that Clojure prints are accepted, both in ignored fields and in values.
 #[test]
 fn all_that_clojure_prints_is_read() {
     for value in [
