@@ -166,6 +166,10 @@ fn carry_out(cli: Cli) -> Exit {
     if !matches!(cli.command, Command::Node(_) | Command::NodeEdit(_)) {
         log();
     }
+    if matches!(cli.command, Command::Node(_) | Command::DesignNode(_) | Command::Record(_)) {
+        // These run an event loop on this thread.
+        crate::allocator::reuse_small_blocks();
+    }
     match cli.command {
         Command::Ask(args) => ask::main(&args),
         Command::Init(args) => init::main(&args),
