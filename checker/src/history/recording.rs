@@ -110,6 +110,11 @@ impl Recording {
         keys
     }
 
+    /// The distinct outcomes. Many operations may share one.
+    pub(super) fn outcomes(&self) -> &[Outcome] {
+        &self.outcomes
+    }
+
     /// The processes that made the operations.
     pub fn processes(&self) -> &[ProcessId] {
         &self.processes

@@ -1,10 +1,7 @@
 //! Sorting by instants.
 //!
-//! The instants of one key lie close together unless there are many keys, and then counting them is several times faster
-//! than comparing them. Invariant: the result is that of a stable sort.
-
-/// So many times as wide as there are items the instants may lie apart, to be counted.
-const WIDE: u64 = 8;
+//! The items are counted into short spans of time, and only the items of one span are compared. That is several times faster
+//! than comparing them all. Invariant: the result is that of a stable sort.
 
 /// Sorts by an instant, or by anything else that is a number. Items with equal ones keep their order.
 pub(super) fn sort<T: Copy>(items: &mut Vec<T>, instant: impl Fn(&T) -> u64) {
@@ -16,13 +13,15 @@ pub(super) fn sort<T: Copy>(items: &mut Vec<T>, instant: impl Fn(&T) -> u64) {
         let at = instant(item);
         (first, last) = (first.min(at), last.max(at));
     }
-    let width = last - first;
-    if width >= WIDE * items.len() as u64 || items.len() > u32::MAX as usize {
+    if items.len() > u32::MAX as usize {
         return items.sort_by_key(instant);
     }
-    let mut places = vec![0_u32; width as usize + 1];
+    // There are one to four spans for each item, unless the instants are closer than that.
+    let shift = ((last - first) / items.len() as u64).checked_ilog2().unwrap_or(0).saturating_sub(1);
+    let span = |item: &T| ((instant(item) - first) >> shift) as usize;
+    let mut places = vec![0_u32; ((last - first) >> shift) as usize + 1];
     for item in items.iter() {
-        places[(instant(item) - first) as usize] += 1;
+        places[span(item)] += 1;
     }
     let mut before = 0;
     for place in &mut places {
@@ -30,9 +29,12 @@ pub(super) fn sort<T: Copy>(items: &mut Vec<T>, instant: impl Fn(&T) -> u64) {
     }
     let mut sorted = items.clone();
     for item in items.iter() {
-        let place = &mut places[(instant(item) - first) as usize];
+        let place = &mut places[span(item)];
         sorted[*place as usize] = *item;
         *place += 1;
+    }
+    if shift > 0 {
+        sorted.chunk_by_mut(|a, b| span(a) == span(b)).for_each(|close| close.sort_by_key(&instant));
     }
     *items = sorted;
 }
@@ -46,7 +48,7 @@ mod tests {
     fn counting_and_comparing_sort_alike() {
         for seed in 0..200 {
             let mut random = Random::new(seed);
-            let (count, width) = (random.below(40), 1 + random.below(1_000));
+            let (count, width) = (random.below(40), 1 + random.below(1 << (seed % 62)));
             let first = random.below(1 << 40);
             let mut items: Vec<(u64, u64)> = (0..count).map(|n| (first + random.below(width), n)).collect();
             let mut expected = items.clone();

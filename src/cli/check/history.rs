@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use checker::history::formats::{
     self, CasFailure, Clock, Format, ReadError, Reading, Recorded, Specification, UnknownFunction,
 };
-use checker::history::{Key, ProcessId, Recording, Tally, Value};
+use checker::history::{ProcessId, Recording, Tally, Value};
 use checker::linearizability::{self, FailedCas};
 use checker::verdict::{Budget, Evidence, Verdict, counted};
 
@@ -164,11 +164,9 @@ fn judge(
     options: &Options,
 ) -> Result<JudgedHistory, String> {
     let Terms { format, specification, reading, initial, cost: Cost { begun, budget, limits } } = terms;
-    let calls = recorded.recording.counts().all();
-    let keys = recorded.recording.keys();
     // If the user named the model, all reads are checked.
     let finals_only = options.specification().is_none() && recorded.promises_finals(specification);
-    let before = Before::put(&mut recorded, specification, &keys, &initial);
+    let before = Before::put(&mut recorded, specification, &initial);
     let memory_bytes = budget.memory_bytes.saturating_sub(recorded.recording.bytes());
     let budget = Budget { memory_bytes, ..budget };
     let failed_cas = match reading.cas_failure {
@@ -178,10 +176,17 @@ fn judge(
     let check = |recording: &Recording| {
         linearizability::check_recording(recording, specification, failed_cas, &budget)
     };
-    let mut verdict = match finals_only {
-        true => of_finals(&recorded, check),
-        false => check(&recorded.recording),
-    };
+    let count = || (recorded.recording.counts().all(), recorded.recording.keys().len());
+    let (mut verdict, (mut calls, keys)) = std::thread::scope(|scope| {
+        // The check begins on one core. Without room for another thread, this one counts afterwards.
+        let counting = std::thread::Builder::new().spawn_scoped(scope, count);
+        let verdict = match finals_only {
+            true => of_finals(&recorded, check),
+            false => check(&recorded.recording),
+        };
+        (verdict, counting.ok().and_then(|thread| thread.join().ok()).unwrap_or_else(count))
+    });
+    calls.ok -= before.writes;
     before.take_out(&mut verdict);
     let detected = options.specification().is_none();
     let mut remarks: Vec<String> =
@@ -247,7 +252,7 @@ fn judge(
         reading,
         initial,
         clock: recorded.clock,
-        keys: keys.len(),
+        keys,
         calls,
         verdict,
         took,
@@ -308,13 +313,14 @@ struct Before {
 }
 
 impl Before {
-    fn put(recorded: &mut Recorded, specification: Specification, keys: &[Key], initial: &Value) -> Before {
+    fn put(recorded: &mut Recorded, specification: Specification, initial: &Value) -> Before {
         let used: HashSet<ProcessId> = recorded.recording.processes().iter().copied().collect();
         let free = (0..).map(ProcessId).find(|process| !used.contains(process));
         let process = free.unwrap_or(ProcessId(u64::MAX));
         if *initial == Value::Nil {
             return Before { process, writes: 0 };
         }
+        let keys = recorded.recording.keys();
         let writes = keys.iter().map(|key| specification.before(key, initial));
         recorded.recording.begin_with(process, writes);
         recorded.finals.iter_mut().for_each(|at| *at += keys.len());

@@ -193,7 +193,8 @@ fn halves(bytes: &[u8; LONGEST]) -> [u128; 2] {
 /// A number of a few digits and where it ends.
 #[inline]
 fn number(text: &[u8], at: usize) -> Option<(u64, usize)> {
-    let (mut end, mut number) = (at, 0_u64);
+    let (mut number, digits) = text.get(at..).and_then(<[u8]>::first_chunk).map_or((0, 0), leading_digits);
+    let mut end = at + digits;
     loop {
         let byte = *text.get(end)?;
         let digit = byte.wrapping_sub(b'0');
@@ -204,6 +205,21 @@ fn number(text: &[u8], at: usize) -> Option<(u64, usize)> {
         number = number.wrapping_mul(10).wrapping_add(u64::from(digit));
         end += 1;
     }
+}
+
+/// The number at the start of eight bytes, and how many digits it has. All digits are read at once, without a branch for each.
+/// Reference: Lemire, "Number parsing at a gigabyte per second", 2021.
+#[inline]
+fn leading_digits(bytes: &[u8; 8]) -> (u64, usize) {
+    const EACH: u64 = 0x0101_0101_0101_0101;
+    let values = u64::from_le_bytes(*bytes) ^ (EACH * 0x30);
+    // The top bit of a byte above 9 is set now. A carry only changes later bytes, which do not count.
+    let others = (values | values.wrapping_add(EACH * 0x76)) & (EACH * 0x80);
+    let digits = others.trailing_zeros() / 8;
+    let ones = values.unbounded_shl(64 - 8 * digits);
+    let twos = (ones * 10 + (ones >> 8)) & 0x00ff_00ff_00ff_00ff;
+    let fours = (twos * 100 + (twos >> 16)) & 0x0000_ffff_0000_ffff;
+    ((fours & 0xffff) * 10_000 + (fours >> 32), digits as usize)
 }
 
 /// A keyword without its colon, and where it ends.
@@ -249,4 +265,22 @@ fn list(text: &[u8], mut at: usize, atoms: &mut Vec<Atom>, depth: usize) -> Opti
     }
     atoms[start] = Atom::List((atoms.len() - start - 1) as u32);
     Some(at + 1)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::leading_digits;
+
+    #[test]
+    fn digits_are_read_up_to_any_other_byte() {
+        for text in [b"99999999", b"12345678", b"00000000", b"90807060"] {
+            for (length, other) in (0..=8).flat_map(|length| (0..=255_u8).map(move |other| (length, other))) {
+                let mut bytes = *text;
+                bytes.iter_mut().skip(length).take(1).for_each(|byte| *byte = other);
+                let digits = bytes.iter().take_while(|byte| byte.is_ascii_digit());
+                let number = digits.clone().fold(0, |number, digit| number * 10 + u64::from(digit - b'0'));
+                assert_eq!(leading_digits(&bytes), (number, digits.count()), "{bytes:?}");
+            }
+        }
+    }
 }

@@ -19,7 +19,7 @@ fn map_of(outcome: Option<&Outcome>) -> Option<&Value> {
 /// Chooses the specification for a history whose functions are those of a register.
 pub(super) fn tell(recorded: &Recorded, otherwise: Specification) -> Result<Specification, UnknownFunction> {
     let read = || recorded.recording.operations().filter_map(|operation| map_of(operation.outcome));
-    if read().next().is_none() {
+    if recorded.recording.outcomes().iter().all(|outcome| map_of(Some(outcome)).is_none()) {
         return Ok(otherwise);
     }
     let (mut written, mut entries): (FxHashSet<&Value>, FxHashSet<&(Value, Value)>) = Default::default();
