@@ -186,8 +186,9 @@ impl Clients {
         match self.workload.next(&Context { client, process, now_ns: now }) {
             Step::Call(op) => {
                 self.called[client] = now;
-                self.last_due[client] =
-                    if self.interval == 0 { now } else { now.max(self.last_due[client] + self.interval) };
+                // A timer rings a little late. That must not slow the pace, but a call that hung is not made up for.
+                let due = self.last_due[client] + self.interval;
+                self.last_due[client] = if now <= due + self.interval / 2 { due } else { now };
                 actions.push(DirectorCommand::Call { client, process, op });
             }
             Step::WaitUntil(at) => self.idle.push(Reverse((at.max(now + 1), client))),

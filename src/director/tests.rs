@@ -178,6 +178,24 @@ fn the_rate_is_kept_and_no_client_has_two_calls_open() {
 }
 
 #[test]
+fn a_late_timer_does_not_slow_the_pace_and_a_long_delay_is_not_made_up_for() {
+    let calls_in_a_second = |late: &dyn Fn(Nanos) -> Nanos| {
+        let mut clients = super::clients::Clients::new(1, Some(100.0), Box::new(Writes(0)), 0);
+        let mut made = 0;
+        while let Some(now) = clients.next_due().map(|due| due + late(due)).filter(|now| *now < 1000 * MS) {
+            let mut actions = Vec::new();
+            clients.due_calls(now, &mut actions);
+            let [DirectorCommand::Call { client, process, op }] = &actions[..] else { panic!("{actions:?}") };
+            clients.completed(now + MS, *client, *process, op, &ok(op));
+            made += 1;
+        }
+        made
+    };
+    assert!((99..=100).contains(&calls_in_a_second(&|_| 3 * MS)));
+    assert!((49..=50).contains(&calls_in_a_second(&|due| if due == 100 * MS { 500 * MS } else { 0 })));
+}
+
+#[test]
 fn an_unknown_outcome_ends_a_process_and_not_its_client() {
     let log =
         drive(
