@@ -8,8 +8,8 @@ use std::fs::File;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use checker::history::Event;
 use checker::history::jsonl::Writer;
+use checker::history::{Event, EventBody};
 
 /// Bytes buffered before they are written out even without a flush.
 const BUFFER: usize = 256 * 1024;
@@ -70,6 +70,8 @@ pub struct HistoryFile {
     lines: LineFile,
     writer: Writer,
     events: usize,
+    /// Whether the buffer holds an invocation.
+    has_invocation: bool,
 }
 
 impl HistoryFile {
@@ -78,12 +80,13 @@ impl HistoryFile {
         let mut lines = LineFile::create(path)?;
         let writer = Writer::new();
         lines.line(|buffer| writer.header(buffer))?;
-        Ok(Self { lines, writer, events: 0 })
+        Ok(Self { lines, writer, events: 0, has_invocation: false })
     }
 
     /// Appends an event.
     pub fn event(&mut self, event: &Event) -> io::Result<()> {
         self.events += 1;
+        self.has_invocation |= matches!(event.body, EventBody::Invoke(_));
         self.lines.line(|buffer| self.writer.event(event, buffer))
     }
 
@@ -94,7 +97,13 @@ impl HistoryFile {
 
     /// Hands everything to the kernel.
     pub fn flush(&mut self) -> io::Result<()> {
+        self.has_invocation = false;
         self.lines.flush()
+    }
+
+    /// The same, unless only completions wait. They can share the next write: if the process is killed first, their outcomes are unknown.
+    pub(crate) fn flush_invocations(&mut self) -> io::Result<()> {
+        if self.has_invocation { self.flush() } else { Ok(()) }
     }
 }
 

@@ -4,6 +4,7 @@
 //! Reference: proc(5).
 
 use std::fs;
+use std::io::Read;
 use std::os::unix::fs::MetadataExt;
 use std::time::Duration;
 
@@ -21,6 +22,12 @@ pub(crate) struct Stat {
 /// All processes that this pid namespace shows.
 pub(crate) fn processes() -> Vec<Stat> {
     numbers("/proc").into_iter().filter_map(|id| read_stat(&format!("/proc/{id}/stat"))).collect()
+}
+
+/// The id and the group of each of these processes. This is much cheaper than [`processes`].
+pub(crate) fn groups() -> Vec<(i32, i32)> {
+    let group = |id| nix::unistd::getpgid(Some(nix::unistd::Pid::from_raw(id))).ok();
+    numbers("/proc").into_iter().filter_map(|id| Some((id, group(id)?.as_raw()))).collect()
 }
 
 /// The threads of a process.
@@ -43,7 +50,10 @@ pub(crate) fn processor_time(id: i32) -> Option<Duration> {
 pub(crate) fn resident_bytes(id: i32) -> Option<u64> {
     // SAFETY: sysconf only reads a number of the system.
     let page = u64::try_from(unsafe { libc::sysconf(libc::_SC_PAGESIZE) }).ok()?;
-    parse_resident_pages(&fs::read_to_string(format!("/proc/{id}/statm")).ok()?).map(|pages| pages * page)
+    // The file is one short line, and this runs many times a second. So one read has to do.
+    let mut line = [0; 256];
+    let length = fs::File::open(format!("/proc/{id}/statm")).ok()?.read(&mut line).ok()?;
+    parse_resident_pages(str::from_utf8(&line[..length]).ok()?).map(|pages| pages * page)
 }
 
 /// How many bytes of writable memory a process has of its own, used or not: what `RLIMIT_DATA` is compared with.
@@ -139,6 +149,7 @@ mod tests {
         let own = std::process::id() as i32;
         assert!(processes().iter().any(|stat| stat.id == own));
         assert_eq!(process(own).unwrap().id, own);
+        assert!(groups().contains(&(own, process(own).unwrap().group)));
         assert!(threads(own).iter().any(|thread| thread.id == own));
         assert!(network_of(own).is_some());
     }

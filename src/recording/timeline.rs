@@ -47,7 +47,7 @@ const PROGRESS_EVERY: Duration = Duration::from_millis(200);
 /// How long the report of an end may take.
 const LAST_EXITS: Duration = Duration::from_secs(2);
 
-/// What can happen in a run.
+/// An event of a run.
 pub(super) enum Incoming {
     /// A call ended.
     Completed { client: usize, process: ProcessId, op: Op, completion: Completion },
@@ -65,7 +65,7 @@ pub(super) enum Incoming {
     Interrupted,
 }
 
-/// What a finished timeline leaves behind.
+/// The record of a finished timeline.
 pub(super) struct TimelineSummary {
     pub(super) end: RunEnd,
     pub(super) calls: CallCounts,
@@ -90,13 +90,13 @@ pub(super) struct Timeline {
     pub(super) incoming: UnboundedReceiver<Incoming>,
     pub(super) sender: UnboundedSender<Incoming>,
     pub(super) state: TimelineState,
-    /// Who takes the steps of a choreography; `None` without one.
+    /// The runner that takes the steps of a choreography; `None` without one.
     pub(super) scripted: Option<ScriptRunner>,
     /// `None` if no fault waits for a moment.
     pub(super) moments: Option<MomentWatch>,
 }
 
-/// What the loop knows of the cluster and of the run.
+/// The loop's knowledge of the cluster and of the run.
 #[derive(Default)]
 pub(super) struct TimelineState {
     views: BTreeMap<NodeId, (View, Instant)>,
@@ -148,7 +148,7 @@ impl Timeline {
     }
 
     async fn play(&mut self) -> Result<RunEnd, String> {
-        // What the nodes look like as soon as they answer is what the first steps are about.
+        // The first steps need the first views of the nodes.
         self.look_around()?;
         if let Some(end) = self.handle(DirectorEvent::Ready)? {
             return Ok(end);
@@ -159,7 +159,7 @@ impl Timeline {
                 Some(incoming) => self.handle_incoming(incoming)?,
                 None => self.handle(DirectorEvent::Due)?,
             };
-            // Whatever else has arrived is dealt with before the disk is touched: one write for all of it.
+            // All events that have arrived share one write to the disk.
             while end.is_none() {
                 match self.incoming.try_recv() {
                     Ok(incoming) => end = self.handle_incoming(incoming)?,
@@ -169,7 +169,7 @@ impl Timeline {
             if let Some(end) = end {
                 return Ok(end);
             }
-            self.history.flush().map_err(|error| error.to_string())?;
+            self.history.flush_invocations().map_err(|error| error.to_string())?;
             if let Some(end) = self.read_traces()? {
                 return Ok(end);
             }
@@ -426,6 +426,7 @@ impl Timeline {
         }
         if now >= self.next_observation() {
             self.state.last_observation = Some(now);
+            self.history.flush().map_err(|error| error.to_string())?;
             for node in self.nodes_and_newcomers() {
                 self.observe(node);
             }

@@ -337,11 +337,11 @@ impl Cluster {
 
     /// How much memory the processes of each host hold, by the kernel's account. A host without one is not among them.
     pub fn resident_bytes(&self) -> Vec<(NodeId, u64)> {
-        let processes = procfs::processes();
+        let processes = procfs::groups();
         let held = self.nodes.iter().filter_map(|node| {
             let group = node.running()?.id();
-            let own = processes.iter().filter(|stat| stat.group == group);
-            let bytes: u64 = own.filter_map(|stat| procfs::resident_bytes(stat.id)).sum();
+            let own = processes.iter().filter(|(_, of)| *of == group);
+            let bytes: u64 = own.filter_map(|(id, _)| procfs::resident_bytes(*id)).sum();
             (bytes > 0).then_some((node.host(), bytes))
         });
         held.collect()

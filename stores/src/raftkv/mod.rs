@@ -20,7 +20,6 @@ use std::time::{Duration, Instant};
 
 use checker::params::{Param, Setting, SettingType};
 use reqwest::Method;
-use serde_json::Value as Json;
 
 use crate::client::Client;
 use crate::error::ControlError;
@@ -229,9 +228,9 @@ impl System for RaftKv {
             let url = format!("{}/status?rules=false", own_url(node, CONTROL_PORT));
             let request = HttpRequest::new(Method::GET, url, Vec::new());
             let answer = self.observer.send(request, Instant::now() + timeout).await.ok()?;
-            let status: Json = serde_json::from_slice(&answer.body).ok()?;
+            let status: view::Status = serde_json::from_slice(&answer.body).ok()?;
             // 503: its core is held, and only what lies outside of that can be told.
-            let told = answer.status == 200 || (answer.status == 503 && status.get("held").is_some());
+            let told = answer.status == 200 || (answer.status == 503 && status.names_held_threads());
             told.then(|| view::view(&status))
         })
     }

@@ -2,6 +2,8 @@
 //!
 //! Invariant: what the node does not say, or says in words that this does not know, is absent.
 
+use serde::de::{MapAccess, Visitor};
+use serde::{Deserialize, Deserializer};
 use serde_json::{Map, Value as Json};
 
 use crate::system::NodeId;
@@ -9,9 +11,59 @@ use crate::view::{
     EntryKind, HeldThread, LOG_TAIL_MAX, Lease, LogEntry, Membership, PeerProgress, Role, View, Vote,
 };
 
+/// A status. Its log is most of its text, so that part is read without a tree of JSON values.
+#[derive(Default)]
+pub(super) struct Status {
+    /// The index, the term and the kind of each entry: `[[1,1,"noop"],[2,1,"command"]]`.
+    log: Option<Vec<(u64, u64, KindName)>>,
+    fields: Map<String, Json>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "lowercase")]
+enum KindName {
+    Noop,
+    Command,
+    Config,
+    Digest,
+    #[serde(other)]
+    Unknown,
+}
+
+impl Status {
+    /// Whether it has the list of held threads.
+    pub(super) fn names_held_threads(&self) -> bool {
+        self.fields.contains_key("held")
+    }
+}
+
+impl<'de> Deserialize<'de> for Status {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_map(Status::default())
+    }
+}
+
+impl<'de> Visitor<'de> for Status {
+    type Value = Self;
+
+    fn expecting(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("the status of a node")
+    }
+
+    fn visit_map<A: MapAccess<'de>>(mut self, mut map: A) -> Result<Self, A::Error> {
+        while let Some(name) = map.next_key::<String>()? {
+            if name == "log" {
+                self.log = map.next_value()?;
+            } else {
+                self.fields.insert(name, map.next_value()?);
+            }
+        }
+        Ok(self)
+    }
+}
+
 /// The view in a status.
-pub(super) fn view(status: &Json) -> View {
-    let Some(status) = status.as_object() else { return View::default() };
+pub(super) fn view(Status { log: entries, fields: status }: &Status) -> View {
     let number = |name: &str| status.get(name).and_then(Json::as_u64);
     let node = |name: &str| status.get(name).and_then(node_named);
     let role = match status.get("role").and_then(Json::as_str) {
@@ -34,7 +86,7 @@ pub(super) fn view(status: &Json) -> View {
         last_log_term: number("last_log_term"),
         durable_index: number("durable_index"),
         snapshot_index: number("snapshot_index"),
-        log: status.get("log").and_then(log),
+        log: entries.as_deref().and_then(log),
         progress: status.get("progress").filter(|_| role == Some(Role::Leader)).and_then(progress),
         config: membership(status),
         transfer: node("transfer_to"),
@@ -52,19 +104,17 @@ pub(super) fn node_named(name: &Json) -> Option<NodeId> {
     name.as_str()?.strip_prefix('n')?.parse().ok().map(NodeId)
 }
 
-/// Reads `[[1,1,"noop"],[2,1,"command"]]`.
-fn log(entries: &Json) -> Option<Vec<LogEntry>> {
-    let entry = |entry: &Json| {
-        let kind = match entry.get(2)?.as_str()? {
-            "noop" => EntryKind::Noop,
-            "command" => EntryKind::Command,
-            "config" => EntryKind::Config,
-            "digest" => EntryKind::Digest,
-            _ => return None,
+fn log(entries: &[(u64, u64, KindName)]) -> Option<Vec<LogEntry>> {
+    let entry = |(index, term, kind): &(u64, u64, KindName)| {
+        let kind = match kind {
+            KindName::Noop => EntryKind::Noop,
+            KindName::Command => EntryKind::Command,
+            KindName::Config => EntryKind::Config,
+            KindName::Digest => EntryKind::Digest,
+            KindName::Unknown => return None,
         };
-        Some(LogEntry { index: entry.get(0)?.as_u64()?, term: entry.get(1)?.as_u64()?, kind })
+        Some(LogEntry { index: *index, term: *term, kind })
     };
-    let entries = entries.as_array()?;
     entries.iter().skip(entries.len().saturating_sub(LOG_TAIL_MAX)).map(entry).collect()
 }
 
@@ -102,6 +152,10 @@ mod tests {
 
     use super::*;
 
+    fn view(status: &Json) -> View {
+        super::view(&Status::deserialize(status).unwrap())
+    }
+
     #[test]
     fn a_status_is_read() {
         let status = json!({
@@ -137,7 +191,7 @@ mod tests {
         assert_eq!((follower.voted_for, follower.progress), (Some(Vote::Nobody), None));
         assert_eq!(view(&json!({ "role": "pre_candidate" })).role, Some(Role::PreCandidate));
         assert_eq!(view(&json!({ "leader": null })), View::default());
-        assert_eq!(view(&json!([])), View::default());
+        assert!(Status::deserialize(&json!([])).is_err());
         assert_eq!(view(&json!({ "log": [[1, 1, "riddle"]] })).log, None);
     }
 }
