@@ -10,7 +10,7 @@ use std::path::Path;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
-use cluster::control::{Connections, LinkRule, LinkStats, Shaping};
+use cluster::control::{Connections, Link, LinkRule, LinkStats, Shaping};
 use cluster::hosts::node_address;
 use cluster::network::NetworkKind::Switch;
 use cluster::system::NodeId;
@@ -35,6 +35,7 @@ fn main() -> ExitCode {
         Scene { name: "what_became_of_frames_is_captured", play: Play::Inside(captured) },
         Scene { name: "the_shortest_cut_drops_its_frames", play: Play::Inside(shortest_cut) },
         Scene { name: "a_link_loses_nothing_while_it_changes_its_way", play: Play::Inside(ways_change) },
+        Scene { name: "only_healthy_links_take_the_shortcut", play: Play::Inside(shortcut_is_taken) },
         Scene { name: "the_switch_works_without_the_shortcut", play: Play::Inside(without_the_shortcut) },
     ])
 }
@@ -65,6 +66,28 @@ fn ways_change(_: &Path) {
         }
     });
     assert_eq!(network.stats(1, 2).passed, u64::from(FRAMES));
+}
+
+fn shortcut_is_taken(_: &Path) {
+    let network = network(Switch, 2);
+    let cluster::network::Network::Switch(switch) = &network.links else { panic!("no switch") };
+    let on_shortcut = || switch.frames_on_shortcut(Link { from: node(1), to: node(2) }).map(Result::unwrap);
+    let (a, b) = (network.udp(1), network.udp(2));
+    b.set_read_timeout(Some(Duration::from_secs(10))).unwrap();
+    let is_taken_under = |rule| {
+        network.cut(&[(node(1), node(2))], rule);
+        let before = on_shortcut();
+        a.send_to(&[0], b.local_addr().unwrap()).unwrap();
+        b.recv(&mut [0]).expect("the frame arrives");
+        on_shortcut() > before
+    };
+    // Older kernels need a moment until a new interface can take frames.
+    common::eventually("the shortcut is taken", || is_taken_under(LinkRule::Pass) || on_shortcut().is_none());
+    if on_shortcut().is_none() {
+        return println!("NOT TESTED: the shortcut (this kernel has no nft_fwd_netdev)");
+    }
+    assert!(!is_taken_under(LinkRule::Shape(Shaping { delay_us: 1, ..Shaping::default() })));
+    assert!(is_taken_under(LinkRule::Pass));
 }
 
 fn shortest_cut(_: &Path) {

@@ -261,6 +261,12 @@ impl Switch {
         (rule, stats)
     }
 
+    /// How many frames of a link the kernel has carried, without the switch's thread. `None` if this kernel has no shortcut.
+    pub fn frames_on_shortcut(&self, link: Link) -> Option<io::Result<u64>> {
+        let ports = (port_number(link.from), port_number(link.to));
+        self.shared.lock().shortcut.as_mut().map(|shortcut| shortcut.passed(ports))
+    }
+
     /// The errors of the network so far.
     pub fn troubles(&self) -> SwitchErrors {
         let mut state = self.shared.lock();
