@@ -16,7 +16,7 @@ pub(crate) enum Better {
     None,
 }
 
-/// Who was measured.
+/// A measured system.
 pub(crate) trait Named {
     /// The name of its column.
     fn side(&self) -> &'static str;

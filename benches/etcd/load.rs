@@ -37,7 +37,7 @@ pub(crate) struct Load {
     pub(crate) rate: Option<u64>,
 }
 
-/// What a load saw.
+/// The result of a load.
 pub(crate) struct Run {
     latencies: Vec<Duration>,
     took: Duration,
@@ -56,7 +56,7 @@ impl Run {
     }
 }
 
-/// What the clients of a load share.
+/// The state that the clients of a load share.
 struct Shared {
     load: Load,
     /// The number of the next request.

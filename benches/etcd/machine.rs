@@ -66,7 +66,7 @@ impl Clock {
     }
 }
 
-/// What an unloaded cluster uses during `time`.
+/// The cores that an unloaded cluster uses during `time`.
 pub(crate) async fn during(cluster: &Cluster, time: Duration) -> Outcome<(f64, f64)> {
     let before = Clock::read(cluster)?;
     tokio::time::sleep(time).await;
@@ -96,7 +96,7 @@ fn busy_seconds() -> Outcome<f64> {
     let [user, nice, system, _idle, _iowait, irq, softirq, stolen, ..] = fields[..] else {
         return Err("/proc/stat cannot be read".into());
     };
-    // What a virtual machine's host gave to others is other work too.
+    // Time that the host of a virtual machine gave to others is other work too.
     Ok((user + nice + system + irq + softirq + stolen) / TICKS)
 }
 

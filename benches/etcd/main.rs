@@ -26,7 +26,7 @@ use systems::{Cluster, System, Timers};
 /// Measures the bundled node beside etcd
 #[derive(Clone, Parser)]
 struct Cli {
-    /// What to measure; everything if absent
+    /// The figures to measure; all if absent
     #[arg(long, value_enum, value_delimiter = ',')]
     only: Vec<Figure>,
     /// How often each figure is measured on each side
@@ -44,7 +44,7 @@ struct Cli {
     /// Quote ratios although other work was going on
     #[arg(long)]
     busy: bool,
-    /// What `cargo bench` adds
+    /// The flag that `cargo bench` adds
     #[arg(long, hide = true)]
     bench: bool,
 }
@@ -120,7 +120,7 @@ fn main() -> Outcome {
     Ok(())
 }
 
-/// What is measured on clusters that keep running.
+/// Measures clusters that keep running.
 async fn steady(cli: &Cli, sides: &[System], report: &mut Report) -> Outcome {
     let mut clusters = Vec::new();
     for system in sides {

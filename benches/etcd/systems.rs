@@ -33,7 +33,7 @@ pub(crate) enum System {
 /// Heartbeats and election timeouts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Timers {
-    /// What each system has by default: 50 and 150..300 ms; etcd 100 and 1000..2000 ms.
+    /// The defaults of each system: 50 and 150..300 ms; etcd 100 and 1000..2000 ms.
     Default,
     /// 20 ms and 200..400 ms on both sides; etcd draws from once to twice its election timeout.
     Short,

@@ -8,7 +8,7 @@
 //! Invariant: the fields of [`Effects`] are carried out in the order in which they are declared, in [`Driver::carry_out`]
 //! and nowhere else, and nothing here decides anything about the protocol. The loop never waits for the disk or the
 //! network: writes go to the writer's thread, messages to the peers' queues.
-//! What it lacks on purpose: retries. A request whose entry the core gave up on is answered as unknown.
+//! Left out on purpose: retries. A request whose entry the core gave up on is answered as unknown.
 
 use std::collections::VecDeque;
 use std::net::SocketAddr;
@@ -66,7 +66,7 @@ enum PendingKind {
     Read(String),
 }
 
-/// What the loop works with.
+/// The state of the loop.
 pub(crate) struct Driver {
     raft: Raft,
     machine: Machine,
@@ -473,7 +473,7 @@ impl Driver {
         Ok(())
     }
 
-    /// What this node, as the leader that it still is, has answered to the same command before.
+    /// The earlier answer to the same command, if this node gave it and still leads.
     fn remembered(&self, command: &[u8]) -> Option<CommandReply> {
         if self.memory.is_empty() {
             return None;

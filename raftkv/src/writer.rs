@@ -4,7 +4,7 @@
 //! by the driver, to which they are handed back) is said after its own write and every earlier one is durable. After an
 //! error nothing more is written or said: the node stops (fail-stop).
 //! While the disk is full nothing is said either, and everything is written once there is room.
-//! What it lacks on purpose: any choice. Which messages have to wait, and for what, is the core's decision.
+//! Left out on purpose: any choice. The core decides which messages wait for which write.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -28,7 +28,7 @@ const GROUP_BYTES_MAX: usize = 1 << 20;
 /// A write and what depends on it.
 #[derive(Debug, Default)]
 pub(crate) struct WriteJob {
-    /// What to write; nothing, for what only depends on earlier writes.
+    /// The batch to write; `None` for a job that only waits for earlier writes.
     pub(crate) persist: Option<Persist>,
     /// Trace lines of what holds then.
     pub(crate) trace: Vec<RaftEvent>,
@@ -36,7 +36,7 @@ pub(crate) struct WriteJob {
     pub(crate) send: Vec<(NodeId, Message)>,
 }
 
-/// What the writer tells the core's thread.
+/// A message from the writer to the core's thread.
 #[derive(Debug)]
 pub(crate) enum WriteReport {
     /// Some jobs are done.
@@ -67,7 +67,7 @@ pub(crate) struct WalWriter {
 #[derive(Default)]
 struct Group {
     jobs: Vec<WriteJob>,
-    /// What is to be written after them without a sync.
+    /// A hard state that is written after them, without a sync.
     cached: Option<HardState>,
 }
 
@@ -140,7 +140,7 @@ impl WalWriter {
     fn stage(&mut self, job: WriteJob, group: &mut Group) {
         if let Some(persist) = &job.persist {
             self.wal.stage(persist);
-            // What is only cached stands after everything that is synced, unless that is newer.
+            // A cached hard state is written after all synced records, unless a synced one is newer.
             group.cached = persist.cached.or(group.cached.filter(|_| persist.hard_state.is_none()));
         }
         group.jobs.push(job);
@@ -162,7 +162,7 @@ impl WalWriter {
                 };
                 self.wal.stage(&before);
                 match self.wal.commit() {
-                    // What stays staged is written together with the rest.
+                    // Records that stay staged are written with the rest.
                     Ok(()) => steps::durable(&before.entries),
                     Err(WalError::Full) => {}
                     Err(error) => return Err(error.to_string()),

@@ -64,7 +64,7 @@ async fn turn_away(mut stream: tokio::net::TcpStream) {
     let _ = timeout(Duration::from_secs(1), async {
         stream.write_all(answer.as_bytes()).await?;
         stream.shutdown().await?;
-        // What the client has sent is read, or the close would reset the connection before the answer is read.
+        // The request is read to its end. Otherwise the close would reset the connection before the client has the answer.
         tokio::io::copy(&mut stream, &mut tokio::io::sink()).await
     })
     .await;
@@ -294,7 +294,7 @@ mod tests {
         runtime.block_on(async { timeout(TIMEOUT, test).await.expect("nothing happens") });
     }
 
-    /// What arrives until the other side closes.
+    /// The text that arrives until the other side closes.
     async fn read_all(stream: &mut TcpStream) -> String {
         let mut bytes = Vec::new();
         stream.read_to_end(&mut bytes).await.unwrap();

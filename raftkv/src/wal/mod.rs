@@ -10,7 +10,7 @@
 //!   from fsync failures?", ATC 2020). The node has to stop.
 //! * Only the tail can be torn; a damaged frame with a whole one after it is corruption, and the node refuses to start.
 //!
-//! What it lacks on purpose: any way to write less than it was told. A rule that promises more than it keeps is the
+//! Left out on purpose: any way to write less than it was told. A rule that promises more than it keeps is the
 //! core's business, which then does not hand the write out. Damage to the last frame of all cannot be told from a torn
 //! write, here as in any log without a second copy; it is told once another frame stands after it, which is after the
 //! next start at the latest. Nor can a file that was cut off exactly between two frames be told from a whole one.
@@ -83,7 +83,7 @@ pub enum WalError {
         /// The file.
         path: PathBuf,
         offset: u64,
-        /// What is wrong there.
+        /// The defect.
         what: String,
     },
     /// A newer release has written it.
@@ -117,7 +117,7 @@ impl WalError {
     }
 }
 
-/// What to do about the errors that have a remedy.
+/// The remedy for an error, if it has one.
 fn hint(error: &std::io::Error) -> &'static str {
     match error.raw_os_error() {
         Some(libc::ENOSPC | libc::EDQUOT) => "; the disk is full: free space and start the node again",

@@ -100,7 +100,7 @@ impl Http {
         let mut answer = sent.map_err(classify)?;
         let status = answer.status().as_u16();
         let headers = std::mem::take(answer.headers_mut());
-        // Whatever happens from here on, the node has seen the request.
+        // From here on, the node has certainly seen the request.
         let body = answer.bytes().await.map_err(|error| HttpError::Unclear(describe(&error)))?;
         Ok(HttpResponse { status, headers, body: body.into() })
     }
