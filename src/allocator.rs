@@ -153,7 +153,7 @@ unsafe impl GlobalAlloc for Allocator {
 
 #[cfg(test)]
 mod tests {
-    use checker::generate::Random;
+    use rand::{RngExt, SeedableRng};
 
     use super::*;
 
@@ -185,22 +185,22 @@ mod tests {
     #[test]
     fn blocks_keep_their_bytes_while_others_come_go_and_change_their_size() {
         reuse_small_blocks();
-        let mut random = Random::new(1);
+        let mut random = rand_chacha::ChaCha8Rng::seed_from_u64(1);
         let mut blocks: Vec<(*mut u8, Layout, u8)> = Vec::new();
         for turn in 0..100_000_u32 {
-            let size = match random.below(8) {
-                0 => HTTP_BUFFER - 1 + random.below(3) as usize,
-                1 => 1 + random.below(1200) as usize,
-                _ => 1 + random.below(80) as usize,
+            let size = match random.random_range(0..8) {
+                0 => HTTP_BUFFER - 1 + random.random_range(0..3),
+                1 => 1 + random.random_range(0..1200),
+                _ => 1 + random.random_range(0..80),
             };
-            let at = random.below(300) as usize;
+            let at = random.random_range(0..300);
             // SAFETY: each block is used within its size, and with the layout that it has at that time.
             unsafe {
                 let holds = |place, size, byte| {
                     std::slice::from_raw_parts(place, size).iter().all(|found| *found == byte)
                 };
                 let (place, layout) = if at >= blocks.len() {
-                    let layout = Layout::from_size_align(size, 1 << random.below(7)).unwrap();
+                    let layout = Layout::from_size_align(size, 1 << random.random_range(0..7)).unwrap();
                     let zeroed = turn.is_multiple_of(4);
                     let place = if zeroed { Allocator.alloc_zeroed(layout) } else { Allocator.alloc(layout) };
                     assert!(!zeroed || holds(place, size, 0));
