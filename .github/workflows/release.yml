@@ -17,6 +17,13 @@ jobs:
       - name: The tag is the version of the program
         run: test "$(target/packages/raftcheck-x86_64-linux --version)" = "raftcheck ${GITHUB_REF_NAME#v}"
       - run: packaging/test target/packages
+      - name: The same program with musl
+        run: |
+          rustup target add x86_64-unknown-linux-musl
+          packaging/build target/musl musl
+          packaging/test target/musl
+          cp target/musl/raftcheck-x86_64-linux target/packages/raftcheck-x86_64-linux-musl
+          cd target/packages && sha256sum raftcheck-x86_64-linux-musl >>SHA256SUMS
       - run: gh release create "$GITHUB_REF_NAME" target/packages/* --draft --notes-file CHANGELOG.md
         env:
           GH_TOKEN: ${{ github.token }}

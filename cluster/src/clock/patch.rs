@@ -225,8 +225,14 @@ const AT_FDCWD: u64 = libc::AT_FDCWD as i64 as u64;
 /// How a stop at the end of a system call shows (PTRACE_O_TRACESYSGOOD).
 pub(super) const SYSCALL_STOP: i32 = libc::SIGTRAP | 0x80;
 
+/// The C libraries differ in the type of a ptrace request.
+#[cfg(target_env = "musl")]
+type Request = libc::c_int;
+#[cfg(not(target_env = "musl"))]
+type Request = libc::c_uint;
+
 /// One ptrace request whose result is only success.
-pub(super) fn trace(request: libc::c_uint, pid: i32, address: u64, data: u64) -> Result<(), ()> {
+pub(super) fn trace(request: Request, pid: i32, address: u64, data: u64) -> Result<(), ()> {
     // SAFETY: none of the requests that are made through this writes to memory of this process.
     let result = unsafe { libc::ptrace(request, pid, address, data) };
     if result < 0 { Err(()) } else { Ok(()) }
