@@ -6,8 +6,8 @@
 
 mod support;
 
-use std::collections::BTreeSet;
-use std::fs::OpenOptions;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::{File, OpenOptions};
 use std::os::unix::fs::PermissionsExt;
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
@@ -129,16 +129,17 @@ fn kills() -> usize {
 /// The processes and namespaces of a run just before it was killed.
 struct Before {
     processes: BTreeSet<Process>,
-    namespaces: BTreeSet<PathBuf>,
+    /// They stay open, so that a new namespace of another test cannot pass for one of them.
+    namespaces: BTreeMap<u64, File>,
 }
 
 impl Before {
     fn of(outer: i32) -> Self {
         let processes = processes::descendants(outer);
-        let host = processes::network_namespace(outer);
+        let host = processes::network_namespace(outer).map(|(number, _)| number);
         let namespace = |process: &Process| processes::network_namespace(process.pid);
         let namespaces =
-            processes.iter().filter_map(namespace).filter(|one| Some(one) != host.as_ref()).collect();
+            processes.iter().filter_map(namespace).filter(|(number, _)| Some(*number) != host).collect();
         Self { processes, namespaces }
     }
 
@@ -147,9 +148,8 @@ impl Before {
         let running: BTreeSet<Process> = processes::all().into_iter().map(|(process, _)| process).collect();
         let spaces = processes::network_namespaces();
         let processes = self.processes.intersection(&running).map(|process| format!("{process:?}"));
-        processes
-            .chain(self.namespaces.intersection(&spaces).map(|space| space.display().to_string()))
-            .collect()
+        let inhabited = self.namespaces.keys().filter(|number| spaces.contains(number));
+        processes.chain(inhabited.map(|number| format!("net:[{number}]"))).collect()
     }
 }
 

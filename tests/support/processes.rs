@@ -5,7 +5,8 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::os::unix::fs::MetadataExt;
+use std::path::Path;
 
 /// A process that cannot be confused with a later one of the same number.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -71,14 +72,16 @@ fn holds(text: &[u8], part: &[u8]) -> bool {
     text.windows(part.len()).any(|window| window == part)
 }
 
-/// The network namespace of a process.
-pub fn network_namespace(pid: i32) -> Option<PathBuf> {
-    fs::read_link(format!("/proc/{pid}/ns/net")).ok()
+/// The number of the network namespace of a process, and that namespace as an open file.
+/// While the file is open, the kernel gives the number to no other namespace.
+pub fn network_namespace(pid: i32) -> Option<(u64, fs::File)> {
+    let file = fs::File::open(format!("/proc/{pid}/ns/net")).ok()?;
+    Some((file.metadata().ok()?.ino(), file))
 }
 
 /// The network namespaces that some process is in.
-pub fn network_namespaces() -> BTreeSet<PathBuf> {
-    all().into_iter().filter_map(|(process, _)| network_namespace(process.pid)).collect()
+pub fn network_namespaces() -> BTreeSet<u64> {
+    all().into_iter().filter_map(|(process, _)| Some(network_namespace(process.pid)?.0)).collect()
 }
 
 /// The mount points of this process, as the kernel lists them.
