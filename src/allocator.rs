@@ -6,7 +6,7 @@
 //!   of one size at once, and glibc keeps only seven of them at hand.
 //!
 //! Invariant: the system gets the same [`padded`] layout for a block from every thread. So any thread can free or keep any block.
-//! Left out on purpose: mimalloc and jemalloc. They reserve memory in advance, so the fault `memory` would refuse them nothing.
+//! Left out on purpose: mimalloc and jemalloc. They reserve memory in advance, which may hide the fault `memory`. They were not tried.
 
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::cell::Cell;
@@ -46,7 +46,7 @@ const SMALLEST: usize = 24;
 const SMALL_CLASSES: usize = 64;
 /// One more size is kept, in bytes: hyper takes a new buffer of this size for each message.
 const HTTP_BUFFER: usize = 8192;
-/// A thread keeps at most this many blocks of each size. That is 3 MiB in all.
+/// A thread keeps at most this many blocks of each size. That is about 3 MiB in all.
 const KEPT: u32 = 80;
 
 /// The freed blocks of one size. Each block begins with the address of the next one.

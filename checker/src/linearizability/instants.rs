@@ -1,7 +1,7 @@
 //! Sorting by instants.
 //!
-//! The items are counted into short spans of time, and only the items of one span are compared. That is several times faster
-//! than comparing them all. Invariant: the result is that of a stable sort.
+//! The items are counted into short spans of time, and only the items of one span are compared.
+//! Invariant: the result is that of a stable sort.
 
 /// Sorts by an instant, or by anything else that is a number. Items with equal ones keep their order.
 pub(super) fn sort<T: Copy>(items: &mut Vec<T>, instant: impl Fn(&T) -> u64) {
