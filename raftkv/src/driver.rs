@@ -35,6 +35,7 @@ use crate::raft::message::Message;
 use crate::raft::rules::SnapshotMode;
 use crate::raft::snapshot::{SnapshotId, SnapshotReport, SnapshotRequest, SnapshotWork};
 use crate::raft::trace::{EventKind, RaftEvent, Role};
+use crate::scheduling::{LoadMeter, ThreadPolicy};
 use crate::sessions::LeaderMemory;
 use crate::snapshot::{self, SnapshotResult};
 use crate::store::{Applied, Command, CommandReply, Frozen, Local, Proposal, Store, wall_clock_ms};
@@ -95,6 +96,7 @@ pub(crate) struct Driver {
     unsent: Vec<(NodeId, Message)>,
     /// A received snapshot that the core has been told of, and the state in it.
     received: Option<(SnapshotId, Box<Store>)>,
+    load: LoadMeter,
     outputs: Outputs,
 }
 
@@ -195,6 +197,7 @@ impl Driver {
             replied: Vec::new(),
             unsent: Vec::new(),
             received: None,
+            load: LoadMeter::new(epoch),
             outputs,
         }
     }
@@ -203,6 +206,7 @@ impl Driver {
     pub(crate) async fn run(mut self, mut arrivals: Arrivals) -> Result<(), String> {
         let mut taken = Vec::new();
         let mut alarm = Alarm::new();
+        let mut policy = ThreadPolicy::default();
         self.meet_members();
         loop {
             alarm.set(self.wake_up_time());
@@ -227,7 +231,10 @@ impl Driver {
             if self.flow == Flow::Stop {
                 return Ok(());
             }
-            self.sweep();
+            let now = Instant::now();
+            self.sweep(now);
+            self.load.update(now);
+            policy.set(self.load.wakeups());
             if self.deadline == Some(Micros(0)) {
                 // There is more to apply, so nothing here would wait: let the others' messages in between.
                 tokio::task::yield_now().await;
@@ -394,6 +401,7 @@ impl Driver {
     /// Does what the core asks for, in its order.
     fn carry_out(&mut self, effects: Effects) -> Result<(), String> {
         steps::before_step(self.raft.role(), &effects);
+        self.load.count(effects.apply.len() + effects.reads.len());
         self.trace(&effects.trace)?;
         if effects.trace.iter().any(|event| matches!(event.kind, EventKind::Config(_))) {
             self.meet_members();
@@ -404,8 +412,12 @@ impl Driver {
         if effects.snapshots.iter().any(|work| matches!(work, SnapshotWork::Store(_))) {
             failpoints::hit(Point::InstallChunk);
         }
-        let mut job =
-            WriteJob { persist: effects.persist, trace: effects.trace_durable, send: effects.send_durable };
+        let mut job = WriteJob {
+            persist: effects.persist,
+            trace: effects.trace_durable,
+            send: effects.send_durable,
+            wakeups: self.load.wakeups(),
+        };
         if steps::sends_wait_for_the_disk() {
             job.send.splice(..0, effects.send);
         } else if failpoints::armed(Point::AfterReplyBeforeCommitBroadcast) && !effects.applied.is_empty() {
@@ -589,8 +601,7 @@ impl Driver {
     }
 
     /// Answers requests that are open for too long, and forgets those whose clients have gone away.
-    fn sweep(&mut self) {
-        let now = Instant::now();
+    fn sweep(&mut self, now: Instant) {
         if self.next_sweep.is_none_or(|due| now < due) {
             return;
         }

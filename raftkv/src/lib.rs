@@ -14,6 +14,7 @@ pub mod node;
 pub mod offline;
 pub mod peers;
 pub mod raft;
+mod scheduling;
 pub mod sessions;
 mod shards;
 pub mod sim;

@@ -16,6 +16,7 @@ use crate::raft::io::{DiskSpace, Flush, HardState, NodeId, Persist, PersistId};
 use crate::raft::message::Message;
 use crate::raft::rules::{LogSync, Rules};
 use crate::raft::trace::{EventKind, FsyncEvent, RaftEvent};
+use crate::scheduling::{ThreadPolicy, Wakeups};
 use crate::tracefile::TraceFile;
 use crate::wal::{Wal, WalError};
 
@@ -34,6 +35,8 @@ pub(crate) struct WriteJob {
     pub(crate) trace: Vec<RaftEvent>,
     /// Messages that may leave then.
     pub(crate) send: Vec<(NodeId, Message)>,
+    /// How the writer is to be woken from now on.
+    pub(crate) wakeups: Wakeups,
 }
 
 /// A message from the writer to the core's thread.
@@ -80,13 +83,15 @@ impl WalWriter {
     /// Works until no job can come any more.
     pub(crate) fn run(mut self, jobs: &Receiver<WriteJob>, report: impl Fn(WriteReport)) {
         let mut group = Group::default();
+        let mut policy = ThreadPolicy::default();
         loop {
             let result = match self.next(jobs) {
                 Ok(None) => return,
-                Ok(Some(first)) => self.gather(first, jobs, &mut group).and_then(|()| {
-                    let finished = self.finish(&mut group, jobs, &report);
-                    finished.map(&report)
-                }),
+                Ok(Some(first)) => {
+                    policy.set(first.wakeups);
+                    let gathered = self.gather(first, jobs, &mut group);
+                    gathered.and_then(|()| self.finish(&mut group, jobs, &report)).map(&report)
+                }
                 Err(error) => Err(error),
             };
             if let Err(error) = result {
