@@ -46,7 +46,7 @@ pub(super) fn owned(calls: &[Call<'_>]) -> KeyResult {
         Err(ruling) => return ruling,
     };
     let zones: Vec<Zone> = holds.iter().map(|hold| hold.zone(calls)).collect();
-    if let Some((a, b)) = zones::conflict(&zones) {
+    if let Some((a, b)) = zones::conflict(zones.iter()) {
         return KeyResult::Violated(both_hold(calls, holds[a], holds[b]));
     }
     let mut blocks = CallBlocks::with_capacity(calls.len());

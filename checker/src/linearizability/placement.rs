@@ -25,8 +25,8 @@ pub(super) struct CallBlocks {
 #[derive(Clone, Copy)]
 struct Block {
     zone: Zone,
-    /// Where its calls begin, and where they end.
-    range: (usize, usize),
+    /// Where its calls begin, and where they end. A recording has fewer calls than 32 bits can count.
+    range: (u32, u32),
     point: (u32, bool),
 }
 
@@ -44,29 +44,36 @@ impl CallBlocks {
     /// Makes a block of the calls since the last one.
     pub(super) fn close(&mut self, zone: Zone) {
         let from = self.items.last().map_or(0, |block| block.range.1);
-        self.items.push(Block { zone, range: (from, self.calls.len()), point: zone.rank() });
+        self.items.push(Block { zone, range: (from, self.calls.len() as u32), point: zone.rank() });
     }
 
     /// The zones of the blocks.
-    pub(super) fn zones(&self) -> Vec<Zone> {
-        self.items.iter().map(|block| block.zone).collect()
+    pub(super) fn zones(&self) -> impl Iterator<Item = &Zone> + Clone {
+        self.items.iter().map(|block| &block.zone)
+    }
+
+    /// The zone of the block at this position.
+    pub(super) fn zone(&self, at: usize) -> &Zone {
+        &self.items[at].zone
     }
 
     /// The calls of all blocks, in the order of their points.
     pub(super) fn arrange(&self) -> Vec<usize> {
-        let mut sorted: Vec<((u32, bool), (usize, usize))> =
+        let mut sorted: Vec<((u32, bool), (u32, u32))> =
             self.items.iter().map(|block| (block.point, block.range)).collect();
         // Blocks stand in the order of their ranges, so equal points keep it.
         instants::sort(&mut sorted, |&((instant, forward), _)| u64::from(instant) * 2 + u64::from(forward));
         let mut order = Vec::with_capacity(self.calls.len());
-        sorted.iter().for_each(|&(_, (from, to))| order.extend_from_slice(&self.calls[from..to]));
+        sorted
+            .iter()
+            .for_each(|&(_, (from, to))| order.extend_from_slice(&self.calls[from as usize..to as usize]));
         order
     }
 
     /// Forgets all but so many blocks.
     fn truncate(&mut self, len: usize) {
         self.items.truncate(len);
-        self.calls.truncate(self.items.last().map_or(0, |block| block.range.1));
+        self.calls.truncate(self.items.last().map_or(0, |block| block.range.1 as usize));
     }
 }
 
@@ -92,7 +99,7 @@ pub(super) fn place(
 ) -> Option<Vec<usize>> {
     let mut sorted = differs.to_vec();
     sorted.sort_by_key(|&at| calls[at].call);
-    let mut forward: Vec<Zone> = blocks.zones().into_iter().filter(Zone::is_forward).collect();
+    let mut forward: Vec<Zone> = blocks.zones().copied().filter(Zone::is_forward).collect();
     forward.sort_by_key(Zone::f);
     let mut draw = Draw(0x9E37_79B9_7F4A_7C15);
     let mut unused: Vec<usize> = spare.to_vec();

@@ -55,12 +55,15 @@ pub(super) fn judge(calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
         Ok(chains) => chains,
         Err(found) => return KeyResult::Violated(found),
     };
-    let zones = chains.zones();
-    if let Some((a, b)) = zones::conflict(&zones) {
-        return KeyResult::Violated(values.crossed(&zones[a], &zones[b]));
+    if let Some((a, b)) = zones::conflict(chains.zones()) {
+        return KeyResult::Violated(values.crossed(chains.zone(a), chains.zone(b)));
     }
     match values.differs.is_empty() {
-        true => KeyResult::Holds(chains.arrange()),
+        true => {
+            // The order can reuse this memory, and fresh memory is slow.
+            drop(values);
+            KeyResult::Holds(chains.arrange())
+        }
         false => {
             let spare = values.unused();
             placement::place(calls, chains, &spare, &values.differs, budget)

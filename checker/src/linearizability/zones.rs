@@ -32,10 +32,10 @@ impl Zone {
     }
 }
 
-/// Two zones (positions in the slice) that must each come before the other, if there are any.
-pub(super) fn conflict(zones: &[Zone]) -> Option<(usize, usize)> {
+/// Two zones, by their positions, that must each come before the other, if there are any.
+pub(super) fn conflict<'z>(zones: impl Iterator<Item = &'z Zone> + Clone) -> Option<(usize, usize)> {
     // The instants are copied, so that sorting and searching stay within one array.
-    let instants = zones.iter().enumerate().map(|(at, zone)| (zone.f(), zone.s(), at));
+    let instants = zones.clone().enumerate().map(|(at, zone)| (zone.f(), zone.s(), at));
     let mut forward: Vec<(u32, u32, usize)> = instants.filter(|(f, s, _)| f < s).collect();
     forward.sort_unstable();
     for (&(_, s, earlier), &(f, _, later)) in forward.iter().zip(forward.iter().skip(1)) {
@@ -44,7 +44,7 @@ pub(super) fn conflict(zones: &[Zone]) -> Option<(usize, usize)> {
         }
     }
     // The forward zones are disjoint from here on, so only the last one that starts before can hold a backward one.
-    for (at, zone) in zones.iter().enumerate().filter(|(_, zone)| !zone.is_forward()) {
+    for (at, zone) in zones.enumerate().filter(|(_, zone)| !zone.is_forward()) {
         let before = forward.partition_point(|&(f, ..)| f < zone.s());
         if let Some(&(_, s, holder)) = forward[..before].last()
             && zone.f() < s

@@ -133,7 +133,11 @@ fn check(file: &Path, options: &Options, input_count: InputCount) -> Result<Rend
         Some(typed) => initial(typed, specification, &recorded, format)?,
     };
     let terms = Terms { format, specification, reading, initial, cost };
-    let mut judged = judge(name, recorded, terms, options)?;
+    let mut judged = judge(name, &mut recorded, terms, options)?;
+    if input_count == InputCount::Alone {
+        // The process ends now. That frees a million operations sooner than their destructors do.
+        std::mem::forget(recorded);
+    }
     judged.remarks.extend(left_out);
     Ok(show::operations(&judged))
 }
@@ -159,14 +163,14 @@ struct Terms<'b> {
 
 fn judge(
     file: String,
-    mut recorded: Recorded,
+    recorded: &mut Recorded,
     terms: Terms<'_>,
     options: &Options,
 ) -> Result<JudgedHistory, String> {
     let Terms { format, specification, reading, initial, cost: Cost { begun, budget, limits } } = terms;
     // If the user named the model, all reads are checked.
     let finals_only = options.specification().is_none() && recorded.promises_finals(specification);
-    let before = Before::put(&mut recorded, specification, &initial);
+    let before = Before::put(recorded, specification, &initial);
     let memory_bytes = budget.memory_bytes.saturating_sub(recorded.recording.bytes());
     let budget = Budget { memory_bytes, ..budget };
     let failed_cas = match reading.cas_failure {
@@ -181,7 +185,7 @@ fn judge(
         // The check begins on one core. Without room for another thread, this one counts afterwards.
         let counting = std::thread::Builder::new().spawn_scoped(scope, count);
         let verdict = match finals_only {
-            true => of_finals(&recorded, check),
+            true => of_finals(recorded, check),
             false => check(&recorded.recording),
         };
         (verdict, counting.ok().and_then(|thread| thread.join().ok()).unwrap_or_else(count))
@@ -219,7 +223,7 @@ fn judge(
                 .push("no operation was answered, so this history could not have shown anything".to_owned());
             Exit::Vacuous
         }
-        Verdict::Holds(_) if !shows_anything(&recorded, finals_only) => {
+        Verdict::Holds(_) if !shows_anything(recorded, finals_only) => {
             remarks.push(show::NOTHING_READ.to_owned());
             Exit::Vacuous
         }
