@@ -119,7 +119,7 @@ fn a_question_that_was_cut_short_leaves_its_earlier_result_alone() {
         kill(Pid::from_raw(asking.pid), Signal::SIGINT).expect("kill");
         done.join().expect("it ends")
     });
-    asked.exits(130).complains("results.json keeps what it had of ack-before-commit: it was interrupted");
+    asked.exits(130).complains("results.json was not changed for ack-before-commit: it was interrupted");
     assert_eq!(std::fs::read_to_string(&results).expect("results"), earlier);
 }
 

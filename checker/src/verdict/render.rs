@@ -19,6 +19,7 @@ pub fn render_since(property: &str, verdict: &Verdict, zero: i64) -> String {
     let _ = match verdict {
         Verdict::Holds(coverage) => {
             let power = match coverage.power.and_then(|power| power.percent()) {
+                Some(0) => "; a read of another recent value might not have been noticed".to_owned(),
                 Some(percent) => {
                     format!(
                         "; a read of another recent value would have been noticed in at least {percent} % of the cases"
@@ -120,6 +121,9 @@ mod tests {
         let power = Some(Power { tried: 7, refuted: 2 });
         let holds = Verdict::Holds(Coverage { examined: 3, unit: "operations".to_owned(), power });
         insta::assert_snapshot!(render("linearizable", &holds), @"linearizable: no violation found in 3 operations; a read of another recent value would have been noticed in at least 28 % of the cases");
+        let power = Some(Power { tried: 7, refuted: 0 });
+        let weak = Verdict::Holds(Coverage { examined: 3, unit: "operations".to_owned(), power });
+        assert!(render("linearizable", &weak).contains("3 might not have been noticed"));
     }
 
     #[test]

@@ -170,9 +170,9 @@ impl Raft {
 
     fn stop_because_different(&mut self, index: u64, own: u64, others: u64) {
         self.out.halt = Some(format!(
-            "the state of this node behind entry {index} hashes to {own:016x}, that of a majority to {others:016x}: this \
-             replica has diverged and must not serve. Keep its data directory for whoever looks for the reason, remove the \
-             node from the cluster and add a new member under another id"
+            "this replica has diverged and must not serve. After entry {index}, its state has the hash {own:016x}, and a \
+             majority has {others:016x}. Keep its data directory, so that you can look for the reason. Then remove the \
+             node from the cluster, and add a new member under another id"
         ));
     }
 }

@@ -310,7 +310,7 @@ fn result(runs: &Runs, outcome: &EntryOutcome) -> EntryResult {
 fn keep(args: &Args, entry: &CatalogueEntry, runs: &Runs, outcome: &EntryOutcome) -> Exit {
     let Some(path) = &args.results else { return Exit::AsExpected };
     if let Some(gap) = &outcome.gap {
-        eprintln!("note: {} keeps what it had of {}: {gap}", path.display(), entry.id);
+        eprintln!("note: {} was not changed for {}: {gap}", path.display(), entry.id);
         return Exit::AsExpected;
     }
     match Results::keep(path, &entry.id, result(runs, outcome)) {

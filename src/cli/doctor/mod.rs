@@ -116,7 +116,7 @@ fn conclusion(findings: &[Finding]) -> String {
         (needed, _) => format!("This host cannot run anything yet. It needs: {needed}."),
     };
     let here = findings.iter().all(|finding| finding.works || finding.what != HERE);
-    if here { host } else { host + " Its runs need another place than this directory: --out DIR." }
+    if here { host } else { host + " You cannot keep runs in this directory, so use --out DIR." }
 }
 
 /// Starts this program again, since entering a sandbox cannot be taken back, and reads what it finds.
@@ -305,7 +305,7 @@ mod tests {
         findings.push(finding("a bridge", false, false));
         assert!(conclusion(&findings).ends_with("every suite that does not need: a bridge."));
         findings.push(finding(super::HERE, false, false));
-        assert!(conclusion(&findings).contains("need: a bridge. Its runs need another place"));
+        assert!(conclusion(&findings).contains("need: a bridge. You cannot keep runs"));
         findings.pop();
         findings.push(finding("hosts", true, false));
         assert_eq!(conclusion(&findings), "This host cannot run anything yet. It needs: hosts.");
