@@ -60,10 +60,10 @@ pub mod generate;
 pub mod history;
 pub mod linearizability;
 pub mod model;
-pub mod params;
 pub mod properties;
 pub mod trace;
 pub mod transactions;
 pub mod verdict;
 
 pub use linearizability::check_against as check;
+pub use vocabulary::params;

@@ -10,7 +10,6 @@ use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
 use cluster::client::RequestNumber;
 use cluster::cluster::{Answered, Cluster, ClusterOptions, Medium};
 use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
@@ -21,6 +20,7 @@ use cluster::start::{StartAs, StartOutcome, Twin, TwinData};
 use cluster::system::{Direct, NodeId, ReadMode, Role, View, WriteMode};
 use cluster::systems::raftkv::RaftKv;
 use cluster::view::{EntryKind, LogEntry, Vote};
+use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
 use common::{Exits, Play, Scene, block_on, scripts, start};
 

@@ -10,13 +10,13 @@ use std::process::{Command, ExitCode};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
 use cluster::cluster::{Cluster, ClusterOptions, FailingDisk, Medium};
 use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
 use cluster::disk::{DiskEdit, DiskFault, Survival, Wait, available};
 use cluster::system::{NodeId, System};
 use cluster::systems::raftkv::RaftKv;
 use cluster::systems::{SystemOptions, registry};
+use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
 use common::{Play, Scene, Stage, block_on, eventually, scripts, start};
 

@@ -84,10 +84,19 @@ fn shortcut_is_taken(_: &Path) {
     // Older kernels need a moment until a new interface can take frames.
     common::eventually("the shortcut is taken", || is_taken_under(LinkRule::Pass) || on_shortcut().is_none());
     if on_shortcut().is_none() {
+        assert!(!kernel_can_forward(), "this kernel has nft_fwd_netdev, and it refused our filter");
         return println!("NOT TESTED: the shortcut (this kernel has no nft_fwd_netdev)");
     }
     assert!(!is_taken_under(LinkRule::Shape(Shaping { delay_us: 1, ..Shaping::default() })));
     assert!(is_taken_under(LinkRule::Pass));
+}
+
+/// Whether the kernel says that it has the module of the shortcut, loaded or built in.
+fn kernel_can_forward() -> bool {
+    let config = std::process::Command::new("zgrep")
+        .args(["-qx", "CONFIG_NFT_FWD_NETDEV=y", "/proc/config.gz"])
+        .output();
+    Path::new("/sys/module/nft_fwd_netdev").exists() || config.is_ok_and(|output| output.status.success())
 }
 
 fn shortest_cut(_: &Path) {

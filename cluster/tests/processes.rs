@@ -12,7 +12,6 @@ use std::process::{Child, ExitCode, Stdio};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
 use cluster::cluster::{Cluster, ClusterOptions, Medium, NodeExited, StartError};
 use cluster::control::{ClusterControl, ControlError, Endpoint, Link, LinkRule, NodeSignal, ProcessState};
 use cluster::programs::{OWN, Programs};
@@ -25,6 +24,7 @@ use cluster::systems::{SystemOptions, registry};
 use nix::sys::signal::{SigSet, Signal, kill, killpg};
 use nix::unistd::Pid;
 use tokio::signal::unix::{SignalKind, signal};
+use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
 use common::{Play, Scene, Sleeper, Stage, block_on, eventually, scripts, start};
 

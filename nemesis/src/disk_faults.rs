@@ -3,11 +3,11 @@
 //! A disk in trouble may end its node, so these count as process faults: no other one touches the node meanwhile, and the
 //! limit of how many nodes may be out holds for those that can write nothing any more.
 
-use checker::params::Params;
 use cluster::cluster::FailingDisk;
 use cluster::disk::DiskFault;
 use rand::Rng;
 use rand::seq::IndexedRandom;
+use vocabulary::params::Params;
 
 use crate::fault::{Fault, Requirements, TargetChoice};
 use crate::select::{Limit, Selector, choose_within};

@@ -3,13 +3,13 @@
 //! Undoing is deliberately not part of [`Fault`]: it must work from a line of the ledger when the fault object, the suite
 //! and perhaps the harness that made it are gone, so it is a free function of the [`Target`] ([`crate::target::undo`]).
 
-use checker::params::{Params, Setting};
 use cluster::cluster::{DiskFaultScope, FailingDisk};
 use cluster::control::ClusterControl;
 use cluster::order::OrderKind;
 use cluster::system::{BoxFuture, Capabilities};
 use rand::Rng;
 use serde::{Deserialize, Serialize};
+use vocabulary::params::{Params, Setting};
 
 pub use crate::outcome::{Injection, Installed};
 use crate::snapshot::ClusterSnapshot;

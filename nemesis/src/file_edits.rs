@@ -1,8 +1,8 @@
 //! The common part of the faults that edit the files of the bundled node: the choice of nodes.
 
-use checker::params::Params;
 use cluster::system::FileEdit;
 use rand::Rng;
+use vocabulary::params::Params;
 
 use crate::fault::{Fault, Requirements, TargetChoice};
 use crate::select::{Limit, Selector, take_out};

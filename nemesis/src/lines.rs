@@ -1,8 +1,8 @@
 //! The links of nodes in both directions.
 
-use checker::params::{Params, Setting, SettingType};
 use cluster::control::{Endpoint, Link};
 use cluster::system::NodeId;
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::settings;
 

@@ -12,9 +12,9 @@
 //! entry is drawn does not depend on `every` or on any `for`. A longer phase only adds faults at the end, and lengthens
 //! those that were cut short.
 
-use checker::params::Params;
 use rand::{Rng, RngExt};
 use serde::{Deserialize, Serialize};
+use vocabulary::params::Params;
 
 use crate::claims::FaultId;
 use crate::fault::FaultKind;

@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use checker::params::{Param, Params, Setting, SettingType};
+use vocabulary::params::{Param, Params, Setting, SettingType};
 
 /// How long the fault lasts.
 pub const FOR: Setting = Setting {

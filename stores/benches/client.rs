@@ -6,13 +6,13 @@ use std::net::{IpAddr, Ipv4Addr};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
 use stores::client::Client;
 use stores::raftkv::RaftKv;
 use stores::system::{NodeId, System};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpListener;
+use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
 const CLIENTS: u64 = 32;
 /// An address that nothing else on the host listens on.

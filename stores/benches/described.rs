@@ -8,11 +8,11 @@ use std::net::{Ipv4Addr, TcpListener, TcpStream};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
 use serde_json::{Value as Json, json};
 use stores::described::Described;
 use stores::registry::SystemOptions;
 use stores::system::{NodeId, System};
+use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
 /// An address that nothing else on the host listens on, with the port of etcd.
 const SERVER: (Ipv4Addr, u16) = (Ipv4Addr::new(127, 0, 77, 98), 2379);

@@ -1,6 +1,6 @@
 //! The seam between a recorded call and a store's wire protocol.
 
-use checker::history::{Op, Outcome, ProcessId};
+use vocabulary::{Op, Outcome, ProcessId};
 
 use serde::{Deserialize, Serialize};
 

@@ -8,7 +8,7 @@
 use std::fmt;
 use std::sync::Arc;
 
-use checker::params::{Params, Setting};
+use vocabulary::params::{Params, Setting};
 
 use crate::rules::RuleBook;
 use crate::system::System;

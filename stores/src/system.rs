@@ -98,7 +98,7 @@ pub struct NodeCommand {
 /// The capabilities of the system. A suite that needs more is refused before anything starts.
 #[derive(Clone, Copy, Debug)]
 pub struct Capabilities {
-    /// The functions of [`checker::history::Op`] (by name) that its client can perform.
+    /// The functions of [`vocabulary::Op`] (by name) that its client can perform.
     pub ops: &'static [&'static str],
     /// Whether its nodes write the trace that the protocol properties are judged from.
     pub trace: bool,

@@ -7,8 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 /// The crates of the workspace beside the command itself.
-const CRATES: [&str; 8] =
-    ["units", "checker", "workloads", "stores", "cluster", "nemesis", "raftkv", "designs"];
+const CRATES: [&str; 9] =
+    ["units", "vocabulary", "checker", "workloads", "stores", "cluster", "nemesis", "raftkv", "designs"];
 
 fn root() -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR"))
@@ -58,7 +58,11 @@ fn the_workspace_has_the_crates_that_the_page_names() {
 #[test]
 fn dependencies_point_one_way() {
     let edges = workspace_edges();
-    for order in [&["checker", "stores", "cluster", "nemesis"][..], &["checker", "workloads"]] {
+    for order in [
+        &["vocabulary", "stores", "cluster", "nemesis"][..],
+        &["vocabulary", "workloads"],
+        &["vocabulary", "checker"],
+    ] {
         for (place, folder) in order.iter().enumerate() {
             for dependency in &edges[folder] {
                 let below = order[..place].contains(&dependency.as_str()) || dependency == "units";
@@ -67,7 +71,8 @@ fn dependencies_point_one_way() {
         }
     }
     let root = dependencies(".");
-    for folder in CRATES {
+    // The command takes the vocabulary from the checker.
+    for folder in CRATES.into_iter().filter(|folder| *folder != "vocabulary") {
         assert!(root.contains(folder), "the command does not use {folder}");
     }
 }
@@ -89,7 +94,8 @@ fn the_bundled_node_and_the_harness_know_nothing_of_each_other() {
 
 #[test]
 fn faults_know_no_clients() {
-    refuse("nemesis/src", &["workloads::", "checker::history", "cluster::client", "stores::client"]);
+    refuse("nemesis/src", &["workloads::", "cluster::client", "stores::client"]);
+    refuse("nemesis/src", &["vocabulary::{", "vocabulary::Op", "vocabulary::Outcome", "vocabulary::Reply"]);
 }
 
 /// A store is described by what it is started with and what it answers, so that one in a file is as good as one in code.
@@ -104,7 +110,7 @@ fn stores_know_no_sandbox_and_no_fault() {
 
 #[test]
 fn judges_and_workloads_do_no_io_and_read_no_clock() {
-    for folder in ["checker", "workloads"] {
+    for folder in ["vocabulary", "checker", "workloads"] {
         let dependencies = dependencies(folder);
         for forbidden in ["tokio", "nix", "libc", "reqwest", "tracing", "cluster"] {
             assert!(!dependencies.contains(forbidden), "{folder} must not depend on {forbidden}");

@@ -7,9 +7,9 @@
 
 use std::collections::BTreeMap;
 
-use checker::params::Params;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
+use vocabulary::params::Params;
 
 use crate::settings;
 use crate::values::check_clients;

@@ -5,8 +5,8 @@
 //! more than `ops_per_key` operations, and every key that was ever handed out is in [`KeyPool::touched`]. Deliberately
 //! absent: a draw; which slot is the business of [`crate::draw`].
 
-use checker::history::Key;
-use checker::params::Params;
+use vocabulary::Key;
+use vocabulary::params::Params;
 
 use crate::settings;
 

@@ -5,7 +5,7 @@
 //! because the one before it took long, is skipped and not caught up: a burst after every fault would hide how the store
 //! behaves at the given rate. Deliberately absent: random gaps; the store's own jitter breaks the lockstep.
 
-use checker::history::{Op, Outcome, ProcessId, Reply};
+use vocabulary::{Op, Outcome, ProcessId, Reply};
 
 use crate::step::{Context, Step, Workload};
 
@@ -65,7 +65,7 @@ impl<W: Workload> Workload for Paced<W> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use checker::history::Key;
+    use vocabulary::Key;
 
     struct Always;
 

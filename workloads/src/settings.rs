@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use checker::params::{Param, Params, Setting, SettingType};
+use vocabulary::params::{Param, Params, Setting, SettingType};
 
 /// How many keys are in use at a time.
 pub(crate) const fn keys(default: &'static str) -> Setting {

@@ -4,7 +4,7 @@
 //! reported to [`Workload::completed`] before the same client asks again. Deliberately absent: time as anything but a
 //! number that the caller hands in.
 
-use checker::history::{Op, Outcome, ProcessId, Reply, Value};
+use vocabulary::{Op, Outcome, ProcessId, Reply, Value};
 
 /// The asking client, and the time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -5,10 +5,10 @@
 
 use std::collections::BTreeMap;
 
-use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
-use checker::params::{Param, Params, SettingType};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
+use vocabulary::params::{Param, Params, SettingType};
+use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
 use crate::kinds::WorkloadKind;
 use crate::step::{Context, Step, Workload};

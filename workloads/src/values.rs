@@ -5,7 +5,7 @@
 //! so none can be taken for an initial one. Deliberately absent: a counter shared by the clients, which would make one
 //! client's values depend on how fast the others are.
 
-use checker::history::Value;
+use vocabulary::Value;
 
 /// The most clients that a workload can have.
 pub const CLIENTS_MAX: usize = 1000;

@@ -1,22 +1,6 @@
 //! One line of a history, and the history itself.
 
-use super::{Op, Reply};
-
-/// The logical process that made a call: it has at most one call open, and after an unknown outcome it is never used
-/// again (its client goes on under a new id).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub struct ProcessId(pub u64);
-
-/// The outcome of a call that has ended.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Outcome {
-    /// It took effect, between invocation and completion, and this is what it answered.
-    Ok(Reply),
-    /// It provably had no effect; why that is provable ("connection refused", "not the leader").
-    Failed(String),
-    /// It may have taken effect, or may yet: a timeout, a cut connection, a 5xx.
-    Unknown(String),
-}
+use super::{Op, Outcome, ProcessId};
 
 /// The content of one event of a history.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -5,9 +5,14 @@
 
 use super::{Op, Outcome, Reply, Value};
 
-impl Value {
-    /// The heap memory that this value owns, in bytes.
-    pub(super) fn heap_bytes(&self) -> usize {
+/// A part of a history that may own memory on the heap.
+pub(super) trait HeapBytes {
+    /// That memory, in bytes.
+    fn heap_bytes(&self) -> usize;
+}
+
+impl HeapBytes for Value {
+    fn heap_bytes(&self) -> usize {
         match self {
             Value::Nil | Value::Int(_) => 0,
             Value::Text(text) | Value::Word(text) => text.len(),
@@ -25,9 +30,8 @@ impl Value {
     }
 }
 
-impl Op {
-    /// The heap memory that this operation owns, in bytes. Its key is not counted.
-    pub(super) fn heap_bytes(&self) -> usize {
+impl HeapBytes for Op {
+    fn heap_bytes(&self) -> usize {
         match self {
             Op::Read { .. } | Op::Delete { .. } | Op::Members { .. } => 0,
             Op::Write { value, .. } | Op::Append { value, .. } | Op::Add { value, .. } => value.heap_bytes(),
@@ -37,9 +41,8 @@ impl Op {
     }
 }
 
-impl Outcome {
-    /// The heap memory that this outcome owns, in bytes.
-    pub(super) fn heap_bytes(&self) -> usize {
+impl HeapBytes for Outcome {
+    fn heap_bytes(&self) -> usize {
         match self {
             Outcome::Ok(Reply::Value(value) | Reply::Mismatch(Some(value))) => value.heap_bytes(),
             Outcome::Ok(Reply::Done | Reply::Mismatch(None)) => 0,

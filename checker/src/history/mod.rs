@@ -11,16 +11,13 @@ pub mod jsonl;
 mod memory;
 mod moments;
 pub(crate) mod names;
-mod op;
 pub mod operations;
 pub(crate) mod processes;
 mod recording;
-mod value;
 
 pub use counts::{Counts, Tally};
-pub use event::{Event, EventBody, History, Outcome, ProcessId};
+pub use event::{Event, EventBody, History};
 pub use moments::{Moment, Moments};
-pub use op::{Key, Op, Reply};
 pub use operations::{Malformed, Operation};
 pub use recording::{MOST_EVENTS, Recorder, Recording};
-pub use value::{Value, visible};
+pub use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value, visible};

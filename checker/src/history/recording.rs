@@ -10,6 +10,7 @@ use std::sync::Arc;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::counts::Counting;
+use super::memory::HeapBytes;
 use super::operations::{Malformed, Point, Problem};
 use super::{Counts, Event, EventBody, History, Key, Op, Operation, Outcome, ProcessId, Reply};
 

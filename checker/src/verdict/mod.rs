@@ -1,10 +1,9 @@
 //! The verdict of a property: three answers, and the evidence for each.
 
-mod counted;
 mod render;
 
-pub use counted::counted;
 pub use render::{milliseconds, render, render_since};
+pub use vocabulary::counted;
 
 use serde::{Deserialize, Serialize};
 

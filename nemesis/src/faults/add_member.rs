@@ -11,10 +11,10 @@
 //!
 //! You see which leader committed each change.
 
-use checker::params::{Params, Setting, SettingType};
 use cluster::order::{MemberRole, OrderKind};
 use rand::Rng;
 use rand::seq::IndexedRandom;
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind, Requirements, Spare, TargetChoice};
 use crate::settings::{self, FOR};

@@ -9,9 +9,9 @@
 //!
 //! You see that the node began. The traces show the next leader.
 
-use checker::params::Params;
 use cluster::order::{Order, OrderKind};
 use rand::Rng;
+use vocabulary::params::Params;
 
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::Selector;

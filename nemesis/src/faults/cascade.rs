@@ -11,12 +11,12 @@
 
 use std::time::Duration;
 
-use checker::params::{Params, Setting, SettingType};
 use cluster::control::ClusterControl;
 use cluster::ids::list;
 use cluster::system::{BoxFuture, NodeId};
 use rand::Rng;
 use rand::seq::SliceRandom;
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind, Injection, TargetChoice};
 use crate::select::{Limit, Selector, take_out};

@@ -13,11 +13,11 @@
 //!
 //! You see the change and the answer. If the node refuses, the fault is skipped.
 
-use checker::params::{Params, Setting, SettingType};
 use cluster::order::{MemberChange, MemberRole, Order, OrderKind};
 use cluster::system::NodeId;
 use rand::seq::{IndexedRandom, SliceRandom};
 use rand::{Rng, RngExt};
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::Selector;

@@ -18,10 +18,10 @@
 //! You see the offset of each clock, and whether the node has read it. A node is skipped if one of its programs cannot get its
 //! own clocks.
 
-use checker::params::{Params, Setting, SettingType};
 use cluster::clock::{ClockFamily, ClockSetting, ClockShift, Strobe, TRUE_SPEED_PPM};
 use rand::Rng;
 use rand::seq::IndexedRandom;
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::Selector;

@@ -12,11 +12,11 @@
 //!
 //! You see the number of dropped frames and of resets.
 
-use checker::params::{Params, Setting, SettingType};
 use cluster::control::{Connections as Old, LinkRule, Shaping};
 use cluster::ids::list;
 use rand::Rng;
 use rand::seq::IndexedRandom;
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::lines::{LinkScope, lines};

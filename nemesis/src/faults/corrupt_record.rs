@@ -9,9 +9,9 @@
 //!
 //! You see which record was damaged.
 
-use checker::params::{Params, Setting, SettingType};
 use cluster::system::{FileEdit, NodeId};
 use rand::Rng;
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind, TargetChoice};
 use crate::file_edits::needs;

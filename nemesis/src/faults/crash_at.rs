@@ -10,10 +10,10 @@
 //!
 //! You see which nodes crashed. If none reached the point, the fault had no effect.
 
-use checker::params::{Params, Setting, SettingType};
 use cluster::order::{Failpoint, FailpointAction, OrderKind};
 use rand::Rng;
 use rand::seq::IndexedRandom;
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::{Limit, Selector, take_out};

@@ -20,9 +20,9 @@
 
 use std::time::Duration;
 
-use checker::params::{Params, Setting, SettingType};
 use rand::Rng;
 use rand::seq::IndexedRandom;
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind, TargetChoice};
 use crate::select::{Limit, Selector, take_out};

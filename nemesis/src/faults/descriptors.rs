@@ -9,8 +9,8 @@
 //!
 //! You see the number of open descriptors, and whether the limit was reached at the end.
 
-use checker::params::{Params, Setting, SettingType};
 use cluster::limits::Limits;
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind};
 use crate::limit_faults::Limiting;

@@ -15,11 +15,11 @@
 //!
 //! You see the damaged file, or the age of the restored state. You also see if nothing changed.
 
-use checker::params::{Params, Setting, SettingType};
 use cluster::cluster::{DiskHistory, FailingDisk};
 use cluster::disk::DiskEdit;
 use rand::Rng;
 use rand::seq::IndexedRandom;
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::{Limit, Selector, take_out};

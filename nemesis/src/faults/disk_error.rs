@@ -10,8 +10,8 @@
 //!
 //! You see how many syncs, writes and reads got an error.
 
-use checker::params::{Params, Setting, SettingType};
 use cluster::disk::DiskFault;
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::disk_faults::{DiskFaultChooser, needs_for};
 use crate::fault::FaultKind;

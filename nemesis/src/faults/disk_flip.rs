@@ -9,7 +9,7 @@
 //!
 //! You see how many writes have a wrong bit.
 
-use checker::params::{Params, Setting, SettingType};
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::disk_faults::{DiskFaultChooser, needs};
 use crate::fault::{Fault, FaultKind};

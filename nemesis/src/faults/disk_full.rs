@@ -9,8 +9,8 @@
 //!
 //! You see how many requests were refused.
 
-use checker::params::{Params, Setting, SettingType};
 use cluster::disk::DiskFault;
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::disk_faults::{DiskFaultChooser, needs};
 use crate::fault::{Fault, FaultKind};

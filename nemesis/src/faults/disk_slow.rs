@@ -9,8 +9,8 @@
 //!
 //! You see how many syncs and reads waited, and how many until the end.
 
-use checker::params::{Params, Setting, SettingType};
 use cluster::disk::{DiskFault, Wait};
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::disk_faults::{DiskFaultChooser, needs_for};
 use crate::fault::FaultKind;

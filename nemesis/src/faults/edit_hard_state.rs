@@ -9,10 +9,10 @@
 //!
 //! You see the old and the new term and vote.
 
-use checker::params::{Params, Setting, SettingType};
 use cluster::system::FileEdit;
 use rand::Rng;
 use rand::seq::IndexedRandom;
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind, TargetChoice};
 use crate::file_edits::needs;

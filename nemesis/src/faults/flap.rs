@@ -9,10 +9,10 @@
 //!
 //! You see the number of dropped frames and of links.
 
-use checker::params::{Params, Setting, SettingType};
 use cluster::control::{LinkRule, Shaping};
 use cluster::ids::list;
 use rand::Rng;
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::lines::{LinkScope, lines};

@@ -9,8 +9,8 @@
 //!
 //! You see which nodes ended, and when they were restarted.
 
-use checker::params::Params;
 use rand::Rng;
+use vocabulary::params::Params;
 
 use crate::fault::{Fault, FaultKind, TargetChoice};
 use crate::select::{Limit, Selector, take_out};

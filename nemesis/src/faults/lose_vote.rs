@@ -9,8 +9,8 @@
 //!
 //! You see the forgotten vote.
 
-use checker::params::Params;
 use cluster::system::FileEdit;
+use vocabulary::params::Params;
 
 use crate::fault::{Fault, FaultKind};
 use crate::file_edits::{Editing, needs};

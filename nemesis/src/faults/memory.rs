@@ -12,8 +12,8 @@
 //!
 //! You see the node's `VmData`, its headroom, and whether it ended. If it lives and has headroom left, the fault had no effect.
 
-use checker::params::{Params, Setting, SettingType};
 use cluster::limits::Limits;
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind};
 use crate::limit_faults::Limiting;

@@ -15,12 +15,12 @@
 //!
 //! You see the number of messages. It is missing if the node ended, or if `count` was reached.
 
-use checker::params::{Params, Setting, SettingType};
 use cluster::control::ProcessState;
 use cluster::messages::{MessageAction, MessageFilter, MessageRule};
 use cluster::order::OrderKind;
 use cluster::system::NodeId;
 use rand::Rng;
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::claims::Claims;
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};

@@ -18,12 +18,12 @@
 //!
 //! You see how many frames were changed in each way. If nobody used the links, the fault had no effect.
 
-use checker::params::{Params, Setting, SettingType};
 use cluster::control::{Connections, Endpoint, Link, LinkRule, Shaping};
 use cluster::ids::list;
 use cluster::system::NodeId;
 use rand::Rng;
 use rand::seq::IndexedRandom;
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::lines::LinkScope;

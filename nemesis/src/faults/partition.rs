@@ -28,10 +28,10 @@
 //! You see who was cut from whom, the instant of the cut, and how many frames were dropped until it was healed. A
 //! partition during which nobody tried to use a cut link is reported as without effect.
 
-use checker::params::{Params, Setting, SettingType};
 use cluster::system::NodeId;
 use rand::Rng;
 use rand::seq::IndexedRandom;
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::{Selector, node_named};

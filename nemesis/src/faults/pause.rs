@@ -9,8 +9,8 @@
 //!
 //! You see that the kernel showed the nodes as stopped, at the beginning and at the end.
 
-use checker::params::Params;
 use rand::Rng;
+use vocabulary::params::Params;
 
 use crate::fault::{Fault, FaultKind, TargetChoice};
 use crate::select::{Limit, Selector, take_out};

@@ -14,11 +14,11 @@
 //!
 //! You see how many pages and names were lost, kept and torn.
 
-use checker::params::{Params, Setting, SettingType};
 use cluster::cluster::FailingDisk;
 use cluster::disk::{DiskEdit, Metadata, Survival};
 use rand::Rng;
 use rand::seq::IndexedRandom;
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::{Limit, Selector, take_out};

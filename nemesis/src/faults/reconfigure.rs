@@ -8,8 +8,8 @@
 //!
 //! You see that the nodes answered under the new rules, or the error of a node that refused them.
 
-use checker::params::{Params, Setting, SettingType};
 use rand::Rng;
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::{Limit, Selector, choose_within};

@@ -10,9 +10,9 @@
 //!
 //! You see the entry that removed the member, and the leader that added it again.
 
-use checker::params::Params;
 use cluster::order::OrderKind;
 use rand::Rng;
+use vocabulary::params::Params;
 
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::Selector;

@@ -9,9 +9,9 @@
 //!
 //! You see the order of the nodes.
 
-use checker::params::{Params, Setting, SettingType};
 use rand::Rng;
 use rand::seq::SliceRandom;
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind, TargetChoice};
 use crate::select::Selector;

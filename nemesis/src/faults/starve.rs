@@ -9,8 +9,8 @@
 //!
 //! You see how often and how long the node stood still, and its processor time.
 
-use checker::params::{Params, Setting, SettingType};
 use cluster::limits::{Duty, Limits};
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind};
 use crate::limit_faults::Limiting;

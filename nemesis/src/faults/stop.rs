@@ -11,11 +11,11 @@
 
 use std::time::Duration;
 
-use checker::params::{Params, Setting, SettingType};
 use cluster::control::{ClusterControl, NodeSignal, ProcessState};
 use cluster::ids::list;
 use cluster::system::{BoxFuture, NodeId};
 use rand::Rng;
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind, Injection, TargetChoice};
 use crate::moves::{all_in, signal_all, together};

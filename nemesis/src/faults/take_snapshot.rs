@@ -9,9 +9,9 @@
 //!
 //! You see that the node began. If it has nothing new, the fault is skipped.
 
-use checker::params::Params;
 use cluster::order::{Order, OrderKind};
 use rand::Rng;
+use vocabulary::params::Params;
 
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::Selector;

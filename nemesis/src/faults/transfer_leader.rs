@@ -9,9 +9,9 @@
 //!
 //! You see the leader's answer. The fault is skipped if no leader is known, or if the target leads.
 
-use checker::params::{Params, Setting};
 use cluster::order::{Order, OrderKind};
 use rand::Rng;
+use vocabulary::params::{Params, Setting};
 
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::Selector;

@@ -9,8 +9,8 @@
 //!
 //! You see the removed entries.
 
-use checker::params::{Params, Setting, SettingType};
 use cluster::system::FileEdit;
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind};
 use crate::file_edits::{Editing, needs};

@@ -18,9 +18,9 @@
 //!
 //! You see whether the twin answered and ran until the end, or its last words.
 
-use checker::params::{Params, Setting, SettingType};
 use rand::Rng;
 use rand::seq::IndexedRandom;
+use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind, Requirements, Spare, TargetChoice};
 use crate::select::Selector;

@@ -9,11 +9,11 @@
 //!
 //! You see the old and the new program, and that the nodes answered. A node that refused shows its error.
 
-use checker::params::Params;
 use cluster::programs::OWN;
 use cluster::system::NodeId;
 use rand::Rng;
 use rand::seq::SliceRandom;
+use vocabulary::params::Params;
 
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::{Limit, Selector, choose_within};

@@ -4,13 +4,13 @@
 
 use std::time::Duration;
 
-use checker::verdict::counted;
 use cluster::control::{ClusterControl, ControlError, ProcessState};
 use cluster::ids::list;
 use cluster::messages::{MessageAction, MessageOrder, MessagePick, MessageRule};
 use cluster::order::Order;
 use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
+use vocabulary::counted;
 
 use super::family::{Before, Family, Undoing};
 use crate::moves::together;

@@ -4,12 +4,12 @@
 
 use std::time::Duration;
 
-use checker::verdict::counted;
 use cluster::control::{ClusterControl, ControlError, ProcessState};
 use cluster::ids::list;
 use cluster::limits::{LimitState, Limits};
 use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
+use vocabulary::counted;
 
 use super::family::{Before, Family, Undoing};
 use crate::moves::{AfterExit, bring_back};

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::time::Instant;
 
-use checker::verdict::counted;
 use cluster::control::{ClusterControl, ControlError, Endpoint, Link, LinkRule, LinkStats};
 use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
+use vocabulary::counted;
 
 use super::family::{Before, Family, Undoing};
 use crate::outcome::{Effect, Injection, Installed, NotUndone, Undone};

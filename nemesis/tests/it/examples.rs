@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use checker::params::Param;
 use cluster::cluster::DiskHistory;
 use cluster::disk::Metadata;
 use nemesis::faults::registry;
 use nemesis::settings::for_range;
+use vocabulary::params::Param;
 
 use crate::params::{read, try_fault};
 

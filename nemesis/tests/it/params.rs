@@ -1,9 +1,9 @@
 //! A small strict reader of settings, enough for the examples: what is not understood is an error of the test.
 
-use checker::params::{Param, Params, Setting, SettingType};
 use nemesis::fault::{Fault, FaultKind};
 use nemesis::faults;
 use serde_json::Value;
+use vocabulary::params::{Param, Params, Setting, SettingType};
 
 /// The fault of this YAML entry, such as `kill: { target: n1 }`, for a cluster of `nodes`.
 pub(crate) fn fault(entry: &str, nodes: usize) -> Box<dyn Fault> {

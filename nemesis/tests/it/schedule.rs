@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use checker::params::Param;
 use nemesis::claims::FaultId;
 use nemesis::fault::TargetChoice;
 use nemesis::nemesis::Nemesis;
 use nemesis::schedule::{EVERY_NS_MIN, Mix, MixEntry, Planned, draw};
 use nemesis::target::Target;
 use proptest::prelude::*;
+use vocabulary::params::Param;
 
 use crate::model::Model;
 use crate::params::{fault, read};

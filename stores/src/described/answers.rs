@@ -3,8 +3,8 @@
 //! Invariant: an answer that does not have the shape of its function is never recorded as a success. A mistake in a store file
 //! must not look like a bug of the store.
 
-use checker::history::{Op, Outcome, Reply, Value};
 use serde_json::Value as Json;
+use vocabulary::{Op, Outcome, Reply, Value};
 
 use super::FUNCTIONS;
 use crate::drivers::values;
@@ -117,8 +117,8 @@ fn json_of(value: &Value) -> Json {
 
 #[cfg(test)]
 mod tests {
-    use checker::history::Key;
     use serde_json::json;
+    use vocabulary::Key;
 
     use super::*;
 

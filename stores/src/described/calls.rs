@@ -9,8 +9,8 @@ use std::time::{Duration, Instant};
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
-use checker::history::{Op, Outcome, ProcessId, Reply, Value};
 use serde_json::Value as Json;
+use vocabulary::{Op, Outcome, ProcessId, Reply, Value};
 
 use super::answers::{self, text_of, value_of};
 use super::fill::{Escaping, PlaceholderValues, fill};
@@ -237,9 +237,9 @@ fn short(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use checker::history::Key;
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
     use tokio::net::TcpListener;
+    use vocabulary::Key;
 
     use super::super::outcome::{Meanings, Pattern};
     use super::super::{ClientDescription, RequestTemplate, Transport};

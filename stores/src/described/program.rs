@@ -9,11 +9,11 @@ use std::os::unix::process::CommandExt;
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
-use checker::history::{Op, Outcome, ProcessId, Reply};
 use serde_json::{Value as Json, json};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::unix::pipe;
 use tokio::sync::Mutex;
+use vocabulary::{Op, Outcome, ProcessId, Reply};
 
 use super::answers::{self, text_of, unclear, value_of};
 use super::fill::PlaceholderValues;
@@ -187,7 +187,7 @@ fn meant(answer: &Json, op: &Op) -> Outcome {
 
 #[cfg(test)]
 mod tests {
-    use checker::history::{Key, Value};
+    use vocabulary::{Key, Value};
 
     use super::*;
 

@@ -3,8 +3,8 @@
 //! Invariant: what [`text`] writes, [`value`] reads as the same value. Deliberately lacks lists in a value; a store that has
 //! them tells them as JSON.
 
-use checker::history::{Key, Value};
 use serde_json::Value as Json;
+use vocabulary::{Key, Value};
 
 /// A value as the store holds it.
 pub(crate) fn text(value: &Value) -> Result<String, String> {

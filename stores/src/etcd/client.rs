@@ -7,9 +7,9 @@
 use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
-use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
 use reqwest::Method;
 use serde_json::Value as Json;
+use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
 use crate::client::{Client, Completion};
 use crate::system::{BoxFuture, NodeId};

@@ -5,8 +5,8 @@
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
-use checker::history::Value;
 use serde_json::{Value as Json, json};
+use vocabulary::Value;
 
 use crate::drivers::orders::reason;
 use crate::drivers::values::{list, value};

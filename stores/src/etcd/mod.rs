@@ -14,8 +14,8 @@ use std::process::{Command, Stdio};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use checker::params::{Param, Setting, SettingType};
 use serde_json::{Value as Json, json};
+use vocabulary::params::{Param, Setting, SettingType};
 
 use crate::client::Client;
 use crate::error::ControlError;
@@ -318,7 +318,7 @@ fn view(status: &Json, node: NodeId, names: &mut BTreeMap<u64, NodeId>) -> View 
 mod tests {
     use super::*;
     use crate::system::StartOptions;
-    use checker::params::Params;
+    use vocabulary::params::Params;
 
     fn options(settings: &[(&str, u64)]) -> SystemOptions {
         let params =

@@ -12,9 +12,9 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
 use reqwest::Method;
 use serde_json::{Value as Json, json};
+use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
 use crate::client::{Client, Completion, RequestNumber};
 use crate::system::{BoxFuture, NodeId, WriteMode};

@@ -18,8 +18,8 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use checker::params::{Param, Setting, SettingType};
 use reqwest::Method;
+use vocabulary::params::{Param, Setting, SettingType};
 
 use crate::client::Client;
 use crate::error::ControlError;

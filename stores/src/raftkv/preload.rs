@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use checker::history::{Key, Op, Outcome, ProcessId, Value};
+use vocabulary::{Key, Op, Outcome, ProcessId, Value};
 
 use super::CLIENT_PORT;
 use super::client::RaftKvClient;

@@ -17,8 +17,8 @@
 //! Deliberately absent: several lists in one transaction. Reference: Kingsbury and Alvaro, "Elle: Inferring Isolation
 //! Anomalies from Experimental Observations" (VLDB 2020), on why appends say so much.
 
-use checker::history::{Op, Outcome, ProcessId};
-use checker::params::{Params, Setting, SettingType};
+use vocabulary::params::{Params, Setting, SettingType};
+use vocabulary::{Op, Outcome, ProcessId};
 
 use super::WorkloadKind;
 use crate::draw::Draws;

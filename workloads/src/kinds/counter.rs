@@ -7,8 +7,8 @@
 //! A decrement is an `increment` by a negative number. An update that is applied twice, or not at all, shows in every later read.
 //! Updates are not unique, so a key gets few operations: the search for an order grows with the unknown ones.
 
-use checker::history::{Op, Outcome, ProcessId, Value};
-use checker::params::{Params, Setting, SettingType};
+use vocabulary::params::{Params, Setting, SettingType};
+use vocabulary::{Op, Outcome, ProcessId, Value};
 
 use super::{WorkloadKind, call};
 use crate::draw::Draws;

@@ -6,8 +6,8 @@
 //!
 //! This is the first exercise of Maelstrom. It shows that a program starts and speaks the protocol.
 
-use checker::history::{Op, Outcome, ProcessId, Value};
-use checker::params::Params;
+use vocabulary::params::Params;
+use vocabulary::{Op, Outcome, ProcessId, Value};
 
 use super::{WorkloadKind, call};
 use crate::draw::Draws;

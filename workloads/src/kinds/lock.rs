@@ -11,8 +11,8 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
-use checker::params::{Params, Setting, SettingType};
+use vocabulary::params::{Params, Setting, SettingType};
+use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
 use super::{WorkloadKind, call};
 use crate::draw::Draws;

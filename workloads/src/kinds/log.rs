@@ -9,8 +9,8 @@
 
 use std::collections::BTreeMap;
 
-use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
-use checker::params::Params;
+use vocabulary::params::Params;
+use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
 use super::{WorkloadKind, call};
 use crate::draw::Draws;

@@ -13,8 +13,8 @@ mod register;
 mod set;
 mod transactions;
 
-use checker::history::{Key, Op, Value};
-use checker::params::{Params, Setting};
+use vocabulary::params::{Params, Setting};
+use vocabulary::{Key, Op, Value};
 
 use crate::step::Workload;
 
@@ -34,7 +34,7 @@ pub struct WorkloadKind {
     pub example: &'static str,
     /// Its settings, apart from those that all workloads have (clients, rate, op-timeout).
     pub settings: &'static [Setting],
-    /// The functions of [`checker::history::Op`], by name, that it calls with these settings, final reads included.
+    /// The functions of [`vocabulary::Op`], by name, that it calls with these settings, final reads included.
     pub functions: fn(&Params) -> Vec<&'static str>,
     /// The model, by name, that its histories are judged against.
     pub model: &'static str,

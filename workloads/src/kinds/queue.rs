@@ -7,8 +7,8 @@
 //! A dequeue of an empty queue answers nil. At the end, every queue is emptied. Few brokers promise a strict order when nodes fail,
 //! so `linearizable` is checked only if the suite names it.
 
-use checker::history::{Op, Outcome, ProcessId, Reply, Value};
-use checker::params::Params;
+use vocabulary::params::Params;
+use vocabulary::{Op, Outcome, ProcessId, Reply, Value};
 
 use super::{WorkloadKind, call};
 use crate::draw::Draws;

@@ -19,8 +19,8 @@
 
 use std::collections::BTreeMap;
 
-use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
-use checker::params::{Params, Setting, SettingType};
+use vocabulary::params::{Params, Setting, SettingType};
+use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
 use super::WorkloadKind;
 use crate::draw::Draws;
@@ -183,8 +183,8 @@ impl Workload for Register {
 mod tests {
     use super::*;
     use crate::testing::{self, Call};
-    use checker::params::Param;
     use std::collections::BTreeSet;
+    use vocabulary::params::Param;
 
     fn with_mix(weights: &[(&str, u64)]) -> Params {
         let mut params = testing::defaults(&KIND);

@@ -16,8 +16,8 @@
 //!
 //! Deliberately absent: removal, which would turn the question "was it lost" into a search.
 
-use checker::history::{Op, Outcome, ProcessId};
-use checker::params::{Params, Setting, SettingType};
+use vocabulary::params::{Params, Setting, SettingType};
+use vocabulary::{Op, Outcome, ProcessId};
 
 use super::WorkloadKind;
 use crate::draw::Draws;

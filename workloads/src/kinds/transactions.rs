@@ -9,8 +9,8 @@
 
 use std::collections::BTreeMap;
 
-use checker::history::{Key, Op, Outcome, ProcessId, Value};
-use checker::params::{Params, Setting, SettingType};
+use vocabulary::params::{Params, Setting, SettingType};
+use vocabulary::{Key, Op, Outcome, ProcessId, Value};
 
 use super::{WorkloadKind, call};
 use crate::draw::Draws;

@@ -5,11 +5,11 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, PoisonError};
 use std::time::{Duration, Instant};
 
-use checker::history::{Op, Outcome, ProcessId, Reply, Value};
 use serde_json::{Value as Json, json};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;
 use tokio::sync::Mutex;
+use vocabulary::{Op, Outcome, ProcessId, Reply, Value};
 
 use super::{CLIENT_PORT, Exercise, Maelstrom};
 use crate::client::{Client, Completion};

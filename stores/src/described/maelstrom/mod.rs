@@ -15,8 +15,8 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use checker::history::{Key, Value};
 use serde::{Deserialize, Serialize};
+use vocabulary::{Key, Value};
 
 use super::{CallTemplate, ClientDescription};
 use crate::client::Client;

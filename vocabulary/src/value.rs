@@ -52,7 +52,7 @@ impl Value {
     }
 
     /// Appends the value in EDN.
-    pub(crate) fn put_edn(&self, out: &mut String) {
+    pub fn put_edn(&self, out: &mut String) {
         match self {
             Value::Nil => out.push_str("nil"),
             Value::Int(number) => {

@@ -1,10 +1,9 @@
-//! The vocabulary of calls and replies, shared by the workloads, the clients of every system, and the models.
+//! Calls and their answers. The workloads, the clients of every store and the models share them.
 
 use std::fmt;
 use std::sync::Arc;
 
-use super::Value;
-use super::value::visible;
+use crate::value::{Value, visible};
 
 /// A key of the store. Cheap to clone.
 #[derive(Clone, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -68,6 +67,22 @@ pub enum Reply {
     Mismatch(Option<Value>),
 }
 
+/// The logical process that made a call: it has at most one call open, and after an unknown outcome it is never used
+/// again (its client goes on under a new id).
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub struct ProcessId(pub u64);
+
+/// The outcome of a call that has ended.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Outcome {
+    /// It took effect, between invocation and completion, and this is what it answered.
+    Ok(Reply),
+    /// It provably had no effect; why that is provable ("connection refused", "not the leader").
+    Failed(String),
+    /// It may have taken effect, or may yet: a timeout, a cut connection, a 5xx.
+    Unknown(String),
+}
+
 impl Key {
     /// A key of this name.
     pub fn new(name: impl AsRef<str>) -> Self {
@@ -104,7 +119,7 @@ impl Op {
     }
 
     /// The same, to be renamed.
-    pub(super) fn key_mut(&mut self) -> &mut Key {
+    pub fn key_mut(&mut self) -> &mut Key {
         match self {
             Op::Read { key }
             | Op::Write { key, .. }

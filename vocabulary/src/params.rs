@@ -2,7 +2,7 @@
 //!
 //! Every registry entry of every layer lists its [`Setting`]s. The suite reader checks a file against them, `raftcheck
 //! list` and the JSON schema print them, and a plan carries the [`Params`] that were read, so that a setting has one
-//! description and nothing to keep in step with it. This module lies in the lowest crate because all layers use it.
+//! description and nothing to keep in step with it.
 
 use std::collections::BTreeMap;
 

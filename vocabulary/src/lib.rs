@@ -1,0 +1,13 @@
+//! The calls, answers, values and settings that all parts of raftcheck speak of.
+//!
+//! The `checker` exports them too. They have a crate of their own, so that the harness compiles without waiting for the checker.
+//! Invariant: nothing here judges, and nothing does IO or reads a clock.
+
+mod counted;
+mod op;
+pub mod params;
+mod value;
+
+pub use counted::counted;
+pub use op::{Key, Op, Outcome, ProcessId, Reply};
+pub use value::{Value, visible};
