@@ -17,7 +17,8 @@ pub(super) fn sketch(explanation: &Explanation) -> String {
     if sketch.columns == 0 {
         return String::new();
     }
-    let step = (900 / sketch.columns).clamp(16, 150);
+    // With the margins, this fits a window of 1,200 pixels without a scroll bar.
+    let step = (840 / sketch.columns).clamp(16, 150);
     let (width, height) = (MARGIN + sketch.columns * step + 60, sketch.rows.len() * ROW + 8);
     let mut text = format!(
         "<div class=\"scroll\"><svg class=\"sketch\" role=\"img\" aria-label=\"The operations of the counterexample as bars, a row \
