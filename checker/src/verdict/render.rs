@@ -123,7 +123,7 @@ mod tests {
         insta::assert_snapshot!(render("linearizable", &holds), @"linearizable: no violation found in 3 operations; a read of another recent value would have been noticed in at least 28 % of the cases");
         let power = Some(Power { tried: 7, refuted: 0 });
         let weak = Verdict::Holds(Coverage { examined: 3, unit: "operations".to_owned(), power });
-        assert!(render("linearizable", &weak).contains("3 might not have been noticed"));
+        assert!(render("linearizable", &weak).contains("value might not have been noticed"));
     }
 
     #[test]
