@@ -95,7 +95,9 @@ fn the_bundled_node_and_the_harness_know_nothing_of_each_other() {
 #[test]
 fn faults_know_no_clients() {
     refuse("nemesis/src", &["workloads::", "cluster::client", "stores::client"]);
-    refuse("nemesis/src", &["vocabulary::{", "vocabulary::Op", "vocabulary::Outcome", "vocabulary::Reply"]);
+    for name in ["{", "*", "Key", "Op", "Outcome", "ProcessId", "Reply", "Value", "visible"] {
+        refuse("nemesis/src", &[&format!("vocabulary::{name}")]);
+    }
 }
 
 /// A store is described by what it is started with and what it answers, so that one in a file is as good as one in code.
