@@ -7,7 +7,7 @@
 mod support;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs::{File, OpenOptions};
+use std::fs::File;
 use std::os::unix::fs::PermissionsExt;
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
@@ -113,11 +113,8 @@ fn suites(site: &Site) -> Vec<PathBuf> {
         suite("pauses-on-disk", "nodes: 3, data: disk", "30s", pauses),
     ];
     // An ordinary user may open it on some hosts and not on others.
-    let fuse = OpenOptions::new().read(true).write(true).open("/dev/fuse");
-    match fuse {
-        Ok(_) if site.user == User::Nobody => {}
-        Ok(_) => suites.push(suite("disks-and-clocks", "nodes: 3", "30s", &format!("{cuts}{kills}{disks}"))),
-        Err(error) => println!("NOT TESTED: kills while disks fail (/dev/fuse: {error})"),
+    if !support::lacks_fuse("kills while disks fail") && site.user != User::Nobody {
+        suites.push(suite("disks-and-clocks", "nodes: 3", "30s", &format!("{cuts}{kills}{disks}")));
     }
     suites
 }

@@ -302,15 +302,9 @@ fn edits_of_what_is_stored() {
     );
 }
 
-/// Whether this user may not open `/dev/fuse`, which power failures need. It says so then.
-fn lacks_fuse() -> bool {
-    let fuse = std::fs::OpenOptions::new().read(true).write(true).open("/dev/fuse");
-    fuse.inspect_err(|error| println!("NOT TESTED: power failures (/dev/fuse: {error})")).is_err()
-}
-
 #[test]
 fn power_failures() {
-    if lacks_fuse() {
+    if support::lacks_fuse("power failures") {
         return;
     }
     passes(
@@ -329,7 +323,7 @@ fn power_failures() {
 
 #[test]
 fn a_power_failure_takes_what_sockets_had_not_sent() {
-    if lacks_fuse() {
+    if support::lacks_fuse("power failures") {
         return;
     }
     passes(

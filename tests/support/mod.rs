@@ -21,6 +21,12 @@ pub mod processes;
 /// Longer than any run of these tests takes on a slow, busy machine.
 pub const DEADLINE: Duration = Duration::from_secs(90);
 
+/// Whether this user may not open `/dev/fuse`. If so, it prints that `subject` is not tested.
+pub fn lacks_fuse(subject: &str) -> bool {
+    let fuse = std::fs::OpenOptions::new().read(true).write(true).open("/dev/fuse");
+    fuse.inspect_err(|error| println!("NOT TESTED: {subject} (/dev/fuse: {error})")).is_err()
+}
+
 /// How many clusters run at once in one test file. A machine has few cores, and a cluster that gets none is slow, not
 /// wrong, but thresholds and deadlines notice.
 const CLUSTERS: usize = 2;
