@@ -1,8 +1,8 @@
 //! How the kernel wakes the node's threads: at once while the node has little work, and in turn under load.
 //!
-//! A node usually shares its cores with its peers and its clients. A woken thread normally takes the core from the sender, and then finds
-//! a single request. Under `SCHED_BATCH` the sender finishes first, so one step and one sync serve more requests (sched(7)).
-//! That policy delays timers on a busy host, so a node only uses it under load.
+//! A node usually shares its cores with its peers and its clients. A woken thread normally takes the core from the sender, and may then
+//! find a single request. Under `SCHED_BATCH` the sender finishes first, so one step and one sync can serve more requests (sched(7)).
+//! That policy may delay timers on a busy host, so a node only uses it under load.
 //!
 //! Invariant: a policy under which the user has started the node, such as `SCHED_FIFO`, stays. A refusal by the kernel only costs speed.
 
@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 /// The load is counted over at least this time.
 const WINDOW: Duration = Duration::from_millis(50);
-/// A node is under load from this many requests a second. That is ten times the rate of the bundled suites.
+/// A node is under load from this many requests a second. That is ten times the rate of most bundled suites.
 const LOADED_PER_SECOND: f64 = 4000.0;
 
 /// The way in which a thread wants to be woken.

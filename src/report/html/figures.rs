@@ -17,7 +17,7 @@ pub(super) fn sketch(explanation: &Explanation) -> String {
     if sketch.columns == 0 {
         return String::new();
     }
-    // With the margins, this fits a window of 1,200 pixels without a scroll bar.
+    // With the margins, a sketch of a few operations fits a window of 1,200 pixels.
     let step = (840 / sketch.columns).clamp(16, 150);
     let (width, height) = (MARGIN + sketch.columns * step + 60, sketch.rows.len() * ROW + 8);
     let mut text = format!(
