@@ -171,7 +171,15 @@ pub struct DataDir {
     /// The content of its file; `None` if the directory was only locked.
     deed: Option<Deed>,
     /// Holds the lock.
-    _lock: File,
+    lock: File,
+}
+
+impl Drop for DataDir {
+    fn drop(&mut self) {
+        // To close the file is not enough. If another thread is starting a program, that child has a copy of the descriptor
+        // until its `exec`, and the copy keeps the lock (flock(2)). After an error, the close still ends the lock.
+        let _ = self.lock.unlock();
+    }
 }
 
 impl DataDir {
@@ -319,7 +327,7 @@ impl DataDir {
     pub(crate) fn lock(path: &Path) -> Result<Self, DataDirError> {
         let lock = File::open(path).map_err(io("open", path))?;
         match lock.try_lock() {
-            Ok(()) => Ok(Self { path: path.into(), deed: None, _lock: lock }),
+            Ok(()) => Ok(Self { path: path.into(), deed: None, lock }),
             Err(TryLockError::WouldBlock) => Err(DataDirError::InUse(path.into())),
             Err(TryLockError::Error(source)) => Err(io("lock", path)(source)),
         }
@@ -378,6 +386,15 @@ fn io<'a>(what: &'static str, path: &'a Path) -> impl FnOnce(std::io::Error) -> 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_copy_of_the_descriptor_does_not_keep_the_lock() {
+        let dir = tempfile::tempdir().unwrap();
+        let held = DataDir::lock(dir.path()).unwrap();
+        let _as_in_a_forked_child = held.lock.try_clone().unwrap();
+        drop(held);
+        DataDir::lock(dir.path()).unwrap();
+    }
 
     #[test]
     fn a_directory_belongs_to_one_node_and_one_process() {
