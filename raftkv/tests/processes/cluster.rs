@@ -174,11 +174,14 @@ impl Cluster {
         child.wait().unwrap()
     }
 
+    pub(crate) fn process_id(&self, id: u8) -> u32 {
+        self.children[usize::from(id) - 1].as_ref().expect("the node runs").id()
+    }
+
     /// SIGSTOP: it does nothing any more, and its kernel goes on taking connections for it.
     pub(crate) fn pause(&self, id: u8) {
-        let child = self.children[usize::from(id) - 1].as_ref().expect("the node runs");
         // SAFETY: a plain system call on a child that was not waited for yet.
-        assert_eq!(unsafe { libc::kill(child.id() as i32, libc::SIGSTOP) }, 0);
+        assert_eq!(unsafe { libc::kill(self.process_id(id) as i32, libc::SIGSTOP) }, 0);
     }
 
     /// Waits until a node ends by itself.

@@ -12,6 +12,7 @@ mod members;
 mod node;
 mod reads;
 mod releases;
+mod scheduling;
 
 use raftkv::node::Args;
 
