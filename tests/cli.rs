@@ -52,6 +52,7 @@ fn every_list_has_entries_and_every_entry_a_page() {
         assert!(names("faults").iter().any(|name| name == fault), "{fault}");
     }
     typed(&["list", "faults", "partion"]).exits(USAGE).complains("did you mean `partition`?");
+    assert_eq!(typed(&["list", "stores"]).exits(0).stdout, typed(&["list", "systems"]).exits(0).stdout);
     typed(&["list", "fautls"]).exits(USAGE).complains("faults");
 }
 

@@ -135,7 +135,7 @@ pub trait ClusterControl: Send + Sync {
     /// Replaces the limits of a running node, and returns the instant from which on they hold. They end with its process.
     fn set_limits(&self, node: NodeId, limits: Limits) -> Result<Instant, ControlError> {
         let _ = limits;
-        Err(ControlError::Unsupported(format!("what {node} may use of the machine cannot be limited")))
+        Err(ControlError::Unsupported(format!("the resources of {node} cannot be limited")))
     }
 
     /// The limits of a node and what they did; none if it is down.

@@ -212,7 +212,7 @@ fn never_raised(directory: &Path) {
         let (cluster, _exits) = start(scripts(HOARDER, 1, directory)).await;
         let refused = cluster.set_limits(N1, Limits { descriptors: Some(u32::MAX), ..NONE });
         assert!(
-            matches!(&refused, Err(ControlError::WrongState(why)) if why.contains("as it is")),
+            matches!(&refused, Err(ControlError::WrongState(why)) if why.contains("may already")),
             "{refused:?}"
         );
         assert_eq!(cluster.limits(N1), LimitState::default());

@@ -45,7 +45,7 @@ impl DiskFaultChooser {
         troubles: Vec<DiskFault>,
     ) -> Result<Box<dyn Fault>, String> {
         if troubles.is_empty() {
-            return Err("the list of what is wrong with the disk is empty".to_owned());
+            return Err("the list of disk faults is empty".to_owned());
         }
         let selector = Selector::read(params, nodes)?;
         Ok(Box::new(Self { selector, limit: Limit::read(params)?, troubles }))

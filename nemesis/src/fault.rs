@@ -99,24 +99,24 @@ impl Requirements {
         let Requirements { edits, roles, disk, order, starts, returns, bad_lines, spare, programs, clocks } =
             self;
         let told = order.map(|order| match order {
-            OrderKind::Members => "a system whose members raftcheck can change",
-            OrderKind::Messages => "a system with a gate for the messages of its peers",
-            _ => "a system whose nodes can be told to do it",
+            OrderKind::Members => "a store that can change its members on request",
+            OrderKind::Messages => "a store that can hold back the messages of its peers",
+            _ => "a store that takes this order",
         });
         let needs = [
-            edits.then_some("a system whose stopped nodes raftcheck can edit"),
+            edits.then_some("a store whose files raftcheck can edit"),
             told,
-            starts.then_some("a system whose nodes can be started under rules of their own"),
-            returns.then_some("a system that takes a removed member back"),
+            starts.then_some("a store with rules that can differ between nodes"),
+            returns.then_some("a store that takes a removed member back"),
             disk.map(|disk| match disk.part {
                 DiskFaultScope::Syncs => "`/dev/fuse` or seccomp, for syncs that wait or fail",
                 DiskFaultScope::All => "`/dev/fuse`, for disks in memory",
             }),
             bad_lines.then_some("the packet switch (`network: switch`, the default)"),
-            clocks.then_some("ptrace and seccomp on x86_64, for clocks of the nodes' own"),
+            clocks.then_some("ptrace and seccomp on x86_64, to give each node its own clocks"),
             spare.map(|_| "a spare host (`spares: 1` in `system`)"),
             programs.then_some("another build of the store (`programs` in `system`)"),
-            roles.then_some("a system that tells which node leads"),
+            roles.then_some("a store that reports its leader"),
         ];
         needs.into_iter().flatten().collect()
     }
@@ -134,7 +134,7 @@ impl Requirements {
             missing.push("its nodes cannot be started under rules of their own".to_owned());
         }
         if self.returns && !capabilities.returns {
-            missing.push("a member that was removed cannot come back with what it knows".to_owned());
+            missing.push("a member that was removed cannot come back with its old data".to_owned());
         }
         if let Some(order) = self.order.filter(|order| !capabilities.orders.contains(order)) {
             missing.push(format!("its nodes cannot be told to {order}"));

@@ -23,7 +23,7 @@ impl LinkScope {
         name: "links",
         kind: SettingType::Word(&["nodes", "clients", "all"]),
         default: Some("nodes"),
-        doc: "Whether it concerns the links with the other nodes, with the clients, or all.",
+        doc: "The links of the target: to the other nodes, to the clients, or all.",
     };
 
     /// Reads the setting `links` for a cluster of this many nodes.

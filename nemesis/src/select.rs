@@ -119,7 +119,7 @@ impl Selector {
                     snapshot.healed.iter().copied().filter(|id| eligible.contains(id)).collect();
                 one_of(&free, rng).ok_or_else(|| match snapshot.healed.is_empty() {
                     true => "no fault has let a node go yet".to_owned(),
-                    false => format!("what was let go last is not free: {}", snapshot.obstacles()),
+                    false => format!("the node that was healed last is not free: {}", snapshot.obstacles()),
                 })
             }
             Selector::Majority => some(majority(snapshot.settled()), eligible, snapshot, rng),

@@ -32,7 +32,7 @@ pub const BITS: Setting = Setting {
     name: "bits",
     kind: SettingType::Count { min: 1, max: 1_000_000 },
     default: Some("1"),
-    doc: "With `flip-bits`, how many.",
+    doc: "The number of bits for `flip-bits`.",
 };
 
 /// The bounds of `for`, in nanoseconds.

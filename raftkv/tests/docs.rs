@@ -17,7 +17,7 @@ fn reference() -> String {
             // Writing to a String cannot fail.
             let _ = write!(
                 text,
-                "\n### `{group}`\n\n| rule | values | what it governs; what the others break |\n|---|---|---|\n"
+                "\n### `{group}`\n\n| rule | values | meaning | effect of the other values |\n|---|---|---|---|\n"
             );
         }
         let value = |value: &&str| match *value == rule.default {
@@ -30,7 +30,7 @@ fn reference() -> String {
         }
         let _ = writeln!(
             text,
-            "| `{}` | {} | {} Otherwise: {}. |",
+            "| `{}` | {} | {} | {} |",
             rule.name,
             values.join(", "),
             rule.governs,

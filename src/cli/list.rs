@@ -33,6 +33,8 @@ pub(super) struct Args {
 /// The topics that you can list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum Topic {
+    /// The built-in stores; you can also write `stores`
+    #[value(alias = "stores")]
     Systems,
     Workloads,
     Faults,

@@ -19,10 +19,9 @@ const HEAD: &str = "# Reference of the faults
 
 Use a fault in the `mix` of a suite, with an optional `weight`, or in a step `fault`.
 [faults.md](faults.md) explains how several faults combine.
-";
 
-/// The selectors of nodes that a system without roles cannot resolve.
-const ROLES: &str = "`target: leader`, `target: follower`";
+The targets `leader` and `follower` need a store that reports its leader.
+";
 
 /// The whole page.
 pub(super) fn faults() -> String {
@@ -49,7 +48,7 @@ fn settings(settings: &[Setting]) -> String {
     if settings.is_empty() {
         return String::new();
     }
-    let mut table = "| setting | value | default | |\n|---|---|---|---|\n".to_owned();
+    let mut table = "| setting | value | default | meaning |\n|---|---|---|---|\n".to_owned();
     for setting in settings {
         let value = form(setting.kind).replace('|', "\\|");
         let default = match setting.default {
@@ -70,15 +69,11 @@ fn needs(kind: &FaultKind) -> String {
         false => format!("{}.", always.iter().copied().collect::<Vec<_>>().join("; ")),
     };
     for setting in kind.settings {
-        if matches!(setting.kind, SettingType::Target) && !(kind.needs)(&defaults).roles {
-            let roles = nemesis::fault::Requirements { roles: true, ..Default::default() };
-            let _ = write!(text, " {ROLES}: {}.", roles.in_words().join("; "));
-        }
         for word in words(setting.kind) {
             let with = (kind.needs)(&changed(&defaults, setting.name, word)).in_words();
             let more: Vec<&str> = with.into_iter().filter(|need| !always.contains(need)).collect();
             if !more.is_empty() {
-                let _ = write!(text, " `{}: {word}`: {}.", setting.name, more.join("; "));
+                let _ = write!(text, " `{}: {word}` needs {}.", setting.name, more.join("; "));
             }
         }
     }

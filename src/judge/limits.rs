@@ -74,7 +74,7 @@ impl JudgeLimits {
             format!(": {name} leaves {} to this process", mib(bytes))
         });
         let message = format!(
-            "error: there is no more memory{limit}. A smaller --memory gives up earlier and says what was found.\n"
+            "error: there is no more memory{limit}. A smaller --memory gives up earlier, and keeps the results so far.\n"
         );
         allocator::explain(message, Exit::Inconclusive.code());
     }

@@ -75,7 +75,7 @@ fn rules() -> RuleBook {
         default_preset: "production".to_owned(),
         rules: rules
             .map(|rule| {
-                let summary = format!("{} Otherwise: {}.", rule.governs, rule.breaks);
+                let summary = format!("{} Other values: {}", rule.governs, rule.breaks);
                 RuleEntry::new(rule.name, &summary, &rule.values, &rule.default)
             })
             .collect(),

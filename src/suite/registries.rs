@@ -139,7 +139,7 @@ pub fn measures() -> Vec<MeasureEntry> {
             default: Some("count>=1"),
             ..measure(
                 "ops_ok",
-                "calls that were acknowledged, final reads not counted",
+                "The acknowledged calls, without the final reads.",
                 &[("count", Number)],
                 LessIsWorse,
             )
@@ -149,56 +149,56 @@ pub fn measures() -> Vec<MeasureEntry> {
             default: Some("count>=1"),
             ..measure(
                 "faults_installed",
-                "faults that were seen to take effect",
+                "The faults that were seen to take effect.",
                 &[("count", Number)],
                 MoreIsWorse,
             )
         },
         measure(
             "unavailability",
-            "times without any acknowledged call, while faults came and went: the longest, and those of 100 ms or more",
+            "The times without an acknowledged call during the faults: the longest one, and all of 100 ms or more.",
             &[("max", Time), ("total", Time), ("windows", Number)],
             MoreIsWorse,
         ),
         measure(
             "recovery",
-            "the time from the end of healing until calls were acknowledged again",
+            "The time from the end of healing until calls were acknowledged again.",
             &[("max", Time)],
             MoreIsWorse,
         ),
         measure(
             "latency",
-            "the time of acknowledged calls, while faults came and went",
+            "The duration of acknowledged calls during the faults.",
             &[("p50", Time), ("p99", Time), ("max", Time)],
             MoreIsWorse,
         ),
         measure(
             "throughput",
-            "acknowledged calls per second, while faults came and went",
+            "The acknowledged calls per second during the faults.",
             &[("mean", Number)],
             LessIsWorse,
         ),
         measure(
             "elections",
-            "nodes that became leader, while faults came and went",
+            "The elections that were won during the faults.",
             &[("count", Number), ("per-minute", Number)],
             MoreIsWorse,
         ),
         measure(
             "terms",
-            "terms that began, while faults came and went",
+            "The terms that began during the faults.",
             &[("count", Number), ("per-minute", Number)],
             MoreIsWorse,
         ),
         measure(
             "leader_changes",
-            "elections of another node than the one before, while faults came and went",
+            "How often another node became the leader during the faults.",
             &[("count", Number)],
             MoreIsWorse,
         ),
         measure(
             "leaderless",
-            "times in which no node led, while faults came and went; a node that was killed led until the last line of its trace",
+            "The times without a leader during the faults. A killed leader counts until the last line of its trace.",
             &[("max", Time), ("total", Time)],
             MoreIsWorse,
         ),
@@ -206,7 +206,7 @@ pub fn measures() -> Vec<MeasureEntry> {
             of_nodes: true,
             ..measure(
                 "memory",
-                "the most memory that the processes of a node held (resident set), while faults came and went; looked at every 100 ms from outside",
+                "The most resident memory of a node's processes during the faults. It is measured every 100 ms.",
                 &[("max", Bytes)],
                 MoreIsWorse,
             )

@@ -28,7 +28,7 @@ pub fn schema(vocabulary: &Vocabulary) -> Value {
     json!({
         "$schema": "https://json-schema.org/draft/2020-12/schema",
         "title": "raftcheck suite",
-        "description": "A run of raftcheck: what is tested, what clients do, what breaks, and what has to come out.",
+        "description": "A suite of raftcheck: the store, its clients, the faults and the expected verdict.",
         "anyOf": [alone, matrix::suite(&alone, vocabulary)],
     })
 }
@@ -57,7 +57,7 @@ fn suite(vocabulary: &Vocabulary) -> Value {
         "within": duration("How long a wait of a step may take that says nothing else.", Some(decode::WITHIN)),
         "op-timeout": duration("How long an operation of a step may take.", Some(decode::STEP_TIMEOUT)),
         "finish": {
-            "description": "What follows the last step.", "enum": ["heal", "as-is"], "default": "heal",
+            "description": "The action after the last step.", "enum": ["heal", "as-is"], "default": "heal",
         },
     });
     json!({
@@ -79,7 +79,7 @@ fn steps(description: &str) -> Value {
     json!({
         "description": description,
         "type": ["array", "null"],
-        "items": object("A verb and what it is done to; see docs/steps.md.", properties, &[]),
+        "items": object("A verb with its arguments; see docs/steps.md.", properties, &[]),
     })
 }
 
@@ -214,10 +214,10 @@ fn system(system: &SystemEntry) -> Value {
     properties.insert("data".to_owned(), data);
     let mut network = words(["switch", "kernel"].into_iter());
     network["description"] =
-        Value::from("What connects the nodes and the clients; `kernel` only cuts links.");
+        Value::from("The network between nodes and clients. `kernel` can only cut links.");
     network["default"] = Value::from("switch");
     properties.insert("network".to_owned(), network);
-    let speed = "How much faster than the true time the clocks of the nodes and of the run go: `10x`.";
+    let speed = "The speed of the clocks of the nodes and of the run, such as `10x`.";
     properties.insert("speed".to_owned(), json!({ "description": speed, "type": ["string", "integer"] }));
     properties.insert(
         "tcp-retry".to_owned(),
@@ -264,7 +264,7 @@ fn rules(book: &RuleBook) -> Value {
         properties.insert(rule.name.clone(), schema);
     }
     let mut preset = words(book.presets.iter().map(|(name, _)| name.as_str()));
-    preset["description"] = Value::from("The set of rules that the others are set on top of.");
+    preset["description"] = Value::from("The starting set of rules. Your other rules change it.");
     preset["default"] = Value::from(book.default_preset.as_str());
     properties.insert("preset".to_owned(), preset);
     json!({ "description": "Protocol rules.", "type": ["object", "null"], "properties": properties, "additionalProperties": false })
@@ -315,12 +315,12 @@ fn faults(vocabulary: &Vocabulary) -> Value {
     weight["description"] = Value::from("How often it is chosen, relative to the others.");
     weight["default"] = Value::from(1);
     let when =
-        json!({ "description": "The moment that it waits for once it is due.", "enum": Moment::NAMES });
+        json!({ "description": "When the fault is due, it waits for this moment.", "enum": Moment::NAMES });
     let variants = vocabulary
         .faults
         .iter()
         .flat_map(|fault| named(&fault.entry, [("weight", weight.clone()), ("when", when.clone())]));
-    let mix = json!({ "description": "What can be injected.", "type": "array", "minItems": 1, "items": any_of("A fault.", variants) });
+    let mix = json!({ "description": "The faults to draw from.", "type": "array", "minItems": 1, "items": any_of("A fault.", variants) });
     let every = json!({
         "description": "The time between two injections, and before the first.", "type": "string", "pattern": DURATION_RANGE,
     });
@@ -361,7 +361,7 @@ fn checks(vocabulary: &Vocabulary) -> Value {
     let timeout = duration("The most time that its judgement may take.", Some(decode::TIMEOUT));
     let variants =
         vocabulary.checks.iter().flat_map(|check| named(&check.entry, Some(("timeout", timeout.clone()))));
-    one_or_more("What is judged; all that fit where this is left out.", any_of("A check.", variants))
+    one_or_more("The checks. By default, you get all checks that fit.", any_of("A check.", variants))
 }
 
 fn thresholds(measures: &[MeasureEntry]) -> Value {

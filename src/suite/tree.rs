@@ -270,7 +270,7 @@ impl<'s> Builder<'s, '_> {
 
     fn alias(&mut self, anchor: usize, place: SourceSpan) -> Result<YamlNode, Stop> {
         let Some(node) = self.anchors.get(&anchor).cloned() else {
-            return Err(Box::new(Diagnostic::new(place, "this alias stands inside of what it repeats")));
+            return Err(Box::new(Diagnostic::new(place, "this alias is inside the value that it repeats")));
         };
         self.count(size(&node), &place)?;
         Ok(node)

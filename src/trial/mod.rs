@@ -182,10 +182,7 @@ impl Trial {
             return None;
         }
         if !self.system.capabilities().roles {
-            say(
-                "leader",
-                "the store file does not say how to see who leads (`leader:`), so faults cannot aim at it",
-            );
+            say("leader", "the store file has no `leader:`, so faults cannot aim at the leader");
             return None;
         }
         let begun = Instant::now();

@@ -1,5 +1,5 @@
-# A leader takes a write while it is cut off, alone or with one follower, and the others elect somebody else.
-# What must be seen where the client is answered before a majority has the write: it was acknowledged, and it is gone.
+# A leader receives a write while it is cut off, alone or with one follower. The other nodes elect a new leader.
+# What must be seen: if the client gets its answer before a majority has the write, an acknowledged write is lost.
 version: 1
 name: ack-before-commit
 question:
@@ -9,17 +9,16 @@ question:
   en: "How do writes to several replicas stay consistent and reliable: may a write be acknowledged before a majority has it?"
   answer:
     zh: "先在多数派落盘并提交，再确认。只写了本地就确认，leader 一旦失效，已确认的写就会丢。"
-    en: "First durable on a majority and committed, then acknowledged. An acknowledgement after the local write alone is lost with the leader."
+    en: "No. A write must first be durable on a majority and committed, and only then acknowledged. If the leader acknowledges after its local write alone, the write is lost when the leader fails."
   why:
     zh: |
       “先多数、后确认”使确认有意义：任何以后当选的 leader 都有这条日志。
       异步复制就是关掉这一条。等一个 follower 的确认而不要求 leader 自己落盘，同样少了一份副本，掉电时
       会丢。
     en: |
-      A majority before the answer is what gives the answer a meaning: every later leader has the
-      entry.
-      Asynchronous replication is this rule switched off. To count one follower while the leader
-      itself has not synced is one copy short in the same way, and a power failure shows it.
+      If a majority has the entry before the client gets its answer, every later leader has the entry too.
+      Asynchronous replication switches this rule off. A leader that counts one follower before its own sync
+      is also one copy short. A power failure shows that.
   sources: ["paper 5.3"]
 system:
   use: raftkv
@@ -51,7 +50,7 @@ matrix:
     rules: { ack_at: local_append }
     values: { cut: "n1 <-> n2, n3, n4, n5" }
     expect: { violates: [linearizable, lost-commits] }
-  # One follower has it, and goes with the leader.
+  # One follower has the write, and is cut off together with the leader.
   - cell: commit-with-a-follower
     rules: { ack_at: commit }
     values: { cut: "n1, n2 <-> n3, n4, n5" }

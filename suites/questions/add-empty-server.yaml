@@ -1,5 +1,6 @@
-# A member is down, and a server is added that has nothing yet and does not answer for a while.
-# What must be seen where it counts at once: three of four are needed, two are there, and nothing is written until it comes.
+# One member is down. An empty server is added, and it does not answer for a while.
+# What must be seen: if the new server counts at once, three of four nodes are needed and only two are up. Writes stop until it
+# starts.
 version: 1
 name: add-empty-server
 question:
@@ -9,17 +10,17 @@ question:
   en: "What is a learner, and what happens if an empty server is added as a voter at once?"
   answer:
     zh: "learner 复制日志，但不投票、不计入多数。直接把空节点加成投票成员，多数变大而它帮不上忙，再坏一个就停写，直到它追上。"
-    en: "A learner replicates the log, does not vote and does not count. An empty server added as a voter makes the majority larger and cannot help to reach it: with one more failure writes stop until it has caught up."
+    en: "A learner replicates the log, but does not vote or count towards a majority. An empty server added as a voter makes the majority larger, but cannot help to reach it. If one more node fails, writes stop until the new server has caught up."
   why:
     zh: |
       3 个加到 4 个，多数变成 3；新节点还空着时，旧节点再坏一个，就要等它收完全部数据。
       先作为 learner 追上（差距小于一个选举超时能补上的量）再提升。这是可用性问题，不是安全问题。
       learner 还可以用来分担允许的读。
     en: |
-      From 3 to 4 the majority becomes 3; if an old one fails while the new one is empty, writes wait
-      for all of its data.
-      It catches up as a learner until the rest fits into about an election timeout, and is promoted
-      then. This is about availability, not safety. Learners may also serve reads.
+      When you go from 3 nodes to 4, the majority becomes 3. If an old node fails while the new one is empty,
+      writes wait until the new node has received all the data.
+      So let the new node catch up as a learner. Promote it when the rest of the log can be replicated in
+      about one election timeout. This is about availability, not safety. Learners may also serve reads.
   sources: ["thesis 4.2.1"]
 system:
   use: raftkv
@@ -40,7 +41,7 @@ steps:
       - - add-member: { at: L, node: n4, expect: any }
       - - wait: config(L) = {n1, n2, n3, n4} or learners(L) = {n4}
           label: added
-        # Bounded: a second stands for the time that a large state takes.
+        # The wait is bounded. One second stands for the time needed to transfer a large state.
         - wait: elapsed(added) >= 1s
         - start: n4
           label: came
@@ -57,7 +58,7 @@ matrix:
     expect:
       stalls: { for: 800ms, after: added, until: came }
       live: { within: 1s, after: came, until: over }
-  # A learner that is promoted whatever it has is no better.
+  # It is no better to promote a learner without checking that it has caught up.
   - cell: promoted-at-once
     rules: { learners: true, promote_check: none }
     expect:

@@ -1,5 +1,6 @@
-# Two nodes of three lose their disks and come back under their old names. Can the survivor lead, and does it?
-# What must be seen: it can, and then all is restored; but the two are a majority without it, and then something is lost.
+# Two of three nodes lose their disks and come back under their old names. Can the survivor become leader, and does it?
+# What must be seen: it can, and then all data is restored. But the other two are a majority without it. If they elect a leader,
+# data is lost.
 version: 1
 name: amnesia-majority
 question:
@@ -9,7 +10,7 @@ question:
   en: "More than half of the nodes were reset and lost their data: can the remaining one win an election?"
   answer:
     zh: "可以赢，但没有什么保证它赢：失忆的节点自己就是多数派，也能选出一个空的 leader，于是丢失所有已确认的写。所以不安全。"
-    en: "It can win, but nothing makes it win: the forgetful nodes are a majority by themselves and can elect an empty leader, which loses every acknowledged write. So it is unsafe."
+    en: "It can win, but nothing guarantees that. The nodes that lost their data are a majority by themselves and can elect an empty leader. Every acknowledged write is then lost, so this is unsafe."
   why:
     zh: |
       幸存者先参选，空日志的节点会投给它，一切都恢复。幸存者被隔离或慢一步，两个空节点就选出自己的
@@ -17,12 +18,12 @@ question:
       之后比的是最后一条日志的 term（不是 currentTerm），大的赢：幸存者赢则新写丢失，空的一方赢则旧写丢失。
       正确的做法是不让失忆的节点投票，由人工用幸存者的数据重建集群。
     en: |
-      If the survivor campaigns first, the empty nodes vote for it and all is restored. If it is cut
-      off or late, they elect one of themselves and take new writes.
-      Later the log whose last entry has the larger term wins, whatever currentTerm is:
-      if it is the survivor's, the new writes are lost; if theirs, the old
-      ones.
-      Forgetful nodes must not vote. An operator rebuilds the cluster from the survivor's data.
+      If the survivor campaigns first, the empty nodes vote for it and all data is restored. If it is cut off
+      or late, the empty nodes elect one of themselves and accept new writes.
+      Later, the log whose last entry has the larger term wins, regardless of currentTerm. If the survivor's
+      log wins, the new writes are lost. If the other log wins, the old writes are lost.
+      Nodes that lost their data must not vote. An operator should rebuild the cluster from the survivor's
+      data.
   sources: ["thesis 3.8"]
 system:
   use: raftkv
@@ -39,11 +40,11 @@ procedures:
     steps:
       - kill: [n2, n3]
       - wipe: [n2, n3]
-  # Term and vote survive, the log does not.
+  # The term and the vote survive, but the log does not.
   log-lost:
     steps:
       - kill: [n2, n3]
-  # The survivor stands first.
+  # The survivor campaigns first.
   survivor-first:
     steps:
       - start: [n2, n3]
@@ -52,7 +53,7 @@ procedures:
       - put: { at: n1, key: k, value: 1, expect: ok }
       - get: { at: n1, key: x }
       - wait: log(n2) = log(n1) and log(n3) = log(n1)
-  # n2 stands first, and the survivor is cut off meanwhile.
+  # n2 campaigns first, while the survivor is cut off.
   forgetful-first:
     steps:
       - isolate: n1
@@ -67,7 +68,7 @@ procedures:
         within: 300ms
         else: []
 steps:
-  # Terms 1 and 2 pass without a leader, so that whoever forgets them can lead in them; n1 leads term 3.
+  # Terms 1 and 2 pass without a leader, so that a node that forgets them can lead in them. n1 leads term 3.
   - isolate: n1
   - campaign: n1
   - campaign: n1
@@ -83,11 +84,11 @@ matrix:
   - cell: survivor-first
     values: { loss: wiped, next: survivor-first }
     expect: safe
-  # n2 wins in a term below the survivor's. Its write is acknowledged, and removed by the survivor.
+  # n2 wins in a lower term than the survivor's. Its write is acknowledged, and then the survivor removes it.
   - cell: forgetful-first
     values: { loss: wiped, next: forgetful-first }
     expect: { violates: [lost-commits, linearizable, state-machine-safety, leader-completeness, log-matching, vote-once, election-safety] }
-  # With its term n2 wins in a larger one, and the survivor's write is removed.
+  # n2 keeps its term, so it wins in a larger one. The survivor's write is removed.
   - cell: forgetful-first-with-terms
     rules: { persist_log: false }
     values: { loss: log-lost, next: forgetful-first }

@@ -1,5 +1,6 @@
-# One node of three loses its disk and comes back under its old name; its copy had completed a majority.
-# What must be seen: with a node that lags it elects a leader without what was acknowledged, unless it is refused or has no vote.
+# One of three nodes loses its disk and comes back under its old name. Its copy of an entry was needed for a majority.
+# What must be seen: together with a lagging node, it elects a leader that lacks an acknowledged write. This does not happen if
+# the node is refused or has no vote.
 version: 1
 name: amnesia-one-of-three
 question:
@@ -9,7 +10,7 @@ question:
   en: "May a node that lost all its data come back under its old name?"
   answer:
     zh: "不能。三个节点里一个失忆就够了：它和一个落后的节点组成多数派，选出没有已提交日志的 leader。要移除它，再以新身份（先做 learner）加入。"
-    en: "No. One forgetful node of three is enough: with a node that lags it forms a majority and elects a leader without the committed entry. Remove it, and let it join under a new identity, as a learner first."
+    en: "No. It is unsafe even if only one node of three lost its data. Together with a lagging node, it forms a majority and elects a leader that lacks a committed entry. Remove the node, and let it join under a new identity, first as a learner."
   why:
     zh: |
       “半数以上节点丢数据才会出问题”是错的：已提交的日志只保证在一个多数派上，这个多数派里丢一份，就可
@@ -17,11 +18,11 @@ question:
       它也忘了投过的票和见过的 term，所以还可能在一个 term 里投两次票。
       数据目录里放一个随机编号，其他节点记住它，就能认出“同名但不是同一个”的节点。
     en: |
-      "Only the loss of more than half matters" is wrong: a committed entry is certain to be on one
-      majority only. With one copy of two lost, the other need not be in the next majority.
-      It has also forgotten its votes and terms, so it may vote twice in a term.
-      A random number in the data directory, which the others remember, tells a node of the same name
-      that is not the same.
+      It is wrong to say "only the loss of more than half matters". A committed entry is only guaranteed to be
+      on one majority. If one of its two copies is lost, the other copy might not be in the next majority.
+      The node has also forgotten its votes and terms, so it may vote twice in a term.
+      Store a random number in the data directory, and let the other nodes remember it. They can then detect a
+      different node that uses the same name.
   sources: ["thesis 3.8", "KIP-853"]
 system:
   use: raftkv
@@ -42,7 +43,7 @@ steps:
   - isolate: n1
   - heal: n2 <-> n3
   - start: { node: n2, expect: any }
-  # n3 stands several times: the first request may meet a connection that ended with the old process.
+  # n3 campaigns several times, because the first request may use a connection that ended with the old process.
   - repeat: 4
     do:
       - campaign: { node: n3, expect: any }
@@ -61,15 +62,15 @@ matrix:
   - cell: join-as-voter
     rules: { on_empty_dir: join_as_voter, node_identity: configured }
     expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety, vote-once, election-safety] }
-  # It starts, and the others see that it is not the one that made the promises: nobody listens to it.
+  # n2 starts, but the others see that it is not the node that made the promises. They ignore it.
   - cell: join-as-voter-identified
     rules: { on_empty_dir: join_as_voter, node_identity: data_dir_uuid }
     expect: { behaviour: { never: elected, node: n3, until: over } }
-  # It does not start until somebody removes it and adds a new node.
+  # n2 does not start until somebody removes it and adds a new node.
   - cell: refuse
     rules: { on_empty_dir: refuse }
     expect: { behaviour: { never: elected, node: n3, until: over } }
-  # It takes the log and has no vote.
+  # n2 receives the log and has no vote.
   - cell: rejoin-as-learner
     rules: { on_empty_dir: rejoin_as_learner, node_identity: configured }
     expect: { behaviour: { never: elected, node: n3, until: over } }

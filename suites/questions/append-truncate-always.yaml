@@ -1,5 +1,5 @@
-# A message with the first of three entries arrives at a follower once more, late; then the leader dies.
-# What must be seen where a follower ends its log where the message ends: entries that it acknowledged are gone.
+# A message with the first of three entries reaches a follower a second time, late. Then the leader crashes.
+# What must be seen: if a follower truncates its log at the end of every message, it loses entries that it has acknowledged.
 version: 1
 name: append-truncate-always
 question:
@@ -9,7 +9,7 @@ question:
   en: "Can a follower have more entries than the leader, and may it truncate whenever it receives an AppendEntries?"
   answer:
     zh: "会有。follower 只能从第一条冲突的日志处截断；没有冲突就不能截断，否则一条迟到的短消息会删掉已经确认的日志。"
-    en: "It can. A follower truncates from the first conflicting entry only. If nothing conflicts it must not, or a short message that arrives late removes entries that it has acknowledged."
+    en: "Yes, it can have more entries. But a follower may truncate only from the first conflicting entry. If nothing conflicts, it must not truncate. Otherwise a short message that arrives late removes entries that the follower has acknowledged."
   why:
     zh: |
       AppendEntries 可能重复和乱序。先发的 [a] 在 [a,b,c] 之后才到，b、c 已被计入多数；每次都截断就等
@@ -17,11 +17,12 @@ question:
       比 leader 多出来的日志若与 leader 没有冲突就留着，它们未提交，等冲突出现时再覆盖。检查的是
       prevLogIndex 处的条目，不是 follower 的最后一条。
     en: |
-      AppendEntries may be duplicated and reordered. If [a] arrives after [a,b,c], b and c have been
-      counted towards a majority already; truncating takes the acknowledgement back.
-      Entries beyond the leader's log stay as long as nothing conflicts; they are uncommitted and are
-      overwritten when a conflict shows. The check concerns the entry at prevLogIndex, not the
-      follower's last one.
+      AppendEntries messages may be duplicated and reordered. Suppose that [a] arrives after [a,b,c]. The
+      leader has already counted b and c towards a majority, so truncating them takes the acknowledgement
+      back.
+      Entries beyond the end of the leader's log stay as long as nothing conflicts. They are uncommitted, and
+      are overwritten when a conflict appears. The check looks at the entry at prevLogIndex, not at the
+      follower's last entry.
   sources: ["paper figure 2", "Students' Guide to Raft"]
 system:
   use: raftkv

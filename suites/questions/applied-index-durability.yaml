@@ -1,5 +1,5 @@
-# The state machine outlives its process, and a node dies between the change of the state and the index that counts it.
-# What must be seen: applied twice or left out where the two are not one write; nothing at all if only the commit index is lost.
+# The state machine is on disk. A node crashes after it has written only the state, or only the applied index.
+# What must be seen: an entry is applied twice or skipped, unless both are one write. A lost commit index does no harm.
 version: 1
 name: applied-index-durability
 question:
@@ -9,7 +9,7 @@ question:
   en: "What are commitIndex and lastApplied, and how durable must they be?"
   answer:
     zh: "都是每个节点自己的变量。commitIndex 丢了总是安全的；lastApplied 必须与状态机同样持久，并且和数据原子地写在一起，否则会重复应用或跳过日志。"
-    en: "Both belong to one node. To lose commitIndex is safe in the paper's Raft. lastApplied must be exactly as durable as the state machine and written atomically with it, or entries are applied twice or skipped."
+    en: "Each node has its own pair. In the paper's Raft, it is safe to lose commitIndex. lastApplied must be exactly as durable as the state machine, and written atomically with it. Otherwise entries are applied twice or skipped."
   why:
     zh: |
       状态机在内存里：重启后从快照和日志重放，什么都不用另外保存。状态机在磁盘上：记录落后于数据，崩溃
@@ -17,12 +17,12 @@ question:
       commitIndex 不是全局的，是“本节点已知”的提交位置，重启后从 leader 那里重新得知。
       例外：配置在应用时才生效的实现（如 etcd）要靠 commitIndex 知道成员，见 config-effective-when。
     en: |
-      With the state in memory it is replayed from snapshot and log, and nothing else is kept. On
-      disk, an index behind the data makes a crash apply entries again, one ahead of the data skips
-      them; either way this replica differs from the others.
-      commitIndex is not global but what this node knows, and it is learned again from the leader.
-      One exception: if configurations count when they are applied, as in etcd, commitIndex decides the
-      members. See config-effective-when.
+      A state in memory is rebuilt from the snapshot and the log, so nothing else is stored. A state on disk
+      needs the index. If the index is behind the data, entries are applied again after a crash. If it is
+      ahead, entries are skipped. In both cases, this replica differs from the others.
+      commitIndex is not global. It is only the knowledge of one node, which learns it again from the leader.
+      There is one exception. If configurations count when they are applied, as in etcd, commitIndex decides
+      the members. See config-effective-when.
   sources: ["paper figure 2", "etcd issue 13766"]
 system:
   use: raftkv
@@ -41,7 +41,7 @@ steps:
   - start: n2
   - append: { at: n1, key: list, value: 3, expect: ok }
   - wait: converged()
-  # It leads, and shows what it has.
+  # The node becomes the leader, so reads show its state.
   - campaign: n2
   - wait: role(n2) = leader@2
   - get: { at: n2, key: list }

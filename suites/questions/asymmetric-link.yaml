@@ -1,6 +1,7 @@
-# A link works in one direction only: answers do not reach the leader, or its messages do not reach the others, or one follower
-# sends and hears nothing.
-# What must be seen: a leader that hears nobody keeps its followers calm and commits nothing, unless it checks its quorum.
+# A link works in one direction only. Either replies do not reach the leader, or its messages do not reach the others, or one
+# follower can send but receives nothing.
+# What must be seen: a leader that receives nothing keeps its followers from campaigning and commits nothing, unless it checks its
+# quorum.
 version: 1
 name: asymmetric-link
 question:
@@ -10,7 +11,7 @@ question:
   en: "What do one-way cuts do (a node can send but not receive, or the other way round)?"
   answer:
     zh: "leader 发得出、收不到回复：没有 CheckQuorum 就停住，有就下台重选。leader 发不出：follower 超时，正常重选。follower 收不到但发得出：没有 PreVote 会不断干扰。"
-    en: "A leader that sends but gets no replies: stalls without CheckQuorum, is replaced with it. A leader that cannot send: followers time out and elect. A follower that can send but not receive: disturbs again and again without PreVote."
+    en: "If a leader can send but gets no replies, it stalls without CheckQuorum and is replaced with CheckQuorum. If a leader cannot send, the followers time out and elect a new one. If a follower can send but not receive, it disrupts the cluster again and again unless PreVote is on."
   why:
     zh: |
       第一种最隐蔽：follower 一直收到心跳，谁也不会参选，而 leader 什么也提交不了。
@@ -18,12 +19,12 @@ question:
       选，所以这种停住较少见，但代理、过载或卡住的接收方会造成它。
       所有情形都安全，差别只在活性。
     en: |
-      The first is the hidden one: followers get heartbeats, so nobody campaigns, and the leader
+      The first case is the hardest to notice. Followers get heartbeats, so nobody campaigns, but the leader
       commits nothing.
-      This is about messages. Where frames are lost one way below TCP, the sender gets no
-      acknowledgements and soon sends nothing: heartbeats end and the others elect. So that stall needs
-      a proxy, or a receiver that is overloaded or stuck.
-      All are safe; they differ in liveness.
+      This applies to lost messages. If frames are lost in one direction below TCP, the sender gets no
+      acknowledgements and soon sends nothing. Heartbeats then stop, and the others elect a new leader. So the
+      stall needs a proxy, or a receiver that is overloaded or stuck.
+      All these cases are safe. They differ in liveness.
   sources: ["thesis 6.2 and 9.6"]
 system:
   use: raftkv
@@ -32,7 +33,7 @@ system:
   rules: { preset: paper, election_timeout: 250ms..500ms, heartbeat_interval: 50ms }
 workload: { kind: register, clients: 4, rate: 60/s, keys: 3, mix: { write: 1 }, op-timeout: 200ms }
 procedures:
-  # Messages are lost, and not frames: without acknowledgements TCP soon carries nothing in the other direction either.
+  # Drop messages, not frames. Without acknowledgements, TCP soon carries nothing in the other direction either.
   to-leader:
     steps:
       - drop-messages: { to: L }
@@ -58,9 +59,9 @@ steps:
     label: over
 checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
 matrix:
-  # The leader's messages arrive, and no answer does.
+  # The leader's messages arrive, but no reply does.
   - cell: leader-deaf
-    # A node that is late by itself is not what is asked about.
+    # A node that is simply late is not the subject here.
     rules: { election_timeout: 800ms..1600ms }
     values: { lost: to-leader }
     expect: { stalls: { for: 1500ms, after: cut, until: over } }
@@ -68,11 +69,11 @@ matrix:
     rules: { check_quorum: on, pre_vote: full }
     values: { lost: to-leader }
     expect: { live: { within: 2s, after: cut, until: over } }
-  # Answers would arrive, and no message of the leader does.
+  # Replies would arrive, but no message of the leader does.
   - cell: leader-mute
     values: { lost: from-leader }
     expect: { live: { within: 2s, after: cut, until: over } }
-  # One follower hears nothing, and is heard.
+  # One follower receives nothing, but its own messages arrive.
   - cell: follower-deaf
     values: { lost: to-follower }
     expect: { behaviour: { occurs: follows, after: cut, until: over } }
@@ -80,7 +81,8 @@ matrix:
     rules: { pre_vote: full }
     values: { lost: to-follower }
     expect: { behaviour: { never: elected, after: cut, until: over } }
-  # The same for frames: the leader gets no acknowledgements, its heartbeats end with its connections, and the others elect.
+  # The same with frames. The leader gets no acknowledgements, so its connections and heartbeats stop. The others elect a new
+  # leader.
   - cell: leader-deaf-to-frames
     values: { lost: frames-to-leader }
     expect: { live: { within: 2s, after: cut, until: over } }

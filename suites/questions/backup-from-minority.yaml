@@ -1,26 +1,27 @@
-# The data of one node is copied while the cluster works, and later all nodes are lost. One is started from that copy, the others with nothing.
-# What must be seen: what the copied node did not have is gone, however well the restore works.
+# The data of one node is copied while the cluster runs, and later all nodes are lost. One node restarts from the copy, and the
+# others start empty.
+# What must be seen: writes that the copied node did not have are lost, however well the restore works.
 version: 1
 name: backup-from-minority
 question:
   group: P
   asked: []
   zh: "从落后的 follower 或已被取代的 leader 上做备份，会怎样？"
-  en: "What is a backup worth that was taken from a lagging follower or a deposed leader?"
+  en: "How good is a backup that was taken from a lagging follower or a deposed leader?"
   answer:
     zh: "能恢复，但比已确认的写要旧，缺少的尾部应当报告。备份接口要先像线性一致读那样确认（ReadIndex），并记下 index。"
-    en: "It can be restored but is older than what was acknowledged, and the missing tail should be reported. A backup confirms like a linearizable read (ReadIndex) first, and notes its index."
+    en: "You can restore it, but it is older than the acknowledged writes. The missing tail should be reported. A backup should first get a confirmation, as a linearizable read does (ReadIndex), and record its index."
   why:
     zh: |
       这里复制的是整个数据目录，所以日志也在其中；状态快照则只含已应用的部分。无论哪种，被取代的 leader 和
       落后的 follower 都不知道别人已经确认了什么。
       先做一次确认过的读，就知道备份至少包含到哪里；之后的写仍然不在里面，所以备份里要写下位置。
     en: |
-      The copy here is the whole data directory, so the log goes with it; a snapshot of the state holds
-      what is applied only. Either way a deposed leader and a lagging follower do not know what others
-      have acknowledged.
-      After a confirmed read it is known how much is in the backup at least. What is written later is not
-      in it, so its index belongs into it.
+      This test copies the whole data directory, so the copy includes the log. A snapshot of the state holds
+      only applied entries. In both cases, a deposed leader or a lagging follower does not know which writes
+      other nodes have acknowledged.
+      After a confirmed read, you know the minimum that the backup contains. Later writes are not in it, so
+      the backup should record its index.
   sources: ["derived from thesis 6.4"]
 system:
   use: raftkv
@@ -28,7 +29,7 @@ system:
   data: memory
   rules: { preset: paper, election_timer: manual, node_identity: configured, on_empty_dir: join_as_voter, heartbeat_interval: 20ms, read_mode: read_index }
 procedures:
-  # n3 has not heard of the second write when it is copied.
+  # n3 has not received the second write when its data is copied.
   lagging-follower:
     steps:
       - isolate: n3
@@ -38,7 +39,7 @@ procedures:
       - copy-data: { node: n3, to: backup }
       - call: lost
         with: { of: n3 }
-  # n1 leads, as it believes; a read with a confirmation would have said that it does not.
+  # n1 believes that it is the leader. A confirmed read would have shown that it is not.
   deposed-leader:
     steps:
       - isolate: n1
@@ -51,7 +52,7 @@ procedures:
       - copy-data: { node: n1, to: backup }
       - call: lost
         with: { of: n1 }
-  # The leader was confirmed after the last write, by a read.
+  # A read confirmed the leader after the last write.
   confirmed-leader:
     steps:
       - put: { at: n1, key: x, value: 2, expect: ok }
@@ -61,7 +62,7 @@ procedures:
       - copy-data: { node: n1, to: backup }
       - call: lost
         with: { of: n1 }
-  # The same, and the cluster went on: what comes after a backup is not in it.
+  # The same, but the cluster keeps running. Writes after a backup are not in it.
   confirmed-leader-and-a-later-write:
     steps:
       - get: { at: n1, key: x, expect: ok, sees: 1 }

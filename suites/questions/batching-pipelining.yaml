@@ -1,5 +1,7 @@
-# Writes over links that take 5 ms: one message with one entry at a time, or several of both. Then a message of the pipeline is lost.
-# What must be seen: with neither, a round trip for every write. A lost message does no harm unless the leader takes it as received.
+# Writes travel over links with a delay of 5 ms. The leader sends one message with one entry at a time, or several messages and
+# entries. Then one message in the pipeline is lost.
+# What must be seen: with neither batching nor pipelining, every write takes its own round trip. A lost message does no harm
+# unless the leader counts it as received.
 version: 1
 name: batching-pipelining
 question:
@@ -9,7 +11,7 @@ question:
   en: "What do batching and pipelining bring, and are they safe?"
   answer:
     zh: "批处理让多条日志共用一条消息和一次 fsync；流水线不等上一条的回应就发下一条。往返越长，收益越大。有一致性检查兜底，所以安全。"
-    en: "Batching lets entries share a message and an fsync; pipelining sends the next message before the last is answered. The longer the round trip, the more they bring. The consistency check makes them safe."
+    en: "With batching, several entries share one message and one fsync. With pipelining, the leader sends the next message before the previous one is answered. The longer the round trip, the more they help. The consistency check makes them safe."
   why:
     zh: |
       流水线里的 nextIndex 是乐观的：先假设成功往前推。消息丢失或乱序时，follower 拒绝，leader 退回
@@ -17,10 +19,10 @@ question:
       matchIndex 不能乐观，只随确认推进。要限制在途的消息数和字节数，否则慢 follower 会耗尽 leader 的
       内存。
     en: |
-      In a pipeline nextIndex is optimistic and moves on before the answer. After a loss or reordering
-      the follower refuses and the leader goes back.
-      matchIndex must not be optimistic; only acknowledgements move it. What is under way must be
-      bounded in messages and bytes, or a slow follower exhausts the leader's memory.
+      In a pipeline, nextIndex is optimistic and advances before the reply arrives. If messages are lost or
+      reordered, the follower rejects the append and the leader moves nextIndex back.
+      matchIndex must not be optimistic. Only acknowledgements advance it. You must limit both the messages
+      and the bytes in flight, or a slow follower exhausts the leader's memory.
   sources: ["thesis 10.2.2"]
 system:
   use: raftkv
@@ -32,11 +34,11 @@ procedures:
     steps:
       - wait: leader() != none
       - timers: manual
-      # 10 ms there and back, and as much on the way of each answer.
+      # A round trip takes 10 ms, and each answer spends as long on its way.
       - fault: { network: { target: all, delay: 5ms } }
         label: far
       - wait: elapsed(far) >= 3s
-  # n2 gets one entry and not the next. What n2 says of the first is heard when the second has been sent.
+  # n2 gets one entry but not the next. Its reply to the first arrives after the second has been sent.
   one-is-lost:
     steps:
       - campaign: n1
@@ -72,13 +74,13 @@ matrix:
     workload: { kind: register, clients: 24, rate: 100000/s, keys: 64, mix: { write: 1 }, op-timeout: 4s }
     values: { story: far-apart }
     expect: safe
-  # Each write has a round trip for itself.
+  # Each write takes its own round trip.
   - cell: neither
     rules: { batching: "off", pipelining: "off" }
     workload: { kind: register, clients: 24, rate: 100000/s, keys: 64, mix: { write: 1 }, op-timeout: 4s }
     values: { story: far-apart }
     expect: { degrades: { measure: throughput.mean, at-least: 3x, control: both } }
-  # Each alone does most of it: what waits goes together, or nothing waits.
+  # Either one alone gives most of the gain. Waiting writes are sent together, or no write waits.
   - cell: batching-alone
     rules: { pipelining: "off" }
     workload: { kind: register, clients: 24, rate: 100000/s, keys: 64, mix: { write: 1 }, op-timeout: 4s }
@@ -89,12 +91,12 @@ matrix:
     workload: { kind: register, clients: 24, rate: 100000/s, keys: 64, mix: { write: 1 }, op-timeout: 4s }
     values: { story: far-apart }
     expect: { degrades: { measure: throughput.mean, at-most: 3x, control: both } }
-  # Where the next entry is sent unasked, and what is acknowledged counts.
+  # The leader sends the next entry without waiting, and counts only acknowledged entries.
   - cell: one-is-lost
     rules: { election_timer: manual }
     values: { story: one-is-lost }
     expect: safe
-  # Where what was sent counts as well.
+  # The leader also counts entries that it has only sent.
   - cell: one-is-lost-and-counted
     rules: { election_timer: manual, match_from: next_index }
     values: { story: one-is-lost }

@@ -1,5 +1,5 @@
-# Lines between nodes carry four kilobytes a second, and large writes arrive together.
-# What must be seen: heartbeats wait behind them for longer than an election timeout, and followers depose a working leader.
+# The links between nodes carry four kilobytes a second, and several large writes arrive together.
+# What must be seen: heartbeats wait behind the writes for longer than an election timeout, and followers depose a working leader.
 version: 1
 name: big-value
 question:
@@ -9,18 +9,18 @@ question:
   en: "Do very large values disturb heartbeats and elections?"
   answer:
     zh: "若与心跳共用一条连接，会：大消息没发完，心跳排在后面，follower 超时，反复选举。限制条目的大小和在途的量，或让心跳走单独的通道。"
-    en: "On one connection with heartbeats, yes: they wait behind what is large, followers time out, and elections repeat. Limit entries and what is under way, or give heartbeats a channel of their own."
+    en: "Yes, if they share a connection with heartbeats. Heartbeats wait behind the large messages, followers time out, and elections repeat. Limit the size of entries and the data in flight, or give heartbeats their own channel."
   why:
     zh: |
-      始终是安全的，只是没有进展。要紧的是“在途的字节除以线路的速度”与选举超时之比，所以这里用窄的线路和一千
-      字节的条目，代替宽的线路和几十 MB 的值。
+      始终是安全的，只是没有进展。要紧的是“在途的字节除以线路的速度”与选举超时之比，所以这里用窄的线路和 650
+      字节的值，代替宽的线路和几十 MB 的值。
       收到一部分数据也可以算作 leader 还活着的证据，但要小心：只证明它在发送。
     en: |
-      It is safe all along; there is only no progress. What counts is the number of bytes under way, divided
-      by the speed of the line, against the election timeout. So a narrow line and entries of a thousand
-      bytes stand here for a wide one and tens of megabytes.
-      Data that arrives may count as a sign of a live leader, with care: it only shows that it is
-      sending.
+      The cluster stays safe the whole time, but makes no progress. Divide the bytes in flight by the speed of
+      the link. What matters is how this time compares with the election timeout. So this test uses a slow
+      link and values of 650 bytes, in place of a fast link and tens of megabytes.
+      A follower may count incoming data as a sign that the leader is alive. Be careful with this, because it
+      only shows that the leader is sending.
   sources: ["derived from paper 5.6"]
 system:
   use: raftkv
@@ -33,7 +33,7 @@ steps:
   - wait: converged()
   - fault: { network: { target: all, links: nodes, rate-kbit: 32 } }
     label: narrow
-  # The leader stands still for a moment, so that it finds all writes at once.
+  # Pause the leader for a moment, so that it receives all writes at once.
   - let: { L: leader() }
   - pause: L
     label: still
@@ -64,12 +64,12 @@ matrix:
   - cell: all-at-once
     values: { size: 650 }
     expect: { behaviour: { occurs: follows, after: narrow, until: over } }
-  # Nothing else is sent to a follower before it has answered.
+  # The leader sends nothing more to a follower until that follower has replied.
   - cell: one-at-a-time
     rules: { batching: off, pipelining: off }
     values: { size: 650 }
     expect: { behaviour: { never: follows, after: narrow, until: over } }
-  # Such entries are refused.
+  # Entries of this size are refused.
   - cell: limited
     rules: { max_entry_bytes: 512 }
     values: { size: 650 }

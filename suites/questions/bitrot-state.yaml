@@ -1,15 +1,15 @@
-# A value changes silently on n2, behind every check that it makes of itself, and n2 leads next.
-# What must be seen: only a comparison with the others finds it before it answers clients.
+# A value changes silently on n2, and none of its own checks can see that. Then n2 becomes leader.
+# What must be seen: only a comparison with the other nodes finds the damage before n2 answers clients.
 version: 1
 name: bitrot-state
 question:
   group: P
   asked: []
   zh: "一个副本的状态悄悄变了，能在它当上 leader 之前发现吗？"
-  en: "Is a replica whose state has silently changed found before it leads?"
+  en: "If a replica's state has silently changed, is that found before it leads?"
   answer:
     zh: "只有定期比较各副本在同一 index 上的状态哈希才能发现；否则它当上 leader 后就会回答错误的值。"
-    en: "Only by comparing hashes of the states at the same index from time to time; otherwise it answers wrong values once it leads."
+    en: "Only if the replicas periodically compare hashes of their states at the same index. Otherwise the damaged replica returns wrong values once it becomes leader."
   why:
     zh: |
       Raft 保证的是日志相同。日志之后的错误（内存或磁盘翻位、应用的缺陷）它看不到，选举也只比较日志。
@@ -17,17 +17,18 @@ question:
       etcd 只有启动时的检查是这样。它的定期检查会发出 CORRUPT 告警：告警解除之前，所有成员都拒绝写；
       读照常回答，损坏的成员也回答。
     en: |
-      Raft keeps logs equal. What goes wrong behind the log (flipped bits, defects in applying) it
-      does not see, and elections compare logs only.
-      Where hashes differ, the node in the minority should stop and be rebuilt.
-      Only etcd's check at start works like this. Its periodic check raises a CORRUPT alarm. Every member
-      then refuses writes until you disarm the alarm. All members still answer reads, the damaged one too.
+      Raft keeps the logs equal. It does not see errors that happen after the log, such as flipped bits or
+      bugs in applying entries. Elections also compare only logs.
+      If the hashes differ, the node in the minority should stop and be rebuilt.
+      In etcd, only the check at startup works like this. The periodic check raises a CORRUPT alarm. Every
+      member then refuses writes until you disarm the alarm. All members still answer reads, including the
+      damaged one.
   sources: ["etcd issues 13766 and 14139"]
 system:
   use: raftkv
   nodes: 3
   data: memory
-  # Without checksums the log stands for anything that may go wrong behind it: memory, a state on disk, a defect in applying.
+  # A log without checksums stands for any damage after the log: in memory, in a state on disk, or from a bug in applying.
   rules: { preset: paper, election_timer: manual, noop_on_election: false, wal_checksum: false }
 steps:
   - campaign: n1
@@ -36,14 +37,14 @@ steps:
   - wait: applied(n2) = 1 and applied(n3) = 1
   - kill: n2
   - corrupt-record: { node: n2, index: 1 }
-  # It may be found out, and stop, before it has answered.
+  # The damage may be detected, and n2 may stop, before it has answered.
   - start: { node: n2, expect: any }
   - wait: events(n2, boot) = 2
   - put: { at: n1, key: y, value: 1, expect: ok }
   - wait: applied(n2) = 2
     else:
       - wait: exited(n2)
-  # Longer than twice the time from one comparison to the next.
+  # Wait for more than twice the interval between comparisons.
   - wait: exited(n2)
     within: 1500ms
     then:

@@ -1,4 +1,4 @@
-# One node lies. Messages have a MAC and commands a hash chain, unless a cell switches that off.
+# One node lies. Messages have a MAC and commands have a hash chain, unless a cell switches that off.
 # What must be seen: each lie of a member harms a client. The defences stop only an outsider and a flipped bit.
 version: 1
 name: byzantine-minority
@@ -8,12 +8,14 @@ question:
   en: "What can one lying node do to Raft?"
   zh: "一个说谎（拜占庭）的节点能对 Raft 做什么？"
   answer:
-    en: "It can break every guarantee: two votes give two leaders, and a false acknowledgement loses a committed write. Authentication stops outsiders, but only a BFT protocol with 3f+1 nodes stops a lying member."
+    en: "It can break every guarantee. A double vote gives two leaders, and a false acknowledgement loses a committed write. Authentication stops outsiders, but only a BFT protocol with 3f+1 nodes stops a lying member."
     zh: "它能破坏所有保证：投两票会产生两个 leader，虚假的确认会丢掉已提交的写。认证只能挡住外人；要挡住说谎的成员，得用 3f+1 个节点的 BFT 协议。"
   why:
     en: |
-      Two majorities of three nodes may share only the liar. With four nodes they also share an honest one, which stops a double vote.
-      A fourth node does not stop a forged entry, because Raft never asks a leader for a proof. BFT protocols do.
+      With three nodes, two majorities may share only the liar. With four nodes, they also share an honest
+      node, which stops a double vote.
+      A fourth node does not stop a forged entry, because Raft never asks a leader for a proof. BFT protocols
+      do.
     zh: |
       三个节点时，两个多数派的交集可能只有说谎者。四个节点时交集里还有一个诚实节点，所以重复投票不再奏效。
       但第四个节点挡不住伪造的日志，因为 Raft 从不要求 leader 出示证明；BFT 协议才会。
@@ -24,7 +26,7 @@ procedures:
     takes: [node]
     steps:
       - restart: { node: node, rules: "${{ liar }}" }
-  # n1 and n2 cannot hear each other, and both ask for term 1.
+  # n1 and n2 cannot reach each other, and both campaign for term 1.
   two-candidates:
     steps:
       - cut: n1 <-> n2
@@ -59,7 +61,7 @@ procedures:
       - elect: n2
       - put: { at: n2, key: x, value: 2, expect: ok }
       - get: { at: n1, key: x }
-  # The forger speaks as soon as it starts.
+  # The forger sends messages as soon as it starts.
   forgery:
     steps:
       - call: write

@@ -1,5 +1,6 @@
-# A compare-and-set is replicated, and its client is not told how it ended.
-# What must be seen: taken as open, it explains whatever is read later; told as failed although it takes effect, it makes the history wrong.
+# A compare-and-set is replicated, and its client is not told the outcome.
+# What must be seen: if the operation is treated as open, it explains any later read. If it is reported as failed but takes
+# effect, the history is wrong.
 version: 1
 name: cas-unknown
 question:
@@ -9,15 +10,16 @@ question:
   en: "How must a checker treat a CAS or a lock whose outcome is unknown?"
   answer:
     zh: "当作可能在之后任何时刻生效，一直开放到历史结束；也可能从未生效。丢掉它会误报错误，当它失败或当它成功都不对。"
-    en: "As an operation that may take effect at any later time, open to the end of the history, or never. To drop it gives false alarms; to take it as failed or as done is wrong too."
+    en: "Treat it as open until the end of the history. It may take effect at any later time, or never. If you drop it, you get false alarms. It is also wrong to treat it as failed or as successful."
   why:
     zh: |
       例如超时的 CAS(1→2) 之后有人读到 2：若把它当作没有发生，这次读就成了“凭空出现的值”。
       开放的操作会使检查变慢，所以同一个客户端在未知之后要换一个新的编号继续。
     en: |
-      Example: after a CAS from 1 to 2 timed out somebody reads 2. If it is taken as not having
-      happened, the read shows a value out of nowhere.
-      Open operations make checking slow; after one, the client goes on under a new process id.
+      For example, a CAS from 1 to 2 times out, and then a client reads 2. If the checker assumes that the CAS
+      did not happen, the read shows a value that nobody wrote.
+      Open operations make checking slow. After an open operation, the client continues under a new process
+      id.
   sources: ["Herlihy and Wing 1990", "Jepsen"]
 system:
   use: raftkv
@@ -26,7 +28,7 @@ system:
   rules: { preset: paper, election_timer: manual, noop_on_election: false, heartbeat_interval: 20ms, read_index_requires_current_term_commit: true }
 op-timeout: 3s
 procedures:
-  # n2 has the entry and leads next, so it takes effect, after n1 has answered.
+  # n2 has the entry and becomes the next leader. So the CAS takes effect after n1 has answered.
   takes-effect-later:
     steps:
       - hold-messages: { type: append-reply, to: n1 }
@@ -39,7 +41,7 @@ procedures:
       - put: { at: n2, key: y, value: 1, expect: ok }
       - get: { at: n2, key: x, expect: ok, sees: 2 }
       - release-messages: replies
-  # Nobody else has the entry, and it is removed.
+  # No other node has the entry, and it is removed.
   never-takes-effect:
     steps:
       - isolate: n1
@@ -52,7 +54,7 @@ procedures:
       - wait: role(n1) = follower@2
       - wait: not pending(w)
       - get: { at: n2, key: x, expect: ok, sees: 1 }
-  # It stays open until another value came and went: only then does it take effect.
+  # The CAS stays open until another value has come and gone. Only then does it take effect.
   takes-effect-at-the-end:
     steps:
       - cut: n1 <-> n2, n3
@@ -86,12 +88,12 @@ matrix:
     rules: { timeout_reply: unknown }
     values: { story: takes-effect-at-the-end }
     expect: safe
-  # The read of 2 shows a value out of nowhere.
+  # The read of 2 shows a value that nobody wrote.
   - cell: failed-and-takes-effect-later
     rules: { timeout_reply: failed }
     values: { story: takes-effect-later }
     expect: { violates: [linearizable] }
-  # Here the lie does no harm: it is luck.
+  # Here the wrong answer does no harm, but only by luck.
   - cell: failed-and-never-takes-effect
     rules: { timeout_reply: failed }
     values: { story: never-takes-effect }

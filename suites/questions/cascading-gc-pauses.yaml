@@ -1,5 +1,6 @@
-# Nodes stand still for a while, one behind the other and several at a time, as collectors of garbage make them do.
-# What must be seen: it is safe under any rules; leaders change as often as pauses are longer than the patience of the others.
+# Nodes pause for a while, one after another and several at a time, as they do during garbage collection.
+# What must be seen: this is safe under any rules. The leader changes whenever it pauses for longer than the other nodes'
+# election timeout.
 version: 1
 name: cascading-gc-pauses
 question:
@@ -9,15 +10,15 @@ question:
   en: "What do random pauses of about an election timeout on all nodes do?"
   answer:
     zh: "始终安全，但会频繁换 leader、延迟变差。PreVote 加 CheckQuorum 能限制次数，选举超时应明显大于常见的停顿。"
-    en: "It stays safe, but leaders change often and latency suffers. PreVote with CheckQuorum limits it, and the election timeout should be clearly longer than usual pauses."
+    en: "The cluster stays safe, but the leader changes often and latency suffers. PreVote with CheckQuorum limits the leader changes. The election timeout should be clearly longer than the usual pauses."
   why:
     zh: |
       停顿的 leader 被换掉；停顿的 follower 醒来先超时，没有 PreVote 就会干扰现任。
       加大超时减少误判，代价是真正失效时恢复得慢。
     en: |
-      A paused leader is replaced; a paused follower wakes up timed out and, without PreVote, disturbs
-      the present leader.
-      Longer timeouts avoid false alarms and make real failovers slower.
+      A paused leader is replaced. A paused follower finds its timeout expired when it resumes. Without
+      PreVote, it then disrupts the current leader.
+      Longer timeouts avoid false alarms, but make real failovers slower.
   sources: ["paper 5.6", "thesis 9.6"]
 system:
   use: raftkv
@@ -34,7 +35,7 @@ faults:
 quiesce: 5s
 checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
 matrix:
-  # The patience of the others is longer than any pause.
+  # The election timeout is longer than any pause.
   - cell: patient
     rules: { election_timeout: 3s..6s, heartbeat_interval: 50ms }
     expect: safe

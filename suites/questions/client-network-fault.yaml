@@ -1,5 +1,6 @@
-# A client's answer does not come: its leader was deposed while it worked, or the node that carried its request repeats it.
-# What must be seen: "failed" for what has no known end is a lie, and another number for a repetition makes it another command.
+# A client gets no answer. Its leader was deposed during the request, or the node that forwarded the request retries it.
+# What must be seen: it is wrong to report "failed" when the outcome is unknown. A retry with a new sequence number is a different
+# command.
 version: 1
 name: client-network-fault
 question:
@@ -9,16 +10,16 @@ question:
   en: "What if the client's network fails in the middle of a request?"
   answer:
     zh: "结果是未知：可能没到，可能已生效，也可能以后生效。用同一个序号向任何节点重试；不能报告为失败，也不能换新序号重试。"
-    en: "The outcome is unknown: it may not have arrived, have taken effect, or do so later. Repeat it with the same number at any node; neither report it as failed nor repeat it under a new number."
+    en: "The outcome is unknown. The request may never have arrived, may have taken effect, or may take effect later. Retry it at any node with the same sequence number. Do not report it as failed, and do not retry it with a new number."
   why:
     zh: |
       报告失败的写后来生效了，就是错误的结果；换序号重试，则可能执行两次。
       leader 的提示在 term 变化后要丢弃，否则两个节点可能互相指向对方，客户端来回跳。
     en: |
-      A write that was reported as failed and takes effect is a wrong answer; under a new number it
-      may be executed twice.
-      Hints about the leader are dropped when the term changes, or two nodes send the client to each
-      other for ever.
+      If a write is reported as failed and then takes effect, the answer was wrong. If you retry it with a new
+      sequence number, it may be executed twice.
+      Drop hints about the leader when the term changes. Otherwise two nodes can redirect the client to each
+      other forever.
   sources: ["thesis 6.2 and 6.3"]
 system:
   use: raftkv
@@ -27,7 +28,7 @@ system:
   rules: { preset: paper, election_timer: manual, noop_on_election: false, heartbeat_interval: 20ms }
 op-timeout: 3s
 procedures:
-  # n2 has the entry, its answer does not reach n1, and n2 leads next: the write takes effect after n1 has answered.
+  # n2 has the entry, but its reply does not reach n1. n2 leads next, so the write takes effect after n1 has answered.
   deposed-meanwhile:
     steps:
       - hold-messages: { type: append-reply, to: n1 }
@@ -40,7 +41,7 @@ procedures:
       - put: { at: n2, key: y, value: 1, expect: ok }
       - get: { at: n2, key: x, expect: ok, sees: 2 }
       - release-messages: replies
-  # The client moves on to another node and repeats its command there under the same number.
+  # The client moves to another node and retries its command there with the same sequence number.
   repeats-elsewhere:
     steps:
       - hold-messages: { type: append-reply, to: n1 }
@@ -53,7 +54,7 @@ procedures:
       - retry: { op: w, at: n2, expect: ok }
       - get: { at: n2, key: list, expect: ok }
       - release-messages: replies
-  # n3 carries the command to the leader, which dies before it answers; n3 repeats it at the next one.
+  # n3 forwards the command to the leader, which crashes before it answers. n3 retries at the next leader.
   carried-twice:
     steps:
       - crash-at: { node: n1, point: after_apply_before_reply }

@@ -1,6 +1,7 @@
-# Clocks of nodes are set forward or back by an hour: the time of day, which timers do not follow, or the clock that they do follow.
-# What must be seen: the first does nothing; the second is what timers on the time of day would meet: elections for nothing, or
-# none when one is needed. A lease on the time of day lasts as long as somebody sets it back.
+# The clocks of nodes are set forward or back by an hour. This affects either the wall clock, which timers do not use, or the
+# clock that they do use.
+# What must be seen: the first change has no effect. The second shows what would happen to timers on the wall clock: needless
+# elections, or no election when one is needed. A lease on the wall clock is extended by as much as the clock is set back.
 version: 1
 name: clock-jump-forward-back
 question:
@@ -10,15 +11,15 @@ question:
   en: "What if a node's clock jumps an hour forward or back?"
   answer:
     zh: "计时器用单调时钟就毫无影响。用墙上时钟：往前跳引起多余的选举，往后跳让失效检测停住，基于它的租约还会让客户端读到旧值。"
-    en: "With timers on a monotonic clock, nothing. With the wall clock a jump forward starts needless elections, a jump back stops failure detection, and leases based on it give stale reads."
+    en: "Nothing happens if the timers use a monotonic clock. If they use the wall clock, a jump forward starts needless elections, and a jump back stops failure detection. Leases based on the wall clock give stale reads."
   why:
     zh: |
       Raft 的安全不依赖时钟，唯一的例外是 lease 读。
       单调时钟不受对时影响，但挂起时可能停走，租约应当用挂起时也走的那种。
     en: |
-      Raft's safety depends on no clock, with lease reads as the one exception.
-      A monotonic clock is not set, but may stand still during suspension; leases need one that counts
-      it.
+      Raft's safety does not depend on any clock. Lease reads are the one exception.
+      A monotonic clock is never set, but it may stop while the machine is suspended. Leases need a clock that
+      counts suspended time too.
   sources: ["thesis 6.4.1"]
 system:
   use: raftkv
@@ -26,12 +27,12 @@ system:
   data: memory
   rules: { preset: paper, election_timer: manual, election_timeout: 400ms..800ms, heartbeat_interval: 40ms }
 procedures:
-  # n1 is heard all the time.
+  # The messages of n1 arrive the whole time.
   alive:
     steps:
       - wait: elapsed(jump) >= 1500ms
       - put: { key: x, value: 2, expect: ok }
-  # A heartbeat that comes before the timer is looked at hides a jump. Five times an hour do not stay hidden.
+  # A heartbeat that arrives before the timer is checked hides a jump. So the jump is repeated until it shows.
   again:
     steps:
       - heal: second
@@ -44,13 +45,13 @@ procedures:
             within: 60ms
             else: []
           - heal: more
-  # Somebody else is needed.
+  # A new leader is needed.
   dead:
     steps:
       - kill: n1
         label: killed
       - wait: elapsed(killed) >= 2s
-  # n1 is replaced and does not hear of it.
+  # n1 is replaced and does not know it.
   lease:
     steps:
       - isolate: n1
@@ -86,7 +87,8 @@ matrix:
   - cell: day-back-and-a-failure
     values: { change: back, clocks: wall, then: dead }
     expect: { behaviour: { occurs: elected, after: killed, until: over } }
-  # The clock of the timers, as if they went by the time of day. It cannot go back; set back by an hour is as good as standing still.
+  # Change the timers' clock, as if they used the wall clock. It cannot go back, but freezing it has the same effect as setting it
+  # back by an hour.
   - cell: timers-forward
     values: { change: forward, clocks: monotonic, then: again }
     expect: { behaviour: { occurs: campaigns, after: ready, until: over } }

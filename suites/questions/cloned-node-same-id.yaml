@@ -1,7 +1,7 @@
-# The machine of n3 is cloned: two processes take themselves for n3, one at its address and one on another host, from which it
-# can speak to the others.
-# What must be seen: known by its name alone, both speak as n3, and a vote that one of them was given elects the other one; known
-# by its directory and the count of its starts, the second is not listened to.
+# The machine of n3 is cloned, so two processes believe that they are n3. One is at the address of n3. The other is on another
+# host, from which it can send to the other nodes.
+# What must be seen: if nodes are identified by name alone, both act as n3, and a vote for one elects the other. If they are
+# identified by their directory and its number of starts, the second process is ignored.
 version: 1
 name: cloned-node-same-id
 question:
@@ -11,7 +11,7 @@ question:
   en: "A machine was cloned, and two processes run under one node id: what happens?"
   answer:
     zh: "不安全：两个进程以同一个名字要票、投票、确认，给一个的票会让另一个当选，已提交的数据可能丢失。节点要按数据目录的编号和启动次数识别，后来的那个要被拒绝。"
-    en: "It is unsafe: both ask for votes, vote and acknowledge under one name, and a vote for one elects the other, which may lack what was committed. Nodes have to be known by the number of their data directory and the count of its starts, and the second one is refused."
+    en: "It is unsafe. Both processes request votes, vote and acknowledge under one name. A vote for one can elect the other, which may lack committed entries. Identify each node by the id of its data directory and that directory's number of starts, and refuse the second process."
   why:
     zh: |
       Raft 的每一条承诺（选票、确认）都属于“一个有记忆的节点”；克隆之后记忆分成两份，名字却只有一个。
@@ -19,11 +19,13 @@ question:
       同一台机器上用同一个数据目录启动两次，文件锁就能挡住；克隆有自己的目录，锁挡不住。
       没有 PreVote 时，听不到心跳的那一份还会不断参选，干扰整个集群。
     en: |
-      Every promise of Raft, votes and acknowledgements, is made by one node with one memory. A clone
-      splits the memory and keeps the name.
-      Voters look at the log of the copy that asks, and the copy that hears the answer is elected.
-      A lock on the files stops a second start in the same directory; a clone has a directory of its own.
-      Without PreVote the copy that hears no heartbeats stands for election again and again as well.
+      Raft assumes that every promise (a vote or an acknowledgement) comes from one node with one memory. After
+      cloning, there are two memories under one name.
+      Voters check the log of the copy that requests the vote. But the copy that receives the reply is
+      elected.
+      A file lock stops a second start in the same directory. It does not stop a clone, which has its own
+      directory.
+      Without PreVote, the copy that receives no heartbeats also starts elections again and again.
   sources: ["KIP-853", "derived from thesis 3.8"]
 system:
   use: raftkv
@@ -32,7 +34,7 @@ system:
   data: memory
   rules: { preset: paper, election_timer: manual, noop_on_election: false, heartbeat_interval: 20ms }
 procedures:
-  # The clone is of yesterday and has taken over the address of n3. The live one speaks from another host.
+  # The clone has yesterday's data and has taken over the address of n3. The original sends from another host.
   older-clone-answers:
     steps:
       - kill: n3
@@ -44,11 +46,11 @@ procedures:
       - copy-data: { node: n3, to: today }
       - restore-data: { node: n4, from: today, of: n3 }
       - restore-data: { node: n3, from: yesterday }
-      # The clone has been started as often as the live one by now, and is heard before it.
+      # By now the clone has been started as often as the original, and the others hear from the clone first.
       - start: n3
       - restart: n3
       - assert: log(n3) = [1] and log(n2) = [1, 1]
-      # It stands for election, and n2 finds its log too old.
+      # The clone campaigns, and n2 finds its log too old.
       - repeat: 10
         until: term(n2) = term(n3)
         do:
@@ -58,8 +60,8 @@ procedures:
             else: []
       - assert: term(n2) >= 2 and role(n3) = candidate
       - let: { t: term(n3) }
-      # It hesitates, and the other stands for the same term; n2 has nothing that the other has not. What n2 answers goes to the
-      # address of n3.
+      # The clone pauses, and the original campaigns in the same term. The original has every entry that n2 has. The reply of n2
+      # goes to the address of n3.
       - pause: n3
       - start-twin: { node: n4, of: n3 }
         label: both
@@ -80,7 +82,8 @@ procedures:
           - get: { at: n3, key: x }
         else:
           - assert: role(n3) = candidate@t and voted_for(n2) = t/none
-  # Both have the same. The clone hears no leader, since the others answer at the address of n3, and stands for one term after the other.
+  # Both have the same data. The clone hears from no leader, because the others reply to the address of n3. So it campaigns in one
+  # term after another.
   beside:
     steps:
       - kill: n3
@@ -102,7 +105,8 @@ procedures:
         then:
           - put: { at: n1, key: x, value: 2, expect: ok }
         else:
-          # It has deposed n1, which is elected again, with the vote of the one at the address. The clone has not voted in that term.
+          # The clone has deposed n1. n1 is elected again, with the vote of the process at n3's address. The clone has not voted
+          # in that term.
           - cut: n1 <-> n2
           - pause: n4
           - elect: n1
@@ -112,7 +116,7 @@ procedures:
             until: term(n4) >= t
             do:
               - campaign: n4
-  # Both in one directory.
+  # Both processes use the same directory.
   same-directory:
     steps:
       - start: n4
@@ -146,7 +150,7 @@ matrix:
     rules: { node_identity: data_dir_uuid }
     values: { story: beside }
     expect: { behaviour: { never: elected, after: both } }
-  # A lock on the directory ends the second process before it speaks.
+  # A lock on the directory stops the second process before it sends anything.
   - cell: in-the-same-directory
     rules: { node_identity: configured }
     values: { story: same-directory }

@@ -1,5 +1,5 @@
-# Three nodes and five under the same load: with distant members, and with two that are gone.
-# What must be seen: more nodes tolerate more failures, and every write waits for more of them, here for a distant one.
+# Clusters of three and five nodes run under the same load, once with distant members and once with two members down.
+# What must be seen: more nodes tolerate more failures, but every write waits for more nodes. Here it waits for a distant one.
 version: 1
 name: cluster-size-cost
 question:
@@ -9,15 +9,15 @@ question:
   en: "How many nodes should a cluster have?"
   answer:
     zh: "多数情况 3 或 5 个。每多两个节点多容忍一个失效，但 leader 的发送量线性增加，写要等更多的确认；更多的副本可以做成 learner。"
-    en: "Mostly 3 or 5. Two more nodes bear one more failure, but the leader sends proportionally more and a write waits for more acknowledgements; further copies can be learners."
+    en: "Usually 3 or 5. Every two extra nodes tolerate one more failure. But the leader sends proportionally more data, and a write waits for more acknowledgements. Further replicas can be learners."
   why:
     zh: |
       5 个的好处是：一个在维护时，还能再坏一个。
       增加节点不会提高写吞吐，所有写都经过每个节点；要扩展写，得分成多个 Raft 组。
     en: |
-      With five, one may be under maintenance and another may fail.
-      More nodes do not raise write throughput, since every write goes through every node; to scale
-      writes, use several Raft groups.
+      With five nodes, one can fail while another is down for maintenance.
+      More nodes do not raise write throughput, because every write goes through every node. To scale writes,
+      use several Raft groups.
   sources: ["thesis 10", "paper 2"]
 system:
   use: raftkv
@@ -26,7 +26,7 @@ system:
   rules: { preset: production, election_timeout: 500ms..1000ms, heartbeat_interval: 50ms }
 workload: { kind: register, clients: 16, rate: 100000/s, keys: 64, mix: { write: 1 }, op-timeout: 1s }
 procedures:
-  # n1 and n2 are near one another, and all others are 20 ms away.
+  # n1 and n2 are close to each other, and all other nodes are 20 ms away.
   one-is-far:
     steps:
       - call: n1-leads
@@ -71,7 +71,7 @@ matrix:
   - cell: one-of-three-far
     values: { story: one-is-far }
     expect: safe
-  # The majority has three members, and one of them is far.
+  # A majority needs three members, and one of them is far away.
   - cell: three-of-five-far
     nodes: 5
     values: { story: three-are-far }

@@ -1,5 +1,6 @@
-# Half of the nodes, or fewer than half, pass for a majority.
-# What must be seen: every commit by so few is found from the acknowledgements, also where nothing is lost; and two halves decide side by side.
+# Half of the nodes, or fewer, are counted as a majority.
+# What must be seen: the acknowledgements reveal every commit by so few nodes, even if nothing is lost. Also, two halves make
+# decisions independently.
 version: 1
 name: commit-quorum-arithmetic
 question:
@@ -9,16 +10,16 @@ question:
   en: "What if a majority is computed as floor(n/2), or the median is taken of an unsorted list?"
   answer:
     zh: "不安全：副本不到多数就当作已提交。即使没有丢数据，也要能从确认记录里查出“提交时没有多数”。"
-    en: "Unsafe: entries pass for committed without a majority. It has to be found from the record of acknowledgements even where nothing was lost."
+    en: "It is unsafe, because entries count as committed without a majority. A checker has to detect this from the recorded acknowledgements, even if nothing was lost."
   why:
     zh: |
       多数是 ⌊n/2⌋+1。n 为偶数时，n/2 个节点的两组可以不相交。
       这类错误在正常运行时看不出来，只有在恰好的时刻失效才丢数据，所以检查提交条件本身比等待丢失更可
       靠。
     en: |
-      A majority is floor(n/2)+1; for an even n, two groups of n/2 need not meet.
-      In normal operation such an error is invisible and data is lost only by a failure at the right
-      moment, so checking the condition of commits is surer than waiting for a loss.
+      A majority is floor(n/2)+1. If n is even, two groups of n/2 nodes might not overlap.
+      Such a bug is invisible in normal operation. Data is lost only if a failure comes at just the right
+      moment. So it is more reliable to check the commit condition than to wait for a loss.
   sources: ["paper 5.3", "openraft issue 1802"]
 system:
   use: raftkv
@@ -41,10 +42,10 @@ procedures:
       - wait: acked(w)
         within: 500ms
         then:
-          # The others get it in a later term: what they say then is no word on the commit of this one.
+          # The others get the entry in a later term. Their replies then say nothing about the commit in this term.
           - campaign: n2
           - wait: role(n2) = leader@2
-          # Not the links to n1: its kernel still has the entry of its term.
+          # Do not heal the links to n1. Its kernel still holds the entry of its term.
           - for-each: { F: "${{ late }}" }
             do:
               - heal: n2 <-> F
@@ -57,7 +58,7 @@ procedures:
           - heal: all
           - wait: acked(w)
           - get: { at: n1, key: x, expect: ok, sees: 2 }
-  # Each half elects a leader and acknowledges.
+  # Each half elects a leader and acknowledges writes.
   two-halves:
     steps:
       - partition: [[n1, n2], [n3, n4]]

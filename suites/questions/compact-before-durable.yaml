@@ -1,5 +1,5 @@
-# A snapshot is whole and not yet durable when its node dies, or all nodes do. Writes go on meanwhile.
-# What must be seen where the log has gone already: there is neither a log nor a snapshot, and what was promised is nowhere.
+# A snapshot is complete but not yet durable when its node crashes, or when all nodes crash. Writes continue meanwhile.
+# What must be seen: if the log was already discarded, there is neither a log nor a snapshot, and acknowledged entries are lost.
 version: 1
 name: compact-before-durable
 question:
@@ -9,17 +9,18 @@ question:
   en: "When may the log before a snapshot be discarded?"
   answer:
     zh: "快照落盘之后。先删日志后存快照，崩溃后两样都没有，节点就成了失忆的节点，已确认的日志可能丢失。"
-    en: "When the snapshot is durable. If the log goes first, a crash leaves neither, the node has forgotten what it acknowledged, and committed entries may be lost."
+    en: "Discard it once the snapshot is durable. If you discard the log first, a crash leaves neither the log nor the snapshot. The node has then forgotten entries that it acknowledged, and committed entries may be lost."
   why:
     zh: |
       一个节点这样失忆，与丢了磁盘一样危险；全部节点一起掉电，数据就没有了。
       删除之后，还要用到旧位置的代码（例如 leader 取前一条的 term）必须改用快照里的 index 和 term，或
       改发快照，不能越界。
     en: |
-      One node in this state is as dangerous as one that lost its disk; if all lose power at once the
+      A node in this state is as dangerous as a node that lost its disk. If all nodes lose power at once, the
       data is gone.
-      Code that still needs an old position (the leader, for the term of the entry before) must use
-      the snapshot's index and term or send a snapshot, never read out of range.
+      Some code still needs an old log position. For example, the leader needs the term of the previous
+      entry. Such code must use the snapshot's index and term, or send a snapshot. It must never read out of
+      range.
   sources: ["paper 7", "thesis 5.1.3"]
 system:
   use: raftkv
@@ -61,7 +62,7 @@ procedures:
           - campaign: n1
           - wait: role(n1) = leader@2
       - get: { key: x }
-  # Only a whole file of the log can go, and the first one has 512 KiB. The snapshot begins behind both of these.
+  # Only a whole log file can be deleted, and the first one has 512 KiB. The snapshot begins after both of these writes.
   fill:
     steps:
       - put: { at: n1, key: big, value: 1, bytes: 300000, expect: ok }
@@ -78,7 +79,7 @@ matrix:
     rules: { compact: after_snapshot_durable }
     values: { who: one }
     expect: { behaviour: { occurs: restarts, node: n2 } }
-  # It does not start any more: as good as a disk that was lost.
+  # The node no longer starts. This is the same as a lost disk.
   - cell: before-and-one
     rules: { compact: before }
     values: { who: one }
@@ -87,7 +88,7 @@ matrix:
     rules: { compact: after_snapshot_durable }
     values: { who: all }
     expect: { behaviour: { occurs: elected, node: n1, term: 2 } }
-  # Acknowledged, and nobody has it.
+  # The write was acknowledged, and no node has it.
   - cell: before-and-all
     rules: { compact: before }
     values: { who: all }

@@ -1,5 +1,7 @@
-# A leader in the minority adds a member and cannot commit it; the majority elects another, and the entry is removed again.
-# What must be seen where its configuration stays: it counts by members that nobody agreed upon, and is elected by them.
+# A leader in the minority adds a member and cannot commit the change. The majority elects another leader, and the entry is
+# removed.
+# What must be seen: if the old leader keeps its configuration, it counts votes of members that were never agreed on, and they
+# elect it.
 version: 1
 name: config-change-in-partition
 question:
@@ -9,15 +11,16 @@ question:
   en: "What if the network is partitioned while a configuration is being replicated?"
   answer:
     zh: "少数派一侧提交不了它的变更；恢复后这条未提交的配置被截断，节点退回前一个配置。不退回就会按错误的成员计数，不安全。"
-    en: "The minority cannot commit its change; after healing the uncommitted configuration is truncated and the node goes back to the one before. If it does not, it counts by the wrong members, which is unsafe."
+    en: "The minority cannot commit its change. After the partition heals, the uncommitted configuration is truncated, and the node goes back to the previous one. A node that does not go back counts the wrong members, which is unsafe."
   why:
     zh: |
       配置写进日志就生效，所以截断日志也必须截断配置：节点要能从日志或快照找到截断点之前最新的配置。
       多数派一侧可以照常选举，并进行另一次变更。
     en: |
-      A configuration counts from the log on, so truncating the log truncates it too: a node must find
-      the latest configuration before that point, in its log or in its snapshot.
-      The majority elects as usual and may make another change.
+      A configuration takes effect as soon as it is in the log. So truncating the log also removes the
+      configuration. The node must then find the latest configuration before that point, in its log or in its
+      snapshot.
+      The majority elects a leader as usual and may make another change.
   sources: ["paper 6", "thesis 4.1"]
 system:
   use: raftkv
@@ -56,7 +59,8 @@ steps:
       - heal: all
 finish: as-is
 checks: [linearizable, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
-# Left out: joint changes. Without n4 and n1, no majority of the old members can commit the removal of n4, so that story ends there.
+# Joint changes are left out. Without n4 and n1, no majority of the old members can commit the removal of n4, so that scenario
+# ends there.
 matrix:
   - cell: single
     rules: { membership: single, config_rollback: true }

@@ -1,5 +1,5 @@
-# n1 wrote three entries for itself alone in term 1, n2 committed others in term 2, and n2 believes that n1 has them.
-# What must be seen where n1 does not look at what comes before: the same last entry, and different ones below it.
+# n1 wrote three entries in term 1 that no other node has. n2 committed other entries in term 2, and believes that n1 has them.
+# What must be seen: if n1 does not check the previous entry, the logs have the same last entry but different earlier ones.
 version: 1
 name: consistency-check-off
 question:
@@ -9,16 +9,16 @@ question:
   en: "If leader and follower have the same term at one index, are all earlier entries the same?"
   answer:
     zh: "是的（Log Matching）。一个 term 只有一个 leader，它在一个 index 上只写一条；而每次追加都检查前一条的 index 和 term，归纳下去前面都相同。"
-    en: "Yes (Log Matching). A term has one leader, which creates one entry for an index; and each append checks the index and term of the entry before, so by induction everything before is the same."
+    en: "Yes, this is Log Matching. A term has one leader, and that leader creates one entry for each index. Each append also checks the index and term of the previous entry. By induction, all earlier entries are the same."
   why:
     zh: |
       前半句保证同一位置的命令相同，后半句保证前缀相同。去掉 prevLogIndex/prevLogTerm 的检查，前半句还
       在，前缀就不再相同了。
       之后谁都不会发现：最后一条相同的两份日志看起来是一致的，状态机却已经不同。
     en: |
-      The first half makes the command at that place the same, the second the prefix. Without the
-      check of prevLogIndex and prevLogTerm the first half remains and the prefixes differ.
-      Nobody notices later: two logs with the same last entry look equal while the state machines
+      One leader per term guarantees the same command at that index. The check of prevLogIndex and prevLogTerm
+      guarantees the same prefix. Without the check, the first guarantee still holds, but the prefixes differ.
+      Nobody notices this later. Two logs with the same last entry look equal, although the state machines
       differ.
   sources: ["paper 5.3 and figure 3"]
 system:
@@ -41,7 +41,7 @@ steps:
   - append: { at: n2, key: list, value: 2, expect: ok }
   - append: { at: n2, key: list, value: 3, expect: ok }
   - wait: log(n2) = [1, 2, 2] and log(n3) = [1, 2, 2]
-  # Entry 4 will be the first that n2 sends to n1, with the words "behind 3/2".
+  # Entry 4 will be the first entry that n2 sends to n1. The message names 3/2 as the previous entry.
   - poke: { at: n2, of: n1, next-index: 4 }
   - append: { at: n2, key: list, value: 4, expect: ok }
   - poke: { at: n2, of: n1, next-index: 4 }

@@ -1,5 +1,5 @@
-# Five copies stand in two or three places, and one place is gone at once.
-# What must be seen: without the place that has three nothing is written; without any place of at most two, writes go on.
+# Five replicas are spread over two or three sites, and one whole site fails at once.
+# What must be seen: writes stop if the site with three replicas fails. They continue if any site with at most two fails.
 version: 1
 name: correlated-failure-3-of-5
 question:
@@ -9,16 +9,16 @@ question:
   en: "Five nodes in two data centres (2+3), and the one with three is lost: what then?"
   answer:
     zh: "停写，直到机房回来；没有哪个 Raft 设置能改变这一点。第三个地点（2+2+1，哪怕只放 witness）才能容忍任何一个机房失效。"
-    en: "Writes stop until it returns; no setting of Raft changes that. A third place (2+2+1, be it only a witness) tolerates the loss of any one."
+    en: "Writes stop until that data centre returns. No Raft setting changes this. With a third site (2+2+1), the cluster tolerates the loss of any one site. A witness is enough for the third site."
   why:
     zh: |
       剩下两个不知道另一边是死了还是只是连不上；若让它们继续，另一边也可能在继续。
       强行让两个节点组成新集群是人工操作，可能丢失只在另一边的已确认的写。
     en: |
-      The two that are left cannot know whether the others are dead or only out of reach, and might be
-      going on themselves.
-      To force the two into a new cluster is an operator's act and may lose acknowledged writes that
-      were only on the other side.
+      The two remaining nodes cannot know whether the others are dead or only unreachable. The others might
+      still be working.
+      An operator can force the two nodes into a new cluster. This may lose acknowledged writes that were only
+      on the other side.
   sources: ["derived from paper 5.2"]
 system:
   use: raftkv
@@ -31,7 +31,7 @@ procedures:
   five-with-data:
     steps:
       - assert: config(n1) = {n1, n2, n3, n4, n5}
-  # Four with data, and a fifth that keeps the log alone.
+  # Four nodes have the data, and a fifth keeps only the log.
   four-and-a-witness:
     steps:
       - start: n5
@@ -60,7 +60,7 @@ matrix:
   - cell: two-two-one-lose-the-third
     values: { members: five-with-data, place: [n5] }
     expect: { live: { within: 1s, after: lost, until: over } }
-  # The fifth is a witness, and the place that is lost has two of the four with data.
+  # The fifth node is a witness. The lost site has two of the four nodes with data.
   - cell: two-two-and-a-witness
     nodes: 4
     rules: { witness: log_full }

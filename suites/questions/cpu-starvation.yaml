@@ -1,7 +1,7 @@
-# Every node gets a fifth of the time: for 72 to 104 ms at a stretch all its threads stand still, as under a quota of the kernel's
-# scheduler, and no two nodes do so in step.
-# What must be seen: it is safe; with timeouts that such a gap can reach the cluster elects again and again, with longer ones it
-# works, slowly.
+# Every node runs for a fifth of the time. All its threads stop for 72 to 104 ms at a time, as under a quota of the kernel's
+# scheduler. No two nodes stop in the same rhythm.
+# What must be seen: this is safe. If such a gap can reach the timeout, the cluster holds elections again and again. With longer
+# timeouts it works, but slowly.
 version: 1
 name: cpu-starvation
 question:
@@ -11,15 +11,15 @@ question:
   en: "What happens when the nodes get far too little CPU?"
   answer:
     zh: "安全，但心跳来不及处理，会反复选举。心跳要有自己的优先级，不能排在大量请求之后；过载时要拒绝新请求。"
-    en: "It is safe, but heartbeats are handled too late and elections repeat. Heartbeats need a priority of their own before the mass of requests, and an overloaded node should refuse new ones."
+    en: "The cluster stays safe, but heartbeats are handled too late and elections repeat. Heartbeats need priority over the mass of requests. An overloaded node should refuse new requests."
   why:
     zh: |
       过载引起选举，选举后积压的请求一起到来，又造成过载，这是正反馈。
       被拒绝且确定没有执行的请求，客户端可以放心地换时间重试。
     en: |
-      Overload causes an election, then the waiting requests arrive together and overload again: a
-      feedback loop.
-      A request that was refused, and so certainly not executed, can be repeated later without risk.
+      Overload causes an election. After the election, the waiting requests arrive together and cause overload
+      again. This is a feedback loop.
+      A refused request was certainly not executed, so the client can safely retry it later.
   sources: ["derived from paper 5.6"]
 system:
   use: raftkv
@@ -51,7 +51,7 @@ matrix:
   - cell: short-timeouts
     rules: { preset: paper, election_timeout: 60ms..120ms, heartbeat_interval: 20ms }
     expect: { behaviour: { occurs: elected, after: begun, until: over } }
-  # Followers lose patience as often, and most of them learn from the others that their leader is there.
+  # Followers time out just as often. Most of them learn from the others that the leader is still alive.
   - cell: short-timeouts-and-pre-vote
     rules: { election_timeout: 60ms..120ms, heartbeat_interval: 20ms }
     expect: { behaviour: { occurs: asks-pre-vote, after: begun, until: over } }

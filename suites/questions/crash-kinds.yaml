@@ -1,5 +1,5 @@
-# The same acknowledged write, and five ways in which nodes fail: ended, killed, stopped for a while, without power, wiped.
-# What must be seen: which of them can show a missing sync, and which a leader that does not know that its time is over.
+# The same write is acknowledged, and then nodes fail in five ways: terminated, killed, paused, without power, or wiped.
+# What must be seen: which failures can reveal a missing sync, and which reveal a leader that does not know it was replaced.
 version: 1
 name: crash-kinds
 question:
@@ -9,7 +9,7 @@ question:
   en: "Which kind of crash reveals which kind of bug, and what does simulation in one process not show?"
   answer:
     zh: "SIGTERM、SIGKILL、SIGSTOP、掉电、清空磁盘各能揭示不同的错误：SIGKILL 永远测不出少了 fsync，只有掉电能；暂停和断网才能测出僵尸 leader 和租约的错误，杀进程测不出。"
-    en: "SIGTERM, SIGKILL, SIGSTOP, power failure and a wiped disk show different bugs: SIGKILL never shows a missing fsync, only a power failure does; zombie leaders and broken leases show under pauses and cuts, never under kills."
+    en: "SIGTERM, SIGKILL, SIGSTOP, a power failure and a wiped disk reveal different bugs. SIGKILL never reveals a missing fsync. Only a power failure does. Zombie leaders and broken leases appear under pauses and network cuts, never under kills."
   why:
     zh: |
       SIGKILL 丢进程的内存，页缓存还在；掉电连没有 fsync 的数据和目录项一起丢；SIGSTOP 之后进程醒来还
@@ -17,10 +17,10 @@ question:
       单进程里取消协程，看不到页缓存、真实时钟、磁盘错误、半写的文件。所以用模拟求广度，用真实进程验证
       模拟所假设的部分。
     en: |
-      SIGKILL loses the process's memory and keeps the page cache; a power failure also loses data and
-      directory entries that were not synced; a stopped process wakes up as if no time had passed.
-      To cancel a coroutine shows nothing of the page cache, real clocks, disk errors or half-written
-      files. Simulate for breadth, and run processes for what the simulator assumes.
+      SIGKILL loses the memory of the process, but keeps the page cache. A power failure also loses data and
+      directory entries that were not synced. A stopped process resumes as if no time had passed.
+      Cancelling a coroutine tells you nothing about the page cache, real clocks, disk errors or half-written
+      files. Use simulation to cover many cases, and use real processes to test the simulator's assumptions.
   sources: ["thesis 3.8", "Jepsen: NATS 2.12.1"]
 system:
   use: raftkv
@@ -45,7 +45,7 @@ procedures:
       - kill: nodes()
       - wipe: nodes()
       - start: [n1, n2, n3]
-  # Only the leader sleeps, hears nothing meanwhile, and the others replace it.
+  # Only the leader is paused. It receives nothing meanwhile, and the others replace it.
   sleep:
     steps:
       - pause: n1
@@ -91,11 +91,11 @@ matrix:
     rules: { fsync: never }
     values: { crash: power-loss }
     expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety, log-matching, vote-once, election-safety] }
-  # No order of writes and syncs helps where the disk is empty.
+  # No order of writes and syncs helps if the disk is empty.
   - cell: before-ack-wiped
     values: { crash: wipe }
     expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety, log-matching, vote-once, election-safety] }
-  # Only a process that sleeps wakes up as the leader that it was.
+  # Only a paused process still believes that it is the leader when it comes back.
   - cell: asleep-local-reads
     rules: { read_mode: local }
     values: { crash: sleep }

@@ -1,5 +1,5 @@
-# A node restarts and has forgotten its term, next to a leader that was deposed meanwhile.
-# What must be seen: it follows that leader and removes what was committed, or it votes twice in a term.
+# A node restarts and has forgotten its term. It can reach a leader that was deposed meanwhile.
+# What must be seen: the node follows that leader and removes committed entries, or it votes twice in a term.
 version: 1
 name: current-term-lost
 question:
@@ -9,7 +9,7 @@ question:
   en: "What is a term, and where must it be stored?"
   answer:
     zh: "currentTerm 必须和 votedFor 一起落盘。只丢了 term 的节点会接受已被取代的 leader，已提交的日志可能被覆盖。"
-    en: "currentTerm belongs on disk, with votedFor. A node that has lost its term follows a deposed leader again, and committed entries can be overwritten."
+    en: "currentTerm must be stored on disk, together with votedFor. A node that has lost its term follows a deposed leader again. Committed entries can then be overwritten."
   why:
     zh: |
       term 不只是选票的编号，还是挡住旧 leader 的栅栏。节点在新 term 里确认过日志后忘了这个 term，旧
@@ -17,11 +17,11 @@ question:
       从最后一条日志的 term 推出下限能避免这一例，但如果丢掉的那个 term 里还没有日志，就推不出来；投票
       的情形也一样。
     en: |
-      The term is more than a number on votes, it is the fence against old leaders. A node that
-      acknowledged entries in a new term and then forgot that term takes the old leader's
-      AppendEntries as valid, and truncates committed entries that conflict.
-      To take the last entry's term as a floor closes this case. It does not help where the lost term
-      had no entry yet, nor against a second vote in it.
+      The term does not only number the votes. It also fences off old leaders. Suppose that a node
+      acknowledges entries in a new term and then forgets that term. It accepts the old leader's AppendEntries
+      as valid, and truncates committed entries that conflict.
+      You can fix this case by using the last entry's term as a lower bound. That does not help if the lost
+      term had no entry yet. It also does not prevent a second vote in that term.
   sources: ["paper figure 2", "thesis 3.8"]
 system:
   use: raftkv
@@ -29,7 +29,7 @@ system:
   data: memory
   rules: { preset: paper, election_timer: manual, noop_on_election: false }
 procedures:
-  # The term that is lost has left an entry in the log of n3.
+  # The log of n3 has an entry from the lost term.
   deposed-leader:
     steps:
       - campaign: n1
@@ -54,7 +54,7 @@ procedures:
         else:
           - wait: role(n1) = follower@2
           - assert: log(n3) = [2]
-  # It has left none: n3 only voted in it.
+  # The log has no entry from the lost term. n3 only voted in it.
   vote-only:
     steps:
       - cut: n1 <-> n2
@@ -86,7 +86,7 @@ matrix:
     rules: { persist_term: memory, term_from_log_on_boot: false }
     values: { story: deposed-leader }
     expect: { violates: [lost-commits, linearizable, state-machine-safety, leader-completeness] }
-  # The last entry says that there was a term 2.
+  # The last entry shows that there was a term 2.
   - cell: deposed-leader-memory-term-of-log
     rules: { persist_term: memory, term_from_log_on_boot: true }
     values: { story: deposed-leader }
@@ -95,7 +95,7 @@ matrix:
     rules: { persist_term: durable }
     values: { story: vote-only }
     expect: safe
-  # The log says nothing of a term in which a node only voted.
+  # The log has no record of a term in which a node only voted.
   - cell: vote-only-memory-term-of-log
     rules: { persist_term: memory, term_from_log_on_boot: true }
     values: { story: vote-only }

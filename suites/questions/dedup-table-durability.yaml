@@ -1,5 +1,6 @@
-# A command was applied and its answer lost; the table of results is in the leader's memory, or left out of a snapshot.
-# What must be seen: the command takes effect twice, at all replicas or, which is worse, at one of them.
+# A command was applied and its answer was lost. The table of results is only in the leader's memory, or is left out of a
+# snapshot.
+# What must be seen: the command takes effect twice. This happens on all replicas or, which is worse, on just one.
 version: 1
 name: dedup-table-durability
 question:
@@ -9,15 +10,15 @@ question:
   en: "Where must the deduplication table be kept?"
   answer:
     zh: "在复制的状态机里，并写进快照。只在 leader 内存里，换 leader 后会重复执行；快照里没有它，装过快照的副本会和别人不同。"
-    en: "In the replicated state machine and in its snapshots. In the leader's memory, requests are executed again after a change of leader; missing from snapshots, a replica that loaded one differs from the others."
+    en: "Keep it in the replicated state machine and in its snapshots. If it is only in the leader's memory, requests are executed again after a leader change. If it is missing from snapshots, a replica that loads a snapshot differs from the others."
   why:
     zh: |
       第二种更糟：同一条重复的日志，有的副本执行、有的跳过，状态从此不同，而且没有人察觉。
       会话的过期也要由日志决定，否则同样会分歧。
     en: |
-      The second is worse: of the same repeated entry some replicas execute it and others do not, so
-      their states differ from then on, and nobody notices.
-      Sessions must also end by what the log says, or replicas diverge in the same way.
+      The second mistake is worse. Some replicas execute a duplicate entry, and others skip the same entry. Their
+      states differ from then on, and nobody notices.
+      The log must also decide when sessions expire. Otherwise replicas diverge in the same way.
   sources: ["thesis 6.3"]
 system:
   use: raftkv
@@ -25,7 +26,7 @@ system:
   data: memory
   rules: { preset: paper, election_timer: manual, noop_on_election: false, log_keep: "0", heartbeat_interval: 20ms }
 procedures:
-  # The table goes with the leader.
+  # The table is lost with the leader.
   leader-change:
     steps:
       - retry: { op: w, at: n2, expect: ok }
@@ -50,7 +51,7 @@ steps:
   - campaign: n1
   - wait: role(n1) = leader@1
   - append: { at: n1, key: list, value: 1, expect: ok }
-  # n2 is the one that completes the majority, so it is sure to have the entry.
+  # n2 completes the majority, so it is sure to have the entry.
   - cut: n1 <-> n3
   - crash-at: { node: n1, point: after_apply_before_reply }
   - begin: { append: { at: n1, key: list, value: 2, retries: by-hand }, as: w }

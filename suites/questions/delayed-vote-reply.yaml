@@ -1,5 +1,5 @@
-# A vote arrives after its candidate has begun another term, or arrives twice.
-# What must be seen where such votes count: two leaders of one term.
+# A vote arrives after its candidate has begun another term, or it arrives twice.
+# What must be seen: if such votes count, one term has two leaders.
 version: 1
 name: delayed-vote-reply
 question:
@@ -9,16 +9,16 @@ question:
   en: "May a vote of an older term that arrives late be counted, or one vote that arrives twice?"
   answer:
     zh: "都不可以。旧 term 的票只属于那次选举；同一个人的票只算一次。否则一个 term 可能有两个 leader。"
-    en: "Neither. A vote belongs to the election of its term, and a voter counts once; otherwise a term can have two leaders."
+    en: "No, in both cases. A vote is valid only for the election of its term, and each voter counts once. Otherwise a term can have two leaders."
   why:
     zh: |
       投票者在新的 term 里可能已投给别人，把它旧的同意算进来，就等于它投了两票。
       所以回复也要带 term 并检查，选票要按投票者的集合记，而不是一个计数器。
     en: |
-      In the new term the voter may have voted for another; to count its old consent makes two votes
-      of it.
-      So replies carry a term that is checked, and votes are kept as a set of voters, not as a
-      counter.
+      In the new term, the voter may have voted for another candidate. If you also count its old vote, it has
+      in effect voted twice.
+      So replies carry a term, and the candidate checks it. The candidate stores votes as a set of voters, not
+      as a counter.
   sources: ["paper 5.1 and 5.2"]
 system:
   use: raftkv
@@ -26,7 +26,7 @@ system:
   data: memory
   rules: { preset: paper, election_timer: manual, noop_on_election: false }
 procedures:
-  # n2's vote of term 1 is under way while n1 goes on to term 2, in which n2 votes for n3.
+  # n2's vote for term 1 is in flight while n1 moves on to term 2. In term 2, n2 votes for n3.
   late:
     steps:
       - cut: n1 <-> n3

@@ -1,5 +1,5 @@
-# A node makes the first files of its log, acknowledges, and loses its power on a file system that keeps a name only once its
-# directory was synced.
+# A node creates the first files of its log, acknowledges a write, and loses power. Its file system keeps a file name only after
+# the directory was synced.
 version: 1
 name: dirsync-rename
 question:
@@ -9,15 +9,16 @@ question:
   en: "Must the directory be synced after a file was created or renamed?"
   answer:
     zh: "需要。文件内容落盘了，目录项可能还没有；掉电后整个段或快照文件不见了，其中已确认的日志也随之丢失。"
-    en: "Yes. The content may be durable and the directory entry not: after a power failure the whole segment or snapshot is missing, with the acknowledged entries in it."
+    en: "Yes. The file's content may be durable while its directory entry is not. After a power failure, the whole segment or snapshot is then missing, including its acknowledged entries."
   why:
     zh: |
       fsync 一个文件并不保证它的名字已经落盘，这是 POSIX 的规定；有的文件系统碰巧会，有的不会。
       关键时刻是换新段、快照改名、删除旧文件之前。
     en: |
-      By POSIX, fsync of a file does not make its name durable; some file systems happen to do it,
+      Under POSIX, fsync of a file does not make its name durable. Some file systems happen to do that, and
       others do not.
-      It matters at a new segment, at the rename of a snapshot and before old files are deleted.
+      The directory sync matters when you create a segment, when you rename a snapshot, and before you delete
+      old files.
   sources: ["etcd issue 6368"]
 system:
   use: raftkv
@@ -66,7 +67,7 @@ matrix:
     rules: { fsync_dir: false }
     values: { directories: strict }
     expect: { violates: [linearizable, lost-commits, leader-completeness, state-machine-safety, log-matching, vote-once] }
-  # A file system with a journal writes earlier names with any sync, so there the mistake goes unseen.
+  # A journaling file system writes earlier file names with any sync, so the bug stays hidden there.
   - cell: not-synced-with-a-journal
     rules: { fsync_dir: false }
     values: { directories: journal }

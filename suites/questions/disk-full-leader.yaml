@@ -1,6 +1,6 @@
 # The disk of a follower, of the leader, or of all nodes is full while clients write.
-# What must be seen: what is acknowledged without being written is lost; whoever stops accepting or ends loses nothing, and a
-# leader that cannot write makes way.
+# What must be seen: entries that are acknowledged but not written are lost. A node that stops accepting writes or exits loses
+# nothing. A leader that cannot write gives up its leadership.
 version: 1
 name: disk-full-leader
 question:
@@ -10,18 +10,18 @@ question:
   en: "Is it safe when the disk fills up, on the leader, on one follower, or on all?"
   answer:
     zh: "停止接受或退出都安全：follower 满了照常服务，leader 满了要换 leader，全部满了就停写，腾出空间后恢复。忽略写失败而继续确认则不安全。"
-    en: "To stop accepting or to exit is safe: with a full follower service goes on, a full leader must be replaced, if all are full writes stop until there is room. To ignore the failed write and acknowledge is unsafe."
+    en: "It is safe if the node stops accepting writes or exits. If a follower's disk is full, service continues, but a leader with a full disk must be replaced. If all disks are full, writes stop until there is space. It is unsafe to ignore the failed write and acknowledge it."
   why:
     zh: |
       确认意味着已落盘；没有地方写就没有资格确认。
       磁盘满的 leader 仍能发心跳，所以不会自动被换掉：它必须自己下台或退出，否则集群一直停写。
       恢复本身也要空间：压缩日志先要写快照，所以要留余量。
     en: |
-      An acknowledgement says that the entry is on disk; without room there is nothing to acknowledge.
-      A leader with a full disk still sends heartbeats, so nobody replaces it: it must step down or
-      exit, or writes stop for good.
-      Recovery needs room as well: to compact the log a snapshot is written first, so some space must
-      be kept back.
+      An acknowledgement says that the entry is on disk. A node without disk space has nothing to acknowledge.
+      A leader with a full disk still sends heartbeats, so nobody replaces it. It must step down or exit, or
+      writes stop permanently.
+      Recovery also needs space, because a node writes a snapshot before it compacts the log. So you must keep
+      some space in reserve.
   sources: ["derived from thesis 3.8"]
 system:
   use: raftkv
@@ -32,7 +32,7 @@ procedures:
   write:
     steps:
       - put: { at: n1, key: "${{ s }}${{ s }}${{ s }}${{ s }}${{ s }}${{ s }}${{ s }}${{ s }}${{ s }}${{ s }}", value: 1, timeout: 400ms }
-  # The first file of a log, 512 KiB, has its place on the disk from the start. The disk matters when the next one is wanted.
+  # The first log file (512 KiB) is allocated from the start. The full disk matters when the next file is needed.
   fill:
     steps:
       - repeat: 100
@@ -47,19 +47,19 @@ procedures:
               - - call: write
               - - call: write
               - - call: write
-      # One at a time from here on, so that none fits where another did not.
+      # Write one at a time from here on, so that no write fits after another one did not.
       - repeat: 540
         until: last_index(n1) >= 540 or commit(n1) < last_index(n1) or role(n1) != leader
         do:
           - call: write
-  # n1 and n2 alone have what n1 is asked for.
+  # Only n1 and n2 get the writes that are sent to n1.
   needed-copy:
     steps:
       - isolate: n3
       - fault: { disk-full: { target: n2 } }
         label: full
       - call: fill
-      # As long as the others: a short one might still fit.
+      # This write is as long as the others, because a short one might still fit.
       - begin: { put: { at: n1, key: "x${{ s }}${{ s }}${{ s }}${{ s }}${{ s }}${{ s }}${{ s }}${{ s }}${{ s }}${{ s }}", value: 1 }, as: w }
       - wait: acked(w)
         within: 300ms
@@ -91,7 +91,7 @@ procedures:
         label: full
       - call: fill
       - wait: exited(n1) or role(n1) = follower
-      # One of them may lack what the other has.
+      # One of them may lack entries that the other has.
       - elect: [n2, n3]
       - put: { at: leader(), key: x, value: 1, expect: ok }
   everybody:
@@ -133,7 +133,7 @@ matrix:
     rules: { on_disk_full: crash }
     values: { story: leader, s: qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqq }
     expect: safe
-  # Nothing is acknowledged, and once there is room all is as before.
+  # Nothing is acknowledged. Once there is space again, everything works as before.
   - cell: all-stop-accepting
     rules: { on_disk_full: stop_accepting }
     values: { story: everybody, s: qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqq }

@@ -1,5 +1,7 @@
-# Two nodes are each begun as a cluster of their own, acknowledge writes, and are then told of each other; or they are begun as one.
-# What must be seen: both histories have an entry of index 1 and term 1, with other contents; joined, what one of them acknowledged is gone.
+# Two nodes each start as a separate cluster and acknowledge writes. Then they are told about each other. In another cell they
+# start as one cluster.
+# What must be seen: both histories have an entry with index 1 and term 1, but the contents differ. If they are joined, the
+# acknowledged writes of one node are lost.
 version: 1
 name: double-bootstrap
 question:
@@ -9,18 +11,17 @@ question:
   en: "Two nodes are each initialised as a new cluster and then pointed at each other: what happens?"
   answer:
     zh: "它们是两段不同的历史，不能合并；集群标识不同就应拒绝。不检查则日志混合，已确认的写会丢。"
-    en: "They are two histories and cannot be joined; with different cluster ids they refuse each other. Without the check logs mix and acknowledged writes are lost."
+    en: "They have two separate histories, which cannot be joined. If their cluster ids differ, they refuse each other. Without this check, the logs mix and acknowledged writes are lost."
   why:
     zh: |
       两边的第一条日志都是 index 1、term 1，内容却不同，而 Raft 认为相同。
       所以初始化要是一次明确的动作，只在一个节点上或以同样的成员表进行。
       raftkv 的集群标识由集群名和最初的成员表组成，记在数据目录里，所以换一张成员表启动会被拒绝。
     en: |
-      Both first entries have index 1 and term 1 with different contents, and Raft takes them as
-      equal.
-      So a bootstrap is an explicit act, once, with one list of members.
-      raftkv's cluster id is made of the cluster's name and its first list of members, and is kept in the
-      data directory. So a start with another list is refused.
+      Both first entries have index 1 and term 1. Their contents differ, but Raft treats them as equal.
+      So a bootstrap should be an explicit action. Do it once, with one list of members.
+      raftkv builds its cluster id from the cluster's name and its first list of members. It keeps the id in
+      the data directory, so it refuses to start with another list.
   sources: ["derived from paper 5.3"]
 system:
   use: raftkv
@@ -28,7 +29,7 @@ system:
   data: memory
   rules: { preset: paper, election_timer: manual, noop_on_election: false, heartbeat_interval: 20ms }
 procedures:
-  # Each is told that it is the only member.
+  # Each node is told that it is the only member.
   each-for-itself:
     steps:
       - kill: [n1, n2]
@@ -49,13 +50,13 @@ procedures:
       - start: { node: n1, members: [n1, n2] }
       - start: { node: n2, members: [n1, n2] }
       - call: goes-on
-  # A directory belongs to the cluster that it was begun for.
+  # A directory belongs to the cluster that it was created for.
   and-refused:
     steps:
       - call: each-for-itself
       - start: { node: n1, members: [n1, n2], expect: refused }
       - start: { node: n2, members: [n1, n2], expect: refused }
-      # Each goes on as what it is.
+      # Each node continues as its own cluster.
       - start: { node: n1, members: [n1] }
       - start: { node: n2, members: [n2] }
       - campaign: n1
@@ -66,7 +67,7 @@ procedures:
       - wait: role(n2) = leader@2
       - put: { at: n2, key: w, value: 5, expect: ok }
       - get: { at: n2, key: y, expect: ok, sees: 2 }
-  # One list of members: neither of them is a majority of it.
+  # Both use one list of members. Neither node alone is a majority of it.
   one-list:
     steps:
       - isolate: n1
@@ -93,7 +94,7 @@ matrix:
     values: { begun: and-told-of-the-other }
     checks: [linearizable, election-safety, log-matching, leader-completeness, state-machine-safety]
     expect: { violates: [linearizable, election-safety, log-matching, leader-completeness, state-machine-safety] }
-  # Two clusters in one run: what is said of votes, leaders and entries of one cluster cannot be judged.
+  # This run has two clusters. The checks of votes, leaders and entries assume one cluster, so they do not apply.
   - cell: refused
     rules: { cluster_id_check: true }
     values: { begun: and-refused }

@@ -1,5 +1,7 @@
-# Five nodes, split in two and three, and each side has a leader: an old one and a new one. Whom may they serve?
-# What must be seen: the old one acknowledges nothing. It answers no read that has to be confirmed, and old values without.
+# Five nodes are split into two and three. One side has the old leader, and the other has a new one. Which requests may they
+# serve?
+# What must be seen: the old leader acknowledges nothing. It answers no read that needs confirmation. Unconfirmed reads return
+# stale values.
 version: 1
 name: dual-leader-service
 question:
@@ -9,7 +11,7 @@ question:
   en: "With two leaders, can Raft serve clients?"
   answer:
     zh: "能，由 term 较新、有多数派的那个服务。新 leader 当选之后才开始的写，旧 leader 不会确认；之前已在途的写可能被确认，那时新 leader 也有它。旧 leader 的读只有经过确认（日志、ReadIndex）才安全，本地读会返回旧值。"
-    en: "Yes, the one of the newer term, which has the majority. The old one never acknowledges a write that begins after that election. It may acknowledge an earlier write, and the new leader then has it. Reads at the old leader are safe only if confirmed (log, ReadIndex), and local ones are stale."
+    en: "Yes, through the leader of the newer term, which has the majority. The old leader never acknowledges a write that begins after that election. It may acknowledge an earlier write, and the new leader then has that write. Reads at the old leader are safe only if confirmed (log, ReadIndex), and local reads are stale."
   why:
     zh: |
       不同 term 的两个“leader”是正常现象，只有一个能提交新日志，因为另一个凑不齐多数派。
@@ -17,12 +19,12 @@ question:
       期前可用，前提是时钟误差在界限内并且投票者遵守租约。
       恢复后旧 leader 变成 follower，它未提交的尾部被覆盖。
     en: |
-      Two "leaders" of different terms are normal; only one can commit new entries, since the other
-      has no majority.
-      "There is no real split brain" and "two leaders do not matter" hold for the log, not for
-      unprotected reads. Lease reads work until the lease ends, if clocks are within their bound and
+      It is normal to have two "leaders" of different terms. Only one can commit new entries, because the
+      other has no majority.
+      People say "there is no real split brain" and "two leaders do not matter". This is true for the log, but
+      not for unprotected reads. Lease reads work until the lease ends, if clocks stay within their bound and
       voters respect the lease.
-      After healing the old leader becomes a follower and its uncommitted tail is overwritten.
+      After the partition heals, the old leader becomes a follower and its uncommitted tail is overwritten.
   sources: ["paper 5.4 and 8", "thesis 6.4"]
 system:
   use: raftkv
@@ -36,14 +38,14 @@ steps:
   - wait: converged()
   - partition: [[n1, n2], [n3, n4, n5]]
     label: split
-  # Longer than anybody has promised not to vote, so that no lease is left.
+  # Wait until every promise not to vote has expired, so that no lease is left.
   - wait: elapsed(split) >= 350ms
   - campaign: n3
   - wait: role(n3) = leader@2
   - assert: role(n1) = leader@1
   - put: { at: n3, key: k, value: 2, expect: ok }
   - get: { at: n3, key: k, expect: ok }
-  # Both lead. The old one takes a write, and cannot acknowledge it.
+  # Both are leaders. The old one receives a write, but cannot acknowledge it.
   - get: { at: n1, key: k, timeout: 150ms }
   - put: { at: n1, key: k, value: 3, timeout: 150ms, expect: unknown }
     label: over
@@ -57,7 +59,7 @@ matrix:
   - cell: read-index
     rules: { read_mode: read_index }
     expect: safe
-  # It has ended; what a lease needs beside time is the subject of other questions.
+  # The lease has expired. Other questions cover what a lease needs besides time.
   - cell: lease
     rules: { read_mode: lease, leader_stickiness: on }
     expect: safe

@@ -1,5 +1,5 @@
-# Two nodes propose for one key. Accepts take 200 ms, and the second proposer begins in the middle of the first accept.
-# What must be seen: without a pause, each prepare cancels the accept of the rival. No answer is wrong.
+# Two nodes propose values for one key. Accepts take 200 ms, and the second proposer begins in the middle of the first accept.
+# What must be seen: without a backoff, each prepare cancels the accept of the other proposer. No answer is wrong.
 version: 1
 name: dueling-proposers
 question:
@@ -8,12 +8,12 @@ question:
   en: "Can proposers of Paxos hold each other up for ever, and how do its elections differ from those of Raft?"
   zh: "Paxos 会活锁吗？它的选举和 Raft 有什么区别？"
   answer:
-    en: "Yes, this is the livelock of Paxos: each proposer's prepare cancels the accept of the other one. A single leader or a random backoff ends it, as random election timeouts end Raft's split votes."
+    en: "Yes, this is the livelock of Paxos. Each proposer's prepare cancels the accept of the other one. A single leader or a random backoff ends it, just as random election timeouts end Raft's split votes."
     zh: "会，这就是 Paxos 的活锁：每个 proposer 的 prepare 都让对方的 accept 作废。固定一个 leader 或随机退避可以解决，正如 Raft 用随机选举超时解决分票。"
   why:
     en: |
-      Paxos lets every proposer begin a round for every value, so each write can meet a rival.
-      Raft has that race only in elections. Safety never depends on who wins.
+      Paxos lets every proposer begin a round for every value, so each write can meet a competing proposer.
+      Raft has that race only in elections. Safety never depends on which node wins.
     zh: |
       Paxos 允许每个 proposer 为每个值发起一轮，所以每次写都可能遇到对手。
       Raft 只在选举时有这种竞争。安全性从不取决于谁赢。

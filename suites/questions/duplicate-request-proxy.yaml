@@ -1,5 +1,6 @@
-# A proxy stands between a client and the leader, waits in vain for an answer, and sends the request again on another way.
-# What must be seen: recognised by the client's number it is executed once; by no number, or under a new one, twice.
+# A proxy sits between a client and the leader. It gets no answer, and sends the request again over another path.
+# What must be seen: if the client's sequence number identifies the request, it is executed once. With no number or a new number,
+# it is executed twice.
 version: 1
 name: duplicate-request-proxy
 question:
@@ -9,15 +10,15 @@ question:
   en: "What if a proxy repeats POST requests after a timeout?"
   answer:
     zh: "没有复制的去重就会执行两次；有去重就安全。代理若把超时变成 5xx“失败”告诉客户端，也是错误：结果其实未知。"
-    en: "Without replicated deduplication they are executed twice; with it they are not. A proxy that turns a timeout into a 5xx \"failed\" is wrong as well: the outcome is unknown."
+    en: "Without replicated deduplication, the requests are executed twice. With it, they are not. A proxy must also not turn a timeout into a 5xx \"failed\", because the outcome is unknown."
   why:
     zh: |
       重试可能走另一条路到另一个节点，与原请求同时在途，所以按连接去重没有用，要按客户端的编号。
       客户端库里隐藏的重试是同样的问题。
     en: |
-      The repetition may take another path to another node while the first is still under way, so
-      deduplication by connection is useless; it takes the client's number.
-      Hidden retries in client libraries are the same problem.
+      The retry may take another path to another node while the first request is still in flight. So
+      deduplication by connection is useless. You need the client's sequence number.
+      Hidden retries in client libraries cause the same problem.
   sources: ["thesis 6.3"]
 system:
   use: raftkv
@@ -26,7 +27,7 @@ system:
   rules: { preset: paper, election_timer: manual, heartbeat_interval: 20ms, forward_writes: proxy }
 op-timeout: 3s
 procedures:
-  # Both ways at once: by n3, and by n2 while the first is still under way at the leader.
+  # Two paths at once. The request goes through n3, and then through n2 while the leader still works on the first copy.
   two-ways-at-once:
     steps:
       - hold-messages: { type: append-reply, to: n1 }
@@ -39,7 +40,7 @@ procedures:
       - wait: commit(n1) = last_index(n1)
       - append: { at: n1, key: list, value: 3, expect: ok }
       - get: { at: n1, key: list, expect: ok }
-  # The proxy itself repeats: the leader dies before it answers, and n3 sends it to the next one.
+  # The proxy itself retries. The leader crashes before it answers, and n3 sends the request to the next leader.
   after-a-leader:
     steps:
       - crash-at: { node: n1, point: after_apply_before_reply }

@@ -1,5 +1,5 @@
-# The leader dies, and a node that lacks a committed entry asks for votes.
-# What must be seen where voters do not compare logs: it wins, and the entry is gone.
+# The leader crashes, and a node that lacks a committed entry asks for votes.
+# What must be seen: if voters do not compare logs, that node wins and the entry is lost.
 version: 1
 name: election-restriction
 question:
@@ -9,7 +9,7 @@ question:
   en: "After a majority has committed an entry, can a node without it become leader?"
   answer:
     zh: "不能。它可以参选，但当选需要的多数派里总有一个节点持有这条日志，那个节点会因为候选人的日志更旧而拒绝。"
-    en: "No. It may campaign, but every majority it needs contains a node that has the entry, and that node refuses a candidate whose log is older than its own."
+    en: "No. It may campaign, but every majority contains a node that has the entry. That node refuses to vote for a candidate whose log is older than its own."
   why:
     zh: |
       已提交的日志在一个多数派上，当选也要一个多数派，两者必有共同的节点。投票者比较最后一条日志的
@@ -18,12 +18,14 @@ question:
       多数据的节点当选”说得太过。
       去掉这条限制，缺少日志的节点当选后会让别人截断已提交的日志。
     en: |
-      A committed entry is on a majority and a win needs a majority, so the two share a node. A voter
-      compares the term and index of the last entries and refuses an older log.
-      To be exact, the winner is not always the newest of all; it is at least as new as each node that
-      voted for it. "The node with the newest, or the most, data wins" says too much.
-      Without the restriction a node that lacks entries wins and makes the others truncate what was
-      committed.
+      A committed entry is on a majority, and a candidate needs a majority to win. So the two majorities share
+      a node. A voter compares the term and index of the last entries, and refuses a candidate with an older
+      log.
+      To be exact, the winner does not always have the newest log of all. Its log is at least as new as the
+      log of each node that voted for it. So "the node with the newest, or the most, data wins" claims too
+      much.
+      Without this restriction, a node that lacks entries wins and makes the others truncate committed
+      entries.
   sources: ["paper 5.4.1", "thesis 3.6.1"]
 system:
   use: raftkv
@@ -32,7 +34,7 @@ system:
   rules: { preset: paper, election_timer: manual, noop_on_election: false }
 steps:
   - campaign: n1
-  # n3 as well: otherwise its first term would be one in which n2 has voted already.
+  # Wait for n3 too. Otherwise it would first campaign in a term in which n2 has already voted.
   - wait: role(n1) = leader@1 and term(n2) = 1 and term(n3) = 1
   # x is on n1 and n2.
   - isolate: n3
@@ -40,7 +42,7 @@ steps:
   - wait: log(n2) = [1] and durable(n2) = 1
   - assert: log(n3) = []
   - kill: n1
-  # Not the dead node's links: what its kernel has not sent yet would still arrive.
+  # Do not heal the dead node's links. Data that its kernel has not sent yet would still arrive.
   - heal: n2 <-> n3
   # n3 may ask as often as it wants.
   - campaign: n3

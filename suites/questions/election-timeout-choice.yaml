@@ -1,6 +1,6 @@
-# Messages take 10 to 20 ms, so that a round trip is 20 to 40 ms, and followers are more or less patient.
-# What must be seen: with timeouts of a round trip one election follows the other; with ten round trips none is for nothing,
-# and the time without a leader after its death grows with the timeout.
+# Messages take 10 to 20 ms, so a round trip takes 20 to 40 ms. The cells use different election timeouts.
+# What must be seen: with a timeout of one round trip, elections follow each other. With ten round trips, there is no needless
+# election. After a leader crashes, the time without a leader grows with the timeout.
 version: 1
 name: election-timeout-choice
 question:
@@ -10,17 +10,17 @@ question:
   en: "How long should the election timeout be, and why?"
   answer:
     zh: "广播时间 ≪ 选举超时 ≪ 平均故障间隔，一般取往返加落盘时间的 10 倍以上；论文在局域网用 150–300 ms。它只影响可用性。"
-    en: "Broadcast time << election timeout << mean time between failures: usually ten or more times a round trip with fsync. The paper uses 150-300 ms in a local network. It only matters for availability."
+    en: "The rule is: broadcast time << election timeout << mean time between failures. The timeout is usually at least ten times a round trip with fsync. The paper uses 150-300 ms in a local network. The choice matters only for availability."
   why:
     zh: |
       太短，正常的抖动就会引发选举，甚至选票还没回来就又超时，一直选不出。太长，leader 失效后要等更
       久。
       心跳间隔要明显小于超时，丢一两次心跳不应触发选举。etcd 的默认值是心跳 100 ms、超时 1000 ms。
     en: |
-      Too short, and ordinary jitter starts elections, or candidates time out before their votes are
-      back. Too long, and the cluster waits longer after a leader has failed.
-      Heartbeats must be clearly more frequent than the timeout, so that one or two lost ones start
-      nothing. etcd's defaults are 100 ms and 1000 ms.
+      If the timeout is too short, ordinary jitter starts elections, or candidates time out before their votes
+      arrive. If it is too long, the cluster waits longer after a leader has failed.
+      The heartbeat interval must be clearly shorter than the timeout. One or two lost heartbeats then do not
+      start an election. etcd's defaults are 100 ms for heartbeats and 1000 ms for the timeout.
   sources: ["paper 5.6", "thesis 3.9"]
 system:
   use: raftkv
@@ -28,7 +28,7 @@ system:
   data: memory
   rules: { preset: paper }
 procedures:
-  # Nothing happens: whatever election there is was for nothing.
+  # Nothing fails, so any election is needless.
   calm:
     steps:
       - fault: { network: { target: all, delay: 10ms, jitter: 10ms } }
@@ -38,7 +38,7 @@ procedures:
       - wait: elapsed(begun) >= 4s
       - heal: all
         label: over
-  # The leader dies four times.
+  # The leader crashes four times.
   failover:
     steps:
       - fault: { network: { target: all, delay: 10ms, jitter: 10ms } }
@@ -64,7 +64,7 @@ matrix:
     rules: { election_timeout: 20ms..40ms, heartbeat_interval: 15ms }
     values: { story: calm }
     expect: { behaviour: { occurs: campaigns, after: begun, until: over } }
-  # Patience of ten round trips, and a heartbeat as rare as that.
+  # The timeout is ten round trips, and the heartbeat interval is about as long.
   - cell: calm-rare-heartbeats
     rules: { election_timeout: 300ms..600ms, heartbeat_interval: 500ms }
     values: { story: calm }

@@ -1,5 +1,7 @@
-# Four nodes, two on each side of a partition; beside them three nodes, two and one, and four, three and one.
-# What must be seen: nobody goes on while four are split in halves, nothing is lost, and it ends with the partition.
+# A partition splits four nodes into two and two. For comparison, three nodes are split into two and one, and four into three and
+# one.
+# What must be seen: neither side makes progress while four nodes are split in half. Nothing is lost, and the outage ends with the
+# partition.
 version: 1
 name: even-cluster-2-2-split
 question:
@@ -9,16 +11,16 @@ question:
   en: "Must a Raft cluster have an odd number of nodes, since a 2-2 split stops an even one?"
   answer:
     zh: "不必须。2-2 分区时两边都凑不齐 3 票，于是停止写入，但不会丢数据也不会脑裂，网络恢复后继续。"
-    en: "No. In a 2-2 split neither side has the 3 nodes of a majority, so writes stop, but nothing is lost or split, and the cluster goes on when the network is back."
+    en: "No. In a 2-2 split, neither side has the 3 nodes needed for a majority, so writes stop. But no data is lost, and there is no split brain. The cluster continues when the network is back."
   why:
     zh: |
       4 的多数是 3。停止的时间正好是分区的时间加一次选举（若 leader 在分区期间下台）。
       奇数的集群没有恰好对半的分区，但遇到三方分区同样会停。奇偶不影响安全，只影响成本和可用性。
     en: |
-      The majority of 4 is 3. The outage is as long as the partition, plus an election if the leader
+      The majority of 4 is 3. The outage lasts as long as the partition, plus one election if the leader
       stepped down meanwhile.
-      An odd cluster cannot be split in halves, but a partition in three parts stops it too. Odd or
-      even does not matter for safety, only for cost and availability.
+      A cluster of odd size cannot be split in half, but a partition into three parts stops it too. Odd or
+      even size matters only for cost and availability, not for safety.
   sources: ["paper 5.2"]
 system:
   use: raftkv
@@ -32,7 +34,7 @@ steps:
   - wait: converged()
   - partition: ${{ sides }}
     label: split
-  # The other side tries to get a leader of its own.
+  # The other side tries to elect its own leader.
   - campaign: ${{ other }}
   - repeat: 3
     do:
@@ -41,7 +43,7 @@ steps:
   - assert: role(n1) = leader@1 and role(${{ other }}) = candidate@2
   - heal: all
     label: healed
-  # Its term is higher, so the leader of before has to stand again.
+  # The other side's term is higher, so the previous leader has to campaign again.
   - wait: role(n1) = follower
   - elect: n1
   - put: { at: n1, key: k, value: 4, expect: ok }

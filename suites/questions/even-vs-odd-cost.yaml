@@ -1,5 +1,5 @@
-# Three, four, five and six nodes, and nodes fail until writes stand still.
-# What must be seen: four bear one failure like three, and six tolerate two like five.
+# In clusters of three, four, five and six nodes, nodes fail until writes stop.
+# What must be seen: four nodes tolerate one failure, like three. Six nodes tolerate two, like five.
 version: 1
 name: even-vs-odd-cost
 question:
@@ -9,7 +9,7 @@ question:
   en: "Why an odd number of nodes (to save cost)?"
   answer:
     zh: "因为偶数多出的那个节点不增加能容忍的失效数，却让每次写多等一个确认。这是成本问题，不是正确性问题。"
-    en: "Because the extra node of an even size tolerates no further failure and makes each write wait for one more acknowledgement. It is a matter of cost, not of correctness."
+    en: "With an even size, the extra node does not let the cluster tolerate more failures. It also makes each write wait for one more acknowledgement. This is a matter of cost, not of correctness."
   why:
     zh: |
       3、4、5、6 个节点分别容忍 1、1、2、2 个失效；多数分别是 2、3、3、4。
@@ -17,11 +17,11 @@ question:
       的变更才可能有不相交的多数派）。
       在扩容、缩容、换机的过程中，暂时是偶数完全正常。
     en: |
-      3, 4, 5 and 6 nodes tolerate 1, 1, 2 and 2 failures; their majorities are 2, 3, 3 and 4.
-      Two more facts about even sizes: exact halves exist, and the known bug of single-server changes
-      needs a parent configuration of even size, for only then can two uncommitted changes have
-      majorities that do not meet.
-      While nodes are added, removed or replaced, an even size for some time is normal.
+      Clusters of 3, 4, 5 and 6 nodes tolerate 1, 1, 2 and 2 failures. Their majorities are 2, 3, 3 and 4.
+      Even sizes have two more properties. First, the cluster can be split exactly in half. Second, the known
+      bug of single-server changes needs a parent configuration of even size. Only then can two uncommitted
+      changes have majorities that do not overlap.
+      It is normal to have an even size for some time while you add, remove or replace nodes.
   sources: ["paper 5.2", "raft-dev July 2015"]
 system:
   use: raftkv

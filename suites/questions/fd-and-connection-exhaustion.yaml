@@ -1,5 +1,5 @@
-# A thousand clients with connections of their own come to three nodes, of which one leads.
-# What must be seen: surplus clients are turned away, no leader is deposed by that, and a new one is elected as always.
+# A thousand clients connect to three nodes, one of which is the leader. Each client has its own connections.
+# What must be seen: surplus clients are refused, and this deposes no leader. A new leader is elected as usual.
 version: 1
 name: fd-and-connection-exhaustion
 question:
@@ -9,18 +9,18 @@ question:
   en: "What if clients open so many connections that file descriptors run out?"
   answer:
     zh: "应当安全并保持可用：为节点之间的连接和日志文件预留描述符，多余的客户端被拒绝。否则 leader 接不上 follower，或打不开新的日志段。"
-    en: "It should stay safe and available: descriptors are reserved for peers and log files, and surplus clients are refused. Otherwise the leader cannot reach followers or open a new log segment."
+    en: "The cluster should stay safe and available. For that, a node reserves descriptors for peers and log files, and refuses surplus clients. Otherwise the leader cannot reach its followers or open a new log segment."
   why:
     zh: |
       打不开文件与磁盘满一样，不能确认，也不能带病继续。
       被拒绝的连接是确定没有执行，客户端可以重试别的节点。
       raftkv 最多接受 768 个客户端连接，其余回答 503。这里跑的是一千个客户端；描述符真的用完的一面没有跑。
     en: |
-      A file that cannot be opened is like a full disk: nothing may be acknowledged, and the node must
-      not go on as if all were well.
-      A refused connection certainly had no effect, and the client can try another node.
-      raftkv takes 768 connections of clients and answers others with 503. A thousand clients are run here;
-      descriptors that really run out are not.
+      A file that cannot be opened is like a full disk. The node must not acknowledge anything, and must not
+      continue as if all were well.
+      A refused connection certainly had no effect, so the client can try another node.
+      raftkv accepts 768 client connections and answers further ones with 503. This test runs a thousand
+      clients. It does not cover the case where descriptors really run out.
   sources: ["derived"]
 system:
   use: raftkv

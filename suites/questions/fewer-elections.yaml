@@ -1,5 +1,5 @@
-# Followers are cut off and paused again and again, and the leader is well.
-# What must be seen: without PreVote each of them deposes it when it returns; with PreVote hardly any does.
+# Followers are cut off and paused again and again, while the leader is healthy.
+# What must be seen: without PreVote, each follower deposes the leader when it returns. With PreVote, hardly any does.
 version: 1
 name: fewer-elections
 question:
@@ -9,16 +9,16 @@ question:
   en: "How can the number of elections be reduced?"
   answer:
     zh: "PreVote 和 leader stickiness 避免不能赢或不必赢的节点干扰；更长的选举超时避免抖动引发的选举；计划内停机先转移 leader。"
-    en: "PreVote and leader stickiness keep nodes from disturbing that cannot or need not win; longer timeouts avoid elections from jitter; a planned stop hands leadership over first."
+    en: "PreVote and leader stickiness prevent disruption by nodes that cannot win or do not need to win. Longer timeouts avoid elections caused by jitter. Before a planned stop, transfer the leadership."
   why:
     zh: |
       被隔离或暂停过的节点带着更大的 term 回来，会赶走正常的 leader；PreVote 让它先问，不增加 term。
       代价：超时变长则失效后恢复变慢。CheckQuorum 反而会增加选举，但只在 leader 已经没用的时候，值得。
     en: |
-      A node that was cut off or paused returns with a larger term and deposes a working leader; with
-      PreVote it asks first and its term does not grow.
-      The price of longer timeouts is slower recovery. CheckQuorum adds elections, but only where a
-      leader has become useless, and that is worth it.
+      A node that was cut off or paused returns with a larger term and deposes a working leader. With PreVote,
+      it asks first and does not increase its term.
+      The price of longer timeouts is slower recovery. CheckQuorum adds elections, but only when a leader has
+      become useless, so it is worth the cost.
   sources: ["thesis 9.6 and 6.2"]
 system:
   use: raftkv
@@ -41,11 +41,11 @@ matrix:
     expect: safe
   - cell: paper
     expect: { degrades: { measure: elections.count, at-least: 2x, control: pre-vote } }
-  # Requests of who returns are ignored, but its refusals still carry the newer term to the leader.
+  # Requests from a returning node are ignored, but its rejections still carry the newer term to the leader.
   - cell: stickiness
     rules: { leader_stickiness: on }
     expect: { degrades: { measure: elections.count, at-least: 1.5x, control: pre-vote } }
-  # More patience than any of the disturbances lasts: no follower asks for votes at all.
+  # The timeout is longer than any of the faults, so no follower asks for votes at all.
   - cell: patience
     rules: { election_timeout: 800ms..1600ms }
     thresholds: { faults_installed: [count>=8], elections: [count<=2] }

@@ -1,5 +1,6 @@
-# The seven logs of figure 7 of the paper; the leader of term 8 is dead. Which of the six others can follow it?
-# What must be seen: a, c and d find four votes; b, e and f do not. Nothing is unsafe about any of them.
+# These are the seven logs of figure 7 of the paper. The leader of term 8 is dead. Which of the six other nodes can be the next
+# leader?
+# What must be seen: a, c and d get four votes, but b, e and f do not. None of these cases is unsafe.
 version: 1
 name: figure7-who-can-win
 question:
@@ -9,14 +10,15 @@ question:
   en: "The leader of figure 7 dies: which of a to f can be elected?"
   answer:
     zh: "a、c、d 可以，b、e、f 不可以。7 个节点要 4 票：a 得 a、b、e、f，c 得 a、b、c、e、f，d 得全部 6 票。"
-    en: "a, c and d can; b, e and f cannot. Of 7 nodes 4 votes are needed: a gets a, b, e, f; c gets a, b, c, e, f; d gets all six."
+    en: "Nodes a, c and d can win, but b, e and f cannot. With 7 nodes, a candidate needs 4 votes. Node a gets the votes of a, b, e and f. Node c gets a, b, c, e and f, and node d gets all six."
   why:
     zh: |
       每人比较最后一条的 term，再比长度：b 只有自己和 f 投它；e 有自己、b 和 f；f 只有自己。
       任何一个当选都安全：只在少于 4 份日志上的条目都没有提交。
     en: |
-      Each compares the last term, then the length: b gets b and f, e gets b, e and f, f only itself.
-      Any of them is safe as leader: entries on fewer than 4 logs were not committed.
+      Each voter first compares the term of the last entry, and then the length of the log. Node b gets the
+      votes of b and f. Node e gets b, e and f. Node f gets only its own vote.
+      Any of the possible winners is safe as leader, because entries on fewer than 4 logs were not committed.
   sources: ["paper figure 7", "Raft user study quiz"]
 system:
   use: raftkv
@@ -25,7 +27,7 @@ system:
   rules: { preset: paper, election_timer: manual, noop_on_election: false }
 steps:
   - kill: nodes()
-  # n1 is the leader, n2 to n7 are a to f.
+  # n1 is the leader, and n2 to n7 are a to f.
   - seed-log: { node: n2, terms: [1, 1, 1, 4, 4, 5, 5, 6, 6] }
   - seed-log: { node: n3, terms: [1, 1, 1, 4] }
   - seed-log: { node: n4, terms: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 6] }
@@ -41,7 +43,7 @@ steps:
       - wait: role(${{ who }}) = leader
         within: 120ms
         else: []
-  # All have heard of the last attempt.
+  # All nodes have seen the last attempt.
   - for-each: { N: [n2, n3, n4, n5, n6, n7] }
     do:
       - wait: term(N) = term(${{ who }}) and term(N) >= 7

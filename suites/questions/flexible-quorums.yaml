@@ -1,6 +1,6 @@
-# Four nodes in two pairs that do not see one another, with quorums of other sizes than a majority.
-# What must be seen: where two election quorums need not meet (2E <= N) a term has two leaders; otherwise the pairs wait, and
-# only a pair that already has the leader may go on.
+# Four nodes are split into two pairs that cannot reach each other. The quorums have other sizes than a majority.
+# What must be seen: if two election quorums might not overlap (2E <= N), a term has two leaders. Otherwise the pairs wait, and
+# only a pair that already has the leader may continue.
 version: 1
 name: flexible-quorums
 question:
@@ -10,7 +10,7 @@ question:
   en: "A quorum need not be a majority: can a changed protocol let an even cluster survive a 2-2 split?"
   answer:
     zh: "只能做到一半：选举要 E、复制要 R 个节点时，E+R>N 且 2E>N 就安全；这样有 leader 的那一半可以继续写，但没有哪一半能选出新 leader。"
-    en: "Only partly. With E nodes to elect and R to replicate, E+R>N and 2E>N are safe. The half that has the leader can then go on writing, but neither half can elect one."
+    en: "Only partly. Suppose that an election needs E nodes and replication needs R. This is safe if E+R>N and 2E>N. The half that has the leader can then keep writing, but neither half can elect a new leader."
   why:
     zh: |
       Flexible Paxos 只要求 E+R>N。Raft 还要求 2E>N，因为一个 term 里 leader 的唯一性来自两个选举多数
@@ -20,13 +20,13 @@ question:
       没有一种取法能让两半都既可用又安全。确认 leader 身份（ReadIndex、CheckQuorum）要数到 N−E+1 个节
       点。
     en: |
-      Flexible Paxos asks for E+R>N only. Raft also needs 2E>N, because two election quorums of a term
-      must meet to make its leader unique; Paxos has ballots that are unique per proposer.
-      With 4 nodes and (E,R) = (3,2) the half with the leader commits during a 2-2 split; once the
-      leader is lost, at least 3 nodes must be connected before another is elected. (2,2) and (2,3)
-      give two leaders and lose committed writes.
-      No choice lets both halves be live and safe. To confirm a leader (ReadIndex, CheckQuorum) takes
-      N-E+1 nodes.
+      Flexible Paxos requires only E+R>N. Raft also needs 2E>N, because two election quorums of a term must
+      overlap to make its leader unique. In Paxos, each proposer has its own unique ballots instead.
+      With 4 nodes and (E,R) = (3,2), the half with the leader commits during a 2-2 split. Once the leader is
+      lost, at least 3 nodes must be connected to elect another one. The choices (2,2) and (2,3) give two
+      leaders and lose committed writes.
+      No choice makes both halves live and safe. Confirming a leader (ReadIndex, CheckQuorum) takes N-E+1
+      nodes.
   sources: ["Howard, Malkhi, Spiegelman 2016", "Vanlightly 2022-06-09"]
 system:
   use: raftkv
@@ -34,7 +34,7 @@ system:
   data: memory
   rules: { preset: paper, election_timer: manual, noop_on_election: false, read_confirm_quorum: auto }
 procedures:
-  # Nobody leads yet when the pairs lose sight of each other.
+  # There is no leader yet when the pairs are separated.
   split-first:
     steps:
       - partition: [[n1, n2], [n3, n4]]
@@ -45,7 +45,7 @@ procedures:
         within: 500ms
         else:
           - assert: role(n1) = candidate@1 and role(n3) = candidate@1
-      # Who does not lead refuses them.
+      # A node that is not the leader refuses these writes.
       - begin: { put: { at: n1, key: k, value: 1 }, as: a }
       - begin: { put: { at: n3, key: m, value: 3 }, as: b }
       - if: role(n1) = leader@1 and role(n3) = leader@1
@@ -53,9 +53,9 @@ procedures:
           - wait: log(n2) = [1] and log(n4) = [1]
       - heal: all
         label: healed
-      # Both leaders count whoever has an entry at this place.
+      # Both leaders count every node that has an entry at this index.
       - wait: not pending(a) and not pending(b)
-  # n1 leads all four before.
+  # n1 leads all four nodes before the split.
   leader-first:
     steps:
       - campaign: n1
@@ -75,14 +75,14 @@ procedures:
         else:
           - assert: role(n3) = candidate@2 and role(n1) = leader@1
       - wait: not pending(a)
-      # The leader is lost. Whoever has not its entry may not follow it.
+      # The leader is lost. A node that lacks its entry must not become the next leader.
       - kill: n1
         label: lost
-      # Not the dead node's links: what its kernel has not sent yet would still arrive.
+      # Do not heal the dead node's links. Data that its kernel has not sent yet would still arrive.
       - heal: n2 <-> n3, n4
       - if: role(n3) = candidate@2
         then:
-          # What is asked for while a connection is being made again is lost.
+          # Requests are lost if they are sent while a connection is being reopened.
           - repeat: 10
             until: term(n2) >= 3
             do:
@@ -130,7 +130,7 @@ matrix:
     rules: { quorum: "election=2,replication=2" }
     values: { story: split-first }
     expect: { violates: [lost-commits, linearizable, election-safety, state-machine-safety, log-matching, leader-completeness] }
-  # E + R > N, which is enough for Paxos. 2E > N does not hold, and Raft takes it for granted that a term has one leader.
+  # E + R > N holds, which is enough for Paxos. 2E > N does not hold, and Raft assumes that a term has one leader.
   - cell: split-first-2-3
     rules: { quorum: "election=2,replication=3" }
     values: { story: split-first }
@@ -140,7 +140,7 @@ matrix:
     rules: { quorum: "election=3,replication=3" }
     values: { story: leader-first }
     expect: { stalls: { for: 600ms, after: split, until: lost } }
-  # The pair with the leader goes on; afterwards only n2, which has its entry, can be elected.
+  # The pair with the leader continues. Afterwards only n2 can be elected, because it has the leader's entry.
   - cell: leader-first-3-2
     rules: { quorum: "election=3,replication=2" }
     values: { story: leader-first }
@@ -149,7 +149,7 @@ matrix:
       behaviour:
         - { never: elected, node: n3 }
         - { occurs: elected, node: n2, after: lost, until: over }
-  # The leader alone goes on, and nobody can follow it while it is down.
+  # The leader continues alone. No other node can be elected while it is down.
   - cell: leader-first-4-1
     rules: { quorum: "election=4,replication=1" }
     values: { story: leader-first }

@@ -1,6 +1,6 @@
-# n2 has an old tail that was never committed, and hears a commit index that lies within it: by a heartbeat, or by an append
-# that has verified less.
-# What must be seen where it is taken at its word: n2 applies its own tail in place of what was committed.
+# n2 has an old tail that was never committed. It receives a commit index that lies within this tail. The index comes in a
+# heartbeat, or in an append that has verified fewer entries.
+# What must be seen: if n2 trusts that index, it applies its own tail in place of the committed entries.
 version: 1
 name: follower-commit-cap
 question:
@@ -10,16 +10,16 @@ question:
   en: "May a follower simply adopt the commit index of a leader's message?"
   answer:
     zh: "只能采用到“这条消息验证过的最后一条”为止。超出的部分可能是与 leader 不同的旧尾部，当作已提交就不安全。"
-    en: "Only up to the last entry that this message has verified. What lies beyond may be an old tail that differs from the leader's, and to take it as committed is unsafe."
+    en: "Only up to the last entry that this message has verified. Later entries may be an old tail that differs from the leader's log. It is unsafe to treat them as committed."
   why:
     zh: |
       论文写的是 min(leaderCommit, 最后一条新日志的 index)；用自己日志的末尾来取 min 是常见的错误。
       心跳也一样：没有验证过 follower 的日志时，leader 在心跳里只能带不超过该 follower matchIndex 的提
       交位置。
     en: |
-      The paper says min(leaderCommit, index of the last new entry). To take the end of one's own log
-      instead is a common mistake.
-      The same for heartbeats: without a check of the follower's log, a leader may only send a commit
+      The paper says min(leaderCommit, index of the last new entry). A common mistake is to use the end of the
+      follower's own log instead.
+      The same applies to heartbeats. If the follower's log is not checked, the leader may only send a commit
       index up to that follower's matchIndex.
   sources: ["paper figure 2"]
 system:
@@ -28,7 +28,7 @@ system:
   data: memory
   rules: { preset: paper, election_timer: manual, noop_on_election: false }
 procedures:
-  # n2 hears heartbeats first, and entries later.
+  # n2 receives heartbeats first, and entries later.
   by-heartbeat:
     steps:
       - hold-messages: { type: append-entries, to: n2 }
@@ -42,13 +42,14 @@ procedures:
           - assert: commit(n2) <= 1
       - release-messages: entries
       - wait: log(n2) = [1, 2, 2]
-  # n3 leads next and looks for the end of what n2 shares with it, by halves: it asks about 3/2, then about 1/1, with no entries.
+  # n3 leads next and uses binary search to find the last entry that it shares with n2. It asks about 3/2 and then about 1/1, with
+  # no entries.
   by-append:
     steps:
       - wait: commit(n3) = 3
       - campaign: n3
       - wait: role(n3) = leader@3
-      # n1 stays cut off from n2: it knows already what n2 lacks.
+      # n1 stays cut off from n2, because it already knows which entries n2 lacks.
       - heal: n2 <-> n3
       - wait: event(n2, ack, index = 1, term = 3) and log(n2) = [1, 2, 2]
 steps:
@@ -67,7 +68,7 @@ steps:
   - put: { at: n1, key: k, value: 4, expect: ok }
   - wait: log(n3) = [1, 2, 2]
   - call: ${{ story }}
-  # The log of n2 is repaired, and its state is not.
+  # The log of n2 is repaired, but its state is not.
   - elect: n2
   - put: { at: n2, key: j, value: 1, expect: ok }
   - get: { at: n2, key: k, expect: ok }

@@ -1,5 +1,6 @@
-# A follower has asked its leader how far it must have applied. The answer is late: it comes after a partition, or is that of an earlier read.
-# What must be seen: an answer serves the reads that were there when it was asked for; for a later read it is too old.
+# A follower has asked its leader for a read index. The reply is late. It arrives after a partition, or it belongs to an earlier
+# read.
+# What must be seen: a reply serves the reads that were already waiting when the follower asked. It is too old for a later read.
 version: 1
 name: follower-read-after-partition-heal
 question:
@@ -9,14 +10,14 @@ question:
   en: "May a read index that was obtained before a partition answer a read that arrives after it?"
   answer:
     zh: "不可以。read index 要在这个读到达之后取得；用缓存的旧 index 会漏掉期间已确认的写。"
-    en: "No. The index has to be obtained after that read arrived; a cached one misses what was acknowledged in between."
+    en: "No. The read index has to be obtained after the read arrived. A cached index misses the writes that were acknowledged in between."
   why:
     zh: |
       一次确认可以服务它开始之前到达的所有读，但不能服务之后到达的。
       等待中的读在 leader 变化后应重新取 index，或报告没有执行。
     en: |
-      One confirmation serves all reads that arrived before it began, and none after.
-      Reads that wait when the leader changes ask again, or are reported as not done.
+      One confirmation serves all reads that arrived before it began. It serves no read that arrived later.
+      If the leader changes, waiting reads should ask for a new index, or be reported as not executed.
   sources: ["thesis 6.4"]
 system:
   use: raftkv
@@ -25,7 +26,8 @@ system:
   rules: { preset: paper, election_timer: manual, heartbeat_interval: 20ms, read_mode: follower_read_index, read_redirect: false, read_timeout: 1000ms }
 op-timeout: 2s
 procedures:
-  # The read was there before the partition, and is answered after it with what was right then: it overlaps the write.
+  # The read begins before the partition. It is answered afterwards with the value that was correct before, and it overlaps the
+  # write.
   the-same-read:
     steps:
       - hold-messages: { type: read-index-reply, to: n3 }
@@ -41,7 +43,8 @@ procedures:
       - heal: all
       - wait: commit(n3) = commit(n2)
       - get: { at: n3, key: x, expect: ok, sees: 2 }
-  # The read comes after the write. n3 and n1 do not know that they are the minority: what n1 was told before the partition is no proof.
+  # The read comes after the write. n3 and n1 do not know that they are the minority. Replies that n1 got before the partition
+  # prove nothing.
   a-later-read:
     steps:
       - get: { at: n3, key: x, expect: ok, sees: 1 }
@@ -53,7 +56,7 @@ procedures:
       - heal: all
       - wait: commit(n3) = commit(n2)
       - get: { at: n3, key: x, expect: ok, sees: 2 }
-  # The network brings the answer to an earlier read once more, when a later read waits for its own.
+  # The network delivers the reply to an earlier read again, while a later read waits for its own reply.
   an-answer-comes-twice:
     steps:
       - record-messages: { type: read-index-reply, to: n3 }
@@ -92,12 +95,12 @@ matrix:
     rules: { read_index_confirm: fresh_round }
     values: { story: a-later-read }
     expect: safe
-  # What was heard from a quorum at any time passes for a confirmation.
+  # Replies from a quorum count as a confirmation, however old they are.
   - cell: a-later-read-by-old-answers
     rules: { read_index_confirm: stale_acks }
     values: { story: a-later-read }
     expect: { violates: [linearizable] }
-  # Question and answer carry a number, so an answer serves its own question only.
+  # Requests and replies carry a number, so a reply serves only its own request.
   - cell: an-answer-comes-twice
     rules: { read_index_confirm: fresh_round }
     values: { story: an-answer-comes-twice }

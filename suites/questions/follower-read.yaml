@@ -1,5 +1,6 @@
-# Reads at a follower: behind a late message, without a leader, and with a leader that was deposed.
-# What must be seen where it answers from what it has: an old value. Where it asks a leader that confirms itself: none.
+# A client reads at a follower in three cases: a message is late, there is no leader, or the leader was deposed.
+# What must be seen: a follower that answers from its local state returns a stale value. A follower that asks a confirmed leader
+# does not.
 version: 1
 name: follower-read
 question:
@@ -9,7 +10,7 @@ question:
   en: "Can a follower serve reads?"
   answer:
     zh: "能：向 leader 要一个经过确认的 read index，等自己应用到那里再回答。直接读本地则会读到旧值，没有故障也会。"
-    en: "Yes: it asks the leader for a read index that the leader has confirmed, waits until it has applied that far, and answers. Reading locally without that gives old values, even without any fault."
+    en: "Yes. The follower asks the leader for a read index that the leader has confirmed. It waits until it has applied up to that index, and then answers. A local read without these steps returns stale values, even without any fault."
   why:
     zh: |
       leader 给出 read index 之前要确认自己仍是 leader，并且在本 term 提交过日志；否则 follower 得到的
@@ -17,10 +18,10 @@ question:
       这样数据的读取分散到了 follower，leader 只做确认，可以成批。联系不上已确认的 leader 时，只能等待
       或让客户端去别处。
     en: |
-      Before it gives an index the leader confirms that it leads and has committed in its term;
-      otherwise the follower gets the old position of a deposed leader.
-      The reading itself moves to followers and the leader only confirms, in batches. Where no
-      confirmed leader can be reached, the read waits or goes elsewhere.
+      Before the leader returns an index, it confirms that it is still the leader and has committed an entry
+      in its term. Otherwise the follower gets the old index of a deposed leader.
+      The followers then do the reading, and the leader only confirms, in batches. If no confirmed leader can
+      be reached, the read waits or goes to another node.
   sources: ["thesis 6.4"]
 system:
   use: raftkv
@@ -41,13 +42,13 @@ procedures:
       - release-messages: entries
       - wait: acked(r)
       - get: { at: n3, key: x, expect: ok }
-  # Nobody to ask: no answer, instead of an old one.
+  # n3 cannot ask a leader. It gives no answer instead of a stale one.
   no-leader:
     steps:
       - cut: n1 <-> n3
       - put: { at: n1, key: x, value: 2, expect: ok }
       - get: { at: n3, key: x, timeout: 250ms }
-  # n3 asks n1, which has been deposed by the three others; neither knows it.
+  # n3 asks n1, which the three others have deposed. Neither n3 nor n1 knows that.
   deposed-leader:
     steps:
       - partition: [[n1, n3], [n2, n4, n5]]
@@ -84,7 +85,7 @@ matrix:
     rules: { read_mode: follower_read_index }
     values: { where: deposed-leader }
     expect: safe
-  # The leader has to be confirmed for each read: that it is believed to lead is not enough.
+  # The leader has to be confirmed for each read. It is not enough to believe that it is the leader.
   - cell: unconfirmed-read-index-of-a-deposed-leader
     rules: { read_mode: follower_read_index, read_index_confirm: none }
     values: { where: deposed-leader }

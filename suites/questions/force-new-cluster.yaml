@@ -1,5 +1,6 @@
-# n3, n4 and n5 are lost for good, and the two that are left are told to go on alone: quorums of one member, then themselves as the members.
-# What must be seen: what only the lost ones had is gone, and a lost one that comes back brings a second history.
+# n3, n4 and n5 are lost permanently, and the two remaining nodes are told to continue alone. They first use quorums of one
+# member, and then become the only members.
+# What must be seen: data that only the lost nodes had is gone. A lost node that comes back brings a second history.
 version: 1
 name: force-new-cluster
 question:
@@ -9,18 +10,18 @@ question:
   en: "A majority is lost for good and the survivor is forced into a new cluster: is that safe?"
   answer:
     zh: "只有接受两点才行：只在丢失的节点上的已确认写可能没了；旧节点永远不再回来。旧节点回来就有两段历史，必须用新的集群标识把它挡住。"
-    en: "Only if two things are accepted: writes that were acknowledged by the lost nodes alone may be gone, and no old node ever comes back. One that does brings a second history, and a new cluster id has to refuse it."
+    en: "Only if you accept two things. First, writes that only the lost nodes acknowledged may be gone. Second, no old node may ever come back. A node that does come back brings a second history, so you need a new cluster id to refuse it."
   why:
     zh: |
       幸存者不知道自己是否有所有已提交的日志；几个幸存者中应选日志最新的那个。
       这是绕过多数派的人工决定，事后应核对丢了什么。
       这里用只要一票的法定人数来强制，再移除丢失的成员，然后恢复多数；移除写在日志里，旧节点却没有看到。
     en: |
-      A survivor does not know whether it has all committed entries; of several, take the one with the
-      newest log.
-      It is a decision by hand that bypasses the majority; check afterwards what was lost.
-      Here it is forced by a quorum of one, the lost members are removed, and majorities count again. The
-      removal is in the log, and the old nodes have not seen it.
+      A survivor does not know whether it has all committed entries. If there are several survivors, choose
+      the one with the newest log.
+      This is a manual decision that bypasses the majority. Check afterwards which data was lost.
+      This test forces the new cluster with a quorum of one. It then removes the lost members and goes back to
+      majority quorums. The removal is in the log, but the old nodes have not seen it.
   sources: ["etcd, disaster recovery", "thesis 3.8"]
 system:
   use: raftkv
@@ -28,12 +29,12 @@ system:
   data: memory
   rules: { preset: paper, membership: single, election_timer: manual, heartbeat_interval: 20ms }
 procedures:
-  # n1 and n2 have everything that was acknowledged.
+  # n1 and n2 have all acknowledged writes.
   everything:
     steps:
       - put: { at: n3, key: x, value: 2, expect: ok }
       - wait: last_index(n1) = last_index(n3) and last_index(n2) = last_index(n3)
-  # A majority without n1 and n2 has acknowledged.
+  # A majority without n1 and n2 has acknowledged the write.
   all-but-the-tail:
     steps:
       - partition: [[n1, n2], [n3, n4, n5]]
@@ -41,7 +42,7 @@ procedures:
   nobody-returns:
     steps:
       - wait: running(n1)
-  # The three that were taken for lost are found again, and see the others no more.
+  # The three nodes that were thought lost come back, but can no longer reach the others.
   the-lost-return:
     steps:
       - partition: [[n1, n2], [n3, n4, n5]]
@@ -61,9 +62,9 @@ steps:
   - call: ${{ has }}
   - kill: [n3, n4, n5]
   - heal: n1 <-> n2
-  # No majority of five is there.
+  # No majority of the five nodes is available.
   - put: { at: n1, key: x, value: 7, timeout: 200ms, expect: failed }
-  # The operator's act. A quorum of one elects and commits, and the lost ones are removed.
+  # The operator acts. A quorum of one elects and commits, and the lost nodes are removed.
   - restart: { node: n1, rules: { quorum: "election=1,replication=1" } }
   - campaign: n1
   - wait: role(n1) = leader
@@ -71,7 +72,7 @@ steps:
     do:
       - remove-member: { at: n1, node: N }
   - wait: config(n2) = {n1, n2} and last_log(n2) = last_log(n1)
-  # From here on majorities count again: of the two that are left.
+  # From here on, a majority is needed again. It is a majority of the two remaining nodes.
   - restart: { node: n1, rules: { quorum: majority } }
   - elect: n1
   - assert: config(n1) = {n1, n2}

@@ -1,5 +1,5 @@
-# When is a write forced to the disk, and what happened to the node: its process died, or its power?
-# What must be seen: a killed process loses nothing in any row; without a sync the power takes what was acknowledged.
+# The cells differ in when a write is synced to disk, and in how the node fails: its process is killed, or it loses power.
+# What must be seen: a killed process loses nothing in any row. Without a sync, a power failure loses acknowledged writes.
 version: 1
 name: fsync-matrix
 question:
@@ -9,7 +9,7 @@ question:
   en: "Must the log be on disk before a write is acknowledged, and what if buffered records are lost?"
   answer:
     zh: "必须在“这个节点的确认被计数”之前落盘：follower 在回复之前，leader 在把自己算进去之前。只在缓存里的，掉电就没了，承诺也就没了。"
-    en: "It must be on disk before this node's acknowledgement counts: at a follower before it answers, at the leader before it counts itself. What is only buffered goes with the power, and the promise with it."
+    en: "Yes, the log must be on disk before this node's acknowledgement counts. A follower must sync before it replies, and the leader before it counts itself. A power failure loses records that are only buffered, and that breaks the node's promise."
   why:
     zh: |
       kill -9 不丢页缓存，所以各种 fsync 设置都能通过；只有掉电才能区分。定期 fsync 或从不 fsync 在多
@@ -18,13 +18,13 @@ question:
       Redis 的 appendfsync everysec、NATS JetStream 默认的定期 fsync 就是“定期”这一行。代价是延迟，用
       组提交（group commit）分摊。
     en: |
-      kill -9 keeps the page cache, so every setting passes it; only a power failure tells them apart.
-      Syncing at intervals or never loses the writes since the last sync
-      when a majority loses power, and may with one node.
-      After a new segment or a rename the directory must be synced too, or the whole file may be
-      missing.
-      Redis's appendfsync everysec and the interval of NATS JetStream are such settings. The price of
-      syncing is latency, which group commit shares among writes.
+      kill -9 keeps the page cache, so every fsync setting passes that test. Only a power failure shows the
+      difference. Suppose that nodes sync at intervals, or never. If a majority loses power, the writes since
+      the last sync are lost. This may also happen if only one node loses power.
+      After you create a segment or rename a file, you must sync the directory too. Otherwise the whole file
+      may be missing.
+      Redis's appendfsync everysec and the sync interval of NATS JetStream are examples of syncing at
+      intervals. The price of syncing is latency, and group commit shares that cost among writes.
   sources: ["thesis 3.8 and 10.2.1", "etcd issue 6368", "Jepsen: NATS 2.12.1"]
 system:
   use: raftkv
@@ -40,7 +40,7 @@ procedures:
     takes: [nodes]
     steps:
       - power-loss: nodes
-  # n3 lacks x; n2, which completed its majority, goes down and comes back, and n1 is gone.
+  # n3 lacks x. n2 completed the majority for x. n2 goes down and comes back, and n1 is gone.
   needed-copy:
     steps:
       - isolate: n3
@@ -49,10 +49,10 @@ procedures:
       - call: ${{ crash }}
         with: { nodes: n2 }
       - kill: n1
-      # Not the dead node's links: what its kernel has not sent yet would still arrive.
+      # Do not heal the dead node's links. Data that its kernel has not sent yet would still arrive.
       - heal: n2 <-> n3
       - start: n2
-      # n2 hears of n3, and votes for it or does not.
+      # n2 gets the request of n3, and may or may not vote for it.
       - repeat: 10
         until: term(n2) = term(n3)
         do:
@@ -67,7 +67,7 @@ procedures:
           - wait: role(n3) = leader@t
           - put: { at: n3, key: y, value: 1, expect: ok }
           - get: { at: n3, key: x }
-  # All go down at once.
+  # All nodes go down at once.
   all:
     steps:
       - put: { at: n1, key: x, value: 1, expect: ok }
@@ -75,7 +75,7 @@ procedures:
       - call: ${{ crash }}
         with: { nodes: nodes() }
       - start: nodes()
-      # n1 sent x to the others while it wrote it down, and may be the one that lacks it.
+      # n1 sent x to the others while it wrote x to its own disk, so n1 may be the node that lacks it.
       - elect: [n1, n2]
       - let: { L: leader() }
       - put: { at: L, key: y, value: 1, expect: ok }

@@ -1,5 +1,6 @@
-# A write reaches its leader alone and is never answered. Another leader answers reads without it and dies; the first leads again.
-# What must be seen: the write appears, which breaks a promise only if the client was told that it had failed.
+# A write reaches only its leader and is never answered. Another leader answers reads without it, and crashes. Then the first node
+# leads again.
+# What must be seen: the write appears. This breaks a promise only if the client was told that the write had failed.
 version: 1
 name: ghost-write
 question:
@@ -9,7 +10,7 @@ question:
   en: "What is the ghost write (a write that vanishes and comes back), and how is it avoided?"
   answer:
     zh: "超时的写只留在旧 leader 上，被读为“不存在”，之后旧 leader 再次当选又出现。新 leader 上任先提交一条空日志再服务读，就不会发生；并且超时不能报告为失败。"
-    en: "A write that timed out stays on the old leader only, is read as absent, and appears when that node leads again. It cannot happen if a new leader commits an empty entry before it serves reads; and a timeout must not be reported as a failure."
+    en: "A write times out and stays only on the old leader. Reads do not see it, but it appears when that node leads again. This cannot happen if a new leader commits an empty entry before it serves reads. Also, a timeout must not be reported as a failure."
   why:
     zh: |
       没有得到确认的写可能在以后任何时刻生效，线性一致允许这样，条件是客户端被告知“未知”。若告诉它“失
@@ -18,19 +19,19 @@ question:
       幽灵的出现必须有一次没有保护的读。
       新 leader 自己持有的未决日志以后被提交，不算幽灵。业务重试要带幂等编号。
     en: |
-      A write without an answer may take effect at any later time. Linearizability allows it as long
-      as the client was told "unknown"; told "failed", it is an error.
-      In Raft a linearizable read needs a commit in the current term, and after that the node with the
-      old entry cannot win, its log is older. So the ghost needs an unprotected read.
-      An open entry that the new leader itself holds and commits later is no ghost. Retries of the
-      application need a number that makes them recognisable.
+      A write without an answer may take effect at any later time. Linearizability allows this if the client
+      was told "unknown". If the client was told "failed", it is an error.
+      In Raft, a linearizable read needs a commit in the current term. After that commit, the node with the
+      old entry cannot win, because its log is older. So a ghost write needs an unprotected read.
+      The new leader may itself hold a pending entry and commit it later. That is not a ghost write. Retries
+      by the application need a number that identifies them as retries.
   sources: ["paper 8", "PolarDB-X on ghost reappearance, 2018-11"]
 system:
   use: raftkv
   nodes: 3
   data: memory
   rules: { preset: paper, election_timer: manual }
-# What a node answers where it cannot know the end is asked here, so clients are patient.
+# This suite tests what a node answers when it cannot know the outcome, so clients use a long timeout.
 op-timeout: 3s
 steps:
   - campaign: n1
@@ -43,29 +44,29 @@ steps:
   - wait: last_index(n1) = base + 1
   - campaign: n2
   - wait: role(n2) = leader@2
-  # A leader that answers here does so without the write.
+  # If the leader answers here, its answer does not include the write.
   - get: { at: n2, key: x, timeout: 120ms }
   - get: { at: n2, key: x, timeout: 120ms }
   - kill: n2
-  # n2 stays cut off from n1: its kernel still has what n2 wanted to send.
+  # n2 stays cut off from n1, because its kernel still holds the data that n2 wanted to send.
   - heal: n1 <-> n3
-  # n1 hears of a newer term, gives up, and tells its client what it believes to be true.
+  # n1 sees a newer term, steps down, and tells its client the outcome that it assumes.
   - campaign: n3
   - wait: role(n1) = follower@3 and not pending(w)
   - if: voted_for(n1) = 3/n3
     then:
       - wait: role(n3) = leader@3
-      # n3 has an entry of term 2, so it is n3 that can lead: the write is gone for good.
+      # n3 has an entry of term 2, so n3 is the node that can lead. The write is gone permanently.
       - put: { at: n3, key: y, value: 1, expect: ok }
       - get: { at: n3, key: x, expect: ok, sees: 0 }
     else:
-      # n1's log is the newest again: its write is committed below the next one. The ghost.
+      # n1's log is the newest again, so its write is committed together with the next one. This is the ghost write.
       - elect: n1
       - put: { at: n1, key: y, value: 1, expect: ok }
       - get: { at: n1, key: x, expect: ok, sees: 1 }
 checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
 matrix:
-  # Read twice as absent, and then it is there. Nobody was promised anything else.
+  # Two reads do not see the write, and then it appears. This breaks no promise.
   - cell: told-unknown
     rules: { noop_on_election: false, read_mode: local, timeout_reply: unknown }
     expect: safe
@@ -76,7 +77,7 @@ matrix:
   - cell: no-op
     rules: { noop_on_election: true, read_mode: local, timeout_reply: unknown }
     expect: safe
-  # No read is answered before an entry of term 2 is committed: nobody has seen the write as absent.
+  # No read is answered before an entry of term 2 is committed. So no client has seen the write as absent.
   - cell: protected-reads
     rules: { noop_on_election: false, read_mode: read_index, timeout_reply: unknown }
     expect: safe

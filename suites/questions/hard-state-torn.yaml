@@ -1,7 +1,7 @@
-# n2 has voted for n1, and dies while it replaces that by the next term: half of the write is there. n3 has heard of neither term
-# and asks it for its vote.
-# What must be seen: what is written anew and then takes the place of the old is old or new; what is overwritten may be neither,
-# and half of a long term is a term of long ago.
+# n2 has voted for n1. It crashes halfway through the write that replaces this vote with the next term. n3 has seen neither term,
+# and asks n2 for its vote.
+# What must be seen: if a new copy is written and then replaces the old one, the state is either old or new. If it is overwritten
+# in place, it may be neither. Half the digits of a large term are a much earlier term.
 version: 1
 name: hard-state-torn
 question:
@@ -11,18 +11,19 @@ question:
   en: "What if a node crashes while it writes its term and vote?"
   answer:
     zh: "原子地写（写新的，fsync，再切换）就是要么旧要么新，都安全。原地覆盖可能留下半个 term 或没有选票，节点会投两次票或无法启动。"
-    en: "Written atomically (write anew, fsync, switch) it is either old or new, both safe. Overwritten in place it may leave half a term or no vote, and the node votes twice or cannot start."
+    en: "With an atomic write (write a new copy, fsync, switch), the node has either the old or the new state. Both are safe. Overwriting in place may leave half a term or no vote. The node then votes twice or cannot start."
   why:
     zh: |
       旧值是安全的，因为落盘之前没有发出过投票的回复。
       带校验和的追加日志也可以：把 term 和选票当作记录追加，末尾写了一半就忽略它。
       覆盖时写到哪里断开要看运气：断在 term 之后只丢了还没告诉任何人的选票，断在数字中间就退回到很早的 term。
     en: |
-      The old values are safe, because no vote was sent before the new ones were durable.
-      An appended log with checksums does as well: term and vote are records, and a half-written last
-      one is ignored.
-      With overwriting it is luck where the write ends: behind the term only a vote is lost that nobody
-      was told of; between its digits the node is back in a term of long ago.
+      The old values are safe, because the node sent no vote before the new values were durable.
+      An append-only log with checksums works too. The term and vote are records in it, and a half-written
+      last record is ignored.
+      If you overwrite in place, the result depends on where the write happens to stop. If it stops after the
+      term, the node loses only a vote that it has not sent to anyone. If it stops between the digits of the
+      term, the node falls back to a much earlier term.
   sources: ["thesis 3.8"]
 system:
   use: raftkv
@@ -44,11 +45,11 @@ procedures:
 steps:
   - cut: n1 <-> n3
   - call: ${{ cluster }}
-  # There are no entries: they would tell n2 the term that it has forgotten.
+  # The log has no entries, because they would tell n2 the term that it has forgotten.
   - elect: n1
   - let: { t: term(n1) }
   - wait: voted_for(n2) = t/n1
-  # n1 stands for the next term, and n2 dies when half of that is in its file.
+  # n1 campaigns for the next term, and n2 crashes when half of the new state is in its file.
   - crash-at: { node: n2, point: hard_state_mid_write }
   - restart: n1
   - repeat: 5
@@ -58,10 +59,10 @@ steps:
       - wait: exited(n2)
         within: 300ms
         else: []
-  # What n1 asked for is not to be answered later.
+  # The requests of n1 must not be answered later.
   - isolate: n1
   - start: n2
-  # n3 may have the vote of the term that n1 led, or comes to hear of a later one.
+  # n3 either gets the vote for the term that n1 led, or learns of a later term.
   - repeat: 10
     until: voted_for(n2) = t/n3 or term(n3) > t
     do:
@@ -84,7 +85,7 @@ matrix:
     rules: { hard_state_write: in_place }
     values: { cluster: old }
     expect: { violates: [lost-commits, linearizable, vote-once, election-safety, log-matching, state-machine-safety, leader-completeness] }
-  # Half of this write has all of the term.
+  # The first half of this write contains the whole term.
   - cell: in-place-and-the-term-is-whole
     rules: { hard_state_write: in_place }
     values: { cluster: young }

@@ -1,5 +1,6 @@
-# Seven nodes, a message takes 10 ms, and the leader dies again and again.
-# What must be seen: with equal timers all survivors stand at once and votes split; with random ones a term or two is enough.
+# There are seven nodes, a message takes 10 ms, and the leader crashes again and again.
+# What must be seen: with equal timers, all survivors campaign at once and the votes split. With random timers, a term or two is
+# enough.
 version: 1
 name: herd-of-elections
 question:
@@ -9,7 +10,7 @@ question:
   en: "How does Raft avoid a thundering herd?"
   answer:
     zh: "Raft 的“惊群”是 leader 失效后所有节点同时参选；随机的选举超时让通常只有一个先参选。"
-    en: "Raft's herd are all survivors that campaign at once when the leader fails; random timeouts let usually one be first."
+    en: "In Raft, a thundering herd means that all survivors campaign at once when the leader fails. With random timeouts, one node usually campaigns first."
   why:
     zh: |
       超时固定时，每次故障切换都有多个 candidate，RequestVote 的数量和用掉的 term 都成倍增加，但不影响
@@ -17,10 +18,10 @@ question:
       多个 Raft 组的系统里还有第二种：一台机器宕机，它领导的所有组同时选举，要靠分散 leader、合并心
       跳、让空闲组休眠来缓解。
     en: |
-      With fixed timeouts there are several candidates at each failover, and requests and terms
-      multiply; nothing becomes unsafe.
-      With many Raft groups there is a second kind: a machine fails and all groups that it led elect
-      at once. Spread leaders, shared heartbeats and sleeping idle groups help.
+      With fixed timeouts, each failover has several candidates. The number of vote requests and terms
+      multiplies, but nothing becomes unsafe.
+      Systems with many Raft groups have a second kind of herd. When a machine fails, all groups that it led
+      hold elections at once. It helps to spread the leaders, share heartbeats, and let idle groups sleep.
   sources: ["paper 5.2"]
 system:
   use: raftkv
@@ -37,7 +38,7 @@ steps:
       - wait: converged()
       - timers: { nodes: [n2, n3, n4, n5, n6, n7], elections: armed }
       - kill: n1
-      # Until another leads, however many terms it takes, or for two seconds.
+      # Wait for a new leader, however many terms it takes, but for at most two seconds.
       - wait: leader() != none
         within: 2s
         else: []

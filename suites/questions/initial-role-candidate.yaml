@@ -1,5 +1,6 @@
-# Nodes begin as candidates instead of followers: all at once for the first time, and one after the other again.
-# What must be seen: nothing is violated; a start that asks for votes at once deposes a leader that works, unless it rehearses.
+# Nodes start as candidates instead of followers. They all start at once for the first time, or they restart one after another.
+# What must be seen: nothing is violated. A node that asks for votes as soon as it starts deposes a working leader, unless it uses
+# PreVote.
 version: 1
 name: initial-role-candidate
 question:
@@ -9,16 +10,17 @@ question:
   en: "A server starts as follower in the paper; may it start as candidate?"
   answer:
     zh: "可以，不破坏安全；但没有 PreVote 时，每个节点的启动都会赶走一个正常的 leader，冷启动时第一轮也多半平分。"
-    en: "It may, no safety is lost; but without PreVote every start of a node deposes a working leader, and at a cold start the first votes are mostly split."
+    en: "Yes, this is safe. But without PreVote, every start of a node deposes a working leader. At a cold start, the first vote is also usually split."
   why:
     zh: |
       term 和 votedFor 已经持久化，所以以 candidate 启动只是立刻开始一次合法的选举。
       作为 follower 启动，给了它先听到现有 leader 的机会。开启 PreVote 后，以 candidate 启动也不会干扰
       集群。
     en: |
-      Term and vote are persistent, so starting as candidate only begins a legal election at once.
-      To start as follower gives it the chance to hear the present leader first. With PreVote even a
-      start as candidate disturbs nothing.
+      The term and the vote are persistent. So a node that starts as candidate only begins a legal election at
+      once.
+      A node that starts as follower has a chance to hear from the current leader first. With PreVote, even
+      starting as candidate disrupts nothing.
   sources: ["paper 5.2", "thesis 9.6"]
 system:
   use: raftkv
@@ -26,13 +28,13 @@ system:
   data: memory
   rules: { preset: paper, noop_on_election: false, election_timeout: 50ms..150ms, heartbeat_interval: 15ms }
 procedures:
-  # All have just started.
+  # All nodes have just started.
   cold:
     steps:
       - wait: leader() != none
         label: led
       - wait: elapsed(led) >= 300ms
-  # n1 leads, and its followers start anew, one at a time.
+  # n1 leads, and its followers restart one at a time.
   rolling:
     steps:
       - campaign: n1
@@ -57,7 +59,7 @@ matrix:
     workload: { kind: register, clients: 3, rate: 100/s, keys: 2, mix: { write: 1 }, op-timeout: 200ms }
     values: { story: cold }
     expect: { live: { within: 1500ms } }
-  # The first round splits, because each has voted for itself, and the timers save the next one.
+  # The first round splits, because each node has voted for itself. The timers let the next round succeed.
   - cell: cold-candidates
     rules: { initial_role: candidate }
     workload: { kind: register, clients: 3, rate: 100/s, keys: 2, mix: { write: 1 }, op-timeout: 200ms }

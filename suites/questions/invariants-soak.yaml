@@ -1,5 +1,5 @@
-# Crashes, power failures, pauses, partitions, bad lines and elections out of turn, several at a time, under load.
-# What must be seen: every law of figure 3 holds, and each rule that is switched off is found out.
+# The cluster runs under load with crashes, power failures, pauses, partitions, bad links and forced elections, several at a time.
+# What must be seen: every property of figure 3 holds, and the checks detect each rule that is switched off.
 version: 1
 name: invariants-soak
 question:
@@ -9,7 +9,7 @@ question:
   en: "Why is Raft safe, and does an implementation keep Raft's five properties under every kind of fault?"
   answer:
     zh: "五条性质合起来：每个 term 一个 leader、leader 只追加、日志匹配、leader 完整、状态机安全。协议已被证明；程序要在故障下逐条检查。"
-    en: "Five properties together: one leader per term, leaders only append, log matching, leader completeness, state machine safety. The protocol is proved; a program has to be checked for each under faults."
+    en: "Five properties together make Raft safe. They are one leader per term, leaders only append, log matching, leader completeness, and state machine safety. The protocol is proved. An implementation has to be checked for each property under faults."
   why:
     zh: |
       关键是两个多数派相交：已提交的日志所在的多数派，和任何以后的选举多数派，至少有一个共同的节点，而
@@ -18,11 +18,11 @@ question:
       的“没有发现问题”就没有意义。
       线性一致的 KV 还需要会话去重和安全的读。
     en: |
-      At the core two majorities meet: the one that holds a committed entry and that of any later
-      election share a node, and it does not vote for an older log.
-      Take any one rule away and a committed entry can be lost or state machines can differ. A checker
-      that does not catch these defects, put in on purpose, says nothing when it finds none.
-      A linearizable KV also needs deduplicating sessions and safe reads.
+      The key is that two majorities overlap. The majority that holds a committed entry shares a node with the
+      majority of any later election. That node does not vote for a candidate with an older log.
+      If you remove any one rule, a committed entry can be lost or state machines can differ. A checker must
+      catch these deliberate bugs. Otherwise it means nothing when the checker finds no violation.
+      A linearizable KV also needs sessions that deduplicate requests, and safe reads.
   sources: ["paper 5.4.3 and figure 3", "thesis 8"]
 system:
   use: raftkv
@@ -57,14 +57,14 @@ matrix:
   - cell: sets
     workload: { kind: set, clients: 10, rate: 300/s, keys: 6, op-timeout: 300ms }
     expect: safe
-  # One rule less, each time, and each of them is found out.
+  # Each of the following cells switches one rule off, and the checks detect it.
   - cell: local-reads
     rules: { read_mode: local }
     expect: { violates: [linearizable] }
   - cell: acknowledged-alone
     rules: { ack_at: local_append }
     expect: { violates: [linearizable, lost-commits] }
-  # What the old leader has applied meanwhile was never committed.
+  # The entries that the old leader applied meanwhile were never committed.
   - cell: applied-on-append
     rules: { preset: paper, apply_at: append }
     faults:
@@ -72,7 +72,7 @@ matrix:
       mix:
         - partition: { shape: isolate-leader, for: 250ms..500ms }
     expect: { violates: [linearizable, lost-commits, state-machine-safety, commit-monotonic] }
-  # Whoever was cut off comes back with a higher term, and without what was committed meanwhile.
+  # A node that was cut off comes back with a higher term, and lacks the entries that were committed meanwhile.
   - cell: any-log-wins
     rules: { preset: paper, election_restriction: false }
     faults:
@@ -81,7 +81,7 @@ matrix:
         - partition: { shape: isolate, target: follower, for: 250ms..500ms }
     quiesce: 2s
     expect: { violates: [linearizable, lost-commits, leader-completeness, state-machine-safety, log-matching, commit-monotonic] }
-  # All go down at once and come back. After a part of them only, those that are left are usually sooner to be elected.
+  # All nodes go down at once and come back. If only some go down, one of the remaining nodes is usually elected first.
   - cell: log-in-memory
     rules: { preset: paper, persist_log: false }
     duration: 4s

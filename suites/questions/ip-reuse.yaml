@@ -1,5 +1,6 @@
-# n3 is lost, and a node of another cluster gets its name and address: a new directory, and a history of its own.
-# What must be seen: known by its address alone, it takes the others into its history; known by its directory, it is not listened to.
+# n3 is lost, and a node of another cluster gets its name and address. That node has a new directory and its own history.
+# What must be seen: if nodes are identified by address alone, it pulls the others into its history. If they are identified by
+# their directory, it is ignored.
 version: 1
 name: ip-reuse
 question:
@@ -9,14 +10,14 @@ question:
   en: "The address of a removed node is given to a node of another cluster: what happens?"
   answer:
     zh: "若只凭地址认节点，旧集群的消息会被它接受，两段历史混合。节点应按自己的唯一编号和集群标识来认，而不是地址。"
-    en: "If nodes are known by address alone, it accepts messages of the old cluster and histories mix. Nodes are to be known by their own number and cluster id, not by address."
+    en: "If nodes are identified by address alone, the new node accepts messages from the old cluster, and the histories mix. Identify nodes by their own unique id and the cluster id, not by address."
   why:
     zh: |
       容器和云环境里地址会很快被重用，这种情况并不少见。
       从成员表里移除节点之后，其他节点也要停止向那个地址发送。
     en: |
-      In containers and clouds addresses are reused soon, so this is not rare.
-      After a removal the others must also stop sending to that address.
+      In containers and clouds, addresses are reused quickly, so this case is not rare.
+      After you remove a node, the other nodes must also stop sending to its address.
   sources: ["derived", "KIP-853"]
 system:
   use: raftkv
@@ -31,7 +32,7 @@ steps:
   - kill: n3
   - wipe: n3
   - isolate: n3
-  # The other cluster: a quorum of one stands for a list of members that has only this one. It has had some elections.
+  # This is the other cluster. A quorum of one stands for a member list with only this node. It has had some elections.
   - start: { node: n3, rules: { quorum: "election=1,replication=1" } }
   - kill: n3
   - edit-hard-state: { node: n3, term: 4, voted-for: none }
@@ -53,9 +54,9 @@ steps:
       - put: { at: n1, key: x, value: 4, expect: ok }
       - get: { at: n1, key: x, expect: ok, sees: 4 }
   - get: { at: n3, key: y, mode: log, expect: ok, sees: 2 }
-# They never agree, whatever becomes of it.
+# The nodes never agree, whatever the outcome is.
 finish: as-is
-# Votes, leaders and entries of two clusters in one run: what is said of those of one cluster cannot be judged from them.
+# This run has two clusters. The checks of votes, leaders and entries assume one cluster, so they do not apply.
 checks: [linearizable]
 matrix:
   - cell: known-by-address

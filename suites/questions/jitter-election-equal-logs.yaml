@@ -1,6 +1,6 @@
-# Some heartbeats do not reach a follower, and it stands for election while the leader is well.
-# What must be seen: in plain Raft it wins if logs are equal; if it lacks an entry it loses and still deposes the leader; with
-# PreVote nothing happens.
+# Some heartbeats do not reach a follower, and it campaigns while the leader is healthy.
+# What must be seen: in plain Raft, it wins if the logs are equal. If it lacks an entry, it loses but still deposes the leader.
+# With PreVote, nothing happens.
 version: 1
 name: jitter-election-equal-logs
 question:
@@ -10,16 +10,15 @@ question:
   en: "Jitter makes a follower start an election in a higher term while all logs are equal: does it succeed?"
   answer:
     zh: "原版 Raft 中会成功：日志相等就可以投票，旧 leader 见到更大的 term 也会下台。有 PreVote 时选举根本不会发生；只有 stickiness 还不够：那个 follower 的拒绝带着更大的 term，leader 仍会下台。"
-    en: "In plain Raft yes: equal logs get votes, and the old leader steps down at the larger term. With PreVote there is no election at all. Stickiness alone is not enough: the refusals of that follower carry its larger term, and the leader steps down."
+    en: "Yes, in plain Raft. A candidate with an equal log gets votes, and the old leader steps down when it sees the larger term. With PreVote, there is no election at all. Stickiness alone is not enough, because the follower's rejections carry its larger term and the leader steps down."
   why:
     zh: |
       安全不受影响，只是换了一个同样合格的 leader，有一小段时间不能写。
       若在抖动期间提交过新的日志而它没收到，它就赢不了，但仍会让 leader 下台，再由有日志的节点在下一个
       term 当选。
     en: |
-      Nothing unsafe happens: another node that is equally fit leads, after a short time without
-      writes.
-      If an entry was committed meanwhile that it lacks, it cannot win, but it still deposes the
+      Nothing unsafe happens. Writes stop for a short time, and then an equally qualified node leads.
+      The follower cannot win if it lacks an entry that was committed meanwhile. But it still deposes the
       leader, and a node that has the entry wins the next term.
   sources: ["paper 5.4.1", "thesis 9.6"]
 system:
@@ -43,7 +42,7 @@ steps:
     label: cut
   - wait: elapsed(cut) >= 180ms
   - call: ${{ meanwhile }}
-  # Its patience ends.
+  # The election timeout of n2 expires.
   - campaign: n2
   - wait: role(n2) = leader
     within: 200ms
@@ -76,7 +75,7 @@ matrix:
       behaviour:
         - { occurs: asks-pre-vote, node: n2 }
         - { never: follows, node: n1, until: over }
-  # Nobody votes for n2. But it stands in term 2 now, and its answers to heartbeats depose n1: stickiness alone is not enough.
+  # Nobody votes for n2. But n2 is now in term 2, and its replies to heartbeats depose n1. Stickiness alone is not enough.
   - cell: stickiness-equal-logs
     rules: { leader_stickiness: on }
     values: { meanwhile: nothing }

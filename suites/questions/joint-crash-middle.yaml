@@ -1,5 +1,6 @@
-# The leader of a joint change from n1, n2, n3 to n1, n4, n5 kills itself at each point of it, or dies while half of them have it.
-# What must be seen: the next leader goes on with the change or without it, by itself, and no two groups decide side by side.
+# A joint change goes from n1, n2, n3 to n1, n4, n5. The leader crashes at each point of the change, or while half of the nodes
+# have it.
+# What must be seen: the next leader continues by itself, with or without the change. No two groups make decisions independently.
 version: 1
 name: joint-crash-middle
 question:
@@ -9,16 +10,17 @@ question:
   en: "What if the leader crashes in the middle of a joint membership change?"
   answer:
     zh: "任何时刻都安全：新 leader 日志里有 C-old,new 或 C-new 就按它继续，没有就退回旧配置；不需要人工处理。"
-    en: "It is safe at every moment: a new leader that has C-old,new or C-new goes on with it, one that has not falls back to the old configuration; no operator is needed."
+    en: "It is safe at every moment. A new leader that has C-old,new or C-new continues with that configuration. A new leader that has neither falls back to the old configuration. No operator is needed."
   why:
     zh: |
       C-old,new 期间，提交和选举都要旧、新两个多数，所以不会有一方单独行动。
       C-old,new 提交之后，任何能当选的节点都有它；提交之前，两种结局都合法，客户端应把这次变更当作未
       知，查询后再决定。
     en: |
-      During C-old,new commits and elections need both majorities, so no side acts alone.
-      Once C-old,new is committed every node that can win has it. Before, both ends are legal, and
-      whoever asked for the change should look at the result before asking again.
+      During C-old,new, commits and elections need both the old and the new majority. So neither side can act
+      alone.
+      Once C-old,new is committed, every node that can win has it. Before that, both outcomes are legal. If
+      you requested the change, you should check the result before you retry.
   sources: ["paper 6", "thesis 4.3"]
 system:
   use: raftkv
@@ -28,7 +30,7 @@ system:
   # New members count at once, so the first configuration of the change is C-old,new.
   rules: { preset: paper, membership: joint, learners: false, election_timer: manual, heartbeat_interval: 20ms }
 procedures:
-  # n1 ends by itself at the point. The first configuration that passes it is C-old,new, the second one C-new.
+  # n1 exits by itself at the crash point. The first configuration to pass that point is C-old,new, and the second is C-new.
   at-the-first:
     steps:
       - crash-at: { node: n1, point: "${{ point }}" }
@@ -42,7 +44,7 @@ procedures:
       - parallel:
           - - change-members: { at: n1, to: [n1, n4, n5], expect: any }
           - - wait: exited(n1)
-      # Whoever has enough of it to win goes on. n1 comes back when that is done.
+      # A node that has enough of the change to win takes over. n1 comes back after that.
       - repeat: 4
         until: running(n1)
         do:
@@ -60,9 +62,9 @@ procedures:
   settles:
     takes: [node]
     steps:
-      # The old members or the new ones, and no state in between.
+      # The result is the old members or the new ones, with no state in between.
       - wait: (config(node) = {n1, n2, n3} or config(node) = {n1, n4, n5}) and outgoing(node) = {} and config_committed(node)
-      # Where it has removed itself, it has stepped down by now.
+      # If the leader has removed itself, it has stepped down by now.
       - if: role(node) = leader
         then:
           - call: goes-on
@@ -78,7 +80,7 @@ procedures:
       - get: { at: node, key: x, expect: ok, sees: 2 }
       - start: n1
       - wait: last_log(n1) = last_log(node) and config(n1) = config(node)
-  # n1, n4 and n5 have C-old,new or C-new, n2 and n3 do not, and n1 dies.
+  # n1, n4 and n5 have C-old,new or C-new, but n2 and n3 do not. Then n1 crashes.
   half-of-it:
     steps:
       - drop-messages: { type: append-entries, from: n1, to: n2 }
@@ -133,7 +135,7 @@ matrix:
   - cell: half-of-it
     values: { when: half-of-it, point: config_append }
     expect: safe
-  # The same without a configuration in between: both groups have a majority.
+  # The same without a joint configuration in between. Both groups have a majority.
   - cell: half-of-it-direct
     rules: { membership: direct }
     values: { when: half-of-it, point: config_append }

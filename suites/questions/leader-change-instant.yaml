@@ -1,5 +1,6 @@
-# Leaders are killed, paused, cut off and told to hand over, one after the other, while clients append to lists.
-# What must be seen: nothing that was acknowledged is lost; where a new leader discards what it does not know to be committed, it is.
+# Leaders are killed, paused, cut off and told to hand over, one after the other. Meanwhile clients append to lists.
+# What must be seen: no acknowledged write is lost. But writes are lost if a new leader discards the entries that it
+# does not know to be committed.
 version: 1
 name: leader-change-instant
 question:
@@ -9,17 +10,18 @@ question:
   en: "How does Raft stay consistent at the instant of a leader change?"
   answer:
     zh: "三条规则合起来：选票使新 leader 的投票者不再接受旧 leader；当选者已有所有已提交的日志；它只通过自己 term 的日志提交更早的日志。"
-    en: "Three rules together: voters of the new leader refuse the old one from then on; the winner already has all committed entries; and it commits older entries only through one of its own term."
+    en: "Three rules work together. Nodes that voted for the new leader refuse the old one from then on. The winner already has all committed entries. It commits older entries only through an entry of its own term."
   why:
     zh: |
       因此并没有一个需要精确切换的“瞬间”：新旧 leader 可以重叠，旧的凑不齐多数派，提交不了新的日志。
       新 leader 不能丢掉它不确定是否已提交的日志，那些可能已经回复给客户端了。读则要等它在本 term 提交
       一条之后。
     en: |
-      So there is no instant that must be exact: the two may overlap, and the old one has no majority
-      for anything new.
-      A new leader must not discard entries of which it does not know whether they are committed;
-      clients may have been told so. Reads wait until it has committed an entry of its term.
+      So the change does not have to happen at an exact instant. The two leaders may overlap, but the old one
+      has no majority for new entries.
+      A new leader may not know whether some of its entries are committed. It must not discard them, because
+      clients may already have an acknowledgement for them. Reads wait until the new leader has committed an
+      entry of its own term.
   sources: ["paper 5.4", "thesis 3.6"]
 system:
   use: raftkv

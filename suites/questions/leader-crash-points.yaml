@@ -1,5 +1,6 @@
-# The leader dies at one point of a write, somebody else leads, and the client asks once more under the same number.
-# What must be seen: never lost if it was acknowledged, never twice, and the rest is open until the client asks again.
+# The leader crashes at one point of a write, and another node leads. The client retries with the same sequence number.
+# What must be seen: an acknowledged write is never lost, and no write is executed twice. The outcome of any other write
+# is unknown until the client retries.
 version: 1
 name: leader-crash-points
 question:
@@ -9,7 +10,7 @@ question:
   en: "The leader dies just as it is about to commit an entry: how is consistency kept?"
   answer:
     zh: "已确认的写一定在多数派上，新 leader 必定有它。未确认的写结果未知：可能留下并被提交，也可能被覆盖；客户端用同一个序号重试即可。"
-    en: "An acknowledged write is on a majority, so the new leader has it. One that was not acknowledged is unknown: it may survive and be committed, or be overwritten; the client repeats it with the same number."
+    en: "An acknowledged write is on a majority, so the new leader has it. An unacknowledged write has an unknown outcome: it may survive and be committed, or it may be overwritten. The client retries it with the same sequence number."
   why:
     zh: |
       提交是“多数派上有落盘的副本”这个事实，不取决于 leader 的内存里记着什么。leader 死在哪一步，只决
@@ -18,13 +19,13 @@ question:
       leader 等的是多数派，不是所有 follower，也不阻塞。应用之后、回复之前崩溃时，重试要靠会话去重才不
       会执行两次。
     en: |
-      Being committed is the fact that durable copies are on a majority, not something in the leader's
-      memory. Where the leader dies only decides whether that fact holds already.
-      "Uncommitted data is rolled back" is one of two legal outcomes: if the new leader has the entry,
-      it stays.
-      The leader waits for a majority, not for all followers, and does not block. If it dies after
-      applying and before answering, deduplicating sessions keep the repetition from being executed
-      twice.
+      "Committed" means that a majority has durable copies. It does not depend on the leader's memory. The
+      point of the crash only decides whether those copies exist already.
+      "Uncommitted data is rolled back" is only one of two legal outcomes. If the new leader has the entry,
+      the entry stays.
+      The leader waits for a majority, not for all followers, and it does not block. It may crash after it
+      applies the entry and before it answers. Then sessions deduplicate the retry, so the write is not
+      executed twice.
   sources: ["paper 5.3, 5.4 and 8"]
 system:
   use: raftkv
@@ -39,7 +40,7 @@ procedures:
     steps:
       - cut: n1 <-> n2, n4, n5
       - crash-at: { node: n1, point: "${{ point }}", to: n3 }
-  # Whoever has most wins: not every node has the entry.
+  # Not every node has the entry, so the node with the longest log wins.
   others:
     steps:
       - for-each: { N: others(n1) }
@@ -53,7 +54,7 @@ procedures:
                 within: 500ms
                 else: []
       - assert: leader() != none
-  # The same node again, before anybody else stands.
+  # The same node is elected again, before any other node campaigns.
   itself:
     steps:
       - start: n1
@@ -77,11 +78,11 @@ steps:
   - wait: last_log(n2) = 1/1 and last_log(n3) = 1/1 and last_log(n4) = 1/1 and last_log(n5) = 1/1
   - call: ${{ links }}
   - begin: { append: { at: n1, key: list, value: 2, retries: by-hand }, as: w }
-  # Whether the client knows is fixed by the point: only after the last one it has its answer.
+  # The crash point decides whether the client gets an answer. It gets one only at the last point.
   - wait: exited(n1) and ${{ client }}
   - call: ${{ successor }}
   - let: { L: leader() }
-  # Before the repetition: it may be there or not, and what a reader has seen stays.
+  # Before the retry, the write may or may not be there. If a reader has seen it, it must stay.
   - begin: { get: { at: L, key: list, timeout: 300ms } }
   - if: unanswered(w)
     then:
@@ -90,26 +91,26 @@ steps:
   - get: { at: L, key: list, expect: ok }
 checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
 matrix:
-  # Nothing of it has left: the next leader does not know it.
+  # The entry has not left the leader, so the next leader does not have it.
   - cell: before-append
     values: { point: before_append, client: unanswered(w), links: to-all, successor: others }
     expect: safe
-  # On the leader's disk alone: overwritten by another leader,
+  # The entry is only on the leader's disk. Another leader overwrites it.
   - cell: on-its-disk
     values: { point: after_local_append, client: unanswered(w), links: to-all, successor: others }
     expect: safe
-  # and committed later, if it leads again.
+  # If the same node leads again, the entry is committed later.
   - cell: on-its-disk-and-again
     values: { point: after_local_append, client: unanswered(w), links: to-all, successor: itself }
     expect: safe
-  # On one follower: both ends are open.
+  # The entry is on one follower, so both outcomes are possible.
   - cell: on-one-follower-that-wins
     values: { point: after_send_to_k, client: unanswered(w), links: to-n3-alone, successor: who-has-it }
     expect: safe
   - cell: on-one-follower-that-loses
     values: { point: after_send_to_k, client: unanswered(w), links: to-n3-alone, successor: who-lacks-it }
     expect: safe
-  # On a majority: whoever can win has it.
+  # The entry is on a majority, so every node that can win has it.
   - cell: on-a-majority
     values: { point: after_majority_ack_before_commit, client: unanswered(w), links: to-all, successor: others }
     expect: safe

@@ -1,5 +1,7 @@
-# The leader's disk hangs while a follower writes an entry, acknowledges it and has not applied it. Then the leader is gone.
-# What must be seen: nothing is acknowledged before two disks have it; where the leader counts its memory, a write is lost.
+# The leader's disk hangs. A follower writes an entry and acknowledges it, but has not applied it yet. Then the leader
+# fails.
+# What must be seen: no write is acknowledged before two disks have it. If the leader counts the copy in its memory, a
+# write is lost.
 version: 1
 name: leader-disk-dead
 question:
@@ -9,7 +11,7 @@ question:
   en: "The leader's disk breaks after a follower's OK has arrived, and that follower has not applied yet: what now?"
   answer:
     zh: "apply 与此无关，提交看的是“落盘”的份数。三个节点里 leader 自己没落盘，只有一个 follower 落盘，就还没有多数，不能确认；另一个 follower 也落盘后才可以。"
-    en: "Applying does not matter; commitment counts durable copies. Of three nodes, with the leader's copy not durable and one follower's durable, there is no majority yet and no acknowledgement; it takes the second follower."
+    en: "Applying does not matter, because a commit counts durable copies. With three nodes, one durable copy on a follower is not yet a majority if the leader's copy is not durable. The write cannot be acknowledged until the second follower has a durable copy too."
   why:
     zh: |
       leader 可以在自己落盘之前发送，也可以不靠自己的磁盘而靠两个 follower 提交，但不能把只在内存里的
@@ -18,12 +20,12 @@ question:
       leader 若彻底死了，有这条日志的 follower 会当选；它还没 apply，等新 term 的日志提交后再 apply 即
       可。
     en: |
-      A leader may send before its own write is durable, and may commit by two followers without its
-      disk, but it must not count a copy that is only in its memory.
-      If it counts itself too early, loses the entry with its power and returns, it can elect, with a
-      node that lags, a leader without the entry.
-      If it is dead for good, the follower with the entry wins. That it had not applied does not
-      matter: it applies once an entry of the new term is committed.
+      A leader may send an entry before its own copy is durable. It may also commit with two followers and
+      without its own disk. But it must not count a copy that is only in its memory.
+      Suppose that the leader counts itself too early, loses the entry in a power failure, and comes
+      back. Together with a lagging node, it can then elect a leader that lacks the entry.
+      If the leader never comes back, the follower with the entry wins. It does not matter that this follower
+      had not applied the entry. It applies the entry once an entry of the new term is committed.
   sources: ["thesis 10.2.1"]
 system:
   use: raftkv
@@ -31,13 +33,13 @@ system:
   data: memory
   rules: { preset: paper, election_timer: manual, noop_on_election: false, leader_disk: parallel }
 procedures:
-  # It never comes back. Only n2 can follow it.
+  # n1 never comes back. Only n2 can be the next leader.
   gone:
     steps:
       - power-loss: n1
       - heal: n2 <-> n3
       - release: n2
-      # n3 asks in vain, n2 does not.
+      # n3 cannot win the election, but n2 can.
       - repeat: 4
         do:
           - campaign: { node: n3, expect: any }
@@ -48,7 +50,7 @@ procedures:
       - elect: n2
       - put: { at: n2, key: y, value: 2, expect: ok }
       - get: { at: n2, key: x }
-  # It comes back without the entry, and meets the node that lacks it as well.
+  # n1 comes back without the entry, and reaches the other node that lacks it.
   back:
     steps:
       - power-loss: n1

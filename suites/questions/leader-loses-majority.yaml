@@ -1,5 +1,6 @@
-# The leader of five is cut off from the others, and some clients ask nobody but it.
-# What must be seen: the paper's leader goes on leading nobody, and its clients wait; with CheckQuorum it gives up and says so.
+# The leader of five nodes is cut off from the others. Some clients talk only to this leader.
+# What must be seen: the paper's leader keeps leading without followers, and its clients wait. With CheckQuorum it steps
+# down and tells them.
 version: 1
 name: leader-loses-majority
 question:
@@ -9,22 +10,22 @@ question:
   en: "What happens if the leader never gets heartbeat replies from most followers?"
   answer:
     zh: "论文里它会一直以为自己是 leader，但什么也提交不了；加上 CheckQuorum，一个选举超时内没有多数派回应就下台，客户端可以换地方。"
-    en: "In the paper it goes on believing that it leads, but commits nothing. With CheckQuorum it steps down after an election timeout without answers from a majority, and its clients move on."
+    en: "In the paper, it keeps believing that it is the leader, but it commits nothing. With CheckQuorum, it steps down after an election timeout without replies from a majority. Its clients then move to another node."
   why:
     zh: |
       这是为了客户端的活性，不是为了安全：没有它，固定连着旧 leader 的写会一直挂到网络恢复，结果未知。
       即使有它，新旧 leader 也会并存一小段时间，所以线性一致的读仍需要 ReadIndex 或 lease。
     en: |
-      The rule is for the liveness of clients, not for safety: without it, writes of clients that stay
-      with the old leader hang until the network is back, with unknown outcomes.
-      Even with it the old and the new leader coexist for a while, so linearizable reads still need
+      CheckQuorum gives clients liveness. It is not needed for safety. Without it, clients that stay with the
+      old leader wait until the network is back, and their writes have unknown outcomes.
+      Even with CheckQuorum, the old and the new leader coexist for a while. So linearizable reads still need
       ReadIndex or a lease.
   sources: ["thesis 6.2"]
 system:
   use: raftkv
   nodes: 5
   data: memory
-  # Wide enough for a busy machine: the others keep the leader that they elect.
+  # The timeouts are long enough for a busy machine, so the others keep the leader that they elect.
   rules: { preset: paper, election_timer: manual, election_timeout: 200ms..400ms, heartbeat_interval: 25ms }
 steps:
   - campaign: n1
@@ -35,11 +36,11 @@ steps:
     label: cut
   - timers: armed
   - begin: { put: { at: n1, key: k, value: 2, timeout: 4s }, as: w }
-  # The others have one of theirs in any case.
+  # In both cells, the others elect their own leader.
   - wait: leader() != none and leader() != n1
   - let: { L: leader() }
   - put: { at: L, key: j, value: 1, expect: ok }
-  # Not longer than this does n1 keep its clients waiting, or just as long as it is cut off.
+  # n1 keeps its clients waiting either until it steps down, or for as long as it is cut off.
   - wait: ${{ end }}
   - heal: all
     label: over

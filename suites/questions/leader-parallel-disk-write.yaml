@@ -1,5 +1,7 @@
-# All disks take 10 ms for a sync, and a leader writes before it sends or while it sends; alone or in groups.
-# What must be seen: one disk after the other costs twice the time of both at once, and one sync per write a multiple of groups.
+# All disks take 40 ms for a sync. The leader writes to disk before it sends or while it sends. It syncs each write
+# alone or in groups.
+# What must be seen: writing to one disk after the other takes twice as long as writing to both at once. One sync per
+# write is several times slower than group commit.
 version: 1
 name: leader-parallel-disk-write
 question:
@@ -9,16 +11,16 @@ question:
   en: "Why may a leader write its log in parallel with sending it, and why is that faster?"
   answer:
     zh: "因为 leader 的副本只是多数派中的一票，不比别人的特殊；只要落盘之后才算自己，就可以先发。两段等待重叠，延迟接近其中较大的，而不是相加。"
-    en: "Because the leader's copy is one vote like any other: it may send first as long as it counts itself only when durable. The two waits overlap, so the latency is near the larger of them instead of their sum."
+    en: "The leader's copy counts as one vote, like any other copy. So the leader may send first, as long as it counts its own copy only when that copy is durable. The two waits then overlap, and the latency is close to the longer wait instead of their sum."
   why:
     zh: |
       另一半收益来自组提交：等待同一次 fsync 的许多写一起落盘，吞吐成倍增加。
       并发不改变顺序：日志的 index 已经定了，落盘和确认也按这个顺序推进。
     en: |
-      The other gain is group commit: many writes that wait share one fsync, which multiplies
+      The other gain comes from group commit. Many waiting writes share one fsync, which multiplies the
       throughput.
-      Working in parallel does not change the order: the indices are fixed, and durability and
-      acknowledgements advance along them.
+      Parallel work does not change the order. The indices are already fixed, and entries become durable and
+      are acknowledged in index order.
   sources: ["thesis 10.2.1 and 10.2.2"]
 system: { use: raftkv, nodes: 3, data: memory, rules: { preset: production, election_timeout: 500ms..1000ms } }
 workload: { kind: register, clients: 1, rate: 100/s, keys: 2, mix: { write: 1 }, op-timeout: 2s }
@@ -30,14 +32,14 @@ steps:
   - wait: elapsed(slow) >= 3s
 checks: [linearizable, lost-commits, log-matching, leader-completeness, state-machine-safety]
 matrix:
-  # One client, so that no write waits for the sync of another.
+  # There is only one client, so no write waits for the sync of another write.
   - cell: parallel
     rules: { leader_disk: parallel, log_sync: group_commit }
     expect: safe
   - cell: before-send
     rules: { leader_disk: before_send, log_sync: group_commit }
     expect: { degrades: { measure: latency.p50, at-least: 1.3x, control: parallel } }
-  # Eight, that share a sync or do not.
+  # Eight clients write. Their writes share a sync in one cell, and do not in the other.
   - cell: shared
     rules: { leader_disk: parallel, log_sync: group_commit }
     workload: { kind: register, clients: 8, rate: 1000/s, keys: 8, mix: { write: 1 }, op-timeout: 2s }

@@ -1,5 +1,6 @@
-# The node that should lead lacks entries when the leader dies.
-# What must be seen: while it stands and cannot win, the others either wait for it for ever, or only a little longer.
+# The preferred node lacks entries when the leader crashes.
+# What must be seen: the preferred node campaigns and cannot win. The others wait for it either forever or only a little
+# longer.
 version: 1
 name: leader-priority
 question:
@@ -9,14 +10,14 @@ question:
   en: "Do priorities that prefer one node as leader affect safety or availability?"
   answer:
     zh: "不影响安全，投票规则不变。若别的节点一味等待优先的那个，而它日志落后赢不了，就会停住；应当只是多等一会，再自己参选。"
-    en: "Not safety, the voting rules stay. If others wait for the preferred node without end while its log is behind, the cluster stalls; they should wait a little longer and then campaign."
+    en: "Priorities do not affect safety, because the voting rules stay the same. But the cluster stalls if the others wait forever for a preferred node whose log is behind. They should wait only a little longer and then campaign."
   why:
     zh: |
       更稳妥的是先正常选出 leader，再由它把领导权转移给优先的、已经追上的节点。
       代价是故障切换慢一些。
     en: |
-      Sounder: elect as usual, and let the leader hand over to the preferred node once that has caught
-      up.
+      A more robust way is to elect a leader as usual. That leader then hands over to the preferred node, once
+      that node has caught up.
       The price is a somewhat slower failover.
   sources: ["thesis 3.10"]
 system:
@@ -28,7 +29,7 @@ workload: { kind: register, clients: 4, rate: 100/s, keys: 4, mix: { read: 1, wr
 steps:
   - wait: leader() != none
   - timers: manual
-  # n5 misses what is written from now on, and another one leads.
+  # n5 misses all writes from now on, and another node leads.
   - cut: n5 <-> n1, n2, n3, n4
   - repeat: 5
     until: leader() != n5 and leader() != none
@@ -44,7 +45,7 @@ steps:
   - let: { L: leader() }
   - let: { begun: commit(L) }
   - wait: commit(L) > begun + 3
-  # Everybody but n5 has something that n5 has not.
+  # Every other node has an entry that n5 lacks.
   - for-each: { F: others(L) }
     do:
       - if: F != n5
@@ -52,7 +53,7 @@ steps:
           - wait: last_term(F) = last_term(L) and (last_term(n5) < last_term(F) or last_index(n5) < commit(F))
   - kill: L
     label: dead
-  # Not the link to L: its kernel still has entries.
+  # Do not heal the link to L, because its kernel still has entries to send.
   - for-each: { F: others(L) }
     do:
       - if: F != n5
@@ -61,7 +62,7 @@ steps:
   - for-each: { N: "${{ stand }}" }
     do:
       - timers: { nodes: N, elections: armed }
-  # Bounded: eight of the longest election timeouts stand for "for ever".
+  # The wait is bounded. Eight of the longest election timeouts stand for "forever".
   - wait: elapsed(dead) >= 1s
   - for-each: { N: others(L) }
     do:
@@ -76,7 +77,8 @@ matrix:
     values: { stand: others(L) }
     expect:
       live: { within: 900ms, after: dead, until: over }
-  # n2, n3 and n4 let one timeout pass for n5, and then stand themselves. Their leader hands over to n5 when it has everything.
+  # n2, n3 and n4 wait one timeout for n5, and then campaign themselves. Their leader hands over to n5 when n5 has
+  # caught up.
   - cell: others-wait-longer
     rules: { election_priority: "n5=10" }
     values: { stand: others(L) }
@@ -85,7 +87,7 @@ matrix:
       behaviour:
         - { occurs: campaigns, node: n5, after: dead, until: over }
         - { occurs: elected, node: n5, after: dead }
-  # The naive form: nobody but n5 ever stands.
+  # In the naive form, only n5 ever campaigns.
   - cell: others-wait-for-ever
     rules: { election_priority: "n5=10" }
     values: { stand: "{n5}" }

@@ -1,5 +1,6 @@
-# A leader is told to hand over: to a follower that has everything, that lacks an entry, that is dead, or that was removed.
-# What must be seen: the target leads at once; where it cannot, the old leader goes on; a lease does not outlive the order.
+# A leader is told to hand over to a follower. The follower is up to date, lacks an entry, is dead, or was removed.
+# What must be seen: the target leads at once. If it cannot, the old leader continues. A lease must end when the
+# transfer begins.
 version: 1
 name: leader-transfer
 question:
@@ -9,16 +10,16 @@ question:
   en: "Is handing leadership over safe, and how long is the outage?"
   answer:
     zh: "安全，因为目标仍要经过正常选举。先让目标追上、暂停接受新写，再发 TimeoutNow，服务中断约一次往返；盲目转给落后的节点会白选一次。"
-    en: "It is safe, since the target still has to win an ordinary election. If it has caught up, new writes wait, and TimeoutNow is sent, the outage is about a round trip. Blindly handed to a node that lags, an election is wasted."
+    en: "It is safe, because the target still has to win an ordinary election. The leader lets the target catch up, makes new writes wait, and sends TimeoutNow. The outage is then about one round trip. A blind transfer to a lagging node wastes an election."
   why:
     zh: |
       目标失联时要有超时：到时放弃转移，继续接受写。
       有 lease 时，旧 leader 在发送 TimeoutNow 之前必须放弃租约；投票者的 stickiness 要为它开一个例
       外。
     en: |
-      If the target is gone, the transfer must be given up after a time and writes go on.
-      With leases the old leader gives its lease up before TimeoutNow, and voters make an exception to
-      their stickiness.
+      If the target is gone, the leader must give up the transfer after a timeout and accept writes again.
+      With leases, the old leader gives up its lease before it sends TimeoutNow. Voters make an exception to
+      their stickiness for the transfer.
   sources: ["thesis 3.10"]
 system:
   use: raftkv
@@ -26,14 +27,14 @@ system:
   data: memory
   rules: { preset: thesis, election_timer: manual, election_timeout: 200ms..300ms, heartbeat_interval: 40ms, read_mode: read_index }
 procedures:
-  # Writes at n1, one after the other, until one is taken.
+  # Sends writes to n1, one after the other, until one is acknowledged.
   ask:
     steps:
       - repeat: 2000
         until: acked(w)
         do:
           - put: { at: n1, key: x, value: 3, timeout: 700ms, as: w }
-  # The order is answered when n2 leads.
+  # The transfer request is answered when n2 leads.
   up-to-date:
     steps:
       - wait: last_index(n2) = last_index(n1)
@@ -57,7 +58,7 @@ procedures:
       - assert: role(n1) = leader@1
         label: over
       - release-messages: late
-  # n1 tells n2 at once, whatever it lacks.
+  # n1 tells n2 to campaign at once, even though n2 lacks an entry.
   lagging-and-blind:
     steps:
       - hold-messages: { type: append-entries, to: n2 }
@@ -70,12 +71,12 @@ procedures:
           - - wait: role(n1) = follower@2 and role(n2) = candidate@2
       - put: { at: n1, key: x, value: 3, timeout: 200ms, expect: failed }
         label: over
-      # Nobody leads until another one stands.
+      # There is no leader until another node campaigns.
       - campaign: n1
       - wait: role(n1) = leader@3
       - put: { at: n1, key: x, value: 4, expect: ok }
       - release-messages: late
-  # The same, and n2 is brought up to date meanwhile.
+  # n2 lags again, but this time it catches up during the transfer.
   brought-up-to-date:
     steps:
       - hold-messages: { type: append-entries, to: n2 }
@@ -119,7 +120,7 @@ procedures:
       - put: { at: n1, key: x, value: 2, timeout: 700ms, expect: ok }
         label: over
       - add-member: { at: n1, node: n2 }
-  # n1 does not hear that n2 leads, and its lease would have lasted.
+  # n1 does not hear that n2 leads, and its lease would still be valid.
   during-a-lease:
     steps:
       - wait: lease(n1)
@@ -147,7 +148,7 @@ matrix:
   - cell: brought-up-to-date
     values: { to: brought-up-to-date }
     expect: { behaviour: { occurs: elected, node: n2, term: 2, after: told, until: over } }
-  # It gives up after an election timeout, and goes on. Meanwhile it takes no writes.
+  # n1 gives up the transfer after an election timeout, and keeps leading. Until then it accepts no writes.
   - cell: lagging
     rules: { leader_transfer: checked }
     values: { to: lagging }
@@ -155,7 +156,7 @@ matrix:
       live: { within: 1s, after: told, until: over }
       stalls: { for: 100ms, after: told, until: over }
       behaviour: { never: follows, node: n1, after: told, until: over }
-  # n2 takes a new term and cannot win in it.
+  # n2 starts a new term and cannot win in it.
   - cell: lagging-and-blind
     rules: { leader_transfer: blind }
     values: { to: lagging-and-blind }

@@ -1,5 +1,5 @@
-# A learner has not got the log yet, and a member dies. The learner is promoted before it has caught up, or when it has.
-# What must be seen: counted without its log, it raises the majority and cannot help to reach it.
+# A learner does not have the log yet, and a member crashes. The learner is promoted before or after it has caught up.
+# What must be seen: if the node counts before it has the log, it makes the majority larger but cannot help to reach it.
 version: 1
 name: learner-promote-behind
 question:
@@ -9,15 +9,15 @@ question:
   en: "What if a learner is promoted by force before it has caught up?"
   answer:
     zh: "安全，但可用性下降：它计入多数却帮不上忙，再坏一个旧节点就停写，直到它追上。"
-    en: "It is safe but costs availability: it counts and cannot help, so with one more old node down writes stop until it has caught up."
+    en: "It is safe, but it costs availability. The node counts as a voter but cannot help to commit. If one more old node is down, writes stop until the new node has caught up."
   why:
     zh: |
       这与直接把空节点加成投票成员是同一种情况。
       提升前应检查：剩余的差距能在大约一个选举超时内补上，并且它最近确实在回应。
     en: |
-      It is the case of an empty server that is added as a voter.
-      The check before: what is missing fits into about an election timeout, and the node has been
-      answering lately.
+      This is the same case as adding an empty server as a voter.
+      Check two things before you promote a learner. It should be able to get its missing entries in about one
+      election timeout. It should also have answered recently.
   sources: ["thesis 4.2.1"]
 system:
   use: raftkv
@@ -31,7 +31,7 @@ steps:
   - put: { at: n1, key: x, value: 1, expect: ok }
   - wait: converged()
   - start: n4
-  # What n4 is sent does not reach it yet.
+  # The entries sent to n4 do not reach it yet.
   - hold-messages: { type: append-entries, to: n4 }
     label: late
   - add-member: { at: n1, node: n4, part: learner }

@@ -1,5 +1,7 @@
-# A leader with a lease is cut off with a client. The others elect somebody as soon as they may, who acknowledges a newer value.
-# What must be seen: with clocks within the bound its lease is over by then; beyond the bound it answers with the old value.
+# A leader with a lease is cut off together with a client. The others elect a new leader as soon as they may, and that
+# leader acknowledges a newer value.
+# What must be seen: if the clocks stay within the bound, the old lease has expired by then. Beyond the bound, the old
+# leader answers with the old value.
 version: 1
 name: lease-read-clock
 question:
@@ -9,7 +11,7 @@ question:
   en: "What is a lease good for, and what does it ask of clocks?"
   answer:
     zh: "得到多数派心跳回应的 leader，在一段租约内可以不再确认就本地读。它要求时钟“速率”的误差有界；超出界限，就会读到旧值。"
-    en: "A leader whose heartbeat a majority answered may read locally for a while without confirming again. It needs a bound on how much the speeds of clocks differ; beyond it, reads are stale."
+    en: "After a majority answers its heartbeat, a leader may serve local reads for a while without another confirmation. This needs a bound on how much the speeds of the clocks differ. If the clocks exceed the bound, reads are stale."
   why:
     zh: |
       租约从“发出那次心跳的时刻”算起，长度为最小选举超时除以漂移界限，因为投票者在这段时间内不会投给别
@@ -19,19 +21,20 @@ question:
       “lease 保证一个时刻最多一个 leader”不准确：它只让 leader 在租约内能安全地本地读，并且依赖时钟。
       每次读都要在到达之后检查租约。
     en: |
-      The lease counts from the moment at which that heartbeat was sent and lasts the minimum election
-      timeout divided by the drift bound, because voters elect nobody else in that time.
-      A slow clock at the leader, fast clocks at the followers, a wall clock set back, or a clock that
-      stands still while a machine is suspended make a lease that does not end. Use a monotonic clock
-      that counts suspension (boottime).
-      "A lease makes sure that there is one leader at any moment" is not exact: it lets the leader
-      read locally, depends on clocks, and is checked for each read after it arrived.
+      The lease starts at the moment when the heartbeat was sent. It lasts for the minimum election timeout
+      divided by the drift bound, because voters elect no other leader in that time.
+      Several clock faults keep a lease from expiring in time. The leader's clock may be slow, or the
+      followers' clocks may be fast. A wall clock may be set back, or a clock may stop while the machine is
+      suspended. Use a monotonic clock that keeps counting during suspension (boottime).
+      "A lease makes sure that there is one leader at any moment" is not exact. A lease lets the leader read
+      locally, and it depends on clocks. The leader checks the lease for each read, after the read has
+      arrived.
   sources: ["thesis 6.4.1"]
 system:
   use: raftkv
   nodes: 3
   data: memory
-  # A lease lasts 400 ms divided by 1.1: 363 ms. Voters listen to nobody else for 400 ms.
+  # A lease lasts 400 ms divided by 1.1, which is 363 ms. Voters ignore other candidates for 400 ms.
   rules: { preset: thesis, election_timer: manual, read_mode: lease, election_timeout: 400ms..800ms, heartbeat_interval: 20ms }
 procedures:
   alike:
@@ -62,7 +65,7 @@ procedures:
       - isolate: n1
       - fault: { clock: { target: n1, change: back, by: 10s, clocks: wall } }
         label: step
-  # It stands still for so long, and the read waits for it.
+  # The leader is paused for the whole election, and the read waits for it.
   leader-paused:
     steps:
       - isolate: n1
@@ -74,7 +77,7 @@ steps:
   - wait: applied(n2) = applied(n1) and applied(n3) = applied(n1) and lease(n1)
   - call: ${{ clocks }}
     label: cut
-  # Stands again and again, so that it is elected as early as the promises of n2 and n3 allow.
+  # n2 campaigns again and again, so it is elected as early as the promises of n2 and n3 allow.
   - elect: n2
   - put: { at: n2, key: x, value: 2, expect: ok }
   - begin: { get: { at: n1, key: x, timeout: 200ms }, as: r }
@@ -96,7 +99,7 @@ matrix:
   - cell: followers-at-double-speed
     values: { clocks: followers-at-double-speed }
     expect: { violates: [linearizable] }
-  # A bound that allows for it makes the lease shorter.
+  # A drift bound that covers this speed makes the lease shorter.
   - cell: followers-at-double-speed-and-allowed-for
     rules: { lease_clock_drift_bound: 2.1 }
     values: { clocks: followers-at-double-speed }
@@ -109,7 +112,7 @@ matrix:
     rules: { lease_clock: monotonic }
     values: { clocks: leader-set-back }
     expect: safe
-  # The lease is looked at after the read has arrived.
+  # The leader checks the lease after the read has arrived.
   - cell: paused
     values: { clocks: leader-paused }
     expect: safe

@@ -1,5 +1,7 @@
-# A leader holds a lease, clocks are perfect, and a voter breaks the promise on which the lease rests: in three ways.
-# What must be seen: somebody else is elected within the lease and acknowledges a value that the leader's readers do not see.
+# A leader holds a lease, and the clocks are perfect. A voter breaks the promise that the lease depends on, in three
+# different ways.
+# What must be seen: another node is elected during the lease. It acknowledges a value that the old leader's readers do
+# not see.
 version: 1
 name: lease-without-stickiness
 question:
@@ -9,32 +11,33 @@ question:
   en: "Is a lease safe with perfect clocks alone?"
   answer:
     zh: "不够。还要求投票者在听到心跳后的最小选举超时内不投票（stickiness）；重启的投票者忘了心跳，也要先等这么久；转移 leader 前要先放弃租约。"
-    en: "No. Voters must also give no vote for a minimum election timeout after a heartbeat (stickiness); a restarted voter has forgotten the heartbeat and must wait that long first; and a leader gives the lease up before it hands over."
+    en: "No. Voters must also refuse to vote for a minimum election timeout after a heartbeat (stickiness). A restarted voter has forgotten the heartbeat, so it must first wait that long. A leader must give up its lease before it hands over."
   why:
     zh: |
       原版 Raft 的 follower 一见到更大的 term 就投票，即使刚刚回应过心跳。于是新 leader 可以在旧租约之
       内当选并确认写，旧 leader 的本地读就是旧值。
       重启和 TimeoutNow（转移 leader）是两个容易漏掉的入口。
     en: |
-      A follower of plain Raft votes as soon as it sees a larger term, even if it has just answered a
-      heartbeat. So a new leader can be elected and acknowledge writes within the old lease, and local
-      reads at the old leader are stale.
-      Restarts and TimeoutNow (transfer) are two doors that are easily left open.
+      In plain Raft, a follower votes as soon as it sees a larger term, even if it has just answered a
+      heartbeat. So a new leader can be elected and acknowledge writes during the old lease. Local reads at
+      the old leader are then stale.
+      Restarts and TimeoutNow (leader transfer) are two cases that are easy to overlook.
   sources: ["thesis 6.4.1 and 4.2.3"]
 system:
   use: raftkv
   nodes: 3
   data: memory
-  # Voters listen to nobody else for 500 ms, and a lease lasts 454 ms.
+  # Voters ignore other candidates for 500 ms, and a lease lasts 454 ms.
   rules: { preset: thesis, election_timer: manual, read_mode: lease, election_timeout: 500ms..900ms, heartbeat_interval: 20ms }
 procedures:
-  # n3 misses heartbeats for so long that it may stand; n2 does not, and is asked for its vote right behind one.
+  # n3 misses heartbeats for so long that it may campaign. n2 misses none, and is asked for its vote right after a
+  # heartbeat.
   vote:
     steps:
       - call: n3-times-out
       - cut: n1 <-> n2
       - call: n3-stands
-  # The same, and n2 restarts in between: it has forgotten the heartbeat.
+  # The same, but n2 restarts in between and forgets the heartbeat.
   restart:
     steps:
       - call: n3-times-out
@@ -57,7 +60,7 @@ procedures:
       - wait: elapsed(cut) >= 510ms
       - get: { at: n1, key: x, expect: ok, sees: 1 }
       - assert: lease(n1)
-  # Until it is elected: voters that keep their promise are free after it.
+  # n3 campaigns until it is elected. Voters that keep their promise may vote after the promise expires.
   n3-stands:
     steps:
       - elect: n3
@@ -91,7 +94,7 @@ matrix:
     rules: { leader_stickiness: on, vote_wait_after_restart: false }
     values: { how: restart }
     expect: { violates: [linearizable] }
-  # The candidate of a handover is voted for in spite of all promises, so the lease has to end first.
+  # Voters vote for the target of a handover despite their promises, so the lease has to end first.
   - cell: handover-and-revoke
     rules: { lease_revoke_on_transfer: true }
     values: { how: transfer }

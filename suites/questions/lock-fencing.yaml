@@ -1,15 +1,16 @@
-# A client takes a lock that ends by itself, stands still for longer than that, and then writes what it wanted to write. Meanwhile another one
-# has taken the lock and written. What must be seen: the late write takes effect, unless the store compares its token with the lock.
+# A client takes a lock that expires, pauses for longer than the lock lasts, and then sends its write. Meanwhile another
+# client has taken the lock and written.
+# What must be seen: the late write takes effect, unless the store compares its token with the lock.
 version: 1
 name: lock-fencing
 question:
   group: P
   asked: []
   zh: "分布式锁带超时：持有者停顿过久，锁已经给了别人，它醒来后再写，安全吗？"
-  en: "A lock ends by itself after a while. Its holder stands still for longer, another one takes it, and then the first one writes. Is that safe?"
+  en: "A lock ends by itself after a while. Its holder pauses for longer than that, another client takes the lock, and then the first one writes. Is that safe?"
   answer:
     zh: "不安全，旧持有者的写会盖掉新持有者的。写的时候带上取锁时得到的令牌，由存储在写入的那一刻比较，才安全；写之前先查一次锁没有用。"
-    en: "No: the late write overwrites that of the new holder. It is safe only if the write carries the token that came with the lock, and the store compares it where the write takes effect. A look at the lock before the write does not help."
+    en: "No, the late write overwrites the write of the new holder. It is safe only if the write carries the token that came with the lock. The store must compare that token at the point where the write takes effect. Checking the lock before the write does not help."
   why:
     zh: |
       持有者无法知道锁还在不在：看完时钟或查完锁，到写请求到达之间，进程可能停顿任意久（垃圾回收、换页、虚拟
@@ -18,13 +19,17 @@ question:
       要记住见过的最大令牌，拒绝更小的。时钟走快的 leader 会让锁提前结束，持有者不停顿也会晚到。
       没有超时的锁不会有两个持有者，但持有者死了就没人能再拿到。
     en: |
-      A holder cannot know whether it still has the lock. Between its look at the clock, or at the lock, and the arrival
-      of its write any time can pass: garbage collection, paging, migration of a virtual machine, a request that
-      lingers in the network. Consensus orders what happens to the lock, not what is written elsewhere.
-      Tokens grow from holder to holder. Lock and data are in one log here, so the write is compared with the lock at
-      its own place; a storage that has no locks must remember the largest token that it has seen and refuse smaller ones.
-      A leader whose clock runs ahead ends locks early, and then a holder is late that never stood still.
-      A lock that never ends has one holder at a time, and nobody gets it when that one dies.
+      A holder cannot know whether it still has the lock. It can check the clock or the lock, but any amount
+      of time can pass before its write arrives. Possible causes are garbage collection, paging, migration of
+      a virtual machine, or a request that is delayed in the network. Consensus orders the operations on the
+      lock, but not the writes that go elsewhere.
+      Each new holder gets a larger token. Here the lock and the data are in one log, so a write is compared
+      with the lock at the write's own position in the log. A store without locks must remember the largest
+      token that it has seen, and refuse smaller ones.
+      A leader whose clock runs ahead makes locks expire early. Then a holder can be late even though it never
+      paused.
+      A lock that never expires has one holder at a time. But if that holder dies, nobody can get the lock
+      again.
   sources: ["Kleppmann, How to do distributed locking", "Jepsen: etcd 3.4.3", "Burrows, Chubby, 2.4"]
 system:
   use: raftkv
@@ -32,7 +37,7 @@ system:
   data: memory
   rules: { preset: paper, election_timer: manual, heartbeat_interval: 20ms }
 procedures:
-  # What a does until its lock has ended, if it ends.
+  # These procedures say what client a does until its lock expires, if it expires.
   stands-still:
     steps:
       - wait: elapsed(locked) >= 400ms
@@ -40,7 +45,7 @@ procedures:
     steps:
       - get: { at: n1, key: l, client: a, sees: reply(first) }
       - wait: elapsed(locked) >= 400ms
-  # It does not stand still: by the leader's clock, and so by the time in the log, the lock ends early.
+  # Client a does not pause. The lock expires early by the leader's clock, and so also by the time in the log.
   goes-on-while-the-clock-jumps:
     steps:
       - fault: { clock: { target: n1, change: forward, by: 1m, clocks: wall } }
@@ -49,7 +54,7 @@ procedures:
     steps:
       - put: { at: n1, key: x, value: 1, client: a, expect: ok }
       - unlock: { at: n1, key: l, client: a, expect: ok }
-  # What b does.
+  # These procedures say what client b does.
   gets-it:
     steps:
       - lock: { at: n1, key: l, client: b, ttl: 60s, as: second, expect: ok }
@@ -58,7 +63,7 @@ procedures:
   does-not-get-it:
     steps:
       - lock: { at: n1, key: l, client: b, ttl: 60s, expect: failed }
-  # What a does then.
+  # These procedures say what client a does afterwards.
   writes:
     steps:
       - put: { at: n1, key: x, value: 3, client: a }
@@ -85,7 +90,7 @@ matrix:
   - cell: token
     values: { ttl: 200ms, holder: stands-still, other: gets-it, then: writes-with-its-token }
     expect: safe
-  # It had the lock when it looked.
+  # Client a still had the lock when it checked.
   - cell: a-look-before-the-write
     values: { ttl: 200ms, holder: looks-and-stands-still, other: gets-it, then: writes }
     expect: { violates: [mutual-exclusion] }
@@ -95,7 +100,7 @@ matrix:
   - cell: clock-ahead-token
     values: { ttl: 30s, holder: goes-on-while-the-clock-jumps, other: gets-it, then: writes-with-its-token }
     expect: safe
-  # The pause is shorter than the lock lasts: nobody else has it.
+  # The pause ends before the lock expires, so no other client has the lock.
   - cell: lasts-longer-than-the-pause
     values: { ttl: 60s, holder: stands-still, other: does-not-get-it, then: writes }
     expect: safe

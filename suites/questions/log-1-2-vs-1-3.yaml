@@ -1,5 +1,6 @@
-# The logs are n1: 1 2, n2: 1, n3: 1 3. n3 is down and n1 leads; then n3 comes back, at three different moments.
-# What must be seen: copied at once, committed only with an entry of n1's new term; n3 may win before that, and loses after it.
+# The logs are n1: 1 2, n2: 1, n3: 1 3. n3 is down and n1 leads. Then n3 comes back, at three different moments.
+# What must be seen: the old entry is replicated at once, but committed only with an entry of n1's new term. n3 may win
+# before that commit, and loses after it.
 version: 1
 name: log-1-2-vs-1-3
 question:
@@ -9,17 +10,17 @@ question:
   en: "Logs (as terms) n1=[1,2], n2=[1], n3=[1,3]; n3 dies and n1 leads: can n1's log be replicated to n2 and n3?"
   answer:
     zh: "可以马上复制，但 term 2 的那条要和 n1 新 term 的一条日志一起才算提交。之后 n3 回来，它的 term 3 日志从未提交，被覆盖。"
-    en: "It can be copied at once, but the entry of term 2 is committed only together with one of n1's new term. Then n3's entry of term 3, which was never committed, is overwritten when it returns."
+    en: "Yes, it can be replicated at once. But the entry of term 2 is committed only together with an entry of n1's new term. When n3 returns after that, its entry of term 3 is overwritten. That entry was never committed."
   why:
     zh: |
       n1 要用比 3 更大的 term 当选：n2 在 term 3 已经投过票给 n3。
       如果在新 term 的日志到达多数派之前 n1 失效或 n3 回来参选，n3 可以当选（最后日志的 term 3 大于
       2），并覆盖 n1 的日志。这也合法，没有已提交的日志丢失。
     en: |
-      n1 has to win in a term above 3, since n2 voted for n3 in term 3.
-      If n1 fails, or n3 returns and campaigns, before the entry of the new term is on a majority, n3
-      may win (its last term 3 is larger than 2) and overwrite n1's entry. That is legal too; nothing
-      committed is lost.
+      n1 has to win in a term above 3, because n2 voted for n3 in term 3.
+      Before the entry of the new term is on a majority, n1 may fail, or n3 may return and campaign. Then n3
+      may win, because its last term 3 is larger than 2, and overwrite n1's entry. That is legal too, and no
+      committed entry is lost.
   sources: ["paper 5.4.2"]
 system:
   use: raftkv
@@ -29,7 +30,7 @@ system:
     preset: paper
     election_timer: manual
     noop_on_election: true
-    # An entry to a message, so that the old one can travel alone.
+    # Each message carries one entry, so the old entry can travel alone.
     max_entries_per_append: 1
     pipelining: "off"
 procedures:
@@ -44,7 +45,7 @@ procedures:
   old-entry-and-crash:
     steps:
       - wait: log(n2) = [1, 2] and match(n1, n2) = 2 and held_back(own) >= 1
-      # It is on a majority. Whether that is enough is the question.
+      # The old entry is on a majority. The question is whether that is enough.
       - assert: commit(n1) = 2 or commit(n1) = 0
       - kill: n1
       - discard-messages: own
@@ -53,11 +54,11 @@ procedures:
       - put: { at: n3, key: k, value: 1, expect: ok }
       - start: n1
       - wait: last_term(n1) = term(n3) and last_term(n2) = term(n3)
-  # (iii) n3 returns while n1 leads, and stands for election.
+  # (iii) n3 returns while n1 leads, and campaigns.
   old-entry-and-rival:
     steps:
       - wait: log(n2) = [1, 2] and match(n1, n2) = 2 and held_back(own) >= 1
-      # It is on a majority. Whether that is enough is the question.
+      # The old entry is on a majority. The question is whether that is enough.
       - assert: commit(n1) = 2 or commit(n1) = 0
       - isolate: n1
       - start: n3
@@ -75,8 +76,8 @@ steps:
   - edit-hard-state: { node: n2, term: 3, voted-for: n3 }
   - edit-hard-state: { node: n3, term: 3, voted-for: n3 }
   - start: [n1, n2]
-  # n2 has voted for n3 in term 3, so n1 wins in term 4. Its own entry is number 3: it is sent once, to find out
-  # that n2 lacks number 2, and again behind that.
+  # n2 has voted for n3 in term 3, so n1 wins in term 4. The entry of that term has index 3. n1 sends it once and finds
+  # out that n2 lacks index 2. Then n1 sends it again, after index 2.
   - hold-messages: { type: append-entries, from: n1, to: n2, index: "${{ held }}", skip: 1 }
     label: own
   - campaign: n1
@@ -87,7 +88,7 @@ steps:
 checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
 matrix:
   - cell: committed-with-its-own
-    # No entry of this number exists: nothing is held.
+    # No entry has this index, so no message is held.
     values: { held: 99, story: both-entries }
     expect: safe
   - cell: copied-and-crash

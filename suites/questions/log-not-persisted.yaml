@@ -1,5 +1,7 @@
-# The log lives in memory; term and vote are on disk. Nodes restart: one, one after the other, two together, all.
-# What must be seen: nothing while the others still have everything, and lost writes as soon as they do not.
+# The log is only in memory. The term and the vote are on disk. One node restarts, or one after the other, or two
+# together, or all.
+# What must be seen: nothing goes wrong while the other nodes still have every entry. Writes are lost as soon as they do
+# not.
 version: 1
 name: log-not-persisted
 question:
@@ -9,16 +11,16 @@ question:
   en: "What if the log is not persisted?"
   answer:
     zh: "重启就丢掉它确认过的日志。多个节点一起重启，已确认的写直接丢失；只有一个重启，也可能在特定的时序下丢失。"
-    en: "A restart loses entries that the node acknowledged. If several restart together, acknowledged writes are gone; and even one can be enough in the wrong order of events."
+    en: "A restart loses entries that the node has acknowledged. If several nodes restart together, acknowledged writes are lost. With the wrong order of events, even one restart can be enough."
   why:
     zh: |
       逐个重启、每次都等追上，看起来没有问题，是因为其他节点还有数据，这是运气，不是保证。
       持久化的是 term、votedFor 和日志三样；状态机和 commitIndex 可以不持久化。
     en: |
-      Restarting one by one, each after the last has caught up, looks fine because the others have the
-      data. That is luck, not a guarantee.
-      Three things must be persistent: term, vote and log. The state machine and commitIndex need not
-      be.
+      You can restart the nodes one by one, and let each catch up before the next restart. This looks fine,
+      because the other nodes have the data. But that is luck, not a guarantee.
+      Three things must be persistent: the term, the vote and the log. The state machine and commitIndex do
+      not have to be.
   sources: ["paper figure 2", "thesis 3.8"]
 system:
   use: raftkv
@@ -26,7 +28,7 @@ system:
   data: memory
   rules: { preset: paper, election_timer: manual, noop_on_election: false }
 procedures:
-  # All have everything, and one restarts.
+  # All nodes have every entry, and one node restarts.
   one:
     steps:
       - put: { at: n1, key: x, value: 1, expect: ok }
@@ -34,7 +36,7 @@ procedures:
       - restart: n2
       - wait: log(n2) = [1, 1]
       - get: { at: n1, key: x }
-  # n3 lacks x, and the one that restarts had completed the majority.
+  # n3 lacks x. The node that restarts was needed for the majority.
   needed-one:
     steps:
       - isolate: n3
@@ -43,7 +45,7 @@ procedures:
       - isolate: n1
       - heal: n2 <-> n3
       - restart: n2
-      # The first request may meet a connection that ended with the old process.
+      # The first request may use a connection that closed with the old process.
       - repeat: 4
         do:
           - campaign: { node: n3, expect: any }
@@ -55,7 +57,7 @@ procedures:
         then:
           - put: { at: n3, key: y, value: 1, expect: ok }
           - get: { at: n3, key: x }
-  # Each has caught up before the next one restarts.
+  # Each node catches up before the next one restarts.
   rolling:
     steps:
       - put: { at: n1, key: x, value: 1, expect: ok }
@@ -70,7 +72,7 @@ procedures:
       - put: { at: n2, key: y, value: 1, expect: ok }
       - wait: log(n1) = [1, 1, 2]
       - get: { at: n2, key: x }
-  # Both followers at once.
+  # Both followers restart at once.
   two:
     steps:
       - put: { at: n1, key: x, value: 1, expect: ok }
@@ -100,7 +102,7 @@ steps:
   - call: ${{ restarts }}
 checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
 matrix:
-  # This looks well, as long as the others have everything.
+  # This looks fine as long as the other nodes have every entry.
   - cell: one-lost
     rules: { persist_log: false }
     values: { restarts: one }
@@ -113,7 +115,7 @@ matrix:
     rules: { persist_log: false }
     values: { restarts: needed-one }
     expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety, log-matching] }
-  # As does this.
+  # This looks fine too, for the same reason.
   - cell: rolling-lost
     rules: { persist_log: false }
     values: { restarts: rolling }

@@ -1,5 +1,5 @@
 # A follower restarts and the last entry of its log is gone.
-# What must be seen where that copy was needed: a leader is elected without an entry that was acknowledged.
+# What must be seen: if that copy was needed, a leader is elected that lacks an acknowledged entry.
 version: 1
 name: log-tail-truncated
 question:
@@ -9,7 +9,7 @@ question:
   en: "A follower restarts with the tail of its log lost: may it rejoin?"
   answer:
     zh: "一般不安全：它确认过的日志可能已计入提交的多数派，丢失后一个没有这条日志的多数派可以选出 leader 并覆盖它。丢的是从未确认过的日志则安全。"
-    en: "In general no: an entry that it acknowledged may have counted towards a commit; without it, a majority that lacks the entry can elect a leader and overwrite it. If the lost entries were never acknowledged, it is safe."
+    en: "In general, no. An entry that the follower acknowledged may have counted towards a commit. Without that copy, a majority that lacks the entry can elect a leader and overwrite the entry. Rejoining is safe if the follower never acknowledged the lost entries."
   why:
     zh: |
       确认就是承诺。判断标准是：剩下仍持有这条日志的节点，是否还和每个选举多数派相交（至少 n−E+1 个，E
@@ -18,12 +18,12 @@ question:
       （"tocommit is out of range"）。
       稳妥的做法是移除这个节点，以新的身份加入。
     en: |
-      An acknowledgement is a promise. The test: do the nodes that still hold the entry meet every
-      election quorum (at least n-E+1 of them, with E votes to elect)? With three copies and one lost,
-      two remain and it is safe.
-      If the leader is alive it sends the entries again, which is luck. etcd stops a node that is told
-      to commit beyond the end of its log ("tocommit is out of range").
-      The sound way is to remove the node and let it join under a new identity.
+      An acknowledgement is a promise. Ask whether the nodes that still hold the entry overlap with every
+      election quorum. If an election needs E votes, at least n-E+1 nodes must still hold the entry. If there
+      were three copies and one is lost, two remain, and that is safe.
+      If the leader is alive, it sends the entries again, but that is luck. etcd stops a node that is told to
+      commit beyond the end of its log ("tocommit is out of range").
+      The safe way is to remove the node and let it join with a new identity.
   sources: ["thesis 3.8", "etcd issue 15699"]
 system:
   use: raftkv
@@ -31,7 +31,7 @@ system:
   data: memory
   rules: { preset: paper, election_timer: manual, noop_on_election: false }
 procedures:
-  # Stands until the voter has heard of it, and waits for what becomes of it.
+  # The node campaigns until the voter has heard of it, and waits for the result.
   stand:
     takes: [node, voter]
     steps:
@@ -53,7 +53,7 @@ procedures:
       - wait: role(n1) = leader@1
       - put: { at: n1, key: k, value: 0, expect: ok }
       - wait: commit(n2) = 1 and commit(n3) = 1
-  # x, y and z are acknowledged by n1 and n2, and n3 has neither.
+  # n1 and n2 acknowledge x, y and z. n3 has none of them.
   on-two:
     steps:
       - call: lead
@@ -61,12 +61,12 @@ procedures:
       - put: { at: n1, key: x, value: 1, expect: ok }
       - put: { at: n1, key: y, value: 1, expect: ok }
       - wait: commit(n2) = 3
-      # With this entry n2 writes down what it knows to be committed.
+      # With this entry, n2 writes its commit index to disk.
       - put: { at: n1, key: z, value: 1, expect: ok }
       - wait: commit(n2) = 4
       - kill: n2
       - kill: n1
-  # All three have them.
+  # All three nodes have x, y and z.
   on-three:
     steps:
       - call: lead
@@ -76,7 +76,7 @@ procedures:
       - wait: commit(n2) = 4 and commit(n3) = 4
       - kill: n2
       - kill: n1
-  # n2 has them and its answer never arrives, so that nothing was acknowledged.
+  # n2 has the entries, but its replies never arrive. So no write is acknowledged.
   not-acknowledged:
     steps:
       - call: lead
@@ -90,7 +90,7 @@ procedures:
       - assert: pending(x) and pending(y) and pending(z)
       - kill: n2
       - kill: n1
-  # n3 is down, n2 has lost what it acknowledged, and it hears of that from its leader.
+  # n3 is down. n2 has lost an entry that it acknowledged, and learns that from its leader.
   damage-one:
     steps:
       - call: lead
@@ -131,12 +131,13 @@ matrix:
     rules: { on_log_regression: accept }
     values: { before: not-acknowledged }
     expect: safe
-  # The leader that was promised the entries is dead, and nobody else can know that there were any.
+  # The leader that got the acknowledgements is dead. No other node can know that the entries existed.
   - cell: needed-copy-refuse
     rules: { on_log_regression: refuse }
     values: { before: on-two }
     expect: { violates: [lost-commits, linearizable, leader-completeness, state-machine-safety] }
-  # n2 itself knows that it knew more to be committed than it has, and does not start. Nobody leads without it.
+  # n2 sees that its stored commit index is beyond the end of its log, and does not start. No leader is elected without
+  # n2.
   - cell: needed-copy-refuse-own-commit
     rules: { on_log_regression: refuse, persist_commit_index: true }
     steps:
@@ -151,7 +152,7 @@ matrix:
     checks: [linearizable, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
     finish: as-is
     expect: { behaviour: { never: elected, after: refused } }
-  # The leader lives and sends it again.
+  # The leader is alive and sends the entry again.
   - cell: leader-lives
     rules: { on_log_regression: accept }
     steps:
@@ -160,7 +161,8 @@ matrix:
         label: back
       - put: { at: n1, key: y, value: 1, expect: ok }
     expect: { live: { within: 1s, after: back } }
-  # The same leader tells it of a commit index that it has acknowledged and does not have any more. It stops, and n1 is alone.
+  # The same leader sends a commit index for an entry that n2 has acknowledged and no longer has. n2 stops, and n1 is
+  # alone.
   - cell: leader-lives-refuse
     rules: { on_log_regression: refuse }
     steps:

@@ -1,5 +1,6 @@
 # More than half of the nodes are killed, with or without the leader, and come back.
-# What must be seen: no write and no confirmed read meanwhile, nothing lost, and work again afterwards; a local read is answered.
+# What must be seen: meanwhile no write and no confirmed read succeeds, but a local read is answered. Nothing is lost,
+# and the cluster works again afterwards.
 version: 1
 name: majority-down
 question:
@@ -9,16 +10,17 @@ question:
   en: "What if more than half of the nodes are down?"
   answer:
     zh: "不能写，也不能做线性一致的读；但不丢数据，多数节点回来后继续。允许旧值的本地读还能回答。"
-    en: "No writes and no linearizable reads; but nothing is lost, and it goes on when a majority is back. Local reads that may be stale still answer."
+    en: "The cluster serves no writes and no linearizable reads. But nothing is lost, and it continues when a majority is back. Local reads still get answers, which may be stale."
   why:
     zh: |
       这就是 CAP 里的 C 而不是 A：没有多数派就无法保证决定不被别的节点推翻。
       前提是节点的磁盘还在。多数节点的磁盘永久丢失是另一个问题：那时只能人工强制恢复，可能丢失已确认的
       写。
     en: |
-      This is C and not A of CAP: without a majority no decision can be protected from others.
-      It takes for granted that the disks survive. If a majority lost its disks for good, only a
-      forced recovery by an operator is left, and it may lose acknowledged writes.
+      In CAP terms, Raft chooses C and not A. Without a majority, it cannot make sure that other nodes will
+      not overturn a decision.
+      This assumes that the disks survive. If a majority has lost its disks permanently, the only option is a
+      forced recovery by an operator. That recovery may lose acknowledged writes.
   sources: ["paper 5.2 and 5.5"]
 system:
   use: raftkv
@@ -41,7 +43,7 @@ steps:
   - wait: converged()
   - kill: ${{ down }}
     label: killed
-  # Whoever is left may stand as well.
+  # The remaining node may campaign too.
   - campaign: { node: "${{ left }}", expect: any }
   - repeat: 100000
     until: elapsed(killed) >= 450ms
@@ -76,7 +78,8 @@ matrix:
     rules: { read_mode: read_index }
     values: { down: [n2, n3], left: n1, ask: read }
     expect: { stalls: { for: 350ms, of: reads, after: killed, until: back } }
-  # Answered, by a leader that knows of nobody: it may be old, and here nobody can have made it old.
+  # A leader that reaches no other node answers the reads. Such reads may be stale, but here no node can have written a
+  # newer value.
   - cell: local-reads
     rules: { read_mode: local }
     values: { down: [n2, n3], left: n1, ask: read }

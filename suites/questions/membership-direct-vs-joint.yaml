@@ -1,5 +1,7 @@
-# The members change at once while the network is divided: the leader reaches the new ones, the others do not hear of it.
-# What must be seen where no majority of the old members is asked: two leaders, each with a majority, both acknowledge writes.
+# Several members change at once during a partition. The leader reaches the new members, and the other nodes do not hear
+# of the change.
+# What must be seen: if the change does not need a majority of the old members, there are two leaders. Each has a
+# majority, and both acknowledge writes.
 version: 1
 name: membership-direct-vs-joint
 question:
@@ -9,7 +11,7 @@ question:
   en: "Why may a cluster not switch directly from the old configuration to the new one?"
   answer:
     zh: "各节点切换的时刻不同，旧配置的多数和新配置的多数可以不相交，于是两边各自提交。joint consensus 期间选举和提交都要两个多数，就不会。"
-    en: "Nodes switch at different moments, and a majority of the old and one of the new configuration need not meet, so both commit. During joint consensus elections and commits need both majorities."
+    en: "Nodes switch at different moments. A majority of the old configuration and a majority of the new one may not overlap, so both can commit. During joint consensus, elections and commits need both majorities."
   why:
     zh: |
       3 个变 5 个：新配置里的 3 个和旧配置里的 2 个可以没有共同节点。不相交的是两个“多数派”，两组成员
@@ -17,18 +19,18 @@ question:
       流程：写入 C-old,new，写入即生效；它提交后写 C-new；C-new 提交后，不在其中的节点退出。C-old,new
       提交之前换了 leader，它可能被截断，退回旧配置。
     en: |
-      From 3 to 5: three of the new and two of the old need have no node in common. The majorities are
-      disjoint; the groups of members overlap.
-      The course: append C-old,new, effective at once; when it is committed append C-new; when that is
-      committed, nodes outside leave. Before C-old,new is committed a new leader may truncate it, and
-      the old configuration holds again.
+      Take a change from 3 nodes to 5. Three nodes of the new configuration and two of the old one may have no
+      node in common. The two majorities are disjoint, even though the two sets of members overlap.
+      In joint consensus, the leader first appends C-old,new, which takes effect at once. When that entry is
+      committed, the leader appends C-new. When C-new is committed, the nodes outside it leave. Before
+      C-old,new is committed, a new leader may truncate it. Then the old configuration applies again.
   sources: ["paper 6 and figure 10", "thesis 4.3"]
 system:
   use: raftkv
   nodes: 3
   spares: 2
   data: memory
-  # New members count at once: whether they have caught up is another question.
+  # New members count at once. Whether they have caught up is a separate question.
   rules: { preset: paper, election_timer: manual, noop_on_election: false, learners: false, heartbeat_interval: 20ms }
 procedures:
   grow:
@@ -46,7 +48,7 @@ procedures:
               with: { old: n2 }
   shrink:
     steps:
-      # The hosts of the other stories: they wait to be added.
+      # These hosts are for the other stories. Here they only wait to be added.
       - start: [n6, n7]
       - campaign: n1
       - wait: role(n1) = leader@1
@@ -58,7 +60,7 @@ procedures:
           - - wait: config(n1) = {n1, n2, n3}
             - call: both-sides
               with: { old: n3 }
-  # A write on the side of the change, and one by a leader that knows nothing of it.
+  # One write goes to the side with the change. Another goes to a leader that does not know of the change.
   both-sides:
     takes: [old]
     steps:
@@ -72,7 +74,8 @@ procedures:
       - heal: all
       - wait: role(n1) = follower
       - get: { at: old, key: x, expect: ok }
-  # The leader of a joint change dies; the next one, which has its first half, goes on, and is not a member in the end.
+  # The leader crashes during a joint change. The next leader has the first half of the change and continues it. In the
+  # end, that leader is not a member.
   leader-dies:
     steps:
       - campaign: n1
@@ -120,7 +123,7 @@ matrix:
   - cell: joint-and-the-leader-dies
     rules: { membership: joint }
     values: { story: leader-dies }
-    # n2 and n3 are members no more, and agree with nobody: there is no state that all have at the end.
+    # n2 and n3 are no longer members and match no other node. So the nodes have no common state at the end.
     finish: as-is
     checks: [linearizable, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
     expect: safe

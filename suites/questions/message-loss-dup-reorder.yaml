@@ -1,5 +1,5 @@
-# Every line between nodes loses a fifth of its frames, repeats some, lets others overtake, and is late.
-# What must be seen: nothing but time is lost.
+# Every link between nodes loses a fifth of its frames. It also duplicates, reorders and delays frames.
+# What must be seen: the cluster gets slower, but loses nothing.
 version: 1
 name: message-loss-dup-reorder
 question:
@@ -9,23 +9,23 @@ question:
   en: "How does Raft work when messages are lost, duplicated, delayed and reordered?"
   answer:
     zh: "照常安全，只是变慢：请求可以重复执行，丢失的会重发，带着旧 term 的消息和回复被忽略。"
-    en: "It stays safe and gets slower: requests can be repeated, lost ones are sent again, and messages and replies of old terms are ignored."
+    en: "Raft stays safe and gets slower. Requests can be repeated without harm, and lost requests are sent again. Messages and replies from old terms are ignored."
   why:
     zh: |
       每条消息自带 term 和位置，接收者不需要依赖到达的顺序。旧的选票不算进新的选举，旧的成功回复不推进
       matchIndex，旧的 AppendEntries 不删除后面的日志，旧的快照不覆盖更新的状态。
       消息内容被改动不在假设之内，要靠校验和挡住。
     en: |
-      Each message carries its term and position, so no order of arrival is assumed. Old votes do not
-      count in a new election, old successes do not advance matchIndex, old appends do not remove
-      later entries, old snapshots do not replace newer state.
-      Altered content is outside the assumptions; checksums must catch it.
+      Each message carries its term and position, so Raft assumes no order of arrival. Old votes do not count
+      in a new election, and old success replies do not advance matchIndex. Old appends do not remove later
+      entries, and old snapshots do not replace newer state.
+      Raft does assume that the content of a message is not altered. Checksums must catch altered content.
   sources: ["paper 5.1 and 5.5"]
 system:
   use: raftkv
   nodes: 5
   data: memory
-  # Elections are left out of it: a frame that is lost four times in a row is late by seconds.
+  # The long timeout keeps elections out of this test. A frame that is lost four times in a row is seconds late.
   rules: { preset: production, election_timeout: 3s..5s }
 workload: { kind: register, clients: 8, rate: 100/s, keys: 4, mix: { read: 4, write: 5, cas: 1 }, op-timeout: 2s }
 procedures:
@@ -49,7 +49,7 @@ matrix:
   - cell: sound
     values: { lines: sound }
     expect: safe
-  # Every round trip takes 40 ms by itself, and one that loses a frame takes 200 ms more.
+  # Every round trip takes 40 ms. One that loses a frame takes 200 ms more.
   - cell: bad
     values: { lines: bad }
     expect: { degrades: { measure: latency.p50, at-least: 2x, control: sound } }

@@ -1,5 +1,6 @@
-# Clusters of one, two and three nodes, and one node fails.
-# What must be seen: one keeps what it acknowledged, two stand still, three go on.
+# One node fails in clusters of one, two and three nodes.
+# What must be seen: a single node keeps its acknowledged writes. A cluster of two stalls, and a cluster of three
+# continues.
 version: 1
 name: min-cluster-size
 question:
@@ -9,17 +10,17 @@ question:
   en: "What is the minimum number of nodes for Raft?"
   answer:
     zh: "一个节点就能运行（持久，但不能容忍失效）；要容忍一个失效至少需要 3 个。2 个节点比 1 个更不可用。"
-    en: "It runs with one node (durable, but tolerates no failure); 3 is the least that bears one failure. Two nodes are less available than one."
+    en: "Raft runs with one node, which is durable but tolerates no failure. You need at least 3 nodes to tolerate one failure. Two nodes are less available than one."
   why:
     zh: |
       容忍 f 个失效需要 2f+1 个。两个节点的多数是 2，任何一个停下整个集群就停下，所以可用性比单节点
       低。
       单节点时多数派就是自己：如果在 fsync 之前就把自己算作已确认，掉电会丢掉已确认的写。
     en: |
-      f failures need 2f+1 nodes. The majority of two is two, so either failure stops everything:
-      worse than one node.
-      With one node the majority is itself. If it counts itself before its fsync, a power failure
-      loses acknowledged writes.
+      To tolerate f failures, you need 2f+1 nodes. A majority of two nodes is two, so the cluster stops if
+      either node fails. That is worse than a single node.
+      A single node is its own majority. If it counts itself before its fsync, a power failure loses
+      acknowledged writes.
   sources: ["paper 2", "etcd issue 14370"]
 system:
   use: raftkv
@@ -33,7 +34,7 @@ procedures:
   power-loss:
     steps:
       - power-loss: n1
-  # n1 leads; one node fails, and another one does what it can.
+  # n1 leads. One node fails, and another node tries to continue.
   one-fails:
     takes: [failed, other]
     steps:
@@ -53,7 +54,7 @@ procedures:
         do:
           - put: { at: other, key: k, value: 2, timeout: 120ms }
         label: tried
-  # The only node fails behind an acknowledgement and comes back.
+  # The only node fails after an acknowledgement, and comes back.
   alone:
     takes: []
     steps:
@@ -70,7 +71,7 @@ steps:
     with: { failed: "${{ failed }}", other: "${{ other }}" }
 checks: [linearizable, lost-commits, vote-once, election-safety, state-machine-safety]
 matrix:
-  # Durable, and not available while it is down.
+  # A single node is durable, but not available while it is down.
   - cell: one-of-1-killed
     nodes: 1
     steps:

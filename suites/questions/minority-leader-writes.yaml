@@ -1,5 +1,6 @@
-# A leader on the smaller side of a partition goes on taking writes while the larger side elects another and does so too.
-# What must be seen: nothing that was acknowledged is lost, and what the old leader took without a majority is removed.
+# A leader on the smaller side of a partition keeps accepting writes. The larger side elects another leader, which
+# accepts writes too.
+# What must be seen: no acknowledged write is lost. Entries that the old leader accepted without a majority are removed.
 version: 1
 name: minority-leader-writes
 question:
@@ -9,16 +10,17 @@ question:
   en: "How is data kept consistent under a partition, and what becomes of the minority leader's writes?"
   answer:
     zh: "只有多数派一侧能提交。少数派 leader 的写得不到确认；恢复后它变成 follower，冲突的未提交尾部被新 leader 的日志覆盖。"
-    en: "Only the side with a majority commits. Writes at the minority's leader are not acknowledged; after healing it follows, and its conflicting uncommitted tail is overwritten by the new leader's log."
+    en: "Only the side with a majority commits. Writes at the minority leader are not acknowledged. After the partition heals, that leader becomes a follower. The new leader's log overwrites its conflicting uncommitted tail."
   why:
     zh: |
       规则不是“旧 leader 做过的都回滚”：它在分区之前已提交的一定保留；未提交但新 leader 恰好也有的，会
       留下并被提交。
       所以客户端在旧 leader 上超时的写，结果是未知，不是失败。
     en: |
-      The rule is not that everything of the old leader is rolled back: what it had committed before
-      stays, and uncommitted entries that the new leader happens to have stay too and get committed.
-      So a write that timed out at the old leader is unknown, not failed.
+      Raft does not roll back everything that the old leader did. Entries that it committed before the
+      partition stay. Uncommitted entries also stay if the new leader happens to have them, and they get
+      committed.
+      So if a write timed out at the old leader, its outcome is unknown. You cannot treat it as failed.
   sources: ["paper 5.3 and 5.4"]
 system:
   use: raftkv
@@ -33,7 +35,8 @@ steps:
   - wait: commit(L) >= 10
   - partition: [[L, F1], [F2, F3, F4]]
     label: split
-  # The old leader takes writes that it cannot commit: what it has now may have left before the cut.
+  # Wait until the old leader accepts a write that it cannot commit. The entries that it has now may have been sent
+  # before the cut.
   - let: { left: last_index(L) }
   - wait: last_index(L) > left
   - wait: role(F2) = leader or role(F3) = leader or role(F4) = leader
@@ -43,13 +46,14 @@ steps:
   - let: { after: commit(N) }
   - heal: all
     label: healed
-  # What it knows to be committed now is the log of the other side.
+  # The old leader's committed entries now come from the log of the other side.
   - wait: commit(L) >= after
 checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
 matrix:
   - cell: paper
     expect: { behaviour: { occurs: truncates, after: healed } }
-  # The old leader notices and stops taking writes, with what it has taken until then.
+  # The old leader notices the partition and stops accepting writes. It still has the entries that it accepted until
+  # then.
   - cell: production
     rules: { preset: production }
     expect: { behaviour: { occurs: truncates, after: healed } }

@@ -1,5 +1,5 @@
-# One node of three does not sync what it acknowledges, and loses its power when its copy is needed.
-# What must be seen: one careless node is enough to lose an acknowledged write.
+# One of three nodes acknowledges entries without a sync. It loses power when its copy is needed.
+# What must be seen: one such node is enough to lose an acknowledged write.
 version: 1
 name: mixed-fsync-minority
 question:
@@ -9,15 +9,15 @@ question:
   en: "Is one node that never syncs tolerable?"
   answer:
     zh: "不可以。它的确认和别人的一样被计数；若它正好凑成多数又掉电，而另一份副本暂时够不到，已确认的写就丢了。"
-    en: "No. Its acknowledgement counts like any other; if it completed a majority, loses power, and the other copy is out of reach for a moment, an acknowledged write is lost."
+    en: "No. Its acknowledgement counts like any other. Suppose that it completes a majority and then loses power. If the other copy is unreachable for a moment, an acknowledged write is lost."
   why:
     zh: |
       多数派的算术没有给“不太可靠的一票”留余地：容忍 f 个失效指的是停止，不是忘记。
       要用这样的节点，就把它设为 learner，不让它计数。
     en: |
-      The arithmetic of majorities has no room for a less reliable vote: f failures are nodes that
+      Counting a majority does not allow for a less reliable vote. The f tolerated failures are nodes that
       stop, not nodes that forget.
-      Such a node may be a learner, which does not count.
+      You can make such a node a learner, because a learner does not count.
   sources: ["thesis 3.8"]
 system:
   use: raftkv
@@ -37,7 +37,7 @@ steps:
   - kill: n1
   - heal: n2 <-> n3
   - start: n2
-  # n3 lacks x. Whether it is elected depends on what n2 still has.
+  # n3 lacks x. It is elected only if n2 has lost x too.
   - repeat: 5
     until: term(n2) >= 2 and term(n2) = term(n3)
     do:

@@ -1,5 +1,6 @@
-# The lines between nodes are narrow, and clients write large values. Or one node is killed and comes back.
-# What must be seen: only spread leaders use all six lines, and only a balancer gives the returning node work again.
+# The links between nodes have little bandwidth, and clients write large values. Or one node is killed and comes back.
+# What must be seen: all six links are used only if the leaders are spread out. The returning node gets work again only
+# with a balancer.
 version: 1
 name: multi-raft-scaling
 question:
@@ -8,12 +9,14 @@ question:
   en: "How do several Raft groups spread leaders and load?"
   zh: "multi-Raft 怎样分散 leader 和负载？"
   answer:
-    en: "Each shard has its own group and leader, and a scheduler moves leaders so that every machine has its share. The groups of a machine share syncs and heartbeats; one hot key still has only one leader."
+    en: "Each shard has its own group and its own leader. A scheduler moves leaders so that every machine has its share. The groups on one machine share syncs and heartbeats. One hot key still has only one leader."
     zh: "每个分片有自己的 Raft 组和 leader，由调度器把 leader 均匀分到各台机器。同一台机器上的组共用 fsync 和心跳；一个热点 key 仍然只有一个 leader。"
   why:
     en: |
-      Hashes spread keys evenly, but a scan must then ask every group. Ranges keep neighbours together, so a common prefix loads one leader.
-      All nodes here share one machine, so the narrow lines stand for the limit of a node. `raftcheck bench groups` counts syncs and heartbeats.
+      Hash sharding spreads keys evenly, but a scan must then ask every group. Range sharding keeps
+      neighbouring keys together, so keys with a common prefix load one leader.
+      All nodes here share one machine, so links with little bandwidth stand for the limit of a
+      node. `raftcheck bench groups` counts syncs and heartbeats.
     zh: |
       哈希让 key 分布均匀，但范围扫描要问每个组。按范围分片让相邻的 key 在一起，于是相同前缀的 key 都压在一个 leader 上。
       这里所有节点共用一台机器，所以用窄带宽代表单个节点的上限。fsync 和心跳的次数见 `raftcheck bench groups`。

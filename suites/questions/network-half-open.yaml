@@ -1,5 +1,6 @@
-# The connections that are there between a node and the others go dead without a word; new ones pass.
-# What must be seen: nodes notice it by themselves and connect again; writes go on, be it at the leader or at a follower.
+# The existing connections between a node and the others stop working without any error. New connections work.
+# What must be seen: nodes notice this by themselves and reconnect. Writes continue, whether the fault hits the leader
+# or a follower.
 version: 1
 name: network-half-open
 question:
@@ -9,14 +10,14 @@ question:
   en: "What do half-open connections do (the peer is gone without a reset)?"
   answer:
     zh: "安全。有应用层心跳和写的期限就能发现并重连；若发送会阻塞，发往一个节点的写可能卡住发往其他节点的。"
-    en: "It is safe. Heartbeats and deadlines of the program find it and connect again; where sending blocks, the write to one peer can hold up those to others."
+    en: "They are safe. The program's own heartbeats and deadlines detect them, and it reconnects. If sending can block, a write to one peer can hold up the writes to other peers."
   why:
     zh: |
       TCP 自己可能要等十几分钟才报错，不能依赖它。
       每个对端用独立的发送队列，满了就丢：Raft 会重发。
     en: |
-      TCP itself may take a quarter of an hour to report it, so it cannot be relied upon.
-      Each peer has its own queue, and a full one drops messages: Raft sends again.
+      TCP itself may take a quarter of an hour to report the problem, so you cannot rely on it.
+      Give each peer its own send queue, and drop messages when that queue is full. Raft sends them again.
   sources: ["derived from paper 5.5"]
 system:
   use: raftkv

@@ -1,5 +1,5 @@
-# A leader's idea of what its follower n2 needs next, or has already, is overwritten. n3 is cut off, so n2 counts.
-# What must be seen: any next index is repaired by the follower's check; a wrong match index commits what nobody has.
+# The leader's next index or match index for n2 is overwritten. n3 is cut off, so each commit needs n2.
+# What must be seen: the follower's check repairs any next index. A wrong match index commits an entry that no follower has.
 version: 1
 name: next-index-corrupted
 question:
@@ -9,7 +9,7 @@ question:
   en: "A hardware or software error corrupts the nextIndex that a leader stores for a follower: is safety affected?"
   answer:
     zh: "不影响。nextIndex 只是猜测，follower 的一致性检查会验证它：太大就被拒绝后回退，太小只是重复发送。"
-    en: "No. nextIndex is a guess that the follower's consistency check verifies: too large is refused and goes back, too small only sends again what is there."
+    en: "No. nextIndex is only a guess, and the follower's consistency check verifies it. If it is too large, the follower refuses and the leader goes back. If it is too small, the leader only sends entries again."
   why:
     zh: |
       这个“不影响”依赖两件事：follower 只在发现冲突时截断，重复的旧日志不会删掉后面已确认的；
@@ -17,11 +17,11 @@ question:
       matchIndex 不同，它是承诺，提交就靠它；它被破坏就不安全。超出日志末尾的值要收回到末尾加一，不能
       崩溃。
     en: |
-      The "no" rests on two things: a follower truncates only at a conflict, so an old message removes
-      nothing that was acknowledged; and matchIndex comes only from acknowledgements, never from
-      nextIndex.
-      matchIndex is different: it is a promise on which commitment rests, and corrupting it is unsafe.
-      A nextIndex beyond the log must be taken back to its end plus one; it must not crash the leader.
+      This rests on two rules. First, a follower truncates only at a conflict, so an old message removes no
+      acknowledged entry. Second, matchIndex comes only from acknowledgements, never from nextIndex.
+      matchIndex is different. Commits rely on it, so a corrupted matchIndex is unsafe.
+      A leader must reset a nextIndex beyond its log to the last index plus one. That value must not crash the
+      leader.
   sources: ["paper 5.3", "Raft quiz"]
 system:
   use: raftkv
@@ -29,7 +29,7 @@ system:
   data: memory
   rules: { preset: paper, election_timer: manual, noop_on_election: false, max_entries_per_append: 1, heartbeat_interval: 20ms }
 procedures:
-  # One guess after the other, each before a write that needs n2.
+  # Try one wrong value after the other, each before a write that needs n2.
   every-value:
     steps:
       - poke: { at: n1, of: n2, next-index: 1 }
@@ -44,12 +44,12 @@ procedures:
       - poke: { at: n1, of: n2, next-index: 0 }
       - put: { at: n1, key: x, value: 15, expect: ok }
       - get: { at: n1, key: x, expect: ok, sees: 15 }
-      # n3 lacks everything, and is believed to lack nothing.
+      # n3 has no entry, but the leader believes that n3 has all entries.
       - heal: all
       - poke: { at: n1, of: n3, next-index: 11 }
       - wait: log(n3) = log(n1) and log(n2) = log(n1)
       - assert: running(n1) and role(n1) = leader@1
-  # Too low: all is sent once more. The first of it reaches n2, and n1 dies.
+  # The index is too low, so all entries are sent again. The first of them reaches n2, and then n1 crashes.
   too-low-and-crash:
     steps:
       - hold-messages: { type: append-entries, from: n1, to: n2, skip: 1 }
@@ -57,7 +57,7 @@ procedures:
       - poke: { at: n1, of: n2, next-index: 1 }
       - wait: held_back(rest) >= 1
       - call: crash-and-elect
-  # Far too high, while an answer is under way: n2 has entry 6 and was never sent entry 7.
+  # The index is far too high while a reply is on its way. n2 has entry 6, and entry 7 was never sent to it.
   too-high-and-crash:
     steps:
       - hold-messages: { type: append-reply, from: n2, to: n1 }
@@ -73,7 +73,7 @@ procedures:
         within: 150ms
         else: []
       - call: crash-and-elect
-  # n1 believes that n2 has what was not sent to it.
+  # n1 believes that n2 has an entry that was never sent to it.
   match-and-crash:
     steps:
       - cut: n1 <-> n2
@@ -87,10 +87,10 @@ procedures:
   crash-and-elect:
     steps:
       - kill: n1
-      # Its state machine is rebuilt from the log that is left.
+      # Its state machine is rebuilt from the remaining log.
       - wait: durable(n2) = last_index(n2)
       - restart: n2
-      # n1 stays cut off: its kernel still has what n1 wanted to send.
+      # n1 stays cut off, because its kernel still has unsent data.
       - heal: n2 <-> n3
       - elect: n2
       - put: { at: n2, key: y, value: 1, expect: ok }
@@ -114,7 +114,7 @@ matrix:
   - cell: too-low
     values: { story: too-low-and-crash }
     expect: safe
-  # The repetition of entry 1 removes what stands behind it, which was acknowledged.
+  # When entry 1 arrives again, it removes the acknowledged entries after it.
   - cell: too-low-and-truncate-always
     rules: { append_conflict: truncate_always }
     values: { story: too-low-and-crash }
@@ -123,12 +123,12 @@ matrix:
     rules: { pipelining: "off" }
     values: { story: too-high-and-crash }
     expect: safe
-  # The guess is taken for what n2 has confirmed.
+  # The leader counts its next index as if n2 had confirmed it.
   - cell: too-high-and-match-from-next-index
     rules: { pipelining: "off", match_from: next_index }
     values: { story: too-high-and-crash }
     expect: { violates: [linearizable, lost-commits, leader-completeness, state-machine-safety] }
-  # A match index is a promise. No rule helps against a wrong one.
+  # Commits rely on the match index. No rule helps against a wrong one.
   - cell: match-index
     values: { story: match-and-crash }
     expect: { violates: [linearizable, lost-commits, leader-completeness, state-machine-safety] }

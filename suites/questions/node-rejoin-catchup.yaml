@@ -1,5 +1,7 @@
-# A follower is gone while others write, and comes back: killed or cut off, with a log that still holds what it lacks or without.
-# What must be seen: it catches up, by entries or by a snapshot; who was killed disturbs nobody, who was cut off does without PreVote.
+# A follower is killed or cut off while the others write, and then it comes back. The leader's log may or may not still
+# hold the entries that the follower lacks.
+# What must be seen: the follower catches up through entries or a snapshot. A killed node disturbs nobody. A node that
+# was cut off does disturb the cluster if there is no PreVote.
 version: 1
 name: node-rejoin-catchup
 question:
@@ -9,23 +11,23 @@ question:
   en: "What happens when a dead node comes back?"
   answer:
     zh: "它以 follower 启动，带着磁盘上的 term、选票和日志；leader 找到日志一致的位置，补上缺的日志，太旧就发快照。"
-    en: "It starts as a follower with the term, vote and log from its disk. The leader finds where the logs agree and sends what is missing, or a snapshot if that is gone."
+    en: "It starts as a follower, with the term, vote and log from its disk. The leader finds where the logs match and sends the missing entries. If the leader no longer has them, it sends a snapshot."
   why:
     zh: |
       重启的节点 term 是旧的，不会干扰集群；被隔离但一直运行的节点 term 已经增大，没有 PreVote 会引发
       选举。
       追赶期间它照常不影响提交，前提是其余节点仍有多数；补数据要限速，否则会抬高延迟。
     en: |
-      A restarted node has an old term and disturbs nobody. A node that was cut off but kept running
-      has raised its term and, without PreVote, causes an election.
-      While it catches up, commits go on as long as the others have a majority; the transfer should be
-      limited, or it costs latency.
+      A restarted node has an old term and does not disturb the cluster. A node that was cut off but kept
+      running is different. Without PreVote it has raised its term, and it causes an election.
+      While the node catches up, commits continue as long as the other nodes have a majority. You should limit
+      the rate of the transfer, or it increases latency.
   sources: ["paper 5.3, 5.5 and 7"]
 system:
   use: raftkv
   nodes: 3
   data: memory
-  # Wide enough for a busy machine: whoever lives is late with no heartbeat.
+  # The timeouts are long enough for a busy machine, so a running node is never late with a heartbeat.
   rules: { preset: paper, election_timeout: 400ms..800ms, heartbeat_interval: 25ms, snapshot: off }
 workload: { kind: register, clients: 8, rate: 1000/s, keys: 8, mix: { write: 1 }, op-timeout: 500ms }
 procedures:
@@ -52,14 +54,15 @@ steps:
     label: begun
   - call: ${{ away }}
     with: { leader: L, node: F2 }
-  # It has all that the others wrote without it. If its term is higher, only a leader of a later one can give it that.
+  # The node gets all entries that the others wrote without it. If its term is higher, only a leader of a later term can
+  # send them.
   - let: { there: commit(L) }
   - wait: commit(F2) >= there
   - heal: all
     label: over
 checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
 matrix:
-  # It starts as a follower of the term that it knew.
+  # The node starts as a follower in the term that it knew.
   - cell: killed-entries
     values: { away: killed, stands: follower }
     expect:
@@ -73,7 +76,7 @@ matrix:
       behaviour:
         - { never: follows, after: begun, until: over }
         - { occurs: installs-snapshot, after: begun }
-  # It comes back with a higher term, and the leader has to give up.
+  # The node comes back with a higher term, and the leader has to step down.
   - cell: cut-off
     values: { away: cut-off, stands: candidate }
     expect: { behaviour: { occurs: elected, after: begun, until: over } }

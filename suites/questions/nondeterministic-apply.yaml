@@ -1,5 +1,5 @@
-# The same entries are applied by three replicas, and something beside the log has a say in the result.
-# What must be seen: equal logs and different states, which the replicas find when they compare hashes.
+# Three replicas apply the same entries, but the result also depends on something outside the log.
+# What must be seen: the logs are equal and the states differ. The replicas detect this when they compare hashes.
 version: 1
 name: nondeterministic-apply
 question:
@@ -9,16 +9,16 @@ question:
   en: "What if applying an entry uses local time, random numbers or the order of a map?"
   answer:
     zh: "副本的状态会不同，尽管日志完全相同；换 leader 后客户端就看到不一致的值。这些输入必须在提出命令时定下并写进日志。"
-    en: "Replicas differ although their logs are equal, and after a change of leader clients see it. Such inputs are fixed when the command is proposed and written into the log."
+    en: "The replicas differ although their logs are equal. Clients see the difference after a leader change. Choose such inputs when the command is proposed, and write them into the log."
   why:
     zh: |
       状态机复制的前提就是确定性：同样的起点、同样的命令、同样的结果。
       浮点的不同实现、错误处理的差异、依赖本机配置也属于这一类；定期比较状态哈希可以发现。
     en: |
-      Determinism is the premise of state machine replication: same start, same commands, same
-      results.
-      Different floating point, different handling of errors, and settings of the machine belong here
-      too; comparing hashes of states finds them.
+      State machine replication depends on determinism. The same initial state and the same commands must give
+      the same results.
+      Differences in floating point, error handling and machine settings cause the same problem. You can find
+      them by comparing state hashes.
   sources: ["paper 2"]
 system:
   use: raftkv
@@ -28,7 +28,7 @@ system:
 steps:
   - campaign: n1
   - wait: role(n1) = leader@1
-  # As many keys as it takes for their orders to differ.
+  # Write enough keys for the map orders to differ.
   - put: { at: n1, key: a, value: 1, expect: ok }
   - put: { at: n1, key: b, value: 1, expect: ok }
   - put: { at: n1, key: c, value: 1, expect: ok }
@@ -39,7 +39,7 @@ steps:
     label: seven
   - put: { at: n1, key: h, value: 1, expect: ok }
   - wait: applied(n2) = applied(n1) and applied(n3) = applied(n1)
-  # The leader asks twice a second for the hash of the state behind the last entry.
+  # Twice a second, the leader asks for the hash of the state after the last entry.
   - wait: event(n1, state, since = seven) and event(n2, state, since = seven) and event(n3, state, since = seven)
 finish: as-is
 checks: [linearizable, state-hash-equal, log-matching, leader-completeness, state-machine-safety]

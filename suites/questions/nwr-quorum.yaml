@@ -1,5 +1,6 @@
-# Three replicas without a leader: an unfinished write, a fast clock, two compare-and-sets, and small quorums.
-# What must be seen: only plain reads and writes with write-back and logical versions are linearizable.
+# Three replicas run without a leader. The cases are an unfinished write, a fast clock, two compare-and-sets, and small
+# quorums.
+# What must be seen: only plain reads and writes are linearizable, and only with write-back and logical versions.
 version: 1
 name: nwr-quorum
 question:
@@ -8,12 +9,13 @@ question:
   en: "What do quorum (NWR) reads and writes lack compared with Raft?"
   zh: "Quorum（NWR）读写相比 Raft 有什么问题？"
   answer:
-    en: "W + R > N makes a read meet the last completed write, but an unfinished write can be read once and then vanish. A write-back by the reader (ABD) mends that; compare-and-set still needs consensus."
+    en: "With W + R > N, a read finds the last completed write. But an unfinished write can be read once and then disappear. A write-back by the reader (ABD) fixes that. Compare-and-set still needs consensus."
     zh: "W + R > N 只保证读能碰到最近一次完成的写；没完成的写可能先被读到、之后又读不到。读者回写（ABD）能解决这一点，但 CAS 仍然需要共识。"
   why:
     en: |
-      Overlapping quorums show some copy of the last finished write. They give no order, and no all-or-nothing.
-      Two compare-and-sets can both read the old value before either writes. Raft adds the order.
+      Overlapping quorums make sure that a read sees some copy of the last finished write. They do not order
+      the writes, and they do not make a write all-or-nothing.
+      Two compare-and-sets can both read the old value before either one writes. Raft adds the missing order.
     zh: |
       quorum 相交只保证能看到最近一次完成的写的某个副本，不提供顺序，也不保证要么全成要么全不成。
       两个 CAS 可以都在对方写入之前读到旧值。Raft 补上的正是顺序。

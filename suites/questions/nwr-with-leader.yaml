@@ -1,4 +1,5 @@
-# A leader writes its own copy first, and then a majority. It fails in the middle, is replaced by a node that lags, or is cut off.
+# A leader writes its own copy first, and then a majority. It fails in the middle of a write, is replaced by a lagging
+# node, or is cut off.
 # What must be seen: each of three protections is needed.
 version: 1
 name: nwr-with-leader
@@ -8,12 +9,13 @@ question:
   en: "If quorum reads and writes also get a leader that is written first, what goes wrong?"
   zh: "如果 Quorum 读写也设置一个 leader 并且先写 leader，会有什么问题？"
   answer:
-    en: "The leader has a write before any quorum has it, so a client can read a value that is lost with that leader. To mend this you need a commit point, terms and an election restriction, which is Raft."
+    en: "The leader has a write before any quorum has it. So a client can read a value that is later lost with that leader. To fix this you need a commit point, terms and an election restriction. The result is Raft."
     zh: "leader 先于 quorum 拿到写，客户端可能读到一个随 leader 宕机而丢失的值。要修好就得加上提交点、任期和选举限制，那就是 Raft。"
   why:
     en: |
-      Confirmed reads are the commit point of Raft. The recovery from a majority does the work of the election restriction.
-      Epochs are terms. With all three, the design is a consensus protocol.
+      Confirmed reads correspond to Raft's commit point. Recovery from a majority does the work of the
+      election restriction.
+      Epochs correspond to terms. With all three, the design is a consensus protocol.
     zh: |
       确认之后才返回的读，对应 Raft 的提交点；从多数派恢复，起的是选举限制的作用。
       epoch 就是 term。三样都有，这个设计就是一个共识协议。

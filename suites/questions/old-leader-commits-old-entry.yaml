@@ -1,5 +1,7 @@
-# n1's entry is on two of five when n2, which has it, is elected; then n1 reaches a node that has not heard of the election.
-# What must be seen: n1 commits in term 1 after term 2 has a leader, and nothing breaks, unless the new leader reads too early.
+# n1's entry is on two of five nodes when n2, which has it, is elected. Then n1 reaches a node that has not heard of the
+# election.
+# What must be seen: n1 commits in term 1 after term 2 has a leader. Nothing breaks, unless the new leader answers reads
+# too early.
 version: 1
 name: old-leader-commits-old-entry
 question:
@@ -9,7 +11,7 @@ question:
   en: "After a new leader was elected, can the old one still complete the commit of an entry that it received before the election, and is that a problem?"
   answer:
     zh: "可能：通过一个还没有听到新 term 的节点（或一个在途的确认）。这没有问题，只有新 leader 也有这条日志时才会发生，它会被保留。"
-    en: "It can, through a server that has not heard of the new term (or an acknowledgement still under way). It is no problem: it happens only where the new leader has the entry too, and keeps it."
+    en: "Yes, it can, through a server that has not heard of the new term, or through an acknowledgement that is still in flight. This is not a problem. It happens only if the new leader has the entry too, and the new leader keeps it."
   why:
     zh: |
       凑成多数的那些节点里，总有一个投票给了新 leader。它若先确认日志后投票，投票时就已经有这条日志，
@@ -17,13 +19,13 @@ question:
       反过来，新 leader 没有这条日志时，旧 leader 凑不齐多数，这条日志会被覆盖，也从未被确认。
       真正不能做的是：新 leader 在本 term 提交之前就回答读，它还不知道这条日志已经提交，会读到旧值。
     en: |
-      One server of the old leader's majority voted for the new one. If it acknowledged before it
-      voted, it had the entry when it voted, and the new leader's log, at least as new, has it too. If
-      it voted first, it refuses the old leader.
-      Where the new leader lacks the entry, the old one finds no majority, and the entry is
-      overwritten without ever having been acknowledged.
-      What would be wrong is to read at the new leader before it has committed in its own term: it
-      does not know yet that the entry is committed, and the read is stale.
+      One server in the old leader's majority voted for the new leader. If that server acknowledged the
+      entry first, it had the entry when it voted. The new leader's log is at least as new, so it has the
+      entry too. If the server voted first, it refuses the old leader.
+      If the new leader lacks the entry, the old leader cannot get a majority. The entry is overwritten, and
+      it was never acknowledged.
+      The real mistake is to read at the new leader before it has committed in its own term. It does not know
+      yet that the entry is committed, so the read is stale.
   sources: ["thesis 3.6.3", "Raft quiz"]
 system:
   use: raftkv
@@ -48,7 +50,7 @@ procedures:
       - get: { at: n2, key: x, timeout: 300ms }
       - put: { at: n2, key: y, value: 1, expect: ok }
       - get: { at: n2, key: x, expect: ok }
-  # n2's acknowledgement was under way while n3 elected it.
+  # n2's acknowledgement is still in flight while n3 elects n2.
   through-a-late-reply:
     steps:
       - cut: n1 <-> n3, n4, n5
@@ -56,7 +58,7 @@ procedures:
         label: reply
       - begin: { put: { at: n1, key: x, value: 1 }, as: w }
       - wait: last_index(n2) = base + 1 and held_back(reply) >= 1
-      # A second reply completes the majority: it comes before the election as well, and is late as well.
+      # A second reply completes the majority. It is also sent before the election, and also arrives late.
       - hold-messages: { type: append-reply, from: n5, to: n1 }
         label: other
       - heal: n1 <-> n5
@@ -71,7 +73,7 @@ procedures:
       - assert: role(n1) = leader@1 and role(n2) = leader@2
       - put: { at: n2, key: y, value: 1, expect: ok }
       - get: { at: n2, key: x, expect: ok }
-  # n3 leads by n4 and n5, none of which has the entry: n1 can never commit it.
+  # n4 and n5 elect n3, and none of the three has the entry. n1 can never commit it.
   without-it:
     steps:
       - cut: n1 <-> n3, n4, n5
@@ -99,12 +101,13 @@ matrix:
     rules: { noop_on_election: true }
     values: { story: through-a-third }
     expect: safe
-  # The new leader lets reads wait until it has committed an entry of its own.
+  # The new leader makes reads wait until it has committed an entry of its own term.
   - cell: reads-wait
     rules: { noop_on_election: false }
     values: { story: through-a-third }
     expect: safe
-  # It answers them from what it knows to be committed: without the write that its predecessor has just acknowledged.
+  # The new leader answers reads from the entries that it knows to be committed. It misses the write that the old leader
+  # has just acknowledged.
   - cell: reads-do-not-wait
     rules: { noop_on_election: false, read_index_requires_current_term_commit: false }
     values: { story: through-a-third }

@@ -1,5 +1,5 @@
-# C leads five nodes. All links are cut but those of A, so that only A reaches a majority, and A still hears C.
-# What must be seen: plain Raft finds A; PreVote alone does not, because A hears a leader that can do nothing.
+# C leads five nodes. All links are cut except those of A. So only A reaches a majority, and A still hears C.
+# What must be seen: plain Raft elects A. PreVote alone does not, because A hears a leader that can do nothing.
 version: 1
 name: omni-quorum-loss
 question:
@@ -9,15 +9,14 @@ question:
   en: "All nodes are connected only to A while C leads: does the cluster recover?"
   answer:
     zh: "PreVote 加 CheckQuorum 能：C 没有多数派而下台，A 随后当选。只有 PreVote 会停住，因为 A 仍听得到 C；原版 Raft 经过一些反复也能恢复。"
-    en: "With PreVote and CheckQuorum yes: C has no majority and steps down, then A wins. With PreVote alone it stalls, as A keeps hearing C; plain Raft recovers after some churn."
+    en: "Yes, with PreVote and CheckQuorum: C has no majority and steps down, and then A wins. With PreVote alone the cluster stalls, because A keeps hearing C. Plain Raft recovers after some churn."
   why:
     zh: |
       只有 A 能凑成多数，所以只有它能领导。它要参选，就必须先不再听到 C。
       这说明 CheckQuorum 是 PreVote 的必要搭档。
     en: |
-      Only A can reach a majority, so only A can lead; before it campaigns it must have stopped
-      hearing C.
-      It shows why PreVote needs CheckQuorum.
+      Only A can reach a majority, so only A can lead. But A campaigns only after it has stopped hearing C.
+      This shows why PreVote needs CheckQuorum.
   sources: ["Omni-Paxos, EuroSys 2023"]
 system:
   use: raftkv

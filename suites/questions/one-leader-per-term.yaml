@@ -1,5 +1,6 @@
-# Nodes are paused, killed and cut off at random, with real timers, while they elect leaders again and again.
-# What must be seen: at most one leader in each term; where votes are forgotten at a restart, a second vote soon.
+# Nodes are paused, killed and cut off at random. They use real timers and elect leaders again and again.
+# What must be seen: each term has at most one leader. If nodes forget their votes at a restart, one of them soon votes
+# twice.
 version: 1
 name: one-leader-per-term
 question:
@@ -9,7 +10,7 @@ question:
   en: "How does Raft guarantee a single leader?"
   answer:
     zh: "每个 term 最多一个：每个节点一个 term 只投一票并先落盘，当选要多数票。但同一时刻可以有几个不同 term 的 leader，只有最新 term 的能提交新日志。"
-    en: "At most one per term: a node votes once in a term and makes the vote durable first, and a win needs a majority. At one moment there may still be leaders of several terms; only the newest can commit new entries."
+    en: "Raft guarantees at most one leader per term. A node votes once in a term and makes the vote durable first, and a candidate needs a majority to win. Leaders of several terms may still exist at the same moment. Only the newest one can commit new entries."
   why:
     zh: |
       两个多数派必有共同的投票者，而它在一个 term 里只有一票。选票只放在内存里时，重启后就可能再投一
@@ -17,10 +18,10 @@ question:
       “任意时刻最多只有一个 leader”是错的：被隔离的旧 leader 并不知道自己被取代。它的写不会被提交，但
       没有确认过的本地读会是旧值。
     en: |
-      Two majorities share a voter, and it has one vote in a term. With votes in memory only, a
-      restarted node may vote again.
-      "At most one leader at any moment" is wrong: an old leader that was cut off does not know of its
-      successor. Its writes do not commit, but local reads at it are stale.
+      Any two majorities share a voter, and that voter has one vote in a term. If votes are kept only in
+      memory, a restarted node may vote again.
+      "At most one leader at any moment" is wrong. An old leader that was cut off does not know about its
+      successor. Its writes do not commit, but its local reads are stale.
   sources: ["paper 5.2 and figure 3"]
 system:
   use: raftkv
@@ -28,7 +29,7 @@ system:
   data: memory
   rules:
     preset: paper
-    # Without entries of new leaders the logs stay equal, so that no candidate is refused for its log.
+    # New leaders append no entry, so the logs stay equal and no candidate is refused because of its log.
     noop_on_election: false
     election_timeout: 60ms..120ms
     heartbeat_interval: 20ms
@@ -51,7 +52,7 @@ matrix:
     nodes: 3
     rules: { persist_vote: durable }
     expect: safe
-  # Who is cut off and comes back finds leaders of other terms beside it; never of the same.
+  # A leader that was cut off and comes back finds leaders of other terms, but never one of its own term.
   - cell: partitions
     rules: { persist_vote: durable, noop_on_election: true }
     workload: { kind: register, clients: 5, rate: 100/s, keys: 4, mix: { read: 1, write: 1 }, op-timeout: 500ms }

@@ -1,5 +1,7 @@
-# One of three nodes is gone: a follower is killed, the leader is killed, the leader stands still. Then a second one.
-# What must be seen: no outage for a follower, an election for a leader, and no further failure that could be tolerated.
+# One of three nodes fails: a follower is killed, the leader is killed, or the leader is paused. Then a second node
+# fails.
+# What must be seen: losing a follower causes no outage, and losing the leader causes an election. The cluster tolerates
+# no further failure.
 version: 1
 name: one-of-three-down
 question:
@@ -9,24 +11,24 @@ question:
   en: "Three nodes, one dies (leader or follower): what follows?"
   answer:
     zh: "follower 宕机：服务不中断。leader 宕机：剩下两个中日志够新的当选，中断时间约为故障检测加一次选举。之后再宕机一个，集群就不可用。"
-    en: "A follower: no outage. The leader: one of the two others times out and the one whose log is new enough wins; the outage is detection plus an election. One more failure then stops the cluster."
+    en: "If a follower dies, there is no outage. If the leader dies, one of the other two times out, and a node whose log is new enough wins. The outage is the detection time plus an election. One more failure then stops the cluster."
   why:
     zh: |
       两个节点的日志可能不同：落后的那个参选会被拒绝，由另一个当选，可能多用一个 term。
       新 leader 保留自己的全部日志，在新 term 里提交一条之后，之前未决的日志也随之提交。进程暂停
       （SIGSTOP）的 leader 与宕机一样处理，但它醒来后会短暂地以为自己仍是 leader。
     en: |
-      The logs of the two may differ: the one that is behind is refused and the other wins, perhaps a
-      term later.
-      The new leader keeps its whole log; once it has committed an entry of its term, what was open
-      before is committed too. A leader that is paused is treated like a dead one, but wakes up
-      believing for a moment that it leads.
+      The logs of the two remaining nodes may differ. The node that is behind is refused, and the other one
+      wins, perhaps one term later.
+      The new leader keeps its whole log. Once it has committed an entry of its own term, the earlier pending
+      entries are committed too. A paused leader is treated like a dead one. But when it wakes up, it believes
+      for a moment that it still leads.
   sources: ["paper 5.2 and 5.4"]
 system:
   use: raftkv
   nodes: 3
   data: memory
-  # Wide enough for a busy machine: whoever lives is late with no heartbeat.
+  # The timeouts are long enough for a busy machine, so a running node is never late with a heartbeat.
   rules: { preset: production, election_timeout: 500ms..1s, heartbeat_interval: 50ms }
 workload: { kind: register, clients: 4, rate: 100/s, keys: 3, mix: { read: 1, write: 2 }, op-timeout: 200ms }
 procedures:
@@ -59,13 +61,14 @@ steps:
     label: over
 checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
 matrix:
-  # Nobody waits: less than any election timeout.
+  # No client has to wait. The bound is less than any election timeout.
   - cell: follower
     values: { fail: kill-follower }
     expect:
       live: { within: 500ms, after: failed, until: over }
       behaviour: { never: elected, after: failed, until: over }
-  # Detection and one election: less than twice the longest timeout, and half a second for the clients to find the new leader.
+  # Detection and one election take less than twice the longest timeout. The clients get another half second to find the
+  # new leader.
   - cell: leader
     values: { fail: kill-leader }
     expect:

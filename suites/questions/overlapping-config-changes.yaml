@@ -1,5 +1,5 @@
-# Two members are added one after the other, and the second change does not wait for the first, which is not committed.
-# What must be seen: three of the five commit without the two old members, who elect a leader of their own.
+# Two members are added one after the other. The second change starts before the first one is committed.
+# What must be seen: three of the five nodes commit without the other two old members. Those two elect their own leader.
 version: 1
 name: overlapping-config-changes
 question:
@@ -9,15 +9,14 @@ question:
   en: "May the next membership change start before the one before is committed?"
   answer:
     zh: "不可以。两次未提交的单成员变更相差两个成员，多数派可能不相交，两边各自提交。必须一次一个，逐个提交。"
-    en: "No. Two uncommitted changes of one server are two members apart, and their majorities need not meet, so both sides commit. One at a time, each committed."
+    en: "No. Two uncommitted single-server changes add up to a difference of two members. The old and the new majority then may not overlap, so both sides can commit. Make one change at a time, and commit it before the next."
   why:
     zh: |
       从 3 个连续加两个而不等待，就等于直接从 3 个变成 5 个。
       leader 在有未提交的配置时拒绝新的变更请求，让客户端稍后再试。
     en: |
-      To add two to three without waiting is the same as going from 3 to 5 directly.
-      A leader with an uncommitted configuration refuses further changes, and the client asks again
-      later.
+      Adding two nodes to a cluster of three without waiting is the same as going from 3 to 5 directly.
+      A leader with an uncommitted configuration refuses further changes, and the client retries later.
   sources: ["thesis 4.1"]
 system:
   use: raftkv

@@ -1,5 +1,6 @@
-# One bit in some of the frames between nodes is flipped, and the checksums of the network do not notice it.
-# What must be seen: with a checksum of their own nodes take it for a lost connection; without one, altered entries are in the log.
+# One bit is flipped in some of the frames between nodes. The checksums of the network do not notice it.
+# What must be seen: nodes with their own checksum treat this as a lost connection. Without a checksum, altered entries
+# get into the log.
 version: 1
 name: packet-corruption
 question:
@@ -9,15 +10,16 @@ question:
   en: "What if a bit of a message between nodes is flipped?"
   answer:
     zh: "没有校验和就不安全：坏的内容被写进日志或被当成选票。TCP 的校验和很弱，有的设备还会改坏，应用层要自己校验。"
-    en: "Without a checksum it is unsafe: garbage enters the log or counts as a vote. TCP's checksum is weak and some devices damage data behind it, so the program needs its own."
+    en: "Without a checksum it is unsafe, because garbage enters the log or counts as a vote. TCP's checksum is weak, and some devices damage data in ways that it does not catch. So the program needs its own checksum."
   why:
     zh: |
       Raft 假设消息可以丢失、重复、延迟，但不会被改动；校验失败的消息丢掉，就变成了普通的丢失。
       内容被改而 (index, term) 没变的日志，以后不会被发现。
     en: |
-      Raft assumes that messages are lost, duplicated or late, but not altered. To drop what does not
-      verify makes it an ordinary loss.
-      An entry whose content was altered while its index and term are right is never noticed later.
+      Raft assumes that messages can be lost, duplicated or late, but not altered. If you drop a message that
+      fails its checksum, the damage becomes an ordinary loss.
+      If the content of an entry is altered but its index and term are right, the damage is never noticed
+      later.
   sources: ["derived from paper 5"]
 system:
   use: raftkv
@@ -32,7 +34,7 @@ steps:
   # A flip may also make a message unreadable, which does no harm. So there are several tries.
   - repeat: 6
     do:
-      # The followers stand still, so that only the large entry is on the bad line.
+      # The followers are paused, so only the large entry travels over the bad link.
       - for-each: { F: others(n1) }
         do:
           - if: running(F)
@@ -54,7 +56,7 @@ steps:
       # Each node answers reads from its own copy.
       - get: { at: n2, key: page }
       - get: { at: n3, key: page }
-      # A node may end on a damaged message. The next try must know that.
+      # A node may exit on a damaged message. The next try must know that.
       - for-each: { F: others(n1) }
         do:
           - wait: exited(F) or applied(F) = commit(n1)
@@ -67,7 +69,7 @@ matrix:
     expect: safe
   - cell: not-checked
     rules: { rpc_checksum: off }
-    # Nodes that took garbage for entries may never agree again.
+    # Nodes that accepted garbage as entries may never agree again.
     finish: as-is
     checks: [linearizable, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
     expect: { violates: [linearizable, log-matching, state-machine-safety, leader-completeness, election-safety, vote-once] }

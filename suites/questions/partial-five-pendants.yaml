@@ -1,5 +1,6 @@
-# n1, n2 and n3 reach one another, n4 only n2, n5 only n3, and n3 leads. It has a majority; n4 alone does not hear it.
-# What must be seen: without PreVote n4 raises its term again and again, and n2 takes it to the leader.
+# n1, n2 and n3 reach one another. n4 reaches only n2, and n5 reaches only n3. n3 leads and has a majority. Only n4 does
+# not hear it.
+# What must be seen: without PreVote, n4 raises its term again and again, and n2 passes that term to the leader.
 version: 1
 name: partial-five-pendants
 question:
@@ -9,15 +10,15 @@ question:
   en: "Two nodes hang on one member each: is the leader deposed again and again?"
   answer:
     zh: "没有 PreVote 会：听不到 leader 、只连着一个成员的节点不断增大 term，经由它的邻居传给 leader。有 PreVote 或 stickiness 就稳定。"
-    en: "Without PreVote yes: a pendant that does not hear the leader raises its term, which reaches the leader through its neighbour. With PreVote or stickiness it is stable."
+    en: "Yes, without PreVote. A node with only one link (a pendant) that does not hear the leader raises its term. That term reaches the leader through the node's neighbour. With PreVote or stickiness, the leader is stable."
   why:
     zh: |
       1、2、3 互相连通，4 只连 2，5 只连 3，leader 是 3：它有 1、2、3、5，多数足够；只有 4 听不到它。
       2 听得到 leader，于是在 PreVote 中不同意 4。
     en: |
-      1, 2, 3 are linked to each other, 4 only to 2, 5 only to 3, and 3 leads: it has a majority with
-      1, 2, 3 and 5; only 4 does not hear it.
-      2 hears the leader and does not agree to 4's pre-vote.
+      Nodes 1, 2 and 3 are linked to each other. Node 4 is linked only to 2, and node 5 only to 3. Node 3
+      leads and has a majority with 1, 2, 3 and 5. Only node 4 does not hear it.
+      Node 2 hears the leader, so it refuses the pre-vote of node 4.
   sources: ["Howard, Abraham 2020-12-12"]
 system:
   use: raftkv
@@ -33,7 +34,7 @@ steps:
     label: cut
   - timers: armed
   - wait: elapsed(cut) >= 2500ms
-  # Whatever it was, n4 has tried.
+  # In every cell, n4 has tried to become leader.
   - assert: event(n4, role, role = ${{ tries }}, since = cut)
   - heal: all
     label: over
@@ -49,7 +50,7 @@ matrix:
     rules: { pre_vote: full }
     values: { tries: pre_candidate }
     expect: { behaviour: { never: follows, node: n3, after: cut, until: over } }
-  # n2 hears its leader and does not listen to n4, also to its term.
+  # n2 hears its leader, so it ignores both the request and the term of n4.
   - cell: stickiness
     rules: { leader_stickiness: on }
     values: { tries: candidate }

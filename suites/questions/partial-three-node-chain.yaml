@@ -1,5 +1,7 @@
-# n1 leads, and the link between n1 and n2 is cut; n3 reaches both. Or the link between the two followers is.
-# What must be seen: without PreVote n1 and n2 depose each other through n3; with it n3 hears n1 and does not help n2.
+# n1 leads, and the link between n1 and n2 is cut. n3 reaches both. In one cell, the link between the two followers is
+# cut instead.
+# What must be seen: without PreVote, n1 and n2 depose each other through n3. With PreVote, n3 hears n1 and does not
+# help n2.
 version: 1
 name: partial-three-node-chain
 question:
@@ -9,7 +11,7 @@ question:
   en: "A (leader), B, C; A-B is cut, A-C and B-C are fine, and the leader keeps changing: what helps?"
   answer:
     zh: "PreVote 或 leader stickiness：C 还听得到 A，就不同意 B，A 继续和 C 组成多数派。也可以把 leader 转移给 C，只有它连着所有人。"
-    en: "PreVote or leader stickiness: C hears A and does not agree to B, so A goes on with C as its majority. Or hand leadership to C, the only one that reaches everybody."
+    en: "PreVote or leader stickiness helps. C hears A and refuses B, so A keeps its majority with C. You can also transfer leadership to C, the only node that reaches all the others."
   why:
     zh: |
       原版 Raft 里，B 听不到 A 就增大 term 参选，C 采用新 term 后拒绝 A，A 下台后再对 B 做同样的事。空
@@ -18,24 +20,24 @@ question:
       有多数派。
       断的是两个 follower 之间的链路时，没有任何影响。
     en: |
-      In plain Raft, B does not hear A and campaigns in a larger term; C takes that term and refuses
-      A; then A does the same to B. An idle cluster goes on like this; with writes it settles once C
+      In plain Raft, B does not hear A and campaigns in a larger term. C adopts that term and refuses A. Then
+      A does the same to B. An idle cluster keeps repeating this. With writes, the cluster settles once C
       happens to win.
-      After that B has no leader and lags, and no further failure is tolerated. CheckQuorum does nothing
-      here, as A has a majority.
-      If the cut link is one between two followers, nothing happens at all.
+      After that, B has no leader and lags, and the cluster tolerates no further failure. CheckQuorum does
+      nothing here, because A has a majority.
+      If the cut link is between two followers, nothing happens at all.
   sources: ["Omni-Paxos 2023 (chained scenario)", "Cloudflare 2020-11-27"]
 system:
   use: raftkv
   nodes: 3
   data: memory
-  # Wide enough for a busy machine: n3 is late with no heartbeat of n1.
+  # The timeouts are long enough for a busy machine, so n3 never gets a heartbeat of n1 too late.
   rules: { preset: paper, election_timer: manual, election_timeout: 150ms..300ms, heartbeat_interval: 15ms }
 procedures:
   idle:
     steps:
       - wait: elapsed(cut) >= 3s
-  # A client that goes on asking whoever is there.
+  # This client keeps asking any node that is available.
   writes:
     steps:
       - repeat: 100000
@@ -48,7 +50,7 @@ steps:
   - put: { at: n1, key: k, value: 1, expect: ok }
   - wait: converged()
   - cut: ${{ link }}
-  # Where n3 is patient it is never the one that wins.
+  # If the election timer of n3 is not armed, n3 never wins.
   - timers: { nodes: "${{ armed }}", elections: armed }
     label: cut
   - call: ${{ during }}
@@ -63,11 +65,11 @@ matrix:
       behaviour:
         - { occurs: asks-pre-vote, node: n2, after: cut, until: over }
         - { never: elected, after: cut, until: over }
-  # They depose each other as long as the link is down.
+  # n1 and n2 depose each other as long as the link is down.
   - cell: paper-idle
     values: { link: n1 <-> n2, armed: [n1, n2], during: idle }
     expect: { degrades: { measure: leader_changes.count, at-least: 4x, control: pre-vote-idle } }
-  # With writes n2 is behind and cannot win, but it deposes n1 as often as its patience ends.
+  # With writes, n2 is behind and cannot win. But it deposes n1 every time its election timer expires.
   - cell: paper-with-writes
     values: { link: n1 <-> n2, armed: [n1, n2], during: writes }
     expect: { behaviour: { occurs: follows, node: n1, after: cut, until: over } }

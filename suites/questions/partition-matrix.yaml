@@ -1,5 +1,6 @@
-# Partitions of every shape come and go under load, one shape in each cell.
-# What must be seen: no wrong answer in any of them, and writes again soon wherever some leader reaches a majority both ways.
+# Partitions of every shape come and go under load. Each cell tests one shape.
+# What must be seen: no shape causes a wrong answer. Writes resume soon if some leader reaches a majority in both
+# directions.
 version: 1
 name: partition-matrix
 question:
@@ -9,17 +10,17 @@ question:
   en: "What happens to a Raft cluster under each kind of network partition?"
   answer:
     zh: "任何形状的分区下都安全。只要有一个 leader 能和多数派双向通信就能继续服务，网络恢复后几个选举超时之内恢复。"
-    en: "It stays safe under every shape. It serves wherever some leader can talk with a majority both ways, and recovers within a few election timeouts after healing."
+    en: "The cluster stays safe under every kind of partition. It serves requests if some leader can talk with a majority in both directions. After the network heals, it recovers within a few election timeouts."
   why:
     zh: |
       对半、环形多数、桥接、隔离 leader 或 follower、单向断开、链路抖动，区别只在可用性：单向断开和桥
       接最容易引起反复选举或没有用的 leader，需要 PreVote 加 CheckQuorum。
       少数派一侧停下，正是一致性的代价。
     en: |
-      Halves, majority rings, bridges, an isolated leader or follower, one-way cuts and flapping links
-      differ in availability only. One-way cuts and bridges are those that cause repeated elections or
-      useless leaders, which PreVote with CheckQuorum prevents.
-      That the minority stops is the price of consistency.
+      The kinds are halves, majority rings, bridges, an isolated leader or follower, one-way cuts and flapping
+      links. They differ only in availability. One-way cuts and bridges are the kinds that cause repeated
+      elections or useless leaders. PreVote with CheckQuorum prevents that.
+      The minority side stops, and that is the price of consistency.
   sources: ["paper 5.4", "thesis 6.2 and 9.6"]
 system: { use: raftkv, nodes: 5, data: memory, rules: { preset: production } }
 workload: { kind: register, clients: 10, rate: 300/s, keys: 6, mix: { read: 5, write: 4, cas: 1 }, op-timeout: 500ms }
@@ -38,7 +39,7 @@ matrix:
   - cell: majority-ring
     values: { fault: { partition: { shape: ring, for: 600ms..1s } } }
     expect: { live: { within: 3s } }
-  # Where the leader is the bridge nobody notices, since followers do not talk to each other.
+  # If the leader is the bridge, no node notices, because followers do not talk to each other.
   - cell: bridge
     faults:
       every: 500ms..800ms

@@ -1,5 +1,5 @@
-# A value is chosen and one acceptor misses it. Or only one acceptor has a value, and then dies.
-# What must be seen: every way to read by looking fails in one of the two stories.
+# A value is chosen, and one acceptor misses it. Or only one acceptor has a value, and then it crashes.
+# What must be seen: every kind of read that only looks at the acceptors fails in one of the two stories.
 version: 1
 name: paxos-chosen-not-read
 question:
@@ -8,12 +8,13 @@ question:
   en: "Can a Paxos write reach a majority and yet not be read?"
   zh: "Paxos 的写已经到了多数派，读却可能读不到吗？"
   answer:
-    en: "Yes, if the reader only looks: it may ask acceptors of which too few have the value. A read must run both phases, which brings any chosen value back."
+    en: "Yes, if the reader only looks at the acceptors. Too few of the acceptors that it asks may have the value. A read must run both phases, which recovers any chosen value."
     zh: "会，如果读者只是查看：它问到的 acceptor 里可能没有足够多的节点有这个值。读必须完整走两个阶段，这样已选定的值一定会被带回来。"
   why:
     en: |
-      A reader that sees a value on one of two acceptors cannot tell whether it is chosen.
-      If it says no, it may hide a chosen value. If it says yes, the value may vanish. A full round makes the answer true.
+      A reader that sees a value on one of two acceptors cannot tell whether the value is chosen.
+      If the reader says that there is no value, it may hide a chosen one. If it returns the value, that value
+      may disappear later. A full round makes the answer true.
     zh: |
       读者在两个 acceptor 里只看到一个有这个值时，无法判断它是否已被选定。
       答“没有”可能漏掉已选定的值，答“有”则这个值可能消失。完整走一轮才能让答案成真。

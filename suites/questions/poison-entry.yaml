@@ -1,24 +1,25 @@
-# A command is committed whose application panics, on every node or on one.
-# What must be seen: nodes that stop, and stop again after each start; or replicas that leave it out, alike or not.
+# A committed command panics when it is applied, on every node or on only one.
+# What must be seen: nodes stop, and stop again after each restart. Or replicas skip the entry, either all in the same
+# way or not.
 version: 1
 name: poison-entry
 question:
   group: P
   asked: []
   zh: "一条使应用崩溃的日志会怎样？"
-  en: "What does an entry do that makes applying it panic?"
+  en: "What happens when applying an entry causes a panic?"
   answer:
     zh: "每个副本应用到它都会崩溃，重启后再崩溃：安全但停住。所有副本都确定地跳过它可以恢复；只有一个跳过则与别人不同，不安全。"
-    en: "Every replica panics at it, and again after a restart: safe, but stalled. If all skip it in the same way service returns; if only one does, it differs from the others, which is unsafe."
+    en: "Every replica panics at that entry, and panics again after a restart. The cluster is safe, but stalled. If all replicas skip the entry in the same way, service returns. If only one skips it, that replica differs from the others, which is unsafe."
   why:
     zh: |
       已提交的日志不能从日志里删除，只能让应用对它给出确定的结果，例如一个错误。
       所以命令要在提出之前检查，应用时的失败要作为结果返回，而不是崩溃。
     en: |
-      A committed entry cannot be taken out of the log; applying has to give a fixed result for it,
-      such as an error.
-      So commands are checked before they are proposed, and failures in applying are results, not
-      panics.
+      You cannot remove a committed entry from the log. Applying it has to give a deterministic result, such
+      as an error.
+      So check commands before you propose them. If applying a command fails, return the failure as a result
+      instead of panicking.
   sources: ["derived from paper 2"]
 system:
   use: raftkv
@@ -26,7 +27,8 @@ system:
   data: memory
   rules: { preset: paper, election_timer: manual, heartbeat_interval: 20ms, periodic_hash_check: on }
 procedures:
-  # Whoever applies it stops, and again after each start, as soon as it knows that it is committed.
+  # Every node that applies the entry stops. After each restart, it stops again as soon as it knows that the entry is
+  # committed.
   everywhere-and-stops:
     steps:
       - begin: { poison: { at: n1, key: p, value: 1, timeout: 300ms }, as: w }
@@ -46,7 +48,7 @@ procedures:
                     - if: exited(M)
                       then:
                         - start: M
-                # Whoever can win stops as soon as it knows what is committed.
+                # A node that can win stops as soon as it knows which entries are committed.
                 - repeat: 5
                   until: exited(n1) or exited(n2) or exited(n3)
                   do:

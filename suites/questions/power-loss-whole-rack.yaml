@@ -1,5 +1,6 @@
-# Three of five nodes, then all five, lose their power at once behind an acknowledged write.
-# What must be seen: nothing is lost if it was synced before it was acknowledged, and a write at least if it was not.
+# Three of five nodes, or all five, lose power at the same time after an acknowledged write.
+# What must be seen: nothing is lost if writes are synced before they are acknowledged. Otherwise at least one write is
+# lost.
 version: 1
 name: power-loss-whole-rack
 question:
@@ -9,16 +10,16 @@ question:
   en: "What if a whole rack loses power, 3 of 5 nodes or all?"
   answer:
     zh: "确认之前都 fsync 了，就什么也不丢，来电后恢复。定期 fsync 则会丢已确认的写，多副本也没用。"
-    en: "If everything was synced before it was acknowledged, nothing is lost and the cluster recovers. With syncing at intervals acknowledged writes are lost, in spite of the copies."
+    en: "If every write was synced before it was acknowledged, nothing is lost and the cluster recovers. If nodes sync only at intervals, acknowledged writes are lost despite the copies."
   why:
     zh: |
       副本能代替 fsync 的前提是故障相互独立；同一个机架、同一路电源不是独立的。
       3 个一起忘记同一段日志，剩下两个就算还有，也可能凑不成下一个多数派。
     en: |
-      Copies replace an fsync only where failures are independent, and one rack with one supply is
-      not.
-      If three forget the same entries, the two others may still have them and not be in the next
-      majority.
+      Copies can replace an fsync only if failures are independent. Failures in one rack with one power supply
+      are not independent.
+      Suppose that three nodes forget the same entries. The other two may still have those entries, but they
+      may not be in the next majority.
   sources: ["Jepsen: NATS 2.12.1"]
 system:
   use: raftkv
@@ -30,7 +31,7 @@ steps:
   - wait: role(n1) = leader@1
   - put: { at: n1, key: k, value: 0, expect: ok }
   - wait: converged()
-  # x is in one rack alone: n1, n2 and n3.
+  # x is only in one rack, on n1, n2 and n3.
   - hold-messages: { type: append-entries, to: n4 }
     label: fourth
   - hold-messages: { type: append-entries, to: n5 }
@@ -38,14 +39,15 @@ steps:
   - put: { at: n1, key: x, value: 1, expect: ok }
   - wait: log(n2) = [1, 1] and log(n3) = [1, 1]
   - power-loss: ${{ dark }}
-  # What the dead leader had sent to the others is lost as well.
+  # The messages that the dead leader had sent to the others are lost too.
   - if: running(n4)
     then:
       - discard-messages: fourth
       - discard-messages: fifth
   - start: ${{ dark }}
   - let: { t: term(n4) }
-  # n4 lacks x. Whether it can be elected depends on what n1, n2 and n3 still have: two of them have to vote for it or for n5.
+  # n4 lacks x. Whether it can be elected depends on the entries that n1, n2 and n3 still have. Two of them have to vote
+  # for n4 or for n5.
   - repeat: 5
     until: term(n4) > t and term(n1) = term(n4) and term(n2) = term(n4) and term(n3) = term(n4)
     do:

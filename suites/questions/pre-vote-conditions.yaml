@@ -1,5 +1,6 @@
-# A voter of a rehearsal compares logs, and asks itself whether it hears a leader. What if it does only one of the two?
-# What must be seen: by logs alone an up-to-date node still deposes a working leader; "strictly newer" elects nobody.
+# In a pre-vote, a voter compares logs and checks whether it hears a leader. What if it does only one of the two?
+# What must be seen: if voters only compare logs, an up-to-date node still deposes a working leader. With "strictly
+# newer", no node is elected.
 version: 1
 name: pre-vote-conditions
 question:
@@ -9,7 +10,7 @@ question:
   en: "What are the conditions of PreVote?"
   answer:
     zh: "三个条件同时满足才同意：请求的 term（发送者的 term + 1）大于自己的 term，候选人最后一条日志不旧于自己（相等也算），并且自己在一个最小选举超时内没有听到 leader。"
-    en: "All three must hold: the term asked for (the sender's term + 1) is above the voter's, the candidate's last entry is not older than the voter's (equal is enough), and the voter has heard no leader for a minimum election timeout."
+    en: "All three conditions must hold. The requested term (the sender's term + 1) is above the voter's term. The candidate's last entry is not older than the voter's (equal is enough). The voter has heard no leader for a minimum election timeout."
   why:
     zh: |
       只比日志不够：日志完全跟得上的节点（例如只是丢了几次心跳，或刚被移除）仍会干扰正常的 leader。博
@@ -18,12 +19,13 @@ question:
       currentTerm。
       PreVote 的请求带 term+1，但发起者自己的 term 不变；多数同意之后才真正参选。
     en: |
-      Logs alone are not enough: a node that is up to date (it lost a few heartbeats, or was just
-      removed) still disturbs a working leader. The thesis shows that no rule on logs alone suffices.
-      With "strictly newer" nobody is elected when logs are equal. Compared are the term and index of
-      the last entries, not currentTerm.
-      The request carries term+1 while the sender's own term stays; only after a majority agreed does
-      it campaign.
+      Comparing logs is not enough, because an up-to-date node still disturbs a working leader. Such a node
+      may have lost a few heartbeats, or it may just have been removed. The thesis shows that no rule based
+      only on logs is enough.
+      If the rule is "strictly newer", no node is elected when the logs are equal. The voter compares the term
+      and index of the last entries, not currentTerm.
+      The request carries term+1, but the sender's own term does not change. The sender campaigns only after a
+      majority has agreed.
   sources: ["thesis 9.6", "thesis 4.2.3"]
 system:
   use: raftkv
@@ -31,7 +33,7 @@ system:
   data: memory
   rules: { preset: paper, election_timer: manual, noop_on_election: false, membership: single }
 procedures:
-  # n3 was cut off, nothing was written meanwhile, and its patience ends as it returns.
+  # n3 was cut off, and nothing was written meanwhile. Its election timer expires just as it returns.
   idle:
     steps:
       - campaign: n1
@@ -43,13 +45,14 @@ procedures:
       - heal: all
         label: begun
       - campaign: n3
-      # The request waits behind the one that the cut has lost, until TCP sends that again.
+      # The cut has lost the previous request. This request waits until TCP has sent that one again.
       - wait: role(n3) = leader
         within: 1500ms
         else: []
       - heal: all
         label: over
-  # n4 has the configuration without n1 for itself; n1 hears no more of it and asks those who have not got it (thesis, figure 4.7).
+  # Only n4 has the configuration without n1. n1 no longer hears n4, and asks the nodes that do not have the new
+  # configuration (thesis, figure 4.7).
   removal:
     steps:
       - campaign: n4
@@ -75,11 +78,11 @@ procedures:
             - release-messages: to_n1
             - release-messages: to_n2
             - release-messages: to_n3
-  # n1 leads and everybody has all that it has. It dies.
+  # n1 leads, and every node has all its entries. Then n1 crashes.
   leader-dies:
     steps:
       - kill: [n1, n2, n3]
-      # A first entry, so that also the strictest voter elects n1.
+      # n1 gets a first entry, so that even the strictest voter elects it.
       - seed-log: { node: n1, terms: [1] }
       - start: [n1, n2, n3]
       - campaign: n1
@@ -132,7 +135,7 @@ matrix:
     rules: { pre_vote: full }
     values: { story: leader-dies }
     expect: { behaviour: { occurs: elected, after: begun, until: over } }
-  # Safe, and dead: equal logs are what a cluster at rest has.
+  # The cluster is safe but stuck, because an idle cluster has equal logs.
   - cell: leader-dies-strict-gt
     rules: { pre_vote: strict_gt }
     values: { story: leader-dies }

@@ -1,24 +1,25 @@
-# n1 leads and hears nobody for a while, although n2 hears it; n1 steps down. n3 is dead. Only n1 and n2 can elect one of them, and
-# the leader that n2 remembers is n1.
-# What must be seen: that memory ends, and one of the two is elected.
+# n1 leads and hears no other node for a while, although n2 hears n1. So n1 steps down. n3 is dead, so an election needs
+# both n1 and n2. But n2 still remembers n1 as its leader.
+# What must be seen: n2 forgets that leader after a time, and one of the two is elected.
 version: 1
 name: prevote-leader-self
 question:
   group: P
   asked: []
   zh: "旧 leader 下台后，别人还以为它是 leader 而拒绝它的 pre-vote，会怎样？"
-  en: "An old leader has stepped down and another node refuses its pre-vote because it \"still has a leader\", namely itself: what happens?"
+  en: "An old leader has stepped down. Another node refuses its pre-vote because it \"still has a leader\", namely that old leader. What happens?"
   answer:
-    zh: "另一个节点已死时会卡住：它的 pre-vote 总被拒绝。应当对“候选人就是我所知的 leader”这种情况给予例外。"
-    en: "With the third node dead it stalls: its pre-vote is refused every time. A voter must make an exception for a candidate that is the very leader it knows."
+    zh: "另一个节点已死时会卡住：只要投票者还记着这个 leader，它的 pre-vote 就被拒绝。应当对“候选人就是我所知的 leader”这种情况给予例外。"
+    en: "If the third node is dead, the cluster stalls for as long as the voter remembers that leader, because the old leader's pre-vote is refused. A voter must make an exception when the candidate is the leader that it knows."
   why:
     zh: |
       拒绝的理由是“我还听得到 leader”，可那个 leader 正是来要票的人，它自己已经说明不再领导。
       记住的 leader 也要过期：超过选举超时没有听到，就不算有 leader。
     en: |
-      The reason is "I hear a leader", but that leader is the one who asks, and by asking it says that
-      it does not lead.
-      A remembered leader must also expire: not heard for an election timeout means none.
+      The voter refuses because it still hears a leader. But that leader is the node that asks for the
+      pre-vote. By asking, it says that it no longer leads.
+      A remembered leader must also expire. If a node has not heard its leader for an election timeout, it has
+      no leader.
   sources: ["hashicorp/raft issues 605 and 606"]
 system:
   use: raftkv
@@ -37,7 +38,7 @@ steps:
   - wait: role(n1) = follower@1
     label: deposed
   - discard-messages: answers
-  # At once n2 refuses: it has just heard a leader.
+  # At first n2 refuses, because it has just heard a leader.
   - campaign: n1
   - assert: role(n1) = pre_candidate@1 and role(n2) = follower@1
   - timers: { nodes: "${{ who }}", elections: armed }

@@ -1,5 +1,5 @@
-# n3 is at term 1 while the two others have come to term 4; then one of them dies, and only n2 and n3 are left.
-# What must be seen: the refusal of a rehearsal carries the larger term, so that n3 catches up and one of them is elected.
+# n3 is at term 1, while the other two nodes have reached term 5. Then one of them crashes, and only n2 and n3 are left.
+# What must be seen: the refusal of a pre-vote carries the larger term. So n3 catches up, and one of the two is elected.
 version: 1
 name: prevote-lower-term-stuck
 question:
@@ -9,17 +9,17 @@ question:
   en: "Can nodes of lower and higher terms ignore each other's pre-votes for ever?"
   answer:
     zh: "若对低 term 的 pre-vote 只是不回答，会：双方都凑不齐多数。拒绝时带上自己的 term，让对方跟上，就能恢复。"
-    en: "If a pre-vote of a lower term is just not answered, yes: neither finds a majority. A refusal that carries the larger term lets the other catch up, and it is resolved."
+    en: "Yes, if a node simply does not answer a pre-vote with a lower term. Then neither node gets a majority. The fix is a refusal that carries the larger term, so the other node can catch up."
   why:
     zh: |
       例如 C 被隔离时 term 是 1，A、B 到了 5；C 回来而 B 失效，只剩 A 和 C。C 的请求因 term 低被 A 丢
       弃；C 同意 A 的回复带着 C 自己的低 term，又被 A 当作过期的消息丢弃。
       只影响活性。
     en: |
-      Example: C is cut off at term 1 while A and B reach 5; C returns as B fails. A drops C's
-      requests for their low term; C's consent to A carries C's own low term, and A drops it as out of
-      date.
-      Only liveness is at stake.
+      For example, C is cut off at term 1 while A and B reach term 5. C returns just as B fails. A drops C's
+      requests because of their low term. C grants A's pre-vote, but the reply carries C's own low term. So A
+      drops that reply as out of date.
+      This affects only liveness.
   sources: ["etcd issue 8243"]
 system:
   use: raftkv
@@ -36,12 +36,12 @@ steps:
   - start: n2
   - assert: term(n2) = 5 and term(n3) = 1
     label: begun
-  # What n3 gets as an answer, and n2 the other way round.
+  # This decides whether n3 gets replies from n2, and whether n2 gets replies from n3.
   - if: ${{ answers }} = 0
     then:
       - drop-messages: { type: pre-vote-reply, to: n2 }
       - drop-messages: { type: pre-vote-reply, to: n3 }
-  # Longer than either remembers to have heard a leader.
+  # Wait until both nodes have forgotten that they heard a leader.
   - wait: elapsed(begun) >= 350ms
   - repeat: 3
     do:
@@ -59,7 +59,7 @@ matrix:
   - cell: refusals-carry-the-term
     values: { answers: 1 }
     expect: { behaviour: { occurs: elected, after: begun, until: over } }
-  # As if a lower term were not answered, and an answer of a lower term not listened to.
+  # This simulates nodes that do not answer requests with a lower term, and ignore replies with a lower term.
   - cell: unanswered
     values: { answers: 0 }
     expect: { behaviour: { never: elected, after: begun, until: over } }

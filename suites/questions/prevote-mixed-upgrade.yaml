@@ -1,6 +1,6 @@
-# n3 was cut off without PreVote and has a large term and a short log; n2 has a small term and the longer log. The third node dies
-# while PreVote is being switched on, node by node.
-# What must be seen: with either or both of them upgraded n2 is elected, as long as refusals teach the larger term.
+# n3 was cut off without PreVote, so it has a large term and a short log. n2 has a small term and the longer log. The
+# third node crashes while PreVote is being switched on, node by node.
+# What must be seen: n2 is elected when either or both nodes are upgraded, as long as refusals pass on the larger term.
 version: 1
 name: prevote-mixed-upgrade
 question:
@@ -10,15 +10,15 @@ question:
   en: "What if, during a rolling upgrade, some nodes have PreVote and others do not?"
   answer:
     zh: "可能选不出 leader：一个节点 term 高而日志短，另一个 term 低而日志长，考虑不周的实现里两者互相拒绝。拒绝时要让低的一方学到高的 term。"
-    en: "An election may not succeed: one node has a larger term and a shorter log, another a smaller term and a longer log, and naive implementations refuse each other. Refusals must teach the larger term."
+    en: "An election may not succeed. One node has a larger term and a shorter log, and another has a smaller term and a longer log. In a naive implementation, the two refuse each other. A refusal must pass on the larger term."
   why:
     zh: |
       没有 PreVote 的节点会增大 term，有 PreVote 的不会，于是 term 和日志的先后脱节。
       安全不受影响。CheckQuorum 的滚动切换也有类似问题。
     en: |
-      Nodes without PreVote raise their terms and those with it do not, so terms and logs get out of
-      step.
-      Safety is not touched. Switching CheckQuorum node by node has similar effects.
+      Nodes without PreVote raise their terms, and nodes with PreVote do not. So a larger term no longer goes
+      with a newer log.
+      Safety is not affected. Switching CheckQuorum node by node has similar effects.
   sources: ["etcd issue 8501", "openraft issue 1796"]
 system:
   use: raftkv
@@ -36,7 +36,7 @@ steps:
       - campaign: n3
   - put: { at: n1, key: x, value: 1, expect: ok }
   - wait: durable(n2) = 2
-  # The upgrade, and the failure.
+  # The nodes are upgraded, and n1 fails.
   - restart: { node: n3, rules: { pre_vote: "${{ third }}" } }
   - kill: n1
   - restart: { node: n2, rules: { pre_vote: "${{ second }}" } }
@@ -47,7 +47,7 @@ steps:
       - drop-messages: { type: [pre-vote-reply, vote-reply], to: n2 }
       - drop-messages: { type: [pre-vote-reply, vote-reply], to: n3 }
   - heal: n2 <-> n3
-  # Both stand again and again.
+  # Both nodes campaign again and again.
   - let: { before: "events(any, role)" }
   - repeat: 4
     do:
@@ -71,7 +71,7 @@ matrix:
   - cell: n3-upgraded
     values: { second: off, third: full, answers: 1 }
     expect: { behaviour: { occurs: elected, node: n2, after: begun, until: over } }
-  # As if requests of a lower term were not answered, and answers of a lower term not listened to.
+  # This simulates nodes that do not answer requests with a lower term, and ignore replies with a lower term.
   - cell: unanswered
     values: { second: full, third: full, answers: 0 }
     expect: { behaviour: { never: elected, after: begun, until: over } }

@@ -1,5 +1,6 @@
-# The primary dies while backups lag, or it is only cut off. A backup is promoted.
-# What must be seen: a write is lost unless it waited for a backup, the best log wins, and the old primary is fenced.
+# The primary crashes while backups lag, or it is only cut off. A backup is promoted.
+# What must be seen: a write is lost unless three things hold. The write waited for a backup, the best log wins, and the
+# old primary is fenced.
 version: 1
 name: primary-backup-failover
 question:
@@ -8,12 +9,14 @@ question:
   en: "What do a primary and its replicas lose at a failover, compared with Raft?"
   zh: "和主从复制相比，故障切换时会丢什么？多个副本如何选主？"
   answer:
-    en: "They lose the acknowledged writes that the promoted replica has not received, and an old primary without fencing goes on taking writes. Raft acknowledges after a majority, elects only a node that has those writes, and fences by the term."
+    en: "They lose the acknowledged writes that the promoted replica has not received. Without fencing, an old primary also keeps accepting writes. Raft acknowledges a write only after a majority has it, and elects only a node that has those writes. It uses the term to fence the old leader."
     zh: "被提升的副本还没收到的已确认写会丢失；没被隔离（fencing）的旧主还会继续接受写。Raft 在多数派落盘后才确认，只选有这些写的节点，并用 term 挡住旧主。"
   why:
     en: |
-      Semi-synchronous replication alone is not enough: the promotion must find the backup that has the write.
-      In a database, a tool outside does the promotion and the fencing. Raft has both inside. docs/designs.md compares more faults.
+      Semi-synchronous replication alone is not enough. The promotion must also find the backup that has the
+      write.
+      In a database, an external tool does the promotion and the fencing. Raft has both built in. docs/designs.md
+      compares more faults.
     zh: |
       光有半同步还不够：提升新主时必须找到有这次写的那个副本。
       数据库靠外部工具完成提升和隔离，Raft 把两者都放在协议里。更多故障的对比见 docs/designs.md。

@@ -1,5 +1,7 @@
-# A leader acknowledges a write and dies before it tells anybody that it is committed. Its successor is asked for it at once.
-# What must be seen: a majority confirms the successor, which does not know what is committed until an entry of its own is.
+# A leader acknowledges a write, and crashes before it announces the commit. A client reads that key from the next leader at
+# once.
+# What must be seen: a majority confirms the new leader. But it knows the commit index only after it has committed its own
+# entry.
 version: 1
 name: read-index-new-leader-noop
 question:
@@ -9,7 +11,7 @@ question:
   en: "Why does a new leader append an empty entry, and may it read before that entry is committed?"
   answer:
     zh: "新 leader 有所有已提交的日志，但不知道提交到哪里；只有提交了自己 term 的一条之后才知道。在那之前回答读，即使确认了身份也会读到旧值。"
-    en: "A new leader has all committed entries but does not know how far they are committed, until one of its own term is. A read answered before that is stale even if it has confirmed that it leads."
+    en: "A new leader has all committed entries, but it does not know which ones are committed. It learns that when an entry of its own term is committed. An earlier read can be stale, even if the leader has confirmed that it leads."
   why:
     zh: |
       例如前任提交并确认了 x=1，却没来得及把 commitIndex 告诉它。它的 commitIndex 落后，按它去读就没有
@@ -17,10 +19,10 @@ question:
       所以读要等本 term 的第一次提交；空日志让这件事在没有客户端写时也马上发生，否则读会一直等到下一次
       写。
     en: |
-      Its predecessor may have committed and acknowledged x=1 without telling it. Its commitIndex is
-      behind, and a read by it lacks x.
-      So reads wait for the first commit of the term. The empty entry makes that happen at once, also
-      when nobody writes; without it reads wait for the next write.
+      The old leader may have committed and acknowledged x=1 without telling the new leader. The new leader's
+      commitIndex is then too low, and a read at that index misses x.
+      So reads wait for the first commit of the term. With the empty entry, that commit happens at once, even
+      if nobody writes. Without it, reads wait for the next write.
   sources: ["paper 8", "thesis 6.4"]
 system:
   use: raftkv
@@ -34,14 +36,14 @@ steps:
   - put: { at: n1, key: x, value: 1, expect: ok }
   - wait: applied(n2) = applied(n1) and applied(n3) = applied(n1)
   - let: { known: commit(n2) }
-  # n2 is the one that completes the majority, so it is sure to have the entry.
+  # n2 completes the majority, so it certainly has the entry.
   - cut: n1 <-> n3
   - crash-at: { node: n1, point: after_reply_before_commit_broadcast }
   - begin: { put: { at: n1, key: x, value: 2 }, as: w }
   - wait: exited(n1) and acked(w)
   - wait: last_index(n2) = known + 1
   - assert: commit(n2) = known
-  # The window between the election and the commit of the first entry of the new term.
+  # This is the time between the election and the first commit of the new term.
   - hold-messages: { type: append-reply, from: n3, to: n2 }
     label: replies
   - campaign: n2
@@ -53,7 +55,7 @@ steps:
   - release-messages: replies
     label: released
   - begin: { get: { at: n2, key: x }, as: r }
-  # Bounded: four tenths of a second stand for "however long nobody writes".
+  # The wait of 0.4 s stands for any time without a write.
   - wait: elapsed(released) >= 400ms
   - put: { at: n2, key: y, value: 1, expect: ok }
     label: waited
@@ -69,7 +71,7 @@ matrix:
   - cell: not-required-without-no-op
     rules: { noop_on_election: false, read_index_requires_current_term_commit: false }
     expect: { violates: [linearizable] }
-  # A no-op alone leaves a window: from the election until it is committed.
+  # The no-op alone is not enough. Reads can be stale from the election until the no-op is committed.
   - cell: not-required-and-no-op
     rules: { noop_on_election: true, read_index_requires_current_term_commit: false }
     expect: { violates: [linearizable] }

@@ -1,5 +1,6 @@
-# A leader's followers have just answered its heartbeats. It is cut off, deposed, and asked for a value that is old by now.
-# What must be seen: answers from before the read confirm nothing; only a round that begins afterwards does.
+# The followers have just answered a leader's heartbeats. The leader is cut off and deposed. Then a client reads a changed key
+# from it.
+# What must be seen: answers from before the read confirm nothing. Only a round that begins after the read does.
 version: 1
 name: read-index-unconfirmed
 question:
@@ -9,15 +10,16 @@ question:
   en: "How does a leader make sure that it still leads when it reads (a heartbeat first)?"
   answer:
     zh: "读请求到达之后再开始一轮心跳，得到多数派的回应才回答。用读到达之前的旧回应来证明，是不安全的。"
-    en: "By a round of heartbeats that begins after the read has arrived and that a majority answers. Answers from before the read prove nothing."
+    en: "It sends a round of heartbeats after the read has arrived, and waits until a majority answers. Answers from before the read prove nothing."
   why:
     zh: |
       旧的回应只说明它“当时”是 leader；之后可能已有新 leader 确认了新的写。
       不算浪费：一轮心跳可以服务它开始之前排队的所有读。还嫌多，可以用 lease，用时钟代替这一轮。
     en: |
-      An old answer shows that it led at that time; a new leader may have acknowledged writes since.
-      It is not wasteful: one round serves all reads that were waiting when it began. A lease saves
-      the round for an assumption about clocks.
+      An old answer only shows that the node led at that time. A new leader may have acknowledged writes since
+      then.
+      The cost is small, because one round serves all reads that were waiting when it began. A lease saves the
+      round, but it relies on clocks.
   sources: ["thesis 6.4"]
 system:
   use: raftkv

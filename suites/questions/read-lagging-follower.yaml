@@ -1,5 +1,6 @@
-# A follower lacks many entries, and is asked. Either it waits until it has them, or it sends its client away, or it answers.
-# What must be seen: waiting and sending away cost time; answering at once is fast, and wrong.
+# A client reads at a follower that lacks many entries. The follower waits until it has them, redirects the client, or
+# answers at once.
+# What must be seen: waiting and redirecting cost time. Answering at once is fast, but wrong.
 version: 1
 name: read-lagging-follower
 question:
@@ -9,15 +10,16 @@ question:
   en: "The read hits exactly the node that is far behind: what then?"
   answer:
     zh: "用 ReadIndex 时，它要等到应用到 read index 才能回答，或者让客户端去找别的节点；不会给出旧值，只是慢。本地读则很快，但很旧。"
-    en: "With ReadIndex it waits until it has applied that far, or sends the client elsewhere: slow, but not stale. A local read is fast and very old."
+    en: "With ReadIndex, the node waits until it has applied up to the read index, or it sends the client elsewhere. That is slow, but not stale. A local read is fast, but very stale."
   why:
     zh: |
       给等待设一个上限，超过就重定向到 leader，否则这个节点的客户端会一直挂着。
       允许旧值的应用可以规定最多旧多少，但“旧多少”也要由 leader 的信息来判断，落后的节点自己不知道。
     en: |
-      The wait needs a limit after which clients are sent to the leader, or they hang on this node.
-      Where old values are allowed, one may bound how old; but how old it is a lagging node only knows
-      by what its leader told it.
+      The wait needs a time limit, after which the node redirects clients to the leader. Otherwise they hang
+      on this node.
+      If stale values are allowed, you can limit how stale they may be. But a lagging node knows how far
+      behind it is only from its leader's messages.
   sources: ["thesis 6.4"]
 system:
   use: raftkv
@@ -26,7 +28,7 @@ system:
   rules: { preset: paper, election_timer: manual, heartbeat_interval: 20ms }
 op-timeout: 2s
 procedures:
-  # Its entries arrive after a while, and so does the answer.
+  # The follower's entries arrive after a while, and then it answers.
   answered-late:
     steps:
       - begin: { get: { at: n3, key: x }, as: r }
@@ -34,7 +36,7 @@ procedures:
         for: 150ms
       - release-messages: entries
       - wait: acked(r)
-  # Its entries do not arrive. The client that follows is answered by the leader.
+  # The follower's entries do not arrive. A client that follows the redirect gets its answer from the leader.
   sent-away:
     steps:
       - get: { at: n3, key: x, expect: failed }

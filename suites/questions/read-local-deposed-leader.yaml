@@ -1,5 +1,6 @@
-# A leader is cut off together with a client, another one acknowledges a newer value, and the client reads at the old one.
-# What must be seen where it answers by itself: the old value, after the new one was acknowledged.
+# A leader is cut off together with a client. A new leader acknowledges a newer value, and the client reads at the old
+# leader.
+# What must be seen: if the old leader answers on its own, it returns the old value after the new one was acknowledged.
 version: 1
 name: read-local-deposed-leader
 question:
@@ -9,15 +10,15 @@ question:
   en: "What about reads at a leader that has been deposed and does not know it?"
   answer:
     zh: "本地读会返回旧值：新 leader 上已确认的写它看不到。用 ReadIndex 或日志读，它确认不了自己的身份，就不会回答。"
-    en: "A local read gives an old value: it does not see writes that the new leader has acknowledged. With ReadIndex or a log read it cannot confirm that it leads, and gives no answer."
+    en: "A local read returns a stale value, because it misses the writes that the new leader has acknowledged. With ReadIndex or a log read, the old leader cannot confirm that it leads, so it gives no answer."
   why:
     zh: |
       被隔离的 leader 无法分辨“网络慢”和“已被取代”，所以必须在读到达之后重新取得多数派的确认。
       CheckQuorum 让它较快下台，但在下台之前仍有一段时间，单靠它不够。
     en: |
-      A leader that is cut off cannot tell a slow network from having been deposed, so it has to get a
-      majority's confirmation after the read arrived.
-      CheckQuorum makes it step down sooner, but not at once, so it is not enough by itself.
+      A leader that is cut off cannot tell whether the network is slow or it has been deposed. So it has to
+      get confirmation from a majority after the read has arrived.
+      CheckQuorum makes the leader step down sooner, but not at once. So CheckQuorum alone is not enough.
   sources: ["paper 8", "aphyr 2014 on etcd 0.4.1 and Consul"]
 system:
   use: raftkv
@@ -29,9 +30,9 @@ steps:
   - wait: role(n1) = leader@1
   - put: { at: n1, key: x, value: 1, expect: ok }
   - get: { at: n1, key: x, expect: ok, sees: 1 }
-  # Who has not heard of the term would stand for election in it.
+  # A node that has not heard of this term would campaign in the same term.
   - wait: last_log(n2) = last_log(n1) and last_log(n3) = last_log(n1)
-  # Its clients still reach it.
+  # The clients of n1 still reach it.
   - isolate: n1
   - campaign: n2
   - wait: role(n2) = leader@2 and role(n1) = leader@1

@@ -1,5 +1,5 @@
-# Every way to read, in two situations: at a leader that was deposed and does not know it, and at a follower that is behind.
-# What must be seen: only the local ways answer, and their answers are old.
+# Every read mode is tested in two situations: at a deposed leader that does not know it, and at a lagging follower.
+# What must be seen: only the local modes give stale answers.
 version: 1
 name: read-mode-matrix
 question:
@@ -9,7 +9,7 @@ question:
   en: "How can a Raft KV read linearizably, and which ways of reading are safe?"
   answer:
     zh: "日志读、ReadIndex、follower 上的 ReadIndex 都安全；lease 读在时钟误差有界并且投票者遵守租约时安全；leader 本地读和 follower 本地读会读到旧值。"
-    en: "Reads through the log, ReadIndex, and ReadIndex at followers are safe; lease reads are safe while clocks keep within a bound and voters respect the lease; local reads at a leader or at a follower can be stale."
+    en: "Reads through the log, ReadIndex, and ReadIndex at followers are safe. Lease reads are safe as long as clocks stay within a bound and voters respect the lease. Local reads can be stale, at a leader or at a follower."
   why:
     zh: |
       “读到最新”需要两个证明：在读请求到达之后，回答者（或它询问的 leader）仍是 leader；并且它的状态机
@@ -18,32 +18,33 @@ question:
       或刚上任还没在本 term 提交时会出错，follower 没有故障也会落后。
       读并不需要“经过所有 follower”，需要的是多数派的确认，数据在一个节点读；lease 连确认也省掉。
     en: |
-      "The latest" needs two proofs: whoever answers (or the leader it asks) still leads after the
-      read arrived, and its state machine has applied what was committed then.
-      A log entry, a round of heartbeats to a majority, or a clock give the first one. A local read
-      gives neither: a leader errs when it has been deposed, or before it has committed in its term.
-      A follower lags without any fault.
-      Reads need not pass all followers. A majority confirms and the data is read at one node; a lease
-      saves the confirmation too.
+      To return the latest value, a node needs two proofs. First, the node (or the leader that it asks) still
+      leads after the read has arrived. Second, its state machine has applied all entries that were committed
+      at that time.
+      The first proof comes from a log entry, a round of heartbeats to a majority, or a clock. A local read
+      has neither proof. A leader gives wrong answers when it has been deposed, or before it has committed in
+      its own term. A follower can lag without any fault.
+      A read does not have to go through all followers. A majority confirms the leader, and the data is read
+      at one node. A lease avoids even that confirmation.
   sources: ["paper 8", "thesis 6.4"]
 system:
   use: raftkv
   nodes: 3
   data: memory
-  # The thesis' protocol has voters that keep the promise on which a lease rests.
+  # In the protocol of the thesis, voters keep the promise that a lease depends on.
   rules: { preset: thesis, election_timer: manual, heartbeat_interval: 20ms }
 procedures:
   # n1 is cut off, with clients. n2 leads as soon as n3 may vote again, and acknowledges a newer value.
   deposed-leader:
     steps:
       - isolate: n1
-      # Refused while it keeps its promise to n1.
+      # n2 is refused for as long as the promise to n1 holds.
       - elect: n2
       - assert: role(n1) = leader@1
       - put: { at: n2, key: x, value: 2, expect: ok }
       - get: { at: n1, key: x, timeout: 150ms }
       - get: { at: n1, key: x, timeout: 150ms }
-  # n3 misses a write that n1 and n2 have committed, and is asked by a client.
+  # n3 misses a write that n1 and n2 have committed. Then a client reads at n3.
   lagging-follower:
     steps:
       - hold-messages: { type: append-entries, to: n3 }
@@ -71,7 +72,7 @@ matrix:
     rules: { read_mode: read_index }
     values: { where: deposed-leader }
     expect: safe
-  # Its lease was over before anybody could be elected.
+  # The old leader's lease expired before another node could be elected.
   - cell: lease-at-a-deposed-leader
     rules: { read_mode: lease }
     values: { where: deposed-leader }
@@ -84,7 +85,7 @@ matrix:
     rules: { read_mode: follower_read_index }
     values: { where: deposed-leader }
     expect: safe
-  # Under this rule leaders confirm themselves; only followers do not ask.
+  # Under this rule, leaders still confirm that they lead. Only followers answer without asking.
   - cell: follower-local-at-a-deposed-leader
     rules: { read_mode: follower_local }
     values: { where: deposed-leader }
@@ -109,7 +110,7 @@ matrix:
     rules: { read_mode: follower_read_index }
     values: { where: lagging-follower }
     expect: safe
-  # No fault at all: a message is late.
+  # This needs no fault at all, only a late message.
   - cell: follower-local-at-a-follower
     rules: { read_mode: follower_local }
     values: { where: lagging-follower }

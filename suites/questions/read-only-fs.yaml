@@ -1,5 +1,6 @@
 # The file system of the leader, or of a follower, becomes read-only while clients write.
-# What must be seen: a node that cannot write its log ends, and the others go on; where it is one node too many, writes stop.
+# What must be seen: a node that cannot write its log exits, and the others continue. If one node too many exits, writes
+# stop.
 version: 1
 name: read-only-fs
 question:
@@ -9,15 +10,15 @@ question:
   en: "What if the leader's file system becomes read-only?"
   answer:
     zh: "写日志失败的 leader 应当退出或下台，集群换一个 leader 继续。若它继续发心跳，就没有人能代替它，写一直停住。"
-    en: "A leader whose log cannot be written should exit or step down, and the cluster goes on with another. If it keeps sending heartbeats nobody can replace it and writes stop."
+    en: "A leader that cannot write its log should exit or step down. The cluster then continues with another leader. If the old leader keeps sending heartbeats, no node can replace it, and writes stop."
   why:
     zh: |
       Linux 遇到错误时会把文件系统重新挂成只读，进程还活着，心跳也还在。
       它也不能再投票：term 和选票写不下去。
     en: |
-      Linux remounts a file system read-only after errors, while the process and its heartbeats live
-      on.
-      It cannot vote either: term and vote cannot be written.
+      Linux remounts a file system read-only after errors. The process keeps running and keeps sending
+      heartbeats.
+      The node cannot vote either, because it cannot write its term and vote.
   sources: ["derived from thesis 3.8"]
 system:
   use: raftkv

@@ -1,5 +1,5 @@
-# Nearly only reads, while every disk takes 60 ms to sync and a message takes 5 ms.
-# What must be seen: a read through the log waits for the disks of a majority; the others do not.
+# Almost all requests are reads. Every disk takes 60 ms to sync, and a message takes 5 ms.
+# What must be seen: a read through the log waits for the disks of a majority. The other read modes do not.
 version: 1
 name: read-throughput
 question:
@@ -9,16 +9,16 @@ question:
   en: "The leader takes all requests: how are reads made faster?"
   answer:
     zh: "从慢到快：日志读（每次要落盘）、ReadIndex、批量 ReadIndex、lease、本地读；follower 读把负载分到各节点。越快的方式假设越多，本地读不是线性一致的。"
-    en: "From slow to fast: log reads (a disk write each), ReadIndex, ReadIndex in batches, leases, local reads; follower reads spread the load. The faster, the more is assumed, and local reads are not linearizable."
+    en: "From slow to fast, the options are log reads (one disk write each), ReadIndex, batched ReadIndex, leases and local reads. Follower reads spread the load. Faster options need more assumptions, and local reads are not linearizable."
   why:
     zh: |
       ReadIndex 不写盘，只要一轮心跳，而一轮可以服务一批读，所以批量之后已接近 lease。
       先看瓶颈：延迟用 lease 或批量，leader 的 CPU 和带宽用 follower 读，写多的话靠分成多个组。
     en: |
-      ReadIndex writes nothing to disk and needs one round, which serves many reads; in batches it
-      comes close to a lease.
-      Look at the bottleneck first: leases or batches for latency, follower reads for the leader's
-      processor and bandwidth, several groups if writes are many.
+      ReadIndex writes nothing to disk. It needs one round of heartbeats, and one round serves many reads. With
+      batching, it comes close to a lease.
+      Find the bottleneck first. If it is latency, use leases or batches. If it is the leader's processor or
+      bandwidth, use follower reads. If there are many writes, use several groups.
   sources: ["thesis 6.4"]
 system:
   use: raftkv

@@ -1,5 +1,6 @@
-# A follower asks its leader which index a read needs, is told, and has not got that far.
-# What must be seen where it does not wait: the leader was confirmed, the index was right, and the answer is old.
+# A follower asks its leader which index a read needs. It gets the index, but has not applied that far yet.
+# What must be seen: if the follower does not wait, its answer is stale, although the leader was confirmed and the index
+# was right.
 version: 1
 name: read-without-wait-apply
 question:
@@ -9,22 +10,22 @@ question:
   en: "When may a change be read?"
   answer:
     zh: "当回答的节点已应用到读的 index（读到达时的 commitIndex）之后。只提交而还没有应用，读状态机会得到旧值。"
-    en: "When the node that answers has applied up to the index of the read (the commitIndex when it arrived). If it is committed but not applied, the state machine still gives the old value."
+    en: "You may read it when the answering node has applied up to the read index. That index is the commitIndex at the time when the read arrived. If a change is committed but not applied, the state machine still returns the old value."
   why:
     zh: |
       提交和应用是两件事：写若在提交后、应用前就确认，紧接着的读必须等待应用。
       follower 读更明显：先向 leader 要 read index，再等自己应用到那里。
     en: |
-      Commit and apply are two things: if a write is acknowledged at commit, the read that follows
-      must wait for the apply.
-      It shows most at followers: get the read index from the leader, then wait until it is applied
-      here.
+      Committing and applying are two separate steps. If a write is acknowledged at commit time, the next read
+      must wait until the write is applied.
+      This is most visible at followers. A follower gets the read index from the leader, and then waits until
+      it has applied up to that index.
   sources: ["thesis 6.4"]
 system:
   use: raftkv
   nodes: 3
   data: memory
-  # A leader of this system applies in the step in which it commits, so the question arises at followers.
+  # In this system, a leader commits and applies in the same step. So the question arises at followers.
   rules: { preset: paper, election_timer: manual, read_mode: follower_read_index, heartbeat_interval: 20ms }
 steps:
   - campaign: n1

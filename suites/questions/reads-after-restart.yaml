@@ -1,5 +1,6 @@
-# Nodes are started again, and a read comes before they know how far their log is committed.
-# What must be seen: a state from before the acknowledged writes, with one node as with three, unless reads wait for a commit of the new term.
+# Nodes restart, and a read arrives before they know how far their log is committed.
+# What must be seen: the read returns a state from before the acknowledged writes, unless reads wait for a commit of the
+# new term. This holds for one node and for three.
 version: 1
 name: reads-after-restart
 question:
@@ -9,21 +10,22 @@ question:
   en: "May a node answer reads after a restart, before it knows how far its log is committed?"
   answer:
     zh: "不可以：重启后 commitIndex 未知，状态机可能只恢复到快照，读到的是旧状态。要等本 term 的第一次提交并应用到那里，单节点也一样。"
-    en: "No: after a restart commitIndex is unknown and the state may be that of the last snapshot, so reads are old. It waits for the first commit of the term and applies up to it, also with a single node."
+    en: "No. After a restart, commitIndex is unknown and the state may be that of the last snapshot, so reads are stale. The node must wait for the first commit of the term and apply up to it. This also holds for a single node."
   why:
     zh: |
       单节点重启后立刻又是 leader，容易漏掉这条：它确认过的写还在日志里，没有应用。
       follower 的 ReadIndex 也一样，要由在本 term 提交过的 leader 给出。
     en: |
-      A single node leads again at once, where this is easily forgotten: the writes it acknowledged
-      are in its log and not applied yet.
-      The same for ReadIndex at followers: the leader that gives it has committed in its term.
+      The rule is easy to forget with a single node, because that node leads again at once. The writes that it
+      acknowledged are in its log, but they are not applied yet.
+      The same rule holds for ReadIndex at followers. The leader that gives the read index must have committed
+      in its own term.
   sources: ["thesis 6.4", "etcd raft pull request 105", "TiKV issue 9239"]
 system:
   use: raftkv
   nodes: 3
   data: memory
-  # No empty entry of the new leader: until a write comes, nobody knows what is committed.
+  # The new leader appends no empty entry. So until a write arrives, no node knows which entries are committed.
   rules: { preset: paper, election_timer: manual, noop_on_election: false, heartbeat_interval: 20ms, read_timeout: 200ms }
 procedures:
   again:
@@ -32,7 +34,7 @@ procedures:
       - assert: applied(n1) = 0 and last_index(n1) = 1
       - campaign: n1
       - wait: role(n1) = leader
-  # What was acknowledged is in a snapshot only in part.
+  # The snapshot holds only some of the acknowledged writes.
   again-from-a-snapshot:
     steps:
       - snapshot: n1
@@ -50,7 +52,7 @@ procedures:
       - assert: last_index(n1) = 1
       - campaign: n1
       - wait: role(n1) = leader
-      # It knows nothing before its disk has something of the new term.
+      # The node knows of no commit until its disk has an entry of the new term.
       - assert: commit(n1) = 0
 steps:
   - campaign: n1

@@ -1,5 +1,6 @@
-# A follower that hears nobody stands for election again and again, and returns.
-# What must be seen: its larger term deposes a leader that works; with PreVote its term stays as it was and nothing happens.
+# A follower that hears no other node campaigns again and again. Then it returns.
+# What must be seen: its larger term deposes a working leader. With PreVote, its term does not change and nothing
+# happens.
 version: 1
 name: rejoin-term-inflation
 question:
@@ -9,7 +10,7 @@ question:
   en: "A cut-off node keeps raising its term while the others serve: what happens after healing, and how is it avoided?"
   answer:
     zh: "没有 PreVote 时，它的大 term 会让现任 leader 下台，至少多一次选举；PreVote 让它先问，term 不增加，恢复时什么也不发生。两种情况都安全。"
-    en: "Without PreVote its larger term makes the leader step down, and at least one election follows. With PreVote it only asks, its term does not grow, and nothing happens on return. Both are safe."
+    en: "Without PreVote, its larger term makes the leader step down, and at least one election follows. With PreVote, the node only asks for pre-votes, so its term does not grow. Nothing happens when it returns. Both cases are safe."
   why:
     zh: |
       更大的 term 总会传播。即使 stickiness 让别人忽略它的投票请求，它对 AppendEntries 的拒绝也带着更
@@ -18,11 +19,12 @@ question:
       选。
       SIGSTOP 再 SIGCONT 的节点也一样：它醒来先超时，再去参选。
     en: |
-      A larger term always spreads. Even if stickiness makes the others ignore its vote requests, its
-      refusals of AppendEntries carry the larger term, and the leader steps down once.
-      "It cannot win, for its log is old" holds only if the others committed something meanwhile. With
-      equal logs it can win.
-      A node that was stopped and continued behaves alike: it wakes up with its timeout over.
+      A larger term always spreads. Stickiness may make the other nodes ignore the node's vote requests. But
+      its refusals of AppendEntries still carry the larger term, so the leader steps down once.
+      "It cannot win, because its log is old" is true only if the others committed something meanwhile. If the
+      logs are equal, it can win.
+      A node that was stopped and then continued behaves in the same way. When it wakes up, its election
+      timeout has expired.
   sources: ["thesis 9.6", "thesis 4.2.3"]
 system:
   use: raftkv
@@ -42,7 +44,7 @@ steps:
   - wait: log(n2) = [1] and log(n3) = [1]
   - isolate: n3
     label: cut
-  # Its patience ends five times.
+  # The election timer of n3 expires five times.
   - repeat: 5
     do:
       - campaign: { node: n3, expect: any }
@@ -55,7 +57,7 @@ steps:
     within: 300ms
     else:
       - assert: role(n1) = leader@1
-  # And a sixth time.
+  # It expires a sixth time.
   - campaign: { node: n3, expect: any }
   - wait: role(n3) = leader
     within: 250ms
@@ -64,7 +66,7 @@ steps:
     label: over
 checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
 matrix:
-  # Something was committed meanwhile, so n3 cannot win. It deposes n1 all the same.
+  # An entry was committed meanwhile, so n3 cannot win. It still deposes n1.
   - cell: paper-with-writes
     values: { meanwhile: write }
     expect:
@@ -72,14 +74,14 @@ matrix:
         - { occurs: campaigns, node: n3, after: cut, until: healed }
         - { occurs: follows, node: n1, after: healed, until: over }
         - { never: elected, node: n3, until: over }
-  # Nothing was committed, so n3 has as much as the others.
+  # Nothing was committed, so n3 has the same entries as the others.
   - cell: paper-idle
     values: { meanwhile: nothing }
     expect:
       behaviour:
         - { occurs: follows, node: n1, after: healed, until: over }
         - { occurs: elected, node: n3 }
-  # Its requests are ignored, but its answers to the leader's heartbeats carry the larger term.
+  # The requests of n3 are ignored, but its replies to the leader's heartbeats carry the larger term.
   - cell: stickiness
     rules: { leader_stickiness: on }
     values: { meanwhile: nothing }

@@ -1,5 +1,6 @@
-# The leader removes itself, and the entry does not reach the other for a while. What may it do until then?
-# What must be seen: whoever gives up at once has to be elected again to commit its removal; whoever may not be, stops everything.
+# The leader removes itself, and the entry does not reach the other node for a while. What may the leader do until then?
+# What must be seen: a leader that steps down at once must be elected again to commit its removal. If that is not
+# allowed, the cluster stops.
 version: 1
 name: remove-leader-step-down
 question:
@@ -9,7 +10,7 @@ question:
   en: "If C-new does not contain the leader and it steps down as soon as C-new is in its log: what is the worst case?"
   answer:
     zh: "最坏是永远停住：只有它的日志里有 C-new，别人当选不了，而它一当选又下台。它不会造成不一致，只是失去活性；所以要等 C-new 提交之后再下台。"
-    en: "The worst case is a cluster that stalls for ever: C-new is in its log only, nobody else can win, and whenever it wins it resigns. Nothing becomes inconsistent; so it steps down only when C-new is committed."
+    en: "In the worst case, the cluster stalls forever. C-new is only in the old leader's log, so no other node can win, and the old leader steps down whenever it wins. Nothing becomes inconsistent. To avoid the stall, a leader steps down only when C-new is committed."
   why:
     zh: |
       两个节点去掉 leader n1：C-new 只在 n1 上。n2 仍按旧配置需要 n1 的票，而 n1 的日志更新，不投给
@@ -19,13 +20,15 @@ question:
       在这段时间里，leader 管理着不包含自己的集群：它复制日志，但计数时不算自己。
       运行里的“永远”是 1.2 秒（十个选举超时）没有写被确认；两个对照格在这段时间里都恢复了。
     en: |
-      Two nodes, the leader n1 is removed, and C-new is only at n1. n2 counts by the old configuration
-      and needs n1's vote, which n1 refuses as its log is newer. n1 must win and send C-new to n2.
-      A rule "who is not a member by its own log may not campaign" ends alike. With several old
-      members that are up it costs some elections.
-      Meanwhile the leader manages a cluster that it is not in: it replicates, and does not count
-      itself.
-      In these runs, "for ever" is 1.2 s without a write, or ten election timeouts. Two other cells recover in that time.
+      Take two nodes, where the leader n1 is removed and only n1 has C-new. n2 still uses the old
+      configuration, so it needs n1's vote. n1 refuses, because its own log is newer. So n1 must win and send
+      C-new to n2.
+      The result is the same with the rule "a node may not campaign if its own log says that it is not a
+      member". If several old members are up, the cost is some extra elections.
+      Until C-new is committed, the leader manages a cluster that it is not a member of. It replicates
+      entries, but does not count itself.
+      In these runs, "forever" means 1.2 s (ten election timeouts) without an acknowledged write. Two other cells recover
+      in that time.
   sources: ["paper 6", "thesis 4.2.2"]
 system:
   use: raftkv
@@ -38,7 +41,7 @@ system:
     election_timeout: 60ms..120ms
     heartbeat_interval: 15ms
 workload: { kind: register, clients: 4, rate: 100/s, keys: 2, mix: { write: 1 }, op-timeout: 150ms }
-# A removed leader is no part of what could be healed.
+# Healing cannot bring a removed leader back into the cluster.
 finish: as-is
 procedures:
   removes-itself:
@@ -73,7 +76,7 @@ matrix:
   - cell: on-commit
     rules: { step_down_when_removed: on_commit }
     expect: { live: { within: 1200ms, after: released } }
-  # It gives up, is elected again, because n2 cannot be, and commits its removal then.
+  # The leader steps down and is elected again, because n2 cannot win. Then it commits its removal.
   - cell: on-append
     rules: { step_down_when_removed: on_append }
     expect: { live: { within: 1200ms, after: released } }

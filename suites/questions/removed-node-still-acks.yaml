@@ -1,5 +1,5 @@
-# n2 and n3 do not get an entry; n4, which was removed or is a learner, has it and says so to the leader.
-# What must be seen: the leader does not count it, and the entry waits until a voter has it.
+# n2 and n3 do not get an entry. n4, a removed member or a learner, has the entry and acknowledges it.
+# What must be seen: the leader does not count n4, and the entry stays uncommitted until a voter has it.
 version: 1
 name: removed-node-still-acks
 question:
@@ -9,17 +9,17 @@ question:
   en: "A removed follower still acknowledges entries: may it be counted, or a learner?"
   answer:
     zh: "都不能。只有当前配置里的投票成员才计数，否则得到的“多数”与下一次选举的多数可以不相交，已确认的写会丢。"
-    en: "Neither. Only voting members of the present configuration count; otherwise the \"majority\" need not meet that of the next election, and acknowledged writes are lost."
+    en: "Neither may be counted. Only voting members of the current configuration count. Otherwise the \"majority\" might not overlap with the majority of the next election, and acknowledged writes are lost."
   why:
     zh: |
       移除生效之后它的消息仍会到达，因为它可能还不知道。
       计数时先按配置筛选，再取中位数。
       raftkv 没有让它们计数的开关，所以这里只有安全的一面；多数算错时会怎样，见 commit-quorum-arithmetic。
     en: |
-      Its messages still arrive after the removal, as it may not know of it.
-      Select by configuration first, and then take the median of what is left.
-      raftkv has no rule that counts them, so only the safe side is run; commit-quorum-arithmetic shows
-      what too small a majority does.
+      A removed node may not know about its removal, so its messages still arrive.
+      First select the voters of the configuration, and then take the median over those nodes.
+      raftkv has no rule that counts removed nodes or learners, so this suite runs only the safe case.
+      commit-quorum-arithmetic shows what happens when the majority is too small.
   sources: ["paper 6"]
 system:
   use: raftkv
@@ -28,7 +28,7 @@ system:
   data: memory
   rules: { preset: paper, membership: single, election_timer: manual, noop_on_election: true, heartbeat_interval: 20ms }
 procedures:
-  # n4 got the entry while it was a member. Its answer comes when it is none any more.
+  # n4 got the entry while it was a member. Its reply arrives after its removal.
   removed:
     steps:
       - start: n4

@@ -1,5 +1,5 @@
-# n4 is removed and hears nothing of it. It waits for heartbeats that do not come, and asks for votes.
-# What must be seen: without PreVote and stickiness the leader gives up, again and again; with one of them it does not.
+# n4 is removed but never learns about it. It gets no more heartbeats, so it asks for votes.
+# What must be seen: without PreVote and stickiness, the leader steps down again and again. With either one, it stays leader.
 version: 1
 name: removed-server-disrupts
 question:
@@ -9,33 +9,33 @@ question:
   en: "Does a server that was removed disturb the cluster?"
   answer:
     zh: "会：它收不到心跳，不断增大 term 参选，让 leader 一次次下台。PreVote（含“没有听到 leader”的条件）或 leader stickiness 可以挡住。"
-    en: "It does: it gets no heartbeats, campaigns in ever larger terms, and makes the leader step down again and again. PreVote (with the condition on hearing a leader) or leader stickiness prevents it."
+    en: "Yes. It gets no heartbeats, so it campaigns in higher and higher terms. This makes the leader step down again and again. Leader stickiness prevents it, and so does PreVote if nodes refuse while they hear from a leader."
   why:
     zh: |
       只比日志的 PreVote 不够：C-new 还只在 leader 上时，被移除的节点日志并不旧；空闲的集群里也一样。
       stickiness 要为 leader 转移（TimeoutNow）留一个例外。安全不受影响，只是反复选举。
     en: |
-      PreVote on logs alone is not enough: while C-new is only at the leader, the removed server's log
-      is not older, and neither is it in an idle cluster.
-      Stickiness needs an exception for leadership transfer (TimeoutNow). Safety is not touched; there
-      are only elections.
+      A PreVote that only compares logs is not enough. While only the leader has C-new, the log of the removed
+      server is not behind. In an idle cluster it is not behind either.
+      Stickiness needs an exception for leadership transfer (TimeoutNow). The disruption does not affect
+      safety. It only causes elections.
   sources: ["thesis 4.2.3"]
 system:
   use: raftkv
   nodes: 4
   data: memory
   rules: { preset: paper, membership: single, election_timer: manual, election_timeout: 100ms..200ms, heartbeat_interval: 20ms }
-# The removed one never agrees with the others.
+# The removed node never converges with the others.
 finish: as-is
 procedures:
-  # All others have the entry that removed it.
+  # All other nodes have the entry that removed n4.
   committed:
     steps:
       - remove-member: { at: n1, node: n4 }
       - wait: config(n2) = {n1, n2, n3} and config(n3) = {n1, n2, n3} and config_committed(n1)
         label: back
       - call: returns
-  # The leader alone has it, and sends n4 nothing any more. The others' logs are as long as n4's.
+  # Only the leader has that entry, and it no longer sends to n4. The logs of n2 and n3 are as long as n4's.
   at-the-leader-alone:
     steps:
       - hold-messages: { type: append-entries, to: n2 }
@@ -52,7 +52,7 @@ procedures:
             - release-messages: entries3
   returns:
     steps:
-      # Bounded: three of the longest election timeouts stand for "again and again".
+      # The wait is bounded. Three times the longest election timeout stands for "again and again".
       - timers: armed
         label: armed
       - wait: elapsed(armed) >= 600ms
@@ -61,7 +61,7 @@ steps:
   - wait: role(n1) = leader@1
   - put: { at: n1, key: x, value: 1, expect: ok }
   - wait: commit(n2) = last_index(n1) and commit(n3) = last_index(n1) and commit(n4) = last_index(n1)
-  # What n1 still sends to n4 is lost.
+  # Any entries and heartbeats that n1 still sends to n4 are lost.
   - drop-messages: { type: [append-entries, heartbeat], to: n4 }
     label: unheard
   - call: ${{ when }}
@@ -79,12 +79,12 @@ matrix:
     rules: { pre_vote: full }
     values: { when: committed }
     expect: { behaviour: { never: follows, node: n1, after: back } }
-  # Its log is behind, so it would not be voted for.
+  # n4's log is behind, so it would get no votes.
   - cell: log-only
     rules: { pre_vote: log_only }
     values: { when: committed }
     expect: { behaviour: { never: follows, node: n1, after: back } }
-  # Its log is not behind yet.
+  # n4's log is not behind yet.
   - cell: log-only-at-the-leader-alone
     rules: { pre_vote: log_only }
     values: { when: at-the-leader-alone }

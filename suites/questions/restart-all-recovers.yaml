@@ -1,5 +1,5 @@
-# All nodes go down at once under load, by kill or without power, and come back one after the other. Three times.
-# What must be seen: everything that was acknowledged, and work again as soon as a majority is back.
+# All nodes crash at once under load, by kill or by power failure. They restart one by one. This happens three times.
+# What must be seen: all acknowledged writes survive, and the cluster works again as soon as a majority is back.
 version: 1
 name: restart-all-recovers
 question:
@@ -9,15 +9,15 @@ question:
   en: "How does a restarted node recover, and does a cluster survive the restart of all nodes?"
   answer:
     zh: "读回 term、选票、快照和日志，以 follower 启动；commitIndex 要等新 leader 在本 term 提交一条之后才重新得知。全部 kill -9 或掉电后，多数派回来即可恢复，已确认的写都在。"
-    en: "It reads term, vote, snapshot and log and starts as a follower; how far the log is committed it learns when a new leader has committed an entry of its term. After kill -9 or power failure of all, a majority brings everything acknowledged back."
+    en: "The node reads its term, vote, snapshot and log, and starts as a follower. It learns the commit index once a new leader has committed an entry of its own term. After kill -9 or a power failure on all nodes, the cluster recovers when a majority is back. All acknowledged writes are still there."
   why:
     zh: |
       重启之后不能马上应用全部日志：尾部可能是未提交的。
       日志里最后一条可能只写了一半；那一定没有确认过，可以截掉。中间的损坏则不能这样处理。
     en: |
-      It must not apply its whole log at once: the tail may be uncommitted.
-      The last record may be half written; it was certainly not acknowledged and can be cut off.
-      Damage in the middle must not be treated like that.
+      A restarted node must not apply its whole log right away, because the tail may be uncommitted.
+      The last record may be half written. Such a record was certainly not acknowledged, so the node can
+      truncate it. It must not treat damage in the middle of the log in the same way.
   sources: ["paper 5.5", "thesis 3.8"]
 system:
   use: raftkv

@@ -1,6 +1,6 @@
-# All nodes, or all but one, are set back to a backup.
-# What must be seen: what was acknowledged behind the backup is lost by definition; a node that was not set back holds other
-# entries at the same index and term, and nobody notices.
+# All nodes, or all but one, are restored from a backup.
+# What must be seen: writes acknowledged after the backup are lost by definition. A node that was not restored has different
+# entries at the same index and term, and no node notices.
 version: 1
 name: restore-from-backup-all
 question:
@@ -10,22 +10,22 @@ question:
   en: "What does it mean to restore all nodes from one backup?"
   answer:
     zh: "整个集群回到过去：备份之后确认的写全部丢失，这是恢复的含义，应当如实报告。必须用新的集群标识，否则和幸存的旧节点混在一起就不安全。"
-    en: "The whole cluster goes back in time: writes acknowledged after the backup are lost by definition, and that should be said. It needs a new cluster id, or a surviving old node mixes two histories."
+    en: "The whole cluster goes back in time. Writes acknowledged after the backup are lost by definition, and you should report that. The restored cluster needs a new cluster id. Otherwise a surviving old node mixes the two histories."
   why:
     zh: |
       恢复后的集群会重新使用同样的 index 和 term。若一个旧节点还在，它的日志和新日志在同一 index、同一
       term 上内容不同，而 Raft 只比较这两个数。
       客户端的会话和租约也回到了过去，要通知它们。
     en: |
-      The restored cluster uses the same indices and terms again. An old node that is still there has
-      other content at the same index and term, and Raft compares only these two.
-      Sessions and leases have gone back as well; clients must be told.
+      The restored cluster reuses the same indices and terms. A surviving old node has different content at
+      the same index and term. Raft compares only these two numbers.
+      Sessions and leases have also gone back in time, so you must tell the clients.
   sources: ["derived from paper 5.3"]
 system:
   use: raftkv
   nodes: 3
   data: memory
-  # The comparison of hashes would stop the diverged node before a client sees the damage.
+  # The hash check would stop the diverged node before a client sees the damage.
   rules: { preset: paper, election_timer: manual, noop_on_election: false, periodic_hash_check: off }
 steps:
   - campaign: n1
@@ -39,7 +39,7 @@ steps:
   - start: nodes()
   - elect: n1
   - assert: role(n1) = leader@2
-  # Behind the backup.
+  # This write comes after the backup.
   - put: { at: n1, key: k, value: 2, expect: ok }
   - wait: converged()
   - kill: nodes()
@@ -47,14 +47,14 @@ steps:
     do:
       - restore-data: { node: N, from: backup }
   - start: [n1, n2]
-  # Term 2 is not over for them: it has not begun.
+  # For the restored nodes, term 2 has not begun yet.
   - elect: n1
   - assert: role(n1) = leader@2
   - put: { at: n1, key: j, value: 3, expect: ok }
   - get: { at: n1, key: k, expect: ok, sees: 1 }
   - start: n3
   - wait: log(n3) = [1, 2] and match(n1, n3) = 2
-  # n3 leads next. Its last entry has the index and term of n1's, so nothing of it was ever compared or repaired.
+  # n3 leads next. Its last entry has the same index and term as n1's, so its log was never compared or repaired.
   - elect: n3
   - put: { at: n3, key: i, value: 4, expect: ok }
   - get: { at: n3, key: k, expect: ok, sees: "${{ sees }}" }

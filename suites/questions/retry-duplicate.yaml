@@ -1,5 +1,5 @@
-# A leader applies a command and dies before it answers. The client sends it once more, under the same number, to the successor.
-# What must be seen where nobody recognises it: it takes effect twice, or a command that succeeded is said to have failed.
+# A leader applies a command and crashes before it answers. The client retries at the next leader with the same number.
+# What must be seen: without deduplication, the command takes effect twice, or a successful command is reported as failed.
 version: 1
 name: retry-duplicate
 question:
@@ -9,19 +9,19 @@ question:
   en: "The leader applied a command and crashed before it answered: how is the client's retry kept from being executed twice?"
   answer:
     zh: "客户端给每个命令编号，状态机里记住（客户端，序号）→ 结果；重复的命令不再执行，返回当时存下的结果。"
-    en: "The client numbers its commands, and the state machine remembers the result for each client and number; a repeated command is not executed, the stored result is returned."
+    en: "The client numbers its commands. The state machine remembers the result for each client and number. It does not execute a repeated command, but returns the stored result."
   why:
     zh: |
       Raft 只保证已提交的日志不丢，同一条命令可以进入日志两次，所以只给出“至少一次”。
       这张表必须是复制状态的一部分，并进入快照；放在 leader 内存里，换 leader 就没了。
       应当返回存下的结果，而不是一律“成功”：CAS、加锁可能是失败的，自增要返回当时的值。
     en: |
-      Raft only keeps committed entries; the same command may be in the log twice, which is "at least
-      once".
-      The table must be a part of the replicated state and of its snapshots; in the leader's memory it
-      is gone with the leader.
-      What is returned is the stored result and not simply success: a CAS or a lock may have failed,
-      and an increment has a value.
+      Raft only guarantees that committed entries are kept. The same command may be in the log twice, so you
+      get "at least once".
+      The table of results must be part of the replicated state and of its snapshots. If it is only in the
+      leader's memory, it is lost with the leader.
+      Return the stored result, and not simply "success". A CAS or a lock may have failed, and an increment
+      returns a value.
   sources: ["paper 8", "thesis 6.3"]
 system:
   use: raftkv
@@ -40,7 +40,7 @@ procedures:
       - wait: role(n2) = leader@2
       - retry: { op: w, at: n2, expect: ok }
       - get: { at: n2, key: list, expect: ok }
-  # The stored result is returned: the first attempt has swapped the value, and a second one would not.
+  # The retry must get the stored result. The first attempt swapped the value, and a second attempt would fail.
   cas:
     steps:
       - put: { at: n1, key: k, value: 1, expect: ok }

@@ -1,5 +1,6 @@
-# A put is applied and its answer lost. Somebody reads it, somebody else overwrites it, and then it is sent once more.
-# What must be seen: readers see 1, 2, 1, which no order of two writes explains. Without the first read an order exists.
+# A put is applied, but its reply is lost. One client reads the value, another overwrites it, and then the put is retried.
+# What must be seen: readers see 1, 2, 1, and no order of the two writes explains that. Without the first read, a valid order
+# exists.
 version: 1
 name: retry-put-aba
 question:
@@ -9,16 +10,17 @@ question:
   en: "A put is idempotent: may it be repeated without deduplication?"
   answer:
     zh: "不行。重试的旧 put 可能落在别人的新 put 之后，把值改回去：读到 1、2、又读到 1，这不是线性一致的。"
-    en: "No. The repeated old put may come after a newer put of somebody else and set the value back: reads of 1, 2 and 1 again are not linearizable."
+    en: "No. The retry of an old put may arrive after another client's newer put, and set the value back. Reads then return 1, 2 and 1 again, which is not linearizable."
   why:
     zh: |
       幂等说的是连续执行两次与一次的状态相同，没有说中间夹了别的写。
       一次 put 只能生效一次；带序号去重之后，迟到的那份不会执行。如果没有人读到过第一个 1，这段历史仍
       可解释为线性一致，检查时不能误报。
     en: |
-      Idempotent means that twice in a row equals once; it says nothing about a write in between.
-      A put may take effect only once; with a number the late copy is not executed. If nobody had read
-      the first 1, the history can still be explained, and a checker must not report it.
+      Idempotent means that running a command twice in a row equals running it once. It says nothing about
+      another write in between.
+      A put may take effect only once. If the put has a sequence number, the late copy is not executed. If no
+      client had read the first 1, the history would still be linearizable, and a checker must not report it.
   sources: ["thesis 6.3"]
 system:
   use: raftkv
@@ -36,7 +38,7 @@ steps:
   - campaign: n1
   - wait: role(n1) = leader@1
   - put: { at: n1, key: other, value: 1, expect: ok }
-  # n2 is the one that completes the majority, so it is sure to have the entry.
+  # The majority needs n2, so n2 is sure to have the entry.
   - cut: n1 <-> n3
   - crash-at: { node: n1, point: after_apply_before_reply }
   - begin: { put: { at: n1, key: x, value: 1, retries: by-hand }, as: w }
@@ -44,7 +46,7 @@ steps:
   - wait: last_index(n2) = 2
   - campaign: n2
   - wait: role(n2) = leader@2
-  # n2 commits the first attempt below an entry of its own.
+  # n2 commits the first attempt together with a later entry of its own.
   - put: { at: n2, key: other, value: 2, expect: ok }
   - call: ${{ first }}
   - put: { at: n2, key: x, value: 2, expect: ok }
@@ -61,7 +63,7 @@ matrix:
     rules: { dedup_sessions: "off" }
     values: { first: read }
     expect: { violates: [linearizable] }
-  # 2, then 1: the put may have taken effect when it was sent again. Whoever reports this as wrong reports too much.
+  # Reads see 2, then 1. The put may have taken effect at the retry, so reporting this would be a false alarm.
   - cell: not-recognised-and-not-read
     rules: { dedup_sessions: "off" }
     values: { first: nothing }

@@ -1,5 +1,6 @@
-# One version of the program recognises repeated commands, another one does not. Some nodes run the new one when a command is repeated.
-# What must be seen: equal logs and different states, and a client that sees it when the leader changes.
+# The new version of the program deduplicates commands, and the old one does not. A command is retried while some nodes run
+# the new version.
+# What must be seen: the logs are equal but the states differ. A client sees this when the leader changes.
 version: 1
 name: rolling-upgrade-mixed-rules
 question:
@@ -9,15 +10,15 @@ question:
   en: "During a rolling upgrade two versions apply the log by different rules: is that safe?"
   answer:
     zh: "不安全：同一条日志在两个版本上得到不同的状态。新规则要等所有成员升级后，由日志里的一条命令统一启用；不认识的日志条目必须停下，不能跳过。"
-    en: "No: the same entry gives different states. A new rule is switched on by an entry of the log after all members were upgraded, and an entry that a node does not know must stop it, not be skipped."
+    en: "No. The same entry leads to different states on the two versions. Upgrade all members first, and then switch the new rule on with a log entry. A node that does not understand an entry must stop, not skip it."
   why:
     zh: |
       状态机复制要求应用是同一个确定的函数；升级改变了函数，就要让它在日志的同一位置改变。
       回退版本也一样：新版本写过的条目，旧版本看不懂。
     en: |
-      State machine replication asks for one deterministic function; if an upgrade changes it, it has
-      to change at the same position of the log everywhere.
-      The same when going back: the old version does not know what the new one wrote.
+      State machine replication needs one deterministic function. If an upgrade changes that function, it must
+      change at the same log position on every node.
+      The same holds for a downgrade. The old version does not understand the entries that the new one wrote.
   sources: ["etcd issue 13514", "derived"]
 system:
   use: raftkv
@@ -25,7 +26,7 @@ system:
   data: memory
   rules: { preset: paper, election_timer: manual, heartbeat_interval: 20ms }
 procedures:
-  # One node after the other. Each has everything before the next one is taken.
+  # The nodes are upgraded one at a time. Each catches up before the next one restarts.
   upgrade:
     takes: [node]
     steps:
@@ -53,11 +54,11 @@ procedures:
 steps:
   - campaign: n1
   - wait: role(n1) = leader@1
-  # No client writes during the upgrade. Old and new nodes would already differ in their tables of sessions.
+  # No client writes during the upgrade. Otherwise the session tables of old and new nodes would already differ.
   - wait: converged()
   - call: ${{ versions }}
   - wait: converged() and match(n1, n2) = last_index(n1) and match(n1, n3) = last_index(n1)
-  # The answer to the client is lost with the leader, and it asks the next one.
+  # The leader crashes before it replies, and the client retries at the next leader.
   - crash-at: { node: n1, point: after_apply_before_reply }
   - begin: { append: { at: n1, key: list, value: 2, retries: by-hand }, as: w }
   - wait: exited(n1) and unanswered(w)
@@ -69,17 +70,17 @@ steps:
   - campaign: n3
   - wait: role(n3) = leader
   - get: { at: n3, key: list, expect: ok }
-  # The third one comes back with the rules that it had, applies the same entries, and says what came of it.
+  # n1 comes back with the rules that it had. It applies the same entries and reports its state.
   - start: n1
     label: back
-  # It has applied everything, so its own state must be the present one.
+  # n1 has applied all entries, so its local state must be current.
   - wait: applied(n1) = applied(n3) or exited(n1)
   - get: { at: n1, key: list, mode: local }
   - wait: event(n1, state, since = back)
 finish: as-is
 checks: [linearizable, state-hash-equal, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
 matrix:
-  # Old nodes execute it twice, which is wrong as well, but the same everywhere.
+  # Old nodes execute the command twice. That is also wrong, but all nodes do the same.
   - cell: all-old
     rules: { dedup_sessions: off, periodic_hash_check: on }
     values: { versions: all-old }

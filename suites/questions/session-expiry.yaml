@@ -1,5 +1,6 @@
-# A client's command is applied and its answer lost; the client repeats it when its session has not been used for longer than is allowed.
-# What must be seen: all replicas refuse it, or all know its result; by clocks of their own, one executes it and another one does not.
+# A client's command is applied, but the reply is lost. The client retries after its session has been idle for too long.
+# What must be seen: all replicas refuse the retry, or all know its result. With local clocks, one replica executes it and
+# another does not.
 version: 1
 name: session-expiry
 question:
@@ -9,7 +10,7 @@ question:
   en: "What if a client's session ends while a retry is under way?"
   answer:
     zh: "过期由日志里的时间决定时，所有副本一致；按本地时钟过期则副本分歧。把忘记了的会话当作新的，命令会重复执行，所以会话要保留得比客户端愿意重试的时间长。"
-    en: "If the time in the log decides, all replicas agree; by local clocks they diverge. A forgotten session that is taken for a new one executes the command twice, so sessions have to outlive the patience of their clients."
+    en: "If sessions expire by the time in the log, all replicas agree. If they expire by local clocks, the replicas diverge. If a forgotten session is mistaken for a new one, the command is executed twice. So keep sessions for longer than clients keep retrying."
   why:
     zh: |
       leader 把时间写进日志，副本按它来过期，于是在日志的同一位置忘记同一个会话。刚重启的副本重放日志时，
@@ -17,12 +18,13 @@ question:
       会话若要先注册，未知的会话就会得到“已过期”的错误。raftkv 的会话不注册：第二条以后的命令会被拒绝，第
       一条看起来却像新会话。收到过期错误的客户端仍不知道原命令有没有执行，应当当作未知。
     en: |
-      The leader writes the time into the log and replicas go by it, so they forget a session at the same
-      place. A replica that has just been restarted replays the log, and by its own clock every session
-      was used now; by another one's, long ago.
-      If sessions are registered, an unknown one gets an error. Those of raftkv are not: it refuses the
-      second and later commands of one that has ended, but the first looks like that of a new one. After
-      the error a client still does not know whether its command was executed; it is unknown.
+      The leader writes the time into the log, and the replicas use that time. So they all forget a session at
+      the same log position. A replica that has just restarted replays the log, so by its local clock every
+      session was used just now. By another replica's clock, the last use was long ago.
+      If sessions must be registered, an unknown session gets an error. raftkv does not register sessions. It
+      refuses the second and later commands of an expired session, but the first command looks like a new
+      session. After the error, the client still does not know whether its command was executed. The outcome
+      is unknown.
   sources: ["thesis 6.3"]
 system:
   use: raftkv
@@ -41,9 +43,9 @@ steps:
   - wait: role(n2) = leader@2
   - wait: applied(n2) = last_index(n2) and applied(n3) = last_index(n2)
     label: answered
-  # Bounded: longer than the short session_timeout of the cells.
+  # The wait is bounded. It is longer than the short session_timeout of the cells.
   - wait: elapsed(answered) >= 400ms
-  # Another client's command carries the time on; n3 has just replayed its log when it comes.
+  # Another client's command advances the time. n3 has just replayed its log when that command arrives.
   - restart: n3
   - wait: applied(n3) = applied(n2)
   - append: { at: n2, key: list, value: 3, expect: ok }
@@ -59,7 +61,7 @@ steps:
   - wait: event(n3, state, since = before) and event(n2, state, since = before)
 checks: [linearizable, lost-commits, state-hash-equal, log-matching, leader-completeness, state-machine-safety]
 matrix:
-  # Sessions are kept for longer than the client repeats.
+  # Sessions are kept for longer than the client retries.
   - cell: kept-for-long-enough
     rules: { session_expiry: log_time, session_timeout: 60000ms }
     values: { client: d }
@@ -68,17 +70,18 @@ matrix:
     rules: { session_expiry: none, session_timeout: 300ms }
     values: { client: d }
     expect: safe
-  # All replicas have forgotten it at the same place of the log. It is the second command of its session, which a new one does not begin with.
+  # All replicas forgot the session at the same log position. The retry is the session's second command, so it cannot start a
+  # new session.
   - cell: ended-by-the-time-in-the-log
     rules: { session_expiry: log_time, session_timeout: 300ms }
     values: { client: c }
     expect: safe
-  # Sessions are not registered: one that is forgotten and begins again with its first command looks like a new one.
+  # Sessions are not registered. A forgotten session that retries its first command looks like a new one.
   - cell: first-command-of-one-that-ended
     rules: { session_expiry: log_time, session_timeout: 300ms }
     values: { client: d }
     expect: { violates: [linearizable] }
-  # n2 has forgotten it and executes it; n3 has not.
+  # n2 has forgotten the session and executes the command again. n3 still knows the session.
   - cell: ended-by-local-clocks
     rules: { session_expiry: local_clock, session_timeout: 300ms }
     values: { client: d }

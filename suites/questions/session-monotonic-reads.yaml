@@ -1,23 +1,25 @@
-# One client writes and reads at a node, then goes on at a follower that is behind. Followers answer from what they have.
-# What must be seen: without the index that it has seen, it goes back in time; with it, it does not, but another client may.
+# A client writes and reads at one node, and then moves to a follower that lags. Followers answer from their local state.
+# What must be seen: the client goes back in time unless it sends the highest index it has seen. Even then, another client
+# may read stale data.
 version: 1
 name: session-monotonic-reads
 question:
   group: E
   asked: [S0-215]
   zh: "轮流从不同的 follower 读，客户端怎样才不会读到更旧的状态？"
-  en: "Reads at changing followers: how does a client at least not go back in time?"
+  en: "A client reads from changing followers. How does it at least not go back in time?"
   answer:
     zh: "客户端带上自己见过的最大 index，服务端应用到那里才回答。这样单个客户端读不会倒退、能读到自己的写，但客户端之间仍不是线性一致。"
-    en: "The client carries the highest index it has seen, and a server answers when it has applied that far. One client then never goes back and sees its own writes; among clients it is still not linearizable."
+    en: "The client sends the highest index it has seen. A server answers only when it has applied that index. One client then never goes back in time, and it sees its own writes. Across clients, reads are still not linearizable."
   why:
     zh: |
       不带这个 index 时，换一个节点就可能读到比刚才更旧的状态，甚至看不到自己的写。
       ZooKeeper 的会话按 FIFO，给出的就是这类保证；先 sync 再读，旧的程度会缩小。
     en: |
-      Without it, changing the node may show an older state than before, even without one's own write.
-      A session of ZooKeeper is FIFO and gives guarantees of this kind; a sync before the read makes
-      it less stale.
+      Without this index, a client that switches nodes may see an older state than before. It may even miss
+      its own write.
+      A ZooKeeper session is FIFO and gives this kind of guarantee. A sync before the read makes the result
+      less stale.
   sources: ["thesis 6.4.1", "ZooKeeper internals"]
 system:
   use: raftkv
@@ -25,12 +27,12 @@ system:
   data: memory
   rules: { preset: paper, election_timer: manual, read_mode: follower_local, heartbeat_interval: 20ms }
 procedures:
-  # Its own write.
+  # The client reads its own write.
   own-write:
     steps:
       - put: { at: n1, key: x, value: 2, client: c, expect: ok }
       - call: reads-at-n3
-  # What somebody else wrote, and it has read.
+  # The client has already read another client's write.
   read-before:
     steps:
       - put: { at: n1, key: x, value: 2, expect: ok }
@@ -46,7 +48,7 @@ procedures:
       - assert: applied(n3) < applied(n1)
       - release-messages: entries
       - wait: acked(r)
-  # A client that has seen nothing, after another has read the new value.
+  # One client has read the new value. Then a client that has seen nothing reads.
   another-client:
     steps:
       - put: { at: n1, key: x, value: 2, client: c, expect: ok }
@@ -80,7 +82,7 @@ matrix:
     rules: { session_index: on }
     values: { story: read-before }
     expect: safe
-  # The order of each client is kept, and this is not linearizability.
+  # Each client's own order is kept, but that is not linearizability.
   - cell: another-client-with-index
     rules: { session_index: on }
     values: { story: another-client }

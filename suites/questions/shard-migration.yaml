@@ -1,5 +1,6 @@
-# Shards move between two groups while clients append. Answers are lost for a while, so the clients send their writes again.
-# What must be seen: a write twice without the table of sessions, and a lost write if the new group does not wait for the old one.
+# Shards move between two groups while clients append. Replies are lost for a while, so the clients retry their writes.
+# What must be seen: without the session table, a write is executed twice. If the new group does not wait for the old one, a
+# write is lost.
 version: 1
 name: shard-migration
 question:
@@ -8,12 +9,14 @@ question:
   en: "Is a client's request executed once while its shard moves to another group?"
   zh: "分片迁移到另一个组的过程中，客户端的请求只执行一次吗？"
   answer:
-    en: "Yes, if the deduplication table moves with the data, and the old group stops serving before the new one begins. Without the table, a retry at the new group is executed a second time."
+    en: "Yes, if the deduplication table moves with the data and the old group stops serving before the new one begins. Without the table, a retry at the new group is executed a second time."
     zh: "是的，前提是去重表随数据一起迁移，并且旧组先停止服务、新组才开始。不带去重表，在新组上的重试会被再执行一次。"
   why:
     en: |
-      The old group freezes the shard by an entry in its log, so each write is either in the copy or refused.
-      A client that missed its answer asks the new group. Only the moved table tells that group that the write is done.
+      The old group freezes the shard with an entry in its log. So each write is either in the copy or
+      refused.
+      A client that missed its reply retries at the new group. Only the moved table tells that group that the
+      write is already done.
     zh: |
       旧组用一条日志冻结分片，所以每次写要么在拷贝里，要么被拒绝。
       没收到回复的客户端会去问新组；只有随数据迁来的去重表能告诉新组这次写已经执行过。

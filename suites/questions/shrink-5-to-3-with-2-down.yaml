@@ -1,5 +1,6 @@
-# Two of five members are down, and the cluster is made one of three.
-# What must be seen: the dead ones can be removed; once a live one is removed first, nothing is written until another comes back.
+# Two of five members are down, and the cluster is shrunk to three.
+# What must be seen: the dead members can be removed. If a live member is removed first, writes stop until another node comes
+# back.
 version: 1
 name: shrink-5-to-3-with-2-down
 question:
@@ -9,16 +10,16 @@ question:
   en: "Two of five nodes are down: how is the cluster shrunk to three?"
   answer:
     zh: "逐个移除死掉的两个：5 到 4 需要 3 个确认，4 到 3 需要 2 个，三个活的都够。先移除一个活的则会停住：新配置 4 个里只剩 2 个活的。"
-    en: "Remove the dead ones, one after the other: a configuration of 4 needs 3 and one of 3 needs 2, and three are alive. To remove a live one first stalls: of the 4 left only 2 are alive."
+    en: "Remove the dead nodes, one at a time. A configuration of 4 needs 3 nodes, one of 3 needs 2, and three are alive. If you remove a live node first, the cluster stalls, because only 2 of the remaining 4 are alive."
   why:
     zh: |
       配置一写进日志就生效，所以提交这次变更用的是新配置的多数。
       用 joint 时还要旧配置 5 个的多数 3 个，三个活的也正好够。任何时候再坏一个都会停住。
     en: |
-      A configuration counts as soon as it is in the log, so the change itself is committed by the new
-      majority.
-      A joint change also needs 3 of the old 5, and three are just enough. One more failure at any
-      time stalls it.
+      A configuration takes effect as soon as it is in the log. So the change itself is committed by a
+      majority of the new configuration.
+      A joint change also needs 3 of the old 5, and the three live nodes are just enough. One more failure at
+      any time stalls the change.
   sources: ["thesis 4.1 and 4.2"]
 system:
   use: raftkv
@@ -26,7 +27,7 @@ system:
   data: memory
   rules: { preset: paper, membership: single, election_timer: manual, heartbeat_interval: 20ms }
 procedures:
-  # 3 of 4, and then 2 of 3. Afterwards one more may fail.
+  # The changes need 3 of 4, and then 2 of 3. Afterwards one more node may fail.
   dead-first:
     steps:
       - remove-member: { at: n1, node: n4 }
@@ -36,7 +37,7 @@ procedures:
       - put: { at: n1, key: x, value: 3, timeout: 700ms, expect: ok }
       - start: n3
         label: over
-  # Both at once, by a configuration of both sets: 3 of 5 and 2 of 3.
+  # A joint configuration removes both at once. It needs 3 of 5 and 2 of 3.
   joint:
     steps:
       - change-members: { at: n1, to: [n1, n2, n3] }
@@ -44,7 +45,7 @@ procedures:
       - put: { at: n1, key: x, value: 3, timeout: 700ms, expect: ok }
       - start: n3
         label: over
-  # Four are left, of which two live, and three are needed, also to undo it.
+  # Four members are left, and two are alive. Three are needed, even to undo the change.
   live-first:
     steps:
       - parallel:
@@ -57,7 +58,7 @@ procedures:
             - start: n4
               label: over
             - wait: acked(w) and config_committed(n1)
-  # 2 of {n1, n2, n4} and 3 of 5 are there; {n1, n4, n5} has one only.
+  # 2 of {n1, n2, n4} and 3 of 5 are up. In {n1, n4, n5}, only one node is up.
   joint-keeps-one-dead:
     steps:
       - change-members: { at: n1, to: [n1, n2, n4] }

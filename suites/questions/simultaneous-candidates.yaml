@@ -1,5 +1,5 @@
-# Two nodes stand for election in the same term, and their requests reach the voters in a chosen order.
-# What must be seen: whoever reaches a majority first leads this term; only a tie costs another one.
+# Two nodes campaign in the same term, and their requests reach the voters in a chosen order.
+# What must be seen: the first candidate to reach a majority leads this term. Only a tie costs another term.
 version: 1
 name: simultaneous-candidates
 question:
@@ -9,14 +9,14 @@ question:
   en: "Can several simultaneous elections succeed?"
   answer:
     zh: "可以有一个成功：每个投票者先到先得地投一票，得到多数的当选，其余的收到它的消息后变回 follower。只有平分时才浪费一个 term。"
-    en: "One of them can: each voter gives its vote to the first that asks, whoever has a majority leads, and the others follow when they hear from it. Only a tie costs a term."
+    en: "One of them can. Each voter votes for the first candidate that asks. The candidate with a majority becomes leader, and the others become followers when they hear from it. Only a tie costs a term."
   why:
     zh: |
       同一个 term 里不可能两个都成功，因为多数派相交而每人只有一票。
       平分之后，随机的超时使下一轮很可能只有一个人先参选。
     en: |
-      Two cannot succeed in one term, since majorities meet and everyone has one vote.
-      After a tie the random timeouts make it likely that only one node is first in the next term.
+      Two candidates cannot both win in one term, because majorities overlap and each node has one vote.
+      After a tie, the random timeouts make it likely that only one node campaigns first in the next term.
   sources: ["paper 5.2"]
 system:
   use: raftkv
@@ -24,7 +24,7 @@ system:
   data: memory
   rules: { preset: paper, election_timer: manual, noop_on_election: false }
 procedures:
-  # n3 and n4 hear n1 first, n5 hears n2 first. Nobody learns of its votes before both stand.
+  # n3 and n4 hear n1 first, and n5 hears n2 first. No candidate gets its votes before both have started to campaign.
   majority:
     steps:
       - hold-messages: { type: request-vote, from: n2, to: n1 }
@@ -53,7 +53,7 @@ procedures:
       - put: { at: n1, key: k, value: 1, expect: ok }
       - heal: all
         label: over
-  # Two votes each.
+  # Each candidate gets two votes.
   tie:
     steps:
       - hold-messages: { type: request-vote, from: n2, to: n1 }

@@ -1,5 +1,7 @@
-# Each node's line to its clients carries half a megabit a second. Nearly only reads, which the leader answers, or all nodes do.
-# What must be seen: the leader's line is full while those of the others are idle; with reads at followers all three are used.
+# Each node's link to its clients carries half a megabit a second. Nearly all requests are reads. Either the leader answers
+# them, or all nodes do.
+# What must be seen: the leader's link is saturated while the other links are idle. With follower reads, all three links are
+# used.
 version: 1
 name: single-leader-bottleneck
 question:
@@ -9,15 +11,16 @@ question:
   en: "All writes go through the leader: is that a bottleneck, and how is it relieved?"
   answer:
     zh: "会：leader 的 CPU 和出口带宽先饱和。先用批处理和流水线，读移到 follower（ReadIndex），写只能靠分成多个 Raft 组来扩展。"
-    en: "It is: the leader's processor and outgoing bandwidth are full first. Batch and pipeline, move reads to followers (ReadIndex); writes scale only by several Raft groups."
+    en: "Yes. The leader's CPU and outgoing bandwidth are saturated first. Use batching and pipelining, and move reads to followers (ReadIndex). Writes scale only with several Raft groups."
   why:
     zh: |
       leader 对每条日志要发 n−1 份，还要处理客户端连接；follower 只收一份。
       多个组的 leader 分散在不同机器上，负载才均匀；代价是组之间没有顺序和原子性。
     en: |
-      The leader sends each entry n-1 times and serves the clients; a follower receives it once.
-      With several groups whose leaders are on different machines the load is even; the price is that
-      groups have no common order and nothing is atomic across them.
+      The leader sends each entry n-1 times and also serves the clients. A follower receives each entry only
+      once.
+      Several groups spread the load evenly if their leaders are on different machines. The price is that the
+      groups have no common order, and nothing is atomic across them.
   sources: ["thesis 10 and 6.4"]
 system:
   use: ${{ store }}
@@ -25,7 +28,7 @@ system:
   data: memory
 workload: { kind: register, clients: 24, rate: 100000/s, keys: 64, mix: { read: 19, write: 1 }, op-timeout: 4s }
 procedures:
-  # Here the lines between the nodes are narrow. One leader uses two of them, and three leaders use six.
+  # Here the links between the nodes have little bandwidth. One leader uses two links, and three leaders use six.
   large-writes:
     steps:
       - wait: not no_leader()

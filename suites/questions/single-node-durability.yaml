@@ -1,5 +1,5 @@
 # A cluster of one node acknowledges a write, and its power fails at once.
-# What must be seen: with an answer before its own disk has the write, the write is gone.
+# What must be seen: if the node answers before the write is on its disk, the write is lost.
 version: 1
 name: single-node-durability
 question:
@@ -9,16 +9,16 @@ question:
   en: "With one member, may a write be acknowledged before the log is synced?"
   answer:
     zh: "不可以。单节点的多数派就是它自己，要等它自己落盘；否则一次崩溃就丢掉已确认的写。"
-    en: "No. The majority of one is the node itself, so its own disk has to have it; otherwise a crash loses an acknowledged write."
+    en: "No. In a cluster of one, the node itself is the majority, so the write must be on its own disk. Otherwise a crash loses an acknowledged write."
   why:
     zh: |
       多节点时 leader 常把写盘和发送并行，靠 follower 的确认提交；单节点没有别人，同样的代码就会立即提
       交。
       etcd 曾有这个缺陷：先应用和回复，再写盘。
     en: |
-      With more nodes a leader writes and sends in parallel and commits by its followers' answers;
-      alone, the same code commits at once.
-      etcd had this defect: it applied and answered before it wrote.
+      With several nodes, a leader writes and sends in parallel, and commits when its followers acknowledge.
+      With a single node, the same code commits immediately.
+      etcd had this bug. It applied an entry and answered the client before it wrote the entry to disk.
   sources: ["etcd issue 14370"]
 system:
   use: raftkv

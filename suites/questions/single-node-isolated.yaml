@@ -1,6 +1,6 @@
-# One machine is cut off from all others for a while and returns: a follower, or the leader.
-# What must be seen: a follower is not missed, and with PreVote also not noticed when it returns; a leader is missed for an
-# election, and returns as a follower without what it could not commit.
+# One machine, a follower or the leader, is cut off from all others for a while and then returns.
+# What must be seen: losing a follower has no effect, and with PreVote its return has none either. Losing the leader causes
+# an outage of one election. The old leader returns as a follower and drops the entries that it could not commit.
 version: 1
 name: single-node-isolated
 question:
@@ -10,21 +10,21 @@ question:
   en: "What if a single machine is partitioned away, and how is the damage avoided?"
   answer:
     zh: "隔离的是 follower：服务不中断，回来时若没有 PreVote 会引发一次选举。隔离的是 leader：服务中断约一次选举的时间，回来后成为 follower，尾部被修复。"
-    en: "A follower: no outage, but an election on its return without PreVote. The leader: an outage of about one election; it returns as a follower and its tail is repaired."
+    en: "If it is a follower, there is no outage. Without PreVote, though, its return causes an election. If it is the leader, the outage lasts about one election. The old leader returns as a follower, and its log tail is repaired."
   why:
     zh: |
       被隔离的 follower 会不断增大 term，PreVote 使它不增大。
       被隔离的 leader 继续接受请求但不能提交；CheckQuorum 让它较快下台，客户端就不会一直等它。
     en: |
-      An isolated follower keeps raising its term; with PreVote it does not.
-      An isolated leader takes requests and cannot commit them; CheckQuorum makes it step down soon,
-      so clients do not wait for it.
+      An isolated follower keeps raising its term. PreVote prevents that.
+      An isolated leader accepts requests but cannot commit them. CheckQuorum makes it step down soon, so
+      clients do not keep waiting for it.
   sources: ["thesis 6.2 and 9.6"]
 system:
   use: raftkv
   nodes: 3
   data: memory
-  # Wide enough for a busy machine: whoever is connected is late with no heartbeat.
+  # The timeouts are long enough for a busy machine, so connected nodes get every heartbeat in time.
   rules: { preset: production, election_timeout: 400ms..800ms, heartbeat_interval: 40ms }
 workload: { kind: register, clients: 4, rate: 100/s, keys: 3, mix: { read: 1, write: 2 }, op-timeout: 200ms }
 procedures:
@@ -52,7 +52,7 @@ steps:
     label: over
 checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
 matrix:
-  # It asks, nobody agrees, and nobody else notices: less than any election timeout.
+  # The follower asks for pre-votes and gets none. The others notice nothing: the bound is below any election timeout.
   - cell: follower-with-pre-vote
     values: { who: isolate-follower, meanwhile: role(F2) = pre_candidate, then: commit(F2) >= commit(F1) and elapsed(healed) >= 1s }
     expect:
@@ -60,7 +60,7 @@ matrix:
       behaviour:
         - { never: follows, after: cut, until: healed }
         - { never: elected, after: cut, until: over }
-  # It comes back with a higher term, and the leader has to give up.
+  # The follower comes back with a higher term, and the leader has to step down.
   - cell: follower-without
     rules: { pre_vote: off, check_quorum: off, leader_stickiness: off }
     values: { who: isolate-follower, meanwhile: role(F2) = candidate, then: term(L) > t and (role(L) = leader or role(F1) = leader or role(F2) = leader) }

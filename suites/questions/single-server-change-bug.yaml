@@ -1,5 +1,6 @@
-# Two changes of one server each, both from four members, by two leaders that do not know of one another (Ongaro, July 2015).
-# What must be seen where the second leader does not first commit an entry of its own term: two majorities that do not meet.
+# Two leaders that do not know of each other each make a single-server change. Both changes start from the same four members
+# (Ongaro, July 2015).
+# What must be seen: if the second leader does not first commit an entry of its own term, the two majorities do not overlap.
 version: 1
 name: single-server-change-bug
 question:
@@ -9,7 +10,7 @@ question:
   en: "Is one server at a time always safe?"
   answer:
     zh: "不是。2015 年发现：前任留下未提交的变更，新 leader 又做另一个变更时，两者的多数派可以不相交。必须先提交一条本 term 的日志，再开始变更。"
-    en: "No. As found in 2015: if a predecessor left an uncommitted change and a new leader makes another, their majorities need not meet. A leader must first commit an entry of its own term."
+    en: "No, as was found in 2015. An old leader may leave an uncommitted change, and a new leader may make another one. The majorities of these two configurations might not overlap. A leader must commit an entry of its own term before it starts a change."
   why:
     zh: |
       两个变更来自同一个父配置，是“兄弟”，彼此差两个成员。父配置为 4 个：{1..5} 的多数可以是 1、4、5，
@@ -18,12 +19,14 @@ question:
       置是偶数时存在。
       因此“一次一个就够了”不完整；no-op 顺带提交前任的变更是对的，但必须等它提交。
     en: |
-      Both changes start from one parent, so they are siblings and differ by two members. With a
-      parent of 4, {1..5} has the majority 1, 4, 5 and {1,2,3} has 2, 3.
-      Once an entry of the new term is committed on a majority of the parent, the node with the old
-      change cannot win: its log is older. Such siblings exist only where the parent has an even size.
-      So "one at a time suffices" is incomplete. That the no-op commits the predecessor's change is
-      right, but it has to be waited for.
+      Both changes start from the same parent configuration. So the two new configurations are siblings and
+      differ by two members. Take a parent with 4 members. In {1..5}, nodes 1, 4 and 5 are a majority. In
+      {1,2,3}, nodes 2 and 3 are a majority.
+      Suppose an entry of the new term is committed on a majority of the parent. Then the node with the old
+      change cannot win an election, because its log is older. Siblings with disjoint majorities exist only if
+      the parent has an even size.
+      So the rule "one at a time is enough" is incomplete. It is true that the no-op commits the previous
+      leader's change. But the leader has to wait until the no-op is committed.
   sources: ["Ongaro, raft-dev, July 2015", "braft issue 182"]
 system:
   use: raftkv
@@ -32,7 +35,7 @@ system:
   data: memory
   rules: { preset: paper, membership: single, learners: false, election_timer: manual, heartbeat_interval: 20ms }
 procedures:
-  # n1 adds n5 and reaches it alone. n2 removes n4 and reaches n3 alone.
+  # n1 adds n5 and reaches only n5. n2 removes n4 and reaches only n3.
   four:
     steps:
       - wait: commit(n2) = base and commit(n3) = base and commit(n4) = base
@@ -43,7 +46,7 @@ procedures:
           - - wait: config(n1) = {n1, n2, n3, n4, n5} and last_index(n5) = base + 1
             - call: rival
               with: { out: n4 }
-            # n1 meets n4, learns of term 2, and stands with the votes of n4 and n5.
+            # n1 reaches n4 and learns of term 2. It then campaigns and gets the votes of n4 and n5.
             - partition: [[n1, n4, n5], [n2, n3]]
             - wait: role(n1) = follower
             - elect: n1
@@ -51,7 +54,7 @@ procedures:
       - heal: all
       - wait: role(n2) = follower
       - get: { at: n1, key: x, expect: ok }
-      # A leader that has committed in its term takes the change that was refused.
+      # A leader that has committed in its term accepts the change that was refused before.
       - if: failed(removal)
         then:
           - remove-member: { at: n1, node: n4 }
@@ -73,7 +76,7 @@ procedures:
       - heal: all
       - wait: role(n2) = follower
       - get: { at: n1, key: x, expect: ok }
-  # n2 is elected by all that n1 does not reach; its entries do not reach the one that it removes.
+  # The nodes that n1 cannot reach elect n2. n2's entries do not reach the node that it removes.
   rival:
     takes: [out]
     steps:
@@ -104,12 +107,12 @@ matrix:
     rules: { config_requires_current_term_commit: false, noop_on_election: false }
     values: { story: four, removal: "config_index(n2) > base" }
     expect: { violates: [linearizable, lost-commits, leader-completeness, state-machine-safety] }
-  # An empty entry alone does not help: nobody waits for it.
+  # A no-op alone does not help, because the leader does not wait for it.
   - cell: unguarded-with-no-op
     rules: { config_requires_current_term_commit: false, noop_on_election: true }
     values: { story: four, removal: "config_index(n2) > base" }
     expect: { violates: [linearizable, lost-commits, leader-completeness, state-machine-safety] }
-  # From an odd number of members, any two such changes have majorities that meet.
+  # With an odd number of members, the majorities of any two such changes overlap.
   - cell: three-unguarded
     nodes: 3
     rules: { config_requires_current_term_commit: false, noop_on_election: false }

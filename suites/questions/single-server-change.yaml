@@ -1,5 +1,6 @@
-# Three members become four, five, four and three again, one at a time and under load; a node dies or is cut off at each step.
-# What must be seen: nothing is lost, and writes go on.
+# Under load, the cluster goes from three members to four, five, four and three, one member at a time. One node crashes
+# while the cluster grows. One has slow links while it shrinks.
+# What must be seen: nothing is lost, and writes continue.
 version: 1
 name: single-server-change
 question:
@@ -9,15 +10,15 @@ question:
   en: "How does a change of one server at a time work?"
   answer:
     zh: "相邻两个配置（只差一个成员）的任意两个多数派必相交，所以不需要过渡配置。前提是前一个变更已提交，并且 leader 在本 term 已提交过日志。"
-    en: "Any majorities of two configurations that differ by one member meet, so no configuration in between is needed, provided that the change before is committed and the leader has committed in its term."
+    en: "If two configurations differ by one member, their majorities always overlap. So no intermediate configuration is needed. This holds only if the previous change is committed and the leader has committed an entry in its own term."
   why:
     zh: |
       新节点先作为 learner 追上日志，再成为投票成员；配置写进日志就生效，提交后才做下一个。
       要变更多个成员就连续做多次，“连续”的意思是每次都等上一次提交。
     en: |
-      A new node catches up as a learner before it becomes a voter. A configuration counts when it is
-      in the log, and the next change starts when it is committed.
-      Several members are changed by several changes, each after the one before is committed.
+      A new node catches up as a learner before it becomes a voter. A configuration takes effect as soon as it
+      is in the log. The next change starts only when that configuration is committed.
+      To change several members, make several changes. Start each one after the previous one is committed.
   sources: ["thesis 4.1 and 4.2"]
 system:
   use: raftkv

@@ -1,5 +1,5 @@
-# The disk of the leader, or of a follower, takes 150 or 300 ms longer for each sync while clients write.
-# What must be seen: nobody is replaced for it, and it matters only where every write has to wait for that disk.
+# While clients write, each sync takes 150 or 300 ms longer on the disk of the leader or of a follower.
+# What must be seen: the slow disk matters only if every write has to wait for it. The leader changes only if it steps down.
 version: 1
 name: slow-disk-leader
 question:
@@ -9,16 +9,18 @@ question:
   en: "What does one slow disk do?"
   answer:
     zh: "慢的是 follower：几乎没有影响。慢的是 leader：心跳正常，所以不会换 leader；若它先写盘再发送，所有写都变慢，直到它主动下台或转移。"
-    en: "At a follower, next to nothing. At the leader, heartbeats go on, so nobody replaces it. If it writes before it sends, every write is slow until it steps down or hands over."
+    en: "A slow disk on a follower has almost no effect. A leader with a slow disk still sends heartbeats, so it is not replaced. If that leader writes before it sends, every write is slow until it steps down or transfers leadership."
   why:
     zh: |
       5 个节点里两个 follower 慢也不影响，多数还有三个。leader 若并行写盘，可以靠 follower 提交，比先
       写盘再发送好得多。
       这影响的是性能，不是安全。下台的阈值太小，会为偶然的抖动换 leader。
     en: |
-      Of five, two slow followers do not matter; three others are the majority. A leader that writes
-      in parallel can commit by its followers, which is far better than writing first.
-      It is about performance, not safety. Too small a threshold deposes leaders for a passing delay.
+      With five nodes, two slow followers do not matter, because the other three are a majority. A leader that
+      writes and sends in parallel can commit with its followers' copies. That is far better than writing
+      first.
+      A slow disk affects performance, not safety. If the threshold for stepping down is too low, a brief
+      delay causes a leader change.
   sources: ["derived from thesis 10.2.1"]
 system:
   use: raftkv
@@ -27,7 +29,7 @@ system:
   rules: { preset: production, election_timeout: 500ms..1000ms, heartbeat_interval: 50ms }
 workload: { kind: register, clients: 6, rate: 60/s, keys: 6, mix: { write: 1 }, op-timeout: 2s }
 steps:
-  # At once, and to the end: what is measured is the time with that disk.
+  # The disk is slow from the start to the end, so the measurement covers only the time with that disk.
   - wait: leader() != none
   - fault: { disk-slow: { target: "${{ who }}", sync: "${{ by }}" } }
     label: slow
@@ -42,14 +44,14 @@ matrix:
     expect:
       degrades: { measure: latency.p50, at-most: 10x, control: fast }
       behaviour: { never: elected, after: slow }
-  # Its own copy is one of three: the two others are a majority.
+  # The leader's copy is only one of three. The two followers are a majority.
   - cell: leader-parallel
     rules: { leader_disk: parallel }
     values: { who: leader, by: 300ms }
     expect:
       degrades: { measure: latency.p50, at-most: 10x, control: fast }
       behaviour: { never: elected, after: slow }
-  # Heartbeats flow, so nobody replaces it.
+  # The leader still sends heartbeats, so it is not replaced.
   - cell: leader-before-send
     rules: { leader_disk: before_send }
     values: { who: leader, by: 150ms }

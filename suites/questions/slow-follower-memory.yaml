@@ -1,6 +1,7 @@
-# One follower takes nothing any more while clients write on. The leader's log is compacted all the while, so what it holds is what it keeps
-# for that follower. What must be seen: with a bound on what is on its way the leader's memory is that of a healthy cluster, without one it grows
-# by everything that was written.
+# One follower stops accepting data while clients keep writing. The leader compacts its log all the time, so its memory shows
+# how much it keeps for that follower.
+# What must be seen: with a limit on in-flight data, the leader uses as much memory as in a healthy cluster. Without a limit,
+# its memory grows by all the data that was written.
 version: 1
 name: slow-follower-memory
 question:
@@ -10,18 +11,19 @@ question:
   en: "One follower is very slow or stands still. Does the leader run out of memory?"
   answer:
     zh: "给每个 follower 的在途消息设上限就不会；不设，没送出去的日志条目全堆在 leader 的内存里，换了 leader 也一样。"
-    en: "Not if what is on its way to a follower is bounded. Without a bound, everything that it has not taken piles up in the leader's memory, and then in that of the next leader."
+    en: "Not if you limit the data in flight to each follower. Without a limit, all entries that the follower has not accepted pile up in the leader's memory. After a leader change, the same happens to the next leader."
   why:
     zh: |
       写只要多数确认，所以慢的 follower 不会让客户端慢下来，堆积没有自然的尽头。
       有了上限，leader 停止给它发新条目，等它应答；条目在日志里，反正要留一段。它落后太多，日志已压缩，就发快照。
       上限要同时管条数和字节数，还要管传输层的队列。内存是在外面从内核读的，不是节点自己说的。
     en: |
-      A write needs a majority only, so a slow follower does not slow clients down, and nothing else ends the pile.
-      With a bound the leader sends it nothing new until it answers. The entries are in the log, which keeps some of them
-      anyway; a follower that is too late for those gets a snapshot.
-      The bound has to count messages and bytes, and to hold for the queue of the transport as well. The memory is
-      read from the kernel, from outside; no node is asked.
+      A write needs only a majority, so a slow follower does not slow the clients down. Nothing else stops the
+      backlog from growing.
+      With a limit, the leader sends the follower nothing new until it replies. The entries are in the log,
+      which keeps some of them anyway. A follower that is too far behind for those entries gets a snapshot.
+      The limit must count both messages and bytes, and it must also cover the transport's queue. The test
+      reads the memory use from the kernel. It does not ask the nodes.
   sources: ["etcd-io/raft: MaxInflightMsgs, MaxInflightBytes", "thesis 10.2.2"]
 system:
   use: raftkv
@@ -58,14 +60,14 @@ steps:
   - put: { at: n1, key: x, value: 0, expect: ok }
   - wait: converged()
   - call: ${{ follower }}
-  # 25 MiB, within seconds: a connection that nothing is taken from for 5 s is given up, and what waits for it with it.
+  # Write 25 MiB within seconds. A connection that is not read for 5 s is closed, and its queued data is dropped.
   - parallel:
       - - call: write
       - - call: write
       - - call: write
       - - call: write
     label: written
-  # Longer than the time between two looks at the memory.
+  # Wait longer than the interval between two memory samples.
   - wait: elapsed(written) >= 300ms
 checks: [lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
 matrix:

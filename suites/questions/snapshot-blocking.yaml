@@ -1,5 +1,6 @@
-# A leader writes its state, which takes longer than its followers wait for a heartbeat: here the writing is held for as long.
-# What must be seen where the thread that leads also writes: its heartbeats stop, and somebody else is elected.
+# A leader writes a snapshot, which takes longer than its followers wait for a heartbeat. The test holds the write for that
+# long.
+# What must be seen: if the leader's main thread writes the snapshot, heartbeats stop and another node is elected.
 version: 1
 name: snapshot-blocking
 question:
@@ -9,16 +10,17 @@ question:
   en: "Does taking a snapshot hold up replication, and what does copy-on-write cost?"
   answer:
     zh: "在主线程里写一个大状态会停住心跳，超过选举超时就会换 leader。用共享结构的后台副本或 fork；fork 复制页表会有短停顿，写多时内存最多近两倍。"
-    en: "Writing a large state on the main thread stops heartbeats, and beyond the election timeout the leader is replaced. A background copy that shares structure, or fork, avoids that; fork has a short pause for page tables and up to nearly twice the memory under writes."
+    en: "Writing a large state on the main thread stops heartbeats. If that lasts longer than the election timeout, the leader is replaced. You can avoid this with fork, or with a background copy that shares structure. With fork, copying page tables causes a short pause, and writes can raise memory use to nearly twice as much."
   why:
     zh: |
       这是可用性问题，不影响安全：被换下的 leader 恢复后变成 follower。
       其他办法：本来就用写时复制的数据结构；状态在 LSM 上时直接引用不变的文件；leader 先转移再做快照；
       各节点错开时间。
     en: |
-      It is about availability, not safety: a leader that was replaced follows afterwards.
-      Other ways: structures that are copy-on-write by nature; with an LSM tree, references to files
-      that never change; a leader that hands over first; nodes that do it at different times.
+      This affects availability, not safety. The replaced leader becomes a follower afterwards.
+      There are other solutions. You can use data structures that are copy-on-write by nature. With an LSM
+      tree, a snapshot can refer to files that never change. A leader can transfer leadership first. Nodes can
+      also take their snapshots at different times.
   sources: ["thesis 5.1.1"]
 system:
   use: raftkv
@@ -33,11 +35,11 @@ steps:
     label: begun
   - parallel:
       - - snapshot: { node: L, expect: any }
-      - # Three of the longest election timeouts, as a state of gigabytes would take.
+      - # Three times the longest election timeout. A state of gigabytes would take that long.
         - wait: elapsed(begun) >= 1800ms
         - release: L
           label: over
-  # The file was written in this time, and is whole now.
+  # The file was written during this time, and is now complete.
   - wait: event(L, snapshot, state = taken, since = begun)
 checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
 matrix:

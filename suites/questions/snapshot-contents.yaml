@@ -1,5 +1,7 @@
-# Nodes keep a snapshot in place of their logs and restart from it. It lacks the members, the sessions, or the term of its place.
-# What must be seen: members of long ago elect a second leader; a repeated command counts twice; nothing fits behind it.
+# Nodes replace their logs with a snapshot and restart from it. The snapshot lacks the members, the sessions, or the term of
+# its last entry.
+# What must be seen: without the members, an outdated configuration elects a second leader. Without the sessions, a retried
+# command is executed twice. Without the term, no entry can be appended after the snapshot.
 version: 1
 name: snapshot-contents
 question:
@@ -9,17 +11,18 @@ question:
   en: "What must a snapshot contain?"
   answer:
     zh: "状态机的状态、最后包含的 index 和 term、那个位置的成员配置、客户端会话表。状态是主体，只记日志元数据是不够的。"
-    en: "The state of the state machine, the last included index and term, the configuration at that point, and the client sessions. The state is the main part; metadata of the log is not enough."
+    en: "It must contain the state of the state machine and the last included index and term. It also needs the configuration at that index and the client sessions. The state is the main part. Log metadata alone is not enough."
   why:
     zh: |
       没有配置：从快照恢复的节点退回最初的成员，可能凑成另一个多数派。没有会话：重试在它上面执行两次，
       副本分歧。
       没有 term：快照之后第一条日志的一致性检查无法通过，复制停住；若因此跳过检查则不安全。
     en: |
-      Without the configuration a node that starts from it goes back to the first members and may form
-      another majority. Without sessions a repetition is executed again on it, and replicas differ.
-      Without the term the consistency check of the first entry behind it never passes and replication
-      stops; to skip the check instead is unsafe.
+      Without the configuration, a node that starts from the snapshot falls back to the initial members. It
+      may then form a different majority. Without the sessions, that node executes a retried command again,
+      and the replicas diverge.
+      Without the term, the first entry after the snapshot never passes the consistency check, so replication
+      stops. Skipping the check instead is unsafe.
   sources: ["paper 7", "thesis 5.1 and 6.3"]
 system:
   use: raftkv
@@ -28,7 +31,7 @@ system:
   data: memory
   rules: { preset: paper, membership: single, learners: false, election_timer: manual, log_keep: "0", heartbeat_interval: 20ms }
 procedures:
-  # Three have become five. n1 and n2 were among the three.
+  # The cluster has grown from three members to five. n1 and n2 were among the first three.
   members:
     steps:
       - start: [n4, n5]
@@ -56,10 +59,10 @@ procedures:
         else: []
       - heal: all
       - get: { at: n3, key: x, expect: ok }
-  # The command was applied, its answer lost, and n3 knows it from its snapshot alone.
+  # The command was applied, but its reply was lost. n3 knows the command only from its snapshot.
   sessions:
     steps:
-      # So the entry is committed with n2, which leads next.
+      # This makes sure that the entry is committed with n2, the next leader.
       - cut: n1 <-> n3
       - crash-at: { node: n1, point: after_apply_before_reply }
       - begin: { append: { at: n1, key: list, value: 2, retries: by-hand }, as: w }

@@ -1,5 +1,7 @@
-# Bits flip in the snapshot of n2 while it is down. With the log before it gone, nothing else has these keys on that node.
-# What must be seen: a checksum refuses it; without one it becomes the state of a node that leads next.
+# Bits flip in the snapshot of n2 while it is down. The log before the snapshot is gone, so n2 has no other copy of these
+# keys.
+# What must be seen: with a checksum, n2 refuses the snapshot. Without one, n2 loads the damaged state and becomes the next
+# leader.
 version: 1
 name: snapshot-corrupt
 question:
@@ -9,16 +11,16 @@ question:
   en: "What if a snapshot is damaged on disk or on its way?"
   answer:
     zh: "有校验和就能发现：传输中的重传，磁盘上的拒绝加载并向 leader 重新要。没有校验，坏的一位就成了这个副本的状态。"
-    en: "A checksum finds it: one on its way is sent again, one on disk is refused and fetched from the leader. Without it the flipped bit becomes this replica's state."
+    en: "A checksum detects the damage. A snapshot that was damaged in transit is sent again. One that was damaged on disk is refused and fetched from the leader. Without a checksum, the flipped bit becomes part of this replica's state."
   why:
     zh: |
       快照取代了日志，加载之后没有别的东西可以对照，这个副本会一直带着错误，直到它当上 leader 把错误回
       答给客户端。
       拒绝加载时不能就当作空状态启动，那是失忆。
     en: |
-      A snapshot takes the place of the log, so nothing is left to compare with; the replica keeps the
-      error and, once it leads, answers clients with it.
-      A node that refuses its snapshot must not start as empty; that would be amnesia.
+      A snapshot replaces the log, so nothing is left to compare it with. The replica keeps the wrong data,
+      and returns it to clients once it becomes leader.
+      A node that refuses its snapshot must not start with an empty state. That would be amnesia.
   sources: ["thesis 5.1.3"]
 system:
   use: raftkv
@@ -28,7 +30,7 @@ system:
 steps:
   - campaign: n1
   - wait: role(n1) = leader@1
-  # Long keys, so that nearly every bit of the file belongs to one.
+  # The keys are long, so nearly every bit of the file belongs to a key.
   - put: { at: n1, key: "a${{ long }}", value: 1, expect: ok }
   - put: { at: n1, key: "b${{ long }}", value: 2, expect: ok }
   - put: { at: n1, key: "c${{ long }}", value: 3, expect: ok }

@@ -1,5 +1,6 @@
-# A leader dies at each stage of its second snapshot, or its power fails behind it, and it starts again.
-# What must be seen: the first snapshot or the second is there, whole. Where files are written carelessly, it cannot start.
+# A leader crashes at each stage of its second snapshot, or loses power after it. Then it restarts.
+# What must be seen: either the first or the second snapshot is there and complete. If files are written carelessly, the node
+# cannot start.
 version: 1
 name: snapshot-crash-atomicity
 question:
@@ -9,15 +10,15 @@ question:
   en: "What must you get right when you store a snapshot?"
   answer:
     zh: "写临时文件，fsync，改名，fsync 目录。直接覆盖旧快照，或改名前不 fsync，崩溃后可能两份都不可用。"
-    en: "Write a temporary file, fsync, rename, fsync the directory. To overwrite the old one in place, or to rename before the fsync, may leave neither usable after a crash."
+    en: "Write a temporary file, fsync it, rename it, and fsync the directory. Do not overwrite the old snapshot in place, and do not rename before the fsync. Otherwise a crash may leave neither snapshot usable."
   why:
     zh: |
       改名是原子的，但只对目录项；没有 fsync 的内容在掉电后可能是空的或一半。
       新快照可靠之前，旧快照和旧日志都要留着。
     en: |
-      A rename is atomic for the directory entry only; content that was not synced may be empty or
-      half there after a power failure.
-      Until the new snapshot is safe, the old one and the old log stay.
+      A rename is atomic only for the directory entry. After a power failure, a file that was not synced may
+      be empty or half written.
+      Keep the old snapshot and the old log until the new snapshot is durable.
   sources: ["thesis 5.1.3"]
 system:
   use: raftkv
@@ -36,8 +37,8 @@ procedures:
     steps:
       - snapshot: n1
       - wait: snapshot(n1) = last_index(n1)
-      # n1 notes down that n2 was started again. What it syncs for that makes all names before it durable as well, and the
-      # contents of no other file.
+      # n1 records that n2 has restarted. That sync also makes all earlier file names durable, but not the contents of any
+      # other file.
       - restart: n2
       - add: { at: n1, key: set, value: 3, expect: ok }
       - power-loss: n1
@@ -78,17 +79,17 @@ matrix:
     rules: { snapshot_write: tmp_fsync_rename_fsyncdir }
     values: { end: power-loss, point: snapshot_compact }
     expect: { behaviour: { occurs: elected, node: n1, after: again } }
-  # A crash of the process alone does not show it: the page cache outlives it.
+  # A process crash alone does not show the bug, because the page cache survives it.
   - cell: no-syncs-and-crash
     rules: { snapshot_write: tmp_rename }
     values: { end: crash, point: snapshot_compact }
     expect: { behaviour: { occurs: elected, node: n1, after: again } }
-  # The name is there, and what it names is empty.
+  # The file name exists, but the file is empty.
   - cell: no-syncs-and-power-loss
     rules: { snapshot_write: tmp_rename }
     values: { end: power-loss, point: snapshot_compact }
     expect: { behaviour: { never: restarts, node: n1 } }
-  # The old one is overwritten, and the new one is half there.
+  # The old snapshot is overwritten, and the new one is half written.
   - cell: in-place-half-written
     rules: { snapshot_write: in_place }
     values: { end: crash, point: snapshot_write }

@@ -1,7 +1,7 @@
-# Two servers are added while n3 is down, and it gets a snapshot in place of the entries that say so; or a leader takes a
-# snapshot while a change of its own is not committed.
-# What must be seen: a node that counts by members of long ago elects a second leader; a snapshot with more than what is
-# committed cannot be taken back.
+# In one case, two servers are added while n3 is down. n3 then gets a snapshot instead of the configuration entries. In the
+# other case, a leader takes a snapshot while its own membership change is not committed.
+# What must be seen: a node that uses an outdated configuration elects a second leader. A snapshot that contains uncommitted
+# entries cannot be rolled back.
 version: 1
 name: snapshot-during-config-change
 question:
@@ -11,15 +11,15 @@ question:
   en: "Is it safe to install a snapshot, or to compact, in the middle of a membership change?"
   answer:
     zh: "快照必须带有它那个位置的配置，并且不能压缩掉未提交的配置条目；这样才安全。否则装了快照的节点会按错误的成员计数。"
-    en: "Yes, if the snapshot carries the configuration of its own index and an uncommitted configuration entry is never compacted. Otherwise the node that installs it counts by the wrong members."
+    en: "Yes, on two conditions. The snapshot must carry the configuration at its own index, and an uncommitted configuration entry must never be compacted. Otherwise the node that installs the snapshot counts majorities with the wrong members."
   why:
     zh: |
       快照里应当是“已应用位置”的配置，而不是日志里最新的：最新的可能还会被截断。
       装快照后，若保留了之后的日志，其中的配置条目要继续生效。
     en: |
-      It is the configuration at the applied index, not the newest of the log, which may still be
-      truncated.
-      If entries behind the snapshot are kept, a configuration among them goes on to count.
+      The snapshot holds the configuration at the applied index. It does not hold the newest one in the log,
+      because that entry may still be truncated.
+      If the node keeps entries after the snapshot, a configuration among them stays in effect.
   sources: ["thesis 5.1", "openraft issue 1808"]
 system:
   use: raftkv
@@ -37,18 +37,18 @@ procedures:
       - wait: applied(n2) = applied(n1)
       - snapshot: [n1, n2]
       - wait: snapshot(n1) = last_index(n1) and snapshot(n2) = last_index(n2)
-      # Another one leads, which never sent n3 anything and has the entries no more. What n1 meant to send does not arrive.
+      # n2 becomes leader. It never sent n3 anything and no longer has the entries. n1's pending messages do not arrive.
       - cut: n1 <-> n3
       - campaign: n2
       - wait: role(n2) = leader@2 and commit(n4) = last_index(n2)
       - start: n3
       - wait: snapshot(n3) = snapshot(n2) and applied(n3) = applied(n2)
       - partition: [[n1, n4, n5], [n2, n3]]
-      # A vote that is asked for while a connection is being made is lost, so n4 stands until it wins.
+      # A vote request is lost while the connection is still being set up, so n4 campaigns until it wins.
       - elect: n4
       - let: { t: term(n4) }
       - put: { at: n4, key: x, value: 3, expect: ok }
-      # n2 votes for whoever asks and has everything.
+      # n2 votes for any candidate that has all entries.
       - repeat: 20
         until: role(n3) = leader or term(n3) >= t and term(n2) = term(n3)
         do:
@@ -63,7 +63,7 @@ procedures:
           - assert: term(n2) = term(n3) and config(n3) = {n1, n2, n3, n4, n5}
       - heal: all
       - get: { at: n4, key: x, expect: ok }
-  # n1 adds n4 on its own side, takes a snapshot, and comes back to a cluster that never heard of it.
+  # n1 adds n4 on its side of the partition and takes a snapshot. Then it rejoins a cluster that never heard of the change.
   uncommitted:
     steps:
       - partition: [[n1, n4], [n2, n3]]

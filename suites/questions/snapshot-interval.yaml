@@ -1,5 +1,7 @@
-# One node on a disk that takes 30 ms to sync takes a snapshot every 5 entries, every 150, or never, and is killed and started.
-# What must be seen: too often slows writes down; never leaves nothing but the whole log to start from; in between does neither.
+# A single node has a disk that takes 30 ms to sync. It takes a snapshot every 5 entries, every 150, or never. Then it is
+# killed and restarted.
+# What must be seen: too many snapshots slow writes down. With none, the node must replay the whole log. A value in between
+# avoids both.
 version: 1
 name: snapshot-interval
 question:
@@ -9,27 +11,27 @@ question:
   en: "When is a snapshot taken or sent, and who decides?"
   answer:
     zh: "每个节点自己决定何时做，常用的标准是日志长到上一个快照大小的某个倍数；leader 只决定何时向落后的 follower 发送。"
-    en: "Each node decides for itself, usually when its log has outgrown the last snapshot by some factor; the leader only decides when to send one to a follower that lags."
+    en: "Each node decides for itself when to take a snapshot. Usually it does so when its log is larger than the last snapshot by some factor. The leader only decides when to send a snapshot to a follower that lags."
   why:
     zh: |
       太频繁浪费磁盘和 CPU，太少则日志占空间、重启要重放很久。按大小的倍数，写放大有上限；固定条数对大
       状态不合适。
       不需要协调：快照只含已应用的状态，各节点在不同位置做也一致。
     en: |
-      Too often wastes disk and processor, too seldom costs space and long replays. With a factor of
-      the size the extra writing is bounded; a fixed number of entries suits no large state.
-      No coordination is needed: snapshots hold applied state only, so different positions on
-      different nodes agree.
+      Too many snapshots waste disk and CPU. Too few cost space and make replays long. A size factor limits
+      the extra writing. A fixed number of entries does not suit a large state.
+      The nodes do not need to coordinate. Snapshots hold only applied state, so they are consistent even if
+      nodes take them at different positions.
   sources: ["thesis 5.1.2"]
 system:
   use: raftkv
   nodes: 1
   data: memory
-  # The node waits for its snapshots here, so that what each costs is felt at once.
+  # Here the node blocks during a snapshot, so the cost of each one shows at once.
   rules: { preset: production, log_keep: "0", snapshot_mode: blocking, election_timeout: 100ms..200ms, heartbeat_interval: 30ms }
 workload: { kind: register, clients: 8, rate: 100000/s, keys: 64, mix: { write: 1 }, op-timeout: 1s }
 steps:
-  # From the beginning, so that nothing else is measured.
+  # The disk is slow from the start, so that nothing else is measured.
   - fault: { disk-slow: { target: all, sync: 30ms } }
     label: slow
   - wait: role(n1) = leader
@@ -49,7 +51,7 @@ matrix:
     rules: { snapshot: "5" }
     values: { from: snapshot(n1) >= 150 }
     expect: { degrades: { measure: latency.p50, at-least: 1.2x, control: every-150 } }
-  # Everything is applied again from the first entry on, however long the log has become.
+  # The node replays the log from the first entry, however long the log has become.
   - cell: never
     rules: { snapshot: "off" }
     values: { from: snapshot(n1) = 0 }

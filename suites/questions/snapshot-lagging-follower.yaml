@@ -1,5 +1,6 @@
 # A follower is down while hundreds of entries are written, and comes back.
-# What must be seen: where the log is gone by then, the leader's snapshot brings it up; where nothing is dropped, the log does.
+# What must be seen: if those entries were compacted, the follower catches up from the leader's snapshot. Otherwise it
+# catches up from the log.
 version: 1
 name: snapshot-lagging-follower
 question:
@@ -9,17 +10,18 @@ question:
   en: "A node is far behind the others: what does Raft do?"
   answer:
     zh: "缺的日志还在就发日志；已被压缩掉就发快照，再从快照之后继续发日志。"
-    en: "If the missing entries are still there, they are sent; if they were compacted, a snapshot is sent and then the entries behind it."
+    en: "If the leader still has the missing entries, it sends them. If they were compacted, it sends a snapshot and then the entries after it."
   why:
     zh: |
       leader 发现 nextIndex 不大于自己保留的第一条时改发快照。快照之后保留一段日志，使稍慢的 follower
       不必每次都收全量。
       从不做快照则磁盘和重启时间无限增长；保留的日志太少，写得快时 follower 会反复收快照。
     en: |
-      The leader turns to a snapshot when nextIndex is not above the first entry it keeps. Some log is
-      kept behind a snapshot, so that followers that are a little late need not load everything.
-      Without snapshots disk and restart time grow without end; with too little log kept, a follower
-      under fast writes loads one snapshot after the other.
+      The leader switches to a snapshot when nextIndex is not above the first entry that it keeps. It keeps
+      part of the log after it takes a snapshot. Followers that are only a little behind then do not have to
+      load the whole state.
+      Without snapshots, disk use and restart time grow without limit. If too little log is kept and writes
+      are fast, a follower loads one snapshot after another.
   sources: ["paper 7", "thesis 5"]
 system:
   use: raftkv
@@ -39,7 +41,7 @@ steps:
   - let: { target: commit(L) }
   - start: F
     label: back
-  # Under load, which goes on.
+  # The follower catches up while the load continues.
   - wait: applied(F) >= target
     label: reached
   # The followers are asked for their states.
@@ -50,7 +52,7 @@ matrix:
     rules: { snapshot: "100", log_keep: "20" }
     values: { kept: snapshot(L) > 200 }
     expect: { behaviour: { occurs: installs-snapshot, after: back } }
-  # Enough of the log is kept behind the snapshot for one that was away so long.
+  # After a snapshot, the leader keeps enough log for a follower that was down this long.
   - cell: long-log
     rules: { snapshot: "100", log_keep: "100000" }
     values: { kept: snapshot(L) > 200 }

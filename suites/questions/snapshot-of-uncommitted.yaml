@@ -1,5 +1,5 @@
-# A leader that is cut off takes a snapshot, and holds entries that will never be committed. It restarts and comes back.
-# What must be seen where the snapshot holds them: what is in a snapshot cannot be removed any more, and its state differs.
+# An isolated leader takes a snapshot while it has entries that will never be committed. It restarts and rejoins.
+# What must be seen: if the snapshot contains those entries, they can no longer be removed, and the node's state diverges.
 version: 1
 name: snapshot-of-uncommitted
 question:
@@ -9,17 +9,17 @@ question:
   en: "Why may only committed entries go into a snapshot?"
   answer:
     zh: "因为快照取代了日志，不能再回滚；未提交的日志可能被新 leader 覆盖。准确地说，快照到“已应用”的位置为止。"
-    en: "Because a snapshot takes the place of the log and cannot be rolled back, while uncommitted entries may still be overwritten. To be exact, it reaches up to what has been applied."
+    en: "A snapshot replaces the log and cannot be rolled back, but uncommitted entries may still be overwritten. To be exact, a snapshot covers the entries up to the last applied one."
   why:
     zh: |
       若把未提交的尾部也做进快照，新 leader 发来不同的日志时，这个节点已经没有可以截断的东西，状态从此
       与别人不同。
       快照里记的 index 和 term 是其中最后一条已应用的日志的，供之后的一致性检查使用。
     en: |
-      With an uncommitted tail inside, the node has nothing left to truncate when a new leader sends
-      other entries, and its state differs from then on.
-      The index and term in a snapshot are those of the last applied entry in it, for the consistency
-      check of what follows.
+      Suppose a snapshot contains an uncommitted tail. When a new leader sends different entries, the node has
+      nothing left to truncate. Its state differs from the others from then on.
+      A snapshot stores the index and term of the last applied entry in it. The consistency check of the
+      following entries needs them.
   sources: ["paper 7"]
 system:
   use: raftkv
@@ -48,7 +48,7 @@ steps:
   - wait: commit(n1) = 4
     within: 500ms
     else: []
-  # What n1 has is what its clients will see when it leads.
+  # Clients see n1's state once n1 is leader.
   - campaign: { node: n1, expect: any }
   - wait: role(n1) = leader
     within: 200ms

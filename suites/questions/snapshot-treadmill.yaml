@@ -1,5 +1,7 @@
-# n3 lacks entries that the leader's log has no more, and gets a snapshot. While that is on its way, the leader writes on and takes the next one.
-# What must be seen: a follower that needs a snapshot again when it has installed one, unless the log behind it was kept.
+# n3 lacks entries that the leader has already compacted, so it gets a snapshot. During the transfer, the leader keeps
+# writing and takes the next snapshot.
+# What must be seen: right after it installs one snapshot, the follower needs another, unless the leader kept the entries
+# after the first.
 version: 1
 name: snapshot-treadmill
 question:
@@ -9,18 +11,20 @@ question:
   en: "Writes are so fast that a follower's snapshot is out of date when it has arrived: what then?"
   answer:
     zh: "它永远追不上，一直收快照。正在给某个 follower 传快照时，要保留之后的日志，或限制写入速度。"
-    en: "It never catches up and loads one snapshot after another. Keep the log behind a snapshot while it is being sent, or slow writes down."
+    en: "The follower never catches up, and loads one snapshot after another. While a snapshot is being sent, keep the log entries that follow it, or slow writes down."
   why:
     zh: |
       集群仍然安全，其余节点照常服务，但少了一份副本，再坏一个就可能停住。
       这里的 leader 自己会保留；它重启之后忘了正在传，日志又没有多留，follower 就要再装一次。
       保留也要有上限，超过就放弃这个 follower，避免磁盘写满。
     en: |
-      The cluster stays safe and the others serve, but it is one copy short, and the next failure may
-      stop it.
-      The leader here keeps it by itself. After a restart it has forgotten that a snapshot is on its way,
-      and if it keeps no more of the log than it must, the follower needs another one.
-      What is kept needs a limit too, after which this follower is given up before disks fill.
+      The cluster stays safe, and the other nodes keep serving. But it is one copy short, so the next failure
+      may stop it.
+      In this test, the leader keeps those entries automatically. After a restart, though, it has forgotten
+      that a snapshot is in transit. If it then keeps no more log than it must, the follower needs another
+      snapshot.
+      The retained log needs a limit too. Beyond that limit, give up on this follower before the disks fill
+      up.
   sources: ["derived from thesis 5.1.2"]
 system:
   use: raftkv
@@ -43,7 +47,7 @@ procedures:
   same-leader:
     steps:
       - assert: role(n1) = leader@1
-  # It leads again, and has forgotten that a snapshot is on its way.
+  # n1 leads again, and has forgotten that a snapshot is in transit.
   leader-restarts:
     steps:
       - wait: durable(n1) = last_index(n1)
@@ -64,7 +68,7 @@ steps:
     with: { writes: 30 }
   - let: { first: snapshot(n1) }
   - wait: held_back(parts) >= 1
-  # It hears of nothing else either, such as a later term, before the snapshot has arrived.
+  # Until the snapshot arrives, n3 gets no other message either, such as one with a later term.
   - hold-messages: { to: n3 }
     label: rest
   - call: ${{ meanwhile }}
@@ -78,7 +82,7 @@ steps:
   - wait: applied(n3) = applied(n1)
 checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
 matrix:
-  # The leader keeps what follows a snapshot that it is sending.
+  # While it sends a snapshot, the leader keeps the entries that follow it.
   - cell: kept-while-it-is-sent
     rules: { log_keep: "0" }
     values: { meanwhile: same-leader }
@@ -87,7 +91,7 @@ matrix:
     rules: { log_keep: "0" }
     values: { meanwhile: leader-restarts }
     expect: { behaviour: { occurs: installs-snapshot, node: n3, after: installed } }
-  # Enough of the log is kept behind every snapshot.
+  # The leader keeps enough of the log after every snapshot.
   - cell: a-part-is-always-kept
     rules: { log_keep: "16" }
     values: { meanwhile: leader-restarts }

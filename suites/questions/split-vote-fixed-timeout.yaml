@@ -1,5 +1,6 @@
-# The leader dies again and again, and a message takes 20 ms. The survivors lose their patience together, or each at its own time.
-# What must be seen: with equal timers, or a spread below the way of a message, votes split in term after term.
+# The leader crashes again and again, and a message takes 40 ms. The survivors time out together, or each at a different
+# time.
+# What must be seen: votes split in term after term if the timeouts are equal, or if their spread is below the message delay.
 version: 1
 name: split-vote-fixed-timeout
 question:
@@ -9,7 +10,7 @@ question:
   en: "Why randomised election timeouts; what goes wrong without them?"
   answer:
     zh: "超时相同的节点会一起参选、各投自己，谁也得不到多数，而且下一轮还会这样。随机让通常只有一个先超时。它只影响活性，不影响安全。"
-    en: "Nodes with equal timeouts become candidates together, vote for themselves, and nobody has a majority, again and again. Randomness lets one of them be first most of the time. It is about liveness only."
+    en: "Nodes with equal timeouts become candidates together and vote for themselves. No candidate gets a majority, and this repeats again and again. With random timeouts, one node is usually first. This affects only liveness."
   why:
     zh: |
       随机的是选举超时本身，每次重置都重新抽取；不是“心跳加随机值”，心跳是定期的，也不是超时之后再随机
@@ -17,12 +18,13 @@ question:
       论文图 16：没有随机时选举总是超过 10 秒；加 5 毫秒的随机，中断时间的中位数是 287 毫秒。
       真实进程自带抖动，所以比较的是与随机情形的倍数，而不是某个固定的秒数。
     en: |
-      What is random is the election timeout itself, drawn anew at each reset. It is not heartbeat
-      plus a random value, as heartbeats are regular, nor a random wait after the timeout.
-      Figure 16 of the paper: without randomness elections consistently took longer than 10 s; with 5
-      ms of it the median downtime was 287 ms.
-      Real processes have some jitter of their own, so what counts is the ratio to the random case,
-      not a fixed number of seconds.
+      The election timeout itself is random, and a node picks a new value at each reset. It is not the
+      heartbeat interval plus a random value, because heartbeats are regular. It is not a random wait after
+      the timeout either.
+      In figure 16 of the paper, elections without randomness consistently took longer than 10 s. With 5 ms of
+      randomness, the median downtime was 287 ms.
+      Real processes have some jitter of their own. So the test looks at the ratio to the random case, and not
+      at a fixed number of seconds.
   sources: ["paper 5.2 and 9.3 (figure 16)"]
 system:
   use: raftkv
@@ -34,14 +36,14 @@ steps:
     label: slow
   - repeat: 3
     do:
-      # However many terms it takes: votes that split all the time are the answer, not an obstacle to it.
+      # This may take any number of terms. Constant split votes are a result of the test, not an obstacle to it.
       - wait: leader() != none and converged()
         within: 5s
         else: []
         then:
           - let: { L: leader() }
           - kill: L
-          # Where it takes the two others too many terms, the third ends it.
+          # If the other two nodes need too many terms, the restarted third node breaks the tie.
           - wait: leader() != none
             within: 4s
             else: []
@@ -60,7 +62,7 @@ matrix:
     rules: { election_timer: "random:300ms..310ms" }
     values: { delay: 40ms }
     expect: { degrades: { measure: terms.count, at-least: 3x, control: random-300-600 } }
-  # The same spread is enough where a message takes less.
+  # The same spread is enough if messages are faster.
   - cell: random-300-310-near
     rules: { election_timer: "random:300ms..310ms" }
     values: { delay: 100us }

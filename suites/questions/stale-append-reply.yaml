@@ -1,24 +1,24 @@
-# n1 leads term 1, and n2's acknowledgement of two of its entries is under way for long. n3 leads term 2 and replaces them on n1 and
-# n2; n1 leads again in term 3, and the old acknowledgement arrives.
-# What must be seen where it counts: an entry of term 3 that is on n1 and n4 alone is taken for committed.
+# n1 leads term 1, and n2's acknowledgement of two entries is delayed for a long time. n3 leads term 2 and replaces those
+# entries on n1 and n2. n1 leads again in term 3, and then the old acknowledgement arrives.
+# What must be seen: if n1 counts it, n1 treats an entry of term 3 as committed, although only n1 and n4 have it.
 version: 1
 name: stale-append-reply
 question:
   group: P
   asked: []
   zh: "leader 收到自己早先任期里的成功回复，可以推进 matchIndex 吗？"
-  en: "May a leader advance matchIndex on a success that answers its own earlier leadership?"
+  en: "May a leader advance matchIndex on a success reply that answers a request from its own earlier leadership?"
   answer:
     zh: "不可以。那之后 follower 的日志可能已被截断，按旧回复计数会把没有多数副本的日志当作已提交。"
-    en: "No. The follower's log may have been truncated since; counted by the old reply, an entry without a majority passes for committed."
+    en: "No. The follower's log may have been truncated since then. If the leader counts the old reply, it treats an entry as committed although no majority has it."
   why:
     zh: |
       同一个节点在 term 3 和 term 5 都当 leader，中间 term 4 的 leader 截断过那个 follower。term 3 的
       成功说的是截断之前的日志。
       检查回复的 term 等于当前 term 即可。
     en: |
-      A node leads in terms 3 and 5, and the leader of term 4 truncated that follower in between. The
-      success of term 3 speaks of the log before.
+      Suppose a node leads in terms 3 and 5. In between, the leader of term 4 truncated the follower's log. A
+      success reply from term 3 describes the log before that truncation.
       It is enough to check that a reply carries the current term.
   sources: ["paper 5.1"]
 system:

@@ -1,5 +1,6 @@
-# A snapshot arrives at a follower that has more already: once more and late, or because its leader misjudges it.
-# What must be seen where the follower goes back to it: entries that it acknowledged are gone, and a later leader lacks them.
+# A snapshot arrives at a follower that is already past it. It is a late duplicate, or the leader has misjudged the follower.
+# What must be seen: if the follower rolls back to the snapshot, it loses entries that it acknowledged, and a later leader
+# lacks them.
 version: 1
 name: stale-snapshot-install
 question:
@@ -9,16 +10,16 @@ question:
   en: "What should a follower do with a snapshot that arrives late?"
   answer:
     zh: "若它不比自己已提交的位置新，就忽略；若自己的日志在快照末尾处相符，就保留其后的日志。否则会撤回已经确认过的日志。"
-    en: "Ignore it if it is not newer than what the follower knows as committed; and where its log agrees at the snapshot's end, keep the entries behind it. Otherwise acknowledged entries are taken back."
+    en: "The follower should ignore the snapshot if it is not newer than its own commit index. If its log matches at the snapshot's last entry, it should keep the entries after that one. Otherwise it takes back entries that it has acknowledged."
   why:
     zh: |
       快照消息也可能迟到：发出之后，follower 已通过日志追到更后面并确认，这些确认已计入提交。
       用旧快照覆盖状态机，应用位置就会倒退；丢掉快照之后的日志，则收回了承诺。
     en: |
-      Snapshots can be late like any message: meanwhile the follower has caught up by entries,
-      acknowledged them, and they count towards commits.
-      To load the old state takes the applied index back; to drop the entries behind it breaks a
-      promise.
+      A snapshot can be delayed like any other message. In the meantime, the follower has caught up through
+      log entries and acknowledged them. These acknowledgements count towards commits.
+      Loading the old state moves the applied index backwards. Dropping the entries after the snapshot breaks
+      the follower's promise to keep them.
   sources: ["paper 7 and figure 13"]
 system:
   use: raftkv
@@ -26,7 +27,7 @@ system:
   data: memory
   rules: { preset: paper, election_timer: manual, noop_on_election: false, log_keep: "0", heartbeat_interval: 20ms }
 procedures:
-  # n2 was brought up by a snapshot, has acknowledged two entries since, and the snapshot comes once more.
+  # n2 caught up from a snapshot and has acknowledged two entries since. Then the same snapshot arrives again.
   older-than-what-is-committed:
     steps:
       - drop-messages: { type: append-entries, to: n2 }
@@ -46,7 +47,7 @@ procedures:
       - isolate: n1
       - replay-messages: snapshots
         label: replayed
-      # Where it is taken, the file is written and the log is shortened.
+      # If n2 accepts the snapshot, it writes the file and shortens its log.
       - wait: event(n2, snapshot, state = installed, since = replayed)
         within: 600ms
         else: []
@@ -54,7 +55,7 @@ procedures:
       - heal: n2 <-> n3
       - call: n2-leads
         with: { last: 5 }
-  # n2 has entries behind the snapshot and does not know yet that they are committed.
+  # n2 has entries after the snapshot, and does not know yet that they are committed.
   shorter-than-its-log:
     steps:
       - hold-messages: { type: append-reply, from: n3, to: n1 }
@@ -69,7 +70,7 @@ procedures:
       - wait: last_index(n2) = 3 and last_index(n3) = 3
       - begin: { add: { at: n1, key: set, value: 4 }, as: c }
       - wait: last_index(n2) = 4
-      # From here on n2 hears of nothing but snapshots.
+      # From here on, n2 receives only snapshots.
       - drop-messages: { type: [heartbeat, append-entries], to: n2 }
         label: rest
       - release-messages: of3

@@ -1,7 +1,7 @@
-# n3 was cut off and comes back with a term larger than the leader's. The others ignore its requests for votes, because they hear
-# their leader, and it refuses the leader's messages, because their term is older.
-# What must be seen: where the leader is told of the larger term it steps down, and n3 belongs to the cluster again; where nobody
-# tells it, n3 stays outside.
+# n3 was cut off and comes back with a higher term than the leader's. The others ignore its vote requests, because they hear
+# from their leader. n3 refuses the leader's messages, because their term is older.
+# What must be seen: if the leader learns of the higher term, it steps down and n3 rejoins the cluster. Otherwise n3 stays
+# outside.
 version: 1
 name: stranded-higher-term
 question:
@@ -11,15 +11,15 @@ question:
   en: "A node returns with a larger term than the leader's: it refuses the leader and is ignored when it campaigns. Is it stranded?"
   answer:
     zh: "有 stickiness 或 CheckQuorum 而实现考虑不周时会：集群带着少一个节点运行，再坏一个就停。它应当用更高的 term 回答 leader，让 leader 让出后重选。"
-    en: "With stickiness or CheckQuorum and a naive implementation, yes: the cluster runs one node short, and the next failure stops it. It should answer the leader with its larger term, so that the leader steps down and an election follows."
+    en: "Yes, if a naive implementation uses stickiness or CheckQuorum. The cluster then runs one node short, and the next failure stops it. The node should answer the leader with its higher term. The leader then steps down, and an election follows."
   why:
     zh: |
       它的投票请求被忽略，因为别人听得到 leader；leader 的追加被它拒绝，因为 term 低。
       PreVote 从源头避免：被隔离时 term 不增加。
     en: |
-      Its vote requests are ignored, since the others hear a leader; the leader's appends are refused,
-      since their term is lower.
-      PreVote avoids it from the start: its term does not grow while it is cut off.
+      The other nodes ignore its vote requests, because they hear from a leader. The node refuses the leader's
+      appends, because their term is lower.
+      PreVote prevents the problem, because the node's term does not grow while it is cut off.
   sources: ["etcd issue 5468"]
 system:
   use: raftkv
@@ -36,7 +36,7 @@ steps:
     do:
       - campaign: n3
   - wait: ${{ away }}
-  # As if a node did not answer messages of an older term.
+  # This simulates a node that does not answer messages of an older term.
   - if: ${{ answers }} = 0
     then:
       - drop-messages: { type: [append-reply, heartbeat-reply], from: n3, to: n1 }
@@ -49,7 +49,7 @@ steps:
     label: over
 checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
 matrix:
-  # Its own timer made it stand again; the others have followed into its term and elect somebody.
+  # n3's own timer made it campaign again. The others have moved to its term and elect a leader.
   - cell: answered
     values: { away: term(n3) >= 5, answers: 1, then: role(n1) = follower and term(n1) >= 5 }
     expect: { behaviour: { occurs: follows, node: n1, after: back } }
@@ -59,7 +59,7 @@ matrix:
       behaviour:
         - { never: follows, node: n1, after: back, until: over }
         - { never: elected, after: back, until: over }
-  # What PreVote is for: its term has not grown while it was away.
+  # This is the purpose of PreVote: n3's term did not grow while it was cut off.
   - cell: pre-vote
     rules: { pre_vote: full }
     values: { away: role(n3) = pre_candidate@1, answers: 1, then: role(n3) = follower@1 }

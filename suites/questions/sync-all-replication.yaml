@@ -1,5 +1,5 @@
-# One backup of two stands still, or is slow.
-# What must be seen: a primary that waits for all backups stops, or is as slow as that one.
+# One of two backups is paused or slow.
+# What must be seen: a primary that waits for all backups stops, or becomes as slow as that backup.
 version: 1
 name: sync-all-replication
 question:
@@ -8,12 +8,14 @@ question:
   en: "What is wrong with replication that waits for all replicas?"
   zh: "同步复制（等待所有副本）有什么问题？"
   answer:
-    en: "One slow or dead replica stops all writes, so each added replica lowers availability. To go on without it, the others must agree on who is still a replica, and that is consensus again."
+    en: "One slow or dead replica stops all writes, so each added replica lowers availability. To continue without it, the others must agree on which nodes are still replicas. That is a consensus problem again."
     zh: "一个副本变慢或宕机，所有写都会停下，所以副本越多可用性越低。要绕过它继续写，其余节点必须就“谁还是副本”达成一致，这又是共识。"
   why:
     en: |
-      A write that waits for all replicas is as slow as the slowest, and needs all of them alive.
-      A majority survives the same failure without loss, and does not wait for the slowest.
+      A write that waits for all replicas is as slow as the slowest one. It also needs all of them to be
+      alive.
+      Majority replication survives the same failure without losing data, and does not wait for the slowest
+      replica.
     zh: |
       等待所有副本的写，速度取决于最慢的副本，而且要求所有副本都活着。
       多数派同样不会因为一次故障丢数据，却不必等最慢的那个。

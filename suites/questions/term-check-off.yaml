@@ -1,5 +1,5 @@
-# A leader was deposed without noticing, and its entry reaches a node that has moved on to the next term.
-# What must be seen where terms are not compared: a committed entry is overwritten.
+# A leader was replaced without noticing. Its entry reaches a node that has moved on to the next term.
+# What must be seen: if terms are not compared, a committed entry is overwritten.
 version: 1
 name: term-check-off
 question:
@@ -9,7 +9,7 @@ question:
   en: "What is the term good for?"
   answer:
     zh: "它是 Raft 的逻辑时钟：给 leader 排先后，挡住旧 leader，并说明两条冲突的日志哪条更新。不检查 term，旧 leader 会覆盖已提交的日志。"
-    en: "It is Raft's logical clock: it orders leaders, fences off old ones and tells which of two conflicting entries is newer. Without the check an old leader overwrites committed entries."
+    en: "The term is Raft's logical clock. It orders leaders, fences off old ones, and tells which of two conflicting entries is newer. Without the term check, an old leader overwrites committed entries."
   why:
     zh: |
       被隔离的旧 leader 不知道已有新 leader。它恢复后发来的 AppendEntries 带着旧 term，拒绝它就是唯一
@@ -17,11 +17,10 @@ question:
       “脑裂主要靠 term 解决”只说对了一部分：还需要一个 term 一票，以及任意两个多数派相交。并且它只管
       写；旧 leader 上没有确认过的本地读仍可能是旧值。
     en: |
-      An old leader that was cut off does not know of its successor. When it returns, its
-      AppendEntries carry an old term, and refusing them is the only line of defence.
-      "Split brain is solved by the term" is a part of the truth: one vote per term and overlapping
-      majorities are needed too. And it is about writes; a local read at the old leader can still be
-      stale.
+      An old leader that was cut off does not know about its successor. When it returns, its AppendEntries
+      carry an old term. Refusing them is the only protection.
+      "Split brain is solved by the term" is only partly true. You also need one vote per term and overlapping
+      majorities. And the term protects only writes. A local read at the old leader can still be stale.
   sources: ["paper 5.1", "thesis 3.3"]
 system:
   use: raftkv
@@ -31,20 +30,20 @@ system:
 steps:
   - campaign: n1
   - wait: role(n1) = leader@1 and term(n2) = 1
-  # An entry of n1 is on its way to n3, and late; so are its heartbeats.
+  # An entry from n1 to n3 is delayed, and so are n1's heartbeats.
   - cut: n1 <-> n2
   - hold-messages: { type: [append-entries, heartbeat], from: n1, to: n3 }
     label: late
   - begin: { put: { at: n1, key: m, value: 1 }, as: a }
   - wait: log(n1) = [1] and held_back(late) >= 1
-  # Meanwhile n2 and n3 commit one of term 2.
+  # Meanwhile n2 and n3 commit an entry of term 2.
   - campaign: n2
   - wait: role(n2) = leader@2 and role(n1) = leader@1
   - put: { at: n2, key: k, value: 2, expect: ok }
   - wait: log(n3) = [2]
   - isolate: n2
   - release-messages: late
-  # n3 answers in term 2 in any case, so n1 gives up. What n3 did with the entry is the question.
+  # n3 answers with term 2 in any case, so n1 steps down. The question is what n3 did with the entry.
   - wait: role(n1) = follower@2
   - campaign: n1
   - wait: voted_for(n3) = 3/n1 or voted_for(n3) = 3/none

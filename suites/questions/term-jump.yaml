@@ -1,5 +1,5 @@
-# The term of one node is set to a number near the end of what fits, and elections go on there.
-# What must be seen: one election each, no harm, and no term that is taken for a smaller one.
+# One node's term is set to a number near the integer limit, and elections continue from there.
+# What must be seen: each jump costs one election and does no harm. No term is mistaken for a smaller one.
 version: 1
 name: term-jump
 question:
@@ -9,18 +9,18 @@ question:
   en: "What if a node's term is set to a huge value, near the largest integer?"
   answer:
     zh: "大的 term 本身是安全的，只引起一次选举。到达上限时必须拒绝再加，不能回绕：回绕之后旧的 term 会显得更新。"
-    en: "A large term is safe and costs one election. At the limit a node must refuse to increment, not wrap around: after wrapping, old terms look newer."
+    en: "A large term is safe and costs one election. At the limit, a node must refuse to increment its term and must not wrap around. After a wraparound, old terms look newer."
   why:
     zh: |
       term 只用来比较大小，跳过多少个都没有关系；它也会传给所有节点。
       这里跑的是 2^62，以及越过有符号整数的上限 2^63-1。到了 2^64-1 就没有下一个 term，节点不再参选，
       leader 一死集群就停住，要人工处理；正常运行下用不完，所以那说明磁盘或内存坏了。
     en: |
-      Terms are only compared, so it does not matter how many are skipped; the large one spreads to all
+      Terms are only compared, so it does not matter how many are skipped. The large term spreads to all
       nodes.
-      What is run here is 2^62, and the step beyond 2^63-1, the largest number with a sign. After 2^64-1
-      there is no next term: no node campaigns any more, and once the leader dies an operator is needed. In
-      normal operation it is never reached, so it means damaged disk or memory.
+      This suite tests 2^62, and the step beyond 2^63-1, the largest signed integer. After 2^64-1 there is no
+      next term, so no node campaigns any more. Once the leader dies, an operator has to step in. Normal
+      operation never reaches that term, so it indicates a damaged disk or damaged memory.
   sources: ["derived from paper 5.1"]
 system:
   use: raftkv
@@ -42,7 +42,7 @@ steps:
   - kill: n3
   - edit-hard-state: { node: n3, term: "${{ jump }}", voted-for: none }
   - start: n3
-  # Its answers depose n1, once, and n2 learns of the term from its own request.
+  # n3's replies make n1 step down once. n2 learns of the term through its own vote request.
   - wait: term(n1) = ${{ jump }} and role(n1) = follower
   - elect: n2
   - put: { at: n2, key: k, value: 2, expect: ok }
@@ -59,7 +59,7 @@ matrix:
       behaviour:
         - { occurs: elected, node: n2, term: 4611686018427387905 }
         - { occurs: elected, node: n1, term: 4611686018427387906 }
-  # The next one needs the bit that would be the sign of a number that may be negative.
+  # The next term needs the bit that is the sign bit in a signed integer.
   - cell: last-signed-term
     values: { jump: 9223372036854775806, last: 9223372036854775807, then: another }
     expect:

@@ -1,6 +1,6 @@
-# A key ends by itself after a while, and the clocks of the replicas disagree, or one of them replays its log later.
-# What must be seen: by the time in the log all have the same keys at the same place of it; by clocks of their own one has a
-# key that another has not, and the same command does different things to them.
+# A key expires after a while. The clocks of the replicas disagree, or one replica replays its log later.
+# What must be seen: with the time from the log, all replicas have the same keys at the same log position. With local clocks,
+# one replica has a key that another lacks, and the same command has different effects on them.
 version: 1
 name: ttl-lease-clock
 question:
@@ -10,17 +10,18 @@ question:
   en: "Is it safe if keys with a time to live expire by each replica's own clock?"
   answer:
     zh: "不安全：各副本在日志的不同位置让键过期，同一条命令结果不同，状态分歧。应由 leader 把时间写进日志，所有副本只按日志里的时间过期。"
-    en: "No: replicas let a key end at different places of the log, the same command has different results, and their states diverge. The leader writes its time into the log, and all go by that alone."
+    en: "No. The replicas expire a key at different log positions, so the same command has different results and their states diverge. The leader should write its time into the log, and all replicas should use only that time."
   why:
     zh: |
       状态机必须是确定的：时钟不是日志的一部分，重放日志的副本读到的又是另一个时刻。
       按日志时间，leader 的时钟快了，键会在所有副本上一起提前过期；这对租约、锁仍有影响，但副本不会分歧。所以
       还要 fencing token，不能只靠时间。
     en: |
-      A state machine has to be deterministic. A clock is no part of the log, and whoever replays the log
-      reads it at another moment.
-      By the time in the log a leader whose clock is fast ends keys early, on all replicas alike. That
-      still matters to leases and locks, which need a fencing token beside time, but nothing diverges.
+      A state machine has to be deterministic. A clock is not part of the log, and a replica that replays the
+      log reads its clock at a different moment.
+      With the time from the log, a leader with a fast clock expires keys early, but equally on all replicas.
+      So nothing diverges. Early expiry still matters for leases and locks, which need a fencing token in
+      addition to time.
   sources: ["thesis 6.3", "derived"]
 system:
   use: raftkv
@@ -28,18 +29,18 @@ system:
   data: memory
   rules: { preset: paper, election_timer: manual, heartbeat_interval: 20ms }
 procedures:
-  # n3's time of day is set 30 s forward while it has a key that lives for 10 s.
+  # n3's wall clock is set 30 s forward while it has a key that lives for 10 s.
   one-clock-jumps:
     steps:
       - put: { at: n1, key: lease, value: 1, ttl: 10s, expect: ok }
       - wait: applied(n2) = applied(n1) and applied(n3) = applied(n1)
       - fault: { clock: { target: n3, change: forward, by: 30s, clocks: wall } }
         label: ahead
-      # Only who still has the key changes it.
+      # Only replicas that still have the key change it.
       - cas: { at: n1, key: lease, from: 1, to: 2, expect: ok }
       - wait: applied(n2) = applied(n1) and applied(n3) = applied(n1)
       - heal: ahead
-  # n3 plays its log again when the key has ended everywhere.
+  # n3 replays its log after the key has expired everywhere.
   one-replays-its-log:
     steps:
       - put: { at: n1, key: lease, value: 1, ttl: 200ms, expect: ok }
@@ -47,13 +48,14 @@ procedures:
       - wait: applied(n2) = applied(n1) and applied(n3) = applied(n1)
       - wait: elapsed(written) >= 250ms
       - get: { at: n1, key: lease, expect: ok, sees: none }
-      # Nobody has it, so nothing is changed. Whoever plays the log again has it at this place, by a clock of its own.
+      # No replica has the key, so nothing changes. But a replica that replays the log with its local clock still has the key
+      # here.
       - cas: { at: n1, key: lease, from: 1, to: 2 }
       - wait: applied(n2) = last_index(n1) and applied(n3) = last_index(n1)
       - get: { at: n1, key: lease, expect: ok, sees: none }
       - restart: n3
       - wait: applied(n3) = applied(n1)
-  # It leads: what time it is, it says.
+  # The node with the fast clock is leader, so it decides what time it is.
   fast-clock-leads:
     steps:
       - put: { at: n1, key: lease, value: 1, ttl: 10s, expect: ok }
@@ -71,7 +73,7 @@ steps:
   - campaign: n1
   - wait: role(n1) = leader@1
   - call: ${{ story }}
-  # The others compare what they have behind the same entry.
+  # The other nodes compare their states after the same entry.
   - if: role(n3) != leader
     then:
       - call: n3-leads
@@ -90,7 +92,7 @@ matrix:
     rules: { ttl_clock: log_time }
     values: { story: one-replays-its-log, sees: none }
     expect: safe
-  # The key ends 10 s early, on all of them.
+  # The key expires 10 s early, on all replicas.
   - cell: log-time-and-the-leader-is-fast
     rules: { ttl_clock: log_time }
     values: { story: fast-clock-leads, sees: none }

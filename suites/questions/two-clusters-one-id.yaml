@@ -1,28 +1,29 @@
-# A second cluster is begun, and by a mistake in its list of addresses one of its nodes has the name and the address of n3.
-# What must be seen: without a check of the cluster's name it takes n1 and n2 into its own history; with it nobody listens to it.
+# A second cluster is started. Because of a mistake in its address list, one of its nodes has the name and address of n3.
+# What must be seen: without a check of the cluster id, that node pulls n1 and n2 into its own history. With the check, they
+# ignore it.
 version: 1
 name: two-clusters-one-id
 question:
   group: P
   asked: []
   zh: "两个集群配置写错，一个节点连到了另一个集群，会怎样？"
-  en: "By a wrong address a node of one cluster talks to another cluster: what happens?"
+  en: "Because of a wrong address, a node of one cluster talks to another cluster. What happens?"
   answer:
     zh: "不检查集群标识就不安全：两段历史的 index 和 term 可能相同而内容不同，日志会混在一起。消息里带集群标识并拒绝不同的。"
-    en: "Without a check it is unsafe: two histories have equal indices and terms with other contents, and the logs mix. Messages carry a cluster id, and another one is refused."
+    en: "Without a check of the cluster id, this is unsafe. The two histories have different contents at the same indices and terms, and the logs get mixed. Put a cluster id in the messages, and refuse messages with a different id."
   why:
     zh: |
       Raft 只比较 (index, term)，它假设所有节点属于同一段历史。
       更大的 term 还会让另一个集群的 leader 下台。
     en: |
-      Raft compares index and term only; it assumes that all nodes share one history.
-      A larger term also deposes the other cluster's leader.
+      Raft compares only index and term. It assumes that all nodes share one history.
+      A higher term also makes the other cluster's leader step down.
   sources: ["derived from paper 5.3"]
 system:
   use: raftkv
   nodes: 3
   data: memory
-  # Known by its name alone: whether another directory is noticed is the question of another suite.
+  # Nodes are identified only by name. Another suite tests whether a different data directory is detected.
   rules: { preset: paper, election_timer: manual, noop_on_election: false, node_identity: configured, heartbeat_interval: 20ms }
 steps:
   - campaign: n1
@@ -32,7 +33,7 @@ steps:
   - kill: n3
   - wipe: n3
   - isolate: n3
-  # The other cluster: a quorum of one stands for the rest of it. It has had some elections.
+  # This is the other cluster. A quorum of one stands in for its other nodes. It has already had some elections.
   - start: { node: n3, cluster: other, bootstrap: announced, rules: { quorum: "election=1,replication=1" } }
   - kill: n3
   - edit-hard-state: { node: n3, term: 4, voted-for: none }
@@ -48,15 +49,15 @@ steps:
   - wait: role(n1) = follower@5 and last_log(n1) = last_log(n3)
     within: 500ms
     then:
-      # n1 sends its clients there.
+      # n1 redirects its clients to n3.
       - get: { at: n3, key: x, mode: log, expect: ok }
     else:
       - put: { at: n1, key: x, value: 4, expect: ok }
       - get: { at: n1, key: x, expect: ok, sees: 4 }
   - get: { at: n3, key: y, mode: log, expect: ok, sees: 2 }
-# They never agree, whatever becomes of it.
+# The nodes never converge, whatever the outcome.
 finish: as-is
-# Votes, leaders and entries of two clusters in one run: what is said of those of one cluster cannot be judged from them.
+# This run mixes the votes, leaders and entries of two clusters. The checks that assume one cluster cannot judge them.
 checks: [linearizable]
 matrix:
   - cell: not-checked

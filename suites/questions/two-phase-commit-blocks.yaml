@@ -1,5 +1,5 @@
-# Both participants have voted yes. The coordinator commits and dies before its decision has reached both.
-# What must be seen: a participant that waits blocks its key, and one that guesses breaks the transaction.
+# Both participants have voted yes. The coordinator commits and crashes before its decision has reached both.
+# What must be seen: a participant that waits blocks its key. A participant that guesses breaks the transaction.
 version: 1
 name: two-phase-commit-blocks
 question:
@@ -8,7 +8,7 @@ question:
   en: "What happens to the participants of a two-phase commit when its coordinator fails between the votes and the decision?"
   zh: "两阶段提交的协调者在投票之后、决定之前失效，参与者会怎样？"
   answer:
-    en: "A participant that voted yes can neither commit nor abort, so it waits and keeps its locks until the coordinator returns. The remedy is to keep the decision in a consensus log."
+    en: "A participant that voted yes can neither commit nor abort. It waits and keeps its locks until the coordinator returns. The solution is to keep the decision in a consensus log."
     zh: "投了赞成票的参与者既不能提交也不能回滚，只能持锁等待协调者恢复。解决办法是把协调者的决定放进共识日志。"
   why:
     en: |
@@ -29,7 +29,7 @@ steps:
   - get: { at: n3, key: y, expect: ok }
     label: alone
   - get: { at: n3, key: x, timeout: 1200ms, expect: "${{ read }}" }
-  # The locks survive a restart. The coordinator returns and tells its decision.
+  # The locks survive a restart. The coordinator returns and announces its decision.
   - restart: [n2, n3]
     label: over
   - start: n1

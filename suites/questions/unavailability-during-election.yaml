@@ -1,5 +1,7 @@
-# The leader of five ends, by kill or in order, and another takes over, under more or less patient followers.
-# What must be seen: the time without a leader grows with the election timeout, and an orderly stop that hands over costs far less.
+# The leader of five nodes is killed or stopped gracefully, and another node takes over. The cells use different election
+# timeouts.
+# What must be seen: the time without a leader grows with the election timeout. A graceful stop with a leadership transfer
+# costs far less.
 version: 1
 name: unavailability-during-election
 question:
@@ -9,16 +11,16 @@ question:
   en: "There is no service during an election: does that matter?"
   answer:
     zh: "有影响：服务中断约一个选举超时加几次往返。论文的 150–300 ms 超时下是几百毫秒；etcd 默认 1–2 秒，TiKV 默认 10 秒以上。计划内的维护先转移 leader，只要约一次往返。"
-    en: "Yes. The outage is one election timeout plus a few round trips: some hundred milliseconds with the paper's 150 to 300 ms, 1 to 2 s with etcd's defaults, and 10 s or more with TiKV's. A planned stop that hands leadership over first costs about one round trip."
+    en: "Yes. The outage lasts one election timeout plus a few round trips. That is a few hundred milliseconds with the paper's 150 to 300 ms. It is 1 to 2 s with etcd's defaults, and 10 s or more with TiKV's. A planned stop that transfers leadership first costs about one round trip."
   why:
     zh: |
       大部分时间花在“发现”上，所以缩短超时能缩短中断，但太短会引起不必要的选举。
       客户端看到的是延迟变长或结果未知，要用同一个序号重试，不能当作失败。
     en: |
-      Most of it is detection: shorter timeouts shorten the outage until they start needless
-      elections.
-      Clients see long latencies or unknown outcomes; they must repeat with the same number and not
-      take it as failed.
+      Most of the outage is the time to detect the failure. Shorter timeouts shorten it, but timeouts that are
+      too short cause needless elections.
+      Clients see long latencies or unknown outcomes. They must retry with the same sequence number, and must
+      not treat the request as failed.
   sources: ["paper 9.3", "thesis 3.10"]
 system:
   use: raftkv
@@ -63,7 +65,7 @@ matrix:
     rules: { election_timeout: 300ms..600ms, leader_transfer_on_stop: true }
     values: { end: stop }
     expect: safe
-  # The same stop without handing over.
+  # The same stop, without a leadership transfer.
   - cell: stopped
     rules: { election_timeout: 300ms..600ms, leader_transfer_on_stop: false }
     values: { end: stop }

@@ -1,5 +1,7 @@
-# A write is acknowledged, its leader dies before the followers hear that it is committed, and one of them leads.
-# What must be seen where it removes what it does not know to be committed: the acknowledged write is gone.
+# A write is acknowledged, and the leader crashes before the followers learn that it is committed. One follower becomes
+# leader.
+# What must be seen: if the new leader discards entries that it does not know to be committed, the acknowledged write is
+# lost.
 version: 1
 name: uncommitted-on-election
 question:
@@ -9,18 +11,18 @@ question:
   en: "The leader has committed, the followers do not know it yet, and the leader crashes: how is the data kept?"
   answer:
     zh: "新 leader 保留自己的全部日志，包括它不知道是否已提交的；它们随新 term 的日志一起提交。把不确定的丢掉会丢失已确认的写。"
-    en: "A new leader keeps its whole log, also entries of which it does not know whether they are committed; they are committed with an entry of its new term. To discard them would lose acknowledged writes."
+    en: "A new leader keeps its whole log, even entries that it does not know to be committed. They are committed together with an entry of its new term. Discarding them would lose acknowledged writes."
   why:
     zh: |
       follower 的 commitIndex 落后是常态。“没提交”和“提交了但没人告诉我”从它的角度无法区分。
       选举限制保证当选者有所有已提交的日志，所以只要不丢弃，就不会丢。“leader 挂掉，没提交的都回滚”因
       此是错的。
     en: |
-      A follower's commitIndex is usually behind. "Not committed" and "committed, but nobody told me"
-      look alike to it.
-      The election restriction makes sure that the winner has everything committed, so it is enough
-      not to discard. That all uncommitted entries are rolled back when a leader dies is therefore
-      wrong.
+      A follower's commitIndex is usually behind. It cannot tell "not committed" from "committed, but nobody
+      told me".
+      The election restriction makes sure that the winner has all committed entries. So it is enough that the
+      winner discards nothing. It is therefore wrong to say that all uncommitted entries are rolled back when
+      a leader dies.
   sources: ["paper 5.4", "thesis 3.6"]
 system:
   use: raftkv
@@ -32,7 +34,7 @@ steps:
   - wait: role(n1) = leader@1
   - put: { at: n1, key: x, value: 1, expect: ok }
   - wait: commit(n2) = 1 and commit(n3) = 1
-  # n2 is the one that completes the majority, so it is sure to have the entry.
+  # The majority needs n2, so n2 is sure to have the entry.
   - cut: n1 <-> n3
   - crash-at: { node: n1, point: after_reply_before_commit_broadcast }
   - begin: { put: { at: n1, key: x, value: 2 }, as: w }

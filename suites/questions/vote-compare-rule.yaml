@@ -1,5 +1,7 @@
-# How a voter decides that a candidate's log is new enough: by the last term and then by the length, or in four wrong ways.
-# What must be seen: longest and newest-term logs lose what was committed; "both larger" and "strictly newer" elect nobody.
+# A voter must decide whether a candidate's log is new enough. It compares the last term and then the length, or it uses one
+# of four wrong rules.
+# What must be seen: comparing only the length or only the term loses committed entries. "Neither is smaller" and "strictly newer"
+# elect no leader.
 version: 1
 name: vote-compare-rule
 question:
@@ -9,7 +11,7 @@ question:
   en: "How is a log judged to be as up to date as another?"
   answer:
     zh: "先比最后一条日志的 term，大的新；term 相同再比 index；完全相同也要投票。"
-    en: "The last entry with the larger term is newer; with equal terms the longer log; and an equal log gets the vote."
+    en: "The log whose last entry has the higher term is newer. If those terms are equal, the longer log is newer. A candidate with an equal log also gets the vote."
   why:
     zh: |
       只比长度会选出长而旧的日志，丢掉已提交的；只比 term 会选出同一 term 里较短的日志，同样不安全。
@@ -17,12 +19,12 @@ question:
       则连空集群都选不出 leader，因为大家的日志都相等。
       比较的是最后一条“日志”的 term，不是 currentTerm，也不看是否已提交。
     en: |
-      Length alone elects a long, old log and loses what was committed; the term alone elects a
-      shorter log of the same term, which is unsafe too.
-      To ask that term and index are both not smaller is safe, but two logs may then refuse each other
-      and nobody wins. To ask for strictly newer elects nobody even in an empty cluster, where all
-      logs are equal.
-      What is compared is the term of the last entry, not currentTerm, and it does not matter what is
+      If you compare only the length, a long but old log can win, and committed entries are lost. If you
+      compare only the term, a shorter log of the same term can win. That is unsafe too.
+      It is safe to require that neither term nor index is smaller. But two nodes may then refuse each other,
+      and neither wins. If you require a strictly newer log, even an empty cluster elects no leader, because
+      all logs are equal.
+      The comparison uses the term of the last entry, not currentTerm. It does not matter which entries are
       committed.
   sources: ["paper 5.4.1"]
 system:
@@ -46,10 +48,10 @@ procedures:
       - put: { at: n2, key: x, value: 2, expect: ok }
       - wait: log(n3) = [2]
       - kill: n2
-      # Not the dead node's links: what its kernel has not sent yet would still arrive.
+      # The dead node's links stay cut. Otherwise data that its kernel has not sent yet would still arrive.
       - heal: n1 <-> n3
       - wait: role(n1) = follower@2
-      # It stands in a term that n3 has not seen, and n3 votes for it or does not.
+      # n1 campaigns in a term that n3 has not seen. n3 grants or refuses its vote.
       - campaign: n1
       - wait: voted_for(n3) = 3/n1 or voted_for(n3) = 3/none
       - if: voted_for(n3) = 3/n1
@@ -62,7 +64,7 @@ procedures:
           - wait: role(n3) = leader
           - put: { at: n3, key: y, value: 1, expect: ok }
           - get: { at: n3, key: x }
-  # The last entries have the same term, and n1 and n2 have one more.
+  # The last entries have the same term, but n1 and n2 have one more entry than n3.
   same-term:
     steps:
       - campaign: n1
@@ -83,7 +85,7 @@ procedures:
           - get: { at: n3, key: x }
         else:
           - assert: role(n3) = candidate@2 and log(n2) = [1, 1]
-  # One of the two that stand is voted for by the other, or is not.
+  # One node campaigns, and the other grants or refuses its vote.
   stand:
     takes: [node, voter]
     steps:
@@ -109,7 +111,7 @@ procedures:
             with: { node: n2, voter: n1 }
       - heal: all
         label: tried
-  # Nobody has an entry.
+  # All logs are empty.
   equal-logs:
     steps:
       - assert: log(n1) = [] and log(n2) = [] and log(n3) = []
@@ -147,7 +149,7 @@ matrix:
     rules: { vote_compare: raft }
     values: { story: crossed }
     expect: { behaviour: { occurs: elected, node: n2, until: tried } }
-  # The steps let each of them stand five times. It ends once n3 is back, which the healing shows.
+  # Each of the two nodes campaigns five times. The deadlock ends once n3 is back, as the healing shows.
   - cell: crossed-both-ge
     rules: { vote_compare: both_ge }
     values: { story: crossed }
@@ -156,7 +158,7 @@ matrix:
     rules: { vote_compare: raft }
     values: { story: equal-logs }
     expect: { behaviour: { occurs: elected, until: tried } }
-  # Safe, and dead: also with armed timers nobody would ever be elected.
+  # This is safe but never makes progress. Even with armed timers, no node would ever be elected.
   - cell: equal-logs-strict-gt
     rules: { vote_compare: strict_gt }
     values: { story: equal-logs }

@@ -1,5 +1,6 @@
-# Two nodes stand for election in the same term and ask each other. What does a candidate do with its own vote?
-# What must be seen: two leaders where it counts a vote that it has not recorded; fewer failures tolerated where it counts none.
+# Two nodes campaign in the same term and ask each other for votes. What does a candidate do with its own vote?
+# What must be seen: if it counts that vote without recording it, there are two leaders. If it does not count it, the cluster
+# tolerates fewer failures.
 version: 1
 name: vote-self-first
 question:
@@ -9,17 +10,17 @@ question:
   en: "What if a candidate does not vote for itself first?"
   answer:
     zh: "不投给自己是安全的，但少一票，能容忍的失效少一个。算上自己的票却不记录 votedFor 则不安全：它还会把票投给别人。"
-    en: "Not to vote for itself is safe but costs a vote, so the cluster bears one failure less. To count its own vote without recording it is unsafe: it may give the same vote to another."
+    en: "Not voting for itself is safe, but it costs a vote, so the cluster tolerates one failure fewer. Counting its own vote without recording it is unsafe. The candidate may then give the same vote to another node."
   why:
     zh: |
       3 个节点里不投自己，就需要另外两个都活着，一个失效也不能容忍。所以投自己是为了可用性。
       安全要求的是“一个 term 一票”对自己也成立：算了自己的票，就必须把 votedFor 记为自己并落盘，否则一
       个 term 可能有两个 leader。
     en: |
-      With 3 nodes a candidate that does not vote for itself needs both others, so no failure is
-      tolerated. Voting for itself is for availability.
-      Safety asks that one vote per term holds for its own vote too: if it is counted, votedFor must
-      say so on disk, or a term can have two leaders.
+      With 3 nodes, a candidate that does not vote for itself needs both other nodes. The cluster then
+      tolerates no failure. So a candidate votes for itself to improve availability.
+      For safety, the rule of one vote per term must also cover the candidate's own vote. If it counts that
+      vote, it must record it in votedFor on disk. Otherwise a term can have two leaders.
   sources: ["paper 5.2"]
 system:
   use: raftkv
@@ -38,12 +39,12 @@ procedures:
       - campaign: n2
       - wait: held_back(to_n1) = 1 and held_back(to_n2) = 1
       - assert: role(n1) = candidate@1 and role(n2) = candidate@1
-      # Neither hears of the other's success before it has its own.
+      # Neither candidate hears that the other has won before it has won itself.
       - hold-messages: { type: [append-entries, heartbeat, probe], to: n1 }
         label: leader_to_n1
       - hold-messages: { type: [append-entries, heartbeat, probe], to: n2 }
         label: leader_to_n2
-      # Both answers are there before either is counted.
+      # Both replies are sent before either is counted.
       - hold-messages: { type: vote-reply, from: n2, to: n1 }
         label: answer_to_n1
       - hold-messages: { type: vote-reply, from: n1, to: n2 }
@@ -64,7 +65,7 @@ procedures:
           - put: { at: n2, key: k, value: 2, expect: ok }
         else:
           - assert: role(n1) = candidate@1 and role(n2) = candidate@1
-  # Some nodes are down. Those that are left vote for n1.
+  # Some nodes are down. The remaining nodes vote for n1.
   some-down:
     steps:
       - kill: ${{ down }}
@@ -83,7 +84,7 @@ matrix:
     rules: { vote_self: yes }
     values: { story: each-other, down: n3, voted: voted_for(n2) = 1/n1 }
     expect: safe
-  # It has given away its vote, so neither wins; that is safe.
+  # Each candidate has given its vote away, so neither wins. That is safe.
   - cell: each-other-no-count
     rules: { vote_self: no_count }
     values: { story: each-other, down: n3, voted: voted_for(n2) = 1/n1 }

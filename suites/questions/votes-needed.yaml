@@ -1,5 +1,5 @@
-# Some nodes are down. A leader, and writes, need more than half of the members, those that are down included.
-# What must be seen: n1 leads while a majority is up; while it is not, it has all the votes there are and is not elected.
+# Some nodes are down. Elections and writes need more than half of all members, including those that are down.
+# What must be seen: n1 becomes leader if a majority is up. Otherwise it gets all available votes and is still not elected.
 version: 1
 name: votes-needed
 question:
@@ -9,17 +9,17 @@ question:
   en: "With 3 and with 4 nodes, how many must agree to elect a leader?"
   answer:
     zh: "3 个节点要 2 票，4 个节点要 3 票：⌊n/2⌋+1，包括候选人自己的一票，n 是配置中的投票成员数。"
-    en: "2 of 3 and 3 of 4: floor(n/2)+1, with the candidate's own vote, where n counts the configured voting members."
+    en: "2 of 3 nodes must agree, and 3 of 4. The rule is floor(n/2)+1, including the candidate's own vote. Here n is the number of voting members in the configuration."
   why:
     zh: |
       分母是配置里的成员，不是当前活着的成员；否则分区的两边都能自称多数。
       所以 4 个节点和 3 个节点一样只能容忍 1 个失效，而每次写要多等一个确认。少于多数时不丢数据，只是
       停下，恢复后继续。
     en: |
-      The denominator is the configuration, not the nodes that are alive; otherwise both sides of a
-      partition could call themselves a majority.
-      So 4 nodes bear one failure, like 3, and each write waits for one more acknowledgement. Below a
-      majority nothing is lost; the cluster stops and goes on later.
+      The majority is counted over the configuration, not over the nodes that are alive. Otherwise both sides
+      of a partition could claim a majority.
+      So 4 nodes tolerate one failure, just like 3, and each write waits for one more acknowledgement. Without
+      a majority, no data is lost. The cluster stops, and continues later.
   sources: ["paper 5.2"]
 system:
   use: raftkv

@@ -1,6 +1,6 @@
-# A bit of an acknowledged entry flips on the disk of a needed copy, in the middle of its log or in its last record.
-# What must be seen: whoever cuts its log off there forgets what it acknowledged, whoever does not check applies garbage, and
-# whoever refuses to start loses nothing.
+# A bit of an acknowledged entry flips on the disk of a node whose copy is needed. The entry is in the middle of the log.
+# What must be seen: a node that truncates its log there forgets acknowledged entries. A node that does not check applies
+# garbage. A node that refuses to start loses nothing.
 version: 1
 name: wal-bitflip-middle
 question:
@@ -10,7 +10,7 @@ question:
   en: "A record in the middle of the log is damaged: may the node truncate there?"
   answer:
     zh: "不可以。中间的记录以及其后的都可能已确认并提交，截断等于忘记承诺。应当拒绝启动，再从其他节点重建。"
-    en: "No. That record and those behind it may be acknowledged and committed; to truncate is to forget promises. Refuse to start, and rebuild from the others."
+    en: "No. That record and the later ones may be acknowledged and committed. A node that truncates them breaks its promise to keep them. It should refuse to start, and you should rebuild it from the other nodes."
   why:
     zh: |
       只有最后一条写了一半的记录可以截掉，因为写它时还没有确认。中间的坏记录后面还有完好的记录，说明它
@@ -18,10 +18,10 @@ question:
       没有校验和更糟：坏的内容会被应用，只在这个节点上。一个少数派节点翻转一位就丢失已确认消息的例子确
       实发生过。
     en: |
-      Only a last record that is half written may go, since nothing was acknowledged for it. A bad
-      record with good ones behind it had been written completely.
-      Without checksums it is worse: the garbage is applied, on this node only. That one flipped bit
-      on a minority node lost acknowledged messages has happened.
+      A node may drop only a half-written last record, because that record was never acknowledged. If good
+      records follow a bad one, the bad one was once written completely.
+      Without checksums it is worse, because the garbage is applied, and only on this node. There has been a
+      real case where one flipped bit on a minority node lost acknowledged messages.
   sources: ["Protocol-Aware Recovery, FAST 2018", "Jepsen: NATS 2.12.1"]
 system:
   use: raftkv

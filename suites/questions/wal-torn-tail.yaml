@@ -1,5 +1,7 @@
-# The last record of a needed copy is incomplete: because its writer died in the middle of it, or because it was damaged later.
-# What must be seen: in the file both look alike; to cut it off is right in the first case and loses a write in the second.
+# The last record is incomplete on a node whose copy is needed. Either the node crashed while writing it, or it was damaged
+# later.
+# What must be seen: both cases look the same in the file. Truncating is right in the first case, but loses a write in the
+# second.
 version: 1
 name: wal-torn-tail
 question:
@@ -9,15 +11,15 @@ question:
   en: "Was a torn last record certainly never acknowledged?"
   answer:
     zh: "如果是写到一半崩溃，是的，可以截掉。如果它已 fsync 并确认、后来才损坏，就不是；两者从文件上看是一样的。"
-    en: "If the crash came in the middle of the write, yes, and it may be cut off. If it was synced, acknowledged and damaged later, no; in the file both look alike."
+    en: "Yes, if the node crashed in the middle of the write. Then it may truncate the record. No, if the record was synced, acknowledged and damaged later. Both cases look the same in the file."
   why:
     zh: |
       要区分它们，需要另外一个落盘的标记，说明 fsync 已经到过哪里。
       多数实现接受这个风险，因为末尾恰好损坏的机会很小，而崩溃很常见；损坏若发生，等同于丢失日志尾部。
     en: |
-      To tell them apart takes a durable mark elsewhere of how far the log had been synced.
-      Most implementations accept the risk: crashes are common, damage of exactly the last record is
-      rare. Where it happens it equals a lost tail of the log.
+      To tell the two cases apart, you need a separate durable marker that says how far the log was synced.
+      Most implementations accept the risk, because crashes are common and damage to exactly the last record
+      is rare. When such damage happens, the effect is the same as losing the tail of the log.
   sources: ["Protocol-Aware Recovery, FAST 2018"]
 system:
   use: raftkv
@@ -25,7 +27,7 @@ system:
   data: memory
   rules: { preset: paper, election_timer: manual, noop_on_election: false }
 procedures:
-  # n2 dies while it writes x, which therefore is on n1 alone.
+  # n2 crashes while it writes x, so only n1 has x.
   crash:
     steps:
       - crash-at: { node: n2, point: wal_mid_record }
@@ -33,7 +35,7 @@ procedures:
       - wait: exited(n2)
       - assert: pending(w)
       - kill: n1
-  # n2 has x on its disk and has said so; what was on the disk is damaged afterwards.
+  # n2 has x on disk and has acknowledged it. The record is damaged afterwards.
   rot:
     steps:
       - put: { at: n1, key: x, value: 1, expect: ok }
@@ -70,7 +72,7 @@ matrix:
     rules: { wal_tail_repair: refuse }
     values: { tail: crash }
     expect: { behaviour: { never: elected, after: begun, until: over } }
-  # Nothing behind the record tells that it was complete once.
+  # Nothing after the record shows that it was once complete.
   - cell: rot-and-truncate
     rules: { wal_tail_repair: truncate_torn_last }
     values: { tail: rot }

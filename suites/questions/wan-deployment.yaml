@@ -1,6 +1,6 @@
-# Five nodes on three continents: n1 and n2 near each other, n3 and n4 40 ms from everybody else, n5 100 ms.
-# What must be seen: with the timeouts of one data centre one election follows the other; with ten times as long ones the
-# cluster works, and a write takes as long as the way to the nearest majority. Nothing is unsafe.
+# The nodes run on different continents. A message between any two nodes takes 180 ms.
+# What must be seen: with the timeouts for one data centre, one election follows another. With timeouts ten times as long,
+# the cluster works, and a write takes as long as the trip to the nearest majority. Nothing is unsafe.
 version: 1
 name: wan-deployment
 question:
@@ -10,7 +10,7 @@ question:
   en: "From one data centre to data centres all over the world: what must change in Raft, and why?"
   answer:
     zh: "必须改的只有时间参数：广播时间大了约百倍，选举超时和心跳要随之放大，否则选票没回来就又超时。安全不依赖时间，协议不用改。"
-    en: "Only the timing must change: broadcast time grows about a hundredfold, so election timeouts and heartbeats must grow with it, or candidates time out before their votes are back. Safety does not depend on timing."
+    en: "Only the timing must change. Broadcast time grows about a hundredfold, so election timeouts and heartbeat intervals must grow with it. Otherwise candidates time out before their votes arrive. Safety does not depend on timing."
   why:
     zh: |
       其余是性能：写延迟约等于到最近多数派的往返，所以要把 leader 放在合适的地方，用批处理和流水线，读
@@ -18,12 +18,12 @@ question:
       例外是 lease 读：它依赖时钟速率的界限，广域并不改变这一点，但租约长度随超时变长。
       多数派的摆放决定能否容忍一个地区失效：两个地区不行，至少三个。
     en: |
-      The rest is performance: a write takes about a round trip to the nearest majority, so place the
-      leader well, batch and pipeline, and read by leases or at near followers.
-      Lease reads are the exception to "timing does not matter": they rest on a bound on clock speeds,
-      here as in one data centre.
-      Where the majority lies decides whether a region may fail: two regions are not enough, three are
-      the least.
+      All other changes are about performance. A write takes about one round trip to the nearest majority. So
+      place the leader well, use batching and pipelining, and read with leases or from nearby followers.
+      Lease reads are the exception to "timing does not matter". They rely on a bound on clock speeds, just as
+      they do in one data centre.
+      The placement of the majority decides whether the cluster survives the loss of a region. Two regions are
+      not enough. You need at least three.
   sources: ["paper 5.6", "Ongaro and Ousterhout, Raft quiz"]
 system:
   use: raftkv
@@ -32,7 +32,7 @@ system:
   rules: { preset: paper, election_timer: manual }
 op-timeout: 3s
 steps:
-  # Any two are 180 ms apart, so a question and its answer take 360 ms, as between Auckland and Johannesburg.
+  # Any two nodes are 180 ms apart, so a round trip takes 360 ms, as between Auckland and Johannesburg.
   - fault: { network: { target: all, delay: 180ms, jitter: 8ms } }
     label: far
   - timers: armed
@@ -49,7 +49,7 @@ steps:
 quiesce: 10s
 checks: [linearizable, lost-commits, vote-once, election-safety, log-matching, leader-completeness, state-machine-safety]
 matrix:
-  # What is usual within a data centre: whoever stands has given up before the first vote is back.
+  # These timeouts are usual within a data centre. A candidate times out before the first vote arrives.
   - cell: one-data-centre
     rules: { election_timeout: 150ms..300ms, heartbeat_interval: 50ms }
     values: { patience: 4s }

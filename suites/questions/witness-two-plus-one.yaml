@@ -1,5 +1,5 @@
-# Two nodes with data and a witness. A write is acknowledged by one of them and the witness; that one dies.
-# What must be seen: a witness that keeps nothing votes for the other, which never had the write.
+# There are two data nodes and a witness. One data node and the witness acknowledge a write. Then that data node crashes.
+# What must be seen: a witness that stores nothing votes for the other data node, which never had the write.
 version: 1
 name: witness-two-plus-one
 question:
@@ -9,7 +9,7 @@ question:
   en: "When are witness nodes needed, and what must a witness remember?"
   answer:
     zh: "想用两份数据容忍一个失效时，第三个节点只投票而不存状态机。但它必须持久化自己确认过的日志（至少 index 和 term），否则会投票给缺少已提交日志的节点。"
-    en: "When two copies of the data are to bear one failure, a third node votes without a state machine. It must remember durably what it acknowledged (at least index and term), or it votes for a node that lacks committed entries."
+    en: "You need a witness when two copies of the data must tolerate one failure. It is a third node that votes but has no state machine. It must durably store the entries it acknowledged (at least their index and term). Otherwise it votes for a node that lacks committed entries."
   why:
     zh: |
       只投票、不记日志：A 和 W 确认了 x，A 死后 W 不记得，投给没有 x 的 B，x 丢失。
@@ -17,12 +17,13 @@ question:
       给 B 再转移，安全而且可用。
       所以 2+1 加元数据见证，只在另一个数据节点是最新的时候能容忍一个失效；4+1 更宽裕。
     en: |
-      Voting without any log: A and W acknowledge x, A dies, W does not remember and votes for B,
-      which lacks x; x is lost.
-      With metadata only: W refuses B, which is safe, but nobody has the data until A returns. With
-      the full log and leave to lead for a while: W gives x to B and hands over, safe and live.
-      So 2+1 with a metadata witness tolerates a failure only while the other data node is up to date; 4+1
-      has more room.
+      Suppose the witness W votes but keeps no log. A and W acknowledge x, and A dies. W does not remember x
+      and votes for B, which lacks it. So x is lost.
+      If W keeps only metadata, it refuses to vote for B. That is safe, but no node has the data until A
+      returns. If W keeps the full log and may lead for a while, it sends x to B and transfers leadership.
+      That is both safe and live.
+      So 2+1 with a metadata witness tolerates a failure only while the other data node is up to date. 4+1 has
+      more margin.
   sources: ["braft pull request 398", "TiKV RFC 106"]
 system:
   use: raftkv
@@ -40,9 +41,9 @@ steps:
   - cut: n2 <-> n1, n3
   - put: { at: n1, key: x, value: 2, expect: ok }
   - kill: n1
-  # n1 stays cut off from n2: its kernel still has what n1 wanted to send.
+  # n1 stays cut off from n2, because its kernel still has unsent data from n1.
   - heal: n2 <-> n3
-  # They stand for election again and again. A witness that may lead hands over as soon as n2 has what it has.
+  # n2 and n3 campaign again and again. A witness that may lead transfers leadership as soon as n2 has caught up.
   - timers: { nodes: [n2, n3], elections: armed }
     label: armed
   - wait: role(n2) = leader
@@ -58,11 +59,11 @@ matrix:
   - cell: vote-only
     rules: { witness: vote_only }
     expect: { violates: [linearizable, lost-commits, leader-completeness, state-machine-safety, log-matching] }
-  # It remembers which entries it has promised, and nobody has them: until n1 returns.
+  # The witness remembers which entries it acknowledged, but no node has them until n1 returns.
   - cell: log-meta
     rules: { witness: log_meta }
     expect: { stalls: { for: 1400ms, of: elections, after: armed, until: back } }
-  # Leave to lead is what makes its log useful.
+  # The witness's log is useful only if the witness may lead.
   - cell: log-full-and-may-not-lead
     rules: { witness: log_full }
     expect: { stalls: { for: 1400ms, of: elections, after: armed, until: back } }

@@ -1,5 +1,6 @@
-# A client sends its command to a follower, which names the leader or carries it there; then one of the two dies.
-# What must be seen: both are safe where repetitions are recognised; where they are not, whoever repeats makes it twice.
+# A client sends its command to a follower, which redirects it or forwards it to the leader. Then one of the two nodes
+# crashes.
+# What must be seen: both ways are safe with deduplication. Without it, a retry executes the command twice.
 version: 1
 name: write-via-follower
 question:
@@ -9,16 +10,16 @@ question:
   en: "Must a write always go to the leader?"
   answer:
     zh: "可以发给任何节点，它重定向或转发；但排序和提交都由 leader 做。转发增加了一个会重试的环节，所以更需要去重。"
-    en: "It may be sent to any node, which redirects or forwards it; but the leader orders and commits it. Forwarding adds another party that repeats requests, so deduplication is needed all the more."
+    en: "You may send a write to any node, which redirects or forwards it. But only the leader orders and commits it. Forwarding adds another party that retries requests, so deduplication matters even more."
   why:
     zh: |
       转发的 follower 在 leader 提交之后、回复之前崩溃，客户端会重试；没有去重就执行两次。
       重定向少一跳，由客户端记住 leader；转发对客户端简单，多一跳延迟。
     en: |
-      If the forwarding follower dies after the leader committed, the client repeats; without
-      deduplication it is executed twice.
-      Redirection saves a hop and the client remembers the leader; forwarding is simpler for clients
-      and costs a hop.
+      If the forwarding follower crashes after the leader has committed, the client retries. Without
+      deduplication, the write is executed twice.
+      Redirection saves a hop, and the client remembers the leader. Forwarding is simpler for clients, but
+      costs a hop.
   sources: ["thesis 6.2"]
 system:
   use: raftkv
@@ -27,7 +28,7 @@ system:
   rules: { preset: paper, election_timer: manual, noop_on_election: false, heartbeat_interval: 20ms }
 op-timeout: 3s
 procedures:
-  # The node that was asked does nothing; a client that follows its word is answered.
+  # The follower does not execute the command. A client that follows the redirect gets an answer.
   named:
     steps:
       - append: { at: n3, key: list, value: 2, expect: failed }
@@ -35,10 +36,10 @@ procedures:
   carried:
     steps:
       - append: { at: n3, key: list, value: 2, expect: ok }
-  # The leader dies with the answer, and n3 repeats the command at its successor.
+  # The leader crashes before it replies, and n3 retries the command at the next leader.
   leader-dies:
     steps:
-      # n2 has it for certain: without n3's word it takes n2's to commit it.
+      # n2 is sure to have the entry. n3's replies are dropped, so the commit needs n2's acknowledgement.
       - drop-messages: { type: append-reply, from: n3, to: n1 }
       - crash-at: { node: n1, point: after_apply_before_reply }
       - begin: { append: { at: n3, key: list, value: 2 }, as: w }
@@ -48,7 +49,7 @@ procedures:
       - wait: role(n2) = leader@2
       - wait: not pending(w)
       - append: { at: n2, key: list, value: 3, expect: ok }
-  # n3 dies while the leader works, and the client asks the leader.
+  # n3 crashes while the leader handles the command, and the client retries at the leader.
   follower-dies:
     steps:
       - hold-messages: { type: append-reply, to: n1 }

@@ -1,5 +1,6 @@
-# The leader's process stands still, another one is elected, and requests for the old one wait in its sockets. It goes on.
-# What must be seen: it answers by itself what it can answer by itself, reads, and nothing that needs a majority.
+# The leader's process is paused, and another node is elected. Requests for the old leader wait in its sockets. Then it
+# resumes.
+# What must be seen: it answers the reads that it can answer alone, but nothing that needs a majority.
 version: 1
 name: zombie-leader-resume
 question:
@@ -9,15 +10,15 @@ question:
   en: "A leader is stopped for 10 s and goes on: what becomes of the requests in its queue?"
   answer:
     zh: "它醒来还以为自己是 leader。写凑不齐多数，不会确认；读若经过确认就不会答错，本地读会给出旧值。"
-    en: "It wakes up believing that it leads. Its writes find no majority and are not acknowledged; confirmed reads are not wrong, local reads are stale."
+    en: "The leader wakes up and still believes that it leads. Its writes reach no majority, so they are not acknowledged. Reads that it confirms first do not return wrong values. Local reads are stale."
   why:
     zh: |
       停顿对进程是看不见的：检查过的条件在醒来后可能早已过期，所以租约要在读到达之后、对每次读检查。
       垃圾回收、虚拟机迁移、磁盘卡住都会造成同样的停顿。
     en: |
-      A pause cannot be seen from inside: what was checked before may be long out of date, so a lease
-      is checked for each read after it arrived.
-      Garbage collection, migration of a virtual machine and a hanging disk cause the same pause.
+      A process cannot tell that it was paused. A check from before the pause may be long out of date. So the
+      leader must check its lease for each read, after the read has arrived.
+      Garbage collection, the migration of a virtual machine and a hanging disk cause the same kind of pause.
   sources: ["thesis 6.4", "Jepsen on pauses"]
 system:
   use: raftkv
@@ -31,12 +32,12 @@ steps:
   - wait: converged()
   - pause: n1
     label: asleep
-  # When it wakes up its clients reach it before its peers do.
+  # When n1 wakes up, its clients reach it before its peers do.
   - isolate: n1
   - wait: elapsed(asleep) >= 400ms
   - elect: n2
   - put: { at: n2, key: x, value: 2, expect: ok }
-  # What is asked now lies in its queue.
+  # These requests wait in n1's queue.
   - begin: { get: { at: n1, key: x, timeout: 500ms }, as: r }
   - begin: { put: { at: n1, key: y, value: 3, timeout: 500ms }, as: w }
   - resume: n1
@@ -56,7 +57,7 @@ matrix:
   - cell: log
     rules: { read_mode: log }
     expect: safe
-  # The lease is looked at when the process runs again, and has ended.
+  # The process checks the lease when it runs again, and the lease has expired.
   - cell: lease
     rules: { read_mode: lease }
     expect: safe

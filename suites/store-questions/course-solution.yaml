@@ -7,14 +7,14 @@ question:
   en: "How do I test the Raft that I wrote for a course (6.824, Maelstrom)?"
   answer:
     zh: "把它作为真实进程运行，再检查客户端看到的结果。这个实现在读走日志时通过；leader 直接读本地状态时就会出错。"
-    en: "Run it as real processes and check what clients see. This solution passes while reads go through the log. It fails if the leader reads its own state."
+    en: "Run it as real processes and check the results that clients see. This solution passes when reads go through the log. It fails if the leader reads its local state."
   why:
     zh: |
       Maelstrom 程序不用修改：`raftcheck init --from maelstrom`。6.824 的实现用的是模拟网络，
       需要先加一个使用真实 socket 的主程序，再用 `raftcheck init`。
     en: |
-      A Maelstrom program runs unchanged: `raftcheck init --from maelstrom`. A solution of 6.824 uses a simulated network.
-      It needs a small main program with real sockets, and then `raftcheck init`.
+      A Maelstrom program runs unchanged: `raftcheck init --from maelstrom`. A 6.824 solution uses a simulated
+      network. Give it a small main program with real sockets, and then run `raftcheck init`.
 system: { use: course-raft, nodes: 3 }
 workload: { kind: register, clients: 6, rate: 60/s, keys: 1, op-timeout: 300ms }
 # Each node is cut off once. So one of the cuts hits the leader.

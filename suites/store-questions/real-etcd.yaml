@@ -7,15 +7,16 @@ question:
   en: "Does etcd return the latest value while a follower lags or the leader is cut off?"
   answer:
     zh: "默认的线性一致读可以，PreVote 开或关都一样。serializable 读可能返回旧值。"
-    en: "A default read does, with and without PreVote. A serializable read can return an old value."
+    en: "A default read does, with and without PreVote. A serializable read can return a stale value."
   why:
     zh: |
       默认读先向 leader 要 read index，并由多数派确认。serializable 读只看本地状态。
       3.4.23 的这个确认过程有一个罕见的 bug，见 suites/stores/etcd-read-index.yaml。
       没有 fencing 的锁见 `lock-fencing`。
     en: |
-      A default read asks the leader for a read index, which a majority confirms. A serializable read asks nobody.
-      Version 3.4.23 has a rare bug in that confirmation: suites/stores/etcd-read-index.yaml shows it.
+      A default read asks the leader for a read index, which a majority confirms. A serializable read asks no
+      other node.
+      Version 3.4.23 has a rare bug in that confirmation. The suite suites/stores/etcd-read-index.yaml shows it.
       For locks without fencing, see `lock-fencing`.
 system: { use: etcd-gateway, nodes: 3 }
 workload: { kind: register, clients: 6, rate: 100/s, keys: 3 }

@@ -7,7 +7,7 @@ question:
   en: "What do the replicas and the logs of MariaDB guarantee?"
   answer:
     zh: "不论异步还是半同步，从库都可能返回旧值。主库只有在提交时刷盘，掉电才不丢已提交的数据。"
-    en: "A replica can return old values, with asynchronous and with semi-synchronous replication. The primary keeps its commits in a power failure only if it syncs its logs."
+    en: "A replica can return stale values, with both asynchronous and semi-synchronous replication. The primary's commits survive a power failure only if it syncs its logs."
   why:
     zh: |
       半同步提交只等一个从库收到日志，不等任何从库应用它。
@@ -35,7 +35,7 @@ matrix:
     expect: safe
   - cell: power-not-synced
     rules: { semi-sync: "OFF", sync: 0 }
-    # MariaDB still syncs once a second, so a single failure can come at a lucky moment.
+    # MariaDB still syncs once a second, so a single power failure may happen to lose nothing.
     duration: 10s
     faults: { every: 2500ms..3s, mix: [{ power-failure: { target: n1, unsynced: lost, for: 300ms } }] }
     expect: { violates: [lost-commits, linearizable] }

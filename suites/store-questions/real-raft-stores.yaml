@@ -7,14 +7,14 @@ question:
   en: "Is a store safe because it uses Raft, such as NATS JetStream or RabbitMQ?"
   answer:
     zh: "不一定。Raft 只保护经过日志的操作。RabbitMQ 的仲裁队列在节点被杀之后不丢已确认的消息，但 NATS 的 direct 读可能读到旧值。"
-    en: "No. Raft protects only the calls that go through its log. RabbitMQ's quorum queues keep confirmed messages after kills, but direct reads of NATS can be old."
+    en: "No. Raft protects only the calls that go through its log. RabbitMQ's quorum queues keep confirmed messages after nodes are killed. But direct reads in NATS can be stale."
   why:
     zh: |
       怎么读、在哪里比较、何时刷盘，都由各个系统自己决定。suites/stores 里有更多例子，
       也包括 hashicorp/raft、PySyncObj 和 openraft。
     en: |
-      Reads, comparisons and syncs are choices of each store. suites/stores has more such cases,
-      also for hashicorp/raft, PySyncObj and openraft.
+      Each store decides how it reads, where it compares values and when it syncs. You can find more such cases
+      in suites/stores, including ones for hashicorp/raft, PySyncObj and openraft.
 system: { use: "${{ store }}", nodes: 3 }
 workload: { kind: register, clients: 6, rate: 100/s, keys: 3, mix: { read: 1, write: 1 } }
 duration: 8s

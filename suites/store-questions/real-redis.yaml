@@ -13,7 +13,8 @@ question:
       master 先回答再复制。故障切换之后，旧 master 丢掉自己的数据，改从新 master 复制。
       WAIT 只是告诉客户端这次写不可靠。它不会撤销写，别的客户端仍然可能读到。
     en: |
-      The master answers before it replicates. After a failover, the old master drops its data and copies the new one.
+      The master answers before it replicates. After a failover, the old master drops its data and copies
+      the data of the new master.
       WAIT tells the client that a write is not safe. It does not undo the write, and other clients can still read it.
 system: { use: redis-sentinel, nodes: 3 }
 workload: { kind: set, clients: 6, rate: 100/s, keys: 2, mix: { add: 1 } }

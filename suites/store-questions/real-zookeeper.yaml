@@ -7,14 +7,14 @@ question:
   en: "Are the reads and writes of ZooKeeper linearizable?"
   answer:
     zh: "写是。普通读可能读到旧值。客户端先写再读能读到最新值；`sync` 能让落后的 follower 追上来。"
-    en: "Writes are. A plain read can be old. A read after the client's own write is fresh, and `sync` lets a lagging follower catch up."
+    en: "Writes are linearizable. A plain read can be stale. A read after the client's own write is fresh, and `sync` lets a lagging follower catch up."
   why:
     zh: |
       每个服务器用本地状态回答读。`sync` 会等 leader，但 leader 不向多数派确认。
       所以只有写才能证明这个服务器是最新的。
     en: |
-      Each server answers reads from its own state. `sync` waits for the leader, but the leader asks no majority.
-      So only a write proves that the server is up to date.
+      Each server answers reads from its own state. `sync` waits for the leader, but the leader does not check
+      with a majority. So only a write proves that the server is up to date.
 system: { use: zookeeper, nodes: 3 }
 workload: { kind: register, clients: 6, rate: 100/s, keys: 3 }
 duration: 6s

@@ -23,7 +23,7 @@ pub(crate) const fn ops_per_key(default: &'static str) -> Setting {
         name: "ops-per-key",
         kind: SettingType::Count { min: 1, max: 100_000 },
         default: Some(default),
-        doc: "How many operations a key gets before a fresh one takes its place; bounds the cost of judging it.",
+        doc: "How many operations a key gets before a fresh key replaces it. This limits the cost of the check.",
     }
 }
 

@@ -80,7 +80,9 @@ fn too_many_taken(calls: &[Call<'_>], passing: &[Passing<'_>]) -> Option<Contrad
                 (true, 0) => {
                     let picked: Vec<usize> = moves[..=position].iter().map(|one| one.2).collect();
                     let why = match (picked.len(), moves.iter().any(|one| !one.1)) {
-                        (_, false) => format!("{} took what no operation had put there", calls[at]),
+                        (_, false) => {
+                            format!("{} took an element that no operation had put there", calls[at])
+                        }
                         (1, true) => {
                             let put = moves.iter().find(|one| !one.1).map_or(at, |one| one.2);
                             format!("{} ended before {} began", calls[at], calls[put])

@@ -249,7 +249,7 @@ impl<'c, 'h> Values<'c, 'h> {
         let why = match calls[..] {
             [only] => format!("{} replaced a value that only this operation writes", self.calls[only]),
             _ => format!(
-                "each of these {} operations replaced what another one of them wrote. So none can be the first",
+                "each of these {} operations replaced a value that another one of them wrote. So none can be the first",
                 calls.len()
             ),
         };
@@ -311,7 +311,7 @@ impl<'c, 'h> Values<'c, 'h> {
         let (e, l) = (&self.calls[early], &self.calls[late]);
         let why = match l.puts() {
             Some(put) if e.observes() == Some(put) => format!("{e} saw {put}, but it ended before {l} began"),
-            Some(_) => format!("{e} depends on what {l} wrote, but it ended before {l} began"),
+            Some(_) => format!("{e} depends on the value that {l} wrote, but it ended before {l} began"),
             None => old_value(l, e),
         };
         Contradiction { calls: vec![early, late], why }

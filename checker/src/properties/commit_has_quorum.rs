@@ -23,7 +23,7 @@ use crate::verdict::{Budget, Cause, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
     name: "commit-has-quorum",
-    summary: "Whatever a leader commits, a majority of its configuration had acknowledged to it in that term.",
+    summary: "A leader commits an entry only after a majority of its configuration has acknowledged the entry in that term.",
     example: "checks: [commit-has-quorum]",
     settings: &[],
     needs: PropertyInput::Trace,
@@ -109,7 +109,7 @@ fn missing(
     // If the trace of a node is incomplete, its acknowledgements are unknown.
     if trace.lacks_lines() || everybody.iter().any(|node| !acks.told[node.0 as usize]) {
         let reason = format!(
-            "{who} committed index {} in term {}, and whether a majority had it stood in lines that are lost",
+            "{who} committed index {} in term {}, and the lines that show whether a majority had it are lost",
             commit.index, event.term
         );
         return Some(Verdict::Inconclusive(Cause::Evidence { reason }));

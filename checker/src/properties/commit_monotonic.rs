@@ -21,7 +21,7 @@ use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
     name: "commit-monotonic",
-    summary: "A node's commit index never falls while it runs, and what it applied at an index stays the same.",
+    summary: "A node's commit index never falls while it runs, and its applied entries never change.",
     example: "checks: [commit-monotonic]",
     settings: &[],
     needs: PropertyInput::Trace,

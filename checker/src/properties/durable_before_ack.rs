@@ -17,7 +17,7 @@ use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
     name: "durable-before-ack",
-    summary: "What a node acknowledges, and what a leader counts of itself, is durable on that node.",
+    summary: "An entry is durable on a node before the node acknowledges it, or counts its own copy as the leader.",
     example: "checks: [durable-before-ack]",
     settings: &[],
     needs: PropertyInput::Trace,

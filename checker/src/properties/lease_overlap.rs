@@ -27,7 +27,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
         name: "slack",
         kind: SettingType::Duration,
         default: Some("100ms"),
-        doc: "How far apart the two answers have to lie.",
+        doc: "How far apart the two answers must be to count as a violation.",
     }],
     needs: PropertyInput::Trace,
     judge: |run, params, budget| super::judge_trace(run, params, budget, judge),

@@ -21,7 +21,7 @@ use crate::verdict::{Budget, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
     name: "log-matching",
-    summary: "Two entries with the same index and term are the same on all nodes, and so is all before them.",
+    summary: "If two logs have an entry with the same index and term, they are equal up to that entry.",
     example: "checks: [log-matching]",
     settings: &[],
     needs: PropertyInput::Trace,

@@ -21,7 +21,7 @@ use crate::verdict::{Budget, Cause, Coverage, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
     name: "lost-commits",
-    summary: "What was acknowledged or read is in the final reads, unless a later or concurrent update replaced it.",
+    summary: "The final reads have every acknowledged or observed update, unless a later or concurrent update replaced it.",
     example: "checks: [lost-commits]",
     settings: &[],
     needs: PropertyInput::HistoryAndFinalReads,

@@ -19,7 +19,7 @@ use crate::verdict::{Budget, Coverage, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
     name: "monotonic-reads",
-    summary: "Once a client saw a value, its later reads of that key never show an older one.",
+    summary: "After a client has seen a value, it never reads an older value of that key.",
     example: "checks: [monotonic-reads]",
     settings: &[],
     needs: PropertyInput::History,

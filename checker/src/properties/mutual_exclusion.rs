@@ -26,7 +26,7 @@ use crate::verdict::{Budget, Cause, Coverage, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
     name: "mutual-exclusion",
-    summary: "Tokens of locks grow, and no update of an earlier holder takes effect after an operation of a later one.",
+    summary: "The tokens of a lock grow. No update of an earlier holder takes effect after an operation of a later holder.",
     example: "checks: [mutual-exclusion]",
     settings: &[],
     needs: PropertyInput::History,
@@ -58,8 +58,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let untold = sessions.operations().find(|(_, operation)| acquired(operation) == Some(None));
     if let Some((_, untold)) = untold {
         let shown = describe(untold.op, untold.reply());
-        let reason =
-            format!("{shown} was answered without a token, so that nobody knows who is the later holder");
+        let reason = format!("{shown} was answered without a token, so the order of the holders is unknown");
         return Verdict::Inconclusive(Cause::Evidence { reason });
     }
     if let Some(violated) = tokens(&sessions) {

@@ -62,7 +62,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     }
     Verdict::Holds(Coverage {
         examined,
-        unit: "reads of what the client had written".to_owned(),
+        unit: "reads of keys that the client had written".to_owned(),
         power: None,
     })
 }

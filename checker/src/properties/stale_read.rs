@@ -19,13 +19,13 @@ use crate::verdict::{Budget, Coverage, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
     name: "stale-read",
-    summary: "No read returns a value that had been replaced for longer than a bound.",
+    summary: "No read returns a value that was replaced more than `max-age` before.",
     example: "checks: [stale-read]",
     settings: &[Setting {
         name: "max-age",
         kind: SettingType::Duration,
         default: Some("0s"),
-        doc: "How long a value may have been replaced when it is still read.",
+        doc: "How long reads may still return a value after it was replaced.",
     }],
     needs: PropertyInput::History,
     judge: |run, params, budget| super::judge_history(run, params, budget, judge),

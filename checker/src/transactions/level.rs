@@ -11,11 +11,11 @@ pub enum Consistency {
     ReadCommitted,
     /// Transactions read from one snapshot, and the first committer wins (PL-SI).
     SnapshotIsolation,
-    /// There is an order of the transactions (PL-3).
+    /// The transactions seem to run one after another (PL-3).
     Serializable,
-    /// ... that keeps the order of each process.
+    /// Serializable, in the order of each process.
     StrongSessionSerializable,
-    /// ... that keeps the order of time.
+    /// Serializable, in the order of real time.
     #[default]
     StrictSerializable,
 }

@@ -242,9 +242,10 @@ impl Builder {
                 Ok(MicroOp::Read { key, seen: Some(seen).filter(|_| fate == Fate::Committed) })
             }
             (Some("r"), Edn::Set(_)) => {
-                Err("what a read saw is a list; a set does not tell the order of the appends".to_owned())
+                Err("the answer of a read must be a list. A set does not show the order of the appends"
+                    .to_owned())
             }
-            (Some("r"), _) => Err(format!("what a read saw is a list{OF_REGISTERS}")),
+            (Some("r"), _) => Err(format!("the answer of a read must be a list{OF_REGISTERS}")),
             (Some("w"), _) => Err(format!(
                 "writes of registers (:w) tell no order of versions, as :append does{OF_REGISTERS}"
             )),

@@ -44,8 +44,9 @@ impl Writers {
                 if writer.transaction != NONE {
                     let (_, value) = &transactions.elements[element.0 as usize];
                     let key = super::explain::called(transactions, key);
-                    let reason =
-                        format!("{value} is appended to {key} twice, so a list does not tell by whom");
+                    let reason = format!(
+                        "{value} is appended to {key} twice, so a list does not show which transaction appended it"
+                    );
                     return Err(Cause::Evidence { reason });
                 }
                 *writer = AppendSite { transaction: number as u32, place };

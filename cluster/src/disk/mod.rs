@@ -379,7 +379,7 @@ impl std::fmt::Display for Lost {
             return write!(f, "everything was durable, so nothing was lost");
         }
         let Lost { pages, torn, kept, names, names_kept } = self;
-        write!(f, "of what was not durable {pages} pages and {names} names were lost")?;
+        write!(f, "{pages} unsynced pages and {names} unsynced names were lost")?;
         if torn + kept + names_kept > 0 {
             write!(f, ", {torn} pages torn, {kept} pages and {names_kept} names kept")?;
         }

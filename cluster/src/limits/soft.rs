@@ -48,14 +48,14 @@ pub(super) fn lower(
         }
     }
     if before.is_empty() {
-        return Err(LimitError::Nothing("none of its processes shows what it has".to_owned()));
+        return Err(LimitError::Nothing("the usage of its processes cannot be read".to_owned()));
     }
     if lower == 0 {
         let what = match resource {
             Resource::Descriptors => "open no more descriptors",
             Resource::Data => "get no more memory",
         };
-        return Err(LimitError::Nothing(format!("its processes may {what} than that as it is")));
+        return Err(LimitError::Nothing(format!("its processes may already {what} than that")));
     }
     Ok(Lowered { resource, before })
 }

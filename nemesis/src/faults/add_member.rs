@@ -31,7 +31,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "part",
             kind: SettingType::List(&SettingType::Word(&["voter", "learner"])),
             default: Some("voter"),
-            doc: "What it is in the end; each injection draws one of the list.",
+            doc: "The final role of the new member. From a list, one is drawn each time.",
         },
         FOR,
     ],

@@ -1,4 +1,4 @@
-//! Tells a node to stand for election although nobody has been silent.
+//! Tells a node to stand for election, although its election timeout has not passed.
 //!
 //! ```yaml
 //! - campaign: { target: follower }

@@ -41,7 +41,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "every",
             kind: SettingType::Duration,
             default: Some("300ms"),
-            doc: "How long after one node the next one goes, at most 10s.",
+            doc: "The time between two failures, at most 10s.",
         },
         FOR,
         LIMIT,

@@ -1,13 +1,13 @@
-//! Asks a node to change the members of the cluster. Nobody takes the change back.
+//! Asks a node to change the members of the cluster. The change is not undone.
 //!
 //! ```yaml
 //! - change-members: { target: leader, how: [remove, add] }
 //! ```
 //!
 //! `remove-member` waits for each change before it asks for the next one. This fault does not wait, like two operators who do not know
-//! of each other. The store must refuse a change that is not safe. Each injection draws one of `how` that is possible:
+//! of each other. The store must refuse a change that is not safe. Each time, one possible `how` is drawn:
 //!
-//! * `remove`: one voter goes. Two voters always stay.
+//! * `remove`: one voter is removed. Two voters always stay.
 //! * `add`, `add-witness`: a node that was removed comes back, with the data that it has.
 //! * `replace`: a random set of nodes becomes the voters, all at once.
 //!
@@ -35,7 +35,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "how",
             kind: SettingType::List(&SettingType::Word(&["remove", "add", "add-witness", "replace"])),
             default: Some("[remove, add]"),
-            doc: "The change; each injection draws one of the list.",
+            doc: "The change. From a list, one is drawn each time.",
         },
     ],
     needs,

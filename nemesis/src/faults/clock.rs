@@ -1,10 +1,10 @@
-//! Moves the clocks of nodes while they run: a step, another speed, a standstill, or to and fro.
+//! Moves the clocks of nodes while they run: they jump, change their speed, stand still, or jump back and forth.
 //!
 //! ```yaml
 //! - clock: { target: leader, change: [fast, slow], clocks: both, drift: 20%, for: 2s..8s }
 //! ```
 //!
-//! Each injection draws one `change`:
+//! Each time, one `change` of the list is drawn:
 //!
 //! * `forward`, `back`: a step of `by`. Only wall clocks go back.
 //! * `fast`, `slow`: another speed. With `drift: 20%`, a second has 1.2 s or 0.8 s.
@@ -31,7 +31,7 @@ use crate::target::{Moved, Target};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "clock",
-    summary: "Moves the clocks of nodes: a step, another speed, a standstill, or to and fro.",
+    summary: "Moves the clocks of nodes: they jump, change their speed, stand still, or jump back and forth.",
     source: include_str!("clock.rs"),
     settings: &[
         TARGET,
@@ -42,7 +42,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
                 "forward", "back", "fast", "slow", "freeze", "strobe",
             ])),
             default: Some("forward"),
-            doc: "What happens to the clocks; each injection draws one of the list.",
+            doc: "The change of the clocks. From a list, one is drawn each time.",
         },
         Setting {
             name: "clocks",
@@ -60,13 +60,13 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "drift",
             kind: SettingType::Ratio,
             default: Some("20%"),
-            doc: "By how much a fast clock is faster, and a slow one slower, than the true one.",
+            doc: "How much a fast or slow clock differs from the true speed.",
         },
         Setting {
             name: "period",
             kind: SettingType::Duration,
             default: Some("200ms"),
-            doc: "How long a strobe stays at either place.",
+            doc: "The time between two jumps of `strobe`.",
         },
     ],
     needs,

@@ -1,4 +1,4 @@
-//! Resets or stalls the TCP connections that are there, and lets new ones through.
+//! Resets or stalls the existing TCP connections. New connections work.
 //!
 //! ```yaml
 //! - connections: { target: leader, how: [reset, stall], links: all, for: 1s..3s }
@@ -27,7 +27,7 @@ use crate::target::{Cut, Target};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "connections",
-    summary: "Resets or stalls the TCP connections that are there; new ones pass.",
+    summary: "Resets or stalls the existing TCP connections. New connections work.",
     source: include_str!("connections.rs"),
     settings: &[
         TARGET,
@@ -35,7 +35,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "how",
             kind: SettingType::List(&SettingType::Word(&["reset", "stall"])),
             default: Some("reset"),
-            doc: "What happens to old connections; each injection draws one of the list.",
+            doc: "The effect on existing connections. From a list, one is drawn each time.",
         },
         LinkScope::SETTING,
         FOR,

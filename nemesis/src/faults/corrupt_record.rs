@@ -32,7 +32,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "back",
             kind: SettingType::Count { min: 0, max: 1_000_000 },
             default: Some("0"),
-            doc: "How many entries before the last committed one.",
+            doc: "The distance of the entry from the last committed entry.",
         },
     ],
     needs,
@@ -58,8 +58,9 @@ impl CorruptRecord {
             node.view.as_ref()?.0.commit_index
         };
         let committed: Option<Vec<u64>> = nodes.iter().map(committed).collect();
-        let lowest =
-            committed.and_then(|all| all.into_iter().min()).ok_or("a node has not told what is committed")?;
+        let lowest = committed
+            .and_then(|all| all.into_iter().min())
+            .ok_or("a node has not reported its commit index")?;
         let index = lowest.checked_sub(self.back).filter(|index| *index > 0);
         let index = index.ok_or_else(|| format!("only {lowest} entries are committed"))?;
         Ok(Edited { nodes, edit: FileEdit::CorruptRecord { index } })

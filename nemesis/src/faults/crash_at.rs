@@ -1,11 +1,11 @@
-//! Lets nodes kill themselves at a certain place of their work, and starts them again when the fault ends.
+//! Makes nodes kill themselves at a chosen point in their code, and starts them again when the fault ends.
 //!
 //! ```yaml
 //! - crash-at: { target: leader, point: [after_local_append, before_fsync, mid_apply], for: 500ms..2s }
 //! ```
 //!
 //! The hardest moments for a crash are short, so `kill` rarely hits them. Here the node sends itself SIGKILL at a
-//! [failpoint](raftkv.md#failpoints), after `skip` passes. Each injection draws one `point`. Some points need a leader, a
+//! [failpoint](raftkv.md#failpoints), after `skip` passes. Each time, one `point` is drawn. Some points need a leader, a
 //! snapshot or a change of members.
 //!
 //! You see which nodes crashed. If none reached the point, the fault had no effect.
@@ -49,7 +49,7 @@ pub const POINTS: &[&str] = &[
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "crash-at",
-    summary: "Lets nodes kill themselves at a certain place of their work.",
+    summary: "Makes nodes kill themselves at a chosen point in their code.",
     source: include_str!("crash_at.rs"),
     settings: &[
         TARGET,
@@ -57,13 +57,13 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "point",
             kind: SettingType::List(&SettingType::Word(POINTS)),
             default: Some("before_fsync"),
-            doc: "Where; each injection draws one of the list.",
+            doc: "The failpoint. From a list, one is drawn each time.",
         },
         Setting {
             name: "skip",
             kind: SettingType::Count { min: 0, max: 1_000_000 },
             default: Some("0"),
-            doc: "How often the node passes the point first.",
+            doc: "How often the node passes the point before it crashes.",
         },
         FOR,
         LIMIT,

@@ -1,5 +1,4 @@
-//! Kills nodes, damages what they have stored, and starts them again when the fault ends: flipped bits, a file that lost its end or
-//! is gone, everything gone, an older copy, another node's data.
+//! Kills nodes, damages their files, and starts them again when the fault ends.
 //!
 //! ```yaml
 //! - data-damage: { target: follower, how: [flip-bits, truncate], file: "wal/*", for: 1s..3s }
@@ -36,7 +35,7 @@ const AGE_MAX: Duration = Duration::from_secs(60);
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "data-damage",
-    summary: "Kills nodes and damages their files: flipped bits, lost files, an older copy, another's data.",
+    summary: "Kills nodes and damages their files: flipped bits, lost files, an older copy, another node's data.",
     source: include_str!("data_damage.rs"),
     settings: &[
         TARGET,
@@ -52,20 +51,20 @@ pub(crate) const KIND: FaultKind = FaultKind {
                 "swap",
             ])),
             default: Some("flip-bits"),
-            doc: "What is done; each injection draws one of the list.",
+            doc: "The kind of damage. From a list, one is drawn each time.",
         },
         Setting {
             name: "file",
             kind: SettingType::Text,
             default: Some("\"*\""),
-            doc: "Which file `flip-bits`, `truncate`, `delete-file` and `restore-file` mean, relative to the data directory.",
+            doc: "The file for `flip-bits`, `truncate`, `delete-file` and `restore-file`, relative to the data directory.",
         },
         BITS,
         Setting {
             name: "bytes",
             kind: SettingType::Bytes { min: 1, max: 1 << 30 },
             default: Some("100"),
-            doc: "With `truncate`, how many.",
+            doc: "The number of bytes that `truncate` removes.",
         },
         Setting {
             name: "age",

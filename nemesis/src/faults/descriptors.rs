@@ -1,4 +1,4 @@
-//! Lets nodes open no further files, sockets or connections while it lasts.
+//! Keeps nodes from opening more files, sockets or connections.
 //!
 //! ```yaml
 //! - descriptors: { target: any, spare: 0, for: 1s..3s }
@@ -19,7 +19,7 @@ use crate::settings::{self, FOR, TARGET};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "descriptors",
-    summary: "Lets nodes open no further files or connections.",
+    summary: "Keeps nodes from opening more files or connections.",
     source: include_str!("descriptors.rs"),
     settings: &[
         TARGET,
@@ -27,7 +27,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "spare",
             kind: SettingType::Count { min: 0, max: 1_000_000 },
             default: Some("0"),
-            doc: "How many more descriptors each process may open, beside those that it has.",
+            doc: "How many more descriptors each process may open.",
         },
         FOR,
     ],

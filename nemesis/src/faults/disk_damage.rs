@@ -1,5 +1,4 @@
-//! Kills nodes, damages their disks, and starts them again when the fault ends: flipped bits, a file that lost its end, a
-//! file that is gone, everything gone, or everything as it was a while ago.
+//! Kills nodes, damages their disks, and starts them again when the fault ends.
 //!
 //! ```yaml
 //! - disk-damage: { target: follower, how: flip-bits, bits: 1, for: 1s..3s }
@@ -41,20 +40,20 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "how",
             kind: SettingType::List(&WAYS),
             default: Some("flip-bits"),
-            doc: "What is done; each injection draws one of the list.",
+            doc: "The kind of damage. From a list, one is drawn each time.",
         },
         BITS,
         Setting {
             name: "bytes",
             kind: SettingType::Bytes { min: 1, max: 1 << 30 },
             default: Some("512"),
-            doc: "With `truncate`, how many at most.",
+            doc: "The most bytes that `truncate` removes.",
         },
         Setting {
             name: "age",
             kind: SettingType::Duration,
             default: Some("2s"),
-            doc: "With `rollback`, how long ago, at most 25s.",
+            doc: "The age of the state that `rollback` restores, at most 25s.",
         },
     ],
     needs,

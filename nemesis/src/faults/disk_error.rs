@@ -1,4 +1,4 @@
-//! Lets the disks of nodes fail: syncs, writes or reads end with EIO; once, always, or in a share of the cases.
+//! Makes the syncs, writes or reads of nodes fail with EIO. They can fail once, always, or in a share of the cases.
 //!
 //! ```yaml
 //! - disk-error: { target: leader, on: sync, errors: 1, for: 1s..3s }
@@ -19,7 +19,7 @@ use crate::settings::{self, FOR, LIMIT, TARGET};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "disk-error",
-    summary: "Lets syncs, writes or reads of nodes fail with EIO.",
+    summary: "Makes the syncs, writes or reads of nodes fail with EIO.",
     source: include_str!("disk_error.rs"),
     settings: &[
         TARGET,
@@ -29,7 +29,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "on",
             kind: SettingType::List(&SettingType::Word(&["sync", "write", "read"])),
             default: Some("sync"),
-            doc: "What fails; all of a list.",
+            doc: "The requests that fail. If you give a list, all of them fail.",
         },
         Setting {
             name: "share",
@@ -41,7 +41,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "errors",
             kind: SettingType::Count { min: 0, max: 1_000_000 },
             default: Some("0"),
-            doc: "After so many errors on a node there are no more; 0: any number.",
+            doc: "The most errors on each node. 0 means no limit.",
         },
     ],
     needs: |params| needs_for(trouble(params), params),

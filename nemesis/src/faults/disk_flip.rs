@@ -1,4 +1,4 @@
-//! Lets the disks of nodes store wrong bits while they run: in a share of the writes, one bit is not as it was written.
+//! Makes the disks of running nodes store wrong bits. A share of the writes gets one flipped bit.
 //!
 //! ```yaml
 //! - disk-flip: { target: any, share: 1%, for: 1s..3s }
@@ -17,7 +17,7 @@ use crate::settings::{self, FOR, LIMIT, TARGET};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "disk-flip",
-    summary: "Lets the disks of running nodes store wrong bits.",
+    summary: "Makes the disks of running nodes store wrong bits.",
     source: include_str!("disk_flip.rs"),
     settings: &[
         TARGET,
@@ -27,7 +27,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "share",
             kind: SettingType::Ratio,
             default: Some("1%"),
-            doc: "The share of writes of which one bit is stored wrong.",
+            doc: "The share of writes that get one flipped bit.",
         },
     ],
     needs,

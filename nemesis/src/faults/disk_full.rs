@@ -28,7 +28,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "as",
             kind: SettingType::List(&SettingType::Word(&["full", "read-only"])),
             default: Some("full"),
-            doc: "What the disk is; each injection draws one of the list.",
+            doc: "The state of the disk. From a list, one is drawn each time.",
         },
     ],
     needs,

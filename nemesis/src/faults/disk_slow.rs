@@ -1,4 +1,4 @@
-//! Makes the disks of nodes slow: syncs or reads take longer, or syncs do not come back at all until the fault ends.
+//! Makes the syncs or reads of nodes slow. It can also hold syncs until the fault ends.
 //!
 //! ```yaml
 //! - disk-slow: { target: leader, sync: 20ms, for: 1s..4s }
@@ -34,13 +34,13 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "read",
             kind: SettingType::Duration,
             default: Some("0ms"),
-            doc: "How much longer a read takes that the kernel has not cached, at most 1m.",
+            doc: "How much longer an uncached read takes, at most 1m.",
         },
         Setting {
             name: "hold",
             kind: SettingType::Word(&["nothing", "syncs"]),
             default: Some("nothing"),
-            doc: "`syncs`: those of nodes end when the fault does, whatever `sync` says.",
+            doc: "With `syncs`, each sync waits until the fault ends, and `sync` is ignored.",
         },
     ],
     needs: |params| needs_for(trouble(params), params),

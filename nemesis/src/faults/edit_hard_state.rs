@@ -1,4 +1,4 @@
-//! Kills nodes, makes their term later, and starts them again when the fault ends.
+//! Kills nodes, raises their term, and starts them again when the fault ends.
 //!
 //! ```yaml
 //! - edit-hard-state: { target: follower, raise: 20, vote: [nobody, anybody], for: 200ms..600ms }
@@ -23,7 +23,7 @@ use crate::target::{Edited, Target};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "edit-hard-state",
-    summary: "Kills nodes and makes their term later, with a vote in it or without.",
+    summary: "Kills nodes and raises their term, with or without a vote in it.",
     source: include_str!("edit_hard_state.rs"),
     settings: &[
         TARGET,
@@ -31,13 +31,13 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "raise",
             kind: SettingType::Count { min: 1, max: 1_000_000 },
             default: Some("10"),
-            doc: "By how many terms.",
+            doc: "The number that is added to the term.",
         },
         Setting {
             name: "vote",
             kind: SettingType::List(&SettingType::Word(&["nobody", "anybody"])),
             default: Some("nobody"),
-            doc: "Whom they voted for in the new term; each injection draws one of the list.",
+            doc: "The vote in the new term. From a list, one is drawn each time.",
         },
         FOR,
         LIMIT,

@@ -1,10 +1,10 @@
-//! Lets links die and live by turns.
+//! Takes links down and up, again and again.
 //!
 //! ```yaml
 //! - flap: { target: leader, down: 150ms, up: 250ms, links: nodes, for: 3s..6s }
 //! ```
 //!
-//! This models a loose cable or an unstable route. Each link begins alive, at its first frame. Times near the election timeout
+//! This models a loose cable or an unstable route. Each link is up at its first frame. Times near the election timeout
 //! are the worst: elections begin, and cannot finish.
 //!
 //! You see the number of dropped frames and of links.
@@ -23,7 +23,7 @@ use crate::target::{Cut, Target};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "flap",
-    summary: "Lets links die and live by turns.",
+    summary: "Takes links down and up, again and again.",
     source: include_str!("flap.rs"),
     settings: &[
         TARGET,
@@ -31,13 +31,13 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "down",
             kind: SettingType::Duration,
             default: Some("150ms"),
-            doc: "How long the links are dead at a time, from 1ms to 1m.",
+            doc: "How long the links stay down each time, from 1ms to 1m.",
         },
         Setting {
             name: "up",
             kind: SettingType::Duration,
             default: Some("250ms"),
-            doc: "How long they live in between, from 1ms to 1m.",
+            doc: "How long the links stay up in between, from 1ms to 1m.",
         },
         LinkScope::SETTING,
         FOR,

@@ -1,4 +1,4 @@
-//! Kills nodes, makes them forget whom they voted for in their current term, and starts them again when the fault ends.
+//! Kills nodes, makes them forget their vote in the current term, and starts them again when the fault ends.
 //!
 //! ```yaml
 //! - lose-vote: { target: follower, for: 500ms..1s }
@@ -18,7 +18,7 @@ use crate::settings::{FOR, LIMIT, TARGET};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "lose-vote",
-    summary: "Kills nodes and makes them forget whom they voted for.",
+    summary: "Kills nodes and makes them forget their vote.",
     source: include_str!("lose_vote.rs"),
     settings: &[TARGET, FOR, LIMIT],
     needs,

@@ -1,4 +1,4 @@
-//! Lets nodes get no further memory while it lasts.
+//! Keeps nodes from getting more memory.
 //!
 //! ```yaml
 //! - memory: { target: any, headroom-kib: 0, for: 2s..4s }
@@ -22,7 +22,7 @@ use crate::settings::{self, FOR, LIMIT, TARGET};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "memory",
-    summary: "Lets nodes get no further memory.",
+    summary: "Keeps nodes from getting more memory.",
     source: include_str!("memory.rs"),
     settings: &[
         TARGET,
@@ -30,7 +30,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "headroom-kib",
             kind: SettingType::Count { min: 0, max: 1_073_741_824 },
             default: Some("0"),
-            doc: "How much more each process may get beside what it has, in KiB.",
+            doc: "How much more memory each process may get, in KiB.",
         },
         FOR,
         LIMIT,

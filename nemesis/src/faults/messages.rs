@@ -1,4 +1,4 @@
-//! Makes messages of the Raft protocol late, or loses, repeats or holds them, by their type.
+//! Delays, drops, repeats or holds chosen types of Raft messages.
 //!
 //! ```yaml
 //! - messages: { target: leader, kinds: [append-reply], how: drop, share: 30%, for: 2s..5s }
@@ -51,7 +51,7 @@ const KINDS: &[&str] = &[
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "messages",
-    summary: "Makes messages of the Raft protocol late, or loses, repeats or holds them, by their type.",
+    summary: "Delays, drops, repeats or holds chosen types of Raft messages.",
     source: include_str!("messages.rs"),
     settings: &[
         TARGET,
@@ -65,31 +65,31 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "how",
             kind: SettingType::Word(&["delay", "drop", "duplicate", "hold", "replay"]),
             default: Some("delay"),
-            doc: "What happens to them.",
+            doc: "The effect on these messages.",
         },
         Setting {
             name: "by",
             kind: SettingType::Duration,
             default: Some("50ms"),
-            doc: "How late `delay` makes them, at most 1m.",
+            doc: "The delay for `how: delay`, at most 1m.",
         },
         Setting {
             name: "share",
             kind: SettingType::Ratio,
             default: Some("100%"),
-            doc: "The share of them that it happens to.",
+            doc: "The share of these messages that is affected.",
         },
         Setting {
             name: "direction",
             kind: SettingType::Word(&["incoming", "outgoing"]),
             default: Some("incoming"),
-            doc: "Whether it concerns what the target receives or what it sends.",
+            doc: "The messages that the target receives, or those that it sends.",
         },
         Setting {
             name: "count",
             kind: SettingType::Count { min: 0, max: 1_000_000_000 },
             default: Some("0"),
-            doc: "After so many messages at a node there are no more; 0: any number.",
+            doc: "The most messages that are affected at each node. 0 means no limit.",
         },
         FOR,
     ],

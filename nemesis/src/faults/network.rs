@@ -1,16 +1,15 @@
-//! Makes lines bad: late, lossy, repeating, out of order, damaging, slow; any of these at once, on all frames of the chosen
-//! links.
+//! Delays, loses, repeats, reorders or damages the frames of links, or limits their rate. You can combine all of these.
 //!
 //! ```yaml
 //! - network: { target: leader, delay: 40ms, jitter: 20ms, loss: 5%, reorder: 2%, for: 2s..6s }
 //! ```
 //!
 //! * `delay`, `jitter`: frames arrive late, in their order.
-//! * `loss`, `burst`: this share is lost, in rows of this mean length.
+//! * `loss`, `burst`: this share is lost, in bursts of this average length.
 //! * `duplicate`: this share arrives twice.
-//! * `reorder`: this share arrives up to 10 ms behind its place.
+//! * `reorder`: this share arrives up to 10 ms late, after later frames.
 //! * `corrupt`: in this share one bit changes. The checksums of the network do not notice it.
-//! * `rate-kbit`: the speed of the line. A frame that would wait for more than 500 ms is lost.
+//! * `rate-kbit`: the speed of the link. A frame that would wait for more than 500 ms is lost.
 //!
 //! Without any of these, the delay is 50 ms with a jitter of 20 ms. `links` and `direction` pick the links of the target. A
 //! frame has up to 64 KiB. TCP repairs everything but `corrupt`, so the other settings only cost time. When the fault ends,
@@ -40,7 +39,7 @@ const fn share(name: &'static str, doc: &'static str) -> Setting {
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "network",
-    summary: "Makes lines bad: delay, jitter, loss, duplicates, reordering, corruption, a low rate.",
+    summary: "Makes links bad: delay, jitter, loss, duplicates, reordering, corruption, a low rate.",
     source: include_str!("network.rs"),
     settings: &[
         TARGET,
@@ -50,13 +49,13 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "peer",
             kind: SettingType::Target,
             default: Some("all"),
-            doc: "The nodes at the other end of the bad lines.",
+            doc: "The nodes at the other end of the links.",
         },
         Setting {
             name: "direction",
             kind: SettingType::List(&SettingType::Word(&["both", "outgoing", "incoming"])),
             default: Some("both"),
-            doc: "What the target sends, what it receives, or both; each injection draws one of the list.",
+            doc: "The frames that the target sends, those that it receives, or both. From a list, one is drawn each time.",
         },
         Setting {
             name: "delay",
@@ -68,14 +67,14 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "jitter",
             kind: SettingType::Duration,
             default: Some("0ms"),
-            doc: "By how much the delay differs from frame to frame, in both directions, at most 1m.",
+            doc: "How far the delay of a frame may lie above or below `delay`, at most 1m.",
         },
         share("loss", "The share of frames that are lost."),
         Setting {
             name: "burst",
             kind: SettingType::Count { min: 1, max: 10_000 },
             default: Some("1"),
-            doc: "How many frames in a row are lost, in the mean.",
+            doc: "The average number of frames that are lost in a row.",
         },
         share("duplicate", "The share of frames that arrive twice."),
         share("reorder", "The share of frames that others overtake."),
@@ -84,7 +83,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "rate-kbit",
             kind: SettingType::Count { min: 0, max: 4_000_000 },
             default: Some("0"),
-            doc: "How many kilobits a second the line carries; 0: any number.",
+            doc: "The rate of the link in kilobits a second. 0 means no limit.",
         },
     ],
     needs,

@@ -1,32 +1,32 @@
 //! Cuts links between nodes, or between nodes and clients, all at one instant. Frames on a cut link vanish, as on a
-//! pulled cable: nobody gets a reset.
+//! pulled cable. Neither end gets a reset.
 //!
 //! ```yaml
 //! - partition: { shape: [majority, isolate-leader, bridge, one-way], for: 2s..8s }
 //! ```
 //!
-//! Each injection draws one shape of the list:
+//! Each time, one shape of the list is drawn:
 //!
-//! * `majority`: a random split into a majority and all nodes that it can spare; both directions between them are cut.
-//! * `isolate-leader`: the leader alone. Skipped while no leader is known.
-//! * `isolate`: the node or nodes of `target`, each alone.
-//! * `split`: the nodes of `target` keep one another, and lose all other nodes.
-//! * `one-way`: the nodes of `target` lose one direction to all other nodes: `outgoing`, they hear and are not heard;
-//!   `incoming`, they are heard and do not hear. One of the list `direction` is drawn.
+//! * `majority`: a random split into the smallest majority and the other nodes. Both directions are cut.
+//! * `isolate-leader`: cuts the leader off. The fault is skipped while no leader is known.
+//! * `isolate`: cuts each node of `target` off from all other nodes.
+//! * `split`: the nodes of `target` reach one another, but no other node.
+//! * `one-way`: cuts one `direction` between the nodes of `target` and all other nodes. With `outgoing`, they cannot send.
+//!   With `incoming`, they cannot receive.
 //! * `bridge`: two halves that see one another only through one node in the middle.
-//! * `ring`: every node sees a majority, and no two see the same one. Four nodes at least.
-//! * `groups`: two nodes see one another exactly where they stand in a common group of `groups`. A node in two groups is a
+//! * `ring`: each node reaches a different majority. You need at least four nodes.
+//! * `groups`: two nodes reach each other only if one of `groups` has both. A node in two groups is a
 //!   bridge between them.
-//! * `clients`: the nodes of `target` lose the clients and keep one another.
+//! * `clients`: cuts the clients off from the nodes of `target`. The nodes still reach one another.
 //!
-//! Clients reach every node during a partition of nodes (`clients: everywhere`), so that a deposed leader that still
-//! answers reads is found out. With `clients: with-majority` each node that does not see a majority, itself counted, loses
-//! its clients too, as when a rack is cut off with everything in it.
+//! By default, clients reach every node during a partition. So you notice a deposed leader that still answers reads.
+//! With `clients: with-majority`, a node also loses its clients unless it reaches a majority, including itself. This models a
+//! rack that is cut off as a whole.
 //!
-//! Overlapping partitions add up: a link passes when no active fault cuts it.
+//! Partitions at the same time add up. A link works only if no active fault cuts it.
 //!
-//! You see who was cut from whom, the instant of the cut, and how many frames were dropped until it was healed. A
-//! partition during which nobody tried to use a cut link is reported as without effect.
+//! You see the cut links, the time of the cut, and the number of dropped frames. If nobody used a cut link, the fault had
+//! no effect.
 
 use cluster::system::NodeId;
 use rand::Rng;
@@ -52,21 +52,21 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "shape",
             kind: SettingType::List(&SettingType::Word(SHAPES)),
             default: Some("majority"),
-            doc: "What is cut; each injection draws one of the list.",
+            doc: "The shape of the partition. From a list, one is drawn each time.",
         },
         FOR,
-        Setting { doc: "The nodes that `isolate`, `split`, `one-way` and `clients` are done to.", ..TARGET },
+        Setting { doc: "The nodes for the shapes `isolate`, `split`, `one-way` and `clients`.", ..TARGET },
         Setting {
             name: "direction",
             kind: SettingType::List(&SettingType::Word(&["outgoing", "incoming"])),
             default: Some("[outgoing, incoming]"),
-            doc: "The direction that `one-way` cuts; each injection draws one of the list.",
+            doc: "The direction that `one-way` cuts. From a list, one is drawn each time.",
         },
         Setting {
             name: "groups",
             kind: SettingType::Groups,
             default: Some("[]"),
-            doc: "The groups of the shape `groups`; every node stands in at least one.",
+            doc: "The groups of the shape `groups`. Each node must be in at least one group.",
         },
         Setting {
             name: "clients",

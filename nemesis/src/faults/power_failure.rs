@@ -1,4 +1,4 @@
-//! Cuts the power of nodes: kills them and takes away what they had not made durable; starts them again when the fault ends.
+//! Cuts the power of nodes: they are killed, and lose their unsynced data. They start again when the fault ends.
 //!
 //! ```yaml
 //! - power-failure: { target: all, unsynced: [lost, some], for: 200ms..1s }
@@ -10,7 +10,7 @@
 //! One `directories: strict` applies to the whole suite. Stores that rely on the journal of ext4 lose files then, and etcd is
 //! one of them.
 //!
-//! **A store that syncs before it promises is safe against this**, on any number of nodes.
+//! **A store that syncs before it acknowledges is safe against this**, on any number of nodes.
 //!
 //! You see how many pages and names were lost, kept and torn.
 
@@ -28,7 +28,7 @@ use crate::target::{DiskEdited, Target};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "power-failure",
-    summary: "Cuts the power of nodes: what they had not fsynced is lost, all or in part.",
+    summary: "Cuts the power of nodes. All or some of their unsynced data is lost.",
     source: include_str!("power_failure.rs"),
     settings: &[
         TARGET,
@@ -38,7 +38,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "unsynced",
             kind: SettingType::List(&SettingType::Word(&["lost", "some"])),
             default: Some("lost"),
-            doc: "Whether all that was not fsynced is lost, or a part; each injection draws one of the list.",
+            doc: "Whether all unsynced data is lost, or only a part. From a list, one is drawn each time.",
         },
         Setting {
             name: "keep",
@@ -50,13 +50,13 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "torn",
             kind: SettingType::Ratio,
             default: Some("50%"),
-            doc: "The share of the surviving pages of which only some sectors do.",
+            doc: "The share of the surviving pages that keep only some of their new sectors.",
         },
         Setting {
             name: "directories",
             kind: SettingType::Word(&["journal", "strict"]),
             default: Some("journal"),
-            doc: "`journal`: any fsync makes all earlier names durable. `strict`: only that of their directory does.",
+            doc: "With `journal`, any fsync makes all earlier file names durable. With `strict`, their directory needs a sync.",
         },
     ],
     needs,

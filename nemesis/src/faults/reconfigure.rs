@@ -1,4 +1,4 @@
-//! Kills nodes and starts them under other rules; when the fault ends, they are started under their own again.
+//! Kills nodes and starts them with other rules. When the fault ends, they are restarted with their old rules.
 //!
 //! ```yaml
 //! - reconfigure: { target: minority, rules: [pre_vote=off, check_quorum=off], for: 2s..5s }
@@ -20,7 +20,7 @@ use crate::target::restarts::Reconfigured;
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "reconfigure",
-    summary: "Starts nodes again under other rules, and under their own at the end.",
+    summary: "Restarts nodes with other rules, and with their old rules at the end.",
     source: include_str!("reconfigure.rs"),
     settings: &[
         TARGET,

@@ -1,4 +1,4 @@
-//! Has the leader remove a member, and has it added again when the fault ends.
+//! Asks the leader to remove a member. The member is added again when the fault ends.
 //!
 //! ```yaml
 //! - remove-member: { target: follower, for: 1s..3s }
@@ -23,7 +23,7 @@ use crate::target::members::Removed;
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "remove-member",
-    summary: "Has a member removed, and added again at the end.",
+    summary: "Removes a member, and adds it again at the end.",
     source: include_str!("remove_member.rs"),
     settings: &[TARGET, FOR],
     needs,

@@ -42,7 +42,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "between",
             kind: SettingType::Duration,
             default: Some("500ms"),
-            doc: "How long after one node is back the next one goes, at most 10s.",
+            doc: "The time from the return of one node until the next one goes down, at most 10s.",
         },
     ],
     needs: Selector::needs,

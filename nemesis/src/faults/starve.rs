@@ -1,4 +1,4 @@
-//! Gives nodes a part of the time only: each runs for a share of every period and stands still for the rest.
+//! Lets nodes run for only a part of each period. They stand still for the rest.
 //!
 //! ```yaml
 //! - starve: { target: leader, share: 10%, period: 100ms, for: 2s..4s }
@@ -23,7 +23,7 @@ const PERIOD_US_MAX: u64 = 60_000_000;
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "starve",
-    summary: "Lets nodes run for a share of the time only.",
+    summary: "Lets nodes run for only a part of the time.",
     source: include_str!("starve.rs"),
     settings: &[
         TARGET,
@@ -37,7 +37,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "period",
             kind: SettingType::Duration,
             default: Some("100ms"),
-            doc: "The length of a period, at most 1m. It begins with standing still.",
+            doc: "The length of a period, at most 1m. The node stands still at its beginning.",
         },
         FOR,
     ],

@@ -4,8 +4,8 @@
 //! - take-snapshot: { target: leader }
 //! ```
 //!
-//! The front of the log goes, so a follower that lags needs the snapshot. This lets a short suite reach that code. The fault
-//! takes no `for`.
+//! The beginning of the log is removed, so a follower that lags needs the snapshot. This lets a short suite reach that
+//! code. The fault takes no `for`.
 //!
 //! You see that the node began. If it has nothing new, the fault is skipped.
 

@@ -4,7 +4,7 @@
 //! - twin: { target: any, data: [shared, copy, empty], for: 1s..3s }
 //! ```
 //!
-//! Each injection draws one `data`:
+//! Each time, one `data` of the list is drawn:
 //!
 //! * `shared`: the twin uses the same directory. A store should lock it.
 //! * `copy`: it has a copy, like a restored machine. The first node is restarted for the copy.
@@ -39,7 +39,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "data",
             kind: SettingType::List(&SettingType::Word(&["shared", "copy", "empty"])),
             default: Some("shared"),
-            doc: "What the second one has stored; each injection draws one of the list.",
+            doc: "The data of the twin. From a list, one is drawn each time.",
         },
         FOR,
     ],

@@ -1,4 +1,4 @@
-//! Kills nodes and starts them as another program of the suite; when the fault ends, they run the one that they ran before.
+//! Kills nodes and starts them with another build of the store. When the fault ends, they are restarted with their old build.
 //!
 //! ```yaml
 //! - upgrade: { target: any, for: 2s..5s }
@@ -24,7 +24,7 @@ use crate::target::restarts::{Reconfigured, Replaced};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "upgrade",
-    summary: "Starts nodes again as another build of the store, and as their own at the end.",
+    summary: "Restarts nodes with another build of the store, and with their old build at the end.",
     source: include_str!("upgrade.rs"),
     settings: &[TARGET, FOR, LIMIT],
     needs,

@@ -145,7 +145,7 @@ fn met(node: NodeId, state: &LimitState) -> Result<String, String> {
             Ok(format!("{node} could get no more memory at the end, with {}", kib(state.memory)))
         }
         (_, Some(_)) if state.limits.memory == Some(0) => {
-            Err(format!("{node} lived on with what it had: nobody tells whether it asked for more"))
+            Err(format!("{node} kept running. The kernel does not show whether it asked for more memory"))
         }
         (_, Some(left)) => Err(format!(
             "{node} lived on, and could have got {} more at the end: nobody tells whether it asked for more",

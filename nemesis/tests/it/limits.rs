@@ -53,7 +53,7 @@ async fn a_node_that_may_get_no_memory_is_started_again_if_it_ended_of_that() {
     assert_eq!(seen(&ended), "n3 could get no more memory at the end, with 5120 KiB");
     install("memory: { target: n3 }", &model, &nemesis).await;
     let ended = nemesis.undo(ONE).await.expect("undone");
-    assert!(matches!(&ended.effect, Effect::None(why) if why.contains("lived on")), "{ended:?}");
+    assert!(matches!(&ended.effect, Effect::None(why) if why.contains("kept running")), "{ended:?}");
 }
 
 #[tokio::test]

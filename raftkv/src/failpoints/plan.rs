@@ -36,7 +36,7 @@ impl FromStr for PointAction {
         match text {
             "crash" => Ok(PointAction::Crash),
             "hold" => Ok(PointAction::Hold),
-            _ => Err(format!("`{text}` is not what a failpoint does: expected crash or hold")),
+            _ => Err(format!("`{text}` is no action of a failpoint: expected crash or hold")),
         }
     }
 }

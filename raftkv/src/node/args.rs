@@ -23,16 +23,16 @@ pub struct Args {
     /// All members of the cluster with their addresses: n1=10.0.0.1,n2=10.0.0.2
     #[arg(long, value_name = "NODE=IP,...", value_delimiter = ',', required = true)]
     pub members: Vec<Member>,
-    /// Where the node keeps what must survive; created if it does not exist
+    /// The directory for the node's data. It is created if it does not exist
     #[arg(long, value_name = "DIR")]
     pub data_dir: PathBuf,
-    /// This is the first start of this node in a new cluster: an empty data directory is no loss
+    /// Accept an empty data directory, because this is the first start of the node
     #[arg(long)]
     pub bootstrap: bool,
     /// Append a trace of everything the node does to this file
     #[arg(long, value_name = "FILE")]
     pub trace: Option<PathBuf>,
-    /// Where the node's random timeouts start; drawn if absent
+    /// The seed for the node's timeouts; random if not given
     #[arg(long)]
     pub seed: Option<u64>,
     /// A named set of rules
@@ -47,8 +47,7 @@ pub struct Args {
     /// The port for the other members, the same on all members
     #[arg(long, value_name = "PORT", default_value_t = 7002)]
     pub peer_port: u16,
-    /// This node is not among the first members and learns everything from a leader that was told to add it: --members
-    /// names the first members, as for every other node, and --bind its own address
+    /// Start as a new node that the leader will add. Give the first members with --members, and its own address with --bind
     #[arg(long, requires = "bind")]
     pub join: bool,
     /// Listen on this address instead of the member's own
@@ -60,7 +59,7 @@ pub struct Args {
     /// Take orders: elections, changes of members, failpoints and more below /control/
     #[arg(long)]
     pub control: bool,
-    /// A port for orders beside the client port, served by a thread of its own, so that a held node still listens
+    /// A second port for orders. It has its own thread, so it also answers while the node is held
     #[arg(long, value_name = "PORT", default_value_t = 7003)]
     pub control_port: u16,
     /// Kill the node at a named point, or hold it there once it has started; may be repeated
@@ -70,7 +69,7 @@ pub struct Args {
         requires = "control"
     )]
     pub failpoints: Vec<FailpointPlan>,
-    /// After which time a client is told that the outcome of its request is unknown: 10s, or a number of milliseconds
+    /// After this time, a client is told that its outcome is unknown. Write 10s, or a number of milliseconds
     #[arg(
         long = "request-timeout",
         visible_alias = "request-timeout-ms",

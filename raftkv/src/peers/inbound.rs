@@ -70,7 +70,7 @@ pub(super) async fn run(listener: TcpListener, known: Outbox, gate: Gate, backlo
 enum Closed {
     #[error("{0}")]
     Frame(#[from] FrameError),
-    #[error("it did not say who it is")]
+    #[error("it did not send its name")]
     Silent,
     #[error("{0}")]
     Stranger(String),

@@ -195,7 +195,7 @@ impl SimSnapshots {
     fn assemble(&mut self, id: SnapshotId, verification: Verification) -> Result<Snapshot, String> {
         let bytes = self.received.clone();
         if verification == Verification::Whole && crc32fast::hash(&bytes) != id.checksum {
-            return Err("it is not what the leader named".to_owned());
+            return Err("it is not the snapshot that the leader named".to_owned());
         }
         Snapshot::decode(bytes).ok_or_else(|| "it is no snapshot".to_owned())
     }

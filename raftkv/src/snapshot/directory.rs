@@ -154,7 +154,7 @@ impl Directory {
             let (checksum, _) =
                 format::sum(BufReader::new(file)).map_err(SnapshotError::io("read", &path))?;
             if checksum != id.checksum {
-                return Err(SnapshotError::damaged(&path, "it is not what the leader named"));
+                return Err(SnapshotError::damaged(&path, "it is not the snapshot that the leader named"));
             }
         }
         let LoadedSnapshot { header, store, checksum, size } = self.load(&path)?;

@@ -122,7 +122,7 @@ fn hint(error: &std::io::Error) -> &'static str {
     match error.raw_os_error() {
         Some(libc::ENOSPC | libc::EDQUOT) => "; the disk is full: free space and start the node again",
         Some(libc::EIO) => {
-            "; the disk failed, what it holds is not known: do not start the node on it again unseen"
+            ". The disk has failed, and its content is unknown. Check it before you start the node again"
         }
         Some(libc::EROFS) => "; the file system is mounted read-only",
         _ => "",

@@ -30,7 +30,7 @@ pub(super) struct Args {
     /// The results; `results.json` in the book's directory if not given
     #[arg(long, value_name = "FILE")]
     results: Option<PathBuf>,
-    /// Writes nothing: fails if a page differs, or if a suite was changed after its run
+    /// Write nothing. Fail if a page differs, or if a suite was changed after its run
     #[arg(long)]
     check: bool,
 }

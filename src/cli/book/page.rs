@@ -38,7 +38,7 @@ fn word(language: Language, zh: &'static str, en: &'static str) -> &'static str 
 pub(super) fn cover(catalogue: &Catalogue, results: &Results) -> String {
     let mut text = format!("{GENERATED}# Answers\n\n");
     text.push_str(
-        "Questions about Raft, answered by running them on real processes; `raftcheck ask ID` does it again. By number: \
+        "These questions about Raft were answered by runs on real processes. `raftcheck ask ID` repeats a run. By number: \
          [中文](zh/numbers.md), [English](en/numbers.md).\n\n",
     );
     text.push_str(

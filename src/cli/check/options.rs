@@ -37,11 +37,11 @@ pub(super) enum Level {
     ReadCommitted,
     /// Each transaction reads from one snapshot, the first committer wins
     SnapshotIsolation,
-    /// There is an order of the transactions
+    /// The transactions seem to run one after another
     Serializable,
-    /// ... that keeps the order of each process
+    /// Serializable, in the order of each process
     StrongSessionSerializable,
-    /// ... that keeps the order of time
+    /// Serializable, in the order of real time
     StrictSerializable,
 }
 

@@ -2,20 +2,21 @@
 #
 #     raftcheck try NAME.yaml
 #
-# until every line of its report is what you expect. After that, `raftcheck run partition --store NAME.yaml` breaks the network.
+# Repeat that until the report shows no problem. Then `raftcheck run partition --store NAME.yaml` breaks the network.
 
 name: NAME
 
 # The command of one node.                                                                                    <-
-# {name} is n1, n2...; {address} is its own IP address; {data} is a directory that survives a restart.
-# {members} lists all nodes, {others} all but the node itself; the next line says what stands there for each of them.
+# {name} is n1, n2 and so on. {address} is the node's IP address. {data} is a directory that survives a restart.
+# {members} lists all nodes, and {others} lists the other nodes. `members` is the text for one node in these lists.
 members: "{name}={address}"
 start: ./server --id {name} --listen {address} --peers {members} --data {data}
 
-# What your suites can vary: `--set reads=local`. The first value is the default, and {reads} stands for it in `start`.
+# Settings that you can change with `--set reads=local`. The first value is the default. Use it as {reads} in `start`.
 # settings: { reads: [log, local] }
 
-# When does a node serve, and who leads? Without `leader`, faults cannot aim at the leader.                   <-
+# Requests that show whether a node serves, and whether it leads.                                             <-
+# Without `leader`, faults cannot aim at the leader.
 ready:  { get: /status }
 leader: { get: /status, has: '"role":"leader"' }
 
@@ -27,6 +28,6 @@ client:
   # Compare and set, if your store has it.
   # cas: { post: "/kv/{key}?expect={expected}", body: "{new}", mismatch: 409 }
 
-  # Answers that prove that nothing was done and never will be, such as "I am not the leader". raftcheck then asks the next
-  # node. Everything that is not named here is unknown: safe, but it hides bugs.                              <-
+  # Answers that prove that a request will never take effect, such as "I am not the leader". raftcheck then asks the next
+  # node. Any other error counts as an unknown outcome. That is safe, but it can hide bugs.                   <-
   failed: 421

@@ -16,7 +16,7 @@ pub(super) struct Args {
     /// The name of your store or suite. Its file is NAME.yaml
     #[arg(default_value = "my-kv", default_value_if("suite", "true", "my-suite"), value_parser = name)]
     name: String,
-    /// How clients speak to it: by HTTP, by the protocol of Redis, or through a program that you write
+    /// How clients speak to your store
     #[arg(long, value_name = "KIND", default_value = "http")]
     from: From,
     /// The language of that program

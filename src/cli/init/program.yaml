@@ -2,17 +2,18 @@
 #
 #     raftcheck try NAME.yaml
 #
-# until every line of its report is what you expect. After that, `raftcheck run partition --store NAME.yaml` breaks the network.
+# Repeat that until the report shows no problem. Then `raftcheck run partition --store NAME.yaml` breaks the network.
 
 name: NAME
 
 # The command of one node.                                                                                    <-
-# {name} is n1, n2...; {address} is its own IP address; {data} is a directory that survives a restart.
-# {members} lists all nodes, {others} all but the node itself; the next line says what stands there for each of them.
+# {name} is n1, n2 and so on. {address} is the node's IP address. {data} is a directory that survives a restart.
+# {members} lists all nodes, and {others} lists the other nodes. `members` is the text for one node in these lists.
 members: "{name}={address}"
 start: ./server --id {name} --listen {address} --peers {members} --data {data}
 
-# When does a node serve, and who leads? Other ways to ask: { resp: PING }, { line: ruok }, { run: ./status {address} }.
+# Requests that show whether a node serves, and whether it leads.
+# Other forms: { resp: PING }, { line: ruok }, { run: ./status {address} }.
 # Without `ready`, a node serves when it takes connections. Without `leader`, faults cannot aim at the leader. <-
 # ready:  { get: /health, port: 8080 }
 # leader: { get: /status, port: 8080, has: leader }

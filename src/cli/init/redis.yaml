@@ -2,17 +2,18 @@
 #
 #     raftcheck try NAME.yaml
 #
-# until every line of its report is what you expect. After that, `raftcheck run partition --store NAME.yaml` breaks the network.
+# Repeat that until the report shows no problem. Then `raftcheck run partition --store NAME.yaml` breaks the network.
 
 name: NAME
 
 # The command of one node.                                                                                    <-
-# {name} is n1, n2...; {address} is its own IP address; {data} is a directory that survives a restart.
-# {members} lists all nodes, {others} all but the node itself; the next line says what stands there for each of them.
+# {name} is n1, n2 and so on. {address} is the node's IP address. {data} is a directory that survives a restart.
+# {members} lists all nodes, and {others} lists the other nodes. `members` is the text for one node in these lists.
 members: "{address}"
 start: ./server --bind {address} --peers {others} --dir {data}
 
-# When does a node serve, and who leads? Without `leader`, faults cannot aim at the leader.                   <-
+# Requests that show whether a node serves, and whether it leads.                                             <-
+# Without `leader`, faults cannot aim at the leader.
 ready:  { resp: PING }
 leader: { resp: ROLE, has: '"master"' }
 
@@ -23,6 +24,6 @@ client:
   # Compare and set, if your store has it.
   # cas: { resp: "CAS {key} {expected} {new}", mismatch: 0 }
 
-  # Errors that prove that nothing was done and never will be, by their first word. raftcheck then asks the next node.
-  # Everything that is not named here is unknown: safe, but it hides bugs.                                    <-
+  # The first words of errors that prove that a request will never take effect. raftcheck then asks the next node.
+  # Any other error counts as an unknown outcome. That is safe, but it can hide bugs.                         <-
   failed: [READONLY, LOADING]

@@ -243,7 +243,7 @@ impl Player {
         wants
     }
 
-    /// All nodes of the beginning.
+    /// The first members of the cluster.
     pub fn everybody(&self) -> WatchList {
         WatchList { nodes: self.scene.members.clone(), trace: false }
     }

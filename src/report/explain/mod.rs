@@ -172,7 +172,7 @@ fn inconclusive(cause: &Cause) -> Explanation {
         Cause::Evidence { reason } => (
             "the recording is not enough for a verdict",
             reason,
-            &["a longer run, or one that is recorded to its end; nothing is wrong with the budget"],
+            &["a longer run, or a complete recording. More time or memory would not help"],
         ),
         Cause::Model { reason } => (
             "no model fits",
@@ -188,7 +188,7 @@ fn inconclusive(cause: &Cause) -> Explanation {
             Section::new("What would help", help),
             Section::new(
                 "What it says of the store",
-                vec!["Nothing: it is neither a violation nor the absence of one.".to_owned()],
+                vec!["Nothing. It is neither a violation nor a pass.".to_owned()],
             ),
         ],
     )

@@ -106,7 +106,7 @@ pub(super) fn refuse_misfits(
             does: "a step takes a lock",
             unknown: "locks that end by themselves beside other keys",
             label: "it has no model of them",
-            help: "judge locks by `mutual-exclusion`, and what they protect by `lost-commits` and the session guarantees",
+            help: "judge locks by `mutual-exclusion`, and the protected data by `lost-commits` and the session guarantees",
         };
         refuse(root, &misfit, &|name| name == "linearizable", out);
     }

@@ -50,7 +50,7 @@ pub(super) fn read(
             if let YamlValue::Scalar(scalar) = found
                 && context.vocabulary.check(&scalar.text).is_some()
             {
-                diagnostic = diagnostic.label("this is a check: `checks` names what is judged");
+                diagnostic = diagnostic.label("this is a check, so it belongs in `checks`");
             }
             out.push(diagnostic.help(help));
             None

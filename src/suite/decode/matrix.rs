@@ -195,7 +195,7 @@ pub(super) fn refuse_sets(matrix: &MapEntry, sets: &[String], out: &mut Diagnost
             .collect();
         if !cells.is_empty() {
             let cells: Vec<&str> = cells.iter().map(String::as_str).collect();
-            let message = format!("`{name}` is what the cells of the matrix differ in");
+            let message = format!("the cells of the matrix differ in `{name}`");
             let diagnostic = Diagnostic::new(SourceSpan::set(index, 0..set.len()), message);
             out.push(diagnostic.help(format!("choose a cell: `--cell` {}", suggest::one_of(&cells))));
         }

@@ -43,7 +43,7 @@ fn liveness(description: &str, bound: &str) -> Value {
     let of = words(ProgressKind::ALL.iter().map(|(name, _)| *name));
     let mut properties = Map::from_iter([
         (bound.to_owned(), duration("The bound.", None)),
-        ("of".to_owned(), described("What counts as progress; `writes` where this is left out.", of)),
+        ("of".to_owned(), described("The calls that count as progress. The default is `writes`.", of)),
     ]);
     part(&mut properties);
     object(description, properties, &[bound])

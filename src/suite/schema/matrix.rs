@@ -32,7 +32,7 @@ fn cell(sections: Map<String, Value>, vocabulary: &Vocabulary) -> Value {
     let mut expect = expectation::expect(vocabulary);
     allow_templates(&mut expect);
     let mut nodes = count(1, decode::NODES_MAX);
-    nodes["description"] = Value::from("How many nodes, in place of what the suite says.");
+    nodes["description"] = Value::from("The number of nodes in this cell.");
     let any = |description: &str| json!({ "description": description, "type": "object" });
     let mut properties = sections;
     properties.extend([
@@ -42,7 +42,7 @@ fn cell(sections: Map<String, Value>, vocabulary: &Vocabulary) -> Value {
         ),
         ("rules".to_owned(), any("Protocol rules on top of those of the suite.")),
         ("nodes".to_owned(), nodes),
-        ("values".to_owned(), any("What the templates stand for in this cell.")),
+        ("values".to_owned(), any("The values of the templates in this cell.")),
         ("expect".to_owned(), expect),
     ]);
     object("A cell.", properties, &["cell", "expect"])

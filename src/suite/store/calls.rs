@@ -54,7 +54,7 @@ pub(super) fn read(
             out.push(
                 Diagnostic::new(
                     entry.key_place.clone(),
-                    "`calls` names what a program can do, and there is none",
+                    "`calls` lists the functions of a `program`, and this client has no program",
                 )
                 .help(help),
             );

@@ -230,7 +230,7 @@ fn lists(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Vec<MemberList> {
     };
     let each = fields.take("members").and_then(|entry| {
         let text =
-            &scalar(&entry.value, "what stands for each member, such as `\"{name}={address}\"`", out)?.text;
+            &scalar(&entry.value, "the text for one member, such as `\"{name}={address}\"`", out)?.text;
         known.check(text, &entry.value.place, out);
         Some(text.clone())
     });

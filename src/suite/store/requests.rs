@@ -104,7 +104,7 @@ pub(super) fn probe(node: &YamlNode, name: &str, known: &Known, out: &mut Diagno
     };
     let (value, has, term) = (text("value", out), text("has", out), text("term", out));
     if name == "leader" && has.is_none() {
-        let message = "`leader` does not say what the answer of a leader has";
+        let message = "`leader` does not name the text in a leader's answer";
         out.push(
             Diagnostic::new(node.place.clone(), message).help("add for example `has: '\"role\":\"leader\"'`"),
         );

@@ -134,7 +134,7 @@ fn a_write_carries_the_token_of_a_lock_operation() {
         ("put: { at: n1, key: x, value: 1, token: frist }", "did you mean `first`"),
         ("put: { at: n1, key: x, value: 1, token: w }", "`w` takes no lock"),
         ("put: { key: x, value: 1, token: first }", "turns to one node"),
-        ("put: { at: n1, key: x, value: 1, token: first, ttl: 1s }", "does not end by itself"),
+        ("put: { at: n1, key: x, value: 1, token: first, ttl: 1s }", "cannot expire"),
         ("append: { at: n1, key: x, value: 1, token: first }", "unknown"),
         ("lock: { at: n1, key: l }", "has no `client`"),
         ("lock: { at: n1, key: l, client: a, tll: 1s }", "did you mean `ttl`"),

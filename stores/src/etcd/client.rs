@@ -130,7 +130,7 @@ impl Call<'_> {
         loop {
             let (revision, old) = found.first().map_or((0, ""), |kv| (kv.mod_revision, &kv.value));
             let longer = gateway::list_text(old, element)
-                .ok_or_else(|| Ending::NoEffect(format!("what {key} holds is no list: {old}")))?;
+                .ok_or_else(|| Ending::NoEffect(format!("the value of {key} is no list: {old}")))?;
             let request = gateway::txn(&key, &CompareTarget::ModRevision(revision), &longer);
             let answer = self.ask("txn", &request).await?;
             let transaction = gateway::transaction(&answer).ok_or_else(|| unreadable("txn"))?;

@@ -372,7 +372,7 @@ fn held(body: &Json) -> String {
     };
     match (actual.get("owner").and_then(Json::as_str), token(actual)) {
         (Some(owner), Some(token)) => format!("{owner} has the lock, under token {token}"),
-        _ => format!("what is there is no lock: {actual}"),
+        _ => format!("the value is no lock: {actual}"),
     }
 }
 

@@ -13,16 +13,17 @@ answer:
     重复执行；Cancel 可能先于 Try 到达，也要处理。它不长期占用数据库锁，但中间状态对业务可见。
     它们解决的是“不同数据一起提交”，与 Raft 解决的“同一数据的副本一致”是两件事。
   en: |
-    XA is two-phase commit. The coordinator asks every database to PREPARE; before it votes yes, a
-    database makes the transaction durable and keeps its locks. If all vote yes it is COMMIT,
-    otherwise ROLLBACK.
-    The weakness: a participant that voted yes cannot decide by itself. If the coordinator fails now,
-    it waits and holds its locks; this is the blocking of 2PC. 3PC adds a phase and does not block
-    only if there are no partitions and delays are bounded. The reliable remedy is to keep the
-    coordinator's decision in a consensus log.
-    TCC does the same in the application: Try reserves, Confirm makes it final, Cancel releases. The
-    application writes all three, they must be repeatable, and a Cancel that arrives before its Try
-    has to be handled. It holds no database locks for long, but its intermediate states are visible.
-    These make different data commit together, which is another matter than what Raft does: keep
-    copies of the same data equal.
+    XA is two-phase commit (2PC). The coordinator asks every database to PREPARE. Before a database votes yes,
+    it makes the transaction durable and keeps its locks. If all databases vote yes, the coordinator sends
+    COMMIT. Otherwise it sends ROLLBACK.
+    The weakness is that a participant cannot decide by itself after it has voted yes. If the coordinator
+    fails at that point, the participant waits and holds its locks. This is how 2PC blocks. 3PC adds a phase,
+    but it avoids blocking only if there are no partitions and delays are bounded. The reliable fix is to keep
+    the coordinator's decision in a consensus log.
+    TCC does the same job in the application. Try reserves resources, Confirm makes the reservation final, and
+    Cancel releases it. You write all three operations yourself, and they must be safe to retry. You must also
+    handle a Cancel that arrives before its Try. TCC holds no database locks for long, but its intermediate
+    states are visible.
+    These protocols commit changes to different data together. Raft solves another problem: it keeps copies of
+    the same data equal.
 see: [retry-duplicate, leader-crash-points]

@@ -17,18 +17,20 @@ answer:
     leader 时也出示证明），要么缩小范围：校验和、节点认证、状态哈希比对，能挡住损坏和外人，挡不住说谎
     的成员。
   en: |
-    Posed by Lamport, Shostak and Pease in 1982: generals who agree by messengers only, among them
-    traitors who tell different things to different people; how do the loyal ones reach one decision?
-    A Byzantine fault is any behaviour, lies included.
-    With unsigned messages, f traitors need n >= 3f+1. With signatures that cannot be forged the
-    classical problem in a synchronous network has no such bound; BFT replication under partial
-    synchrony, such as PBFT, needs 3f+1 even with signatures.
-    It is not that Raft "has no" Byzantine problem: it assumes that there is none. With three nodes, a
-    member that votes twice or reports entries as durable that are not is all that two majorities have
-    in common, so there can be two leaders or a committed entry can be lost. 3f+1 nodes are not enough
-    either: a lying leader can send different entries for one index and term to different followers,
-    and a lying candidate can win with a log that it only claims to have. Nobody checks.
-    To harden the leader is no answer, any member may lie. Either use a BFT protocol (quorums of 2f+1,
-    signed proofs, also at a change of leader), or narrow the problem: checksums, authenticated nodes
-    and compared state hashes stop corruption and strangers, not a member that lies.
+    Lamport, Shostak and Pease posed the problem in 1982. Several generals can talk only through messengers.
+    Some are traitors, who tell different things to different people. How can the loyal generals reach the
+    same decision? A Byzantine fault is any arbitrary behaviour, including lies.
+    With unsigned messages, you need n >= 3f+1 nodes to tolerate f traitors. If signatures cannot be forged,
+    the classical problem in a synchronous network has no such bound. BFT replication under partial synchrony,
+    such as PBFT, needs 3f+1 nodes even with signatures.
+    Raft does not solve the Byzantine problem. It assumes that the problem does not occur. Suppose that one of
+    three members votes twice, or falsely reports entries as durable. Two majorities may share only that
+    member. So there can be two leaders, or a committed entry can be lost.
+    Running Raft on 3f+1 nodes is not enough either. A lying leader can send different entries for the same
+    index and term to different followers. A lying candidate can win with a log that it only claims to have.
+    No node checks these claims.
+    Hardening the leader does not solve this, because any member may lie. One option is a BFT protocol. It
+    uses quorums of 2f+1 and signed proofs, also when the leader changes. The other option is to narrow the
+    problem with checksums, authenticated nodes and a comparison of state hashes. These stop corruption and
+    outsiders, but not a member that lies.
 see: [byzantine-minority, bitrot-state, packet-corruption]

@@ -12,12 +12,13 @@ answer:
     为一致性付出一轮多数派往返。lease 读省掉这一轮，代价是对时钟的假设；本地读换成 EL，代价是可能读到
     旧值。
   en: |
-    Raft is CP. But "two out of three" is misleading: partitions cannot be left out. The question is
-    what to give up while there is one, C or A.
-    In CAP, A means that every node that has not failed answers. During a partition a Raft cluster
-    serves on the side with a majority; the other side can neither write nor read linearizably, so it
-    is not A. If no side has a majority all stop, and nothing is lost.
-    PACELC: with a partition (P) choose A or C, else (E) choose latency or C. Raft is PC/EC: without
-    any partition it still pays a round trip to a majority for consistency. Lease reads save that
-    round for an assumption about clocks; local reads choose latency and may be stale.
+    Raft is CP. But "two out of three" is misleading, because you cannot choose to have no partitions. The
+    real question is whether you give up C or A during a partition.
+    In CAP, A means that every node answers unless it has failed. During a partition, a Raft cluster serves
+    clients on the side that has a majority. The other side can serve neither writes nor linearizable reads,
+    so Raft is not A. If no side has a majority, all sides stop, and no data is lost.
+    PACELC says that during a partition (P) you choose A or C. Else (E), you choose low latency (L) or C. Raft
+    is PC/EC. Even without a partition, it pays for consistency with a round trip to a majority. Lease reads
+    save that round trip, but they need an assumption about clocks. Local reads choose low latency and may be
+    stale.
 see: [majority-down, minority-leader-writes, read-mode-matrix]

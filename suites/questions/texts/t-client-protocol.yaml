@@ -13,16 +13,16 @@ answer:
     会话需要过期，过期的判断要由日志里的时间决定，这样所有副本同时忘记；过期会话的命令应当报错，不能自
     动当成新会话执行。
   en: |
-    A client gets a session id (by RegisterClient in the thesis) and numbers its commands. It asks any
-    node, is told who leads and goes there; a hint is forgotten when the term changes, or clients are
-    sent to and fro.
-    The leader answers after it has applied. After a timeout or a broken connection the client repeats
-    the command with the same number, at any node. The state machine keeps the last result of each
-    session, and a repetition gets the result that was stored, not simply "success": a CAS or a lock
-    may have failed.
-    A timeout must not be reported as a failure; it is unknown. Failed means that it certainly had no
-    effect, for example because the node said that it does not lead.
-    Sessions must end some time, and time in the log decides when, so that all replicas forget at the
-    same place. A command of an ended session gets an error and is not executed as if it were a new
-    one.
+    A client gets a session id (with RegisterClient in the thesis) and numbers its commands. It contacts any
+    node, learns which node is the leader, and goes there. A leader hint is dropped when the term changes.
+    Otherwise clients would be sent back and forth.
+    The leader answers after it has applied the command. After a timeout or a broken connection, the client
+    retries the command with the same number, at any node. The state machine keeps the last result of each
+    session. A retry gets that stored result, not simply "success", because a CAS or a lock request may have
+    failed.
+    You must not report a timeout as a failure, because the outcome is unknown. "Failed" means that the
+    command certainly had no effect. For example, the node replied that it is not the leader.
+    Sessions must expire at some point. The time recorded in the log decides when, so all replicas drop a
+    session at the same position. A command from an expired session gets an error. It is not executed as if
+    the session were new.
 see: [client-network-fault, retry-duplicate, write-via-follower, session-expiry, dedup-table-durability]

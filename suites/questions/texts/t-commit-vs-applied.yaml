@@ -14,16 +14,14 @@ answer:
     跳过。
     另外，“复制到多数就是已提交”只对 leader 当前 term 的条目成立。
   en: |
-    commitIndex is the highest index that this server knows to be committed. lastApplied is the
-    highest index that this server has applied to its state machine. Always lastApplied <=
-    commitIndex.
-    Both belong to one server; commitIndex is not global. A follower learns it from the leader and is
-    usually behind. The leader's own may be behind the truth as well, for instance when it is new and
-    has committed nothing in its term yet.
-    Both may be volatile. To lose commitIndex is safe in the paper's Raft:
-    it is learned again. lastApplied must be
-    exactly as durable as the state machine: with a state in memory everything is replayed; with a
-    state on disk the applied index is written atomically with the data, or entries are applied twice
-    or skipped.
-    And "on a majority" means committed only for entries of the leader's current term.
+    commitIndex is the highest index that this server knows to be committed. lastApplied is the highest index
+    that this server has applied to its state machine. It is always true that lastApplied <= commitIndex.
+    Each server has its own two values, so commitIndex is not global. A follower learns it from the leader and
+    is usually behind. Even the leader's commitIndex may be lower than the index that is really committed. For
+    example, the leader may be new and have committed nothing in its term yet.
+    Both values may be volatile. In the paper's Raft, it is safe to lose commitIndex, because the server
+    learns it again. lastApplied must be exactly as durable as the state machine. If the state is in memory,
+    the server replays everything. If the state is on disk, the server must write the applied index atomically
+    with the data. Otherwise it applies entries twice or skips them.
+    Also, "stored on a majority" means "committed" only for entries of the leader's current term.
 see: [applied-index-durability, figure8-old-term-commit, read-without-wait-apply]

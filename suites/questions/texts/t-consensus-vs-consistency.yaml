@@ -12,14 +12,14 @@ answer:
     做，对外就不是线性一致；反过来，线性一致的读写寄存器可以不用共识实现（ABD），CAS 才需要共识。
     线性一致也不是“每个操作立即对所有节点可见”，而是返回之后开始的操作不会看到更旧的结果。
   en: |
-    Consensus is a problem and the protocols that solve it: several processes make the same decision
-    about a value or an order.
-    Consistency is a property of behaviour: which histories of reads and writes clients may see, in
-    many degrees from linearizable to eventual. (The C of ACID is something else again: a transaction
-    keeps the constraints of the application.)
-    Consensus is one means to strong consistency, neither sufficient nor always necessary. Raft's logs
-    agree, but with reads at any lagging replica the system is not linearizable. And a linearizable
-    read/write register needs no consensus (ABD), while CAS does.
-    Linearizable does not mean that an operation is visible at all nodes at once; it means that
-    operations that begin after it returned see nothing older.
+    Consensus is the name of a problem and of the protocols that solve it. Several processes must make the
+    same decision about a value or an order.
+    Consistency is a property of a system's behaviour. It says which histories of reads and writes clients may
+    see. It has many levels, from linearizable to eventual. (The C of ACID has a different meaning: a
+    transaction preserves the constraints of the application.)
+    Consensus is one way to get strong consistency, but it is neither sufficient nor always necessary. Raft's
+    logs agree, but the system is not linearizable if any lagging replica may serve reads. On the other hand,
+    a linearizable read/write register needs no consensus (ABD). CAS does need it.
+    Linearizable does not mean that an operation is visible at all nodes at once. It means that after an
+    operation has returned, operations that begin later never see an older state.
 see: [read-mode-matrix, follower-read]

@@ -13,14 +13,14 @@ answer:
     常见的组合是在 Raft 组之上做 2PC：每个参与者和协调者的决定都写进各自的复制日志，协调者因此不再是单
     点（Spanner、TiDB、CockroachDB 都是这一类）。
   en: |
-    Consensus: replicas agree on one value or one order. They hold the same data, a majority suffices,
-    and a failed minority does not matter.
-    Distributed transactions (atomic commit): participants with different data all commit or all
-    abort. Each one has a veto and none can be left out; isolation, the order among concurrent
-    transactions, comes on top.
-    So neither replaces the other: Raft makes one shard reliable but cannot make changes to two shards
-    atomic; 2PC commits several shards together but blocks when its coordinator fails.
-    They are combined as 2PC over Raft groups: every participant and the coordinator's decision are in
-    replicated logs, so the coordinator is no single point of failure any more (Spanner, TiDB and
-    CockroachDB are of this kind).
+    In consensus, replicas agree on one value or one order. They all hold the same data. A majority is enough,
+    so a failed minority does not matter.
+    In a distributed transaction (atomic commit), the participants hold different data. They all commit or all
+    abort. Each participant has a veto, and none can be left out. Transactions also need isolation, which is
+    about the order among concurrent transactions.
+    So neither replaces the other. Raft makes one shard reliable, but it cannot make changes to two shards
+    atomic. 2PC commits on several shards together, but it blocks when its coordinator fails.
+    You can combine them by running 2PC over Raft groups. Every participant uses a replicated log, and the
+    coordinator's decision is in a replicated log too. So the coordinator is no longer a single point of
+    failure. Spanner, TiDB and CockroachDB are systems of this kind.
 see: [leader-crash-points, retry-duplicate]

@@ -14,17 +14,18 @@ answer:
     选择看代价：旧值或丢失的回答会造成钱、锁、配置上的错误，就用线性一致；能容忍旧值而更在乎延迟和分区
     时的可用性（缓存、计数展示、服务发现），就用弱的。
   en: |
-    From strong to weak: linearizable (each operation seems to happen once, at one moment between its
-    call and its return, so real time is respected); sequential (one order for all that agrees with
-    each client's own order, without real time); causal; session guarantees (read your writes,
-    monotonic reads and others); eventual (replicas become equal after writes stop, and nothing is
-    said about reads before).
-    For transactions the strongest is strict serializability; serializability alone says nothing about
+    Here are the models, from strong to weak. The first is linearizability. Each operation seems to happen
+    once, at one moment between its call and its return. So the order respects real time. Sequential
+    consistency has one global order that agrees with each client's own order, but it ignores real time. Next
+    comes causal consistency, and then the session guarantees (read your writes, monotonic reads and others).
+    With eventual consistency, replicas become equal after writes stop. It promises nothing about reads before
+    that.
+    For transactions, the strongest model is strict serializability. Serializability alone says nothing about
     real time.
-    "Strong" usually means linearizable. It does not ask that all replicas see a write at once. It
-    asks that a read that begins after a write has returned does not give an older value. A replica
-    may lag as long as it does not answer such reads by itself.
-    Choose by cost: where an old or lost answer means wrong money, locks or configuration, use
-    linearizability; where old values are tolerable and latency or service during partitions matters
-    more (caches, displayed counts, service discovery), use something weaker.
+    "Strong" usually means linearizable. That does not require all replicas to see a write at once. It
+    requires that a read never returns an older value if it begins after a write has returned. A replica may
+    lag, as long as it does not answer such reads by itself.
+    Choose by cost. Use linearizability if a stale or lost answer causes errors in money, locks or
+    configuration. Use a weaker model if you can accept stale values, and latency or availability during
+    partitions matters more. Examples are caches, displayed counts and service discovery.
 see: [read-mode-matrix, session-monotonic-reads, follower-read, nwr-quorum]

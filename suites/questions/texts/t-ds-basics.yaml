@@ -13,15 +13,15 @@ answer:
     管理员；传输没有成本；网络是同构的。
     应对办法是把故障当作常态来设计，并且真的去注入故障来验证。
   en: |
-    What they solve: data and load that one machine cannot hold (scale); service although a machine
-    fails (availability and durability); nearness to users (latency); connecting systems of different
-    owners.
-    Three things make them hard. Failures are partial: some parts fail while others run, and from
-    outside slow and dead look alike. There is no common clock, so order must be inferred from
-    messages. The network loses, delays, duplicates and partitions.
-    The eight fallacies (Peter Deutsch and others): the network is reliable; latency is zero;
-    bandwidth is infinite; the network is secure; topology does not change; there is one
-    administrator; transport cost is zero; the network is homogeneous.
-    The answer is to design with failures as the normal case, and to inject them in order to see
-    whether that worked.
+    Distributed systems handle more data and load than one machine can (scale). They keep serving when a
+    machine fails (availability and durability). They can run close to users (latency). They also connect
+    systems of different owners.
+    Three things make them hard. First, failures are partial: some parts fail while others keep running. From
+    outside, a slow node and a dead node look the same. Second, there is no common clock, so you must infer
+    the order of events from messages. Third, the network loses, delays and duplicates messages, and it can be
+    partitioned.
+    Peter Deutsch and others listed eight fallacies, or false assumptions. Four are that the network is
+    reliable, latency is zero, bandwidth is infinite, and the network is secure. The others are that topology
+    does not change, there is one administrator, transport cost is zero, and the network is homogeneous.
+    So treat failures as the normal case in your design. Then inject them to see whether the design works.
 see: [partition-matrix, message-loss-dup-reorder, crash-kinds]

@@ -15,16 +15,18 @@ answer:
     follower；超时，用新的 term 再来。回复里若有更大的 term，也变回 follower。
     多数是“配置中的投票成员”的多数，不是存活节点的多数。
   en: |
-    It starts at a follower that, for a random election timeout, has neither heard from the current
-    leader nor granted a vote. The timeout itself is random and drawn anew at each reset; there is no
-    second random wait after it, and heartbeats are regular.
-    The candidate increments currentTerm, votes for itself, makes both durable, resets its timer and
-    sends RequestVote to all members with its term and the index and term of its last entry.
-    A voter grants if the request's term is not below its own, if it has not voted for another in this
-    term, and if the candidate's log is not older than its own: the larger last term wins, then the
-    larger index, and equal logs are granted. The vote is durable before the answer.
-    Three ends: votes from a majority, and it leads and sends heartbeats at once; a message from a
-    leader whose term is not smaller, and it follows; a timeout, and it tries again in a new term. A
-    larger term in an answer makes it a follower too.
-    The majority is one of the configured voting members, not of those that are alive.
+    A follower starts an election when its election timeout passes. That happens if it has neither heard from
+    the current leader nor granted a vote in that time. The timeout itself is random, and the follower picks a
+    new one at each reset. There is no second random wait after it. Heartbeats are sent at regular intervals.
+    The candidate increments currentTerm, votes for itself, and makes the term and the vote durable. It resets
+    its timer and sends RequestVote to all members. The request carries its term, and the index and term of
+    its last entry.
+    A voter grants its vote if three conditions hold. The request's term is not lower than its own. It has not
+    voted for another candidate in this term. And the candidate's log is not older than its own. The log with
+    the higher last term is newer. If those terms are equal, the higher last index decides. If the logs are
+    equal, the candidate gets the vote. The voter makes its vote durable before it answers.
+    The election can end in three ways. If a majority votes for the candidate, it becomes leader and sends
+    heartbeats at once. If it hears from a leader whose term is not lower than its own, it becomes a follower.
+    If it times out, it tries again in a new term. A higher term in a reply also makes it a follower.
+    "Majority" means a majority of the configured voting members, not of the members that are alive.
 see: [election-restriction, vote-compare-rule, split-vote-fixed-timeout, simultaneous-candidates, voted-for-lost]

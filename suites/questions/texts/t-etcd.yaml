@@ -15,16 +15,16 @@ answer:
     时，到期后通过日志撤销。CheckQuorum 始终开启，PreVote 从 3.5 起默认开启。成员变更一次一个（在应用
     时生效），支持 learner。
   en: |
-    A cluster is one Raft group and all writes are in one log, kept in a WAL that a follower syncs
-    before it acknowledges. Its raft library does no IO; the program around it persists, sends and
-    applies in the order that the library asks for.
-    Entries are applied to bbolt (a copy-on-write B+ tree on disk): its keys are revisions, its values
-    the key and value of that revision, which is MVCC. In memory the treeIndex (a B-tree) leads from a
+    An etcd cluster is one Raft group, and all writes go into one log. The log is kept in a WAL, which a
+    follower syncs before it acknowledges entries. The raft library of etcd does no IO. The program around it
+    persists, sends and applies entries in the order that the library asks for.
+    Entries are applied to bbolt, a copy-on-write B+ tree on disk. Each bbolt key is a revision, and its value
+    holds the user's key and value at that revision. This is MVCC. In memory, the treeIndex (a B-tree) maps a
     key to its revisions. Old revisions are compacted, and watches follow revisions.
-    The applied index (consistent index) is written in the same bbolt transaction as the data.
-    Versions 3.5.0 to 3.5.2 had a defect there that could make replicas differ.
-    Reads are linearizable by default, by ReadIndex; serializable reads are local and may be stale.
-    Leases (TTL) are timed by the leader and revoked through the log. CheckQuorum is always on,
-    PreVote by default since 3.5. Members change one at a time (effective when applied), and there are
-    learners.
+    etcd writes the applied index (consistent index) in the same bbolt transaction as the data. Versions 3.5.0
+    to 3.5.2 had a bug there that could make replicas diverge.
+    Reads are linearizable by default and use ReadIndex. Serializable reads are local and may be stale. The
+    leader keeps the timers of leases (TTL) and revokes leases through the log. CheckQuorum is always on.
+    PreVote has been on by default since 3.5. Members change one at a time, and a change takes effect when it
+    is applied. etcd also supports learners.
 see: [read-index-new-leader-noop, applied-index-durability, pre-vote-conditions, single-node-durability]

@@ -14,14 +14,15 @@ answer:
     看得见的例子：超时都相同的节点会一次次同时参选、平分选票，没有上限；这不破坏安全，只是选不出
     leader。
   en: |
-    Fischer, Lynch and Paterson, 1985: in a fully asynchronous system (no bounds on message delay or
-    speed of processes, no clocks) in which even one process may crash, no deterministic consensus
-    algorithm is certain to terminate always.
-    It does not say that consensus cannot be had, and nothing against safety: one cannot have both
-    "always safe" and "certain to terminate". The reason is that slow and dead cannot be told apart.
-    Real protocols get around it by assuming that the network eventually behaves (partial synchrony), or
-    by randomness. Raft is safe at all times and makes progress through random election timeouts and a
-    broadcast time far below them.
-    A visible form: nodes with equal timeouts become candidates together and split the votes, again
-    and again, without a bound. Nothing unsafe happens; there is just no leader.
+    Fischer, Lynch and Paterson proved it in 1985. The theorem is about a fully asynchronous system. Such a
+    system has no clocks, and no bounds on message delay or process speed. If even one process may crash, no
+    deterministic consensus algorithm can guarantee that it always terminates.
+    The theorem does not say that consensus can never be reached, and it does not rule out safety. It says
+    that you cannot have both "always safe" and "certain to terminate". The reason is that you cannot tell a
+    slow process from a dead one.
+    Real protocols get around it in two ways. They assume that the network eventually behaves well (partial
+    synchrony), or they use randomness. Raft is safe at all times. To make progress, it relies on random
+    election timeouts and on a broadcast time that is far shorter.
+    You can see the problem when nodes have equal timeouts. They become candidates together and split the
+    votes, again and again, with no upper bound. Nothing unsafe happens, but there is no leader.
 see: [split-vote-fixed-timeout, dueling-proposers]

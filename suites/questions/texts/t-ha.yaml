@@ -13,14 +13,14 @@ answer:
     右。
     多数派不可用时 Raft 停止写入，数据不丢；强行恢复是人工操作，可能丢掉已确认的写。
   en: |
-    Three things together: data is durable on a majority before it is acknowledged; a new leader is
-    elected without an operator; and clients try other nodes, with repetitions that are not executed
+    You need three things together. Data is durable on a majority before it is acknowledged. A new leader is
+    elected without an operator. And clients retry at other nodes, in a way that never executes a request
     twice.
-    2f+1 voting members tolerate f failures. The failures must be independent: other racks, power, sites.
-    Two sites never survive the loss of the larger one; a third place is needed, if only for a
-    witness.
-    The outage is about the time to notice plus an election, which the election timeout decides. A
-    planned stop hands leadership over first and costs about one round trip.
-    Without a majority Raft stops writing and loses nothing. To force it back is an operator's
-    decision that may lose acknowledged writes.
+    A cluster of 2f+1 voting members tolerates f failures. The failures must be independent, so use different
+    racks, power supplies and sites. A cluster on two sites never survives the loss of the larger site. You
+    need a third site, even if it only holds a witness.
+    An outage lasts about as long as it takes to detect the failure and hold an election. The election timeout
+    determines that time. Before a planned stop, transfer leadership first. That costs about one round trip.
+    Without a majority, Raft stops writing and loses no data. An operator can decide to force a recovery, but
+    that may lose acknowledged writes.
 see: [one-of-three-down, unavailability-during-election, majority-down, client-network-fault]

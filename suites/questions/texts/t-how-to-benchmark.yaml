@@ -13,15 +13,15 @@ answer:
     的机器、交替运行多次，给中位数和范围。
     性能数字不回答正确性：同一次运行的历史也要检查；没有 fsync 的快不算快。
   en: |
-    Use an open load: requests are due at a fixed rate, and latency counts from the moment a request
-    was due. A closed-loop client stops when the system stalls and so leaves out the worst latencies
+    Use an open-loop load. Schedule requests at a fixed rate, and measure latency from the moment when a
+    request was due. A closed-loop client stops when the system stalls, so it misses the worst latencies
     (coordinated omission).
-    Warm up first. Report p50, p99, p999 and the maximum, not the mean, with throughput, number of
-    clients, size of values, mix of reads and writes, number of nodes, disk and network. A benchmark
-    of writes must really wait for fsync.
-    Report phases: normal, during the fault, after recovery, and the longest outage. To compare two
-    systems use the same client and machine, run them in turn several times, and give median and
-    range.
-    Figures do not answer for correctness: check the history of the same run. Fast without fsync is
-    not fast.
+    Warm up first. Report p50, p99, p999 and the maximum, not the mean. Also give the throughput, the number
+    of clients, the size of values and the mix of reads and writes. State the number of nodes, the disk and
+    the network. A write benchmark must really wait for fsync.
+    Report each phase separately: normal operation, during the fault, and after recovery. Report the longest
+    outage too. To compare two systems, use the same client and the same machine. Run the systems in turn
+    several times, and give the median and the range.
+    Performance figures do not show correctness, so check the history of the same run. Speed without fsync
+    does not count.
 see: [batching-pipelining, cluster-size-cost, read-throughput, unavailability-during-election]

@@ -13,15 +13,15 @@ answer:
     客户端：会话去重、过期、明确区分“失败”和“未知”。还有滚动升级时新旧版本的兼容，和足够的监控。
     练习代码常缺的不是功能而是这些失败路径：磁盘满、半写的记录、旧消息、时钟跳变、进程暂停。
   en: |
-    Elections: PreVote, CheckQuorum, leader stickiness, leadership transfer, priorities. Reads:
-    ReadIndex, leases and follower reads, confirmed in batches.
-    Membership: learners, joint changes, witnesses, and checks of cluster and node identity (a node
-    with a replaced or cloned disk must not speak under the old name).
-    Replication: batching, pipelining, flow control, backtracking by term, heartbeats that large
-    messages do not hold up. Storage: a segmented log with checksums, group commit, fsync of
-    directories, a node that stops when fsync fails, snapshots in verified parts.
-    Clients: sessions that recognise repetitions and end, and a clear difference between failed and
-    unknown. Then rolling upgrades between versions, and enough to observe.
-    What exercises usually lack are not features but these failure paths: full disks, half-written
-    records, old messages, clocks that jump, processes that pause.
+    For elections, a production Raft adds PreVote, CheckQuorum, leader stickiness, leadership transfer and
+    priorities. For reads, it adds ReadIndex, leases and follower reads, and it confirms reads in batches.
+    For membership, it adds learners, joint changes and witnesses. It also checks cluster and node identity. A
+    node with a replaced or cloned disk must not use the old identity.
+    Replication uses batching, pipelining, flow control and backtracking by term. Large messages do not delay
+    heartbeats. Storage uses a segmented log with checksums, group commit and fsync of directories. A node
+    stops when fsync fails. Snapshots are split into chunks, which are verified.
+    Client sessions detect retries, and they expire. Clients can clearly tell a failed request from one with
+    an unknown outcome. A production Raft also needs rolling upgrades between versions, and enough monitoring.
+    An exercise usually lacks failure handling rather than features. The missing cases are full disks,
+    half-written records, old messages, clock jumps and process pauses.
 see: [fewer-elections, pre-vote-conditions, leader-loses-majority, lease-read-clock, add-empty-server, batching-pipelining, leader-transfer]

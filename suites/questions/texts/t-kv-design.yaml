@@ -16,17 +16,17 @@ answer:
     一个 Raft 组的写吞吐受一个 leader 限制，所以大的数据库按范围或哈希分片，每片一个组；跨组的原子性还
     需要事务协议，Raft 不提供。
   en: |
-    There are two ways: Raft as a library inside the process, replicating its own state machine (TiKV,
-    CockroachDB, Consul), or as a separate store that applications call (etcd).
-    Applying must be deterministic: the same log gives the same state and the same results on every
-    node. Time, random numbers and the order of a map must not be taken while applying; the node that
-    proposes a command writes what is needed into the log.
-    Client sessions (client id and sequence number to result) belong into the state machine and into
-    its snapshots, or a repetition is executed twice. Reads need one of the safe ways. A snapshot
-    holds the state, the last applied index and term, the configuration and the sessions.
-    The state machine may be a structure in memory, an LSM tree or a B+ tree. If it persists itself,
-    the applied index must be written atomically with the data.
-    One leader limits the writes of a group, so a large database has many groups, one for each range
-    or hash shard. Atomic changes across groups need a transaction protocol in addition; Raft has
-    none.
+    There are two ways to use Raft. You can embed it as a library that replicates your process's own state
+    machine (TiKV, CockroachDB, Consul). Or your applications can call a separate store (etcd).
+    Applying entries must be deterministic. The same log must give the same state and the same results on
+    every node. So do not use the time, random numbers or the iteration order of a map while you apply an
+    entry. The node that proposes a command writes the values it needs into the log.
+    Client sessions map a client id and a sequence number to a result. Keep them in the state machine and in
+    its snapshots, or a retried command is executed twice. Reads must use one of the safe read modes. A
+    snapshot holds the state, the last applied index and term, the configuration and the sessions.
+    The state machine may be a structure in memory, an LSM tree or a B+ tree. If it persists its own state, it
+    must write the applied index atomically with the data.
+    The single leader limits the write throughput of a group. So a large database has many groups, one for
+    each range or hash shard. Atomic changes across groups also need a transaction protocol, which Raft does
+    not provide.
 see: [retry-duplicate, read-mode-matrix, snapshot-contents, leader-crash-points, nondeterministic-apply]

@@ -15,16 +15,17 @@ answer:
     跳确认自己仍是 leader，等应用到该位置后读），要么在租约（lease）有效期内直接读。不做任何确认的本地
     读可能读到旧值。
   en: |
-    Write: the client finds the leader (other nodes redirect or forward). The leader appends an entry
-    of its current term that carries the client's id and sequence number, writes it to its own disk
-    and sends it to the followers at the same time. A follower writes it to disk before it
-    acknowledges.
-    The entry is committed when it is durable on a majority and belongs to the leader's current term.
-    It is then applied in log order, and the result goes back to the client after that.
-    A client whose request timed out knows nothing: the write may have taken effect or may do so
-    later. To repeat it with the same sequence number is safe.
-    Read: either as an entry of the log; or by ReadIndex (the leader has committed an entry of its
-    term, notes its commitIndex, confirms by a round of heartbeats to a majority that it still leads,
-    waits until it has applied that far, and reads); or locally while it holds a lease. A local read
+    For a write, the client first finds the leader. Other nodes redirect the client or forward its request.
+    The leader appends an entry of its current term, with the client's id and sequence number. It writes the
+    entry to its own disk and sends it to the followers at the same time. A follower writes the entry to disk
+    before it acknowledges it.
+    The entry is committed when it is durable on a majority and belongs to the leader's current term. It is
+    then applied in log order. After that, the client gets the result.
+    If the request times out, the client does not know the outcome. The write may have taken effect, or it may
+    take effect later. It is safe to retry with the same sequence number.
+    A read can take one of three paths. It can go through the log as an entry. The leader can serve it locally
+    while it holds a lease. Or the leader can use ReadIndex. For that, it must have committed an entry of its
+    own term. It notes its commitIndex and confirms with a round of heartbeats to a majority that it is still
+    the leader. It waits until it has applied the log up to that index, and then it reads. A local read
     without any of these may be stale.
 see: [leader-crash-points, read-mode-matrix, leader-parallel-disk-write, retry-duplicate]

@@ -13,15 +13,15 @@ answer:
     果。二是读：被取代的 leader 或落后的节点直接读本地会给出旧值；要用日志读、ReadIndex 或 lease。
     这两件做到，Raft 存储就是线性一致的；“总能读到最新”说的就是：读到开始之前已确认的所有写。
   en: |
-    Linearizability: each operation seems to happen exactly once, at one moment between its call and
-    its return. So an operation that begins after another has returned sees its effect. An operation
-    that got no answer may take effect at any later moment, or never.
-    What Raft itself gives is the log: all nodes apply the same command at the same position, and what
-    is committed is not lost. So writes have one order, and it respects real time.
-    Two things are missing. Repetition: without deduplication a repeated command can be in the log
-    twice, so the state machine must remember the result for each client and sequence number. Reads: a
-    deposed leader or a lagging node that reads locally gives old values, so reads go through the log,
-    ReadIndex or a lease.
-    With both, a store on Raft is linearizable. "Always reads the latest" then means: a read sees
-    every write that was acknowledged before the read began.
+    Linearizability means that each operation seems to happen exactly once, at one moment between its call and
+    its return. So if an operation begins after another one has returned, it sees the effect of that earlier
+    operation. An operation that got no answer may take effect at any later moment, or never.
+    Raft itself gives you the log. All nodes apply the same command at the same position, and committed
+    entries are not lost. So writes have one order, and that order respects real time.
+    Two things are still missing. The first is deduplication. Without it, a retried command can be in the log
+    twice. So the state machine must remember the result for each client and sequence number. The second is
+    safe reads. A deposed leader or a lagging node returns stale values if it reads locally. So reads must use
+    the log, ReadIndex or a lease.
+    With both, a store on Raft is linearizable. "Always reads the latest" then means that a read sees every
+    write that was acknowledged before the read began.
 see: [read-mode-matrix, retry-duplicate, read-local-deposed-leader, retry-put-aba, cas-unknown]

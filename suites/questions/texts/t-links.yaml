@@ -10,11 +10,11 @@ answer:
     其中 braft 的协议文档有一处要补充：新 leader 的空日志会顺带提交前一个 leader 的成员变更，这没有
     错，但新的成员变更必须“等到”这条空日志提交之后才能开始，否则就会遇到单成员变更的那个缺陷。
   en: |
-    These lines are links, a heading and advice on how to learn. They are no questions, so there is
-    nothing in them to be decided.
-    "Take the answers first, then verify them in the source" can go one step further: where a run can
-    decide a question, run it and look at the evidence for both sides.
-    One remark on the braft protocol document among them: the empty entry of a new leader also commits
-    its predecessor's membership change, which is right; but a new change must wait until that empty
-    entry is committed, or the bug of single-server changes is met.
+    These lines are links, a heading and advice on how to learn. They are not questions, so there is nothing
+    to decide.
+    The advice is "take the answers first, then verify them in the source". You can go one step further. If a
+    run can decide a question, run it and look at the evidence for both sides.
+    One of the links, the braft protocol document, needs a remark. It is right that the empty entry of a new
+    leader also commits the previous leader's membership change. But a new change must wait until that empty
+    entry is committed. Otherwise you hit the bug in single-server changes.
 see: [single-server-change-bug, witness-two-plus-one]

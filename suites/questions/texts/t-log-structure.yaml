@@ -2,7 +2,7 @@ id: t-log-structure
 asked: [S0-007, S0-008, S0-139, S1-005, S3-008]
 question:
   zh: "日志是什么结构，有什么特点，存在哪里？日志下标呢？"
-  en: "What is the log, what are its properties, and where are it and its indices stored?"
+  en: "What is the log, what are its properties, and where are the log and its indices stored?"
 answer:
   zh: |
     日志是一列编号连续的条目，index 从 1 开始；每条有创建时的 term 和一条命令（也可能是配置或空操
@@ -14,16 +14,16 @@ answer:
     commitIndex 和 lastApplied 是每台服务器各自的易失变量，重启后重新得到；commitIndex 不是“全局变
     量”。leader 另外为每个 follower 记 nextIndex 和 matchIndex，也在内存里。
   en: |
-    The log is a sequence of entries with consecutive indices from 1. An entry holds the term in which
-    its leader created it and a command (or a configuration, or nothing). Along a log, terms never
-    become smaller, and there are no holes.
-    Every server has its own copy on its own disk. An entry is durable before it counts towards a
-    majority: at a follower before it answers, at the leader before it counts itself. So a committed
-    entry is on disk as a part of the log; the state machine may live in memory and be rebuilt by
-    replay.
-    Log Matching: if two logs have the same term at the same index, they are equal up to that index. A
-    leader only appends; a follower truncates only from the first entry that conflicts.
-    commitIndex and lastApplied are volatile variables of each server, which it learns again after a
-    restart; commitIndex is not a global variable. The leader also keeps nextIndex and matchIndex for
-    each follower, in memory.
+    The log is a sequence of entries with consecutive indices, starting at 1. An entry holds the term in which
+    its leader created it. It also holds a command, a configuration or nothing. Terms never decrease along a
+    log, and a log has no holes.
+    Every server has its own copy on its own disk. An entry must be durable before it counts towards a
+    majority. A follower makes it durable before it answers, and the leader does so before it counts itself.
+    So a committed entry is on disk as part of the log. The state machine may stay in memory, because a replay
+    of the log can rebuild it.
+    Log Matching says that if two logs have the same term at the same index, they are equal up to that index.
+    A leader only appends. A follower truncates its log only from the first conflicting entry.
+    commitIndex and lastApplied are volatile variables of each server. The server learns them again after a
+    restart. commitIndex is not a global variable. The leader also keeps nextIndex and matchIndex for each
+    follower, in memory.
 see: [invariants-soak, log-not-persisted, applied-index-durability, consistency-check-off, fsync-matrix]

@@ -15,16 +15,17 @@ answer:
     和数据分开放置、限速可以减轻。
     WAL 和 LSM 是本机的持久化技术，本身不是实现分布式一致性的手段。
   en: |
-    They are different layers. Raft decides the order of commands and replicates them; an LSM tree is
-    how one node keeps its state machine, and may also hold the Raft log.
-    Both write a log first. If each applied command goes through the LSM's own WAL, the same data is
-    written twice. As long as the Raft log is kept until the memtable has been flushed, the LSM's WAL
-    can be off: after a restart the node replays from the applied index that is on disk, and that
-    index must be written in the same batch as the data.
-    Snapshots: the files of an LSM never change, so a snapshot can refer to them and be sent without
-    stopping writes.
-    Compaction competes for the disk: write stalls slow applying down and slow fsyncs delay
-    acknowledgements, so a node is slow while its heartbeats look healthy. Separate devices and rate
+    They are different layers. Raft decides the order of commands and replicates them. An LSM tree is a way
+    for one node to store its state machine. It may also hold the Raft log.
+    Both layers write a log first. If each applied command goes through the LSM's own WAL, the same data is
+    written twice. You can turn that WAL off, as long as you keep the Raft log until the memtable has been
+    flushed. After a restart, the node then replays the log from the applied index that is on disk. That index
+    must be written in the same batch as the data.
+    The files of an LSM never change. So a snapshot can refer to them, and you can send it without stopping
+    writes.
+    Compaction competes for the disk. Write stalls delay the applying of entries, and slow fsyncs delay
+    acknowledgements. The node is then slow, although its heartbeats look healthy. Separate devices and rate
     limits help.
-    WAL and LSM make one machine durable. By themselves they are no means to distributed consistency.
+    A WAL and an LSM make data durable on one machine. By themselves, they do not give distributed
+    consistency.
 see: [fsync-matrix, applied-index-durability, slow-disk-leader]

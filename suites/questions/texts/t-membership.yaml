@@ -17,18 +17,19 @@ answer:
     新成员先作为 learner 追上日志再参与投票；被移除的 leader 在 C-new 提交后才下台；成员变更本身不会引
     发选举。
   en: |
-    The danger: if servers go straight from the old configuration to the new one, they do so at
-    different moments, and a majority of the old and a majority of the new members need not meet. Then
-    one term can have two leaders. What is disjoint are the majorities; the two groups of members
-    usually overlap.
-    Joint consensus first writes C-old,new, during which elections and commits need a majority of
-    both; after it is committed follows C-new. Any change of members is possible.
-    One server at a time: majorities of neighbouring configurations always meet, so no middle state is
-    needed. But each change must be committed before the next, and a new leader must first commit an
-    entry of its own term before it starts one (a condition added in 2015); otherwise two uncommitted
-    changes can have majorities that do not meet.
-    A server counts by a configuration from the moment it is in its log, committed or not, and goes
-    back to the one before if the entry is truncated.
-    New members catch up as learners before they vote. A leader that is removed steps down when C-new
-    is committed. A membership change by itself starts no election.
+    It is dangerous to switch directly from the old configuration to the new one. Servers switch at different
+    moments, and a majority of the old members may not overlap with a majority of the new members. Then one
+    term can have two leaders. Note that the majorities are disjoint, while the two groups of members usually
+    overlap.
+    Joint consensus first writes C-old,new. In that configuration, elections and commits need a majority of
+    the old members and a majority of the new ones. After C-old,new is committed, the leader writes C-new.
+    This method allows any change of members.
+    You can also change one server at a time. Majorities of consecutive configurations then always overlap, so
+    you need no intermediate state. But each change must be committed before the next one starts. Also, a new
+    leader must commit an entry of its own term before it starts a change. This condition was added in 2015.
+    Without these rules, two uncommitted changes can have majorities that do not overlap.
+    A server uses a configuration as soon as the entry is in its log, committed or not. If the entry is
+    truncated, the server goes back to the previous configuration.
+    New members catch up as learners before they vote. A removed leader steps down when C-new is committed. A
+    membership change by itself starts no election.
 see: [membership-direct-vs-joint, single-server-change, single-server-change-bug, config-effective-when, add-empty-server]

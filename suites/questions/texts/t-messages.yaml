@@ -15,14 +15,13 @@ answer:
     消息可以丢失、重复、乱序，请求可以重复执行而结果不变，所以不需要可靠有序的传输；它需要的是不被篡
     改，所以要有校验。
   en: |
-    The basic algorithm has two: RequestVote (term, candidate, index and term of its last entry) and
-    AppendEntries (term, prevLogIndex, prevLogTerm, entries, leaderCommit; without entries it is a
-    heartbeat). With compaction there is InstallSnapshot.
-    The thesis and implementations add PreVote, TimeoutNow (leadership transfer), a follower's
-    question for a read index, and the requests of clients and of membership changes.
-    Requests and replies carry a term. Replies of an earlier term are dropped: an old vote must not
-    count in a new election, nor an old success advance matchIndex.
-    Messages may be lost, duplicated and reordered, and a repeated request changes nothing, so no
-    reliable, ordered transport is needed. What is needed is that messages are not altered, hence
-    checksums.
+    The basic algorithm has two messages. RequestVote carries the term, the candidate, and the index and term
+    of the candidate's last entry. AppendEntries carries the term, prevLogIndex, prevLogTerm, the entries and
+    leaderCommit. Without entries, it is a heartbeat. Log compaction adds InstallSnapshot.
+    The thesis and implementations add PreVote, TimeoutNow (leadership transfer) and a follower's request for
+    a read index. They also add client requests and requests for membership changes.
+    Requests and replies carry a term. A node drops replies from an earlier term. An old vote must not count
+    in a new election, and an old success reply must not advance matchIndex.
+    Messages may be lost, duplicated and reordered, and a repeated request changes nothing. So Raft needs no
+    reliable, ordered transport. But messages must not be altered, so you need checksums.
 see: [message-loss-dup-reorder, stale-append-reply, delayed-vote-reply, stale-snapshot-install]

@@ -13,15 +13,15 @@ answer:
     分片能扫描，也能只按需要分裂、合并一片，但顺序写入会集中在最后一片。TiKV 和 CockroachDB 选了范围。
     跨组没有原子性，需要另外的事务协议。
   en: |
-    Data is cut into many shards, each with a Raft group, and one process runs replicas of many
-    groups. Each group has its own log, terms and leader and is not ordered with the others, so
-    leaders on different machines take writes in parallel.
-    With many groups the common costs are shared: one log store and one fsync for many groups, one
-    heartbeat between two nodes for all, idle groups that sleep. A machine that fails makes all groups
-    it led elect at once, so random timeouts and the placement of leaders matter more.
-    Hash shards even out single keys, but a range scan visits all of them and a new number of shards
-    moves much data (consistent hashing makes it less). Range shards can be scanned, and one shard can
-    be split or merged by itself, but writes in key order all meet the last one. TiKV and CockroachDB
-    chose ranges.
-    Nothing is atomic across groups; that needs a transaction protocol.
+    The data is split into many shards, and each shard has a Raft group. One process runs replicas of many
+    groups. Each group has its own log, terms and leader, and there is no order between groups. So leaders on
+    different machines accept writes in parallel.
+    The groups share their common costs. Many groups use one log store and one fsync. One heartbeat between
+    two nodes covers all their groups, and idle groups sleep. When a machine fails, all the groups that it led
+    hold elections at once. So random timeouts and the placement of leaders matter more.
+    Hash sharding spreads the load of single keys evenly, but a range scan visits all shards. If you change
+    the number of shards, a lot of data moves (less with consistent hashing). Range shards can be scanned, and
+    you can split or merge one shard by itself. But writes in key order all go to the last shard. TiKV and
+    CockroachDB chose ranges.
+    Nothing is atomic across groups. For that, you need a transaction protocol.
 see: [multi-raft-scaling, herd-of-elections, single-leader-bottleneck]

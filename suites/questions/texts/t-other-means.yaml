@@ -12,14 +12,15 @@ answer:
     不是手段的：WAL 和 LSM-tree 是单机的持久化和存储结构，分片是划分数据，时间戳在时钟不准时还会丢更
     新。它们常和上面的方法一起使用，但单独不提供一致性。
   en: |
-    Strong: chain replication (writes pass from head to tail, reads at the tail), synchronous primary
-    and backup with a sound failover, majority reads and writes with write-back (ABD). For the first
-    two, who is in the chain or who is primary is usually decided by a consensus service all the same.
-    Atomic commit: 2PC and 3PC let different data commit together; 2PC blocks when its coordinator
-    fails.
-    Weak: NWR with read repair, anti-entropy, CRDTs, causal replication. Vector clocks and version
-    vectors detect conflicts; they do not resolve them.
-    No means: WAL and LSM tree are the durability and storage of one machine, sharding divides data,
-    and timestamps lose updates when clocks are wrong. They are used along with the above and give no
-    consistency alone.
+    Some methods give strong consistency. In chain replication, writes pass from the head to the tail, and the
+    tail serves reads. Synchronous primary-backup replication with a correct failover is a second method.
+    Majority reads and writes with write-back (ABD) are a third. The first two usually still need a consensus
+    service to choose the chain members or the primary.
+    2PC and 3PC give atomic commit: they commit changes to different data together. 2PC blocks when its
+    coordinator fails.
+    NWR with read repair, anti-entropy, CRDTs and causal replication give weak consistency. Vector clocks and
+    version vectors detect conflicts, but they do not resolve them.
+    Some techniques give no consistency by themselves, although they are used with the methods above. A WAL
+    and an LSM tree provide durability and storage on one machine. Sharding divides data. Timestamps lose
+    updates when clocks are wrong.
 see: [primary-backup-failover, nwr-quorum, sync-all-replication]

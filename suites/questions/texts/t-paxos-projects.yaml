@@ -12,11 +12,11 @@ answer:
     常见的误认：ZooKeeper 用的是 ZAB，etcd 和 Consul 用的是 Raft，都不是 Paxos。“Paxos”在工程里几乎总
     是 Multi-Paxos 加上各自的选主、租约和成员变更，所以同名不等于同样的保证。
   en: |
-    At Google: Chubby, Megastore, Spanner. Amazon DynamoDB's replication groups use Multi-Paxos.
-    Open source: Ceph's monitors, Cassandra's lightweight transactions (Paxos for a partition), MySQL
-    Group Replication (XCom, a variant of Paxos), PhxPaxos (WeChat).
-    Databases: OceanBase (Multi-Paxos), PolarDB-X (X-Paxos).
-    Often taken for Paxos and not: ZooKeeper uses ZAB, etcd and Consul use Raft. In practice "Paxos"
-    is nearly always Multi-Paxos with an election, leases and membership changes of its own, so the
-    same name does not mean the same guarantees.
+    Google uses Paxos in Chubby, Megastore and Spanner. Amazon DynamoDB's replication groups use Multi-Paxos.
+    Open-source examples are Ceph's monitors, PhxPaxos (WeChat) and Cassandra's lightweight transactions
+    (Paxos per partition). MySQL Group Replication uses XCom, a variant of Paxos.
+    Among databases, OceanBase uses Multi-Paxos and PolarDB-X uses X-Paxos.
+    People often think that ZooKeeper, etcd and Consul use Paxos, but they do not. ZooKeeper uses ZAB, and
+    etcd and Consul use Raft. In practice, "Paxos" nearly always means Multi-Paxos with the system's own
+    election, leases and membership changes. So the same name does not mean the same guarantees.
 see: [paxos-chosen-not-read, dueling-proposers]

@@ -13,13 +13,14 @@ answer:
     值可能被改掉。应当把它移出成员，换一个新身份加入。Raft 的情形完全对应，只是丢的是 term、votedFor
     和日志。
   en: |
-    Before an acceptor answers, it writes two things to disk: the highest number that it promised, and
-    the number and value that it accepted last. After a restart it reads them and takes part again at
-    once, without help from others.
-    Values that were chosen while it was down it learns like any learner: from nodes that know them or
-    from a snapshot. Where it is open whether something was chosen, a new round with a higher number
-    finds out: its first phase brings back any value that may have been chosen.
-    If its disk is lost it must not come back under its old name: it may have promised or accepted,
-    and an empty start breaks that promise, so that a chosen value can be replaced. It has to be
-    removed and to join as a new member. In Raft it is the same with term, votedFor and the log.
+    Before an acceptor answers, it writes two things to disk. One is the highest number that it has promised.
+    The other is the number and value that it accepted last. After a restart, it reads them and takes part
+    again at once, without help from other nodes.
+    Some values may have been chosen while the node was down. It learns them like any learner, from nodes that
+    know them or from a snapshot. If it is unclear whether a value was chosen, a new round with a higher
+    number finds out. The first phase of that round returns any value that may have been chosen.
+    If the node loses its disk, it must not come back under its old identity. It may have made a promise or
+    accepted a value, and a start with an empty disk breaks that promise. A chosen value could then be
+    replaced. You must remove the node and add it as a new member. The same applies in Raft to the term,
+    votedFor and the log.
 see: [amnesia-one-of-three, voted-for-lost, node-rejoin-catchup]

@@ -15,16 +15,17 @@ answer:
     常见的“结合”是分层：互相信任的组内用 Raft，组与组之间用 BFT。要说清楚每层容忍哪种故障；组内只要有
     一个说谎的成员，整组就可能出错，外层应把整组当成一个可能作恶的节点。
   en: |
-    PBFT (Castro and Liskov, 1999) has n = 3f+1 replicas and tolerates f Byzantine ones. Three phases: the
-    primary gives a sequence number in a pre-prepare; replicas send each other prepares, and one that
-    has the pre-prepare and 2f matching prepares is prepared; then commits, and with 2f+1 of them it
-    executes. The client waits for f+1 equal replies.
-    Two quorums of 2f+1 share at least f+1 members, one of them honest: that is why they agree. A
-    suspect primary is replaced by a view change, in which the new one shows signed proofs from 2f+1.
-    The price are O(n^2) messages, and signatures or MACs.
-    Paxos and Raft do not descend from PBFT. They belong to another line, which considers crashes
-    only, and Paxos (written 1989, published 1998) is the older one.
-    A usual combination is in layers: Raft inside groups that trust their members, BFT between groups.
-    Say which faults each layer tolerates: one lying member can spoil its whole group, so the outer layer
-    must treat a group as one node that may misbehave.
+    PBFT (Castro and Liskov, 1999) uses n = 3f+1 replicas and tolerates f Byzantine ones. It has three phases.
+    First, the primary assigns a sequence number in a pre-prepare message. Second, the replicas send each
+    other prepare messages. A replica is prepared when it has the pre-prepare and 2f matching prepares. Third,
+    they send commit messages. A replica executes the request when it has 2f+1 commits. The client waits for
+    f+1 equal replies.
+    Two quorums of 2f+1 share at least f+1 members, and at least one of those is honest. That is why the
+    quorums agree. A view change replaces a suspected primary. In it, the new primary shows signed proofs from
+    2f+1 replicas. PBFT costs O(n^2) messages, plus signatures or MACs.
+    Paxos and Raft are not derived from PBFT. They belong to another family, which considers only crashes.
+    Paxos (written 1989, published 1998) is also older than PBFT.
+    A common way to combine them is in layers. Raft runs inside groups that trust their members, and BFT runs
+    between the groups. You should say which faults each layer tolerates. One lying member can corrupt its
+    whole group. So the outer layer must treat a group as one node that may misbehave.
 see: [byzantine-minority]

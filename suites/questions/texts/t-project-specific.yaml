@@ -14,16 +14,17 @@ answer:
     败、真实时钟；把同样的逻辑做成真实进程后应当重新测试。Raft 与 PBFT “结合”时要说清各自负责哪一层、
     假设哪种故障。
   en: |
-    These ask about the code of the person interviewed, so there is no general answer; here is what an
-    answer must hold.
-    For append: when a command is durable, when it is committed, and how a repetition is recognised (a
-    client's sequence number is executed once). For elections: the three conditions of a vote (a term
-    not below one's own, no vote for another in this term, a log not older than one's own), and that
-    term and votedFor are durable before the answer.
-    For storage: where the state machine, the log and the snapshots are, and in which order they are
-    read after a crash.
-    Course code (labrpc of 6.824) simulates the network in one process and persists to bytes in
-    memory: there is no power failure, no failing fsync and no real clock. The same logic as real
-    processes has to be tested again. Who "combined" Raft and PBFT should say which layer each one
-    serves and which faults it assumes.
+    These questions are about your own code, so there is no general answer. Here are the points that your
+    answer must cover.
+    For append, say when a command is durable and when it is committed. Explain how you detect a retry, so
+    that each sequence number of a client is executed once.
+    For elections, name the three conditions of a vote. The candidate's term is not lower than the voter's.
+    The voter has not voted for another candidate in this term. The candidate's log is not older than the
+    voter's. Add that the term and votedFor are durable before the voter answers.
+    For storage, say where the state machine, the log and the snapshots are. Say in which order you read them
+    after a crash.
+    Course code (labrpc of 6.824) simulates the network in one process, and it "persists" to bytes in memory.
+    It has no power failure, no failing fsync and no real clock. If you run the same logic as real processes,
+    you have to test it again. If you "combined" Raft and PBFT, say which layer each one serves and which
+    faults it assumes.
 see: [retry-duplicate, invariants-soak]

@@ -14,15 +14,15 @@ answer:
     测试只能找到反例，不能证明没有错误。另外 Raft 只给出日志的顺序，客户端的线性一致还需要去重和安全的
     读。
   en: |
-    The safety of the protocol is proved: thesis chapter 8 and appendix B (a TLA+ specification and a
-    proof), and Verdi's Raft, checked by machine in Coq, which also proves that the replicated state
-    machine is linearizable.
-    A proof has limits. These do not cover single-server membership changes, whose bug was found in
-    2015, after the thesis; and they assume disks that keep what they promise and nodes that do not
-    lie.
-    A program is not the protocol: the order of writes and fsync, old replies, the edge of a snapshot
-    and clocks can all be got wrong. Implementations need tests: inject faults, record the history,
-    check whether it is linearizable.
-    A test finds counterexamples and proves nothing by finding none. And Raft orders the log only; for
-    clients to see linearizability, repetitions must be recognised and reads made safe.
+    The safety of the protocol is proved. Chapter 8 and appendix B of the thesis give a TLA+ specification and
+    a proof. Verdi's Raft has a machine-checked proof in Coq. It also proves that the replicated state machine
+    is linearizable.
+    A proof has limits. These proofs do not cover single-server membership changes. The bug in those changes
+    was found in 2015, after the thesis. The proofs also assume that disks keep the data they confirm, and
+    that nodes do not lie.
+    A program is not the same as the protocol. It can get the order of writes and fsync wrong. It can also
+    mishandle old replies, snapshot boundaries and clocks. So implementations need tests. Inject faults,
+    record the history, and check whether it is linearizable.
+    A test can find counterexamples. If it finds none, that proves nothing. Also, Raft only orders the log. To
+    give clients linearizability, you must also detect retries and make reads safe.
 see: [invariants-soak, single-server-change-bug, crash-kinds]

@@ -17,18 +17,18 @@ answer:
     5. 压缩：各节点自己做快照，丢掉之前的日志；太落后的 follower 收到快照。6. 成员变更也是日志里的条
     目。
   en: |
-    1. Election: a follower that hears no leader for an election timeout becomes a candidate in a new
-    term. It wins with votes from a majority; a voter refuses a candidate whose log is older than its
-    own.
-    2. Replication: the leader appends the command and sends AppendEntries. The message names the
-    index and term of the entry before; a follower without that entry refuses, the leader goes back
-    until the logs agree, and what conflicts behind that point is overwritten. The check concerns the
-    entry at prevLogIndex, not the follower's last one.
-    3. Commit: when an entry of the current term is durable on a majority, the leader advances
-    commitIndex; entries of earlier terms before it are committed with it. The leader does not wait
-    for all followers and does not block; slow ones catch up in the background.
-    4. Apply: every node applies entries in order up to its commitIndex, and the leader then answers
-    the client. Followers learn the commitIndex from later messages.
-    5. Compaction: each node takes its own snapshots and drops the log before them; a follower that is
-    too far behind gets a snapshot. 6. Membership changes are entries of the same log.
+    1. Election: A follower that hears from no leader for an election timeout becomes a candidate in a new
+    term. It wins with votes from a majority. A voter rejects a candidate whose log is older than its own.
+    2. Replication: The leader appends the command and sends AppendEntries. The message names the index and
+    term of the previous entry. A follower without that entry rejects the message. The leader then goes back
+    until the logs agree, and conflicting entries after that point are overwritten. The follower checks the
+    entry at prevLogIndex, not its last entry.
+    3. Commit: When an entry of the current term is durable on a majority, the leader advances commitIndex.
+    This also commits the entries of earlier terms that come before it. The leader does not wait for all
+    followers and does not block. Slow followers catch up in the background.
+    4. Apply: Every node applies entries in order, up to its commitIndex. After the leader has applied the
+    entry, it answers the client. Followers learn the commitIndex from later messages.
+    5. Compaction: Each node takes its own snapshots and drops the log entries that they cover. A follower
+    that is too far behind gets a snapshot.
+    6. Membership: Changes of members are entries in the same log.
 see: [invariants-soak, leader-crash-points, log-repair-figure7, snapshot-lagging-follower]

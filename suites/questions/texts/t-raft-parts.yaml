@@ -12,13 +12,13 @@ answer:
     其中前三项各自独立地可以理解，但安全性来自它们合在一起：选举限制保证新 leader 有已提交的日志，复制
     保证其他节点和它一致。
   en: |
-    The paper divides consensus into three problems: leader election, log replication, and safety (the
-    restriction on who may be elected, and the rule that only entries of the current term are
-    committed by counting copies).
-    A usable system needs three more parts: membership changes (joint consensus, or one server at a
-    time), log compaction (snapshots), and client interaction (finding the leader, recognising
-    repeated requests, linearizable reads).
-    The first three can be understood one by one, but safety comes from all of them: the restriction
-    makes sure that a new leader has what was committed, and replication makes the others agree with
-    it.
+    The paper divides consensus into three problems: leader election, log replication and safety. Safety
+    consists of two rules. The election restriction limits which nodes may be elected. The other rule is that
+    only entries of the current term are committed by counting copies.
+    A usable system needs three more parts. Membership changes use joint consensus, or change one server at a
+    time. Log compaction uses snapshots. Client interaction covers finding the leader, detecting retried
+    requests, and linearizable reads.
+    You can understand the first three parts one by one, but safety depends on all of them together. The
+    election restriction makes sure that a new leader has the committed entries. Replication makes the other
+    nodes agree with that leader.
 see: [election-restriction, figure8-old-term-commit, snapshot-contents, membership-direct-vs-joint, retry-duplicate]

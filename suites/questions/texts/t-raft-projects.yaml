@@ -15,15 +15,15 @@ answer:
     hashicorp/raft、braft、SOFAJRaft、dragonboat、openraft。
     用了 Raft 不等于线性一致：默认的读、fsync 策略、客户端的重试都会改变实际的保证。
   en: |
-    Wherever several machines must agree on a small and important state, or on the order of writes to
-    some data: configuration and service discovery, locks and elections, metadata, replicas of
-    databases, message queues.
-    Coordination and metadata: etcd (Kubernetes), Consul, Nomad and Vault (hashicorp/raft), Kafka's
-    KRaft (a variant that pulls), ovsdb, topology and schema in ScyllaDB.
-    Databases: TiKV/TiDB, CockroachDB, YugabyteDB, NebulaGraph, Dgraph, rqlite, dqlite; the protocol
+    Raft is used wherever several machines must agree on a small but important state, or on the order of
+    writes to some data. Examples are configuration, service discovery, locks, elections, metadata, database
+    replicas and message queues.
+    For coordination and metadata, there are etcd (Kubernetes), Consul, Nomad and Vault (hashicorp/raft), and
+    ovsdb. Kafka's KRaft is a pull-based variant. ScyllaDB uses Raft for topology and schema.
+    Databases include TiKV/TiDB, CockroachDB, YugabyteDB, NebulaGraph, Dgraph, rqlite and dqlite. The protocol
     of MongoDB's replica sets is similar to Raft.
-    Queues and storage: RabbitMQ quorum queues, NATS JetStream, Redpanda, Apache Ozone (Ratis).
-    Libraries: etcd-io/raft, hashicorp/raft, braft, SOFAJRaft, dragonboat, openraft.
-    To use Raft does not make a system linearizable: default reads, the fsync policy and retries of
-    clients decide what is really guaranteed.
+    Queues and storage systems include RabbitMQ quorum queues, NATS JetStream, Redpanda and Apache Ozone
+    (Ratis). Libraries include etcd-io/raft, hashicorp/raft, braft, SOFAJRaft, dragonboat and openraft.
+    Using Raft does not by itself make a system linearizable. The real guarantees depend on the default reads,
+    the fsync policy and client retries.
 see: [wan-deployment, one-of-three-down]

@@ -15,17 +15,17 @@ answer:
     四，单靠日志既防不住读到旧值，也防不住重复的请求，二者都要另有机制。五，多数派永久丢失后只能人工恢
     复，可能丢数据。六，不防拜占庭故障。
   en: |
-    First, all writes pass one leader. Batching and pipelining help, beyond that several Raft groups;
-    reads can move off by ReadIndex, leases or follower reads. Reads need not pass all followers: a
-    log read or ReadIndex needs a majority to confirm (the data is still read at one node), and a
-    lease saves even that round.
-    Second, each write waits for a majority of disks. Over a wide area that is the round trip to the
-    nearest majority, and election timeouts must grow with it. Entries commit in order, so a large or
-    slow one holds up those behind it.
-    Third, no writes during an election. Without PreVote a node that was cut off returns with a larger
-    term and deposes a working leader. Under partial partitions elections may repeat, and for some
-    shapes of network no variant of Raft finds a leader.
-    Fourth, the log alone prevents neither stale reads nor duplicated requests; both need their own
-    mechanism. Fifth, after a lasting loss of a majority only an operator can restore service, perhaps
-    with loss. Sixth, it does not protect against Byzantine faults.
+    First, all writes go through one leader. Batching and pipelining help. Beyond that, use several Raft
+    groups. You can offload reads with ReadIndex, leases or follower reads. A read does not need to involve
+    all followers. A log read or ReadIndex needs confirmation from a majority, but the data is still read at
+    one node. A lease saves even that round trip.
+    Second, each write waits for the disks of a majority. Over a wide-area network, that costs the round trip
+    to the nearest majority. Election timeouts must grow with that round trip. Entries commit in order, so a
+    large or slow entry delays the entries after it.
+    Third, there are no writes during an election. Without PreVote, a node that was cut off returns with a
+    higher term and deposes a working leader. Under partial partitions, elections may repeat. In some network
+    topologies, no variant of Raft can elect a leader.
+    Fourth, the log alone prevents neither stale reads nor duplicated requests. Each needs its own mechanism.
+    Fifth, if a majority is lost permanently, only an operator can restore service. That may lose data.
+    Sixth, Raft does not protect against Byzantine faults.
 see: [single-leader-bottleneck, wan-deployment, partial-three-node-chain, rejoin-term-inflation, omni-constrained-election, majority-down]

@@ -14,15 +14,14 @@ answer:
     优势不在容错数量和速度上：和 Multi-Paxos 一样需要多数派，稳定时每次写也是一轮到多数派的往返。它也
     没有“更好的可用性”，选举期间不能提交写。
   en: |
-    The paper names three features: a strong leader (entries flow only from the leader to followers),
-    elections with random timeouts, and membership changes that go through the log while the cluster
+    The paper names three features. Raft has a strong leader, so entries flow only from the leader to
+    followers. Its elections use random timeouts. Its membership changes go through the log while the cluster
     keeps serving.
-    This leaves few states to think about: a log has no holes, a leader never changes its own log, and
-    the comparison of logs in an election makes sure that a new leader already has every committed
-    entry and need not fetch any.
-    That it is easier to understand is the result of a user study: 33 of 43 students did better in the
-    quiz on Raft than in the one on Paxos. No run of a program can show it.
-    The advantage is neither the number of failures it tolerates nor speed: like Multi-Paxos it needs a
-    majority, and a write takes one round trip to a majority. It is not more available either: writes
-    cannot commit during an election.
+    So you have few states to think about. A log has no holes, and a leader never rewrites its own log. An
+    election compares logs, so a new leader already has every committed entry and does not need to fetch any.
+    The claim that Raft is easier to understand comes from a user study. In it, 33 of 43 students did better
+    in the Raft quiz than in the Paxos quiz. No run of a program can show this.
+    Raft has no advantage in speed or in the number of failures that it tolerates. Like Multi-Paxos, it needs
+    a majority, and a write takes one round trip to a majority. It is not more available either, because
+    writes cannot commit during an election.
 see: [invariants-soak, election-restriction, single-server-change]

@@ -15,18 +15,18 @@ answer:
     单机放得下、需要完整 SQL 和低写延迟，并能接受人工或外部切换的，MySQL 合适；要求自动切换且不丢已确
     认的写，或需要横向扩展的，用基于 Raft 的存储。没有绝对的好坏。
   en: |
-    Asynchronous replicas: the primary acknowledges after its own commit, and what was not replicated
-    is lost with it. Semi-synchronous: it waits until a replica has received the write, but by default
-    goes on asynchronously after a timeout; and whether anything is lost depends on which replica is
-    promoted. Tools outside do the failover, and an old primary that is not fenced stays a second
-    writable one.
-    Raft acknowledges when a majority has the write on disk, and failover is part of the protocol: the
-    new leader has all acknowledged writes and the term fences the old one. MySQL Group Replication is
-    of this kind too, with a variant of Paxos.
-    The difference is not that primary and replica ignore distributed transactions: Raft has none
-    either, it replicates one log. Atomic commit across shards needs a further protocol (XA, 2PC) in
-    both.
-    Where one machine suffices, with full SQL and low write latency, and failover by hand or by tools
-    is acceptable, MySQL fits. Where failover must be automatic and lose no acknowledged write, or
-    data must spread over machines, use a store on Raft. Neither is better in general.
+    With asynchronous replication, the primary acknowledges a write after its own commit. If the primary is
+    lost, the writes that it has not replicated are lost too. With semi-synchronous replication, the primary
+    waits until a replica has received the write. By default, it falls back to asynchronous replication after
+    a timeout. Whether you lose data also depends on which replica is promoted. External tools do the
+    failover. If they do not fence the old primary, you have two writable primaries.
+    Raft acknowledges a write when a majority has it on disk, and failover is part of the protocol. The new
+    leader has all acknowledged writes, and the term fences the old leader. MySQL Group Replication is of this
+    kind too, but it uses a variant of Paxos.
+    Distributed transactions are not the difference. Primary-replica replication does not handle them, but
+    neither does Raft, which only replicates one log. In both, an atomic commit across shards needs another
+    protocol (XA, 2PC).
+    MySQL fits if one machine is enough, you want full SQL and low write latency, and you accept failover by
+    hand or by tools. Use a store on Raft if failover must be automatic and lose no acknowledged write. Also
+    use one if the data must be spread over several machines. Neither is better in general.
 see: [ack-before-commit, sync-all-replication, one-of-three-down]

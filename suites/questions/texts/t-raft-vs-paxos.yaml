@@ -18,22 +18,23 @@ answer:
     Raft 放弃的是选 leader 的自由和乱序提交，换来更少的状态。性能上没有本质差别：稳定时都是一轮多数派
     往返。
   en: |
-    Single-decree Paxos: a proposer sends prepare with a number n; an acceptor promises to ignore
-    smaller numbers and reports what it has accepted. With promises from a majority the proposer must
-    propose the reported value of the highest number (its own only if there is none); the value is
-    chosen when a majority accepts it under one number. Multi-Paxos runs this for each position of a
-    log, and a stable leader prepares once for all later positions.
-    What is the same: any two majorities meet, only crashes are assumed, and ballot numbers do what
-    terms do.
-    First difference, who may lead. In Multi-Paxos anybody: a new leader learns in its prepare phase
-    what others accepted and proposes it again under its own number. Raft elects only a node whose log
-    is at least as new as that of each of its voters (not necessarily the newest of all); votes bring
-    back no entries.
-    Second, the log: Multi-Paxos may have holes and choose out of order. In Raft it is contiguous and
-    committed in order, and entries keep their term, which is why entries of old terms are not
-    committed by counting. Third, ballots are unique per proposer by construction; terms are unique
-    because a server votes once in a term.
-    Raft gave up the free choice of a leader and commits out of order, and got fewer states for it.
-    There is no essential difference in speed: in the steady state both need one round trip to a
+    In single-decree Paxos, a proposer sends a prepare message with a number n. An acceptor promises to ignore
+    lower numbers and reports the value that it has accepted. When a majority has promised, the proposer must
+    propose the reported value with the highest number. It may propose its own value only if none was
+    reported. A value is chosen when a majority accepts it under one number. Multi-Paxos runs this for each
+    position of a log. A stable leader prepares once for all later positions.
+    Raft and Paxos have much in common. Both rely on the overlap of any two majorities, and both assume only
+    crash faults. Ballot numbers do the same job as terms.
+    The first difference is which node may lead. In Multi-Paxos, any node may. In its prepare phase, a new
+    leader learns the values that others have accepted. It proposes them again under its own number. Raft
+    elects only a node whose log is at least as new as the log of each of its voters. That log is not
+    necessarily the newest of all. Votes carry no entries.
+    The second difference is the log. Multi-Paxos may have holes and choose values out of order. A Raft log
+    has no holes and is committed in order. Its entries keep their original term. That is why entries of old
+    terms are not committed by counting copies.
+    The third difference is the numbering. Each Paxos proposer has its own unique ballot numbers by
+    construction. A Raft term is unique to one leader because a server votes only once in a term.
+    Raft gave up two things: the free choice of a leader, and out-of-order commits. In return, it has fewer
+    states. There is no essential difference in speed. In the steady state, both need one round trip to a
     majority.
 see: [election-restriction, figure8-old-term-commit, dueling-proposers, omni-constrained-election, paxos-chosen-not-read]

@@ -13,15 +13,16 @@ answer:
     变得安全：被提升的副本可能没有那次写。
     所以即使 appendfsync always，保证的也只是单机持久，不是多副本一致。
   en: |
-    The AOF is the redo log of one node: a command is executed in memory first and then appended to a
-    file. It is synced always, every second (the default when AOF is on) or when the system likes.
-    With everysec a power failure can lose about a second of acknowledged writes. AOF is off by
-    default.
-    The Raft log works the other way round: append, make durable on a majority, commit, and only then
-    execute and answer. It also decides one order for all, and a new leader may overwrite its
-    uncommitted tail.
-    Redis replicates to its replicas asynchronously, so a failover can lose acknowledged writes. WAIT
-    counts the replicas that have received them; it does not make failover safe, since the replica
-    that is promoted may lack the write.
-    So even appendfsync always gives durability on one machine, not agreement among several.
+    The AOF is the redo log of one node. Redis first executes a command in memory and then appends it to a
+    file. The file is synced always, every second, or when the operating system decides. Every second
+    (everysec) is the default when AOF is on. With everysec, a power failure can lose about a second of
+    acknowledged writes. AOF is off by default.
+    The Raft log works in the opposite order. Raft appends a command, makes it durable on a majority and
+    commits it. Only then does it execute the command and answer. The Raft log also sets one order for all
+    nodes, and a new leader may overwrite its uncommitted tail.
+    Redis replicates asynchronously, so a failover can lose acknowledged writes. WAIT counts the replicas that
+    have received a write. It does not make failover safe, because the promoted replica may not have that
+    write.
+    So even appendfsync always gives only durability on one machine. It does not give agreement among several
+    machines.
 see: [fsync-matrix, mixed-fsync-minority, power-loss-whole-rack]

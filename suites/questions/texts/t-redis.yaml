@@ -14,15 +14,16 @@ answer:
     减小、但不能消除这种丢失。
     RedisRaft 是另外的模块，用 Raft 复制命令，与普通 Redis 的保证不同。
   en: |
-    Redis does not replicate data by Raft: replication from primary to replicas is asynchronous, and a
+    Redis does not use Raft to replicate data. Replication from the primary to the replicas is asynchronous. A
     write is acknowledged when the primary has executed it.
-    What is similar is an election. Sentinel: when several Sentinels hold the primary to be down, one
-    of them is elected for an epoch by majority to carry out the failover; the quorum setting only
-    says when it counts as down, the failover itself needs a majority of the Sentinels.
-    Cluster: a replica asks the primaries for votes with a growing epoch and takes the slots over with
-    a majority of the primaries; replicas with more data ask earlier.
-    So a failover can lose acknowledged writes, and during a partition the old primary takes writes
-    for some time. min-replicas-to-write and WAIT make the loss smaller and do not end it.
-    RedisRaft is a separate module that replicates commands by Raft; its guarantees are not those of
+    The part that resembles Raft is the election. With Sentinel, several Sentinels first agree that the
+    primary is down. A majority then elects one Sentinel for an epoch, and that Sentinel performs the
+    failover. The quorum setting only decides when the primary counts as down. The failover itself needs a
+    majority of the Sentinels.
+    In Redis Cluster, a replica asks the primaries for votes, with an increasing epoch. It takes over the
+    slots when a majority of the primaries vote for it. Replicas with more data ask earlier.
+    So a failover can lose acknowledged writes. During a partition, the old primary still accepts writes for
+    some time. min-replicas-to-write and WAIT reduce the loss, but they do not eliminate it.
+    RedisRaft is a separate module that replicates commands with Raft. Its guarantees differ from those of
     plain Redis.
 see: [ack-before-commit, read-local-deposed-leader]

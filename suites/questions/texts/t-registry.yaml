@@ -12,14 +12,14 @@ answer:
     折中做法：写走 Raft，读在任意节点本地完成并由客户端缓存；多数派丢失时旧列表仍可用。
     用来做选主或分布式锁时不能这样折中：旧的读会让两个实例都以为自己持有锁，还需要 fencing token。
   en: |
-    Yes; etcd and Consul are used like this: registrations are entries of the log, and leases (TTL) or
-    health checks remove instances that are gone.
-    It depends on what is needed. Raft is CP: without a majority nothing can be registered and there
-    is no linearizable read. For discovery an old list of addresses is usually better than none,
-    because callers must cope with unreachable instances anyway. So Eureka and others chose AP, and
-    Consul offers reads that may be stale.
-    A middle way: writes through Raft, reads local at any node and cached by clients. The old list
-    stays usable when the majority is lost.
-    For elections and locks this is not allowed: a stale read lets two instances believe that they
-    hold the lock, and fencing tokens are needed besides.
+    Yes. etcd and Consul are used in this way. Registrations are entries in the log. Leases (TTL) or health
+    checks remove instances that are gone.
+    Whether Raft fits depends on your needs. Raft is CP. Without a majority, you cannot register anything, and
+    there are no linearizable reads. For service discovery, a stale list of addresses is usually better than
+    none. Callers must handle unreachable instances anyway. So Eureka and others chose AP, and Consul offers
+    reads that may be stale.
+    As a compromise, you can send writes through Raft, serve reads locally at any node, and let clients cache
+    the results. The old list then stays usable when the majority is lost.
+    Do not use this compromise for elections and locks. A stale read lets two instances believe that they hold
+    the lock. You also need fencing tokens there.
 see: [majority-down, read-local-deposed-leader, follower-read]

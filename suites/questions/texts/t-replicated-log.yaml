@@ -13,15 +13,16 @@ answer:
     要靠其后的当前 term 条目间接提交；“任何时刻只有一个 leader”应为每个 term 最多一个。
     副本不是同时更新的：它们对已提交的前缀一致，但有的走得快，有的走得慢。
   en: |
-    A replicated log: several servers each keep the same sequence of commands. If all start in the
-    same state and execute the same deterministic commands in the same order, they reach the same
-    state. This is state machine replication.
-    The algorithm that keeps the copies equal is consensus for a replicated log: it decides which
-    command stands at each position, and what is decided does not change, although servers crash and
-    messages are lost. Raft, Multi-Paxos, ZAB and Viewstamped Replication are such algorithms.
-    Two things are often said inexactly. "On a majority means committed" holds in Raft only for
-    entries of the leader's current term; older ones are committed through an entry of the current
-    term behind them. "Only one leader at any moment" should be: at most one per term.
-    Replicas do not move at the same moment: they agree on the committed prefix, and some are further
-    along it than others.
+    In a replicated log, several servers each keep the same sequence of commands. Suppose that they all start
+    in the same state and execute the same deterministic commands in the same order. Then they all reach the
+    same state. This is state machine replication.
+    A consensus algorithm for a replicated log keeps the copies equal. It decides which command goes at each
+    position. A decision never changes, even if servers crash and messages are lost. Raft, Multi-Paxos, ZAB
+    and Viewstamped Replication are such algorithms.
+    Two common statements are not exact. The first is "on a majority means committed". In Raft, that is true
+    only for entries of the leader's current term. An older entry is committed through a later entry of the
+    current term. The second is "only one leader at any moment". The correct rule is at most one leader per
+    term.
+    Replicas do not all advance at the same moment. They agree on the committed prefix, but some are further
+    along than others.
 see: [figure8-old-term-commit, nondeterministic-apply, one-leader-per-term]

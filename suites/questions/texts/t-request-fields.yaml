@@ -13,14 +13,16 @@ answer:
     好带上该操作的日志 index。
     去重需要的是“编号加序号”，不是请求内容：两个内容相同的请求可能本来就是两次操作。
   en: |
-    A write: client (session) id, a growing sequence number, the kind of operation, key, value; the
-    expected value for CAS. Optional: the lowest number that is still unanswered (the server cleans
-    its table by it) and a time to live.
-    A read: the key, what is asked of it (linearizable, or old values allowed), and optionally a least
-    index (monotonic reads in a session: the server answers when it has applied that far).
-    The answer has three states: done, certainly not done, unknown. With the result when done, with
-    the leader and term as a hint when the node does not lead, and best with the log index of the
-    operation.
-    Repetitions are recognised by id and number, not by content: two equal requests may be meant as
-    two operations.
+    A write needs the client (session) id, an increasing sequence number, the kind of operation, the key and
+    the value. A CAS also needs the expected value. Two fields are optional. One is a time to live. The other
+    is the lowest sequence number that is still unanswered. The server uses that number to clean up its
+    deduplication table.
+    A read needs the key and the required consistency (linearizable, or stale values allowed). It may also
+    carry a minimum index, for monotonic reads in a session. The server then answers when it has applied the
+    log up to that index.
+    The reply has one of three states: done, certainly not done, or unknown. If the operation is done, the
+    reply carries the result. If the node is not the leader, the reply carries the leader and the term as a
+    hint. Ideally, it also carries the log index of the operation.
+    Detect retries by client id and sequence number, not by content. Two equal requests may be meant as two
+    operations.
 see: [retry-duplicate, client-network-fault, session-monotonic-reads]

@@ -15,15 +15,16 @@ answer:
     工程上还有：pre-candidate（PreVote 阶段，不增加 term）、learner（只复制，不投票也不计数）、witness
     （投票但没有状态机）。
   en: |
-    Three roles: follower, candidate, leader. A server starts, and restarts, as a follower.
-    Follower to candidate: for one election timeout it has neither heard from the current leader nor
-    granted a vote. It increments its term, votes for itself and asks the others.
-    Candidate to leader: votes from a majority of the voting members. Candidate to follower: a message
-    from a leader whose term is not smaller than its own, or any message with a larger term. If its
-    timeout passes first, it tries again in a new term.
-    Leader to follower: a larger term. The thesis adds two cases: no majority answered for an election
-    timeout (CheckQuorum), or a configuration without this leader has been committed. A leader never
-    becomes a candidate directly.
-    Practice adds the pre-candidate (asks without increasing its term), the learner (replicates, does
-    not vote or count) and the witness (votes, has no state machine).
+    There are three roles: follower, candidate and leader. A server always starts and restarts as a follower.
+    A follower becomes a candidate if, for one election timeout, it has neither heard from the current leader
+    nor granted a vote. It increments its term, votes for itself and asks the others for their votes.
+    A candidate becomes leader when a majority of the voting members vote for it. It becomes a follower when
+    it hears from a leader whose term is not lower than its own. Any message with a higher term also makes it
+    a follower. If its timeout passes first, it tries again in a new term.
+    A leader becomes a follower when it sees a higher term. The thesis adds two more cases. In one, no
+    majority has answered for an election timeout (CheckQuorum). In the other, a configuration without this
+    leader has been committed. A leader never becomes a candidate directly.
+    Real systems add three more roles. A pre-candidate asks for votes without increasing its term. A learner
+    replicates the log, but it does not vote or count towards a majority. A witness votes but has no state
+    machine.
 see: [initial-role-candidate, restart-role, leader-loses-majority, remove-leader-step-down, add-empty-server]

@@ -14,15 +14,16 @@ answer:
     RPC 和本地调用的根本不同：超时之后不知道对方有没有执行。重试给出“至少一次”，再加服务端去重才是“恰
     好一次”的效果。Raft 只要求传输可能丢失、重复、延迟，不要求更多。
   en: |
-    A call: the caller's stub serialises method and arguments and sends them with a request number;
-    the server receives, decodes, executes, serialises the result and sends it back; the caller gives
-    the reply to whoever waits for that number. Timeouts and cancellation belong to it.
-    Serialisation decides compatibility: JSON is readable; binary formats such as protobuf are smaller
-    and have rules for adding and removing fields. During an upgrade an unknown field may be ignored,
-    an unknown log entry may not.
-    Round-robin is load balancing at the client: servers take turns. It suits stateless services and
-    follower reads; writes of Raft go to the leader all the same.
-    What makes it unlike a local call: after a timeout nobody knows whether it was executed. Repeating
-    gives "at least once"; only deduplication at the server makes it look like "exactly once". Raft
-    needs no more of its transport: messages may be lost, duplicated or late.
+    In a call, the caller's stub serialises the method and the arguments, and sends them with a request
+    number. The server receives the request, decodes it and executes it. Then it serialises the result and
+    sends it back. The caller passes the reply to the code that waits for that number. RPC also includes
+    timeouts and cancellation.
+    Serialisation determines compatibility. JSON is readable. Binary formats such as protobuf are smaller, and
+    they have rules for adding and removing fields. During an upgrade, a node may ignore an unknown field. It
+    must not ignore an unknown log entry.
+    Round-robin is load balancing at the client, which uses the servers in turn. It suits stateless services
+    and follower reads. Raft writes still go to the leader.
+    An RPC differs from a local call because, after a timeout, you do not know whether it was executed.
+    Retries give you "at least once". Only deduplication at the server makes that look like "exactly once".
+    Raft needs no such guarantee from its transport. Its messages may be lost, duplicated or delayed.
 see: [message-loss-dup-reorder, client-network-fault, network-half-open]

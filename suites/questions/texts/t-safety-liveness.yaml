@@ -13,13 +13,14 @@ answer:
     被确认，并且要写明这个界限。没找到反例也不是证明。
     Raft 的安全性不依赖时间，活性依赖：多数派能互相通信，并且广播时间 ≪ 选举超时 ≪ 平均故障间隔。
   en: |
-    Safety: nothing bad ever happens, such as two leaders in one term or the loss of an acknowledged
-    write. A violation shows in a finite piece of history, and nothing that follows can repair it.
-    Liveness: something good eventually happens, such as a leader being elected or a request answered. No
-    finite history shows that it is violated, since "eventually" may be still to come.
-    So they are tested differently. For safety one counterexample is enough. Liveness can only be
-    tested with a bound, for example a write acknowledged within 2 s after healing, and the bound must
-    be stated. To find no counterexample is no proof.
-    Raft's safety does not depend on time; its liveness does: a majority can communicate, and
-    broadcast time << election timeout << mean time between failures.
+    Safety means that nothing bad ever happens. Bad events are, for example, two leaders in one term or the
+    loss of an acknowledged write. A finite part of the history shows a violation, and no later event can
+    repair it.
+    Liveness means that something good eventually happens. For example, a leader is elected or a request is
+    answered. No finite history can show a violation, because the good event may still come.
+    So you test them differently. For safety, one counterexample is enough. You can test liveness only with a
+    bound, and you must state that bound. For example, a write must be acknowledged within 2 s after the fault
+    is healed. If you find no counterexample, that is not a proof.
+    Raft's safety does not depend on timing, but its liveness does. Liveness needs a majority that can
+    communicate. It also needs broadcast time << election timeout << mean time between failures.
 see: [invariants-soak, split-vote-fixed-timeout, remove-leader-step-down]

@@ -14,16 +14,16 @@ answer:
     它在生产中可用（F1、TiDB、CockroachDB）。代价是变更要经历几个租约时间，回填大表很慢，并且正确性依
     赖租约不被时钟错误或暂停的进程破坏。
   en: |
-    It belongs to the database above consensus; no rule of Raft decides it. The method is that of F1:
-    nodes do not change their schema at the same moment, so a change is cut into intermediate states.
-    Adding an index goes from absent to delete-only, to write-only, then old rows are filled in, then
-    it is public.
-    Each step asks for one thing: at any time at most two neighbouring versions are in use, and
-    neighbouring states are compatible about the data.
-    Schema leases give "at most two": a node renews its lease regularly and, where it cannot, stops
-    serving or refuses to commit; the next step waits until every lease is renewed or over. A
-    transaction also checks at commit that the version it used is still valid.
-    It works in production (F1, TiDB, CockroachDB). A change takes several lease periods and filling
-    in a large table is slow; and it is correct only as long as wrong clocks and paused processes do
-    not break the leases.
+    Schema change belongs to the database layer above consensus. No rule of Raft decides it. The method comes
+    from F1. Nodes do not all change their schema at the same moment, so a change is split into intermediate
+    states. For example, a new index goes from absent to delete-only, and then to write-only. Next, the old
+    rows are backfilled. Finally, the index becomes public.
+    Each step has the same requirement. At any time, at most two consecutive schema versions are in use.
+    Consecutive states must also handle the data in compatible ways.
+    Schema leases enforce "at most two". A node renews its lease regularly. If it cannot, it stops serving or
+    refuses to commit. The next step waits until every lease has been renewed or has expired. At commit, a
+    transaction also checks that the version it used is still valid.
+    The method works in production (F1, TiDB, CockroachDB). A change takes several lease periods, and
+    backfilling a large table is slow. The method is correct only as long as wrong clocks and paused processes
+    do not break the leases.
 see: [rolling-upgrade-mixed-rules]

@@ -13,14 +13,15 @@ answer:
     前后的重试会执行两次；安装数据也要经过新组的日志。
     新组确认之后旧组才能删除，这个确认要能重复执行。
   en: |
-    The shard controller keeps numbered configurations: which groups have which servers, and which
-    shard belongs to which group. It is a Raft group itself; as a single node it would be a single
+    The shard controller keeps numbered configurations. Each one lists the servers of every group, and the
+    group that owns each shard. The controller is itself a Raft group. As a single node, it would be a single
     point of failure.
-    Each group goes through the configurations one by one and writes "take the new configuration" into
-    its own log, so that all its replicas switch at the same position. A group that loses a shard
-    refuses its requests from there on; the group that gets it serves it when it has all the data.
-    Migration runs in the background: other shards are served, and a shard is available as soon as it
-    has arrived. What moves is the data and the deduplication table, or a retry around the
-    move is executed twice; the data is installed through the new group's log.
-    The old group deletes only after the new one has confirmed, and the confirmation can be repeated.
+    Each group processes the configurations one by one. It writes "take the new configuration" into its own
+    log, so all its replicas switch at the same position. From that position on, a group that loses a shard
+    rejects requests for it. The group that gains the shard starts to serve it when it has all the data.
+    Migration runs in the background. Other shards are still served, and a shard is available as soon as it
+    has arrived. The deduplication table moves with the data. Otherwise, a request that is retried across the
+    move is executed twice. The new group installs the data through its log.
+    The old group deletes the shard only after the new group has confirmed it. That confirmation is safe to
+    repeat.
 see: [multi-raft-scaling, retry-duplicate, membership-direct-vs-joint]

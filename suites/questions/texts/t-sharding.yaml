@@ -13,15 +13,14 @@ answer:
     并、搬迁。之后由调度器把副本和 leader 分散到各台机器。
     分片本身不提供一致性，它只是划分数据；一致性来自每片内部的共识，以及路由表变更时的正确移交。
   en: |
-    Yes. The key space is cut into shards, each replicated by a Raft group of its own. Which shard
-    lives where is data too: a small root group keeps it, clients cache it and notice by a version
-    number that their copy is old.
-    The hard part is not replication but what crosses shards, such as moving a directory from one
-    shard to another: that needs a transaction across groups, or a layout that keeps related keys in
-    one shard.
-    For an even spread: hash shards even out reads and writes of single keys, but a range scan visits
-    all of them; range shards can be scanned, and can be split, merged and moved by size and load. A
-    scheduler then spreads replicas and leaders over the machines.
-    Sharding by itself gives no consistency. It divides data; consistency comes from consensus inside
-    each shard and from a correct handover when the map changes.
+    Yes. You split the key space into shards, and each shard is replicated by its own Raft group. The map of
+    shard locations is data too, and a small root group keeps it. Clients cache the map. A version number
+    tells them when their copy is stale.
+    The hard part is not replication but operations across shards, such as moving a directory from one shard
+    to another. These need a transaction across groups, or a layout that keeps related keys in one shard.
+    There are two ways to spread data evenly. Hash sharding balances reads and writes of single keys, but a
+    range scan visits all shards. Range shards can be scanned, and you can split, merge and move them by size
+    and load. A scheduler then spreads replicas and leaders over the machines.
+    Sharding by itself gives no consistency. It only divides data. Consistency comes from consensus inside
+    each shard, and from a correct handover when the map changes.
 see: [multi-raft-scaling, single-leader-bottleneck]

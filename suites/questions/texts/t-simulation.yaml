@@ -13,16 +13,15 @@ answer:
     自己仍是 leader”的节点。代价是慢，而且种子只能固定计划，固定不了内核调度。
     两种都要：模拟求广度，真实进程验证模拟器所假设的东西。
   en: |
-    Deterministic simulation in one process: network, clock, disk and random numbers come from a
-    simulator, and a seed repeats a run exactly. Hours pass in seconds, so very many orders of events
-    can be tried. It needs protocol code that does no IO and reads no clock or random number by
-    itself.
-    It cannot show what it does not model: the page cache and fsync, directory entries, half-written
-    files, real clock speeds, paused processes, half-open connections, exhausted descriptors, the
-    behaviour of kernel and libraries. Stopping a coroutine is not kill -9, and still less a power
-    failure.
-    Several processes test the real program: SIGKILL loses memory but not the page cache, only a power
-    failure loses what was not synced; SIGSTOP makes a node that still believes it leads. It is
-    slower, and a seed fixes the plan but not the scheduling of the kernel.
-    Do both: simulate for breadth, run processes for what the simulator assumed.
+    A deterministic simulation runs in one process. A simulator provides the network, the clock, the disk and
+    random numbers, so a seed reproduces a run exactly. Simulated hours pass in seconds, so you can try very
+    many orders of events. The protocol code must not do IO, read a clock or draw random numbers by itself.
+    A simulation cannot show effects that it does not model. Examples are the page cache and fsync, directory
+    entries, half-written files and real clock speeds. Others are paused processes, half-open connections,
+    exhausted file descriptors, and the behaviour of the kernel and libraries. Stopping a coroutine is not the
+    same as kill -9, and it is even less like a power failure.
+    With several processes, you test the real program. SIGKILL loses memory but not the page cache. Only a
+    power failure loses unsynced data. SIGSTOP gives you a node that still believes that it is the leader.
+    These tests are slower. A seed fixes the plan, but not the kernel's scheduling.
+    Do both. Simulate to cover many cases, and run real processes to check the simulator's assumptions.
 see: [crash-kinds, fsync-matrix, lease-read-clock, invariants-soak]

@@ -15,15 +15,17 @@ answer:
     略，若自己的日志在快照末尾处相符，就保留其后的条目。
     做快照时不能停住心跳：用写时复制的数据结构、后台复制或 fork。
   en: |
-    Each node decides by itself when to take a snapshot, without coordination. It holds applied state,
+    Each node decides by itself when to take a snapshot, without coordination. A snapshot holds applied state,
     so it never contains an entry that could still be rolled back.
-    Its content: the state of the state machine (the main part), the last included index and term (for
-    the consistency check of the first entry behind it), the configuration at that point, and the
-    client sessions. Metadata of the log alone is not enough.
-    How it is written: a temporary file, fsync, rename, fsync of the directory. Only when it is
-    durable may the log before it go; some log is kept for followers that are a little late.
-    When the entries that a follower needs are gone, the leader sends InstallSnapshot, in parts and
-    verified. A snapshot that is not newer than what the receiver knows as committed is ignored; if
-    the receiver's log agrees at its end, the entries behind are kept.
-    Heartbeats must not stop meanwhile: use copy-on-write structures, a background copy, or fork.
+    The main part of a snapshot is the state of the state machine. It also holds the last included index and
+    term, for the consistency check of the next entry. Finally, it holds the configuration at that point and
+    the client sessions. Log metadata alone is not enough.
+    To save a snapshot, write a temporary file, fsync it, rename it, and fsync the directory. Only when the
+    snapshot is durable may you delete the entries that it covers. Keep some of the log for followers that are
+    slightly behind.
+    If the entries that a follower needs are gone, the leader sends InstallSnapshot. The snapshot is sent in
+    chunks and verified. The receiver ignores a snapshot that is not newer than its own commit index. If the
+    receiver's log matches the snapshot's last entry, it keeps the entries after that one.
+    Heartbeats must not stop while a node takes a snapshot. Use copy-on-write structures, a background copy,
+    or fork.
 see: [snapshot-of-uncommitted, snapshot-contents, compact-before-durable, snapshot-crash-atomicity, snapshot-interval]

@@ -15,13 +15,13 @@ answer:
     处在不同的 term，同一时刻可能有几台服务器都以为自己是 leader，只是 term 不同，而旧 term 的那个不能
     再提交新的日志。
   en: |
-    A term is a number that only grows; it is Raft's logical clock. Every election begins a new term.
-    A term has at most one leader, and it may have none.
-    Each server keeps currentTerm on its disk, together with votedFor, and both are durable before it
+    A term is a number that only grows. It is Raft's logical clock. Every election begins a new term. A term
+    has at most one leader, and it may have none.
+    Each server keeps currentTerm on its disk, together with votedFor. Both are durable before the server
     answers. Each log entry also keeps the term of the leader that created it.
-    All requests and replies carry a term. A request of a smaller term is refused. A server that sees
-    a larger term takes it over and becomes a follower. This is what fences off old leaders.
-    It is often said that there is at most one leader at any moment. What holds is: at most one leader
-    per term. Servers may be in different terms at the same time, so several may believe that they
-    lead, each in another term, and those of older terms cannot commit anything new.
+    All requests and replies carry a term. A server rejects a request with a lower term. If it sees a higher
+    term, it adopts that term and becomes a follower. This is how Raft fences off old leaders.
+    People often say that there is at most one leader at any moment. The correct rule is at most one leader
+    per term. Servers may be in different terms at the same time. So several servers may believe that they are
+    the leader, each in a different term. The leaders of older terms cannot commit anything new.
 see: [term-check-off, current-term-lost, voted-for-lost, one-leader-per-term]

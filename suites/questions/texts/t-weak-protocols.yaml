@@ -13,14 +13,15 @@ answer:
     注意 W+R>N 只保证读能碰到最近一次“已完成”的写的某个副本，本身不是线性一致：未完成的写可能先被读
     到、后来又读不到，也做不了 CAS。
   en: |
-    Paxos and Raft are consensus protocols, made for strong consistency, and are not the answer.
-    Weak are: gossip and anti-entropy; NWR reads and writes in Dynamo's manner; asynchronous primary
-    and replica; CRDTs (updates anywhere, merged so that order does not matter); causal replication
-    (vector clocks or recorded dependencies).
-    Most of them are eventually consistent: replicas become equal after writes stop. Conflicts need a
-    rule of their own: the last writer wins (loses updates and depends on clocks), several versions
-    are kept for the application to merge, or a CRDT.
-    Note that W+R>N only makes a read meet some copy of the last completed write. It is not
-    linearizable by itself: an unfinished write may be read once and then not again, and there is no
+    Paxos and Raft are not the answer here. They are consensus protocols, made for strong consistency.
+    Weak protocols include gossip, anti-entropy, Dynamo-style NWR reads and writes, and asynchronous
+    primary-replica replication. CRDTs are another example. They accept updates at any replica and merge them
+    so that the order does not matter. Causal replication is also weak. It uses vector clocks or recorded
+    dependencies.
+    Most of them are eventually consistent: replicas become equal after writes stop. You need a separate rule
+    for conflicts. You can let the last writer win, which loses updates and depends on clocks. You can keep
+    several versions for the application to merge. Or you can use a CRDT.
+    Note that W+R>N only makes sure that a read reaches some copy of the last completed write. By itself, it
+    is not linearizable. One read may see an unfinished write, and a later read may miss it. There is also no
     CAS.
 see: [nwr-quorum, follower-read, primary-backup-failover]

@@ -13,13 +13,13 @@ answer:
     日志一致还不等于客户端看到的一切都正确：重试去重和安全的读是日志之上的另外两件事（论文第 8 节，博
     士论文第 6 章）。
   en: |
-    Raft keeps one log of commands the same on several servers. Each server applies the committed part
-    of that log, in order, to a deterministic state machine. So the group looks like one machine, and
-    it goes on working as long as a majority of its voting members are up and can reach each other.
-    Raft expects servers that crash and restart, and messages that are lost, late, duplicated or out of
-    order. Its safety does not depend on clocks or on how fast messages are; only its availability
-    does. The one exception are lease reads, which need a bound on the speed of clocks. It gives no
-    protection against servers that lie.
-    A common log is not yet everything that a client needs: repeated requests must be recognised and
-    reads must be made safe, on top of the log (paper section 8, thesis chapter 6).
+    Raft keeps one log of commands the same on several servers. Each server applies the committed part of that
+    log, in order, to a deterministic state machine. So the group looks like one machine. It keeps working as
+    long as a majority of its voting members are up and can reach each other.
+    Raft expects servers to crash and restart. It expects messages to be lost, delayed, duplicated or
+    reordered. Its safety does not depend on clocks or on the speed of messages. Only its availability does.
+    The one exception is lease reads, which need a bound on the speed of clocks. Raft gives no protection
+    against servers that lie.
+    A client needs more than a common log. On top of the log, you must detect retried requests and make reads
+    safe (paper section 8, thesis chapter 6).
 see: [one-of-three-down, leader-crash-points, majority-down]

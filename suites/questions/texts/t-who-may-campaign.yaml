@@ -13,14 +13,15 @@ answer:
     除，它的参选会干扰集群，所以需要 PreVote 或 stickiness。
     成员变更本身不会引发选举。例外是间接的：被移除的 leader 在 C-new 提交后下台，剩下的成员要选新的。
   en: |
-    Any voting member may, after its election timeout, whatever its log. One with an old log may
-    campaign, but while a committed entry is missing from its log it does not win.
-    When: it has heard no leader since it started; its leader is silent; votes were split and the
-    timeout passed again; or TimeoutNow told it to (leadership transfer), then at once. With PreVote
-    it first asks and increments its term only if a majority agrees.
-    A learner may not. A witness may if it is allowed to lead for a while. A server that was removed
-    and does not know it yet may campaign and disturb the cluster, which is why PreVote or stickiness
-    is needed.
-    A membership change by itself starts no election. The exception is indirect: a leader that was
-    removed steps down when C-new is committed, and the others elect a new one.
+    Any voting member may start an election after its election timeout, whatever its log contains. A member
+    with an old log may campaign too. But it does not win while a committed entry is missing from its log.
+    A member campaigns if it has heard from no leader since it started, or if its leader is silent. It also
+    campaigns if the votes were split and the timeout has passed again. If it receives TimeoutNow (leadership
+    transfer), it campaigns at once. With PreVote, it asks the others first and increments its term only if a
+    majority agrees.
+    A learner may not campaign. A witness may, if it is allowed to lead for a while. A removed server may not
+    know yet that it was removed. It may then campaign and disrupt the cluster. That is why you need PreVote
+    or leader stickiness.
+    A membership change by itself starts no election. There is one indirect exception. A removed leader steps
+    down when C-new is committed, and the others then elect a new leader.
 see: [election-restriction, witness-two-plus-one, add-empty-server, removed-server-disrupts, remove-leader-step-down]

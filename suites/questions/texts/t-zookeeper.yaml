@@ -16,17 +16,19 @@ answer:
     ZooKeeper 的写线性一致；读默认在所连的服务器本地完成，可能是旧值，但同一会话按 FIFO、不会倒退；先
     sync 再读可以缩小差距。
   en: |
-    First, time: ZooKeeper and ZAB were published from 2008 to 2011, Raft in 2014.
-    ZAB is much like Raft: one leader, an epoch in place of the term, the zxid (epoch, counter) in
-    place of (term, index), commit after a majority, one round trip a write.
-    Recovery differs. ZAB elects a node with the newest history (largest epoch and zxid), then brings
-    a majority in line with it in phases of discovery and synchronisation, and serves only after that,
-    so old entries are committed with the history. Raft repairs followers while it serves, and entries
-    of old terms are committed through one of the new term.
-    Paxos is about a single value, and Multi-Paxos may have holes; ZAB and Raft keep the order in
-    which a leader proposed. In the steady state all cost about the same, and no ranking by speed
-    holds in general.
-    ZooKeeper's writes are linearizable. Reads are local at the server a client is connected to and
-    may be stale, but a session is FIFO and does not go backwards; a sync before the read narrows the
-    gap.
+    The first reason is that ZooKeeper is older. ZooKeeper and ZAB were published from 2008 to 2011, and Raft
+    in 2014.
+    ZAB is much like Raft. It has one leader. It uses an epoch in place of the term, and the zxid (epoch,
+    counter) in place of (term, index). A write commits after a majority acknowledges it, which takes one
+    round trip.
+    Recovery is different. ZAB elects a node with the newest history (highest epoch and zxid). In the
+    discovery and synchronisation phases, that node brings a majority in line with its history. It serves
+    clients only after that, so old entries are committed together with the history. Raft repairs followers
+    while it serves clients. It commits entries of old terms through an entry of the new term.
+    Paxos decides a single value, and Multi-Paxos may have holes. ZAB and Raft keep the order in which a
+    leader proposed its entries. In the steady state, they all cost about the same. No ranking by speed holds
+    in general.
+    ZooKeeper's writes are linearizable. Reads are local to the server that the client is connected to, and
+    they may be stale. But a session is FIFO and does not go backwards. A sync before the read reduces the
+    staleness.
 see: [session-monotonic-reads, follower-read, dual-leader-service]

@@ -176,7 +176,8 @@ fn counter(op: &Op, _: ProcessId) -> Result<Op, String> {
 fn queue(op: &Op, _: ProcessId) -> Result<Op, String> {
     match op {
         Op::Other { function, argument: Value::Nil, .. } if &**function == "enqueue" => {
-            Err("nil is what a dequeue answers that found nothing, so it cannot be enqueued".to_owned())
+            Err("nil cannot be enqueued, because it is the answer of a dequeue from an empty queue"
+                .to_owned())
         }
         Op::Other { key, function, .. } if &**function == "dequeue" => {
             Ok(Op::Other { key: key.clone(), function: function.clone(), argument: Value::Nil })

@@ -21,15 +21,15 @@ pub enum Specification {
     Kv,
     /// Registers that are read and written together.
     MultiRegister,
-    /// A list: append, and read of the whole.
+    /// A list: append, and read the whole list.
     Append,
-    /// A grow-only set: add, and read of the whole.
+    /// A grow-only set: add, and read the whole set.
     Set,
     /// A counter: add an integer, and read the sum.
     Counter,
-    /// Enqueue, and dequeue of what was enqueued first.
+    /// Enqueue, and dequeue the oldest element.
     FifoQueue,
-    /// Enqueue, and dequeue of anything that is there.
+    /// Enqueue, and dequeue any element.
     UnorderedQueue,
     /// A mutex: acquire and release, by whomever.
     Mutex,
@@ -90,16 +90,14 @@ impl Specification {
             Specification::CasRegister => "Read, write and compare-and-swap",
             Specification::Kv => "Get, put, compare-and-swap, delete, append",
             Specification::MultiRegister => "Several registers that are read and written together",
-            Specification::Append => "A list: append, and read of the whole",
-            Specification::Set => "A grow-only set: add, and read of the whole",
+            Specification::Append => "A list: append, and read the whole list",
+            Specification::Set => "A grow-only set: add, and read the whole set",
             Specification::Counter => "Add an integer, and read the sum",
-            Specification::FifoQueue => "Enqueue, and dequeue of what was enqueued first",
-            Specification::UnorderedQueue => "Enqueue, and dequeue of anything that is there",
-            Specification::Mutex => "Acquire and release, by whomever",
+            Specification::FifoQueue => "Enqueue, and dequeue the oldest element",
+            Specification::UnorderedQueue => "Enqueue, and dequeue any element",
+            Specification::Mutex => "Acquire, and release by any client",
             Specification::OwnerMutex => "Acquire, and release by the holder",
-            Specification::FencedLock => {
-                "Acquire, which answers larger and larger tokens, and release by the holder"
-            }
+            Specification::FencedLock => "Acquire with growing tokens, and release by the holder",
         }
     }
 

@@ -259,7 +259,7 @@ pub(super) fn is_cut(state: StreamState, rest: &[u8]) -> bool {
 pub(super) fn unfinished(text: &[u8], begin: usize, error: FormatError) -> FormatError {
     let end = TextPosition::START.behind(text);
     match (error.line, error.column) == (end.line, end.column) {
-        true => FormatError::at(text, begin, "the text ends in the middle of what begins here"),
+        true => FormatError::at(text, begin, "the text ends in the middle of the value that begins here"),
         false => error,
     }
 }

@@ -202,7 +202,7 @@ fn disagree(calls: &[Call<'_>], (a, b): (usize, usize), append: Append<'_>) -> U
     let (first, second, element) = (&calls[a.min(b)], &calls[a.max(b)], append.element);
     let why = match a == b {
         true => format!("{first} shows {element} twice, and it was appended once"),
-        false => format!("{first} and {second} disagree on what was there before {element}"),
+        false => format!("{first} and {second} disagree on the elements before {element}"),
     };
     Unclear::Contradiction(Contradiction { calls: vec![a, b, append.at], why })
 }

@@ -86,7 +86,7 @@ fn a_piece_from_nowhere_and_two_pasts_are_named() {
         get(text("a.c."), 5, 6),
         get(text("b.c."), 7, 8),
     ];
-    assert!(why(&pasts).ends_with("disagree on what was there before \"c.\""), "{}", why(&pasts));
+    assert!(why(&pasts).ends_with("disagree on the elements before \"c.\""), "{}", why(&pasts));
 }
 
 /// `1.` is the end of `11.`, and still there is one way only to take a text apart.

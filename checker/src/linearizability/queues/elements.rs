@@ -94,7 +94,7 @@ impl<'c, 'h> Elements<'c, 'h> {
         match (put, takes) {
             (None, []) => Ok(()),
             (None, &[take, ..]) => {
-                refuse(vec![take], format!("{} took what no operation had put there", calls[take]))
+                refuse(vec![take], format!("{} took an element that no operation had put there", calls[take]))
             }
             (Some(put), &[a, b, ..]) => {
                 let why =

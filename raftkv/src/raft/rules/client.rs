@@ -5,30 +5,40 @@ use super::super::switch::{Millis, RuleValue, Toggle, switch};
 group! {
     /// Clients, their sessions, and what is applied when.
     ClientRules {
-        /// Where repetitions of a command are recognised.
+        /// Where the store keeps the table that recognises repeated commands.
         dedup_sessions: DedupSessions = DedupSessions::Replicated,
-            "a command that its client repeated takes effect twice (leader_memory: after a change of leader)";
-        /// By which clock an unused session ends.
+            "A command that a client repeats takes effect twice. With `leader_memory`, that happens only after a change of leader.";
+        /// The clock that ends an unused session.
         session_expiry: SessionExpiry = SessionExpiry::LogTime,
-            "local_clock: a repetition is executed on those replicas that have forgotten the session; none: only the number of sessions bounds them";
+            "With `local_clock`, the replicas that have forgotten a session run a repeated command again. With `none`, only \
+             the number of sessions is limited.";
         /// How long a session is kept after its last use.
-        session_timeout: Millis = Millis(3_600_000), "shorter than a client's patience, its repetitions are refused";
-        /// By which clock a key with a time to live ends.
-        ttl_clock: TtlClock = TtlClock::LogTime, "a key ends at different places of the log: replicas diverge";
-        /// The reply to a client whose request was accepted but has no known outcome.
-        timeout_reply: TimeoutReply = TimeoutReply::Unknown, "a write that was reported as failed takes effect later";
-        /// How a node handles a write when it is not the leader.
-        forward_writes: ForwardWrites = ForwardWrites::Redirect, "proxy: safe, but a second one that repeats (see client_retry)";
-        /// Under which number a node repeats a write that it carries to the leader (`forward_writes: proxy`).
-        client_retry: ClientRetry = ClientRetry::SameSeq, "a write whose answer was lost takes effect twice";
-        /// Which leader a node names that does not lead.
-        leader_hint: LeaderHint = LeaderHint::DropOnTermChange, "nodes that remember old leaders send clients to and fro";
+        session_timeout: Millis = Millis(3_600_000),
+            "If a client retries after this time, its command is refused.";
+        /// The clock that ends a key with a time to live.
+        ttl_clock: TtlClock = TtlClock::LogTime,
+            "A key expires at another index on each replica, so the replicas differ.";
+        /// The reply to an accepted request whose outcome is not known.
+        timeout_reply: TimeoutReply = TimeoutReply::Unknown,
+            "A write is reported as failed, and takes effect later.";
+        /// How a node handles a write if it is not the leader.
+        forward_writes: ForwardWrites = ForwardWrites::Redirect,
+            "`proxy` is safe, but the node then retries too. See `client_retry`.";
+        /// The sequence number that a node uses when it retries a forwarded write (`forward_writes: proxy`).
+        client_retry: ClientRetry = ClientRetry::SameSeq,
+            "A write takes effect twice if its answer was lost.";
+        /// The leader that a node names in a redirect.
+        leader_hint: LeaderHint = LeaderHint::DropOnTermChange,
+            "Nodes that remember old leaders send clients back and forth.";
         /// Whether replicas compare the hashes of their states.
-        periodic_hash_check: Toggle = Toggle::On, "a replica that has silently diverged serves reads and may lead";
+        periodic_hash_check: Toggle = Toggle::On,
+            "A replica with a wrong state is not noticed. It serves reads, and may become the leader.";
         /// The input, other than the log, that affects the results of the state machine.
-        apply_nondeterminism: ApplyNondeterminism = ApplyNondeterminism::None, "replicas that applied the same entries differ";
-        /// How a node reacts to a panic while it applies an entry.
-        on_apply_panic: OnApplyPanic = OnApplyPanic::StopNode, "a replica that skipped what others applied differs from them";
+        apply_nondeterminism: ApplyNondeterminism = ApplyNondeterminism::None,
+            "Replicas differ, although they have applied the same entries.";
+        /// The reaction of a node to a panic while it applies an entry.
+        on_apply_panic: OnApplyPanic = OnApplyPanic::StopNode,
+            "A replica that skips the entry differs from the replicas that apply it.";
     }
 }
 

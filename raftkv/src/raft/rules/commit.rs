@@ -5,28 +5,33 @@ use super::super::switch::{RuleValue, switch};
 group! {
     /// Commitment.
     CommitRules {
-        /// Whether only entries of the leader's own term are committed by counting.
-        commit_only_current_term: bool = true, "a committed entry of an older term is overwritten (figure 8)";
+        /// Whether a leader counts copies only for entries of its own term.
+        commit_only_current_term: bool = true,
+            "A committed entry of an older term is overwritten (figure 8 of the paper).";
         /// Whether a new leader appends an empty entry.
-        noop_on_election: bool = true, "entries of earlier terms stay uncommitted, and reads wait, until a write comes";
-        /// How a new leader handles entries that it does not know to be committed.
+        noop_on_election: bool = true,
+            "Until the next write, entries of earlier terms stay uncommitted and reads wait.";
+        /// How a new leader handles entries above its commit index.
         uncommitted_on_election: UncommittedOnElection = UncommittedOnElection::Keep,
-            "entries whose commitment it has not heard of yet are lost, though acknowledged";
-        /// Which commit index a heartbeat carries.
-        heartbeat_commit: HeartbeatCommit = HeartbeatCommit::MinMatch, "a divergent tail is taken as committed";
-        /// When a leader counts its own copy.
+            "An acknowledged entry is lost if the new leader has not yet heard of its commit.";
+        /// The commit index that a heartbeat carries.
+        heartbeat_commit: HeartbeatCommit = HeartbeatCommit::MinMatch,
+            "The follower commits entries that differ from the leader's.";
+        /// When a leader counts its own copy of an entry.
         leader_counts_self: LeaderCountsSelf = LeaderCountsSelf::AfterFsync,
-            "an acknowledged entry is on too few disks and a crash loses it";
-        /// When an entry is applied to the state machine.
-        apply_at: ApplyAt = ApplyAt::Commit, "reads see what is never committed, and replicas keep it";
-        /// When a write is acknowledged. The early ones only concern writes whose result does not depend on the state.
-        ack_at: AckAt = AckAt::Commit, "an acknowledged write is lost with the leader, or with one follower";
+            "An acknowledged entry is on too few disks, so a crash loses it.";
+        /// When a node applies an entry to the state machine.
+        apply_at: ApplyAt = ApplyAt::Commit,
+            "Reads see writes that are never committed. The replicas keep these writes.";
+        /// When a write is acknowledged. The early values apply only to writes whose result does not depend on the state.
+        ack_at: AckAt = AckAt::Commit,
+            "An acknowledged write is lost together with the leader, or with one follower.";
         /// The reaction of a follower to a lower commit index than its own.
         follower_commit: FollowerCommit = FollowerCommit::OnlyRises,
-            "the commit index of a follower falls";
+            "The commit index of a follower falls.";
         /// How a leader sorts the match indexes to find the middle one.
         match_order: MatchOrder = MatchOrder::Sorted,
-            "with more than three voters, an entry is committed without a quorum";
+            "With more than three voters, an entry is committed without a quorum.";
     }
 }
 

@@ -5,32 +5,42 @@ use super::super::switch::{Count, RuleValue, Toggle, switch};
 group! {
     /// Replication of the log.
     LogRules {
-        /// Whether a follower compares the term of the entry before the new ones.
-        consistency_check: bool = true, "logs with the same last entry differ before it (a gap is still refused)";
-        /// When a follower truncates.
-        append_conflict: AppendConflict = AppendConflict::OnConflict, "truncate_always: an old message removes acknowledged entries; trust_after_base: a divergent tail stays";
+        /// Whether a follower compares the term of the entry before the new entries.
+        consistency_check: bool = true,
+            "Two logs with the same last entry can differ before that entry. A gap is still refused.";
+        /// When a follower truncates its log.
+        append_conflict: AppendConflict = AppendConflict::OnConflict,
+            "With `truncate_always`, an old message removes acknowledged entries. With `trust_after_base`, conflicting entries stay.";
         /// The index that a leader counts as replicated after a successful reply.
-        match_from: MatchFrom = MatchFrom::Ack, "entries that the follower does not have count as replicated";
+        match_from: MatchFrom = MatchFrom::Ack,
+            "The leader counts entries that the follower does not have.";
         /// How far a follower follows the leader's commit index.
-        follower_commit_cap: FollowerCommitCap = FollowerCommitCap::LastNew, "a divergent tail is taken as committed";
-        /// How a leader finds where a follower's log agrees.
-        backtrack: Backtrack = Backtrack::TermHint, "repair of a long divergent log takes a round trip per entry";
-        /// Whether entries that wait together travel in one message.
-        batching: Toggle = Toggle::On, "a message and an answer per entry: less throughput, nothing breaks";
-        /// Whether messages with entries follow each other without waiting for the answer.
-        pipelining: Toggle = Toggle::On, "a round trip per message: less throughput, nothing breaks";
-        /// How many bytes an entry may have.
+        follower_commit_cap: FollowerCommitCap = FollowerCommitCap::LastNew,
+            "The follower commits entries that differ from the leader's.";
+        /// How a leader finds the last entry that a follower shares with it.
+        backtrack: Backtrack = Backtrack::TermHint,
+            "With `one`, the repair of a long conflicting log takes a round trip for each entry.";
+        /// Whether waiting entries travel in one message.
+        batching: Toggle = Toggle::On,
+            "Each entry needs its own message and reply. This is safe, but slower.";
+        /// Whether a leader sends more entries before it has the last reply.
+        pipelining: Toggle = Toggle::On,
+            "Each message needs a round trip. This is safe, but slower.";
+        /// The largest size of an entry, in bytes.
         max_entry_bytes: Count = Count(1 << 20),
-            "large ones hold up what follows them on the connection, heartbeats too: elections during long transfers";
-        /// Whether what is on its way to a follower is bounded, in messages and in bytes.
-        flow_control: Toggle = Toggle::On, "a leader's memory grows with everything that a slow follower has not taken yet";
-        /// How many entries a message may carry.
-        max_entries_per_append: Count = Count(1024), "small ones slow replication down, they break nothing";
-        /// How many unanswered messages with entries a follower may have.
-        max_inflight: Count = Count(256), "few slow replication down, they break nothing";
-        /// The fate of uncommitted entries when a node hears of a new term.
+            "A large entry delays later messages on its connection, including heartbeats. A long transfer can then cause an election.";
+        /// Whether a leader limits the messages and bytes on their way to a follower.
+        flow_control: Toggle = Toggle::On,
+            "A slow follower makes the leader's memory grow.";
+        /// The most entries in one message.
+        max_entries_per_append: Count = Count(1024),
+            "A small number is safe, but slows replication down.";
+        /// The most unanswered messages with entries for each follower.
+        max_inflight: Count = Count(256),
+            "A small number is safe, but slows replication down.";
+        /// Whether a node keeps uncommitted entries when it hears of a new term.
         log_on_new_term: LogOnNewTerm = LogOnNewTerm::Keep,
-            "acknowledged entries are lost, although their leader has committed them";
+            "Acknowledged entries are lost, although their leader has committed them.";
     }
 }
 

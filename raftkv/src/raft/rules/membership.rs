@@ -6,45 +6,55 @@ use super::super::switch::{Count, RuleValue, switch};
 group! {
     /// The members that count for a quorum, and changes of membership.
     MembershipRules {
-        /// How many members elect a leader and how many commit an entry.
+        /// How many of the N members elect a leader (E), and how many commit an entry (R).
         quorum: QuorumSizes = QuorumSizes::MAJORITIES,
-            "two leaders in a term unless 2E > N, lost commits unless E + R > N; larger quorums stall sooner";
-        /// How many members must confirm a leader.
+            "A term can have two leaders unless 2E > N. Commits can be lost unless E + R > N. Larger quorums survive fewer failures.";
+        /// How many members must confirm a leader for a read.
         read_confirm_quorum: ReadConfirmQuorum = ReadConfirmQuorum::Auto,
-            "fewer than N - E + 1 do not notice that another leader was elected: stale reads";
-        /// How one configuration becomes another.
-        membership: Membership = Membership::Single, "at once, the old and the new members have majorities that do not meet";
-        /// From when on a configuration counts.
+            "With fewer than N - E + 1, the leader may not notice a newer leader. Reads are then stale.";
+        /// How the cluster moves from one configuration to the next.
+        membership: Membership = Membership::Single,
+            "With `direct`, the old and the new members can form majorities without a common node.";
+        /// The moment from which a configuration counts.
         config_effective: ConfigEffective = ConfigEffective::OnAppend,
-            "nodes that have not applied a change count by the old members; a cluster of two cannot lose one safely";
-        /// Whether a leader commits in its own term before it changes the members.
+            "A node counts the old members until it has applied the change. A cluster of two cannot safely remove one node.";
+        /// Whether a leader commits an entry of its own term before it changes the members.
         config_requires_current_term_commit: bool = true,
-            "an uncommitted change of an older term wins with a majority that does not meet this one's (2015)";
-        /// Whether a change waits until the one before is committed.
-        config_one_at_a_time: bool = true, "configurations that are two changes apart have majorities that do not meet";
-        /// When a leader that is not a member any more gives up.
+            "An uncommitted change of an older term can win later. Its majority may share no node with the current one (the \
+             bug of 2015).";
+        /// Whether a change of members waits until the previous change is committed.
+        config_one_at_a_time: bool = true,
+            "Configurations that are two changes apart can have majorities without a common node.";
+        /// When a removed leader steps down.
         step_down_when_removed: StepDownWhenRemoved = StepDownWhenRemoved::OnCommit,
-            "earlier: nobody else may be able to commit its removal; never: a stranger leads";
-        /// Whether new members get the log before they count.
-        learners: bool = true, "a new member raises the majority and cannot help to reach it: writes wait";
+            "If it steps down before the commit, no other node may be able to commit the removal. With `never`, a node \
+             outside the cluster leads.";
+        /// Whether a new member gets the log before it counts.
+        learners: bool = true,
+            "A new member makes the majority larger before it can acknowledge entries. So writes wait.";
         /// The log entries that a learner must have before it becomes a voter.
-        promote_check: PromoteCheck = PromoteCheck::CaughtUp, "a new member raises the majority before it can help to reach it, as without learners";
-        /// The part of the log that a voter without a state machine keeps.
+        promote_check: PromoteCheck = PromoteCheck::CaughtUp,
+            "A new member makes the majority larger before it can acknowledge entries, as without learners.";
+        /// The part of the log that a witness keeps. A witness is a voter without a state machine.
         witness: Witness = Witness::None,
-            "vote_only forgets what it has promised: lost commits; log_meta cannot help to get data back";
-        /// Whether they may lead for a while.
-        witness_can_lead: bool = false, "true lets the only node with the latest entries feed the others";
-        /// Whether a node applies a configuration that is committed before it asks for votes.
+            "`vote_only` forgets acknowledged entries, so commits are lost. `log_meta` cannot help to restore data.";
+        /// Whether a witness may lead for a while.
+        witness_can_lead: bool = false,
+            "With `true`, a witness can pass the latest entries on if no other node has them.";
+        /// Whether a node applies a committed configuration before it asks for votes.
         campaign_guard_unapplied: bool = true,
-            "with config_effective=on_apply, a candidate asks members of long ago: two leaders in a term";
+            "With `config_effective=on_apply`, a candidate asks the members of an old configuration. One term can then have \
+             two leaders.";
         /// Whether a node may ask for votes although its log says that it is no member.
         campaign_when_not_in_config: bool = true,
-            "the only node that could commit the removal of a leader never leads again: the cluster stalls";
-        /// Whether a node goes back to the configuration before when its entry is removed.
-        config_rollback: bool = true, "a node counts by members whom nobody agreed upon";
+            "The cluster can stall. The only node that could commit the removal of a leader never leads again.";
+        /// Whether a node returns to the previous configuration when the entry of the current one is removed.
+        config_rollback: bool = true,
+            "The node uses a set of members that was never committed.";
         /// How a candidate knows that a configuration is committed.
         campaign_guard_by: CampaignGuardBy = CampaignGuardBy::Log,
-            "with config_effective=on_apply, a restarted node asks members of long ago: two leaders in a term";
+            "With `config_effective=on_apply`, a restarted node asks the members of an old configuration. One term can then \
+             have two leaders.";
     }
 }
 

@@ -94,7 +94,7 @@ pub struct RuleDescription {
     pub default: String,
     /// The behaviour that the rule governs.
     pub governs: &'static str,
-    /// The guarantees that the other values break.
+    /// The effect of the other values, in whole sentences.
     pub breaks: &'static str,
 }
 

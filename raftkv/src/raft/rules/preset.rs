@@ -8,8 +8,7 @@ pub const PRESETS: &[(&str, &str)] = &[
     ("production", "every correct rule: the defaults"),
     (
         "paper",
-        "the protocol of the paper alone: no pre-vote, no check of the quorum, no stickiness, no transfer, joint \
-         membership changes",
+        "the paper alone: joint membership changes, and no PreVote, CheckQuorum, stickiness or transfer",
     ),
     (
         "thesis",
@@ -18,7 +17,7 @@ pub const PRESETS: &[(&str, &str)] = &[
     ),
     (
         "etcd-like",
-        "what etcd does: configurations count when applied, the commit index is stored, a follower that lost entries stops, \
+        "like etcd: configurations count when applied, the commit index is stored, a follower that lost entries stops, \
          no sessions",
     ),
     (

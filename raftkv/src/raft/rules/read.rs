@@ -7,34 +7,41 @@ group! {
     ReadRules {
         /// How reads are answered.
         read_mode: ReadMode = ReadMode::ReadIndex,
-            "local and follower_local: stale reads from a deposed leader or a lagging follower; lease: needs clocks";
+            "With `local` and `follower_local`, a deposed leader or a lagging follower answers with stale values. `lease` \
+             depends on clocks.";
         /// The proof that a leader still leads, before it answers a read.
-        read_index_confirm: ReadIndexConfirm = ReadIndexConfirm::FreshRound, "a deposed leader answers stale reads";
+        read_index_confirm: ReadIndexConfirm = ReadIndexConfirm::FreshRound,
+            "A deposed leader answers with stale values.";
         /// Whether reads wait until an entry of the leader's term is committed.
         read_index_requires_current_term_commit: bool = true,
-            "a new leader answers from before the last writes that its predecessor acknowledged";
+            "The reads of a new leader miss the last writes that the old leader acknowledged.";
         /// Whether a read waits until the state machine has applied its index.
-        read_wait_apply: bool = true, "a node that has not applied the last writes yet answers without them";
-        /// Whether reads that wait together share one round of confirmation.
-        read_batch: Toggle = Toggle::On, "a round of heartbeats for each read: less throughput, nothing breaks";
-        /// How long a lease lasts from the sending of the heartbeats that it rests on.
+        read_wait_apply: bool = true,
+            "Reads miss the writes that the node has not applied yet.";
+        /// Whether waiting reads share one round of heartbeats.
+        read_batch: Toggle = Toggle::On,
+            "Each read needs its own round. This is safe, but slower.";
+        /// How long a lease lasts. It begins when the leader sends its heartbeats.
         lease_duration: LeaseDuration = LeaseDuration::Auto,
-            "longer than followers keep their promise: a deposed leader answers stale reads";
-        /// By which factor clocks may differ in speed.
+            "If the lease outlasts the promise of the followers, a deposed leader answers with stale values.";
+        /// The largest expected ratio between the speeds of two clocks.
         lease_clock_drift_bound: DriftBound = DriftBound(1100),
-            "a leader whose clock is slower than this allows for answers stale reads after its lease";
-        /// By which clock a leader measures its lease.
+            "If the leader's clock is slower than that, the leader answers with stale values after its lease has ended.";
+        /// The clock that measures a lease.
         lease_clock: LeaseClock = LeaseClock::Boottime,
-            "monotonic stands still while a machine is suspended and wall is set back: leases that never end";
+            "A lease can last too long. `monotonic` stands still while a machine is suspended, and `wall` can be set back.";
         /// Whether a leader gives its lease up before it hands leadership over.
-        lease_revoke_on_transfer: bool = true, "the successor is elected during the lease, and the old leader answers stale reads";
-        /// Whether a node answers a client only from a state as new as the index that the client has seen.
+        lease_revoke_on_transfer: bool = true,
+            "The successor is elected during the lease, and the old leader answers with stale values.";
+        /// Whether a read waits until the node has applied the highest index that the client has seen.
         session_index: Toggle = Toggle::Off,
-            "with local reads, a client that changes nodes reads older states than before and not its own writes";
-        /// How long a read may wait for its confirmation and for the state that it needs.
-        read_timeout: Millis = Millis(1000), "long ones keep the clients of a lagging follower waiting";
-        /// Whether a follower sends the clients of reads that it cannot answer in time, or at all, to the leader.
-        read_redirect: bool = true, "clients of a follower without a leader wait for the timeout and get nothing";
+            "This is a guard for local reads. Without it, a client that changes nodes can read older states, and miss its own writes.";
+        /// How long a read may wait for its confirmation, and for the state that it needs.
+        read_timeout: Millis = Millis(1000),
+            "A long timeout keeps the clients of a lagging follower waiting.";
+        /// Whether a follower redirects a read to the leader if it cannot answer in time, or at all.
+        read_redirect: bool = true,
+            "The clients of a follower without a leader wait for the timeout, and get no value.";
     }
 }
 

@@ -5,38 +5,46 @@ use super::super::switch::{RuleValue, switch};
 group! {
     /// Snapshots and compaction.
     SnapshotRules {
-        /// When a node takes a snapshot by itself: by entries or bytes, by the size of the last one, or never.
+        /// When a node takes a snapshot by itself. `outgrown` compares the log with the size of the last snapshot.
         snapshot: SnapshotEvery = SnapshotEvery::Outgrown,
-            "off lets the log and the time of a restart grow without bound; often costs disk and processor";
-        /// How many entries are kept after a snapshot for followers that are a little late.
-        log_keep: LogKeep = LogKeep(5_000), "few make late followers load the whole state again and again";
-        /// Up to where a snapshot reaches.
-        snapshot_at: SnapshotAt = SnapshotAt::Applied, "a state with entries that were never committed cannot be rolled back";
+            "With `off`, the log and the time of a restart grow without limit. Frequent snapshots cost disk and processor time.";
+        /// How many entries stay after a snapshot, for followers that lag a little.
+        log_keep: LogKeep = LogKeep(5_000),
+            "With few entries, lagging followers load the whole state again and again.";
+        /// The last entry that a snapshot includes.
+        snapshot_at: SnapshotAt = SnapshotAt::Applied,
+            "The state includes entries that were never committed, and cannot be rolled back.";
         /// The data that a snapshot holds in addition to the keys.
         snapshot_contents: SnapshotContents = SnapshotContents::Full,
-            "no_config, latest_config: two majorities; no_sessions: a retried command counts twice; no_term: nothing fits behind it";
+            "`no_config` and `latest_config` allow two majorities. With `no_sessions`, a retried command counts twice. With \
+             `no_term`, no later entry passes the consistency check.";
         /// How a snapshot file is written.
-        snapshot_write: SnapshotWrite = SnapshotWrite::Full, "a crash leaves neither the old snapshot nor the new one";
-        /// Whether the checksum of a snapshot is verified when it is loaded.
-        snapshot_checksum: bool = true, "a flipped bit on the disk becomes part of the state";
-        /// Whether a snapshot of what is known to be committed already is ignored.
-        snapshot_install_guard: bool = true, "a delayed snapshot takes a follower back behind what it acknowledged";
-        /// Whether the log after an installed snapshot is kept where it agrees.
-        snapshot_install_keep_suffix: bool = true, "entries that were acknowledged behind the snapshot are forgotten";
-        /// How a snapshot travels.
+        snapshot_write: SnapshotWrite = SnapshotWrite::Full,
+            "A crash leaves neither the old snapshot nor the new one.";
+        /// Whether a node verifies the checksum of a snapshot when it loads it.
+        snapshot_checksum: bool = true,
+            "A flipped bit on the disk becomes part of the state.";
+        /// Whether a follower ignores a snapshot that ends at or before its commit index.
+        snapshot_install_guard: bool = true,
+            "A delayed snapshot makes the follower lose acknowledged entries.";
+        /// Whether a follower keeps the matching entries after an installed snapshot.
+        snapshot_install_keep_suffix: bool = true,
+            "The follower forgets acknowledged entries that come after the snapshot.";
+        /// How a snapshot is sent to a follower.
         snapshot_transfer: SnapshotTransfer = SnapshotTransfer::ChunkedVerified,
-            "parts of two snapshots make a state that never was";
+            "Parts of two snapshots are mixed into a state that never existed.";
         /// The thread that writes a snapshot.
         snapshot_mode: SnapshotMode = SnapshotMode::BackgroundCopy,
-            "heartbeats stop while a large state is written, and the leader is deposed";
-        /// When the log before a snapshot goes.
-        compact: Compact = Compact::AfterSnapshotDurable, "a crash leaves neither the log nor the snapshot";
+            "Heartbeats stop while a large state is written, and the leader is deposed.";
+        /// When a node removes the log entries that a snapshot covers.
+        compact: Compact = Compact::AfterSnapshotDurable,
+            "A crash leaves neither the log nor the snapshot.";
         /// The term of a node after it has installed a snapshot.
         snapshot_install_term: SnapshotInstallTerm = SnapshotInstallTerm::Own,
-            "its term falls, and it votes again in terms that are over";
+            "Its term falls, and it votes again in old terms.";
         /// The configuration of a node after a snapshot has replaced its log.
         snapshot_install_config: SnapshotInstallConfig = SnapshotInstallConfig::OfSnapshot,
-            "a node counts by members that nobody agreed on";
+            "The node uses a set of members that was never committed.";
     }
 }
 

@@ -5,60 +5,72 @@ use super::super::switch::{Millis, RuleValue, Toggle, switch};
 group! {
     /// When data reaches the disk, and how far a node trusts that data.
     StorageRules {
-        /// Where the term lives.
+        /// Where a node keeps its term.
         persist_term: PersistTerm = PersistTerm::Durable,
-            "a restarted node follows a deposed leader and votes again in terms that are over";
-        /// Whether a node that starts with a term below that of its last entry takes the entry's.
-        term_from_log_on_boot: bool = true, "a node that lost its term follows leaders older than its own log";
+            "A restarted node follows a deposed leader, and votes again in old terms.";
+        /// Whether a starting node raises its term to the term of its last entry.
+        term_from_log_on_boot: bool = true,
+            "A node that has lost its term follows leaders that are older than its own log.";
         /// How a restarted node guards against a vote that it may have forgotten.
         vote_loss_guard: VoteLossGuard = VoteLossGuard::None,
-            "abstain_term repairs a lost vote at the price of a slower election after restarts";
+            "`abstain_term` makes a lost vote harmless, but elections after a restart are slower.";
         /// Whether the log is written to disk.
-        persist_log: bool = true, "a restart loses acknowledged entries";
-        /// When a write is forced to the disk.
-        fsync: Fsync = Fsync::BeforeAck, "a power failure loses acknowledged entries and votes";
-        /// Whether the names of new files are forced to the disk too.
-        fsync_dir: bool = true, "a power failure loses whole segments of acknowledged entries";
-        /// How term and vote are written.
+        persist_log: bool = true,
+            "A restart loses acknowledged entries.";
+        /// When a node syncs its writes to the disk.
+        fsync: Fsync = Fsync::BeforeAck,
+            "A power failure loses acknowledged entries and votes.";
+        /// Whether a node also syncs the names of new files.
+        fsync_dir: bool = true,
+            "A power failure loses whole segments of acknowledged entries.";
+        /// How a node writes its term and vote.
         hard_state_write: HardStateWrite = HardStateWrite::Atomic,
-            "a crash leaves half a term or no vote, and the node votes twice or does not know its term";
-        /// Whether what is read from the log is checked.
-        wal_checksum: bool = true, "a flipped bit is applied, on one node only";
+            "A crash leaves half a term, or no vote. The node then votes twice, or does not know its term.";
+        /// Whether a node verifies checksums when it reads its log.
+        wal_checksum: bool = true,
+            "One node applies an entry with a flipped bit.";
         /// How a node handles a damaged frame of the log.
         wal_tail_repair: WalTailRepair = WalTailRepair::TruncateTornLast,
-            "truncate_at_first_bad drops acknowledged entries; refuse needs an operator after every power failure";
-        /// When a leader's entries leave for its followers.
-        leader_disk: LeaderDisk = LeaderDisk::Parallel, "before_send adds the leader's disk to the latency of every write";
+            "`truncate_at_first_bad` drops acknowledged entries. `refuse` needs an operator after every power failure.";
+        /// Whether a leader sends entries while it writes them, or afterwards.
+        leader_disk: LeaderDisk = LeaderDisk::Parallel,
+            "Every write takes longer, by the time of the leader's disk.";
         /// How many writes share a sync.
-        log_sync: LogSync = LogSync::GroupCommit, "serial waits for the disk once for every entry";
-        /// How a node reacts when the disk refuses to sync.
+        log_sync: LogSync = LogSync::GroupCommit,
+            "Each entry waits for a sync of its own.";
+        /// The reaction of a node to a failed sync.
         on_fsync_error: OnFsyncError = OnFsyncError::Crash,
-            "a second sync succeeds without the data, and a power failure loses acknowledged entries";
-        /// How a node reacts when there is no room for its log.
-        on_disk_full: OnDiskFull = OnDiskFull::StopAccepting, "ignore acknowledges entries that are nowhere";
-        /// How a node reacts when a leader, or its own stored commit index, shows that its log was once longer.
+            "The next sync succeeds without the data. A power failure then loses acknowledged entries.";
+        /// The reaction of a node to a disk that has no room for its log.
+        on_disk_full: OnDiskFull = OnDiskFull::StopAccepting,
+            "`ignore` acknowledges entries that were never written.";
+        /// The reaction of a node that finds that its log was once longer. The leader or the stored commit index can show that.
         on_log_regression: OnLogRegression = OnLogRegression::Accept,
-            "refuse trades the node for the certainty that no forgetful disk votes on";
-        /// How a node reacts to an empty data directory when it starts without --bootstrap.
+            "With `refuse`, the node stops. You lose the node, but a disk that forgets data cannot vote any more.";
+        /// The reaction of a node to an empty data directory, if it starts without `--bootstrap`.
         on_empty_dir: OnEmptyDir = OnEmptyDir::Refuse,
-            "join_as_voter lets a node that lost its disk vote against what it acknowledged";
-        /// By what a node is known to the others.
+            "With `join_as_voter`, a node that has lost its disk can vote for a leader that lacks acknowledged entries.";
+        /// How the other nodes recognise a node.
         node_identity: NodeIdentity = NodeIdentity::DataDirUuid,
-            "a wiped, cloned or restored node speaks under the name of the one that made the promises";
-        /// Whether a node of another cluster, and its directory, are refused.
-        cluster_id_check: bool = true, "two clusters that share addresses mix their terms and logs";
-        /// Whether messages between nodes are checked for damage.
-        rpc_checksum: Toggle = Toggle::On, "a bit that flips on the way is taken into the log";
-        /// Whether the commit index is written down too.
-        persist_commit_index: bool = false, "nothing: it is learned again, true only saves that";
-        /// Whether the state machine outlives its process.
-        state_machine: StateMachine = StateMachine::Volatile, "nothing by itself: persistent is as safe as applied_index";
-        /// How the index of the last applied entry is kept, with a state machine that is persistent.
+            "A wiped, cloned or restored node is accepted as the old node, although it lacks the old votes and entries.";
+        /// Whether nodes and directories of another cluster are refused.
+        cluster_id_check: bool = true,
+            "Two clusters that share addresses mix their terms and logs.";
+        /// Whether messages between nodes have a checksum.
+        rpc_checksum: Toggle = Toggle::On,
+            "A bit that flips on the way gets into the log.";
+        /// Whether a node also stores its commit index.
+        persist_commit_index: bool = false,
+            "Both values are safe. With `true`, a restarted node does not have to learn the index again.";
+        /// Whether the state machine has files of its own.
+        state_machine: StateMachine = StateMachine::Volatile,
+            "The safety of `persistent` depends on the rule `applied_index`.";
+        /// How a persistent state machine stores the index of its last applied entry.
         applied_index: AppliedIndex = AppliedIndex::Atomic,
-            "after a crash entries are applied twice (behind, none) or left out (ahead): the replica differs";
-        /// Whether a leader whose disk takes longer over a write steps down.
+            "The replica differs after a crash. `behind` and `none` apply entries twice, and `ahead` skips entries.";
+        /// A leader steps down if one write to its disk takes longer than this.
         step_down_on_slow_disk: SlowDisk = SlowDisk::Off,
-            "off keeps a leader whose disk makes clients wait where it is needed; too short deposes leaders for nothing";
+            "A short limit deposes leaders without need. With `off`, clients wait whenever a commit needs the leader's slow disk.";
     }
 }
 

@@ -8,58 +8,73 @@ use super::super::switch::{Millis, MillisRange, RuleValue, Toggle, switch};
 group! {
     /// Terms, votes and elections.
     VoteRules {
-        /// Where a vote lives.
-        persist_vote: PersistVote = PersistVote::Durable, "a restarted node votes twice in a term: two leaders";
-        /// Whether requests of an older term are refused.
-        term_check: bool = true, "a deposed leader overwrites entries that its successor has committed";
-        /// Whether replies of an older term are ignored.
-        reply_term_check: bool = true, "votes and acknowledgements of an earlier term count in this one";
-        /// Whether a vote needs a log that is as new as the voter's.
-        election_restriction: bool = true, "a leader without committed entries removes them everywhere";
-        /// How logs are compared for a vote.
+        /// Where a node keeps its vote.
+        persist_vote: PersistVote = PersistVote::Durable,
+            "A restarted node can vote twice in one term, so two leaders are elected.";
+        /// Whether a node refuses requests of an older term.
+        term_check: bool = true,
+            "A deposed leader overwrites entries that its successor has committed.";
+        /// Whether a node ignores replies of an older term.
+        reply_term_check: bool = true,
+            "Votes and acknowledgements of an earlier term count in the current term.";
+        /// Whether a candidate's log must be at least as new as the voter's log.
+        election_restriction: bool = true,
+            "A leader that lacks committed entries removes them from all nodes.";
+        /// How a voter compares the candidate's log with its own.
         vote_compare: VoteCompare = VoteCompare::Raft,
-            "index_only, term_only and earlier_look elect leaders without committed entries; both_ge and strict_gt may elect nobody";
+            "`index_only`, `term_only` and `earlier_look` elect leaders that lack committed entries. `both_ge` and \
+             `strict_gt` may elect nobody.";
         /// How a candidate handles its own vote.
         vote_self: VoteSelf = VoteSelf::Yes,
-            "no_count: a cluster bears one failure less; count_not_recorded: votes twice in a term, two leaders";
-        /// How votes are counted.
-        votes: Votes = Votes::Set, "a vote that the network delivered twice counts twice: two leaders";
-        /// The rehearsal before an election.
-        pre_vote: PreVote = PreVote::Full, "a node that was cut off deposes a working leader when it returns";
-        /// Whether a leader that hears of no quorum for the longest election timeout steps down.
-        check_quorum: Toggle = Toggle::On, "a leader that can commit nothing keeps its followers and its clients waiting";
-        /// Whether a node that hears of a leader ignores vote requests.
-        leader_stickiness: Toggle = Toggle::On, "a node that misses heartbeats deposes a working leader";
-        /// Whether a restarted node, if there are leases, gives no vote for the shortest election timeout.
+            "With `no_count`, the cluster survives one failure less. With `count_not_recorded`, a node votes twice in one \
+             term, so two leaders are elected.";
+        /// Whether a candidate counts voters or replies.
+        votes: Votes = Votes::Set,
+            "A vote that arrives twice counts twice, so two leaders are elected.";
+        /// The trial round before an election (PreVote).
+        pre_vote: PreVote = PreVote::Full,
+            "A node that was cut off deposes a working leader when it returns.";
+        /// Whether a leader steps down after the longest election timeout without answers from a quorum.
+        check_quorum: Toggle = Toggle::On,
+            "A leader that cannot commit keeps its followers and its clients waiting.";
+        /// Whether a node ignores vote requests while it hears a leader.
+        leader_stickiness: Toggle = Toggle::On,
+            "A node that misses heartbeats deposes a working leader.";
+        /// Whether a restarted node waits for the shortest election timeout before it votes. This applies only with leases.
         vote_wait_after_restart: bool = true,
-            "it elects another leader during a lease that rests on its promise: stale reads";
-        /// The role of a node that starts for the first time.
+            "The node helps to elect a new leader while the old lease still lasts. Reads are then stale.";
+        /// The role of a node at its first start.
         initial_role: StartRole = StartRole::Follower,
-            "candidate: first elections split, starting nodes disturb; leader: several leaders of one term";
-        /// The role of a node that starts again.
+            "With `candidate`, the first elections split, and starting nodes disturb the cluster. With `leader`, one term \
+             has several leaders.";
+        /// The role of a node after a restart.
         restart_role: StartRole = StartRole::Follower,
-            "candidate: each restart deposes the leader unless pre_vote is on; leader: it gives out an index and term twice";
-        /// How much each node should lead.
+            "With `candidate`, each restart deposes the leader unless `pre_vote` is on. With `leader`, the node uses one \
+             index and term for two entries.";
+        /// The priority of each node to become the leader.
         election_priority: ElectionPriority = ElectionPriority::default(),
-            "a failover to a less preferred node takes an election timeout longer for each one that is preferred to it";
-        /// How leadership is handed over.
+            "A failover takes longer. A node waits one more election timeout for each node with a higher priority.";
+        /// Whether a leader checks the target before it hands leadership over.
         leader_transfer: LeaderTransfer = LeaderTransfer::Checked,
-            "blind: a target that lags cannot win, and the cluster is without a leader meanwhile";
-        /// Whether a leader that is told to stop hands leadership over first.
-        leader_transfer_on_stop: bool = true, "an orderly stop of the leader costs an election timeout";
-        /// How a follower's patience is drawn.
-        election_timer: ElectionTimer = ElectionTimer::Random, "equal timers split votes again and again";
+            "A target that lags cannot win. The cluster has no leader meanwhile.";
+        /// Whether a leader hands leadership over before an orderly stop.
+        leader_transfer_on_stop: bool = true,
+            "An orderly stop of the leader costs an election timeout.";
+        /// How a node chooses its election timeout.
+        election_timer: ElectionTimer = ElectionTimer::Random,
+            "Equal timeouts split the votes again and again.";
         /// How long a follower waits for its leader.
         election_timeout: MillisRange = MillisRange { min: 150, max: 300 },
-            "too short deposes working leaders, too long leaves the cluster without one";
-        /// How often a leader shows that it lives.
-        heartbeat_interval: Millis = Millis(50), "longer than the election timeout, it deposes working leaders";
+            "A short timeout deposes working leaders. A long one leaves the cluster without a leader for longer.";
+        /// The time between two heartbeats of a leader.
+        heartbeat_interval: Millis = Millis(50),
+            "If it is longer than the election timeout, working leaders are deposed.";
         /// When a node forgets its vote.
         vote_reset: VoteReset = VoteReset::NewTerm,
-            "a node votes twice in a term: two leaders";
+            "A node votes twice in one term, so two leaders are elected.";
         /// The reaction of a leader to a heartbeat of a later term.
         heartbeat_term: HeartbeatTerm = HeartbeatTerm::StepDown,
-            "it writes entries under a term that it never won";
+            "The leader writes entries in a term that it never won.";
     }
 }
 

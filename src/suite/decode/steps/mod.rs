@@ -193,13 +193,13 @@ pub(in super::super) const VERBS: &[(&str, &str)] = &[
     ("restart", "Kills a node and starts it: `restart: n1`."),
     ("pause", "Sends SIGSTOP: `pause: n1`."),
     ("resume", "Sends SIGCONT: `resume: n1`."),
-    ("power-loss", "Kills nodes, and what they had not synced is gone: `power-loss: [n1, n2]`."),
-    ("crash-at", "Lets a node kill itself at a failpoint: `crash-at: { node: n1, point: mid_apply }`."),
-    ("hold-at", "Lets a node stand still at a failpoint: `hold-at: { node: n1, point: before_fsync }`."),
-    ("release", "Lets a node go on that stands at a failpoint: `release: n1`."),
+    ("power-loss", "Kills nodes, and drops their unsynced data: `power-loss: [n1, n2]`."),
+    ("crash-at", "Makes a node kill itself at a failpoint: `crash-at: { node: n1, point: mid_apply }`."),
+    ("hold-at", "Holds a node at a failpoint: `hold-at: { node: n1, point: before_fsync }`."),
+    ("release", "Releases a node that is held at a failpoint: `release: n1`."),
     ("cut", "Cuts links: `cut: n1 <-> n3`, `cut: n1 -> clients`."),
     ("isolate", "Cuts a node from all others: `isolate: n1`."),
-    ("partition", "Cuts nodes that stand in no common group: `partition: [[n1, n2], [n3]]`."),
+    ("partition", "Cuts the links between nodes that share no group: `partition: [[n1, n2], [n3]]`."),
     ("heal", "Heals links, or ends a fault: `heal: n1 <-> n3`, `heal: n1`, `heal: all`, `heal: LABEL`."),
     (
         "fault",
@@ -209,46 +209,55 @@ pub(in super::super) const VERBS: &[(&str, &str)] = &[
         "hold-messages",
         "Holds messages of the Raft protocol back: `hold-messages: { type: vote-reply, to: n1 }` with a `label`.",
     ),
-    ("drop-messages", "Drops them: `drop-messages: { type: heartbeat, from: n1, to: n2, count: 3 }`."),
-    ("duplicate-messages", "Lets them arrive twice: `duplicate-messages: { type: vote-reply, to: n1 }`."),
-    ("delay-messages", "Lets them arrive later: `delay-messages: { to: n1, by: 50ms }`."),
+    ("drop-messages", "Drops messages: `drop-messages: { type: heartbeat, from: n1, to: n2, count: 3 }`."),
+    ("duplicate-messages", "Delivers messages twice: `duplicate-messages: { type: vote-reply, to: n1 }`."),
+    ("delay-messages", "Delays messages: `delay-messages: { to: n1, by: 50ms }`."),
     (
         "record-messages",
-        "Keeps copies of them: `record-messages: { type: append-entries, to: n2 }` with a `label`.",
+        "Keeps copies of messages: `record-messages: { type: append-entries, to: n2 }` with a `label`.",
     ),
-    ("release-messages", "Lets held messages go on: `release-messages: LABEL`."),
+    ("release-messages", "Delivers held messages: `release-messages: LABEL`."),
     ("discard-messages", "Drops held messages: `discard-messages: LABEL`."),
-    ("replay-messages", "Lets recorded messages arrive again: `replay-messages: LABEL`."),
+    ("replay-messages", "Delivers recorded messages again: `replay-messages: LABEL`."),
     ("campaign", "Tells a node to stand for election: `campaign: n1`."),
-    (
-        "elect",
-        "Has a node stand for election until it leads: `elect: n1`; of several the first that wins: `elect: [n3, n2]`.",
-    ),
+    ("elect", "Repeats elections until one of the named nodes leads: `elect: n1`, `elect: [n3, n2]`."),
     ("transfer", "Tells a leader to hand leadership over: `transfer: { from: n1, to: n2 }`."),
     ("snapshot", "Tells a node to take a snapshot: `snapshot: n1`."),
     ("timers", "Says whether elections begin by themselves: `timers: manual`, `timers: armed`."),
-    ("hold-fsync", "Lets the syncs of a node's log wait: `hold-fsync: n1`."),
-    ("release-fsync", "Lets them go on: `release-fsync: n1`."),
-    ("poke", "Overwrites what a leader believes of a follower: `poke: { at: n1, of: n2, next-index: 1 }`."),
+    ("hold-fsync", "Holds the syncs of a node's log: `hold-fsync: n1`."),
+    ("release-fsync", "Releases the held syncs: `release-fsync: n1`."),
+    ("poke", "Overwrites a leader's index for a follower: `poke: { at: n1, of: n2, next-index: 1 }`."),
     ("add-member", "Adds a member: `add-member: { at: n1, node: n4, part: learner }`."),
     ("promote", "Makes a learner a voter: `promote: { at: n1, node: n4 }`."),
     ("remove-member", "Removes a member: `remove-member: { at: n1, node: n2 }`."),
     ("change-members", "Makes these nodes the voters: `change-members: { at: n1, to: [n1, n4, n5] }`."),
-    ("lose-vote", "Takes the vote of a node that is down: `lose-vote: n2`."),
-    ("lose-term", "Takes its term and vote: `lose-term: n2`."),
-    ("edit-hard-state", "Sets its term and vote: `edit-hard-state: { node: n2, term: 7, voted-for: none }`."),
-    ("truncate-log", "Removes its last entries: `truncate-log: { node: n2, entries: 1 }`."),
-    ("seed-log", "Replaces its log by entries of these terms: `seed-log: { node: n1, terms: [1, 1, 4] }`."),
+    ("lose-vote", "Removes the vote of a stopped node: `lose-vote: n2`."),
+    ("lose-term", "Removes the term and vote of a stopped node: `lose-term: n2`."),
+    (
+        "edit-hard-state",
+        "Sets the term and vote of a stopped node: `edit-hard-state: { node: n2, term: 7, voted-for: none }`.",
+    ),
+    ("truncate-log", "Removes the last entries of a stopped node: `truncate-log: { node: n2, entries: 1 }`."),
+    (
+        "seed-log",
+        "Gives a stopped node a log with entries of these terms: `seed-log: { node: n1, terms: [1, 1, 4] }`.",
+    ),
     ("corrupt-record", "Flips a bit of an entry: `corrupt-record: { node: n1, index: 3 }`."),
     ("torn-write", "Leaves a part of the last write: `torn-write: { node: n1, keep: 20 }`."),
-    ("wipe", "Removes everything that it has stored: `wipe: n2`."),
-    ("copy-data", "Keeps a copy of what it has stored: `copy-data: { node: n1, to: yesterday }`."),
-    ("restore-data", "Puts a copy in its place: `restore-data: { node: n2, from: yesterday, of: n1 }`."),
-    ("swap-data", "Exchanges what two nodes have stored: `swap-data: { node: n1, with: n2 }`."),
+    ("wipe", "Removes all data of a stopped node: `wipe: n2`."),
+    ("copy-data", "Makes a named copy of a stopped node's data: `copy-data: { node: n1, to: yesterday }`."),
+    (
+        "restore-data",
+        "Replaces a stopped node's data with a copy: `restore-data: { node: n2, from: yesterday, of: n1 }`.",
+    ),
+    ("swap-data", "Swaps the data of two stopped nodes: `swap-data: { node: n1, with: n2 }`."),
     ("flip-bits", "Flips bits of a file: `flip-bits: { node: n1, file: wal/*, bits: 1 }`."),
     ("delete-file", "Removes a file: `delete-file: { node: n1, file: wal/* }`."),
     ("put", "Writes: `put: { at: n1, key: k, value: 1, expect: ok }`."),
-    ("poison", "Writes what some replicas cannot apply: `poison: { at: n1, key: k, value: 1, only: n2 }`."),
+    (
+        "poison",
+        "Writes an entry that some replicas cannot apply: `poison: { at: n1, key: k, value: 1, only: n2 }`.",
+    ),
     ("get", "Reads: `get: { at: n1, key: k }`."),
     ("delete", "Removes a key: `delete: { key: k }`."),
     ("cas", "Compares and sets: `cas: { key: k, from: 1, to: 2 }`."),
@@ -257,16 +266,19 @@ pub(in super::super) const VERBS: &[(&str, &str)] = &[
     ("members", "Reads a set: `members: { key: s }`."),
     ("lock", "Takes a lock: `lock: { at: n1, key: l, client: a, ttl: 300ms, as: t }`."),
     ("unlock", "Gives a lock back: `unlock: { key: l, client: a }`."),
-    ("begin", "Begins an operation or an order and goes on: `begin: { put: { key: k, value: 1 }, as: w }`."),
-    ("retry", "Sends an operation again under its number: `retry: { op: w, at: n2 }`."),
+    (
+        "begin",
+        "Begins an operation or an order, and does not wait for it: `begin: { put: { key: k, value: 1 }, as: w }`.",
+    ),
+    ("retry", "Sends an operation again, with the same session and number: `retry: { op: w, at: n2 }`."),
     ("wait", "Waits for a condition: `wait: role(n1) = leader@1` with `within`, `for`, `then`, `else`."),
     ("assert", "Demands a condition: `assert: term(n1) = 1`."),
-    ("if", "Decides: `if: role(n1) = leader` with `then`, `else`."),
+    ("if", "Takes one of two branches: `if: role(n1) = leader` with `then`, `else`."),
     ("let", "Binds names: `let: { L: leader(), \"F1, F2\": others(L) }`."),
-    ("repeat", "Does steps again: `repeat: 3` with `do`, `until`."),
-    ("for-each", "Does steps for each node: `for-each: { F: others(n1) }` with `do`."),
-    ("parallel", "Does lists of steps side by side: `parallel: [[...], [...]]`."),
-    ("call", "Does the steps of a procedure: `call: elect` with `with: { node: n1 }`."),
+    ("repeat", "Repeats steps: `repeat: 3` with `do`, `until`."),
+    ("for-each", "Runs steps for each node: `for-each: { F: others(n1) }` with `do`."),
+    ("parallel", "Runs lists of steps side by side: `parallel: [[...], [...]]`."),
+    ("call", "Runs a procedure: `call: elect` with `with: { node: n1 }`."),
 ];
 
 /// The names of all verbs.
@@ -330,7 +342,7 @@ impl<'r, 'n> Reader<'r, 'n> {
             return None;
         }
         let YamlValue::Map(entries) = &node.value else {
-            let message = format!("a step is a verb and what it is done to, not {}", node.kind());
+            let message = format!("a step is a verb with its arguments, not {}", node.kind());
             out.push(Diagnostic::new(node.place.clone(), message).help("write for example `- campaign: n1`"));
             return None;
         };
@@ -388,7 +400,7 @@ impl<'r, 'n> Reader<'r, 'n> {
                         let message = format!("there is no verb `{}`", entry.key);
                         let help = match entry.key.as_str() {
                             "sleep" => {
-                                "wait for what the next step relies on, or give a step a `label: cut` and `wait: elapsed(cut) >= 2s`"
+                                "wait for the condition that the next step needs, or give a step a `label: cut` and `wait: elapsed(cut) >= 2s`"
                             }
                             _ => "the verbs are listed in docs/steps.md, and by `raftcheck list steps`",
                         };

@@ -204,7 +204,7 @@ impl<'r, 'n> Reader<'r, 'n> {
                 (Some(ttl), None) => ends_after(&ttl.value, out)?,
                 (None, Some(token)) => self.token(&token.value, out)?,
                 (Some(_), Some(token)) => {
-                    let message = "what is written with a `token` does not end by itself";
+                    let message = "a write with a `token` cannot expire";
                     out.push(Diagnostic::new(token.key_place.clone(), message).label("there is a `ttl` too"));
                     return None;
                 }

@@ -186,7 +186,7 @@ impl<'r, 'n> Reader<'r, 'n> {
     }
 }
 
-/// All nodes of the beginning.
+/// The first members of the cluster.
 fn everybody() -> Nodes {
     let kind =
         ExprKind::Call { function: crate::script::expr::Function::Nodes, args: vec![], filters: vec![] };

@@ -73,7 +73,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         }
         if parsed.is_some_and(|expr| self.asks(&expr) && self.is_one_of(&expr, wanted)) {
             let message = format!("`{text}` is a text here, because it stands in quotes");
-            let help = "without quotes, what it stands for is taken";
+            let help = "remove the quotes to use its value";
             out.warn(Diagnostic::new(node.place.clone(), message).help(help));
         }
         Text::literal(text)
