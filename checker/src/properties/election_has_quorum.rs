@@ -65,7 +65,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
             || known.is_empty()
             || known.iter().flat_map(VoterSets::everybody).any(is_silent)
         {
-            let reason = format!("the votes for {name} in term {term} may stand in lines that are lost");
+            let reason = format!("the votes for {name} in term {term} may be in lines that are lost");
             return Verdict::Inconclusive(Cause::Evidence { reason });
         }
         let names: Vec<&str> = voters.iter().map(|voter| trace.name(*voter)).collect();

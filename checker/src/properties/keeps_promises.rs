@@ -64,7 +64,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
         let Some((promise, how)) = broken else { continue };
         let summary = format!("{} {how}", trace.name(event.node));
         if trace.lacks_lines() {
-            let reason = format!("{summary}, and the reason may stand in lines that are lost");
+            let reason = format!("{summary}, and the reason may be in lines that are lost");
             return Verdict::Inconclusive(Cause::Evidence { reason });
         }
         let events = (promise != position).then_some(promise).into_iter().chain([position]);

@@ -202,8 +202,7 @@ fn violated(
             )
         }
         PackedSlot::Covered(covered) => format!(
-            "{who} leads term {term} with a snapshot that ends in entry {index} of term {covered}, another one than \
-             the one committed in term {}",
+            "{who} leads term {term} with a snapshot that ends in entry {index} of term {covered}, which differs from the entry committed in term {}",
             commit.term
         ),
         PackedSlot::Unknown | PackedSlot::Beyond => format!(

@@ -69,7 +69,7 @@ fn refused(role: TracedRole, before: u64, next: TracedRole, term: u64) -> Option
         }
         (_, TracedRole::Leader) => Some(format!("leads term {term} without having stood for election in it")),
         (TracedRole::Leader, TracedRole::Candidate | TracedRole::PreCandidate) => {
-            Some(format!("stands for election in term {term} without having stopped to lead term {before}"))
+            Some(format!("stands for election in term {term} while it still leads term {before}"))
         }
         _ => None,
     }

@@ -247,7 +247,7 @@ impl Builder {
             }
             (Some("r"), _) => Err(format!("the answer of a read must be a list{OF_REGISTERS}")),
             (Some("w"), _) => Err(format!(
-                "writes of registers (:w) tell no order of versions, as :append does{OF_REGISTERS}"
+                "writes of registers (:w) do not show the order of versions, as :append does{OF_REGISTERS}"
             )),
             _ => Err("a step is [:append key value] or [:r key list]".to_owned()),
         }

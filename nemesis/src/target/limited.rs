@@ -148,7 +148,7 @@ fn met(node: NodeId, state: &LimitState) -> Result<String, String> {
             Err(format!("{node} kept running. The kernel does not show whether it asked for more memory"))
         }
         (_, Some(left)) => Err(format!(
-            "{node} lived on, and could have got {} more at the end: nobody tells whether it asked for more",
+            "{node} kept running, and could have got {} more at the end. The kernel does not show whether it asked for more",
             kib(left)
         )),
         (None, None) if state.limits.duty.is_none() => Ok(format!("{node} was ending")),

@@ -64,8 +64,7 @@ pub(super) fn strange(head: &[u8]) -> &'static str {
             "this is Jepsen's binary file of a test; its history is in the history.edn beside it"
         }
         _ => {
-            "this begins like no history that raftcheck knows (its own, Jepsen's, Knossos' or Porcupine's); if it is one, \
-             name it with --input-format"
+            "this begins like no history that raftcheck knows (its own, Jepsen's, Knossos' or Porcupine's). If it is one, name its format with --input-format"
         }
     }
 }

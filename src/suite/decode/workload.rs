@@ -96,7 +96,7 @@ pub(super) fn read<'v>(
     functions(found, &read, system, &kind.value.place, out);
     let called = (found.functions)(&read.params);
     if scripted == HasSteps::No && called.iter().all(|function| READS.contains(function)) {
-        let message = "these clients only read, and where nobody writes no answer can be wrong";
+        let message = "these clients only read, and without writes no answer can be wrong";
         out.push(
             Diagnostic::new(kind.value.place.clone(), message)
                 .help("give a function that writes a weight in `mix`"),

@@ -51,7 +51,7 @@ fn roles_change_as_in_figure_4() {
     for (broken, words) in [
         ("n1 0 boot boot=1\nn1 1 role role=leader", "leads term 1 without having stood"),
         ("n1 0 boot boot=1\nn1 1 role role=candidate\nn1 2 role role=leader", "stood for election in term 1"),
-        ("n1 1 role role=leader\nn1 2 role role=candidate", "without having stopped to lead term 1"),
+        ("n1 1 role role=leader\nn1 2 role role=candidate", "while it still leads term 1"),
         ("n1 1 role role=pre_candidate\nn1 1 role role=leader", "without having stood"),
     ] {
         assert_violated(&on_trace("role-transitions", broken), words);

@@ -40,7 +40,7 @@ impl<'r, 'n> Reader<'r, 'n> {
             YamlValue::List(items) if wanted.contains(&Type::Numbers) => self.list(items, out),
             YamlValue::Null => {
                 let help = match wanted.contains(&Type::Vote) {
-                    true => "of an absent key, `none` is seen; a text stands in quotes: `\"null\"`, `\"\"`",
+                    true => "write `none` for an absent key, and put a text in quotes: `\"null\"`, `\"\"`",
                     false => "a text stands in quotes: `\"null\"`, `\"\"`",
                 };
                 out.push(Diagnostic::new(node.place.clone(), "a value is missing here").help(help));
