@@ -14,7 +14,7 @@ use serde_json::Value;
 /// The variable that carries a node's arguments, separated by line feeds.
 pub(crate) const NODE_ARGS: &str = "RAFTKV_TEST_NODE_ARGS";
 /// Longer than anything here takes; reached only by a failure.
-const TIMEOUT: Duration = Duration::from_secs(30);
+pub(crate) const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// How many addresses a cluster has at its disposal.
 const BLOCK: u32 = 16;

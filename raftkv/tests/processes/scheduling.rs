@@ -3,12 +3,12 @@
 use std::io::{Read, Write};
 use std::net::TcpStream;
 
-use crate::cluster::{Cluster, until};
+use crate::cluster::{Cluster, TIMEOUT, until};
 
-/// The policy of a thread. 0 names the calling thread.
+/// The policy of a thread. 0 names the calling thread. The function of musl always fails, so this uses the system call.
 fn policy(thread: libc::pid_t) -> libc::c_int {
     // SAFETY: the call takes no pointer.
-    unsafe { libc::sched_getscheduler(thread) }
+    unsafe { libc::syscall(libc::SYS_sched_getscheduler, thread) as libc::c_int }
 }
 
 fn has_a_batched_thread(process: u32) -> bool {
@@ -22,6 +22,7 @@ fn burst_of_reads(cluster: &Cluster) {
     let read = "GET /kv/x HTTP/1.1\r\nhost: n1\r\n\r\n";
     let last = "GET /kv/x HTTP/1.1\r\nhost: n1\r\nconnection: close\r\n\r\n";
     let mut stream = TcpStream::connect(cluster.addresses.client(1)).unwrap();
+    stream.set_read_timeout(Some(TIMEOUT)).unwrap();
     stream.write_all((read.repeat(500) + last).as_bytes()).unwrap();
     let mut answers = String::new();
     stream.read_to_string(&mut answers).unwrap();
