@@ -97,6 +97,7 @@ impl WalWriter {
             if let Err(error) = result {
                 return report(WriteReport::Failed(error));
             }
+            self.wal.prepare_next();
         }
     }
 
@@ -261,6 +262,7 @@ impl WalWriter {
                 self.make_room(index)?;
                 continue;
             }
+            self.wal.remove_spares();
             if !std::mem::replace(&mut told, true) {
                 tracing::error!("the disk is full: this node acknowledges nothing until there is room");
                 report(WriteReport::Disk(DiskSpace::Full));
@@ -293,7 +295,9 @@ impl WalWriter {
 
     /// Gives up what a snapshot covers before its turn: the room that is waited for may be there.
     fn make_room(&mut self, index: u64) -> Result<(), String> {
-        self.wal.sync().and_then(|()| self.wal.compact(index)).map_err(|error| error.to_string())
+        self.wal.sync().and_then(|()| self.wal.compact(index)).map_err(|error| error.to_string())?;
+        self.wal.remove_spares();
+        Ok(())
     }
 
     fn trace(&self, events: Vec<RaftEvent>) -> Result<(), String> {

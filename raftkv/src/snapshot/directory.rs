@@ -5,12 +5,13 @@
 //! when the name of the new one is durable too. Temporary files belong to nobody after a crash and are removed at the start.
 
 use std::fs::{self, File, OpenOptions};
-use std::io::{BufReader, BufWriter};
+use std::io::{BufReader, BufWriter, Write};
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
 use super::SnapshotError;
 use super::format::{self, BlockChecks, Header, LoadedSnapshot, SnapshotReadError};
+use super::steady::SteadyFile;
 use crate::failpoints::{self, Point};
 use crate::raft::log::Position;
 use crate::raft::rules::{Rules, SnapshotWrite};
@@ -119,6 +120,10 @@ impl Directory {
             SnapshotWrite::InPlace => self.newest()?.unwrap_or_else(|| self.path.join(&name)),
         };
         let file = File::create(&path).map_err(SnapshotError::io("create", &path))?;
+        let file: Box<dyn Write> = match self.discipline() {
+            SnapshotWrite::Full => Box::new(SteadyFile::new(file)),
+            SnapshotWrite::TmpRename | SnapshotWrite::InPlace => Box::new(file),
+        };
         let wrote = || self.did(SaveStep::Wrote(path.clone()));
         let (checksum, size) = format::write(BufWriter::new(file), &header, state, wrote)
             .map_err(SnapshotError::io("write", &path))?;

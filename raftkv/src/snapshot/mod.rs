@@ -9,6 +9,7 @@
 
 mod directory;
 mod format;
+mod steady;
 mod worker;
 
 use std::path::{Path, PathBuf};

@@ -13,7 +13,7 @@
 
 use std::collections::VecDeque;
 
-use super::{Wal, WalError, disk, segment};
+use super::{Wal, WalError};
 use crate::raft::io::Persist;
 
 /// A segment that is full.
@@ -95,8 +95,7 @@ impl Wal {
     /// snapshot that covers these entries is. What is staged counts as not written.
     pub fn compact(&mut self, index: u64) -> Result<(), WalError> {
         while let Some(sequence) = self.spans.take_covered(index) {
-            disk::remove(&segment::path(&self.directory, sequence))?;
-            disk::sync_directory(&self.rules, &self.directory)?;
+            self.retire(sequence)?;
         }
         Ok(())
     }
@@ -108,7 +107,7 @@ mod tests {
 
     use tempfile::TempDir;
 
-    use super::super::{Recovered, Sizes, read};
+    use super::super::{Recovered, Sizes, read, segment};
     use super::*;
     use crate::raft::io::{HardState, NodeId, PersistId};
     use crate::raft::log::{Entry, Payload, Position};
@@ -123,6 +122,19 @@ mod tests {
     fn write(wal: &mut Wal, batch: Persist) {
         wal.stage(&batch);
         wal.commit().unwrap();
+    }
+
+    #[test]
+    fn covered_segments_wait_for_their_next_use_unless_they_have_another_name() {
+        let (dir, mut wal) = long_log();
+        let backup = TempDir::new().unwrap();
+        let (first, link) = (segment::path(dir.path(), 1), backup.path().join("link"));
+        fs::hard_link(&first, &link).unwrap();
+        wal.compact(40).unwrap();
+        let spares = || [1, 2, 3, 4].map(|sequence| segment::temporary_path(dir.path(), sequence).exists());
+        assert_eq!((first.exists(), spares()), (false, [false, true, true, false]));
+        wal.remove_spares();
+        assert_eq!(spares(), [false; 4]);
     }
 
     /// Entries 1..=40 of term 1 in many segments, with a vote in the first.

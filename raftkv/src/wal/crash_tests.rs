@@ -54,11 +54,6 @@ thread_local! {
     static RECORDER: RefCell<Option<Recorder>> = const { RefCell::new(None) };
 }
 
-/// Whether the calls of this thread are written down.
-pub(super) fn is_watching() -> bool {
-    RECORDER.with_borrow(Option::is_some)
-}
-
 /// Writes a call down, or lets it fail.
 pub(super) fn note(op: impl FnOnce() -> Op) -> io::Result<()> {
     RECORDER.with_borrow_mut(|recorder| {
@@ -286,6 +281,72 @@ fn the_log_comes_back_from_a_power_failure_at_any_moment() {
     });
     println!("{looked} power failures");
     assert!(looked > 5_000, "{looked}");
+}
+
+/// Entries in many segments. A snapshot covers all but the last four of them.
+fn play_with_snapshots(rules: &Rules) -> Played {
+    let dir = scratch();
+    watch();
+    let (mut wal, _) = Wal::open_under(rules, dir.path(), SMALL).unwrap();
+    let mut model = Model { boot: wal.begin_boot().unwrap(), ..Model::default() };
+    let mut durable = vec![(calls(), model.clone())];
+    for number in 0..20 {
+        let batch = batch(&Draft { vote: None, remove: None, add: vec![200] }, number, &model);
+        model.apply(&batch);
+        wal.stage(&batch);
+        wal.commit().unwrap();
+        durable.push((calls(), model.clone()));
+        wal.compact((model.entries.len() as u64).saturating_sub(4)).unwrap();
+    }
+    Played { calls: stop_watching(), durable }
+}
+
+/// How many segments were kept for another use.
+fn kept_segments(played: &Played) -> usize {
+    let is_kept =
+        |op: &Op| matches!(op, Op::Rename(from, _) if from.extension().is_some_and(|suffix| suffix == "wal"));
+    played.calls.iter().filter(|(op, _)| is_kept(op)).count()
+}
+
+#[test]
+fn a_segment_that_is_used_again_never_shows_its_old_entries() {
+    let played = play_with_snapshots(&Rules::default());
+    let created = played.calls.iter().filter(|(op, _)| matches!(op, Op::Create(_))).count();
+    assert!(
+        kept_segments(&played) >= 3 && created <= 4,
+        "{} kept, {created} created",
+        kept_segments(&played)
+    );
+    moments(&played, |machine, calls| {
+        for spared in [Spared::Nothing, Spared::Everything, Spared::Names] {
+            let found = reopened(&Rules::default(), &machine.after_power_failure(spared));
+            let found = found.unwrap_or_else(|e| panic!("after {calls} calls, {spared:?}: {e}")).entries;
+            let (durable, next) = promised(&played, calls);
+            let fits =
+                |model: &Model| model.entries.ends_with(&found) && found.len() >= model.entries.len().min(4);
+            assert!(fits(durable) || next.is_some_and(fits), "after {calls} calls, {spared:?}: {found:?}");
+        }
+    });
+    assert_eq!(kept_segments(&play_with_snapshots(&rules("fsync_dir=false"))), 0);
+}
+
+#[test]
+fn the_next_segment_is_zeroed_in_small_parts_before_it_is_needed() {
+    let dir = scratch();
+    let (mut wal, _) = Wal::open(dir.path(), Sizes { first: 256 << 10, max: 1 << 20 }).unwrap();
+    let mut model = Model { boot: wal.begin_boot().unwrap(), ..Model::default() };
+    while wal.sequence < 4 {
+        let batch = batch(&Draft { vote: None, remove: None, add: vec![8000] }, model.entries.len(), &model);
+        model.apply(&batch);
+        wal.stage(&batch);
+        watch();
+        wal.commit().unwrap();
+        let size = |(op, _): (Op, bool)| if let Op::Write { bytes, .. } = op { bytes.len() } else { 0 };
+        let written: usize = stop_watching().into_iter().map(size).sum();
+        assert!(written < 80 << 10, "{written} bytes for one entry, in segment {}", wal.sequence);
+    }
+    drop(wal);
+    assert_eq!(reopened(&Rules::default(), &dir).unwrap(), model);
 }
 
 /// In how many moments the log does not come back with what it promised, and in how many not at all.

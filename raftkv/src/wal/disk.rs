@@ -6,6 +6,8 @@
 
 use std::fs::{self, File, OpenOptions};
 use std::io;
+use std::ops::Range;
+use std::os::fd::AsRawFd;
 use std::os::unix::fs::FileExt;
 use std::path::Path;
 
@@ -26,11 +28,23 @@ pub(super) fn create(path: &Path) -> io::Result<File> {
     OpenOptions::new().read(true).write(true).create(true).truncate(true).open(path)
 }
 
+/// Opens a file that is there, to write into it.
+pub(super) fn open(path: &Path) -> io::Result<File> {
+    OpenOptions::new().read(true).write(true).open(path)
+}
+
 /// Writes into a file.
 pub(super) fn write(file: &File, path: &Path, bytes: &[u8], offset: u64) -> io::Result<()> {
     let _ = path;
     note!(Write { path: path.into(), offset, bytes: bytes.into() });
     file.write_all_at(bytes, offset)
+}
+
+/// Lets the disk begin with these bytes now. It promises nothing, and the next sync of the file reports any error.
+pub(super) fn begin_writing_out(file: &File, bytes: Range<u64>) {
+    let (from, length) = (bytes.start as i64, (bytes.end - bytes.start) as i64);
+    // SAFETY: the call takes no pointer, and the descriptor is open.
+    unsafe { libc::sync_file_range(file.as_raw_fd(), from, length, libc::SYNC_FILE_RANGE_WRITE) };
 }
 
 /// Makes the contents of a file durable.

@@ -15,6 +15,7 @@
 //! write, here as in any log without a second copy; it is told once another frame stands after it, which is after the
 //! next start at the latest. Nor can a file that was cut off exactly between two frames be told from a whole one.
 
+mod blank;
 mod compact;
 mod damage;
 mod disk;
@@ -30,7 +31,6 @@ use std::borrow::Cow;
 use std::fs::File;
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
-use std::thread::JoinHandle;
 
 use crate::failpoints::{self, Point};
 use crate::raft::io::{HardState, Persist};
@@ -172,7 +172,7 @@ pub struct Wal {
     /// The number of the last frame that is known to be on the disk.
     synced: u64,
     separate: SeparateHardState,
-    next: Option<JoinHandle<Result<File, WalError>>>,
+    blanks: blank::Blanks,
     poisoned: bool,
 }
 
@@ -209,7 +209,7 @@ impl Wal {
             spans: end.spans,
             synced: end.ordinal - 1,
             separate: SeparateHardState::default(),
-            next: None,
+            blanks: blank::Blanks::default(),
             poisoned: false,
         };
         wal.clear();
@@ -285,7 +285,9 @@ impl Wal {
     /// committed again; after any other error nothing can be said of it, and the log is closed for good.
     pub fn commit(&mut self) -> Result<(), WalError> {
         self.write()?;
-        self.sync()
+        self.sync()?;
+        self.prepare_next();
+        Ok(())
     }
 
     /// Writes what was staged, without making it durable. Errors are those of [`Wal::commit`].
@@ -378,7 +380,6 @@ impl Wal {
         self.offset += len;
         self.ordinal += 1;
         self.spans.written();
-        self.prepare_next();
         Ok(())
     }
 
@@ -397,10 +398,8 @@ impl Wal {
     fn roll(&mut self, len: u64) -> Result<(), WalError> {
         let sequence = self.sequence + 1;
         let size = self.next_size().max(len + HEAD_ROOM);
-        let prepared = self.next.take().and_then(|handle| handle.join().ok()).and_then(Result::ok);
-        let prepared = prepared.filter(|file| file.metadata().is_ok_and(|metadata| metadata.len() >= size));
         // A preparation that failed is tried again here, where its error counts.
-        let file = match prepared {
+        let file = match self.take_blank(size) {
             Some(file) => file,
             None => segment::create_blank(&self.directory, sequence, size).or_else(|error| {
                 // On a disk that is almost full there may be room for the frame alone.
@@ -426,22 +425,6 @@ impl Wal {
         self.synced = self.ordinal;
         self.ordinal += 1;
         Ok(())
-    }
-
-    /// Starts to zero the next segment in the background once this one is half full.
-    fn prepare_next(&mut self) {
-        #[cfg(test)]
-        if crash_tests::is_watching() {
-            // The order of all calls is what is tested.
-            return;
-        }
-        if self.next.is_some() || self.offset < self.capacity / 2 {
-            return;
-        }
-        let (directory, sequence, size) = (self.directory.clone(), self.sequence + 1, self.next_size());
-        let work = move || segment::create_blank(&directory, sequence, size);
-        // Without a thread the next segment is made when it is needed.
-        self.next = std::thread::Builder::new().name("wal-prepare".into()).spawn(work).ok();
     }
 
     fn next_size(&self) -> u64 {
@@ -476,16 +459,6 @@ impl Wal {
         self.buffer.clear();
         self.buffer.shrink_to(KEPT);
         self.buffer.resize(frame::HEADER, 0);
-    }
-}
-
-impl Drop for Wal {
-    fn drop(&mut self) {
-        // The preparing thread must not outlive the lock on the directory. Its unfinished file is removed at the next
-        // start, so its result does not matter.
-        if let Some(handle) = self.next.take() {
-            let _ = handle.join();
-        }
     }
 }
 

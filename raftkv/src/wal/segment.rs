@@ -49,13 +49,9 @@ pub(super) fn list(directory: &Path) -> Result<Vec<u64>, WalError> {
 pub(super) fn create_blank(directory: &Path, sequence: u64, size: u64) -> Result<File, WalError> {
     let path = temporary_path(directory, sequence);
     let file = disk::create(&path).map_err(|e| WalError::io("create", &path, e))?;
-    // The syncs of the log queue behind these, so each one is short.
-    const PART: u64 = 1 << 20;
-    let synced = (0..size).step_by(PART as usize).try_for_each(|from| {
-        write_zeros(&file, &path, from, size.min(from + PART))
-            .map_err(|e| WalError::io("reserve space in", &path, e))?;
-        disk::sync(&file, &path).map_err(|e| WalError::io("sync", &path, e))
-    });
+    let synced = write_zeros(&file, &path, 0, size)
+        .map_err(|e| WalError::io("reserve space in", &path, e))
+        .and_then(|()| disk::sync(&file, &path).map_err(|e| WalError::io("sync", &path, e)));
     if synced.is_err() {
         // On a full disk the half of a segment would only be in the way. It is removed at the next start at the latest.
         let _ = fs::remove_file(&path);
