@@ -29,7 +29,7 @@ use tokio::time::sleep;
 
 use super::messages;
 use super::request::Refused;
-use super::respond::{FullResponse, object, unknown};
+use super::respond::{Answer, object, unknown};
 use crate::failpoints::{self, DISK_THREADS, FailpointPlan, Point, PointAction};
 use crate::peers::gate;
 use crate::raft::control::{AdminCommand, MemberKind, MembershipChange, OrderOutcome, Poke, Timer};
@@ -112,7 +112,7 @@ fn fsync(method: &Method, body: Result<Fsync, Refused>) -> Result<AdminRequest, 
 }
 
 /// Carries out what concerns the failpoints.
-pub(super) fn list() -> FullResponse {
+pub(super) fn list() -> Answer {
     let registry = failpoints::registry();
     let points: Map<String, Json> =
         Point::ALL.iter().map(|point| (point.name().to_owned(), Json::from(point.place()))).collect();
@@ -120,7 +120,7 @@ pub(super) fn list() -> FullResponse {
 }
 
 /// The response of a node whose core says nothing.
-pub(super) fn held(gate: &gate::Gate) -> FullResponse {
+pub(super) fn held(gate: &gate::Gate) -> Answer {
     let (held, messages) = (failpoints::registry().held(), messages::status(gate));
     let reason = "the core is held or busy";
     object(
@@ -138,18 +138,18 @@ pub(super) async fn core_is_held() {
     }
 }
 
-pub(super) fn arm(plan: FailpointPlan) -> FullResponse {
+pub(super) fn arm(plan: FailpointPlan) -> Answer {
     failpoints::registry().arm(plan);
     object(StatusCode::OK, &json!({}))
 }
 
 /// Disarms a point, or all.
-pub(super) fn disarm(point: Option<Point>) -> FullResponse {
+pub(super) fn disarm(point: Option<Point>) -> Answer {
     object(StatusCode::OK, &json!({ "disarmed": failpoints::registry().disarm(point) }))
 }
 
 /// The response to an order.
-pub(super) fn ordered(outcome: OrderOutcome) -> FullResponse {
+pub(super) fn ordered(outcome: OrderOutcome) -> Answer {
     match outcome {
         OrderOutcome::Done(Some(index)) => object(StatusCode::OK, &json!({ "index": index })),
         OrderOutcome::Done(None) => object(StatusCode::OK, &json!({})),

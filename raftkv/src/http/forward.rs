@@ -15,7 +15,7 @@ use http_body_util::{BodyExt, Full, Limited};
 use hyper::body::Bytes;
 use hyper::header::{HOST, HeaderValue};
 use hyper::http::request::Parts;
-use hyper::{Request, Response, StatusCode};
+use hyper::{Request, StatusCode};
 use hyper_util::rt::TokioIo;
 use tokio::net::TcpStream;
 use tokio::sync::oneshot;
@@ -23,7 +23,7 @@ use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use super::HttpConfig;
 use super::request::{SEQUENCE, SESSION};
-use super::respond::{FullResponse, undecided};
+use super::respond::{Answer, INDEX, undecided};
 use crate::inbox::{Inbox, NodeEvent};
 use crate::raft::io::NodeId;
 use crate::raft::rules::{ClientRetry, ForwardWrites};
@@ -48,7 +48,7 @@ pub(super) struct ClientWrite {
 /// How an attempt ended.
 enum Attempt {
     /// The leader's answer.
-    Answered(FullResponse),
+    Answered(Answer),
     /// It provably had no effect.
     NotTaken,
     /// Nobody knows.
@@ -67,7 +67,7 @@ pub(super) async fn forward(
     inbox: &Inbox,
     mut write: ClientWrite,
     mut leader: Option<NodeId>,
-) -> FullResponse {
+) -> Answer {
     let deadline = Instant::now() + config.request_timeout;
     write.head.headers.insert(FORWARDED, HeaderValue::from_static("1"));
     let mut may_have_effect = false;
@@ -164,7 +164,10 @@ async fn attempt(address: SocketAddr, write: &ClientWrite) -> Attempt {
         _ => {}
     }
     match Limited::new(body, ANSWER_MAX).collect().await {
-        Ok(body) => Attempt::Answered(Response::from_parts(head, Full::new(body.to_bytes()))),
+        Ok(body) => {
+            let index = head.headers.get(INDEX).and_then(|index| index.to_str().ok()?.parse().ok());
+            Attempt::Answered(Answer { status: head.status, index, body: body.to_bytes() })
+        }
         Err(_) => Attempt::Unclear,
     }
 }

@@ -17,7 +17,7 @@ use serde_json::{Value as Json, json};
 
 use super::control::NodeName;
 use super::request::Refused;
-use super::respond::{FullResponse, object};
+use super::respond::{Answer, object};
 use crate::peers::gate::{Gate, GateAction, GateFilter, GateOrder, GateRule, MessageSummary, MessageType};
 
 /// The longest delay of a message: longer is a hold.
@@ -37,7 +37,7 @@ pub(super) fn read(body: &[u8]) -> Result<GateOrder, Refused> {
 }
 
 /// Carries an order out.
-pub(super) fn carry_out(gate: &Gate, order: GateOrder) -> FullResponse {
+pub(super) fn carry_out(gate: &Gate, order: GateOrder) -> Answer {
     match gate.order(order) {
         Ok(concerned) => object(StatusCode::OK, &json!({ "messages": concerned })),
         Err(reason) => object(StatusCode::CONFLICT, &json!({ "error": "refused", "reason": reason })),

@@ -28,9 +28,12 @@ mod addresses;
 mod control;
 mod forward;
 mod messages;
+mod plain;
 mod request;
 mod respond;
 mod serve;
+#[cfg(test)]
+mod serve_tests;
 mod status;
 
 use std::io;
@@ -105,12 +108,11 @@ pub(crate) fn spawn(config: HttpConfig, listener: TcpListener, inbox: Inbox) -> 
 /// Whether a request means anything: its path, its headers, its body and, below `/control/`, its order. For fuzzers; nothing
 /// is carried out.
 pub(crate) fn understands(head: &hyper::http::request::Parts, body: &[u8]) -> bool {
+    let fields = request::Head::of(head);
     match request::route(&head.method, head.uri.path()) {
         Ok(request::HttpRoute::Control(order)) => control::read(&head.method, &order, body).is_ok(),
-        Ok(request::HttpRoute::Write(key, verb)) => request::write(key, verb, head, body).is_ok(),
-        Ok(request::HttpRoute::Get(key, _)) => {
-            request::read(key, head.uri.query(), &head.headers, "read_index").is_ok()
-        }
+        Ok(request::HttpRoute::Write(key, verb)) => request::write(key, verb, &fields, body).is_ok(),
+        Ok(request::HttpRoute::Get(key, _)) => request::read(key, &fields, "read_index").is_ok(),
         Ok(_) => true,
         Err(_) => false,
     }

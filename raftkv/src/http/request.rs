@@ -2,7 +2,7 @@
 //!
 //! Invariant: a request that is refused here has reached nothing.
 
-use hyper::header::HeaderMap;
+use hyper::header::HeaderValue;
 use hyper::http::request::Parts;
 use hyper::{Method, StatusCode};
 use serde::{Deserialize, Deserializer};
@@ -19,7 +19,24 @@ pub(super) const SESSION: &str = "raft-session";
 /// The header that numbers a command in it.
 pub(super) const SEQUENCE: &str = "raft-seq";
 /// The header with the highest index (`raft-index` of the answers) whose effects a client has seen.
-const SESSION_INDEX: &str = "raft-session-index";
+pub(super) const SESSION_INDEX: &str = "raft-session-index";
+
+/// The query of a request, and the values of the three headers above.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Head<'a> {
+    pub(super) query: Option<&'a str>,
+    pub(super) session: Option<&'a [u8]>,
+    pub(super) sequence: Option<&'a [u8]>,
+    pub(super) seen: Option<&'a [u8]>,
+}
+
+impl<'a> Head<'a> {
+    pub(super) fn of(parts: &'a Parts) -> Self {
+        let [session, sequence, seen] =
+            [SESSION, SEQUENCE, SESSION_INDEX].map(|name| parts.headers.get(name).map(HeaderValue::as_bytes));
+        Self { query: parts.uri.query(), session, sequence, seen }
+    }
+}
 
 /// Why a request makes no sense.
 #[derive(Debug, PartialEq, Eq)]
@@ -158,14 +175,9 @@ fn decode_key(encoded: &str) -> Result<String, Refused> {
 }
 
 /// Builds the node's request for a read. `rule` is the mode that the current rules prescribe.
-pub(super) fn read(
-    key: String,
-    query: Option<&str>,
-    headers: &HeaderMap,
-    rule: &str,
-) -> Result<ClientRequest, Refused> {
+pub(super) fn read(key: String, head: &Head<'_>, rule: &str) -> Result<ClientRequest, Refused> {
     let mut mode = None;
-    for pair in query.unwrap_or_default().split('&').filter(|pair| !pair.is_empty()) {
+    for pair in head.query.unwrap_or_default().split('&').filter(|pair| !pair.is_empty()) {
         match pair.split_once('=') {
             Some(("mode", value)) if mode.is_none() => mode = Some(value),
             _ => return Err(Refused::bad(format!("`{pair}` is not understood: expected mode={}", modes()))),
@@ -183,7 +195,7 @@ pub(super) fn read(
             None => return Err(Refused::bad(format!("there is no mode `{text}`: expected {}", modes()))),
         },
     };
-    let seen = number(headers, SESSION_INDEX)?.unwrap_or(0);
+    let seen = number(head.seen, SESSION_INDEX)?.unwrap_or(0);
     if mode == Some(ReadMode::Log) {
         return Ok(ClientRequest::ReadLog(
             Proposal { stamp_ms: wall_clock_ms(), session: None, command: Command::Get(key) }.encode(),
@@ -200,11 +212,11 @@ fn modes() -> String {
 pub(super) fn write(
     key: String,
     verb: WriteVerb,
-    head: &Parts,
+    head: &Head<'_>,
     body: &[u8],
 ) -> Result<ClientRequest, Refused> {
-    let session = session(&head.headers)?;
-    let Parameters { ttl_ms, only, lock, token } = parameters(head.uri.query(), verb)?;
+    let session = session(head)?;
+    let Parameters { ttl_ms, only, lock, token } = parameters(head.query, verb)?;
     let text = || std::str::from_utf8(body).map_err(|_| Refused::bad("the body is not UTF-8"));
     let command = match verb {
         WriteVerb::Put => match (ttl_ms, lock, token) {
@@ -287,18 +299,18 @@ fn required_option<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<
     Option::deserialize(deserializer)
 }
 
-fn number(headers: &HeaderMap, name: &str) -> Result<Option<u64>, Refused> {
-    match headers.get(name) {
+fn number(value: Option<&[u8]>, name: &str) -> Result<Option<u64>, Refused> {
+    match value {
         None => Ok(None),
-        Some(value) => match value.to_str().ok().and_then(|text| text.parse().ok()) {
+        Some(value) => match str::from_utf8(value).ok().and_then(|text| text.parse().ok()) {
             Some(number) => Ok(Some(number)),
             None => Err(Refused::bad(format!("the header {name} is not a number"))),
         },
     }
 }
 
-fn session(headers: &HeaderMap) -> Result<Option<SessionCall>, Refused> {
-    match (number(headers, SESSION)?, number(headers, SEQUENCE)?) {
+fn session(head: &Head<'_>) -> Result<Option<SessionCall>, Refused> {
+    match (number(head.session, SESSION)?, number(head.sequence, SEQUENCE)?) {
         (None, None) => Ok(None),
         (Some(client), Some(sequence)) => Ok(Some(SessionCall { client, sequence })),
         _ => Err(Refused::bad(format!("the headers {SESSION} and {SEQUENCE} go together"))),
@@ -333,8 +345,8 @@ mod tests {
         assert_eq!(get(&format!("/kv/{}", "x".repeat(KEY_MAX + 1))).unwrap_err().status, 400);
     }
 
-    fn head(uri: &str) -> Parts {
-        hyper::Request::builder().uri(uri).body(()).unwrap().into_parts().0
+    fn head(uri: &str) -> Head<'_> {
+        Head { query: uri.split_once('?').map(|(_, query)| query), ..Head::default() }
     }
 
     #[test]
@@ -396,23 +408,23 @@ mod tests {
 
     #[test]
     fn session_headers_go_together() {
-        let headers = |pairs: &[(&'static str, &str)]| {
-            pairs
+        let session = |pairs: &[(&str, &str)]| {
+            let request = pairs
                 .iter()
-                .map(|&(name, value)| (name.parse().unwrap(), value.parse().unwrap()))
-                .collect::<HeaderMap>()
+                .fold(hyper::Request::builder(), |request, &(name, value)| request.header(name, value));
+            session(&Head::of(&request.body(()).unwrap().into_parts().0))
         };
-        let both = headers(&[(SESSION, "18446744073709551615"), (SEQUENCE, "3")]);
+        let both = [(SESSION, "18446744073709551615"), (SEQUENCE, "3")];
         assert_eq!(session(&both), Ok(Some(SessionCall { client: u64::MAX, sequence: 3 })));
-        assert_eq!(session(&headers(&[])), Ok(None));
+        assert_eq!(session(&[]), Ok(None));
         for bad in [&[(SESSION, "1")][..], &[(SEQUENCE, "1")], &[(SESSION, "-1"), (SEQUENCE, "1")]] {
-            assert!(session(&headers(bad)).is_err(), "{bad:?}");
+            assert!(session(bad).is_err(), "{bad:?}");
         }
     }
 
     #[test]
     fn a_client_chooses_how_its_read_is_answered() {
-        let read = |query, rule| read("k".into(), query, &HeaderMap::new(), rule);
+        let read = |query, rule| read("k".into(), &Head { query, ..Head::default() }, rule);
         let asks = |mode| Ok(ClientRequest::Read("k".into(), ReadAsk { mode, seen: 0 }));
         assert_eq!(read(None, "log"), asks(None));
         assert!(matches!(read(Some("mode=log"), "read_index"), Ok(ClientRequest::ReadLog(_))));
@@ -427,8 +439,8 @@ mod tests {
     #[test]
     fn a_client_tells_what_it_has_seen() {
         let read = |seen: &str| {
-            let headers = HeaderMap::from_iter([(SESSION_INDEX.parse().unwrap(), seen.parse().unwrap())]);
-            read("k".into(), None, &headers, "local")
+            let request = hyper::Request::builder().header(SESSION_INDEX, seen).body(()).unwrap();
+            read("k".into(), &Head::of(&request.into_parts().0), "local")
         };
         assert_eq!(read("7"), Ok(ClientRequest::Read("k".into(), ReadAsk { mode: None, seen: 7 })));
         assert!(read("-1").is_err() && read("").is_err() && read("18446744073709551616").is_err());

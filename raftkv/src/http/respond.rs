@@ -16,37 +16,51 @@ use crate::raft::io::Refusal;
 use crate::raft::rules::{Rules, TimeoutReply};
 use crate::store::{CommandReply, StoredValue};
 
-/// A response with a body that is there already.
-pub(super) type FullResponse = Response<Full<Bytes>>;
+/// A response. Its body is JSON.
+pub(super) struct Answer {
+    pub(super) status: StatusCode,
+    /// The index at which the request was decided.
+    pub(super) index: Option<u64>,
+    pub(super) body: Bytes,
+}
+
+impl From<Answer> for Response<Full<Bytes>> {
+    fn from(answer: Answer) -> Self {
+        let mut response = Response::new(Full::new(answer.body));
+        *response.status_mut() = answer.status;
+        response.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
+        if let Some(index) = answer.index {
+            response.headers_mut().insert(INDEX, HeaderValue::from(index));
+        }
+        response
+    }
+}
 
 /// The header that tells the index at which a request was decided.
-const INDEX: &str = "raft-index";
+pub(super) const INDEX: &str = "raft-index";
 
 /// A response with text that is JSON.
-pub(super) fn json_response(status: StatusCode, body: impl Into<Bytes>) -> FullResponse {
-    let mut response = Response::new(Full::new(body.into()));
-    *response.status_mut() = status;
-    response.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
-    response
+pub(super) fn json_response(status: StatusCode, body: impl Into<Bytes>) -> Answer {
+    Answer { status, index: None, body: body.into() }
 }
 
 /// A response in JSON.
-pub(super) fn object(status: StatusCode, body: &Json) -> FullResponse {
+pub(super) fn object(status: StatusCode, body: &Json) -> Answer {
     json_response(status, body.to_string())
 }
 
 /// The response to a request that makes no sense.
-pub(super) fn refused(refused: &Refused) -> FullResponse {
+pub(super) fn refused(refused: &Refused) -> Answer {
     object(refused.status, &json!({ "error": refused.error, "reason": refused.reason }))
 }
 
 /// The response to a request whose outcome nobody knows.
-pub(super) fn unknown(reason: &str) -> FullResponse {
+pub(super) fn unknown(reason: &str) -> Answer {
     object(StatusCode::GATEWAY_TIMEOUT, &json!({ "error": "unknown", "reason": reason }))
 }
 
 /// The response to a request that was taken in and whose end this node cannot tell.
-pub(super) fn undecided(reason: &str, rules: &Rules) -> FullResponse {
+pub(super) fn undecided(reason: &str, rules: &Rules) -> Answer {
     // Correct rule: a timeout is neither success nor failure. The entry may be committed later by this leader or by the next
     // one (section 8 of the paper: a leader may crash "after committing the log entry but before responding to the client").
     match rules.client.timeout_reply {
@@ -58,24 +72,20 @@ pub(super) fn undecided(reason: &str, rules: &Rules) -> FullResponse {
 }
 
 /// The response where nobody leads.
-pub(super) fn no_leader() -> FullResponse {
+pub(super) fn no_leader() -> Answer {
     object(StatusCode::SERVICE_UNAVAILABLE, &json!({ "error": "no_leader" }))
 }
 
 /// The response to a node's answer.
-pub(super) fn answer(answer: RequestResult, shape: ReadShape, config: &HttpConfig) -> FullResponse {
+pub(super) fn answer(answer: RequestResult, shape: ReadShape, config: &HttpConfig) -> Answer {
     match answer {
-        RequestResult::Done { index, reply } => {
-            let mut response = done(reply, shape);
-            response.headers_mut().insert(INDEX, HeaderValue::from(index));
-            response
-        }
+        RequestResult::Done { index, reply } => Answer { index: Some(index), ..done(reply, shape) },
         RequestResult::Refused(refusal) => not_taken(&refusal, &config.addresses),
         RequestResult::Unknown(reason) => undecided(reason, &config.rules),
     }
 }
 
-fn not_taken(refusal: &Refusal, addresses: &AddressBook) -> FullResponse {
+fn not_taken(refusal: &Refusal, addresses: &AddressBook) -> Answer {
     match refusal {
         Refusal::NotLeader { leader: Some(leader) } => {
             let address = addresses.of(*leader).map(|at| at.to_string());
@@ -94,7 +104,7 @@ fn not_taken(refusal: &Refusal, addresses: &AddressBook) -> FullResponse {
     }
 }
 
-fn done(reply: CommandReply, shape: ReadShape) -> FullResponse {
+fn done(reply: CommandReply, shape: ReadShape) -> Answer {
     let conflict = |body: Json| object(StatusCode::CONFLICT, &body);
     match reply {
         CommandReply::Done => json_response(StatusCode::OK, "{}"),
@@ -116,7 +126,7 @@ fn done(reply: CommandReply, shape: ReadShape) -> FullResponse {
     }
 }
 
-fn read(value: Option<&StoredValue>, shape: ReadShape) -> FullResponse {
+fn read(value: Option<&StoredValue>, shape: ReadShape) -> Answer {
     let body = match (value, shape) {
         (None, ReadShape::Set) => list("members", &mut std::iter::empty()),
         (Some(StoredValue::Set(set)), _) => list("members", &mut set.iter()),
@@ -153,7 +163,14 @@ fn list(name: &str, elements: &mut dyn Iterator<Item = &Arc<str>>) -> Vec<u8> {
 }
 
 fn push_json(text: &str, body: &mut Vec<u8>) {
-    serde_json::to_writer(body, text).expect("a string is always JSON, and memory takes it");
+    // Most texts need no escapes. Without an early exit, this looks at many bytes at once.
+    if text.bytes().fold(false, |found, byte| found | (byte < b' ') | (byte == b'"') | (byte == b'\\')) {
+        serde_json::to_writer(body, text).expect("a string is always JSON, and memory takes it");
+    } else {
+        body.push(b'"');
+        body.extend_from_slice(text.as_bytes());
+        body.push(b'"');
+    }
 }
 
 fn actual_json(value: Option<&StoredValue>) -> Json {

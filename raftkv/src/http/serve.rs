@@ -1,6 +1,7 @@
 //! Accepting connections and serving requests.
 
 use std::convert::Infallible;
+use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
@@ -8,16 +9,17 @@ use std::time::Duration;
 use http_body_util::{BodyExt, LengthLimitError, Limited};
 use hyper::body::{Body, Bytes, Incoming};
 use hyper::service::service_fn;
-use hyper::{Request, StatusCode};
+use hyper::{Request, Response, StatusCode};
 use hyper_util::rt::TokioIo;
-use tokio::io::AsyncWriteExt;
-use tokio::net::TcpListener;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Semaphore, oneshot};
 use tokio::time::{sleep, timeout};
 
 use super::forward::{self, ClientWrite};
-use super::request::{self, HttpRoute, ReadShape, Refused, WriteVerb};
-use super::respond::{self, FullResponse};
+use super::plain::{Arrival, PlainConnection};
+use super::request::{self, Head, HttpRoute, ReadShape, Refused, WriteVerb};
+use super::respond::{self, Answer};
 use super::{CONNECTIONS_MAX, ControlAccess, HttpConfig, control, messages, status};
 use crate::inbox::{ClientCall, ClientRequest, Inbox, NodeEvent, RequestResult};
 use crate::raft::io::Refusal;
@@ -54,7 +56,7 @@ const STATUS_TIMEOUT: Duration = Duration::from_secs(1);
 const TOO_MANY: &str = r#"{"error":"busy","reason":"too many connections"}"#;
 
 /// Says that there are too many connections.
-async fn turn_away(mut stream: tokio::net::TcpStream) {
+async fn turn_away(mut stream: TcpStream) {
     let answer = format!(
         "HTTP/1.1 503 Service Unavailable\r\ncontent-type: application/json\r\ncontent-length: {}\r\n\
          connection: close\r\n\r\n{TOO_MANY}",
@@ -109,20 +111,17 @@ impl Activity {
 }
 
 impl Server {
-    async fn connection(&self, stream: tokio::net::TcpStream) {
+    async fn connection(&self, mut stream: TcpStream) {
         if let Err(error) = stream.set_nodelay(true) {
             tracing::debug!("http: TCP_NODELAY: {error}");
         }
         let activity = Activity::default();
-        let service = service_fn(|request| async {
-            activity.begin();
-            let response = self.respond(request).await;
-            activity.end();
-            Ok::<_, Infallible>(response)
-        });
-        // Answers are small: to copy head and body together costs less than to gather them.
-        let mut protocol = hyper::server::conn::http1::Builder::new();
-        let serving = protocol.writev(false).serve_connection(TokioIo::new(stream), service);
+        let serving = async {
+            match self.serve_plainly(&mut stream, &activity).await? {
+                Some(unread) => self.serve_by_hyper(&mut stream, &unread, &activity).await,
+                None => Ok(()),
+            }
+        };
         tokio::select! {
             biased;
             served = serving => {
@@ -134,20 +133,63 @@ impl Server {
         }
     }
 
-    async fn respond(&self, request: Request<Incoming>) -> FullResponse {
+    /// Serves the usual requests. Returns the unread bytes when another one comes, and `None` when the client has gone.
+    async fn serve_plainly(
+        &self,
+        stream: &mut TcpStream,
+        activity: &Activity,
+    ) -> io::Result<Option<Vec<u8>>> {
+        let mut connection = PlainConnection::new(stream);
+        loop {
+            let (ask, shape) = match connection.next(&self.config).await? {
+                Arrival::Request(ask, shape) => (ask, shape),
+                Arrival::Other => return Ok(Some(connection.into_unread())),
+                Arrival::Closed => return Ok(None),
+            };
+            activity.begin();
+            let answer = tokio::select! {
+                biased;
+                answer = self.ask(ask, shape) => answer,
+                () = connection.closed() => return Ok(None),
+            };
+            activity.end();
+            connection.respond(&answer).await?;
+        }
+    }
+
+    async fn serve_by_hyper(
+        &self,
+        stream: &mut TcpStream,
+        unread: &[u8],
+        activity: &Activity,
+    ) -> io::Result<()> {
+        let service = service_fn(|request| async {
+            activity.begin();
+            let answer = self.respond(request).await;
+            activity.end();
+            Ok::<_, Infallible>(Response::from(answer))
+        });
+        let (read, write) = stream.split();
+        let stream = TokioIo::new(tokio::io::join(unread.chain(read), write));
+        // Answers are small: to copy head and body together costs less than to gather them.
+        let mut protocol = hyper::server::conn::http1::Builder::new();
+        protocol.writev(false).serve_connection(stream, service).await.map_err(io::Error::other)
+    }
+
+    async fn respond(&self, request: Request<Incoming>) -> Answer {
         match self.handle(request).await {
             Ok(response) => response,
             Err(refused) => respond::refused(&refused),
         }
     }
 
-    async fn handle(&self, request: Request<Incoming>) -> Result<FullResponse, Refused> {
+    async fn handle(&self, request: Request<Incoming>) -> Result<Answer, Refused> {
         match request::route(request.method(), request.uri().path())? {
             HttpRoute::Status => Ok(self.status(request.uri().query()).await),
             HttpRoute::Control(path) => self.control(&path, request).await,
             HttpRoute::Get(key, shape) => {
-                let ask =
-                    request::read(key, request.uri().query(), request.headers(), &self.config.read_mode)?;
+                let (head, _body) = request.into_parts();
+                let ask = request::read(key, &Head::of(&head), &self.config.read_mode)?;
                 Ok(self.ask(ask, shape).await)
             }
             HttpRoute::Write(key, verb) => {
@@ -156,7 +198,7 @@ impl Server {
                 }
                 let (head, body) = request.into_parts();
                 let body = self.body(body).await?;
-                let ask = request::write(key, verb, &head, &body)?;
+                let ask = request::write(key, verb, &Head::of(&head), &body)?;
                 match self.answer(ask).await {
                     Some(RequestResult::Refused(Refusal::NotLeader { leader }))
                         if forward::is_forwarded(&self.config, &head) =>
@@ -171,7 +213,7 @@ impl Server {
     }
 
     /// Asks the node and waits for its answer.
-    async fn ask(&self, ask: ClientRequest, shape: ReadShape) -> FullResponse {
+    async fn ask(&self, ask: ClientRequest, shape: ReadShape) -> Answer {
         let answer = self.answer(ask).await;
         self.response(answer, shape)
     }
@@ -184,14 +226,14 @@ impl Server {
         receiver.await.ok()
     }
 
-    fn response(&self, answer: Option<RequestResult>, shape: ReadShape) -> FullResponse {
+    fn response(&self, answer: Option<RequestResult>, shape: ReadShape) -> Answer {
         match answer {
             Some(answer) => respond::answer(answer, shape, &self.config),
             None => respond::unknown("this node is stopping"),
         }
     }
 
-    async fn control(&self, path: &str, request: Request<Incoming>) -> Result<FullResponse, Refused> {
+    async fn control(&self, path: &str, request: Request<Incoming>) -> Result<Answer, Refused> {
         if self.config.control == ControlAccess::Off {
             return Err(control::off());
         }
@@ -218,7 +260,7 @@ impl Server {
         body.map_err(|_| Refused::slow_body())?
     }
 
-    async fn status(&self, query: Option<&str>) -> FullResponse {
+    async fn status(&self, query: Option<&str>) -> Answer {
         if let Some(guest) = &self.config.guest {
             let (sender, receiver) = oneshot::channel();
             // If the node has ended, the receiver learns of it.
@@ -251,93 +293,5 @@ async fn read_body(body: Incoming, max: usize) -> Result<Bytes, Refused> {
         Ok(collected) => Ok(collected.to_bytes()),
         Err(error) if error.is::<LengthLimitError>() => Err(Refused::too_large(max)),
         Err(error) => Err(Refused::broken_body(&error)),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use tokio::io::AsyncReadExt;
-    use tokio::net::TcpStream;
-
-    use super::*;
-    use crate::http::AddressBook;
-    use crate::http::HttpTimeouts;
-    use crate::inbox::Arrivals;
-    use crate::store::CommandReply;
-
-    /// Longer than anything here takes; reached only by a failure.
-    const TIMEOUT: Duration = Duration::from_secs(20);
-
-    /// A server with these limits, and the queue of what it asks its node.
-    async fn server(limits: HttpTimeouts) -> (std::net::SocketAddr, Arrivals) {
-        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let address = listener.local_addr().unwrap();
-        let config = HttpConfig {
-            guest: None,
-            addresses: AddressBook::new(0, [].into()),
-            boot: 1,
-            body_max: 1 << 20,
-            read_mode: "local".into(),
-            rules: crate::raft::rules::Rules::default(),
-            request_timeout: TIMEOUT,
-            limits,
-            control: ControlAccess::Off,
-            gate: crate::peers::gate::Gate::new(Arc::new(|_, _| true), Default::default()),
-        };
-        let (inbox, arrivals) = Inbox::new();
-        tokio::spawn(run(listener, config, inbox));
-        (address, arrivals)
-    }
-
-    fn run_test(test: impl Future<Output = ()>) {
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
-        runtime.block_on(async { timeout(TIMEOUT, test).await.expect("nothing happens") });
-    }
-
-    /// The text that arrives until the other side closes.
-    async fn read_all(stream: &mut TcpStream) -> String {
-        let mut bytes = Vec::new();
-        stream.read_to_end(&mut bytes).await.unwrap();
-        String::from_utf8(bytes).unwrap()
-    }
-
-    #[test]
-    fn a_connection_without_a_whole_request_is_closed_and_one_that_waits_for_its_answer_is_not() {
-        run_test(async {
-            let limits = HttpTimeouts { idle: Duration::from_millis(50), body: TIMEOUT };
-            let (address, mut arrivals) = server(limits).await;
-            for start in ["", "GET /kv/a HTTP/1.1\r\nhost:"] {
-                let mut stream = TcpStream::connect(address).await.unwrap();
-                stream.write_all(start.as_bytes()).await.unwrap();
-                assert_eq!(read_all(&mut stream).await, "");
-            }
-            let mut waiting = TcpStream::connect(address).await.unwrap();
-            waiting.write_all(b"GET /kv/a HTTP/1.1\r\nhost: n\r\n\r\n").await.unwrap();
-            let mut taken = Vec::new();
-            arrivals.take(&mut taken, 1).await;
-            // A connection that begins later is closed earlier.
-            let mut idle = TcpStream::connect(address).await.unwrap();
-            assert_eq!(read_all(&mut idle).await, "");
-            let Some(NodeEvent::Call(call)) = taken.pop() else { panic!("no call") };
-            call.answer.send(RequestResult::Done { index: 7, reply: CommandReply::Value(None) }).unwrap();
-            let response = read_all(&mut waiting).await;
-            assert!(
-                response.starts_with("HTTP/1.1 200") && response.ends_with(r#"{"value":null}"#),
-                "{response}"
-            );
-        });
-    }
-
-    #[test]
-    fn a_body_that_does_not_arrive_is_refused() {
-        run_test(async {
-            let limits = HttpTimeouts { idle: TIMEOUT, body: Duration::from_millis(20) };
-            let (address, _arrivals) = server(limits).await;
-            let mut stream = TcpStream::connect(address).await.unwrap();
-            let head = b"PUT /kv/a HTTP/1.1\r\nhost: n\r\nconnection: close\r\ncontent-length: 9\r\n\r\nv";
-            stream.write_all(head).await.unwrap();
-            let response = read_all(&mut stream).await;
-            assert!(response.starts_with("HTTP/1.1 408"), "{response}");
-        });
     }
 }
