@@ -12,25 +12,32 @@ pub(super) trait HeapBytes {
 }
 
 impl HeapBytes for Value {
+    #[inline]
     fn heap_bytes(&self) -> usize {
-        match self {
-            Value::Nil | Value::Int(_) => 0,
-            Value::Text(text) | Value::Word(text) => text.len(),
-            Value::List(items) => {
-                size_of_val::<[Value]>(items) + items.iter().map(Value::heap_bytes).sum::<usize>()
-            }
-            Value::Set(items) => {
-                size_of_val::<[Value]>(items) + items.iter().map(Value::heap_bytes).sum::<usize>()
-            }
-            Value::Map(entries) => {
-                let held = |(key, value): &(Value, Value)| key.heap_bytes() + value.heap_bytes();
-                size_of_val::<[(Value, Value)]>(entries) + entries.iter().map(held).sum::<usize>()
-            }
+        // This test can be inlined, and the recursion cannot.
+        if matches!(self, Value::Nil | Value::Int(_)) { 0 } else { owned_bytes(self) }
+    }
+}
+
+fn owned_bytes(value: &Value) -> usize {
+    match value {
+        Value::Nil | Value::Int(_) => 0,
+        Value::Text(text) | Value::Word(text) => text.len(),
+        Value::List(items) => {
+            size_of_val::<[Value]>(items) + items.iter().map(Value::heap_bytes).sum::<usize>()
+        }
+        Value::Set(items) => {
+            size_of_val::<[Value]>(items) + items.iter().map(Value::heap_bytes).sum::<usize>()
+        }
+        Value::Map(entries) => {
+            let held = |(key, value): &(Value, Value)| key.heap_bytes() + value.heap_bytes();
+            size_of_val::<[(Value, Value)]>(entries) + entries.iter().map(held).sum::<usize>()
         }
     }
 }
 
 impl HeapBytes for Op {
+    #[inline]
     fn heap_bytes(&self) -> usize {
         match self {
             Op::Read { .. } | Op::Delete { .. } | Op::Members { .. } => 0,
@@ -42,6 +49,7 @@ impl HeapBytes for Op {
 }
 
 impl HeapBytes for Outcome {
+    #[inline]
     fn heap_bytes(&self) -> usize {
         match self {
             Outcome::Ok(Reply::Value(value) | Reply::Mismatch(Some(value))) => value.heap_bytes(),

@@ -70,6 +70,7 @@ impl Recording {
     }
 
     /// The operation at this position, which is less than [`Recording::len`].
+    #[inline]
     pub fn operation(&self, at: usize) -> Operation<'_> {
         let row = &self.rows[at];
         let completed = Point { index: row.completed as usize, time: row.completed_at };
@@ -104,7 +105,8 @@ impl Recording {
     pub fn keys(&self) -> Vec<Key> {
         // Readers share the text of a key among its operations, so that few are left to compare.
         let mut texts: FxHashSet<*const str> = FxHashSet::default();
-        let fresh = self.ops.iter().map(Op::key).filter(|key| texts.insert(Arc::as_ptr(&key.0)));
+        let runs = self.ops.chunk_by(|a, b| Arc::ptr_eq(&a.key().0, &b.key().0));
+        let fresh = runs.map(|run| run[0].key()).filter(|key| texts.insert(Arc::as_ptr(&key.0)));
         let mut keys: Vec<Key> = fresh.cloned().collect();
         keys.sort();
         keys.dedup();
@@ -290,6 +292,7 @@ impl Recorder {
         Ok(())
     }
 
+    #[inline]
     fn begin(&mut self, time: u64, number: u32, op: u32, node: u32) {
         self.open[number as usize] = self.recording.rows.len() as u32;
         let row = Row {
@@ -307,6 +310,7 @@ impl Recorder {
     }
 
     /// A process, if it has no open call and there is room for one. It need not have been seen before.
+    #[inline]
     pub(super) fn idle(&mut self, process: ProcessId) -> Option<Idle> {
         if self.recording.events as usize + 1 >= MOST_EVENTS {
             return None;
@@ -316,11 +320,13 @@ impl Recorder {
     }
 
     /// The same as [`Recorder::invoke`] for such a process and something that has a number.
+    #[inline]
     pub(super) fn invoke_idle(&mut self, time: u64, process: Idle, op: u32) {
         self.begin(time, process.0, op, NONE);
     }
 
     /// The open call of a process.
+    #[inline]
     pub(super) fn busy(&self, process: ProcessId) -> Option<Busy> {
         let number = *self.numbers.get(&process)?;
         let row = self.open[number as usize];
@@ -328,11 +334,13 @@ impl Recorder {
     }
 
     /// The request of this open call.
+    #[inline]
     pub(super) fn asked(&self, call: Busy) -> &Op {
         &self.recording.ops[self.recording.rows[call.row as usize].op as usize]
     }
 
     /// Such a call ends.
+    #[inline]
     pub(super) fn end(&mut self, time: u64, call: Busy, outcome: Outcome) {
         let outcome = self.outcome(outcome);
         self.open[call.number as usize] = NONE;
@@ -393,17 +401,22 @@ impl Recorder {
         self.recording
     }
 
+    #[inline]
     fn number(&mut self, process: ProcessId) -> u32 {
-        let next = self.open.len() as u32;
-        let number = *self.numbers.entry(process).or_insert(next);
-        if number == next {
-            self.open.push(NONE);
-            self.recording.processes.push(process);
-        }
+        self.numbers.get(&process).copied().unwrap_or_else(|| self.new_number(process))
+    }
+
+    #[cold]
+    fn new_number(&mut self, process: ProcessId) -> u32 {
+        let number = self.open.len() as u32;
+        self.numbers.insert(process, number);
+        self.open.push(NONE);
+        self.recording.processes.push(process);
         number
     }
 
     /// The number of what a call asks.
+    #[inline]
     pub(super) fn op(&mut self, op: Op) -> u32 {
         let next = self.recording.ops.len() as u32;
         if matches!(op, Op::Read { .. } | Op::Members { .. } | Op::Delete { .. }) {
@@ -417,8 +430,9 @@ impl Recorder {
         next
     }
 
+    #[inline]
     fn outcome(&mut self, outcome: Outcome) -> u32 {
-        let is_done = outcome == Outcome::Ok(Reply::Done);
+        let is_done = matches!(outcome, Outcome::Ok(Reply::Done));
         if let Some(done) = self.done.filter(|_| is_done) {
             return done;
         }

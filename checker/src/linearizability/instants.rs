@@ -1,4 +1,4 @@
-//! Sorting by instants.
+//! Sorting and searching by instants.
 //!
 //! The items are counted into short spans of time, and only the items of one span are compared.
 //! Invariant: the result is that of a stable sort.
@@ -39,10 +39,30 @@ pub(super) fn sort<T: Copy>(items: &mut Vec<T>, instant: impl Fn(&T) -> u64) {
     *items = sorted;
 }
 
+/// The same as [`slice::partition_point`], and faster if the result is close to `guess`.
+pub(super) fn partition_near<T>(items: &[T], guess: usize, is_before: impl Fn(&T) -> bool) -> usize {
+    const CLOSE: usize = 16;
+    let (from, to) = (guess.saturating_sub(CLOSE).min(items.len()), (guess + CLOSE).min(items.len()));
+    if items[..from].last().is_none_or(&is_before) && !items.get(to).is_some_and(&is_before) {
+        return from + items[from..to].partition_point(is_before);
+    }
+    items.partition_point(is_before)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::generate::Random;
+
+    #[test]
+    fn a_guess_never_changes_the_partition() {
+        for length in [0, 1, 40, 90] {
+            let items: Vec<usize> = (0..length).collect();
+            for (point, guess) in (0..=length).flat_map(|point| (0..120).map(move |guess| (point, guess))) {
+                assert_eq!(partition_near(&items, guess, |&item| item < point), point, "{length} {guess}");
+            }
+        }
+    }
 
     #[test]
     fn counting_and_comparing_sort_alike() {

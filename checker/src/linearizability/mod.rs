@@ -333,6 +333,8 @@ pub(crate) fn split_all<'h>(
     // Most operations on a key share its text, and an address is found sooner than a text.
     let mut texts: FxHashMap<*const u8, usize> = FxHashMap::default();
     let mut keys: Vec<(&'h Key, Vec<Call<'h>>)> = Vec::new();
+    // The key of the last call.
+    let (mut text, mut slot) = (std::ptr::null(), 0);
     for (origin, operation) in operations.enumerate() {
         let reply = operation.reply();
         let silent = operation.op.is_read() && reply.is_none();
@@ -341,12 +343,15 @@ pub(crate) fn split_all<'h>(
             continue;
         }
         let key = operation.op.key();
-        let slot = *texts.entry(key.0.as_ptr()).or_insert_with(|| {
-            *at.entry(key).or_insert_with(|| {
-                keys.push((key, Vec::new()));
-                keys.len() - 1
-            })
-        });
+        if key.0.as_ptr() != text {
+            text = key.0.as_ptr();
+            slot = *texts.entry(text).or_insert_with(|| {
+                *at.entry(key).or_insert_with(|| {
+                    keys.push((key, Vec::new()));
+                    keys.len() - 1
+                })
+            });
+        }
         keys[slot].1.push(Call {
             op: operation.op,
             reply,

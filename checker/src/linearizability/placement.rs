@@ -37,11 +37,13 @@ impl CallBlocks {
     }
 
     /// Adds calls to the block that is not closed yet.
+    #[inline]
     pub(super) fn extend(&mut self, calls: &[usize]) {
         self.calls.extend_from_slice(calls);
     }
 
     /// Makes a block of the calls since the last one.
+    #[inline]
     pub(super) fn close(&mut self, zone: Zone) {
         let from = self.items.last().map_or(0, |block| block.range.1);
         self.items.push(Block { zone, range: (from, self.calls.len() as u32), point: zone.rank() });

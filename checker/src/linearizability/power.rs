@@ -11,7 +11,7 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::numbers::Numbers;
-use super::sources::{LatestCall, ValueWriters, by_return};
+use super::sources::LatestCall;
 use super::{Call, OPEN, instants};
 use crate::history::{Op, Value};
 use crate::verdict::Power;
@@ -30,37 +30,33 @@ pub(super) fn of(calls: &[Call<'_>], in_vain: &AtomicBool) -> Option<Power> {
     if !calls.iter().all(register) {
         return Some(power);
     }
-    let mut by_call: Vec<usize> = (0..calls.len()).collect();
-    instants::sort(&mut by_call, |&at| u64::from(calls[at].call));
-    let values = Values::of(calls, &by_call);
-    let changes = by_return(calls);
+    let (steps, writers) = steps(calls);
+    // The completed calls that left a known value, by the instant of the return.
+    let left =
+        |step: &Step| (step.ret != OPEN && step.left() != NONE).then(|| (step.ret, step.call, step.left()));
+    let mut changes: Vec<(u32, u32, u32)> = Vec::with_capacity(steps.len());
+    changes.extend(steps.iter().filter_map(left));
+    instants::sort(&mut changes, |&(ret, ..)| u64::from(ret));
     let (mut latest, mut next) = (LatestCall::default(), 0);
-    let mut recent = Recent { values: vec![NIL] };
-    for at in by_call {
+    let mut recent = Recent::new();
+    for step in &steps {
         if in_vain.load(Ordering::Relaxed) {
             return None;
         }
-        let call = &calls[at];
-        while let Some(&change) = changes.get(next).filter(|&&change| calls[change].ret < call.call) {
-            if let Some(value) = values.left_by(change) {
-                latest.add(calls[change].call, change, value);
-            }
+        while let Some(&(_, call, value)) = changes.get(next).filter(|&&(ret, ..)| ret < step.call) {
+            latest.add(call, next, value);
             next += 1;
         }
-        let (seen, put) = values.of_calls[at];
-        if seen != NONE && call.ret != OPEN {
-            for value in recent.besides(seen) {
-                let returned = match values.makers[value as usize].until(call.ret) {
-                    Some(maker) => calls[maker].ret,
-                    None => 0,
-                };
+        if step.seen != NONE && step.ret != OPEN {
+            for value in recent.besides(step.seen) {
+                let returned = writers.last_return(value, step.ret);
                 let refuted = latest.besides(value).is_some_and(|(called, _)| returned < called);
                 power.tried += 1;
                 power.refuted += u64::from(refuted);
             }
         }
-        if put != NONE {
-            recent.note(put);
+        if step.put != NONE {
+            recent.note(step.put);
         }
     }
     Some(power)
@@ -71,69 +67,111 @@ const NIL: u32 = 0;
 /// No value.
 const NONE: u32 = u32::MAX;
 
-/// The values of one key by number. Each is looked at several times, and a number is cheaper to compare.
-struct Values {
-    /// For each call: the value that it saw, and the value that it put.
-    of_calls: Vec<(u32, u32)>,
-    /// The writers of each value.
-    makers: Vec<ValueWriters>,
+/// A call with its values by number. Each is looked at several times, and a number is cheaper to compare.
+#[derive(Clone, Copy)]
+struct Step {
+    call: u32,
+    ret: u32,
+    seen: u32,
+    put: u32,
 }
 
-impl Values {
-    fn of<'h>(calls: &[Call<'h>], by_call: &[usize]) -> Self {
-        let mut numbers = Numbers::new(calls.len());
-        // It gets the number NIL.
-        numbers.of(&Value::Nil);
-        let mut values =
-            Values { of_calls: vec![(NONE, NONE); calls.len()], makers: vec![ValueWriters::default()] };
-        for &at in by_call {
-            let mut number = |value| {
-                let number = numbers.of(value);
-                if number as usize == values.makers.len() {
-                    values.makers.push(ValueWriters::default());
-                }
-                number
-            };
-            let seen = calls[at].observes().map_or(NONE, &mut number);
-            let put = calls[at].puts().map_or(NONE, &mut number);
-            if put != NONE {
-                values.makers[put as usize].add(calls, at);
-            }
-            values.of_calls[at] = (seen, put);
-        }
-        values
-    }
-
+impl Step {
     /// See [`leaves`](super::sources::leaves).
-    fn left_by(&self, at: usize) -> Option<u32> {
-        let (seen, put) = self.of_calls[at];
-        [put, seen].into_iter().find(|&value| value != NONE)
+    fn left(&self) -> u32 {
+        if self.put == NONE { self.seen } else { self.put }
     }
 }
 
-/// The values that calls tried to put last, the latest one last.
-struct Recent {
-    values: Vec<u32>,
+/// The calls by the instant of the call, and the writers of their values.
+fn steps<'h>(calls: &[Call<'h>]) -> (Vec<Step>, Writers) {
+    let mut numbers = Numbers::new(calls.len());
+    // It gets the number NIL.
+    numbers.of(&Value::Nil);
+    let mut number = |value: Option<&'h Value>| value.map_or(NONE, |value| numbers.of(value));
+    let step = |call: &Call<'h>| Step {
+        call: call.call,
+        ret: call.ret,
+        seen: number(call.observes()),
+        put: number(call.puts()),
+    };
+    let mut steps: Vec<Step> = calls.iter().map(step).collect();
+    instants::sort(&mut steps, |step| u64::from(step.call));
+    let writers = Writers::of(&steps, numbers.len());
+    (steps, writers)
 }
+
+/// The writers of all values, in one table.
+struct Writers {
+    /// For each value, where its writers end. They begin where those of the value before it end.
+    ends: Vec<u32>,
+    /// The instant of each call, and the last return of a writer of this value up to that one.
+    instants: Vec<(u32, u32)>,
+}
+
+impl Writers {
+    fn of(steps: &[Step], values: usize) -> Self {
+        let writes = || steps.iter().filter(|step| step.put != NONE);
+        let mut ends = vec![0; values];
+        writes().for_each(|step| ends[step.put as usize] += 1);
+        let mut count = 0;
+        ends.iter_mut().for_each(|end| count += std::mem::replace(end, count));
+        let mut instants = vec![(0, 0); count as usize];
+        for step in writes() {
+            let end = &mut ends[step.put as usize];
+            instants[*end as usize] = (step.call, step.ret);
+            *end += 1;
+        }
+        let mut from = 0;
+        for &end in &ends {
+            let mut last = 0;
+            for (_, ret) in &mut instants[std::mem::replace(&mut from, end as usize)..end as usize] {
+                last = last.max(*ret);
+                *ret = last;
+            }
+        }
+        Self { ends, instants }
+    }
+
+    /// The last return among the writers of a value that were called by this instant; 0 if there is none.
+    fn last_return(&self, value: u32, instant: u32) -> u32 {
+        let from = self.ends[..value as usize].last().map_or(0, |&end| end as usize);
+        let writers = &self.instants[from..self.ends[value as usize] as usize];
+        writers[..writers.partition_point(|&(call, _)| call <= instant)].last().map_or(0, |&(_, ret)| ret)
+    }
+}
+
+/// The values that calls tried to put last, the latest one first.
+struct Recent([u32; TRIED + 1]);
 
 impl Recent {
+    fn new() -> Self {
+        let mut values = [NONE; TRIED + 1];
+        values[0] = NIL;
+        Self(values)
+    }
+
     fn note(&mut self, value: u32) {
-        self.values.retain(|&known| known != value);
-        self.values.push(value);
-        if self.values.len() > TRIED + 1 {
-            self.values.remove(0);
+        let mut moved = value;
+        for known in &mut self.0 {
+            moved = std::mem::replace(known, moved);
+            if moved == value {
+                break;
+            }
         }
     }
 
     fn besides(&self, seen: u32) -> impl Iterator<Item = u32> {
-        self.values.iter().rev().copied().filter(move |&value| value != seen).take(TRIED)
+        self.0.into_iter().filter(move |&value| value != seen && value != NONE).take(TRIED)
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use super::super::sources::leaves;
     use super::super::tests::{Owned, view};
     use super::*;
+    use crate::generate::Random;
     use crate::history::{Key, Reply};
 
     fn write(value: i64, call: u32, ret: u32) -> Owned {
@@ -148,6 +186,53 @@ mod tests {
 
     fn power(owned: &[Owned]) -> Power {
         of(&view(owned), &AtomicBool::new(false)).expect("it was not in vain")
+    }
+
+    /// The power as the head of this file defines it, with a look at all calls for each answer.
+    fn by_definition(calls: &[Call<'_>]) -> Power {
+        let mut by_call = calls.to_vec();
+        by_call.sort_by_key(|call| call.call);
+        let (mut power, mut put) = (Power::default(), vec![&Value::Nil]);
+        for call in by_call {
+            let others = put.iter().rev().take(TRIED + 1).filter(|&&value| Some(value) != call.observes());
+            for &value in others.take(TRIED).filter(|_| call.observes().is_some() && call.ret != OPEN) {
+                let writers =
+                    calls.iter().filter(|other| other.puts() == Some(value) && other.call <= call.ret);
+                let returned = writers.map(|writer| writer.ret).max().unwrap_or(0);
+                let hides = |other: &Call<'_>| {
+                    returned < other.call
+                        && other.ret < call.call
+                        && leaves(other).is_some_and(|left| left != value)
+                };
+                power = power.and(Power { tried: 1, refuted: calls.iter().any(hides).into() });
+            }
+            put.retain(|&value| Some(value) != call.puts());
+            put.extend(call.puts());
+        }
+        power
+    }
+
+    #[test]
+    fn the_tables_give_the_power_of_the_definition() {
+        let mut refuted = 0;
+        for seed in 0..500 {
+            let mut random = Random::new(seed);
+            let values = 1 + random.below(12);
+            let draw = |_| {
+                let (value, call) = (random.below(values) as i64, 1 + random.below(100) as u32);
+                let ret = call + 1 + random.below(12) as u32;
+                match random.below(10) {
+                    0 => write(value, call, OPEN),
+                    1..5 => write(value, call, ret),
+                    _ => read(value, call, ret),
+                }
+            };
+            let owned: Vec<Owned> = (0..40).map(draw).collect();
+            let expected = by_definition(&view(&owned));
+            assert_eq!(power(&owned), expected, "seed {seed}");
+            refuted += expected.refuted;
+        }
+        assert!(refuted > 1000, "{refuted}");
     }
 
     #[test]

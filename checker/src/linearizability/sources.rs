@@ -15,7 +15,7 @@ use crate::history::{Op, Value};
 
 /// The writers of a value, sorted by the instant of the call.
 #[derive(Default)]
-pub(super) struct ValueWriters {
+struct ValueWriters {
     /// Instant of the call; position of the one that returns last among those up to here. Most values of a history of unique
     /// ones have one maker, which needs no allocation.
     first: Option<(u32, usize)>,
@@ -144,7 +144,7 @@ impl Stale {
 
 impl ValueWriters {
     /// Of those that were called by this instant, the one that returns last.
-    pub(super) fn until(&self, instant: u32) -> Option<usize> {
+    fn until(&self, instant: u32) -> Option<usize> {
         let count = self.more.partition_point(|&(call, _)| call <= instant);
         match count.checked_sub(1) {
             Some(last) => Some(self.more[last].1),
@@ -153,7 +153,7 @@ impl ValueWriters {
     }
 
     /// Adds one that is called after all others.
-    pub(super) fn add(&mut self, calls: &[Call<'_>], at: usize) {
+    fn add(&mut self, calls: &[Call<'_>], at: usize) {
         let new = |longest| (calls[at].call, longest);
         match self.more.last().copied().or(self.first) {
             None => self.first = Some(new(at)),
@@ -169,7 +169,7 @@ pub(super) fn leaves<'h>(call: &Call<'h>) -> Option<&'h Value> {
 }
 
 /// The completed calls that left a known value, by the instant of the return.
-pub(super) fn by_return(calls: &[Call<'_>]) -> Vec<usize> {
+fn by_return(calls: &[Call<'_>]) -> Vec<usize> {
     let mut known: Vec<usize> =
         (0..calls.len()).filter(|&at| calls[at].ret != OPEN && leaves(&calls[at]).is_some()).collect();
     instants::sort(&mut known, |&at| u64::from(calls[at].ret));

@@ -9,6 +9,8 @@
 //! Not covered: a value with two producers, a delete (it recreates nil), lists.
 //! References: Gibbons & Korach 1997 for reads and writes; Lee & Mathur, arXiv 2410.04581.
 
+use std::ops::Range;
+
 use super::numbers::Numbers;
 use super::placement::CallBlocks;
 use super::sources::{old_value, unwritten};
@@ -21,15 +23,35 @@ use crate::verdict::Budget;
 const INITIAL: usize = 0;
 const NONE: usize = usize::MAX;
 
+/// The position of a call, or [`NONE`], in half the memory. A recording has fewer calls than 32 bits can count.
+#[derive(Clone, Copy)]
+struct Place(u32);
+
+impl Place {
+    fn of(at: usize) -> Self {
+        Self(at.wrapping_add(1) as u32)
+    }
+
+    fn get(self) -> usize {
+        (self.0 as usize).wrapping_sub(1)
+    }
+}
+
 /// The known facts about one value.
 #[derive(Clone, Copy)]
 struct Known {
-    producer: usize,
-    consumer: usize,
+    producer: Place,
+    consumer: Place,
     /// A call that proves the value to have been there.
-    observer: usize,
+    observer: Place,
     /// Its part of the reads of all values.
-    reads: (usize, usize),
+    reads: (u32, u32),
+}
+
+impl Known {
+    fn reads(&self) -> Range<usize> {
+        self.reads.0 as usize..self.reads.1 as usize
+    }
 }
 
 /// The calls by the values that they make, see and replace.
@@ -40,6 +62,8 @@ struct Values<'c, 'h> {
     /// By value, and for each by the instant of the call.
     reads: Vec<usize>,
     differs: Vec<usize>,
+    /// The CAS calls that were not refused.
+    swaps: Vec<usize>,
 }
 
 /// Judges the calls of one key. Only the placing of refused CAS can be cut short by the budget.
@@ -81,27 +105,31 @@ impl<'c, 'h> Values<'c, 'h> {
             ids: Numbers::new(calls.len()),
             reads: Vec::new(),
             differs: Vec::new(),
+            swaps: Vec::new(),
         };
-        let mut reads: Vec<(usize, usize)> = Vec::with_capacity(calls.len());
+        let mut reads: Vec<(u32, u32)> = Vec::with_capacity(calls.len());
         values.id(&Value::Nil);
         for (at, call) in calls.iter().enumerate() {
             match (call.op, call.reply) {
-                (Op::Read { .. }, Some(Reply::Value(seen))) => reads.push((values.observed(seen, at), at)),
+                (Op::Read { .. }, Some(Reply::Value(seen))) => reads.push(values.observed(seen, at)),
                 (Op::Cas { expected, .. }, Some(Reply::Mismatch(Some(told)))) => {
                     if told == expected {
                         let why =
                             format!("{call} contradicts itself: it found what it expected, and was refused");
                         return Err(KeyResult::Violated(Contradiction { calls: vec![at], why }));
                     }
-                    reads.push((values.observed(told, at), at));
+                    reads.push(values.observed(told, at));
                 }
                 (Op::Cas { .. }, Some(Reply::Mismatch(None))) => values.differs.push(at),
                 (Op::Write { value, .. } | Op::Cas { new: value, .. }, None | Some(Reply::Done)) => {
                     let id = values.id(value);
-                    if id == INITIAL || values.known[id].producer != NONE {
+                    if id == INITIAL || values.known[id].producer.get() != NONE {
                         return Err(KeyResult::NotCovered);
                     }
-                    values.known[id].producer = at;
+                    values.known[id].producer = Place::of(at);
+                    if matches!(call.op, Op::Cas { .. }) {
+                        values.swaps.push(at);
+                    }
                 }
                 _ => return Err(KeyResult::NotCovered),
             }
@@ -111,8 +139,8 @@ impl<'c, 'h> Values<'c, 'h> {
     }
 
     /// Puts the reads, each with the number of its value, where they belong.
-    fn sort_reads(&mut self, reads: &[(usize, usize)]) {
-        reads.iter().for_each(|&(id, _)| self.known[id].reads.1 += 1);
+    fn sort_reads(&mut self, reads: &[(u32, u32)]) {
+        reads.iter().for_each(|&(id, _)| self.known[id as usize].reads.1 += 1);
         let mut from = 0;
         for known in &mut self.known {
             let count = known.reads.1;
@@ -121,19 +149,24 @@ impl<'c, 'h> Values<'c, 'h> {
         }
         self.reads = vec![0; reads.len()];
         for &(id, at) in reads {
-            let end = &mut self.known[id].reads.1;
-            self.reads[*end] = at;
+            let end = &mut self.known[id as usize].reads.1;
+            self.reads[*end as usize] = at as usize;
             *end += 1;
         }
-        for known in &self.known {
-            self.reads[known.reads.0..known.reads.1].sort_by_key(|&at| self.calls[at].call);
+        // The calls of a recording are in this order already.
+        if !self.calls.is_sorted_by_key(|call| call.call) {
+            for known in &self.known {
+                self.reads[known.reads()].sort_by_key(|&at| self.calls[at].call);
+            }
         }
     }
 
+    #[inline]
     fn id(&mut self, value: &'h Value) -> usize {
         let id = self.ids.of(value) as usize;
         if id == self.known.len() {
-            self.known.push(Known { producer: NONE, consumer: NONE, observer: NONE, reads: (0, 0) });
+            let none = Place::of(NONE);
+            self.known.push(Known { producer: none, consumer: none, observer: none, reads: (0, 0) });
         }
         id
     }
@@ -143,20 +176,21 @@ impl<'c, 'h> Values<'c, 'h> {
         self.ids.known(value).map_or(INITIAL, |id| id as usize)
     }
 
-    /// The number of a value that this call saw.
-    fn observed(&mut self, seen: &'h Value, at: usize) -> usize {
+    /// Notes a value that this call saw. Returns the numbers of both.
+    fn observed(&mut self, seen: &'h Value, at: usize) -> (u32, u32) {
         let id = self.id(seen);
-        self.known[id].observer = at;
-        id
+        self.known[id].observer = Place::of(at);
+        (id as u32, at as u32)
     }
 
     /// Follows the observed values back to their producers: an unknown CAS whose value was seen did happen, and
     /// replaced the value that it expected.
     fn observe(&mut self) -> Result<(), Contradiction> {
         let mut open: Vec<usize> =
-            (0..self.known.len()).filter(|&id| self.known[id].observer != NONE).collect();
-        for at in 0..self.calls.len() {
-            if matches!((self.calls[at].op, self.calls[at].reply), (Op::Cas { .. }, Some(Reply::Done))) {
+            (0..self.known.len()).filter(|&id| self.known[id].observer.get() != NONE).collect();
+        for swap in 0..self.swaps.len() {
+            let at = self.swaps[swap];
+            if self.calls[at].reply.is_some() {
                 open.extend(self.consume(at)?);
             }
         }
@@ -164,9 +198,9 @@ impl<'c, 'h> Values<'c, 'h> {
             if id == INITIAL {
                 continue;
             }
-            let producer = self.known[id].producer;
+            let producer = self.known[id].producer.get();
             if producer == NONE {
-                let observer = self.known[id].observer;
+                let observer = self.known[id].observer.get();
                 let why = unwritten(&self.calls[observer]);
                 return Err(Contradiction { calls: vec![observer], why });
             }
@@ -182,25 +216,25 @@ impl<'c, 'h> Values<'c, 'h> {
         let Op::Cas { expected, .. } = self.calls[at].op else { return Ok(None) };
         let id = self.id(expected);
         let known = &mut self.known[id];
-        if known.consumer != NONE && known.consumer != at {
-            let (a, b) = (known.consumer, at);
+        if known.consumer.get() != NONE && known.consumer.get() != at {
+            let (a, b) = (known.consumer.get(), at);
             let why = format!(
                 "{} and {} both replaced {expected}, but {expected} was there only once",
                 self.calls[a], self.calls[b]
             );
             return Err(Contradiction { calls: vec![a, b], why });
         }
-        known.consumer = at;
-        let fresh = known.observer == NONE;
+        known.consumer = Place::of(at);
+        let fresh = known.observer.get() == NONE;
         if fresh {
-            known.observer = at;
+            known.observer = Place::of(at);
         }
         Ok(fresh.then_some(id))
     }
 
     fn was_seen(&self, at: usize) -> bool {
         let id = self.calls[at].puts().and_then(|value| self.ids.known(value));
-        id.is_some_and(|id| self.known[id as usize].observer != NONE)
+        id.is_some_and(|id| self.known[id as usize].observer.get() != NONE)
     }
 
     /// Unknown writes that nobody saw: they may have happened wherever that helps.
@@ -223,13 +257,8 @@ impl<'c, 'h> Values<'c, 'h> {
             }
         }
         // The remaining CAS calls form a cycle: each replaced a value that another one wrote. None of them can be the first.
-        let happened = |at: &usize| {
-            let call = &self.calls[*at];
-            matches!(call.op, Op::Cas { .. })
-                && !call.is_read_only()
-                && (call.ret != OPEN || self.was_seen(*at))
-        };
-        match (0..self.calls.len()).filter(happened).find(|&at| !chained[at]) {
+        let happened = |at: &usize| self.calls[*at].ret != OPEN || self.was_seen(*at);
+        match self.swaps.iter().copied().filter(happened).find(|&at| !chained[at]) {
             None => Ok(chains),
             Some(start) => Err(self.circle(start)),
         }
@@ -239,7 +268,7 @@ impl<'c, 'h> Values<'c, 'h> {
         let mut calls = vec![start];
         let mut at = start;
         while let Op::Cas { expected, .. } = self.calls[at].op {
-            at = self.known[self.id_of(expected)].producer;
+            at = self.known[self.id_of(expected)].producer.get();
             if calls.contains(&at) {
                 calls.drain(..calls.iter().position(|&c| c == at).unwrap_or(0));
                 break;
@@ -273,8 +302,8 @@ impl<'c, 'h> Values<'c, 'h> {
             self.layer(&mut zone, &[head], chains)?;
         }
         loop {
-            let Known { reads, consumer, .. } = self.known[id];
-            self.layer(&mut zone, &self.reads[reads.0..reads.1], chains)?;
+            let consumer = self.known[id].consumer.get();
+            self.layer(&mut zone, &self.reads[self.known[id].reads()], chains)?;
             if consumer == NONE {
                 break;
             }
@@ -288,6 +317,7 @@ impl<'c, 'h> Values<'c, 'h> {
     }
 
     /// Adds a layer: none of its calls may return before a call of an earlier layer begins.
+    #[inline]
     fn layer(&self, zone: &mut Zone, layer: &[usize], chains: &mut CallBlocks) -> Result<(), Contradiction> {
         let (bound, late) = zone.last_call;
         if let Some(&early) = layer.iter().find(|&&at| self.calls[at].ret < bound) {

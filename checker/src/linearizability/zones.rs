@@ -4,6 +4,8 @@
 //! A zone has `f`, the smallest return, and `s`, the largest call of its operations; zone A must precede zone B if
 //! `f_A < s_B`. Reference: Gibbons & Korach, Testing Shared Memories, SIAM J. Computing 1997.
 
+use super::instants;
+
 /// One group.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Zone {
@@ -35,17 +37,18 @@ impl Zone {
 /// Two zones, by their positions, that must each come before the other, if there are any.
 pub(super) fn conflict<'z>(zones: impl Iterator<Item = &'z Zone> + Clone) -> Option<(usize, usize)> {
     // The instants are copied, so that sorting and searching stay within one array.
-    let instants = zones.clone().enumerate().map(|(at, zone)| (zone.f(), zone.s(), at));
-    let mut forward: Vec<(u32, u32, usize)> = instants.filter(|(f, s, _)| f < s).collect();
-    forward.sort_unstable();
+    let spans = zones.clone().enumerate().map(|(at, zone)| (zone.f(), zone.s(), at));
+    let mut forward: Vec<(u32, u32, usize)> = spans.filter(|(f, s, _)| f < s).collect();
+    instants::sort(&mut forward, |&(f, s, _)| u64::from(f) << 32 | u64::from(s));
     for (&(_, s, earlier), &(f, _, later)) in forward.iter().zip(forward.iter().skip(1)) {
         if f < s {
             return Some((earlier, later));
         }
     }
     // The forward zones are disjoint from here on, so only the last one that starts before can hold a backward one.
+    let mut before = 0;
     for (at, zone) in zones.enumerate().filter(|(_, zone)| !zone.is_forward()) {
-        let before = forward.partition_point(|&(f, ..)| f < zone.s());
+        before = instants::partition_near(&forward, before, |&(f, ..)| f < zone.s());
         if let Some(&(_, s, holder)) = forward[..before].last()
             && zone.f() < s
         {

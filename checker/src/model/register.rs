@@ -35,6 +35,7 @@ impl Model for Register {
         }
     }
 
+    #[inline]
     fn step(&self, state: &Value, op: &Op, reply: Option<&Reply>) -> Option<Value> {
         match (op, reply) {
             (Op::Read { .. }, Some(Reply::Value(seen))) => (seen == state).then(|| state.clone()),

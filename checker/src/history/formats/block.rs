@@ -9,6 +9,9 @@ use super::entry::{HistoryEntry, Sink, TextPosition};
 use super::layout::{Layouts, Line};
 use super::stream::{MoreInput, Notation, Stop, StreamState, StreamStep, scan, step};
 
+/// Most lines have at least this many bytes.
+const USUAL_LINE: usize = 64;
+
 /// The result of parsing one block.
 pub(super) struct Parsed<'a> {
     items: Vec<Item>,
@@ -53,7 +56,7 @@ impl Parsed<'_> {
 
 /// Reads the block.
 pub(super) fn parse(notation: Notation, text: &[u8]) -> Parsed<'_> {
-    let mut block = Block::default();
+    let mut block = Block { items: Vec::with_capacity(text.len() / USUAL_LINE), ..Block::default() };
     let consumed = match notation {
         Notation::Json | Notation::Lines | Notation::Log => {
             scan(notation, &mut StreamState::Plain, text, MoreInput::Comes, &mut |entry, offset| {
@@ -96,8 +99,10 @@ impl Default for Block<'_> {
 impl<'a> Block<'a> {
     /// The place of an offset that is not before the last one.
     fn place_at(&mut self, text: &[u8], offset: usize) -> TextPosition {
-        self.place = self.place.behind(&text[self.seen..offset]);
-        self.seen = offset;
+        if offset > self.seen {
+            self.place = self.place.behind(&text[self.seen..offset]);
+            self.seen = offset;
+        }
         self.place
     }
 
@@ -115,10 +120,12 @@ impl<'a> Block<'a> {
             let place = self.place_at(text, mark);
             if let Some((line, end)) = self.layouts.read(text, mark, place) {
                 self.items.push(Item::Line(line));
-                reader.skip_to(end);
                 // No line of a layout has a second one within it.
-                self.place.column += end - mark;
-                self.seen = end;
+                (self.seen, self.place) = match text.get(end) {
+                    Some(b'\n') => (end + 1, TextPosition { line: place.line + 1, column: 1 }),
+                    _ => (end, TextPosition { column: place.column + end - mark, ..place }),
+                };
+                reader.skip_to(self.seen);
                 continue;
             }
             let step = step(&mut reader, text, StreamState::Plain);
@@ -218,6 +225,11 @@ mod tests {
                         "{:a 1}",
                         "#_ 1 2",
                         "12345678901234567890",
+                        "nils",
+                        "1234567",
+                        "12345678",
+                        ":okay",
+                        ":appends",
                     ],
                     (":process" | ":time" | ":index", _) => &["0", "17", "123456789012345678"],
                     (":type", _) => &[":invoke", ":ok", ":info", ":fail"],

@@ -16,20 +16,17 @@ pub(crate) enum BriefKind {
 }
 
 impl BriefKind {
-    const ALL: [BriefKind; 4] = [BriefKind::Invoke, BriefKind::Ok, BriefKind::Fail, BriefKind::Info];
+    pub(super) const ALL: [BriefKind; 4] =
+        [BriefKind::Invoke, BriefKind::Ok, BriefKind::Fail, BriefKind::Info];
 
     /// The keyword without its colon.
-    pub(crate) fn name(self) -> &'static str {
+    pub(crate) const fn name(self) -> &'static str {
         match self {
             BriefKind::Invoke => "invoke",
             BriefKind::Ok => "ok",
             BriefKind::Fail => "fail",
             BriefKind::Info => "info",
         }
-    }
-
-    pub(super) fn of(name: &[u8]) -> Option<BriefKind> {
-        Self::ALL.into_iter().find(|kind| kind.name().as_bytes() == name)
     }
 }
 
@@ -45,7 +42,7 @@ pub(crate) enum BriefCall {
 }
 
 impl BriefCall {
-    const ALL: [BriefCall; 6] = [
+    pub(super) const ALL: [BriefCall; 6] = [
         BriefCall::Read,
         BriefCall::Write,
         BriefCall::Cas,
@@ -55,7 +52,7 @@ impl BriefCall {
     ];
 
     /// The keyword without its colon.
-    pub(crate) fn name(self) -> &'static str {
+    pub(crate) const fn name(self) -> &'static str {
         match self {
             BriefCall::Read => "read",
             BriefCall::Write => "write",
@@ -64,10 +61,6 @@ impl BriefCall {
             BriefCall::Add => "add",
             BriefCall::Txn => "txn",
         }
-    }
-
-    pub(super) fn of(name: &[u8]) -> Option<BriefCall> {
-        Self::ALL.into_iter().find(|call| call.name().as_bytes() == name)
     }
 }
 

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::brief::Brief;
+use super::brief::{Brief, BriefCall};
 use super::edn::Edn;
 use super::entry::{Field, HistoryEntry, Sink, TextPosition};
 use super::times::{CallSide, Times};
@@ -47,6 +47,8 @@ pub(super) struct Builder<'r> {
     processes: Processes,
     recorder: Recorder,
     functions: Vec<Function>,
+    /// For each [`BriefCall`]: whether it is known to be among these functions.
+    noted_calls: [bool; BriefCall::ALL.len()],
     /// The line at which each process last made a call, by its number in the recording.
     lines: Vec<usize>,
     keys: Named,
@@ -120,6 +122,7 @@ impl<'r> Builder<'r> {
             processes: Processes::default(),
             recorder: Recorder::default(),
             functions: Vec::new(),
+            noted_calls: Default::default(),
             lines: Vec::new(),
             keys: Named::default(),
             names: Vec::new(),
@@ -233,6 +236,7 @@ impl Builder<'_> {
         }
     }
 
+    #[inline]
     fn note_line(&mut self, process: Idle, place: TextPosition) {
         match self.lines.get_mut(process.number()) {
             Some(line) => *line = place.line,

@@ -9,6 +9,8 @@
 //!
 //! Left out on purpose: values that are not [`Atom`]s.
 
+use std::hint::select_unpredictable;
+
 use super::brief::{Atom, Brief, BriefCall, BriefKind};
 use super::edn::{ENDS, EdnReader};
 use super::entry::{Field, TextPosition};
@@ -44,6 +46,7 @@ pub(super) struct Layouts {
 
 impl Layouts {
     /// The line at this offset, which is at this place, and where it ends; nothing if it is unlike those before.
+    #[inline]
     pub(super) fn read(&mut self, text: &[u8], at: usize, place: TextPosition) -> Option<(Line, usize)> {
         let from = self.atoms.len();
         for layout in &self.known {
@@ -66,6 +69,7 @@ impl Layouts {
     }
 
     /// The content of a line.
+    #[inline]
     pub(super) fn brief(&self, line: &Line) -> Brief<'_> {
         let Line { process, time, index, kind, call, value: (from, to), .. } = *line;
         Brief { process, time, index, kind, call, value: &self.atoms[from..to] }
@@ -99,6 +103,7 @@ impl Layout {
         (is_map == Ok(true) && usable && whole && !strange).then_some(Layout { values, end })
     }
 
+    #[inline]
     fn read(
         &self,
         text: &[u8],
@@ -128,16 +133,22 @@ impl Layout {
                     end
                 }
                 Some(Field::Type) => {
-                    let (name, end) = keyword(text, at)?;
-                    kind = BriefKind::of(name)?;
+                    let (which, end) = one_of(&KINDS, text, at)?;
+                    kind = BriefKind::ALL[which];
                     end
                 }
                 Some(Field::Function) => {
-                    let (name, end) = keyword(text, at)?;
-                    call = BriefCall::of(name)?;
+                    let (which, end) = one_of(&CALLS, text, at)?;
+                    call = BriefCall::ALL[which];
                     end
                 }
-                Some(_) => value(text, at, atoms, DEPTH)?,
+                Some(_) => match scalar(text, at) {
+                    Some((atom, end)) => {
+                        atoms.push(atom);
+                        end
+                    }
+                    None => value(text, at, atoms, DEPTH)?,
+                },
                 None => number(text, at)?.1,
             };
         }
@@ -222,12 +233,69 @@ fn leading_digits(bytes: &[u8; 8]) -> (u64, usize) {
     ((fours & 0xffff) * 10_000 + (fours >> 32), digits as usize)
 }
 
+/// A keyword of at most seven bytes with its colon, as a number.
+#[derive(Clone, Copy)]
+struct ShortKeyword {
+    bytes: u64,
+    mask: u64,
+    length: usize,
+}
+
+impl ShortKeyword {
+    const fn of(name: &str) -> Self {
+        let (mut bytes, length) = ([0; 8], name.len() + 1);
+        bytes[0] = b':';
+        bytes.split_at_mut(length).0.split_at_mut(1).1.copy_from_slice(name.as_bytes());
+        Self { bytes: u64::from_le_bytes(bytes), mask: (1 << (8 * length)) - 1, length }
+    }
+}
+
+/// The keywords of `$kind::ALL`, in that order.
+macro_rules! keywords {
+    ($kind:ident) => {{
+        let (mut keywords, mut at) = ([ShortKeyword::of(""); $kind::ALL.len()], 0);
+        while at < keywords.len() {
+            keywords[at] = ShortKeyword::of($kind::ALL[at].name());
+            at += 1;
+        }
+        keywords
+    }};
+}
+
+const KINDS: [ShortKeyword; BriefKind::ALL.len()] = keywords!(BriefKind);
+const CALLS: [ShortKeyword; BriefCall::ALL.len()] = keywords!(BriefCall);
+
+/// The position of the keyword that stands here, and where it ends. It uses no branch for the choice, because a processor cannot
+/// predict the next operation of a history.
+#[inline]
+fn one_of<const N: usize>(keywords: &[ShortKeyword; N], text: &[u8], at: usize) -> Option<(usize, usize)> {
+    let bytes: &[u8; 8] = text.get(at..)?.first_chunk()?;
+    let (mut which, mut length) = (N, 0);
+    for (position, keyword) in keywords.iter().enumerate() {
+        let fits = u64::from_le_bytes(*bytes) & keyword.mask == keyword.bytes;
+        which = select_unpredictable(fits, position, which);
+        length = select_unpredictable(fits, keyword.length, length);
+    }
+    (which < N && ENDS[usize::from(bytes[length % 8])]).then_some((which, at + length))
+}
+
 /// A keyword without its colon, and where it ends.
 #[inline]
 fn keyword(text: &[u8], at: usize) -> Option<(&[u8], usize)> {
     let rest = text.get(at..)?.strip_prefix(b":")?;
     let length = rest.iter().position(|&byte| ENDS[usize::from(byte)])?;
     Some((&rest[..length], at + 1 + length))
+}
+
+/// `nil` or a number of at most seven digits, and where it ends. Like [`one_of`], it uses no branch for the choice.
+#[inline]
+fn scalar(text: &[u8], at: usize) -> Option<(Atom, usize)> {
+    let bytes: &[u8; 8] = text.get(at..)?.first_chunk()?;
+    let is_nil = u64::from_le_bytes(*bytes) & 0xff_ffff == u64::from_le_bytes(*b"nil\0\0\0\0\0");
+    let (number, digits) = leading_digits(bytes);
+    let length = select_unpredictable(is_nil, 3, digits);
+    let atom = select_unpredictable(is_nil, Atom::Nil, Atom::Int(number as i64));
+    (length > 0 && ENDS[usize::from(*bytes.get(length)?)]).then_some((atom, at + length))
 }
 
 /// Reads a value, and says where it ends.

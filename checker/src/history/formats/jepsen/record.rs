@@ -11,6 +11,7 @@ use crate::history::{Op, Outcome, ProcessId, Reply, Value};
 
 impl Builder<'_> {
     /// Records an operation of which nothing is special. Otherwise nothing is recorded.
+    #[inline]
     pub(super) fn record(&mut self, brief: &Brief<'_>, place: TextPosition) -> Option<()> {
         if !self.processes.are_numbers() {
             return None;
@@ -27,8 +28,9 @@ impl Builder<'_> {
         let process = ProcessId(brief.process);
         match brief.kind {
             BriefKind::Invoke => {
-                let name = brief.call.name();
-                if self.functions.iter().all(|known| known.name != name) {
+                let is_noted = &mut self.noted_calls[brief.call as usize];
+                *is_noted = *is_noted || self.functions.iter().any(|known| known.name == brief.call.name());
+                if !*is_noted {
                     return None;
                 }
                 let idle = self.recorder.idle(process)?;
@@ -46,6 +48,7 @@ impl Builder<'_> {
     }
 
     /// The number of what is asked.
+    #[inline]
     fn number_of(&mut self, asked: BriefCall, key: Option<i64>, value: Told) -> Option<u32> {
         let register = match key {
             Some(key) => self.numbered.get_mut(&key)?,
@@ -68,6 +71,7 @@ impl Builder<'_> {
         Some(self.recorder.op(op))
     }
 
+    #[inline]
     fn end_of(&self, kind: BriefKind, asked: &Op, key: Option<i64>, value: Told) -> Option<Outcome> {
         Some(match (kind, asked) {
             (_, Op::Other { .. }) | (BriefKind::Invoke, _) => return None,
@@ -97,6 +101,7 @@ enum Told {
 
 impl Told {
     /// Nothing if it is no value, or a strange one.
+    #[inline]
     fn of(value: &[Atom]) -> Option<Told> {
         let one = |atom: &Atom| match *atom {
             Atom::Nil => Some(Value::Nil),
