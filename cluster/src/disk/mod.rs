@@ -22,6 +22,7 @@ mod content;
 mod fault;
 mod killed;
 mod names;
+mod polling;
 mod serve;
 mod server;
 mod storage;

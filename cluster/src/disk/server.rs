@@ -21,8 +21,9 @@ use nix::mount::{MntFlags, MsFlags, mount, umount2};
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::unistd::pipe2;
 
+use super::polling::Polling;
 use super::serve::Core;
-use super::wire::REQUEST_MAX;
+use super::wire::{FuseRequest, REQUEST_MAX};
 
 const DEVICE: &str = "/dev/fuse";
 
@@ -101,12 +102,17 @@ fn send(device: &File, answer: &[u8]) {
 fn serve(core: &Shared, device: &File, end: &OwnedFd) {
     let mut buffer = vec![0; REQUEST_MAX];
     let mut connection = device;
+    let (mut polling, mut last_opcode) = (Polling::new(), None);
     loop {
-        match connection.read(&mut buffer) {
+        let polled = last_opcode
+            .take()
+            .and_then(|opcode| polling.after(opcode, |window| read_within(device, &mut buffer, window)));
+        match polled.unwrap_or_else(|| connection.read(&mut buffer)) {
             Ok(length) => {
                 let answer = lock(core).answer(&buffer[..length]);
                 if let Some(answer) = answer {
                     send(device, &answer);
+                    last_opcode = FuseRequest::parse(&buffer[..length]).ok().map(|request| request.opcode);
                 }
             }
             Err(error) => match Errno::from_raw(error.raw_os_error().unwrap_or(0)) {
@@ -123,6 +129,18 @@ fn serve(core: &Shared, device: &File, end: &OwnedFd) {
         let due = lock(core).due(Instant::now());
         due.iter().for_each(|answer| send(device, answer));
     }
+}
+
+/// Asks for a request again and again, without sleeping. `None` if none comes in this time.
+fn read_within(mut device: &File, buffer: &mut [u8], window: Duration) -> Option<io::Result<usize>> {
+    let end = Instant::now() + window;
+    while Instant::now() < end {
+        match device.read(buffer) {
+            Err(error) if error.kind() == io::ErrorKind::WouldBlock => {}
+            read => return Some(read),
+        }
+    }
+    None
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
