@@ -55,10 +55,15 @@ enum Attempt {
     Unclear,
 }
 
+/// Whether this node carries writes to the leader at all.
+pub(super) fn is_proxy(config: &HttpConfig) -> bool {
+    // Either is safe as long as the state machine recognises repetitions: a proxy is a second one that may repeat.
+    config.rules.client.forward_writes == ForwardWrites::Proxy
+}
+
 /// Whether a write that this node cannot take is carried to the leader.
 pub(super) fn is_forwarded(config: &HttpConfig, head: &Parts) -> bool {
-    // Either is safe as long as the state machine recognises repetitions: a proxy is a second one that may repeat.
-    config.rules.client.forward_writes == ForwardWrites::Proxy && !head.headers.contains_key(FORWARDED)
+    is_proxy(config) && !head.headers.contains_key(FORWARDED)
 }
 
 /// Carries a write to `leader`, or to the node that leads then, and brings its answer.

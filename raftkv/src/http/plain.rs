@@ -13,11 +13,10 @@ use hyper::Method;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
-use super::HttpConfig;
 use super::request::{self, Head, HttpRoute, ReadShape, SEQUENCE, SESSION, SESSION_INDEX, WriteVerb};
 use super::respond::{Answer, INDEX};
+use super::{HttpConfig, forward};
 use crate::inbox::ClientRequest;
-use crate::raft::rules::ForwardWrites;
 
 /// A request with more bytes is left to hyper.
 const REQUEST_MAX: usize = 8 << 10;
@@ -122,9 +121,7 @@ pub(super) fn parse(bytes: &[u8], config: &HttpConfig) -> Option<(ClientRequest,
             (request::read(key, &head, &config.read_mode), shape)
         }
         HttpRoute::Write(key, verb)
-            if verb != WriteVerb::Poison
-                && body.len() <= config.body_max
-                && config.rules.client.forward_writes != ForwardWrites::Proxy =>
+            if verb != WriteVerb::Poison && body.len() <= config.body_max && !forward::is_proxy(config) =>
         {
             (request::write(key, verb, &head, body), ReadShape::Any)
         }
