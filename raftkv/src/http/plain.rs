@@ -1,6 +1,6 @@
 //! The short way for the usual request: a read or a write of a key, with known headers, that arrives in one piece.
 //!
-//! It saves most of the work that hyper does for a request. At the first other request, the connection goes to hyper for good.
+//! It builds no map of headers and no stream for the body. At the first other request, the connection goes to hyper for good.
 //! So every refusal, limit and special case of HTTP has one place.
 //!
 //! Invariant: a request gets the same answer on both ways. A request that is handed over has reached nothing.

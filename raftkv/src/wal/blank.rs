@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 
 use super::{Wal, WalError, disk, segment};
 
-/// So many bytes are zeroed at a time. A disk writes them in about the time of one sync.
+/// So many bytes are zeroed at a time.
 const PART: u64 = 64 << 10;
 /// At most so many covered segments wait for their next use. One snapshot may cover two at once.
 const SPARES_MAX: usize = 2;
