@@ -248,6 +248,13 @@ impl Director {
         }
     }
 
+    /// When a decision may next depend on the views of the nodes. `None` if that may be at any time.
+    pub(crate) fn next_use_of_views(&self) -> Option<Nanos> {
+        let is_planned = self.player.is_none() && !self.cues.is_pending();
+        (is_planned && self.phases.phase() == Phase::Faults)
+            .then(|| self.phases.next_fault_or_end(&self.settings))
+    }
+
     /// Why the choreography did not come about, if it did not.
     pub fn missed(&self) -> Option<&StepFailure> {
         self.player.as_ref()?.0.missed()

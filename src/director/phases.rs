@@ -159,6 +159,12 @@ impl Phases {
         }
     }
 
+    /// In the fault phase: when the next planned fault starts, or else when the phase ends.
+    pub(super) fn next_fault_or_end(&self, settings: &DirectorSettings) -> Nanos {
+        let next = self.pending.last().map_or(Nanos::MAX, |fault| fault.at);
+        self.since.saturating_add(next.min(settings.duration))
+    }
+
     /// When the phase or a fault needs attention if nothing happens before.
     pub(super) fn next_due(&self, settings: &DirectorSettings) -> Option<Nanos> {
         let limit = match self.phase {

@@ -3,7 +3,9 @@
 use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
 use workloads::{Context, Step, Workload};
 
-use super::{Director, DirectorCommand, DirectorEvent, DirectorSettings, FaultTime, FinalReadMode, RunEnd};
+use super::{
+    Cue, Cues, Director, DirectorCommand, DirectorEvent, DirectorSettings, FaultTime, FinalReadMode, RunEnd,
+};
 use crate::events::Phase;
 use crate::records::Nanos;
 
@@ -160,6 +162,23 @@ fn faults_begin_and_end_as_planned_and_healing_ends_the_rest() {
         (500, DirectorCommand::Heal),
     ];
     assert_eq!(relative, expected);
+}
+
+#[test]
+fn views_are_needed_for_each_planned_fault_and_always_while_a_cue_is_left() {
+    let needs = |cues| {
+        let settings = DirectorSettings { warm_up: 10 * MS, warm_up_calls: 0, ..settings() };
+        let mut director = Director::new(settings, Box::new(Writes(0))).with_cues(cues);
+        director.handle(0, DirectorEvent::Ready, &mut Vec::new());
+        [0, 10, 109, 110, 410, 510].map(|ms| {
+            director.handle(ms * MS, DirectorEvent::Due, &mut Vec::new());
+            director.next_use_of_views().map(|at| at / MS)
+        })
+    };
+    assert_eq!(needs(Cues::default()), [None, Some(110), Some(110), Some(410), Some(510), None]);
+    let mut cues = Cues::default();
+    cues.set_steps([Cue::Delay(900 * MS)].into());
+    assert_eq!(needs(cues), [None; 6]);
 }
 
 #[test]

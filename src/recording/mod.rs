@@ -9,6 +9,7 @@ mod executor;
 mod faults;
 mod memory;
 mod moments;
+mod observation;
 mod output;
 mod scripted;
 mod speed;

@@ -23,6 +23,7 @@ use super::executor::StepFaultEvent;
 use super::faults::{FaultReport, FaultRunner};
 use super::memory::Memory;
 use super::moments::MomentWatch;
+use super::observation::{self, Need};
 use super::output;
 use super::scripted::{ScriptRunner, StepCall};
 use crate::director::script::{ActionResult, ScriptEvent};
@@ -32,14 +33,10 @@ use crate::moment::Moment;
 use crate::recorder::HistoryFile;
 use crate::records::{ExitRecord, FaultEvent, Nanos, PhaseRecord, StepFailure, is_between_final_reads};
 
-/// How often every node is asked about itself.
-const OBSERVE_EVERY: Duration = Duration::from_millis(100);
-/// The same while the run waits for a change in the views, and the least at any speed.
-const OBSERVE_OFTEN: Duration = Duration::from_millis(20);
 /// How often the traces are read while a fault waits for a moment.
 const WATCH_EVERY: Duration = Duration::from_millis(1);
-/// How long a node may take over the answer.
-const OBSERVE_TIMEOUT: Duration = Duration::from_millis(300);
+/// The same while no fault waits.
+const WATCH_SELDOM: Duration = Duration::from_millis(20);
 /// A view older than this counts as none. A leader answers within milliseconds; one that does not is paused or gone.
 const VIEW_FRESH: Duration = Duration::from_millis(500);
 /// How often progress is reported.
@@ -353,7 +350,7 @@ impl Timeline {
             + self.clock.span(if self.director.awaited().next().is_some() {
                 WATCH_EVERY
             } else {
-                OBSERVE_OFTEN
+                WATCH_SELDOM
             })
     }
 
@@ -386,12 +383,15 @@ impl Timeline {
     fn next_observation(&self) -> Nanos {
         let awaits_views = self.moments.as_ref().is_some_and(|watch| !watch.has_traces())
             && self.director.awaited().next().is_some();
-        let every = if awaits_views || self.in_phase(Phase::Settling).is_some() {
-            OBSERVE_OFTEN
+        let need = if awaits_views || self.in_phase(Phase::Settling).is_some() {
+            Need::Waiting
+        } else if self.moments.is_some() {
+            // Moments are counted to the end of the faults, and views may show them.
+            Need::Always
         } else {
-            OBSERVE_OFTEN.max(OBSERVE_EVERY / self.clock.speed())
+            self.director.next_use_of_views().map_or(Need::Always, Need::From)
         };
-        self.state.last_observation.map_or(0, |last| last + self.clock.span(every))
+        self.state.last_observation.map_or(0, |last| observation::next(&self.clock, last, need))
     }
 
     fn call(&mut self, client: usize, process: ProcessId, op: Op) -> Result<(), String> {
@@ -426,13 +426,14 @@ impl Timeline {
         }
         if now >= self.next_observation() {
             self.state.last_observation = Some(now);
-            self.history.flush().map_err(|error| error.to_string())?;
             for node in self.nodes_and_newcomers() {
                 self.observe(node);
             }
         }
         if now >= self.state.next_progress {
             self.state.next_progress = now + self.clock.span(PROGRESS_EVERY);
+            // The reader of this event may judge the history up to now.
+            self.history.flush().map_err(|error| error.to_string())?;
             output::event(&RunEvent::Progress {
                 at: now,
                 calls: self.director.calls(),
@@ -454,7 +455,7 @@ impl Timeline {
             let process = cluster.process(node);
             let view = match process {
                 ProcessState::Down => None,
-                _ => cluster.observe(node, OBSERVE_TIMEOUT).await,
+                _ => cluster.observe(node, observation::TIMEOUT).await,
             };
             let view = view.map(Box::new);
             let _ = sender.send(Incoming::Observed { node, asked, view, process });
@@ -520,7 +521,7 @@ impl Timeline {
             programs,
             healed,
             active,
-            fresh: (VIEW_FRESH / self.clock.speed()).max(OBSERVE_TIMEOUT),
+            fresh: (VIEW_FRESH / self.clock.speed()).max(observation::TIMEOUT),
         }
     }
 
