@@ -35,7 +35,7 @@ fn main() -> ExitCode {
         Scene { name: "what_became_of_frames_is_captured", play: Play::Inside(captured) },
         Scene { name: "the_shortest_cut_drops_its_frames", play: Play::Inside(shortest_cut) },
         Scene { name: "a_link_loses_nothing_while_it_changes_its_way", play: Play::Inside(ways_change) },
-        Scene { name: "only_healthy_links_take_the_shortcut", play: Play::Inside(shortcut_is_taken) },
+        Scene { name: "healthy_and_cut_links_take_the_shortcut", play: Play::Inside(shortcut_is_taken) },
         Scene { name: "the_switch_works_without_the_shortcut", play: Play::Inside(without_the_shortcut) },
     ])
 }
@@ -89,6 +89,17 @@ fn shortcut_is_taken(_: &Path) {
     }
     assert!(!is_taken_under(LinkRule::Shape(Shaping { delay_us: 1, ..Shaping::default() })));
     assert!(is_taken_under(LinkRule::Pass));
+
+    network.cut(&[(node(1), node(2))], LinkRule::Drop);
+    assert_eq!((arriving(&a, &b, 5), arriving(&b, &a, 5)), (0, 5));
+    let by_kernel =
+        || switch.frames_dropped_on_shortcut(Link { from: node(1), to: node(2) }).unwrap().unwrap();
+    common::eventually("the kernel drops the frames", || by_kernel() == 5);
+    assert_eq!(network.stats(1, 2).dropped, 5);
+    // The kernel stops dropping also where the thread takes the link over.
+    b.set_read_timeout(Some(Duration::from_secs(10))).unwrap();
+    assert!(!is_taken_under(LinkRule::Shape(Shaping { delay_us: 1, ..Shaping::default() })));
+    assert_eq!(by_kernel(), 5);
 }
 
 /// Whether the kernel says that it has the module of the shortcut, loaded or built in.

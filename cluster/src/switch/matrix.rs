@@ -1,7 +1,7 @@
 //! The rules of all directed links, and the decision about one frame.
 //!
 //! Invariant: [`decide`] is the only place where the fate of a frame is chosen, and counts what it chose. On the
-//! [undisturbed](Matrix::undisturbed) links it would pass every frame.
+//! [plain](Matrix::plain_links) links it would choose the same for every frame.
 
 use std::net::Ipv4Addr;
 use std::time::Instant;
@@ -16,6 +16,7 @@ use crate::system::NodeId;
 use super::connections::{NewConnections, Rebooted, Segment};
 use super::port::VNET_HEADER;
 use super::shaping::{self, Delivery, FrameFate, Lane};
+use super::shortcut::{PlainLink, Way};
 
 /// The number of the clients' port.
 const CLIENTS_PORT: usize = 0;
@@ -188,11 +189,16 @@ impl Matrix {
         Ok(changed)
     }
 
-    /// The links whose frames need no decision, by their ports.
-    pub(super) fn undisturbed(&self) -> Vec<(usize, usize)> {
+    /// The links on which all frames pass, or all are dropped.
+    pub(super) fn plain_links(&self) -> Vec<PlainLink> {
         let ports = || (0..self.ports).filter(|port| !self.rebooted.has(*port));
         let links = ports().flat_map(|from| ports().map(move |to| (from, to)));
-        links.filter(|&(from, to)| from != to && self.rule(from, to) == LinkRule::Pass).collect()
+        let plain = |(from, to)| match self.rule(from, to) {
+            LinkRule::Pass => Some((Way::Pass, (from, to))),
+            LinkRule::Drop => Some((Way::Drop, (from, to))),
+            LinkRule::Shape(_) => None,
+        };
+        links.filter(|(from, to)| from != to).filter_map(plain).collect()
     }
 
     /// The rule of a link by its ports.

@@ -4,7 +4,7 @@
 //! change hold from one instant on, and when [`Switch::set_links`] returns, no frame that an older rule let through is
 //! still on its way inside the switch: what waits on a link whose rule changes is sent at that instant, in order, or, if the
 //! link is cut, gone. Frames that the thread has not read yet are judged by the old rules first.
-//! Undisturbed links take a shortcut through the kernel, if it has one. A link leaves the shortcut under that lock, before any frame
+//! Healthy links and cut links take a shortcut in the kernel, if it has one. A link leaves the shortcut under that lock, before any frame
 //! moves by the new rules. A frame that another core has just taken through the shortcut still arrives. At the instant of healing,
 //! a frame on the shortcut may overtake one that the thread has not read yet.
 //! Deliberately lacks address learning, broadcast and ARP: every host knows every other from the start.
@@ -39,7 +39,7 @@ use matrix::{Frame, FrameDecision, Matrix, decide};
 pub use port::Port;
 use port::VNET_HEADER;
 use shaping::Delivery;
-use shortcut::Shortcut;
+use shortcut::{PlainLink, Shortcut, Way};
 use waiting::DelayedFrames;
 
 /// Frames that one port may deliver before the others get their turn.
@@ -83,21 +83,21 @@ struct State {
 
 impl State {
     /// The links that may take the shortcut.
-    fn undisturbed(&self) -> Vec<(usize, usize)> {
-        if self.capture.is_some() { Vec::new() } else { self.matrix.undisturbed() }
+    fn plain_links(&self) -> Vec<PlainLink> {
+        if self.capture.is_some() { Vec::new() } else { self.matrix.plain_links() }
     }
 
-    /// Brings the frames of disturbed links to the thread.
+    /// Brings the frames of changed links to the thread.
     fn close_shortcuts(&mut self) {
-        let links = self.undisturbed();
+        let links = self.plain_links();
         if let Some(Err(error)) = self.shortcut.as_mut().map(|shortcut| shortcut.keep_only(&links)) {
             self.failure = Some(format!("the kernel did not hand a link over to the switch: {error}"));
         }
     }
 
-    /// Leaves the undisturbed links to the kernel. If it refuses, the thread carries them.
+    /// Leaves the plain links to the kernel. If it refuses, the thread carries them.
     fn open_shortcuts(&mut self) {
-        let links = self.undisturbed();
+        let links = self.plain_links();
         let Some(shortcut) = &mut self.shortcut else { return };
         if let Err(error) = shortcut.install() {
             tracing::debug!("the kernel has no shortcut for the switch: {error}");
@@ -254,17 +254,28 @@ impl Switch {
         let ports = (port_number(link.from), port_number(link.to));
         let mut state = self.shared.caught_up([ports.0]);
         let (rule, mut stats) = state.matrix.get(link);
-        match state.shortcut.as_mut().map_or(Ok(0), |shortcut| shortcut.passed(ports)) {
-            Ok(passed) => stats.passed += passed,
-            Err(error) => tracing::warn!("the kernel does not tell about the link {link:?}: {error}"),
+        for (way, count) in [(Way::Pass, &mut stats.passed), (Way::Drop, &mut stats.dropped)] {
+            match state.shortcut.as_mut().map_or(Ok(0), |shortcut| shortcut.frames((way, ports))) {
+                Ok(frames) => *count += frames,
+                Err(error) => tracing::warn!("the kernel does not tell about the link {link:?}: {error}"),
+            }
         }
         (rule, stats)
     }
 
     /// How many frames of a link the kernel has carried, without the switch's thread. `None` if this kernel has no shortcut.
     pub fn frames_on_shortcut(&self, link: Link) -> Option<io::Result<u64>> {
+        self.frames_in_kernel(Way::Pass, link)
+    }
+
+    /// How many frames of a link the kernel has dropped, without the switch's thread. `None` if this kernel has no shortcut.
+    pub fn frames_dropped_on_shortcut(&self, link: Link) -> Option<io::Result<u64>> {
+        self.frames_in_kernel(Way::Drop, link)
+    }
+
+    fn frames_in_kernel(&self, way: Way, link: Link) -> Option<io::Result<u64>> {
         let ports = (port_number(link.from), port_number(link.to));
-        self.shared.lock().shortcut.as_mut().map(|shortcut| shortcut.passed(ports))
+        self.shared.lock().shortcut.as_mut().map(|shortcut| shortcut.frames((way, ports)))
     }
 
     /// The errors of the network so far.

@@ -1,17 +1,20 @@
-//! The way around the switch's thread: the kernel itself passes on the frames of links that nothing disturbs.
+//! The way around the switch's thread: the kernel itself passes on the frames of healthy links, and drops those of cut links.
 //!
 //! Invariant: each frame takes exactly one way. The filter sees it first, and a port only gets the frames that the filter leaves.
-//! The open links change at one instant. In the language of nft(8), with two rules for each host:
+//! The sets change at one instant. In the language of nft(8), with three rules for each host:
 //!
 //! ```text
 //! table netdev raftcheck {
-//!   set open   { }                         # in . out: the links that take the shortcut
-//!   set passed { counter; }                # in . out: every link
+//!   set open    { }                        # in . out: the healthy links that take the shortcut
+//!   set cut     { }                        # the same for cut links
+//!   set passed  { counter; }               # in . out: every link
+//!   set dropped { counter; }
 //!   chain ingress {
 //!     type filter hook ingress devices = { p0, p1, ... } priority 0; policy accept;
 //!     ether daddr HOST iif p0 ip saddr CONTROL fwd to PORT       # to a node
 //!     ether daddr HOST ip daddr CONTROL fwd to PORT              # to the clients
 //!     ether daddr HOST iif . PORT @open iif . PORT @passed fwd to PORT
+//!     ether daddr HOST iif . PORT @cut iif . PORT @dropped drop  # after the other rules of all hosts
 //!   }
 //! }
 //! ```
@@ -27,8 +30,42 @@ use crate::netlink::route::RouteSocket;
 
 const TABLE: NftTable = NftTable::Netdev;
 const CHAIN: &str = "ingress";
-const OPEN: &str = "open";
-const PASSED: &str = "passed";
+
+/// The fate of all frames of a link on the shortcut.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Way {
+    Pass,
+    Drop,
+}
+
+/// A link whose frames all go one way, by the numbers of its ports.
+pub(super) type PlainLink = (Way, (usize, usize));
+
+impl Way {
+    const ALL: [Self; 2] = [Self::Pass, Self::Drop];
+
+    /// The set of the links that go this way now.
+    fn links(self) -> &'static str {
+        match self {
+            Self::Pass => "open",
+            Self::Drop => "cut",
+        }
+    }
+
+    /// The set that counts their frames.
+    fn counters(self) -> &'static str {
+        match self {
+            Self::Pass => "passed",
+            Self::Drop => "dropped",
+        }
+    }
+
+    /// Holds for a frame of a link that goes this way, and counts it.
+    fn look_up(self, rule: &mut NftRule<'_>) {
+        rule.look_up(self.links(), REGISTER);
+        rule.look_up(self.counters(), REGISTER);
+    }
+}
 
 /// The filter in front of the ports.
 #[derive(Debug)]
@@ -38,8 +75,8 @@ pub(crate) struct Shortcut {
     /// The clients' cable first.
     cables: Vec<Cable>,
     is_installed: bool,
-    /// The open links, by the numbers of their ports.
-    open: Vec<(usize, usize)>,
+    /// The links that take the shortcut.
+    taken: Vec<PlainLink>,
 }
 
 impl Shortcut {
@@ -50,11 +87,11 @@ impl Shortcut {
             route: RouteSocket::open()?,
             cables: cables.to_vec(),
             is_installed: false,
-            open: Vec::new(),
+            taken: Vec::new(),
         })
     }
 
-    /// Installs the filter with no open link, unless it is there. `Err` if the kernel has no such filters.
+    /// Installs the filter with no link, unless it is there. `Err` if the kernel has no such filters.
     ///
     /// A new interface loses frames until it has its queue. Older kernels take up to a second for that, so a later call installs it.
     pub(super) fn install(&mut self) -> io::Result<()> {
@@ -74,9 +111,11 @@ impl Shortcut {
             .collect();
         let mut batch = NftBatch::of(TABLE);
         batch.add_table();
-        batch.add_set(OPEN, 1, size_of::<LinkKey>() as u32, SetExtras::Keys);
-        batch.add_set(PASSED, 2, size_of::<LinkKey>() as u32, SetExtras::Counters);
-        batch.add_keys(PASSED, &links);
+        for (way, number) in Way::ALL.into_iter().zip([1, 3]) {
+            batch.add_set(way.links(), number, size_of::<LinkKey>() as u32, SetExtras::Keys);
+            batch.add_set(way.counters(), number + 1, size_of::<LinkKey>() as u32, SetExtras::Counters);
+            batch.add_keys(way.counters(), &links);
+        }
         batch.add_ingress_chain(CHAIN, ports.map(cable_name));
         self.add_rules(&mut batch);
         self.filter.commit(batch)?;
@@ -84,39 +123,42 @@ impl Shortcut {
         Ok(())
     }
 
-    /// Opens these links too.
-    pub(super) fn open(&mut self, links: &[(usize, usize)]) -> io::Result<()> {
-        let new: Vec<_> = links.iter().copied().filter(|link| !self.open.contains(link)).collect();
-        if !self.is_installed || new.is_empty() {
-            return Ok(());
+    /// Takes over these links too.
+    pub(super) fn open(&mut self, links: &[PlainLink]) -> io::Result<()> {
+        if self.is_installed {
+            let new = without(links, &self.taken);
+            self.change(&new, NftBatch::add_keys)?;
+            self.taken.extend(new);
         }
-        let mut batch = NftBatch::of(TABLE);
-        batch.add_keys(OPEN, &new.iter().map(|link| self.key(*link)).collect::<Vec<_>>());
-        self.filter.commit(batch)?;
-        self.open.extend(new);
         Ok(())
     }
 
-    /// Closes all links but these.
-    pub(super) fn keep_only(&mut self, links: &[(usize, usize)]) -> io::Result<()> {
-        let old: Vec<LinkKey> =
-            self.open.iter().filter(|link| !links.contains(link)).map(|link| self.key(*link)).collect();
-        if old.is_empty() {
-            return Ok(());
-        }
-        let mut batch = NftBatch::of(TABLE);
-        batch.remove_keys(OPEN, &old);
-        self.filter.commit(batch)?;
-        self.open.retain(|link| links.contains(link));
+    /// Gives up all links but these.
+    pub(super) fn keep_only(&mut self, links: &[PlainLink]) -> io::Result<()> {
+        self.change(&without(&self.taken, links), NftBatch::remove_keys)?;
+        self.taken.retain(|link| links.contains(link));
         Ok(())
     }
 
-    /// How many frames of a link have come this way.
-    pub(super) fn passed(&mut self, link: (usize, usize)) -> io::Result<u64> {
+    /// How many frames of a link have gone this way.
+    pub(super) fn frames(&mut self, (way, link): PlainLink) -> io::Result<u64> {
         if !self.is_installed || link.0.max(link.1) >= self.cables.len() {
             return Ok(0);
         }
-        self.filter.lookups(TABLE, PASSED, &self.key(link))
+        self.filter.lookups(TABLE, way.counters(), &self.key(link))
+    }
+
+    /// Changes the sets of these links, at one instant.
+    fn change(&mut self, links: &[PlainLink], how: fn(&mut NftBatch, &str, &[LinkKey])) -> io::Result<()> {
+        if links.is_empty() {
+            return Ok(());
+        }
+        let mut batch = NftBatch::of(TABLE);
+        for way in Way::ALL {
+            let keys = links.iter().filter(|link| link.0 == way).map(|link| self.key(link.1));
+            how(&mut batch, way.links(), &keys.collect::<Vec<_>>());
+        }
+        self.filter.commit(batch)
     }
 
     fn key(&self, (from, to): (usize, usize)) -> LinkKey {
@@ -144,12 +186,22 @@ impl Shortcut {
             });
             batch.add_rule(CHAIN, |rule| {
                 load_link(rule, to);
-                rule.look_up(OPEN, REGISTER);
-                rule.look_up(PASSED, REGISTER);
+                Way::Pass.look_up(rule);
                 rule.forward(REGISTER + 1);
             });
         }
+        for to in &self.cables {
+            batch.add_rule(CHAIN, |rule| {
+                load_link(rule, to);
+                Way::Drop.look_up(rule);
+                rule.decide(NftVerdict::Drop);
+            });
+        }
     }
+}
+
+fn without(links: &[PlainLink], others: &[PlainLink]) -> Vec<PlainLink> {
+    links.iter().copied().filter(|link| !others.contains(link)).collect()
 }
 
 /// Holds for a frame to this host, and loads the key of its link.
