@@ -1,6 +1,7 @@
 //! Reads facts about processes from `/proc`: states, groups, namespaces, memory.
 //!
 //! Invariant: a process that ends while it is looked at is simply not in the answer.
+//! The kernel cuts the name of a program after 15 bytes, so these files are not always UTF-8.
 //! Reference: proc(5).
 
 use std::fs;
@@ -43,22 +44,19 @@ pub(crate) fn process(id: i32) -> Option<Stat> {
 
 /// How long a process was on a processor, in user code and in the kernel.
 pub(crate) fn processor_time(id: i32) -> Option<Duration> {
-    parse_processor_time(&fs::read_to_string(format!("/proc/{id}/stat")).ok()?)
+    parse_start(&format!("/proc/{id}/stat"), parse_processor_time)
 }
 
 /// How many bytes of a process lie in memory: its resident set.
 pub(crate) fn resident_bytes(id: i32) -> Option<u64> {
     // SAFETY: sysconf only reads a number of the system.
     let page = u64::try_from(unsafe { libc::sysconf(libc::_SC_PAGESIZE) }).ok()?;
-    // The file is one short line, and this runs many times a second. So one read has to do.
-    let mut line = [0; 256];
-    let length = fs::File::open(format!("/proc/{id}/statm")).ok()?.read(&mut line).ok()?;
-    parse_resident_pages(str::from_utf8(&line[..length]).ok()?).map(|pages| pages * page)
+    parse_start(&format!("/proc/{id}/statm"), parse_resident_pages).map(|pages| pages * page)
 }
 
 /// How many bytes of writable memory a process has of its own, used or not: what `RLIMIT_DATA` is compared with.
 pub(crate) fn data_bytes(id: i32) -> Option<u64> {
-    parse_data_bytes(&fs::read_to_string(format!("/proc/{id}/status")).ok()?)
+    parse_data_bytes(&String::from_utf8_lossy(&fs::read(format!("/proc/{id}/status")).ok()?))
 }
 
 /// The network namespace that a process is in; zombies are in none.
@@ -72,7 +70,14 @@ fn numbers(directory: &str) -> Vec<i32> {
 }
 
 fn read_stat(path: &str) -> Option<Stat> {
-    parse_stat(&fs::read_to_string(path).ok()?)
+    parse_start(path, parse_stat)
+}
+
+/// Parses the first fields of a file. This runs many times a second, so it reads only once.
+fn parse_start<T>(path: &str, parse: impl FnOnce(&str) -> Option<T>) -> Option<T> {
+    let mut start = [0; 512];
+    let length = fs::File::open(path).ok()?.read(&mut start).ok()?;
+    parse(&String::from_utf8_lossy(&start[..length]))
 }
 
 /// The name of the program stands in parentheses and may hold anything, parentheses and newlines too.
@@ -142,6 +147,17 @@ mod tests {
         let untouched = std::hint::black_box(Vec::<u8>::with_capacity(64 << 20));
         let after = data_bytes(own).unwrap();
         assert!(after >= before + (48 << 20), "{before} to {after}, with {} more", untouched.capacity());
+    }
+
+    #[test]
+    fn a_name_may_be_cut_within_a_character() {
+        let look = || {
+            nix::sys::prctl::set_name(c"kv-\xe6\x9c").unwrap();
+            let id = nix::unistd::gettid().as_raw();
+            assert_eq!(process(id).map(|stat| stat.state), Some('R'));
+            assert!(processor_time(id).is_some() && data_bytes(id).is_some());
+        };
+        std::thread::spawn(look).join().unwrap();
     }
 
     #[test]
