@@ -61,7 +61,7 @@ matrix:
     values: { story: calm }
     expect: { behaviour: { never: campaigns, after: begun, until: over } }
   - cell: calm-one-round-trip
-    rules: { election_timeout: 20ms..40ms, heartbeat_interval: 15ms }
+    rules: { election_timeout: 20ms..30ms, heartbeat_interval: 15ms }
     values: { story: calm }
     expect: { behaviour: { occurs: campaigns, after: begun, until: over } }
   # The timeout is ten round trips, and the heartbeat interval is about as long.

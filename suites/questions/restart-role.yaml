@@ -32,7 +32,7 @@ steps:
   - campaign: n1
   - wait: role(n1) = leader@1
   - put: { at: n1, key: k, value: 0, expect: ok }
-  - wait: log(n2) = [1] and log(n3) = [1]
+  - wait: log(n2) = [1] and log(n3) = [1] and durable(n1) = 1
   # n3 never gets the next entry.
   - drop-messages: { type: append-entries, from: n1, to: n3, index: 2 }
     label: lost
