@@ -54,6 +54,11 @@ impl<'n> Fields<'n> {
         &self.place
     }
 
+    /// Whether the map has this key.
+    pub(super) fn has(&self, name: &str) -> bool {
+        self.entries.iter().any(|entry| entry.key == name)
+    }
+
     /// The entry of this key, where there is one.
     pub(super) fn take(&mut self, name: &'static str) -> Option<&'n MapEntry> {
         self.allowed.push(name);

@@ -7,22 +7,24 @@ use super::super::diagnostics::{Diagnostic, Diagnostics};
 use super::super::fields::{Fields, items, scalar};
 use super::super::tree::{YamlNode, YamlValue};
 use super::requests::{port, request};
-use super::{Known, choice, command};
+use super::{Known, choice, command, pairs};
 use crate::suggest;
 
 /// Statuses that servers also send after they have begun to change something.
 const NEVER_SURE: [&str; 4] = ["500", "502", "503", "504"];
 
+/// The client, and the headers for all HTTP requests of the file.
 pub(super) fn read(
     store: &mut Fields<'_>,
     known: &Known,
     out: &mut Diagnostics,
-) -> Option<ClientDescription> {
+) -> Option<(ClientDescription, Vec<(String, String)>)> {
     let example = "client: { port: 8000, read: { get: \"/kv/{key}\" }, write: { put: \"/kv/{key}\", body: \"{value}\" } }";
     let entry = store.require("client", example, out)?;
     let mut fields = Fields::of(&entry.value, "`client`", out)?.at(entry.key_place.clone());
     let port = fields.require("port", "port: 8000", out).and_then(|entry| port(&entry.value, out));
     let program = command(&mut fields, "program", &known.and(["folder"]), out);
+    let headers = pairs(&mut fields, "headers", known, out);
     let shared = meanings(&mut fields, out);
     let mut calls = Vec::new();
     let names = FUNCTIONS.map(|(name, _)| name);
@@ -70,7 +72,7 @@ pub(super) fn read(
             Diagnostic::new(entry.key_place.clone(), message).help("add `read: { get: \"/kv/{key}\" }`"),
         );
     }
-    Some(ClientDescription { port: port?, program, calls })
+    Some((ClientDescription { port: port?, program, calls }, headers))
 }
 
 /// One request, or several.

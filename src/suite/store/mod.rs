@@ -110,27 +110,34 @@ fn store(root: &YamlNode, folder: &Path, out: &mut Diagnostics) -> Option<Descri
     let version = command(&mut fields, "version", &chosen.and(["folder"]), out);
     let build = command(&mut fields, "build", &chosen.and(["folder"]), out);
     let maelstrom = choice(&mut fields, "maelstrom", &Exercise::ALL, out);
-    let client = match maelstrom {
-        Some(exercise) => Some(exercise.client()),
+    let (mut client, headers) = match maelstrom {
+        Some(exercise) => (Some(exercise.client()), Vec::new()),
         // The name of the exercise is wrong, and that was said.
-        None if fields.take("maelstrom").is_some() => None,
-        None => calls::read(&mut fields, &chosen, out),
+        None if fields.has("maelstrom") => (None, Vec::new()),
+        None => calls::read(&mut fields, &chosen, out)
+            .map_or((None, Vec::new()), |(client, headers)| (Some(client), headers)),
     };
     let mut probe = |name, out: &mut Diagnostics| {
         let entry = fields.take(name)?;
         requests::probe(&entry.value, name, &known, out)
     };
-    let (ready, leader) = (probe("ready", out), probe("leader", out));
-    let prepare = fields.take("prepare").and_then(|entry| requests::prepare(&entry.value, &known, out));
+    let (mut ready, mut leader) = (probe("ready", out), probe("leader", out));
+    let mut prepare = fields.take("prepare").and_then(|entry| requests::prepare(&entry.value, &known, out));
+    let steps = client.iter_mut().flat_map(|client| &mut client.calls).flat_map(|call| &mut call.steps);
+    let probes = [&mut ready, &mut leader, &mut prepare].into_iter().flatten();
+    for request in steps.map(|step| &mut step.request).chain(probes.map(|probe| &mut probe.request)) {
+        requests::add_headers(request, &headers);
+    }
     let keeps =
         choice(&mut fields, "keeps", &[("everything", Keeps::Everything), ("nothing", Keeps::Nothing)], out);
     let ordinary_user = choice(&mut fields, "user", &[("root", false), ("ordinary", true)], out);
+    let crash_is_violation = choice(&mut fields, "crashes", &[("note", false), ("violation", true)], out);
     let levels: Vec<_> = Consistency::ALL.iter().map(|(_, name)| (*name, *name)).collect();
     let isolation = choice(&mut fields, "isolation", &levels, out);
     let mut time = |name, out: &mut Diagnostics| time(&mut fields, name, out);
     let (recovery_ns, startup_ns) = (time("recovery", out), time("startup", out));
     let converges_ns = Some(time("converges", out)).filter(|ns| *ns > 0);
-    let start_interval_ns = time("start-interval", out);
+    let (start_interval_ns, failover_ns) = (time("start-interval", out), time("failover", out));
     let mut text = |name, out: &mut Diagnostics| {
         let entry = fields.take(name)?;
         scalar(&entry.value, "a text", out).map(|scalar| scalar.text.clone())
@@ -167,6 +174,8 @@ fn store(root: &YamlNode, folder: &Path, out: &mut Diagnostics) -> Option<Descri
             .or(maelstrom.is_some_and(Exercise::is_eventual).then_some(MAELSTROM_CONVERGES_NS)),
         isolation: isolation.map(str::to_owned),
         maelstrom,
+        crash_is_violation: crash_is_violation.unwrap_or(false),
+        failover_ns,
     })
 }
 

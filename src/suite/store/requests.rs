@@ -80,6 +80,16 @@ pub(super) fn request(
     Some(RequestTemplate { how, port: port.unwrap_or(0) })
 }
 
+/// Gives an HTTP request the headers of `client`, except those that it has itself.
+pub(super) fn add_headers(request: &mut RequestTemplate, shared: &[(String, String)]) {
+    let Transport::Http { headers, .. } = &mut request.how else { return };
+    for header in shared {
+        if !headers.iter().any(|(own, _)| own.eq_ignore_ascii_case(&header.0)) {
+            headers.push(header.clone());
+        }
+    }
+}
+
 /// The number of a port.
 pub(super) fn port(node: &YamlNode, out: &mut Diagnostics) -> Option<u16> {
     let text = &scalar(node, "the number of a port", out)?.text;

@@ -34,6 +34,8 @@ pub fn store_schema() -> Value {
         ("startup", text(), "How long a new cluster may take to start."),
         ("start-interval", text(), "The time between the first starts of two nodes."),
         ("recovery", text(), "How long the store may take to accept writes after faults."),
+        ("failover", text(), "How long the store needs to replace a leader that is cut off."),
+        ("crashes", words(&["note", "violation"]), "What it means if a further process of a node crashes."),
         ("converges", text(), "For an eventually consistent store: how long the nodes may take to agree."),
         ("isolation", words(&levels), "The isolation level that transactions promise."),
         ("keeps", words(&["everything", "nothing"]), "Say `nothing` if a killed node forgets its data."),
@@ -65,7 +67,8 @@ fn client() -> Value {
         .chain([("take", map(text())), ("decode", words(&["base64"]))]);
     let call = some(either(text(), object(request().chain(rows()).chain(own))));
     let names = FUNCTIONS.map(|(name, _)| name);
-    let general = [("port", text()), ("program", command()), ("calls", some(words(&names)))];
+    let general =
+        [("port", text()), ("program", command()), ("headers", map(text())), ("calls", some(words(&names)))];
     object(general.into_iter().chain(rows()).chain(names.map(|name| (name, call.clone()))))
 }
 

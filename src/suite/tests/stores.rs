@@ -67,6 +67,29 @@ fn mistakes_are_shown_with_their_places_and_a_way_out() {
 }
 
 #[test]
+fn headers_of_the_client_go_to_every_http_request_that_has_none_of_that_name() {
+    let text = MY_KV
+        .replace("  port: 8000", "  port: 8000\n  headers: { X-Token: all }")
+        .replace("missing: 404", "missing: 404, headers: { x-token: own }");
+    let store = read_store("my-kv.yaml", text.as_bytes(), Path::new("/here")).unwrap();
+    let values = |how: &Transport| match how {
+        Transport::Http { headers, .. } => headers.iter().map(|(_, value)| value.clone()).collect::<Vec<_>>(),
+        other => panic!("{other:?}"),
+    };
+    assert_eq!(values(&store.client.calls[0].steps[0].request.how), ["own"]);
+    assert_eq!(values(&store.client.calls[1].steps[0].request.how), ["all"]);
+    assert_eq!(values(&store.leader.unwrap().request.how), ["all"]);
+}
+
+#[test]
+fn a_file_may_say_its_failover_and_what_a_crash_means() {
+    assert_eq!((my_kv().failover_ns, my_kv().crash_is_violation), (0, false));
+    let text = format!("{MY_KV}failover: 25s\ncrashes: violation\n");
+    let store = read_store("my-kv.yaml", text.as_bytes(), Path::new("/here")).unwrap();
+    assert_eq!((store.failover_ns, store.crash_is_violation), (25_000_000_000, true));
+}
+
+#[test]
 fn braces_of_other_languages_are_left_alone() {
     let text = MY_KV.replace("own {address}", "jetstream { dir: {data} } {{ a }} {}");
     let store = read_store("my-kv.yaml", text.as_bytes(), Path::new("/here"));

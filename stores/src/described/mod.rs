@@ -79,6 +79,11 @@ pub struct Description {
     pub isolation: Option<String>,
     /// The exercise, if `start` is a program that speaks the protocol of Maelstrom.
     pub maelstrom: Option<maelstrom::Exercise>,
+    /// Whether it violates `nodes-stay-up` if a process of a node, other than its first one, dies by a crash signal that raftcheck
+    /// did not send. Otherwise that is a note.
+    pub crash_is_violation: bool,
+    /// How long the store needs to replace a leader that is cut off, in nanoseconds; 0: the file does not say.
+    pub failover_ns: u64,
 }
 
 impl Description {
