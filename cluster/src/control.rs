@@ -38,11 +38,18 @@ pub trait ClusterControl: Send + Sync {
     /// The state of the node's process.
     fn process(&self, node: NodeId) -> ProcessState;
 
-    /// Sends a signal to the node's process group. For `Pause` and `Resume` returns once the kernel shows the new
-    /// state, for `Kill` once the process is gone and reaped.
+    /// The names of the node's processes that do not stand still. A paused node has none.
+    fn awake(&self, node: NodeId) -> Vec<String> {
+        let _ = node;
+        Vec::new()
+    }
+
+    /// Sends a signal to all processes of the node. For `Pause` and `Resume` returns once the kernel shows the new
+    /// state, for `Kill` once they are gone and reaped.
     fn signal(&self, node: NodeId, signal: NodeSignal) -> BoxFuture<'_, Result<(), ControlError>>;
 
-    /// Waits until the process of the node is gone; false if it still exists after `timeout`.
+    /// Waits until the node is gone; false if its first process still exists after `timeout`. Other processes that outlive it
+    /// after SIGTERM are killed then.
     fn wait_down(&self, node: NodeId, timeout: Duration) -> BoxFuture<'_, bool>;
 
     /// Starts a node that is down, on its old data directory.

@@ -18,17 +18,30 @@ pub(crate) struct Stat {
     pub(crate) state: char,
     /// Its process group.
     pub(crate) group: i32,
+    /// How many threads the process has.
+    pub(crate) threads: u32,
 }
 
-/// All processes that this pid namespace shows.
-pub(crate) fn processes() -> Vec<Stat> {
-    numbers("/proc").into_iter().filter_map(|id| read_stat(&format!("/proc/{id}/stat"))).collect()
+impl Stat {
+    /// Whether the process has not ended. Its first thread may have.
+    pub(crate) fn lives(&self) -> bool {
+        !matches!(self.state, 'Z' | 'X' | 'x') || self.threads > 1
+    }
 }
 
-/// The id and the group of each of these processes. This is much cheaper than [`processes`].
-pub(crate) fn groups() -> Vec<(i32, i32)> {
-    let group = |id| nix::unistd::getpgid(Some(nix::unistd::Pid::from_raw(id))).ok();
-    numbers("/proc").into_iter().filter_map(|id| Some((id, group(id)?.as_raw()))).collect()
+/// All processes that this pid namespace shows, zombies too, in the order of their ids.
+pub(crate) fn ids() -> Vec<i32> {
+    numbers("/proc")
+}
+
+/// The process group of a process; 0 stands for the caller.
+pub(crate) fn group_of(process: i32) -> Option<i32> {
+    nix::unistd::getpgid(Some(nix::unistd::Pid::from_raw(process))).ok().map(|group| group.as_raw())
+}
+
+/// The name of the program that a process runs.
+pub(crate) fn name(process: i32) -> Option<String> {
+    parse_start(&format!("/proc/{process}/comm"), |name| Some(name.trim_end().to_owned()))
 }
 
 /// The threads of a process.
@@ -86,7 +99,8 @@ fn parse_stat(line: &str) -> Option<Stat> {
     let mut fields = line[line.rfind(')')? + 1..].split_whitespace();
     let state = fields.next()?.chars().next()?;
     let group = fields.nth(1)?.parse().ok()?;
-    Some(Stat { id, state, group })
+    let threads = fields.nth(14)?.parse().ok()?;
+    Some(Stat { id, state, group, threads })
 }
 
 fn parse_resident_pages(line: &str) -> Option<u64> {
@@ -112,8 +126,9 @@ mod tests {
 
     #[test]
     fn a_program_may_be_called_anything() {
-        let stat = parse_stat("17 (a) S 1 ) (\n) T 1 16 15 0 -1 4194560").unwrap();
-        assert_eq!(stat, Stat { id: 17, state: 'T', group: 16 });
+        let stat =
+            parse_stat("17 (a) S 1 ) (\n) T 1 16 15 0 -1 4194560 5 6 7 8 31 12 99 98 20 0 3 0 77").unwrap();
+        assert_eq!(stat, Stat { id: 17, state: 'T', group: 16, threads: 3 });
         assert_eq!(parse_stat("17 (cut"), None);
         assert_eq!(parse_stat(""), None);
     }
@@ -163,9 +178,9 @@ mod tests {
     #[test]
     fn this_process_is_there() {
         let own = std::process::id() as i32;
-        assert!(processes().iter().any(|stat| stat.id == own));
+        assert!(ids().contains(&own));
         assert_eq!(process(own).unwrap().id, own);
-        assert!(groups().contains(&(own, process(own).unwrap().group)));
+        assert_eq!(group_of(own), Some(process(own).unwrap().group));
         assert!(threads(own).iter().any(|thread| thread.id == own));
         assert!(network_of(own).is_some());
     }

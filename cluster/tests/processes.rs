@@ -147,7 +147,7 @@ fn a_pause_stops_every_process(directory: &Path) {
         assert_eq!(cluster.process(NodeId(2)), ProcessState::Running);
         // Of each family: the shell, two sleeps in its group, one sleep that left it.
         let stopped = others().iter().filter(|(_, _, state)| *state == 'T').count();
-        assert_eq!(stopped, 3, "{:?}", others());
+        assert_eq!(stopped, 4, "{:?}", others());
         cluster.signal(N1, NodeSignal::Resume).await.unwrap();
         assert_eq!(cluster.process(N1), ProcessState::Running);
         assert!(others().iter().all(|(_, _, state)| *state != 'T'), "{:?}", others());
@@ -310,7 +310,7 @@ fn stopping_asks_first(directory: &Path) {
 fn orphans_are_reaped(directory: &Path) {
     block_on(async {
         // Each subshell ends at once and leaves its child to pid 1; the node itself goes on.
-        let script = "for i in 1 2 3 4 5; do (sleep 0.05 & ); done; touch $1/ready; exec sleep 1000";
+        let script = "for i in 1 2 3 4 5; do (sleep 0.05 &); (setsid sleep 0.05 &); done; touch $1/ready; exec sleep 1000";
         let (cluster, mut exits) = start(scripts(script, 1, directory)).await;
         let deadline = Instant::now() + Duration::from_secs(10);
         while others().len() > 1 {

@@ -30,9 +30,7 @@ impl Local {
                 return Err(io::Error::last_os_error());
             }
             let local = Self { memory, _page: Arc::clone(page) };
-            let shared = libc::MAP_SHARED | libc::MAP_FIXED;
-            let control = libc::mmap(memory.add(BYTES).cast(), BYTES, writable, shared, page.fd(), 0);
-            if control == libc::MAP_FAILED {
+            if libc::shmat(page.segment(), memory.add(BYTES).cast(), libc::SHM_REMAP) as isize == -1 {
                 return Err(io::Error::last_os_error());
             }
             std::ptr::copy_nonoverlapping(code::bytes().as_ptr(), memory, code::bytes().len());

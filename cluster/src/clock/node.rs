@@ -75,7 +75,7 @@ impl NodeClock {
     /// Starts the tracer of a process that is about to be started.
     pub(crate) fn tracer(&self) -> io::Result<Tracer> {
         let vdso = Vdso::own().map_err(io::Error::other)?;
-        Tracer::start(&PatchKit { vdso, code: code::bytes(), page_fd: self.page.fd() }, &self.page)
+        Tracer::start(&PatchKit { vdso, code: code::bytes(), segment: self.page.segment() }, &self.page)
     }
 
     /// Changes a family of clocks and returns the instant from which on all of the node's processes see the change.

@@ -7,7 +7,6 @@
 //! Reference: the piecewise-linear clocks of libfaketime and of NTP's kernel model; seqlock in the kernel's vDSO data page.
 
 use std::io;
-use std::os::fd::{AsRawFd, FromRawFd, OwnedFd};
 use std::sync::atomic::{AtomicU64, Ordering};
 
 /// The clocks that have a record of their own, in the order of the records. The coarse clocks share those of the fine ones.
@@ -21,6 +20,9 @@ pub(super) const SPEED_ONE: u64 = 1 << 32;
 const RECORDS: usize = 64;
 const SEEN: usize = 2048;
 const TRACER: usize = 2048 + 64;
+/// Tells the page from a segment with the same id in another IPC namespace.
+pub(super) const SIGNATURE: [u8; 8] = *b"rcclocks";
+pub(super) const SIGNATURE_AT: usize = 8;
 /// The size of the page.
 pub(super) const BYTES: usize = 4096;
 
@@ -131,11 +133,12 @@ pub(super) enum TracerCounter {
     PatchNanos,
 }
 
-/// The mapped page.
+/// The mapped page. It is System V shared memory of the sandbox: a process can map that under any user, without a path or a
+/// descriptor.
 #[derive(Debug)]
 pub(super) struct ClockPage {
     memory: *mut u8,
-    fd: OwnedFd,
+    segment: i32,
 }
 
 // SAFETY: the memory is only touched through atomics.
@@ -146,33 +149,26 @@ unsafe impl Sync for ClockPage {}
 impl ClockPage {
     /// A page with true clocks.
     pub(super) fn new() -> io::Result<Self> {
-        // SAFETY: the name is a C string; the descriptor is new and belongs to nobody else.
-        let fd = unsafe {
-            let fd = libc::memfd_create(c"clocks".as_ptr(), libc::MFD_CLOEXEC);
-            if fd < 0 {
+        // SAFETY: a new segment, at an address that the kernel chooses. It goes with its last mapping.
+        let (segment, memory) = unsafe {
+            let segment = libc::shmget(libc::IPC_PRIVATE, BYTES, 0o666);
+            if segment < 0 {
                 return Err(io::Error::last_os_error());
             }
-            OwnedFd::from_raw_fd(fd)
+            let memory = libc::shmat(segment, std::ptr::null(), 0);
+            let attached = if memory as isize == -1 { Err(io::Error::last_os_error()) } else { Ok(memory) };
+            libc::shmctl(segment, libc::IPC_RMID, std::ptr::null_mut());
+            (segment, attached?)
         };
-        // SAFETY: a new shared mapping of a file of that size, at an address that the kernel chooses.
-        let memory = unsafe {
-            if libc::ftruncate(fd.as_raw_fd(), BYTES as libc::off_t) != 0 {
-                return Err(io::Error::last_os_error());
-            }
-            let protection = libc::PROT_READ | libc::PROT_WRITE;
-            libc::mmap(std::ptr::null_mut(), BYTES, protection, libc::MAP_SHARED, fd.as_raw_fd(), 0)
-        };
-        if memory == libc::MAP_FAILED {
-            return Err(io::Error::last_os_error());
-        }
-        let page = Self { memory: memory.cast(), fd };
+        let page = Self { memory: memory.cast(), segment };
+        page.word(SIGNATURE_AT).store(u64::from_le_bytes(SIGNATURE), Ordering::Relaxed);
         page.publish(&[ClockRecord::TRUE; CLOCKS.len()]);
         Ok(page)
     }
 
-    /// The descriptor of the memory, for mapping it elsewhere.
-    pub(super) fn fd(&self) -> i32 {
-        self.fd.as_raw_fd()
+    /// The id of the memory, for mapping it elsewhere with shmat(2).
+    pub(super) fn segment(&self) -> i32 {
+        self.segment
     }
 
     /// Makes these records the current ones and returns the number of the new version.
@@ -219,7 +215,7 @@ impl ClockPage {
 impl Drop for ClockPage {
     fn drop(&mut self) {
         // SAFETY: the mapping was made by `new`, and no reference to it outlives `self`.
-        unsafe { libc::munmap(self.memory.cast(), BYTES) };
+        unsafe { libc::shmdt(self.memory.cast()) };
     }
 }
 

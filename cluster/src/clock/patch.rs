@@ -7,15 +7,15 @@
 
 use std::io::Write;
 
-use super::page::BYTES;
+use super::page::{BYTES, SIGNATURE, SIGNATURE_AT};
 use super::vdso::Vdso;
 
 /// The data that a tracer gets before it is forked.
 pub(super) struct PatchKit {
     pub(super) vdso: Vdso,
     pub(super) code: &'static [u8],
-    /// The descriptor of the control page, in the tracer.
-    pub(super) page_fd: i32,
+    /// The id of the control page.
+    pub(super) segment: i32,
 }
 
 /// Why a program keeps the host's clocks.
@@ -37,7 +37,7 @@ pub(super) enum PatchStep {
     Vdso,
     /// Mapping the pages.
     Map,
-    /// Opening and mapping the control page.
+    /// Mapping the control page.
     Page,
     /// Writing the code.
     Code,
@@ -52,7 +52,7 @@ impl PatchStep {
             1 => "waiting for the end of execve",
             2 => "finding its vDSO (is it a 32-bit program?)",
             3 => "mapping the code",
-            4 => "mapping the control page",
+            4 => "mapping the control page (has it an IPC namespace of its own?)",
             5 => "writing the code",
             _ => "changing the symbols of its vDSO",
         }
@@ -129,17 +129,12 @@ impl Stopped {
             [0, 2 * BYTES as u64, writable as u64, private as u64, NO_FD, 0],
         )?;
         let page = code + BYTES as u64;
-        let mut path = [0u8; 64];
-        // SAFETY: getpid always succeeds.
-        let written = write!(&mut path[..], "/proc/{}/fd/{}\0", unsafe { libc::getpid() }, kit.page_fd);
-        if written.is_err() || !write(pid, code, &path) {
-            return Err(PatchError::Step(PatchStep::Page, libc::EFAULT));
+        let attach = [kit.segment as u64, page, libc::SHM_REMAP as u64, 0, 0, 0];
+        call(self, PatchStep::Page, libc::SYS_shmat, attach)?;
+        let mut signature = [0; SIGNATURE.len()];
+        if !read(pid, page + SIGNATURE_AT as u64, &mut signature) || signature != SIGNATURE {
+            return Err(PatchError::Step(PatchStep::Page, libc::EINVAL));
         }
-        let open = (libc::O_RDWR | libc::O_CLOEXEC) as u64;
-        let fd = call(self, PatchStep::Page, libc::SYS_openat, [AT_FDCWD, code, open, 0, 0, 0])?;
-        let shared = (libc::MAP_SHARED | libc::MAP_FIXED) as u64;
-        call(self, PatchStep::Page, libc::SYS_mmap, [page, BYTES as u64, writable as u64, shared, fd, 0])?;
-        call(self, PatchStep::Page, libc::SYS_close, [fd, 0, 0, 0, 0, 0])?;
 
         let original = (self.base + kit.vdso.clock_gettime).to_le_bytes();
         if !write(pid, code, kit.code) || !write(pid, code, &original) {
@@ -221,7 +216,6 @@ fn self_syscall(base: u64, kit: &PatchKit) -> u64 {
 }
 
 const NO_FD: u64 = u64::MAX;
-const AT_FDCWD: u64 = libc::AT_FDCWD as i64 as u64;
 /// How a stop at the end of a system call shows (PTRACE_O_TRACESYSGOOD).
 pub(super) const SYSCALL_STOP: i32 = libc::SIGTRAP | 0x80;
 

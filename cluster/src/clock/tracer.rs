@@ -136,7 +136,7 @@ fn socket_pair() -> io::Result<(OwnedFd, OwnedFd)> {
 /// The tracer's whole life.
 fn run(kit: &PatchKit, page: &ClockPage, door: RawFd, mut waits: Waits) -> ! {
     // All other descriptors of this process belong to the harness. A socket or a pipe that stayed open here would never end.
-    close_all_but(door, kit.page_fd);
+    close_all_but(door, door);
     // SAFETY: the name is a C string.
     unsafe { libc::prctl(libc::PR_SET_NAME, c"clock-tracer".as_ptr()) };
     let mut caller = [0u8; 4];

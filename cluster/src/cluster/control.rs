@@ -43,6 +43,10 @@ impl ClusterControl for Cluster {
         process.map_or(ProcessState::Down, |process| process.state())
     }
 
+    fn awake(&self, node: NodeId) -> Vec<String> {
+        self.node(node).ok().and_then(NodeHost::running).map(|process| process.awake()).unwrap_or_default()
+    }
+
     fn signal(&self, node: NodeId, signal: NodeSignal) -> BoxFuture<'_, Result<(), ControlError>> {
         Box::pin(self.signal_and_settle(node, signal))
     }
@@ -51,7 +55,7 @@ impl ClusterControl for Cluster {
         let process = self.node(node).ok().and_then(NodeHost::running);
         Box::pin(async move {
             let Some(process) = process else { return true };
-            tokio::time::timeout(timeout, process.exited()).await.is_ok()
+            process.ends_within(timeout, SETTLE_LIMIT).await
         })
     }
 

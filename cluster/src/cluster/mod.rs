@@ -32,6 +32,7 @@ use crate::hosts::Hosts;
 use crate::limits::Limits;
 use crate::looks;
 use crate::network::{Network, NetworkKind};
+use crate::process::children;
 pub use crate::process_state::Answered;
 use crate::process_state::NodeSignal;
 use crate::procfs;
@@ -337,11 +338,11 @@ impl Cluster {
 
     /// How much memory the processes of each host hold, by the kernel's account. A host without one is not among them.
     pub fn resident_bytes(&self) -> Vec<(NodeId, u64)> {
-        let processes = procfs::groups();
+        let processes = procfs::ids();
         let held = self.nodes.iter().filter_map(|node| {
-            let group = node.running()?.id();
-            let own = processes.iter().filter(|(_, of)| *of == group);
-            let bytes: u64 = own.filter_map(|(id, _)| procfs::resident_bytes(*id)).sum();
+            let process = node.running()?;
+            let own = processes.iter().copied().filter(|id| process.contains(*id));
+            let bytes: u64 = own.filter_map(procfs::resident_bytes).sum();
             (bytes > 0).then_some((node.host(), bytes))
         });
         held.collect()
@@ -390,9 +391,10 @@ impl Cluster {
             let _ = process.signal(NodeSignal::Terminate);
             let _ = process.signal(NodeSignal::Resume);
         }
-        let deadline = tokio::time::Instant::now() + grace;
+        let deadline = Instant::now() + grace;
         for process in &running {
-            if tokio::time::timeout_at(deadline, process.exited()).await.is_err() {
+            if !process.ends_within(deadline.saturating_duration_since(Instant::now()), Duration::ZERO).await
+            {
                 let _ = process.signal(NodeSignal::Kill);
             }
         }
@@ -438,11 +440,14 @@ impl Drop for Cluster {
     }
 }
 
-/// Pid 1 inherits the children of a wrapper script that ends before them.
-async fn reap_orphans(nodes: Arc<[NodeHost]>, mut children: tokio::signal::unix::Signal) {
-    while children.recv().await.is_some() {
-        for process in nodes.iter().filter_map(NodeHost::running) {
-            process.reap_orphans();
+/// Pid 1 inherits every process whose parent ends before it.
+async fn reap_orphans(nodes: Arc<[NodeHost]>, mut ended: tokio::signal::unix::Signal) {
+    while ended.recv().await.is_some() {
+        for zombie in children::zombies() {
+            match nodes.iter().filter_map(NodeHost::running).find(|node| node.contains(zombie.id)) {
+                Some(node) => node.reap_orphan(zombie.id),
+                None => children::reap_stray(&zombie),
+            }
         }
     }
 }

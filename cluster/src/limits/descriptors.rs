@@ -9,13 +9,13 @@ use super::LimitError;
 use super::soft::{self, Lowered, Resource};
 use crate::process::NodeProcess;
 
-/// Lets each process of the group open so many descriptors more, and no others.
+/// Lets each process of the node open so many descriptors more, and no others.
 pub(super) fn lower(process: &NodeProcess, spare: u32) -> Result<Lowered, LimitError> {
     let wanted = |member| Some(limit_for(&open_numbers(member)?, u64::from(spare)));
     soft::lower(process, Resource::Descriptors, wanted)
 }
 
-/// How many descriptors the group has open, and how many more the process may open that may open the fewest.
+/// How many descriptors the node has open, and how many more the process may open that may open the fewest.
 pub(super) fn usage(process: &NodeProcess) -> (u64, Option<u64>) {
     let (mut all, mut left) = (0, None);
     for member in process.members() {

@@ -10,13 +10,13 @@ use super::soft::{self, Lowered, Resource};
 use crate::process::NodeProcess;
 use crate::procfs;
 
-/// Lets each process of the group get so many bytes more than it has.
+/// Lets each process of the node get so many bytes more than it has.
 pub(super) fn lower(process: &NodeProcess, headroom: u64) -> Result<Lowered, LimitError> {
     let wanted = |member| Some(procfs::data_bytes(member)?.saturating_add(headroom));
     soft::lower(process, Resource::Data, wanted)
 }
 
-/// How many bytes the group has, and how many more the process may get that may get the fewest.
+/// How many bytes the node has, and how many more the process may get that may get the fewest.
 pub(super) fn usage(process: &NodeProcess) -> (u64, Option<u64>) {
     let (mut all, mut left) = (0, None);
     for member in process.members() {

@@ -1,6 +1,6 @@
 //! Soft limits of the running processes of a node, lowered and put back.
 //!
-//! Invariant: only the soft limit moves, so that putting it back needs no privilege, and a process of the group that was
+//! Invariant: only the soft limit moves, so that putting it back needs no privilege, and a process of the node that was
 //! forked meanwhile gets back what its leader had.
 //! Reference: prlimit(2), getrlimit(2).
 
@@ -25,7 +25,7 @@ pub(super) struct Lowered {
     before: BTreeMap<i32, u64>,
 }
 
-/// Lowers the limit of each process of the group to what is wanted for it; nothing is wanted for one that has ended. One that is
+/// Lowers the limit of each process of the node to what is wanted for it; nothing is wanted for one that has ended. One that is
 /// as low as that already stays.
 pub(super) fn lower(
     process: &NodeProcess,

@@ -1,7 +1,7 @@
 //! A node that runs for a part of each period only.
 //!
-//! Invariant: when a throttle is dropped, its node runs, unless a pause holds it. The throttle stops and continues the whole
-//! process group. The node stands still as in a pause, and then does all the work that became due meanwhile.
+//! Invariant: when a throttle is dropped, its node runs, unless a pause holds it. The throttle stops and continues all its
+//! processes. The node stands still as in a pause, and then does all the work that became due meanwhile.
 //! The throttle has its own thread, because a turn must not wait for the harness's event loop.
 //!
 //! The kernel does the same to a control group that has used up its quota. There is one difference: a quota counts processor

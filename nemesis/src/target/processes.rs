@@ -56,7 +56,10 @@ impl Family for Paused {
     }
 
     fn effect(&self, _: &Before, control: &dyn ClusterControl) -> Effect {
-        still_in_either(&self.0, [ProcessState::Paused, ProcessState::Down], control)
+        match awake(&self.0, control) {
+            Some(who) => Effect::None(format!("{who} ran at the end")),
+            None => still_in_either(&self.0, [ProcessState::Paused, ProcessState::Down], control),
+        }
     }
 
     fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
@@ -79,6 +82,16 @@ async fn pause(nodes: &[NodeId], control: &dyn ClusterControl) -> Injection {
         return injection;
     }
     Injection::installed(format!("the kernel shows {} as stopped", list(nodes)))
+}
+
+/// Names the processes that run although their node is paused.
+fn awake(nodes: &[NodeId], control: &dyn ClusterControl) -> Option<String> {
+    let paused = nodes.iter().filter(|node| control.process(**node) == ProcessState::Paused);
+    let named = |node: &NodeId| -> Vec<String> {
+        control.awake(*node).iter().map(|name| format!("{name:?} of {node}")).collect()
+    };
+    let awake: Vec<String> = paused.flat_map(named).collect();
+    (!awake.is_empty()).then(|| awake.join(", "))
 }
 
 /// Something else may have done to a node what leaves it as useless: who is killed is paused no longer.

@@ -1,0 +1,89 @@
+//! The command that starts the first process of a node.
+//!
+//! Invariant: the process inherits nothing of the harness but the search path: no signal mask, no ignored signal, no terminal.
+//! Deliberately lacks PR_SET_PDEATHSIG, which fires when the *thread* dies that started the node; pid 1 of the sandbox takes the
+//! nodes with it anyway.
+//! Reference: setsid(2), setns(2).
+
+use std::fs::OpenOptions;
+use std::io;
+use std::os::fd::{AsFd, AsRawFd};
+use std::os::unix::process::CommandExt;
+use std::path::PathBuf;
+use std::process::{Command, Stdio};
+
+use nix::sys::signal::SigSet;
+
+use super::members::Mark;
+use crate::clock::TracerSocket;
+use crate::disk::watched;
+use crate::hosts::Netns;
+use crate::system::NodeCommand;
+
+/// Where a node's process lives.
+#[derive(Clone, Debug)]
+pub struct ProcessHome {
+    /// Its working directory.
+    pub directory: PathBuf,
+    /// The file that its standard output is appended to.
+    pub stdout: PathBuf,
+    /// The file that its standard error is appended to.
+    pub stderr: PathBuf,
+}
+
+/// The hooks that the process runs between fork and exec.
+#[derive(Clone, Copy)]
+pub(super) struct PreExecHooks {
+    pub(super) mark: Mark,
+    pub(super) watched: Option<watched::SyncFilterFd>,
+    pub(super) tracer: Option<TracerSocket>,
+}
+
+/// The command with nothing of the harness in it but its place.
+pub(super) fn prepare(
+    command: &NodeCommand,
+    netns: &Netns,
+    place: &ProcessHome,
+    hooks: PreExecHooks,
+) -> io::Result<Command> {
+    let append = |path: &PathBuf| OpenOptions::new().create(true).append(true).open(path);
+    let mut prepared = Command::new(&command.program);
+    prepared
+        .args(&command.args)
+        .env_clear()
+        .env("PATH", std::env::var_os("PATH").unwrap_or_else(|| "/usr/local/bin:/usr/bin:/bin".into()))
+        .env("HOME", &place.directory)
+        .env("LANG", "C.UTF-8")
+        .envs(command.env.iter().map(|(name, value)| (name, value)))
+        .current_dir(&place.directory)
+        .stdin(Stdio::null())
+        .stdout(append(&place.stdout)?)
+        .stderr(append(&place.stderr)?);
+    let host = netns.as_fd().as_raw_fd();
+    let nothing_blocked = SigSet::empty();
+    let enter_host = move || {
+        // The harness takes some signals with sigwait and has them blocked; a blocked signal stays blocked across exec,
+        // and a node would sleep through every SIGTERM.
+        nothing_blocked.thread_set_mask()?;
+        // SAFETY: all five are async-signal-safe system calls; `host` stays open in the parent until the child has
+        // started its program.
+        unsafe {
+            if libc::setsid() < 0 || libc::setns(host, libc::CLONE_NEWNET) != 0 {
+                return Err(io::Error::last_os_error());
+            }
+            // The harness ignores these; an ignored signal stays ignored across exec.
+            libc::signal(libc::SIGTTOU, libc::SIG_DFL);
+            libc::signal(libc::SIGTTIN, libc::SIG_DFL);
+            // A node that aborts would call the host's handler of core dumps, which runs outside the sandbox. At exactly 1 the
+            // kernel makes no dump of whatever kind. Where the hard limit is 0 this fails, and only dumps to files are off.
+            let no_dump = libc::rlimit { rlim_cur: 1, rlim_max: 1 };
+            libc::setrlimit(libc::RLIMIT_CORE, &raw const no_dump);
+        }
+        hooks.mark.take()?;
+        hooks.watched.map_or(Ok(()), watched::SyncFilterFd::enter)?;
+        hooks.tracer.map_or(Ok(()), TracerSocket::enter)
+    };
+    // SAFETY: the closure allocates nothing and takes no lock.
+    unsafe { prepared.pre_exec(enter_host) };
+    Ok(prepared)
+}
