@@ -9,5 +9,5 @@ pub mod params;
 mod value;
 
 pub use counted::counted;
-pub use op::{Key, Op, Outcome, ProcessId, Reply};
+pub use op::{Key, Op, Outcome, ProcessId, Reply, WRITE_ONCE_PREFIX};
 pub use value::{Value, visible};

@@ -5,6 +5,9 @@ use std::sync::Arc;
 
 use crate::value::{Value, visible};
 
+/// How the keys begin that a workload writes only once. The final reads take a sample of them.
+pub const WRITE_ONCE_PREFIX: &str = "once-";
+
 /// A key of the store. Cheap to clone.
 #[derive(Clone, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Key(pub Arc<str>);

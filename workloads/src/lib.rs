@@ -17,6 +17,7 @@ mod step;
 #[cfg(test)]
 mod testing;
 mod values;
+mod write_once;
 
 pub use kinds::{WorkloadKind, find, registry};
 pub use pace::Paced;

@@ -42,6 +42,7 @@ pub(crate) fn defaults(kind: &WorkloadKind) -> Params {
                 .collect(),
         ),
         SettingType::Word(_) => Param::Text(text.to_owned()),
+        SettingType::Ratio => Param::Number(0.0),
         SettingType::Duration => Param::Duration(0),
         other => panic!("no default of this type is known here: {other:?}"),
     };

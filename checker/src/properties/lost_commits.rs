@@ -9,8 +9,13 @@
 //! reader saw what it wrote; otherwise it may land late, and excuses what it can. What readers saw *between* plays
 //! no further part, so a stale read is not a lost commit. A lock is not judged: it is nobody's to keep, and may end
 //! by itself. Where a key has several final reads, all of them must prove a loss: one lagging node loses nothing.
+//! A write that a later one replaced is in no final read. [`overwritten`] finds the losses among those that a CAS proves,
+//! and counts the rest, so that "holds" can say what it could not judge.
+
+mod overwritten;
 
 use rustc_hash::{FxHashMap, FxHashSet};
+use vocabulary::WRITE_ONCE_PREFIX;
 
 use super::{PackedRun, PropertyInput, PropertyKind};
 use crate::history::{Key, Op, Recording, Value};
@@ -18,6 +23,7 @@ use crate::linearizability::{self, Call, Contradiction, FailedCas, KeyResult, OP
 use crate::model::Turn;
 use crate::params::Params;
 use crate::verdict::{Budget, Cause, Coverage, Verdict};
+use overwritten::{Hidden, Timeline};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
     name: "lost-commits",
@@ -34,19 +40,34 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let Some(from) = run.final_reads_from else {
         return evidence("the run ended before its final reads".to_owned());
     };
-    let mut undecided = None;
-    let mut unread: Vec<&Key> = Vec::new();
-    let mut examined = 0;
+    let is_final = |call: &Call<'_>| {
+        call.op.is_read() && run.history.operation(call.origin as usize).invoked.index >= from
+    };
+    let (mut undecided, mut tally, mut unread) = (None, Tally::default(), Vec::<&Key>::new());
     for (key, calls) in linearizability::split_all(run.history.operations(), FailedCas::Drop) {
+        if (budget.expired)() {
+            return Verdict::Inconclusive(Cause::Time { reached: format!("key {key}") });
+        }
         if calls.iter().any(|call| Turn::of(call.op).is_some()) {
             continue;
         }
-        let acknowledged = calls.iter().filter(|call| !call.is_read_only() && call.ret != OPEN).count();
-        match judge_key(run.history, &calls, from, budget) {
-            KeyVerdict::Kept => examined += acknowledged as u64,
+        let acknowledged =
+            calls.iter().filter(|call| !call.is_read_only() && call.ret != OPEN).count() as u64;
+        let updates = certain_updates(&calls);
+        let reads: Vec<Call<'_>> = calls.iter().filter(|call| is_final(call)).copied().collect();
+        let timeline = Timeline::of(&updates);
+        if let Some(loss) = timeline.as_ref().and_then(Timeline::rolled_back) {
+            return violated(run.history, loss);
+        }
+        match judge_key(&updates, &reads, budget) {
+            KeyVerdict::Kept => {
+                let hidden = timeline.map(|timeline| timeline.hidden(&calls, is_final));
+                tally.add(acknowledged, hidden.unwrap_or_default());
+            }
+            KeyVerdict::NotRead if key.0.starts_with(WRITE_ONCE_PREFIX) => tally.not_sampled += acknowledged,
             KeyVerdict::NotRead if acknowledged > 0 => unread.push(key),
             KeyVerdict::NotRead => {}
-            KeyVerdict::Lost(verdict) => return verdict,
+            KeyVerdict::Lost(loss) => return violated(run.history, loss),
             KeyVerdict::Undecided(cause) => undecided = Some(cause),
         }
     }
@@ -54,7 +75,10 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
         return Verdict::Inconclusive(cause);
     }
     match unread.as_slice() {
-        [] => Verdict::Holds(Coverage { examined, unit: "acknowledged updates".to_owned(), power: None }),
+        [] if tally.examined == 0 && tally.not_sampled > 0 => {
+            evidence("no key was read at the end".to_owned())
+        }
+        [] => Verdict::Holds(tally.coverage()),
         [only] => evidence(format!("key {only} was never read at the end")),
         [first, ..] => {
             evidence(format!("{} keys were never read at the end, {first} among them", unread.len()))
@@ -62,54 +86,75 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     }
 }
 
-enum KeyVerdict {
+fn violated(recording: &Recording, (judged, found): Proof<'_>) -> Verdict {
+    Verdict::Violated(linearizability::counterexample(&|at| recording.operation(at), &judged, &found))
+}
+
+/// The acknowledged updates in which no loss was found.
+#[derive(Default)]
+struct Tally {
+    examined: u64,
+    hidden: Hidden,
+    /// Writes to keys that are written once, and that the final reads left out.
+    not_sampled: u64,
+}
+
+impl Tally {
+    fn add(&mut self, acknowledged: u64, hidden: Hidden) {
+        self.examined += acknowledged;
+        self.hidden.replaced += hidden.replaced;
+        self.hidden.missed += hidden.missed;
+    }
+
+    fn coverage(&self) -> Coverage {
+        let Hidden { replaced, missed } = self.hidden;
+        let limits = [
+            (replaced, format!("later writes replaced {replaced} of them, and can hide a loss")),
+            (missed, format!("{missed} of those may be lost: a read missed them, and nobody saw them again")),
+            (self.not_sampled, format!("{} more were not read at the end", self.not_sampled)),
+        ];
+        let limits = limits.into_iter().filter(|(count, _)| *count > 0);
+        let unit =
+            limits.fold("acknowledged updates".to_owned(), |unit, (_, limit)| format!("{unit}; {limit}"));
+        Coverage { examined: self.examined, unit, power: None }
+    }
+}
+
+enum KeyVerdict<'h> {
     Kept,
-    Lost(Verdict),
+    Lost(Proof<'h>),
     NotRead,
     Undecided(Cause),
 }
 
-fn judge_key(recording: &Recording, calls: &[Call<'_>], from: usize, budget: &Budget<'_>) -> KeyVerdict {
-    let is_final = |call: &Call<'_>| {
-        call.op.is_read() && recording.operation(call.origin as usize).invoked.index >= from
-    };
-    let updates = certain_updates(calls);
-    let collected = updates.iter().all(|call| matches!(call.op, Op::Append { .. } | Op::Add { .. }));
-    let reads: Vec<Call<'_>> = calls.iter().filter(|call| is_final(call)).copied().collect();
+fn judge_key<'h>(updates: &[Call<'h>], reads: &[Call<'h>], budget: &Budget<'_>) -> KeyVerdict<'h> {
     if reads.is_empty() {
         return KeyVerdict::NotRead;
     }
     if updates.is_empty() {
         return KeyVerdict::Kept;
     }
-    if collected {
-        return match missing_element(&updates, &reads) {
-            Ok(None) => KeyVerdict::Kept,
-            Ok(Some((judged, found))) => {
-                let at = |at: usize| recording.operation(at);
-                KeyVerdict::Lost(Verdict::Violated(linearizability::counterexample(&at, &judged, &found)))
-            }
+    if updates.iter().all(|call| matches!(call.op, Op::Append { .. } | Op::Add { .. })) {
+        return match missing_element(updates, reads) {
+            Ok(loss) => loss.map_or(KeyVerdict::Kept, KeyVerdict::Lost),
             Err(cause) => KeyVerdict::Undecided(cause),
         };
     }
     let mut lost = None;
-    for &read in &reads {
-        match replaced_by_nothing(&updates, read, budget) {
+    for &read in reads {
+        match replaced_by_nothing(updates, read, budget) {
             // One read that shows everything is enough: another may come from a node that lags.
             Ok(None) => return KeyVerdict::Kept,
-            Ok(Some((judged, found))) => {
-                lost.get_or_insert_with(|| {
-                    linearizability::counterexample(&|at| recording.operation(at), &judged, &found)
-                });
-            }
+            Ok(loss) => lost = lost.or(loss),
             Err(cause) => return KeyVerdict::Undecided(cause),
         }
     }
-    lost.map_or(KeyVerdict::Kept, |shown| KeyVerdict::Lost(Verdict::Violated(shown)))
+    lost.map_or(KeyVerdict::Kept, KeyVerdict::Lost)
 }
 
 /// The calls that were judged, and what is wrong with them.
-type Loss<'h> = Option<(Vec<Call<'h>>, Contradiction)>;
+type Proof<'h> = (Vec<Call<'h>>, Contradiction);
+type Loss<'h> = Option<Proof<'h>>;
 
 /// Lists and sets only grow: what was certain before a read began must be in it. An element is gone only if no
 /// final read shows it: each of them may come from a node that lags in something else.
@@ -155,7 +200,7 @@ fn replaced_by_nothing<'h>(
         KeyResult::Violated(mut found) => match linearizability::judge_key(updates, budget) {
             // The updates are possible, and the read is not: something that it should show is gone.
             KeyResult::Holds(_) => {
-                found.why = format!("an update of {} is gone: {}", read.op.key(), found.why);
+                found.why = format!("lost write: an update of {} is gone: {}", read.op.key(), found.why);
                 Ok(Some((judged, found)))
             }
             KeyResult::Violated(found) => {

@@ -14,6 +14,7 @@
 //! client 3), and every value is written once. A compare-and-set expects a value that was recently seen or written. Mostly this
 //! is the newest value that any client knows, so that a fair share succeeds. Otherwise it is the client's own last value, so
 //! that mismatches occur too. If no value of a key is known, the compare-and-set becomes a write.
+//! With `write-once`, a share of the writes goes to keys like `once-17003`, which nobody overwrites.
 //!
 //! Deliberately absent: a compare-and-set of an absent key, which not every store can express.
 
@@ -28,6 +29,7 @@ use crate::keys::KeyPool;
 use crate::settings;
 use crate::step::{Context, Step, Workload};
 use crate::values::UniqueValues;
+use crate::write_once::{self, WriteOnce};
 
 pub(super) const KIND: WorkloadKind = WorkloadKind {
     name: "register",
@@ -45,6 +47,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
             default: Some("{ read: 5, write: 4, cas: 1 }"),
             doc: "How often each function is called, relative to the others. A function that is not listed is not called.",
         },
+        write_once::SETTING,
     ],
     functions,
     model: "register",
@@ -73,6 +76,7 @@ fn build(params: &Params, clients: usize, seed: u64) -> Result<Box<dyn Workload>
         draws: Draws::of(params, &WORDS, clients, seed)?,
         keys: KeyPool::of('r', params)?,
         values: UniqueValues::new(clients)?,
+        once: WriteOnce::of(params, clients),
         known: BTreeMap::new(),
         clients: BTreeMap::new(),
     }))
@@ -82,6 +86,7 @@ struct Register {
     draws: Draws,
     keys: KeyPool,
     values: UniqueValues,
+    once: WriteOnce,
     /// The values that were seen for the keys in use.
     known: BTreeMap<Key, Known>,
     /// Which client a process id belongs to, for those with an open call.
@@ -140,19 +145,29 @@ enum Certainty {
 impl Workload for Register {
     fn next(&mut self, cx: &Context) -> Step {
         let draw = self.draws.next(cx.client);
-        let key = self.keys.take(draw.slot);
         self.clients.insert(cx.process, cx.client);
+        let op = match WORDS[draw.function] {
+            "read" => Op::Read { key: self.keys.take(draw.slot) },
+            "write" => {
+                let value = self.values.fresh(cx.client);
+                let key = self.once.key_for(cx.client, &value).unwrap_or_else(|| self.keys.take(draw.slot));
+                Op::Write { key, value }
+            }
+            "cas" => {
+                let key = self.keys.take(draw.slot);
+                self.cas(cx.client, key, draw.pick)
+            }
+            _ => Op::Delete { key: self.keys.take(draw.slot) },
+        };
         self.forget_replaced_keys();
-        Step::Call(match WORDS[draw.function] {
-            "read" => Op::Read { key },
-            "write" => Op::Write { key, value: self.values.fresh(cx.client) },
-            "cas" => self.cas(cx.client, key, draw.pick),
-            _ => Op::Delete { key },
-        })
+        Step::Call(op)
     }
 
     fn completed(&mut self, process: ProcessId, op: &Op, outcome: &Outcome) {
         let client = self.clients.remove(&process);
+        if let Some(client) = client {
+            self.once.completed(client, op, outcome);
+        }
         if !self.keys.is_current(op.key()) {
             return;
         }
@@ -175,7 +190,8 @@ impl Workload for Register {
     }
 
     fn final_reads(&mut self) -> Vec<Op> {
-        self.keys.touched().iter().map(|key| Op::Read { key: key.clone() }).collect()
+        let keys = self.keys.touched().iter().cloned().chain(self.once.final_reads());
+        keys.map(|key| Op::Read { key }).collect()
     }
 }
 
