@@ -42,6 +42,11 @@ fn echo() {
 }
 
 #[test]
+fn unique_ids() {
+    both_sides("unique-ids", "unique-ids", "");
+}
+
+#[test]
 fn broadcast() {
     both_sides("broadcast", "converges", "converges: 3s");
 }
@@ -74,6 +79,36 @@ fn txn_list_append() {
 #[test]
 fn txn_rw_register() {
     both_sides("txn-rw-register", "isolation", "");
+}
+
+#[test]
+fn the_old_names_have_no_n0_and_the_error_says_how_to_get_it() {
+    run("echo", "renamed", "first-node: n1")
+        .exits(70)
+        .prints("not in `node_ids` (n1, n2, n3)")
+        .prints("`first-node: n0`");
+}
+
+#[test]
+fn clients_wait_as_long_as_those_of_maelstrom_unless_the_suite_says_otherwise() {
+    for (exercise, entry, more, seconds) in [
+        ("echo", "", "", 5),
+        ("lin-kv", "", "", 1),
+        ("echo", ", op-timeout: 2s", "", 2),
+        ("echo", "", "recovery: 3s", 3),
+    ] {
+        let folder = tempfile::tempdir().expect("a folder");
+        let store = format!("name: solution\nmaelstrom: {exercise}\nstart: /bin/true\n{more}");
+        std::fs::write(folder.path().join("store.yaml"), store).expect("written");
+        std::fs::write(
+            folder.path().join("short.yaml"),
+            SUITE.replace("clients: 6", &format!("clients: 6{entry}")),
+        )
+        .expect("written");
+        let arguments = ["run", "short.yaml", "--store", "store.yaml", "--dry-run", "--format", "json"];
+        let done = finish(raftcheck(&arguments).current_dir(folder.path()));
+        done.exits(0).prints(&format!("\"op-timeout-ns\": {seconds}000000000"));
+    }
 }
 
 #[test]

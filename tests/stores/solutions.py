@@ -1,7 +1,8 @@
-"""Solutions of the exercises of Maelstrom: solutions.py EXERCISE right|wrong|chatty.
+"""Solutions of the exercises of Maelstrom: solutions.py EXERCISE right|wrong|chatty|renamed.
 
 Sets and counters gossip. The wrong ones send each update once, so a partition loses it.
 The others keep their state in the service lin-kv. The wrong ones keep a state for each node.
+All of them rely on what Maelstrom gives: the node n0, an `id` on each message, and numbers as the keys of logs.
 """
 import copy
 import itertools
@@ -12,7 +13,7 @@ import threading
 import time
 
 EXERCISE, QUALITY = sys.argv[1:]
-IS_RIGHT = QUALITY == "right"
+IS_RIGHT = QUALITY != "wrong"
 GOSSIPS = EXERCISE in ("broadcast", "g-set", "pn-counter")
 printing, numbers, requests, replies, updates = threading.Lock(), itertools.count(1), queue.Queue(), queue.Queue(), {}
 
@@ -49,6 +50,11 @@ def eventually(call):
     return {}
 
 
+def generate(request):
+    """Each client counts its `msg_id` from 1, so that number alone is no id."""
+    return {"id": [request["src"] if IS_RIGHT else "any", request["body"]["msg_id"]]}
+
+
 def atomically(call):
     while True:
         old = ask_service(type="read").get("value", {})
@@ -62,7 +68,13 @@ def apply(state, call):
     function, key = call["type"], str(call.get("key"))
     if function == "echo":
         return {"echo": call["echo"] if IS_RIGHT else call["echo"].upper()}
+    if function == "commit_offsets":
+        state.setdefault("committed", {}).update(call["offsets"])
+        return {}
+    if function == "list_committed_offsets":
+        return {"offsets": {log: at for log, at in state.get("committed", {}).items() if log in call["keys"]}}
     if function == "send":
+        assert call["key"].isdigit()
         state.setdefault(key, []).append(call["msg"])
         return {"offset": len(state[key]) - 1}
     if function == "poll":
@@ -87,7 +99,7 @@ def step(state, function, key, value):
 def serve():
     for request in iter(requests.get, None):
         call = request["body"]
-        answer = eventually(call) if GOSSIPS else atomically(call)
+        answer = eventually(call) if GOSSIPS else generate(request) if EXERCISE == "unique-ids" else atomically(call)
         send(request["src"], **{"type": call["type"] + "_ok", "in_reply_to": call["msg_id"], **answer})
 
 
@@ -95,10 +107,15 @@ if QUALITY == "chatty":
     print("starting", flush=True)
 init = json.loads(sys.stdin.readline())
 NAME = init["body"]["node_id"]
-send(init["src"], type="init_ok", in_reply_to=init["body"]["msg_id"])
+for _ in range(2):
+    send(init["src"], type="init_ok", in_reply_to=init["body"]["msg_id"])
+send("n0", type="gossip", updates={})
+ids = {init["id"]}
 for task in [serve, gossip] if GOSSIPS and IS_RIGHT else [serve]:
     threading.Thread(target=task, daemon=True).start()
 for message in map(json.loads, sys.stdin):
+    assert message["id"] not in ids
+    ids.add(message["id"])
     if message["src"] == "lin-kv":
         replies.put(message["body"])
     elif message["body"]["type"] == "gossip":

@@ -8,7 +8,7 @@ use rustc_hash::FxHashSet;
 
 use super::by_key::{answer, is_final, items, judge_keys, precedes, undecided, violated};
 use super::{PackedRun, PropertyInput, PropertyKind};
-use crate::history::{Op, Operation, Value};
+use crate::history::{Op, Operation, Value, visible};
 use crate::params::Params;
 use crate::verdict::{Budget, Verdict};
 
@@ -45,6 +45,11 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     })
 }
 
+/// A final read in words, with its node.
+fn named(read: &Operation<'_>) -> String {
+    read.node.map_or_else(|| "a final read".to_owned(), |node| format!("a final read at {}", visible(node)))
+}
+
 fn of_set(updates: &[&Operation<'_>], read: &Operation<'_>, seen: &Value) -> Result<(), Verdict> {
     let members =
         items(seen).ok_or_else(|| undecided(format!("a final read saw {seen}, which is no set")))?;
@@ -55,13 +60,13 @@ fn of_set(updates: &[&Operation<'_>], read: &Operation<'_>, seen: &Value) -> Res
         unexplained.remove(value);
         if precedes(add, read) && !shown.contains(value) {
             let summary =
-                format!("{value} was added to {key} and acknowledged, but a final read does not show it");
+                format!("{value} was added to {key} and acknowledged, but {} does not show it", named(read));
             return Err(violated(summary, &[add, read]));
         }
     }
     match unexplained.into_iter().min() {
         Some(value) => Err(violated(
-            format!("a final read shows {value}, but no client added it, or its add failed"),
+            format!("{} shows {value}, but no client added it, or its add failed", named(read)),
             &[read],
         )),
         None => Ok(()),
@@ -88,7 +93,7 @@ fn of_counter(updates: &[&Operation<'_>], read: &Operation<'_>, seen: &Value) ->
     if (least..=most).contains(&seen) {
         return Ok(());
     }
-    let mut summary = format!("the acknowledged updates add up to {certain}, but a final read saw {seen}");
+    let mut summary = format!("the acknowledged updates add up to {certain}, but {} saw {seen}", named(read));
     if least < most {
         summary += &format!(". With the updates of unknown outcome, {least} to {most} is possible");
     }

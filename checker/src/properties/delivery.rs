@@ -3,11 +3,11 @@
 //! The order is not judged; `linearizable` does that. A loss is proved by a final dequeue that found the queue empty. Each dequeue
 //! of unknown outcome may have taken one element, so it excuses one that is missing. Elements must be unique.
 
+use std::cell::Cell;
+
 use rustc_hash::FxHashMap;
 
-use super::by_key::{
-    Examined, answer, argument, is_final, is_set, judge_keys, precedes, undecided, violated,
-};
+use super::by_key::{answer, argument, is_final, is_set, judge_keys, precedes, undecided, violated};
 use super::{PackedRun, PropertyInput, PropertyKind};
 use crate::history::{Operation, Value};
 use crate::params::{Params, Setting, SettingType};
@@ -30,10 +30,21 @@ pub(super) const KIND: PropertyKind = PropertyKind {
 
 fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
     let once = is_set(params, "duplicates", "forbidden");
-    judge_keys(run, budget, "acknowledged elements", |operations| of_queue(run, operations, once))
+    let excused = Cell::new(0);
+    let judge_queue = |operations: &[Operation<'_>]| {
+        let (acknowledged, missing) = of_queue(run, operations, once)?;
+        excused.set(excused.get() + missing);
+        Ok(acknowledged)
+    };
+    let mut verdict = judge_keys(run, budget, "acknowledged elements", judge_queue);
+    if let (Verdict::Holds(coverage), missing @ 1..) = (&mut verdict, excused.get()) {
+        coverage.unit += &format!(" ({missing} missing, which dequeues of unknown outcome may have taken)");
+    }
+    verdict
 }
 
-fn of_queue(run: &PackedRun<'_>, operations: &[Operation<'_>], once: bool) -> Examined {
+/// Returns the number of acknowledged elements, and how many of them dequeues of unknown outcome must explain.
+fn of_queue(run: &PackedRun<'_>, operations: &[Operation<'_>], once: bool) -> Result<(u64, usize), Verdict> {
     let key = operations[0].op.key();
     let enqueues = || operations.iter().filter_map(|call| Some((argument(call, "enqueue")?, call)));
     let put: FxHashMap<&Value, &Operation<'_>> = enqueues().collect();
@@ -73,11 +84,11 @@ fn of_queue(run: &PackedRun<'_>, operations: &[Operation<'_>], once: bool) -> Ex
         missing.retain(|(_, enqueue)| precedes(enqueue, empty));
         if let Some((element, enqueue)) = missing.get(unknown) {
             let summary = format!(
-                "{key} is empty and never delivered {}, {element} among them. Dequeues of unknown outcome can explain {unknown}",
+                "{key} lost elements: it is empty and never delivered {}, {element} among them. Dequeues of unknown outcome can explain {unknown}",
                 counted(missing.len() as u64, "acknowledged elements")
             );
             return Err(violated(summary, &[enqueue, empty]));
         }
     }
-    Ok(acknowledged().count() as u64)
+    Ok((acknowledged().count() as u64, missing.len()))
 }

@@ -1,143 +1,212 @@
 //! `log-order`: each message of a log has one offset, polls skip no message, and none is lost.
 //!
 //! `send` answers an offset. `poll` takes an offset and answers pairs `[offset, message]` from there on. Offsets may have gaps, and
-//! a poll may end early. Messages must be unique. Reference: the workload `kafka` of Maelstrom.
+//! a poll may end early. Messages must be unique. A committed offset may lag, but it never passes a message that nobody has
+//! committed. Reference: the workload `kafka` of Maelstrom.
 
+mod calls;
+mod tail;
+
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use rustc_hash::FxHashMap;
 
-use super::by_key::{answer, argument, is_final, is_set, items, judge_keys, precedes, undecided, violated};
+use super::by_key::{answer, is_set, undecided, violated};
 use super::{PackedRun, PropertyInput, PropertyKind};
-use crate::history::{Operation, Value};
+use crate::history::{Operation, Outcome, Value, visible};
 use crate::params::{Params, Setting, SettingType};
-use crate::verdict::{Budget, Verdict};
+use crate::verdict::{Budget, Cause, Coverage, Verdict};
+use calls::{LogCalls, Poll};
+use tail::Tail;
 
 pub(super) const KIND: PropertyKind = PropertyKind {
     name: "log-order",
     summary: "Each message of a log has one offset, polls skip no message, and none is lost.",
     example: "checks: [log-order]",
-    settings: &[Setting {
-        name: "tail",
-        kind: SettingType::Word(&["complete", "may-lag"]),
-        default: Some("complete"),
-        doc: "Whether the final polls must reach the last acknowledged message.",
-    }],
+    settings: &[
+        Setting {
+            name: "tail",
+            kind: SettingType::Word(&Tail::WORDS),
+            default: Some("complete"),
+            doc: "Where the final polls must reach the last acknowledged message. With `may-lag` they need not.",
+        },
+        Setting {
+            name: "start",
+            kind: SettingType::Word(&["exact", "may-be-early"]),
+            default: Some("exact"),
+            doc: "Whether a poll may also return messages from before the offset that it asked for.",
+        },
+    ],
     needs: PropertyInput::HistoryAndFinalReads,
     judge: |run, params, budget| super::judge_history(run, params, budget, judge),
     judge_packed: judge,
 };
 
 fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
-    let may_lag = is_set(params, "tail", "may-lag");
-    judge_keys(run, budget, "messages", |operations| {
-        let polls: Vec<Poll<'_>> = operations.iter().filter_map(poll).collect::<Result<_, _>>()?;
-        let log = offsets(operations, &polls)?;
-        polls.iter().try_for_each(|poll| skips_nothing(poll, &log))?;
-        if !may_lag {
-            reaches_the_end(run, &polls, &log)?;
-        }
-        Ok(log.len() as u64)
-    })
-}
-
-/// An answered poll.
-struct Poll<'h> {
-    call: &'h Operation<'h>,
-    from: i64,
-    messages: Vec<(i64, &'h Value)>,
-}
-
-/// For each known offset, its message and an operation that showed it there.
-type Log<'h> = BTreeMap<i64, (&'h Value, &'h Operation<'h>)>;
-
-fn poll<'h>(call: &'h Operation<'h>) -> Option<Result<Poll<'h>, Verdict>> {
-    let (from, seen) = argument(call, "poll").zip(answer(call))?;
-    let pair = |pair: &'h Value| match items(pair)? {
-        [Value::Int(offset), message] => Some((*offset, message)),
-        _ => None,
+    let logs = match calls::by_log(run.history) {
+        Ok(logs) => logs,
+        Err(verdict) => return verdict,
     };
-    Some(match (from, items(seen).and_then(|pairs| pairs.iter().map(pair).collect())) {
-        (Value::Int(from), Some(messages)) => Ok(Poll { call, from: *from, messages }),
-        _ => Err(undecided(format!("a poll saw {seen}, which is no list of [offset, message]"))),
+    let (mut examined, mut open) = (0, None);
+    for (name, calls) in &logs {
+        if (budget.expired)() {
+            return Verdict::Inconclusive(Cause::Time { reached: format!("key {}", visible(name)) });
+        }
+        match of_log(run, params, name, calls) {
+            Ok(count) => examined += count,
+            Err(verdict @ Verdict::Violated(_)) => return verdict,
+            Err(verdict) => open = open.or(Some(verdict)),
+        }
+    }
+    open.or_else(|| never_answered(run)).unwrap_or_else(|| match examined {
+        0 => undecided("there were no messages".to_owned()),
+        _ => Verdict::Holds(Coverage { examined, unit: "messages".to_owned(), power: None }),
     })
 }
 
-/// Puts together the log that all answers show.
-fn offsets<'h>(operations: &'h [Operation<'h>], polls: &[Poll<'h>]) -> Result<Log<'h>, Verdict> {
-    let key = operations[0].op.key();
-    let (mut sends, mut latest, mut shown) = (FxHashMap::default(), FxHashMap::default(), Vec::new());
-    for send in operations {
-        let Some(message) = argument(send, "send") else { continue };
-        if sends.insert(message, send).is_some() {
-            return Err(undecided(format!("{message} was sent to {key} twice")));
+/// Returns the number of messages.
+fn of_log(run: &PackedRun<'_>, params: &Params, name: &str, calls: &LogCalls<'_>) -> Result<u64, Verdict> {
+    let log = Log::of(name, calls)?;
+    for poll in &calls.polls {
+        log.skips_nothing(poll)?;
+        // A stored plan without this setting allowed an early start.
+        if is_set(params, "start", "exact") {
+            log.starts_in_time(poll)?;
         }
+    }
+    calls.listed.iter().try_for_each(|listed| log.was_committed(listed, &calls.commits))?;
+    Tail::of(params).judge(run, calls, &log)?;
+    Ok(log.messages.len() as u64)
+}
+
+/// A store that answers no call of a function has not shown that the function works.
+fn never_answered(run: &PackedRun<'_>) -> Option<Verdict> {
+    ["poll-keys", "commit-offsets", "list-offsets"].into_iter().find_map(|function| {
+        let calls = || run.history.operations().filter(|call| call.op.name() == function);
+        let first = calls().next().filter(|_| calls().all(|call| call.reply().is_none()))?;
+        let why = match first.outcome {
+            Some(Outcome::Failed(why) | Outcome::Unknown(why)) => why,
+            _ => "no answer",
+        };
+        Some(undecided(format!("no `{function}` succeeded: {}", visible(why))))
+    })
+}
+
+/// The log that all answers show together.
+struct Log<'h> {
+    /// For people.
+    name: Cow<'h, str>,
+    messages: BTreeMap<i64, Shown<'h>>,
+}
+
+/// A message, and the first call that showed it at its offset.
+struct Shown<'h> {
+    message: &'h Value,
+    call: Operation<'h>,
+}
+
+impl<'h> Log<'h> {
+    fn of(name: &'h str, calls: &LogCalls<'h>) -> Result<Self, Verdict> {
+        let key = visible(name);
+        let sends: FxHashMap<&Value, &Operation<'_>> =
+            calls.sends.iter().map(|(message, send)| (*message, send)).collect();
+        if sends.len() < calls.sends.len() {
+            return Err(undecided(format!("a message was sent to {key} twice")));
+        }
+        let polled = calls
+            .polls
+            .iter()
+            .flat_map(|poll| poll.messages.iter().map(|&(offset, message)| (offset, message, &poll.call)));
+        let (mut messages, mut places) = (BTreeMap::new(), FxHashMap::default());
+        for (offset, message, call) in acknowledged(calls)?.into_iter().chain(polled) {
+            let Some(send) = sends.get(message) else {
+                return Err(violated(format!("{key} holds {message}, which nobody sent there"), &[call]));
+            };
+            if send.failed() {
+                return Err(violated(format!("{key} holds {message}, whose send had failed"), &[send, call]));
+            }
+            let first = messages.entry(offset).or_insert(Shown { message, call: *call });
+            if first.message != message {
+                let summary = format!("offset {offset} of {key} holds both {} and {message}", first.message);
+                return Err(violated(summary, &[&first.call, call]));
+            }
+            let (place, first) = *places.entry(message).or_insert((offset, call));
+            if place != offset {
+                let summary = format!("{message} is in {key} twice, at {place} and at {offset}");
+                return Err(violated(summary, &[first, call]));
+            }
+        }
+        Ok(Self { name: key, messages })
+    }
+
+    fn skips_nothing(&self, poll: &Poll<'_>) -> Result<(), Verdict> {
+        if !poll.messages.is_sorted_by(|one, next| one.0 < next.0) {
+            return Err(violated(
+                format!("the offsets in one poll of {} do not grow", self.name),
+                &[&poll.call],
+            ));
+        }
+        let returned = poll.messages.iter().filter(|(offset, _)| *offset >= poll.from);
+        match self.messages.range(poll.from..).zip(returned).find(|(known, returned)| *known.0 != returned.0)
+        {
+            Some(((offset, Shown { message, call }), _)) => Err(violated(
+                format!("a poll of {} skipped {message} at offset {offset}", self.name),
+                &[call, &poll.call],
+            )),
+            None => Ok(()),
+        }
+    }
+
+    fn starts_in_time(&self, poll: &Poll<'_>) -> Result<(), Verdict> {
+        let Some((offset, _)) = poll.messages.first().filter(|(offset, _)| *offset < poll.from) else {
+            return Ok(());
+        };
+        let summary = format!(
+            "a poll of {} from offset {} went back to offset {offset}, so a consumer gets messages twice",
+            self.name, poll.from
+        );
+        Err(violated(summary, &[&poll.call]))
+    }
+
+    /// A new consumer begins at the listed offset, so all messages before it must have been committed.
+    fn was_committed(
+        &self,
+        (listed, list): &(i64, Operation<'_>),
+        commits: &[(i64, Operation<'_>)],
+    ) -> Result<(), Verdict> {
+        let Some((offset, Shown { message, call })) = self.messages.range(..listed).next_back() else {
+            return Ok(());
+        };
+        let in_time = commits
+            .iter()
+            .take_while(|(_, commit)| list.completed.is_none_or(|end| commit.invoked.index < end.index));
+        if in_time.map(|(committed, _)| committed).any(|committed| committed >= offset) {
+            return Ok(());
+        }
+        let summary = format!(
+            "{listed} is listed as the committed offset of {}, but no client had committed {message} at offset {offset}. \
+             A new consumer would skip it",
+            self.name
+        );
+        Err(violated(summary, &[call, list]))
+    }
+}
+
+/// The offset, the message and the call of each acknowledged send.
+fn acknowledged<'c, 'h>(
+    calls: &'c LogCalls<'h>,
+) -> Result<Vec<(i64, &'h Value, &'c Operation<'h>)>, Verdict> {
+    let (mut latest, mut all) = (FxHashMap::default(), Vec::new());
+    for (message, send) in &calls.sends {
         let Some(&Value::Int(offset)) = answer(send) else { continue };
         if let Some((before, earlier)) = latest.insert(send.process, (offset, send))
             && offset < before
         {
-            return Err(violated(
-                format!("the offsets of one sender went back from {before} to {offset}"),
-                &[earlier, send],
-            ));
+            let summary = format!("the offsets of one sender went back from {before} to {offset}");
+            return Err(violated(summary, &[earlier, send]));
         }
-        shown.push((offset, message, send));
+        all.push((offset, *message, send));
     }
-    let polled = polls
-        .iter()
-        .flat_map(|poll| poll.messages.iter().map(|&(offset, message)| (offset, message, poll.call)));
-    let (mut log, mut places) = (Log::new(), FxHashMap::default());
-    for (offset, message, call) in shown.into_iter().chain(polled) {
-        let Some(send) = sends.get(message) else {
-            return Err(violated(format!("{key} holds {message}, which nobody sent"), &[call]));
-        };
-        if send.failed() {
-            return Err(violated(format!("{key} holds {message}, whose send had failed"), &[send, call]));
-        }
-        let (other, first) = *log.entry(offset).or_insert((message, call));
-        if other != message {
-            return Err(violated(
-                format!("offset {offset} of {key} holds both {other} and {message}"),
-                &[first, call],
-            ));
-        }
-        let (place, first) = *places.entry(message).or_insert((offset, call));
-        if place != offset {
-            return Err(violated(
-                format!("{message} is in {key} twice, at {place} and at {offset}"),
-                &[first, call],
-            ));
-        }
-    }
-    Ok(log)
-}
-
-fn skips_nothing(poll: &Poll<'_>, log: &Log<'_>) -> Result<(), Verdict> {
-    if !poll.messages.is_sorted_by(|one, next| one.0 < next.0) {
-        return Err(violated("the offsets in one poll do not grow".to_owned(), &[poll.call]));
-    }
-    let returned = poll.messages.iter().filter(|(offset, _)| *offset >= poll.from);
-    match log.range(poll.from..).zip(returned).find(|(known, returned)| *known.0 != returned.0) {
-        Some(((offset, (message, shown)), _)) => {
-            Err(violated(format!("a poll skipped {message} at offset {offset}"), &[shown, poll.call]))
-        }
-        None => Ok(()),
-    }
-}
-
-/// A final poll without a new message says that the log ends there.
-fn reaches_the_end(run: &PackedRun<'_>, polls: &[Poll<'_>], log: &Log<'_>) -> Result<(), Verdict> {
-    let Some(key) = log.values().next().map(|(_, call)| call.op.key()) else { return Ok(()) };
-    let is_end = |poll: &&Poll<'_>| {
-        is_final(run, poll.call) && poll.messages.iter().all(|(offset, _)| *offset < poll.from)
-    };
-    let end = polls.iter().filter(is_end).max_by_key(|poll| poll.from);
-    let end = end.ok_or_else(|| undecided(format!("{key} was not read to its end")))?;
-    match log.range(end.from..).find(|(_, (_, shown))| precedes(shown, end.call)) {
-        Some((offset, (message, shown))) => Err(violated(
-            format!("{message} at offset {offset} is gone: {key} ends before it"),
-            &[shown, end.call],
-        )),
-        None => Ok(()),
-    }
+    Ok(all)
 }

@@ -18,6 +18,7 @@ mod election_has_quorum;
 mod election_safety;
 mod evidence;
 mod exactly_once;
+mod exercises;
 mod isolation;
 mod keeps_promises;
 mod leader_append_only;
@@ -37,11 +38,14 @@ mod stale_read;
 mod state_hash_equal;
 mod state_machine_safety;
 mod term_monotonic;
+mod unique_ids;
 mod vote_once;
 mod walk;
 
 #[cfg(test)]
 mod tests;
+
+pub use exercises::RecordedExercise;
 
 use crate::history::{History, Recording};
 use crate::params::{Params, Setting};
@@ -114,6 +118,7 @@ static REGISTRY: &[PropertyKind] = &[
     log_order::KIND,
     isolation::KIND,
     echoes::KIND,
+    unique_ids::KIND,
     election_safety::KIND,
     vote_once::KIND,
     log_matching::KIND,

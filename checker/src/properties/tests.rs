@@ -1,6 +1,7 @@
 //! Each property on small traces and histories that break it, and on close ones that do not.
 
 mod locks;
+mod logs;
 mod losses;
 mod node_rules;
 mod sessions;

@@ -112,6 +112,9 @@ fn check(file: &Path, options: &Options, input_count: InputCount) -> Result<Rend
         }
         Err(error) => return Err(unreadable(&name, &error) + advice),
     };
+    if let Some(shown) = super::exercises::check(&name, &recorded, &cost, options) {
+        return Ok(shown);
+    }
     let specification = match options.specification() {
         Some(named) => named.fits(&recorded.functions).map(|()| named),
         None => Specification::detect(&recorded),

@@ -4,6 +4,7 @@
 //! settings, so every one that counts is named in the output, whether it was typed, found in the file, or a default.
 
 mod encoding;
+mod exercises;
 mod history;
 mod input;
 mod names;

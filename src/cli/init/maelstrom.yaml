@@ -5,7 +5,7 @@
 
 name: NAME
 
-# echo, broadcast, g-set, g-counter, pn-counter, lin-kv, kafka, txn-list-append or txn-rw-register            <-
+# echo, unique-ids, broadcast, g-set, g-counter, pn-counter, lin-kv, kafka, txn-list-append, txn-rw-register  <-
 maelstrom: lin-kv
 
 # Your program, as you give it to Maelstrom with --bin.                                                       <-

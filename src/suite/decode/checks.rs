@@ -22,7 +22,7 @@ pub(in super::super) const TIMEOUT: &str = "60s";
 pub const STRICT_CHECKS: [&str; 3] = ["election-has-quorum", "keeps-promises", "config-in-log"];
 const CONVERGES: &str = "converges";
 /// The checks of functions that no step calls.
-const NOT_FOR_STEPS: [&str; 5] = [CONVERGES, "delivery", "log-order", "isolation", "echoes"];
+const NOT_FOR_STEPS: [&str; 6] = [CONVERGES, "delivery", "log-order", "isolation", "echoes", "unique-ids"];
 
 pub(super) fn read(
     suite: &mut Fields<'_>,
@@ -193,7 +193,9 @@ fn all_that_fit(
 fn promised(store: &Description, check: &str) -> Option<(String, Param)> {
     let (setting, word) = match check {
         "isolation" => ("level", store.isolation.as_deref()?),
-        "log-order" => ("tail", store.converges_ns.map(|_| "may-lag")?),
+        // Maelstrom is content if any node delivers a message.
+        "log-order" if store.maelstrom.is_some() => ("tail", "at-some-node"),
+        "log-order" => ("tail", store.converges_ns.map(|_| "at-each-node")?),
         _ => return None,
     };
     Some((setting.to_owned(), Param::Text(word.to_owned())))

@@ -6,6 +6,7 @@
 
 mod called;
 mod checks;
+mod exercise;
 mod expect;
 mod faults;
 mod feasible;
@@ -133,6 +134,7 @@ fn suite(
         }
     };
     let quiesce = time(&mut fields, "quiesce", Some(quiesce), out);
+    exercise::wait_as_maelstrom(root, &system, quiesce.as_ref(), &mut workload);
     if let Some(Some(script)) = &steps.value {
         workload.come_after(script);
     }

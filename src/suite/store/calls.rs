@@ -66,7 +66,7 @@ pub(super) fn read(
     }
     fields.finish(out);
     let has = |op: &str| calls.iter().any(|call| call.op == op);
-    if !["read", "members", "dequeue", "poll", "txn", "acquire", "echo"].into_iter().any(has) {
+    if !["read", "members", "dequeue", "poll", "txn", "acquire", "echo", "generate"].into_iter().any(has) {
         let message = "the client reads nothing, so that no run could show anything";
         out.push(
             Diagnostic::new(entry.key_place.clone(), message).help("add `read: { get: \"/kv/{key}\" }`"),

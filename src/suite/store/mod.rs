@@ -14,7 +14,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use checker::transactions::Consistency;
-use stores::described::maelstrom::Exercise;
+use stores::described::maelstrom::{Exercise, FirstNode};
 use stores::described::{
     Description, FUNCTIONS, Keeps, MemberList, MemberScope, NodeFile, StoreSetting, WriteTime, placeholders,
 };
@@ -110,6 +110,9 @@ fn store(root: &YamlNode, folder: &Path, out: &mut Diagnostics) -> Option<Descri
     let version = command(&mut fields, "version", &chosen.and(["folder"]), out);
     let build = command(&mut fields, "build", &chosen.and(["folder"]), out);
     let maelstrom = choice(&mut fields, "maelstrom", &Exercise::ALL, out);
+    let first_node = fields
+        .has("maelstrom")
+        .then(|| choice(&mut fields, "first-node", &FirstNode::ALL, out).unwrap_or(FirstNode::N0));
     let (mut client, headers) = match maelstrom {
         Some(exercise) => (Some(exercise.client()), Vec::new()),
         // The name of the exercise is wrong, and that was said.
@@ -174,6 +177,7 @@ fn store(root: &YamlNode, folder: &Path, out: &mut Diagnostics) -> Option<Descri
             .or(maelstrom.is_some_and(Exercise::is_eventual).then_some(MAELSTROM_CONVERGES_NS)),
         isolation: isolation.map(str::to_owned),
         maelstrom,
+        first_node: first_node.unwrap_or_default(),
         crash_is_violation: crash_is_violation.unwrap_or(false),
         failover_ns,
     })

@@ -44,6 +44,7 @@ pub fn store_schema() -> Value {
             words(&Exercise::ALL.map(|(name, _)| name)),
             "The exercise, if `start` is a Maelstrom program.",
         ),
+        ("first-node", words(&["n0", "n1"]), "The name of the first node for a Maelstrom program."),
         ("client", client(), "How clients speak to the store."),
     ];
     let mut schema = object(keys.map(|(key, mut schema, description)| {

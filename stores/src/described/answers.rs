@@ -29,7 +29,7 @@ pub(super) fn arguments(op: &Op) -> impl Iterator<Item = (&'static str, Json)> {
 
 /// Whether the answer to this call has a value.
 pub(super) fn has_value(op: &Op) -> bool {
-    op.is_read() || matches!(op.name(), "dequeue" | "send" | "poll" | "txn" | "acquire" | "echo")
+    op.is_read() || matches!(op.name(), "dequeue" | "send" | "poll" | "txn" | "acquire" | "echo" | "generate")
 }
 
 /// Whether "there is nothing" is a good answer to this call.

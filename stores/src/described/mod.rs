@@ -79,6 +79,8 @@ pub struct Description {
     pub isolation: Option<String>,
     /// The exercise, if `start` is a program that speaks the protocol of Maelstrom.
     pub maelstrom: Option<maelstrom::Exercise>,
+    /// The name of the first node for such a program.
+    pub first_node: maelstrom::FirstNode,
     /// Whether it violates `nodes-stay-up` if a process of a node, other than its first one, dies by a crash signal that raftcheck
     /// did not send. Otherwise that is a note.
     pub crash_is_violation: bool,
@@ -256,7 +258,7 @@ pub struct CallStep {
 }
 
 /// The functions that a description can have, as histories name them. Each comes with the placeholders of its requests.
-pub const FUNCTIONS: [(&str, &[&str]); 17] = [
+pub const FUNCTIONS: [(&str, &[&str]); 18] = [
     ("read", &["key"]),
     ("write", &["key", "value"]),
     ("cas", &["key", "expected", "new"]),
@@ -274,4 +276,5 @@ pub const FUNCTIONS: [(&str, &[&str]); 17] = [
     ("release", &["key", "owner"]),
     ("fenced-write", &["key", "lock", "token", "value"]),
     ("echo", &["key", "value"]),
+    ("generate", &["key"]),
 ];

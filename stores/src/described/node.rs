@@ -62,7 +62,8 @@ impl Described {
             settings.insert(name.clone(), value.clone());
         }
         let ops = intern::texts(description.client.calls.iter().map(|call| call.op.as_str()));
-        let maelstrom = description.maelstrom.map(|exercise| Arc::new(Maelstrom::new(exercise)));
+        let maelstrom =
+            description.maelstrom.map(|exercise| Arc::new(Maelstrom::new(exercise, description.first_node)));
         Ok(Self { description: Arc::new(description), settings, ops, maelstrom, watcher: Watcher::new() })
     }
 
@@ -94,7 +95,7 @@ impl Described {
     fn member(&self, node: NodeId, address: IpAddr) -> PlaceholderValues {
         let port = self.description.client.port.to_string();
         [
-            ("name", node.to_string()),
+            ("name", self.description.first_node.name(node)),
             ("number", node.0.to_string()),
             ("index", node.0.saturating_sub(1).to_string()),
             ("address", address.to_string()),

@@ -12,6 +12,7 @@ mod queue;
 mod register;
 mod set;
 mod transactions;
+mod unique_ids;
 
 use vocabulary::params::{Params, Setting};
 use vocabulary::{Key, Op, Value};
@@ -68,6 +69,7 @@ pub fn registry() -> &'static [WorkloadKind] {
         transactions::KIND,
         log::KIND,
         echo::KIND,
+        unique_ids::KIND,
     ]
 }
 
@@ -110,6 +112,7 @@ mod tests {
             include_str!("transactions.rs"),
             include_str!("log.rs"),
             include_str!("echo.rs"),
+            include_str!("unique_ids.rs"),
         ];
         for (kind, source) in registry().iter().zip(sources) {
             assert_eq!(example_in_header(source), kind.example, "{}", kind.name);

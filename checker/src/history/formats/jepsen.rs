@@ -369,6 +369,8 @@ fn refuse_pairs(f: &str, argument: &Edn<'_>) -> Result<(), String> {
     let suspicious = match (f, pair.as_slice()) {
         ("cas", [_, Edn::List(inner)]) => inner.len() == 2,
         ("cas", _) => false,
+        // The logs of a consumer.
+        ("assign" | "subscribe" | "debug-topic-partitions", _) => false,
         // The steps of a transaction: no key is a list.
         (_, [Edn::List(_), _]) => false,
         (_, [_, _]) => true,

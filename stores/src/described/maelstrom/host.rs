@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::io::{self, BufRead, BufReader, Write};
 use std::net::{IpAddr, SocketAddr, TcpListener, TcpStream};
 use std::process::{Command, Stdio};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::spawn;
@@ -15,7 +16,8 @@ use std::time::{Duration, Instant};
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
-use super::{CLIENT_PORT, Exercise, PEER_PORT, services};
+use super::raw::Object;
+use super::{CLIENT_PORT, Exercise, FirstNode, PEER_PORT, STRIDE, client_name, services};
 use crate::ids::{CONTROL, NodeId};
 
 /// Messages are lost if the kernel of their receiver has not acknowledged them for this long.
@@ -23,12 +25,13 @@ pub const LOSS_AFTER: Duration = Duration::from_millis(400);
 /// For this long after the start, a peer that was never reached is taken to be still starting.
 const START_LIMIT: Duration = Duration::from_secs(5);
 const START_INTERVAL: Duration = Duration::from_millis(10);
-/// The number of a client, modulo this, is the number of its node. So any node can answer any client.
-const CLIENT_STRIDE: u64 = 100;
+/// An error shows so many characters of a message.
+const SHOWN_MAX: usize = 300;
 
 #[derive(Deserialize)]
 struct HostSettings {
     exercise: Exercise,
+    first_node: FirstNode,
     node: NodeId,
     members: Vec<(NodeId, IpAddr)>,
 }
@@ -37,11 +40,13 @@ struct HostSettings {
 type Outbox = Sender<String>;
 
 struct Router {
-    node: NodeId,
+    settings: HostSettings,
     program: Outbox,
+    /// The number of messages that the program has got.
+    delivered: AtomicU64,
     /// The other nodes and the services, by name.
     peers: BTreeMap<String, Outbox>,
-    /// The clients of this node, by name. They get the bodies of their messages.
+    /// The clients of this node, by name.
     clients: Mutex<BTreeMap<String, Outbox>>,
 }
 
@@ -60,20 +65,22 @@ pub fn run(settings: &str, command: &[String]) -> io::Result<()> {
 
     let to_services = outbox(services.try_clone()?);
     let others = settings.members.iter().filter(|(other, _)| *other != node);
-    let others =
-        others.map(|(other, address)| (other.to_string(), lossy_outbox((*address, PEER_PORT).into())));
+    let others = others.map(|(other, address)| {
+        (settings.first_node.name(*other), lossy_outbox((*address, PEER_PORT).into()))
+    });
     let routes = others.chain(services::NAMES.map(|name| (name.to_owned(), to_services.clone())));
+    let (routes, program) = (routes.collect(), outbox(input));
     let router =
-        Arc::new(Router { node, program: outbox(input), peers: routes.collect(), clients: Mutex::default() });
+        Arc::new(Router { settings, program, delivered: 0.into(), peers: routes, clients: Mutex::default() });
     router.receive_from(services);
     let starting = Arc::clone(&router);
     spawn(move || {
-        if let Err(error) = starting.start(&settings, address, peers) {
+        if let Err(error) = starting.start(address, peers) {
             eprintln!("error: {error}");
         }
     });
     for line in BufReader::new(output).lines() {
-        if let Err(why) = router.route(line?) {
+        if let Err(why) = router.route(&line?) {
             child.kill()?;
             child.wait()?;
             return Err(io::Error::other(why));
@@ -84,102 +91,133 @@ pub fn run(settings: &str, command: &[String]) -> io::Result<()> {
 
 impl Router {
     /// Sends `init` before any other message, and serves clients after the program has answered it.
-    fn start(
-        self: Arc<Self>,
-        settings: &HostSettings,
-        address: IpAddr,
-        peers: TcpListener,
-    ) -> io::Result<()> {
-        let (sender, replies) = channel();
-        let client = self.add_client(0, sender);
-        let expect = |wanted: &str| {
-            let reply: Json = serde_json::from_str(&replies.recv().unwrap_or_default())?;
-            if reply["type"] == wanted {
-                Ok(())
-            } else {
-                Err(io::Error::other(format!("expected {wanted}, not {reply}")))
-            }
+    fn start(self: Arc<Self>, address: IpAddr, peers: TcpListener) -> io::Result<()> {
+        let HostSettings { exercise, first_node, node, ref members } = self.settings;
+        let (client, (sender, replies)) = (client_name(0, node), channel());
+        self.clients().insert(client.clone(), sender);
+        let ask = |body: Json| {
+            let message = json!({ "src": client, "dest": self.name(), "body": body });
+            self.route(&message.to_string()).map_err(io::Error::other)
         };
-        let names: Vec<String> = settings.members.iter().map(|(node, _)| node.to_string()).collect();
-        self.request(
-            &client,
-            &json!({ "type": "init", "msg_id": 1, "node_id": self.node.to_string(), "node_ids": names }),
-        );
+        let names: Vec<String> = members.iter().map(|(node, _)| first_node.name(*node)).collect();
+        ask(json!({ "type": "init", "msg_id": 1, "node_id": self.name(), "node_ids": names }))?;
         let router = Arc::clone(&self);
         spawn(move || peers.incoming().flatten().for_each(|stream| router.receive_from(stream)));
-        expect("init_ok")?;
-        if settings.exercise == Exercise::Broadcast {
-            self.request(&client, &json!({ "type": "topology", "msg_id": 2, "topology": grid(&names) }));
-            expect("topology_ok")?;
-        }
-        for (number, stream) in (1..).zip(TcpListener::bind((address, CLIENT_PORT))?.incoming().flatten()) {
-            let router = Arc::clone(&self);
-            spawn(move || router.serve_client(number, stream));
-        }
-        Ok(())
-    }
-
-    fn serve_client(&self, number: u64, stream: TcpStream) -> io::Result<()> {
-        stream.set_nodelay(true)?;
-        let client = self.add_client(number, outbox(stream.try_clone()?));
-        for body in BufReader::new(stream).lines().map_while(|line| serde_json::from_str(&line.ok()?).ok()) {
-            self.request(&client, &body);
+        await_reply(&replies, 1, "init_ok")?;
+        if exercise == Exercise::Broadcast {
+            ask(json!({ "type": "topology", "msg_id": 2, "topology": grid(&names) }))?;
+            await_reply(&replies, 2, "topology_ok")?;
         }
         self.clients().remove(&client);
+        for stream in TcpListener::bind((address, CLIENT_PORT))?.incoming().flatten() {
+            let router = Arc::clone(&self);
+            spawn(move || router.serve_client(stream));
+        }
         Ok(())
     }
 
-    fn add_client(&self, number: u64, replies: Outbox) -> String {
-        let name = format!("c{}", number * CLIENT_STRIDE + u64::from(self.node.0));
-        self.clients().insert(name.clone(), replies);
-        name
-    }
-
-    fn request(&self, client: &str, body: &Json) {
-        post(
-            &self.program,
-            json!({ "id": body["msg_id"], "src": client, "dest": self.node.to_string(), "body": body })
-                .to_string(),
-        );
+    /// The first line of a client is its name. All further lines are messages.
+    fn serve_client(&self, stream: TcpStream) -> io::Result<()> {
+        stream.set_nodelay(true)?;
+        let mut lines = BufReader::new(stream.try_clone()?).lines().map_while(Result::ok);
+        let Some(client) = lines.next() else { return Ok(()) };
+        self.clients().insert(client.clone(), outbox(stream));
+        let served = lines.try_for_each(|line| self.route(&line));
+        self.clients().remove(&client);
+        served.map_err(io::Error::other)
     }
 
     /// Routes the messages of a connection. A line that was cut off is no message, and ends this.
     fn receive_from(self: &Arc<Self>, stream: TcpStream) {
         let router = Arc::clone(self);
         spawn(move || {
-            BufReader::new(stream).lines().map_while(Result::ok).try_for_each(|line| router.route(line))
+            BufReader::new(stream).lines().map_while(Result::ok).try_for_each(|line| router.route(&line))
         });
     }
 
-    /// Passes a message on towards its `dest`. `Err` says why the line is no message.
-    fn route(&self, line: String) -> Result<(), String> {
+    /// Passes a message on towards its `dest`. A message to a client that has gone is lost. `Err` says why the line is no message.
+    fn route(&self, line: &str) -> Result<(), String> {
         if line.trim().is_empty() {
             return Ok(());
         }
-        let message: Json = serde_json::from_str(&line).unwrap_or_default();
-        let dest = message["dest"].as_str().filter(|_| message["body"].is_object());
+        let message = Object::parse(line).unwrap_or_default();
+        let dest = message.text("dest").filter(|_| message.json("body").starts_with('{'));
         let dest = dest.ok_or_else(|| {
-            format!("the program printed a line that is no message (log to standard error): {line}")
+            format!("the program printed a line that is no message (log to standard error): {}", shown(line))
         })?;
-        let client = dest.strip_prefix('c').and_then(|number| number.parse::<u64>().ok());
-        let host = client.map_or_else(|| dest.to_owned(), |number| format!("n{}", number % CLIENT_STRIDE));
-        if let Some(peer) = self.peers.get(&host) {
-            post(peer, line);
-        } else if host != self.node.to_string() {
-            return Err(format!(
-                "the program sent a message to `{dest}`, which is not in `node_ids`: {line}"
-            ));
-        } else if client.is_none() {
-            post(&self.program, line);
-        } else if let Some(client) = self.clients().get(dest) {
-            post(client, message["body"].to_string());
+        if let Some(number) = dest.strip_prefix('c').and_then(|number| number.parse::<u64>().ok()) {
+            let host = self.settings.first_node.name(NodeId((number % STRIDE) as u16));
+            if let Some(outbox) =
+                self.clients().get(&dest).or_else(|| self.peers.get(&host).filter(|_| number % STRIDE > 0))
+            {
+                post(outbox, line.to_owned());
+            }
+        } else if let Some(peer) = self.peers.get(&dest) {
+            post(peer, line.to_owned());
+        } else if dest == self.name() {
+            self.deliver(message);
+        } else {
+            return Err(self.no_such_node(&dest, line));
         }
         Ok(())
+    }
+
+    /// Gives the program a message, with an `id` that no other message to any node has.
+    fn deliver(&self, mut message: Object<'_>) {
+        let id = self.delivered.fetch_add(1, Ordering::Relaxed) * STRIDE + u64::from(self.settings.node.0);
+        // The order of Maelstrom, for programs that cut the line by hand.
+        let [src, dest, body] = ["src", "dest", "body"].map(|name| message.0.remove(name).unwrap_or("null"));
+        let others = message.0.iter().filter(|(name, _)| *name != "id");
+        let others: String = others.map(|(name, value)| format!(",{}:{value}", json!(name))).collect();
+        post(&self.program, format!(r#"{{"id":{id},"src":{src},"dest":{dest},"body":{body}{others}}}"#));
+    }
+
+    fn no_such_node(&self, dest: &str, line: &str) -> String {
+        let HostSettings { first_node, ref members, .. } = self.settings;
+        let names = |first: FirstNode| members.iter().map(move |(node, _)| first.name(*node));
+        let cure = match FirstNode::ALL.iter().find(|(_, first)| names(*first).any(|name| name == dest)) {
+            Some((word, _)) => {
+                format!("If your program counts from {word}, write `first-node: {word}` in the store file")
+            }
+            None => "Take the names from `node_ids`, or start more nodes with --nodes".to_owned(),
+        };
+        let known = names(first_node).collect::<Vec<_>>().join(", ");
+        format!(
+            "the program sent a message to `{}`, which is not in `node_ids` ({known}). {cure}: {}",
+            shown(dest),
+            shown(line)
+        )
+    }
+
+    /// The name of this node for the program.
+    fn name(&self) -> String {
+        self.settings.first_node.name(self.settings.node)
     }
 
     fn clients(&self) -> MutexGuard<'_, BTreeMap<String, Outbox>> {
         self.clients.lock().unwrap_or_else(PoisonError::into_inner)
     }
+}
+
+/// Waits for the reply to one request. Other messages are ignored, such as a second `init_ok`.
+fn await_reply(replies: &Receiver<String>, id: u64, wanted: &str) -> io::Result<()> {
+    for line in replies {
+        let message: Json = serde_json::from_str(&line).unwrap_or_default();
+        let body = &message["body"];
+        if body["type"] == wanted {
+            return Ok(());
+        }
+        if body["in_reply_to"] == id {
+            return Err(io::Error::other(format!("expected {wanted}, not {}", shown(&body.to_string()))));
+        }
+    }
+    Err(io::ErrorKind::BrokenPipe.into())
+}
+
+/// The beginning of a text of the program, for an error.
+fn shown(text: &str) -> String {
+    let end = text.char_indices().nth(SHOWN_MAX).map_or(text.len(), |(at, _)| at);
+    format!("{}{}", vocabulary::visible(&text[..end]), if end < text.len() { "..." } else { "" })
 }
 
 /// Queues a line. If its receiver is gone, the line is lost.

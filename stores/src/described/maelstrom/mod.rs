@@ -6,6 +6,8 @@
 
 mod client;
 pub mod host;
+mod logs;
+mod raw;
 mod services;
 
 use std::collections::BTreeMap;
@@ -28,6 +30,44 @@ const PEER_PORT: u16 = 7000;
 /// The port for clients. It opens after the program has answered `init`.
 const CLIENT_PORT: u16 = 8000;
 
+/// The number of a client or a message, modulo this, is the number of its node. So any node can answer any client.
+const STRIDE: u64 = 100;
+
+/// The name that a program gets for the first node. Suites and run directories always call that node `n1`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum FirstNode {
+    /// As in Maelstrom.
+    N0,
+    /// As in raftcheck. A stored description without the field means this.
+    #[default]
+    N1,
+}
+
+impl FirstNode {
+    /// Both, by their words in a store file.
+    pub const ALL: [(&str, FirstNode); 2] = [("n0", Self::N0), ("n1", Self::N1)];
+
+    /// The name of a node for the program.
+    pub fn name(self, node: NodeId) -> String {
+        match self {
+            Self::N0 => format!("n{}", node.0.saturating_sub(1)),
+            Self::N1 => node.to_string(),
+        }
+    }
+
+    /// A sentence for the user, if the program has other names than raftcheck.
+    pub fn note(self) -> Option<String> {
+        (self == Self::N0)
+            .then(|| "raftcheck's nodes n1, n2, ... are `n0`, `n1`, ... for your program".to_owned())
+    }
+}
+
+/// The name of a client of this node. Number 0 is the one that sends `init`.
+fn client_name(number: u64, node: NodeId) -> String {
+    format!("c{}", number * STRIDE + u64::from(node.0))
+}
+
 /// A workload of Maelstrom.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -41,12 +81,14 @@ pub enum Exercise {
     Kafka,
     TxnListAppend,
     TxnRwRegister,
+    UniqueIds,
 }
 
 impl Exercise {
     /// All exercises, by their names in Maelstrom.
-    pub const ALL: [(&str, Exercise); 9] = [
+    pub const ALL: [(&str, Exercise); 10] = [
         ("echo", Self::Echo),
+        ("unique-ids", Self::UniqueIds),
         ("broadcast", Self::Broadcast),
         ("g-set", Self::GSet),
         ("g-counter", Self::GCounter),
@@ -61,10 +103,11 @@ impl Exercise {
     pub fn client(self) -> ClientDescription {
         let functions: &[&str] = match self {
             Self::Echo => &["echo"],
+            Self::UniqueIds => &["generate"],
             Self::Broadcast | Self::GSet => &["add", "members"],
             Self::GCounter | Self::PnCounter => &["increment", "read"],
             Self::LinKv => &["read", "write", "cas"],
-            Self::Kafka => &["send", "poll"],
+            Self::Kafka => &["send", "poll", "poll-keys", "commit-offsets", "list-offsets"],
             Self::TxnListAppend | Self::TxnRwRegister => &["txn"],
         };
         let calls = functions.iter().map(|op| CallTemplate { op: (*op).to_owned(), steps: Vec::new() });
@@ -75,16 +118,29 @@ impl Exercise {
     pub fn workload(self) -> &'static str {
         match self {
             Self::Echo => "kind: echo",
+            Self::UniqueIds => "kind: unique-ids",
             Self::Broadcast | Self::GSet => "kind: set, keys: 1, mix: { add: 1, members: 1 }",
             Self::GCounter => "kind: counter, keys: 1, ops-per-key: 100000, step: 5",
             Self::PnCounter => {
                 "kind: counter, keys: 1, ops-per-key: 100000, step: 5, mix: { increment: 2, decrement: 1, read: 2 }"
             }
             Self::LinKv => "kind: register, keys: 2",
-            Self::Kafka => "kind: log",
+            Self::Kafka => {
+                "kind: log, from: own, mix: { send: 8, poll: 2, poll-keys: 5, commit-offsets: 2, list-offsets: 1 }"
+            }
             Self::TxnListAppend => "kind: transactions, of: lists",
             Self::TxnRwRegister => "kind: transactions, of: registers",
         }
+    }
+
+    /// The rate of calls, as a suite writes it. Solutions are not written for speed, but ids from a clock collide only at speed.
+    pub fn rate(self) -> &'static str {
+        if self == Self::UniqueIds { "1000/s" } else { "50/s" }
+    }
+
+    /// How long a client of Maelstrom waits for a reply.
+    pub fn op_timeout(self) -> Duration {
+        Duration::from_secs(if self == Self::LinKv { 1 } else { 5 })
     }
 
     /// Whether the exercise lets a read lag behind.
@@ -96,21 +152,23 @@ impl Exercise {
 /// The state that all clients of one run share.
 pub(super) struct Maelstrom {
     exercise: Exercise,
+    first_node: FirstNode,
     services_started: AtomicBool,
-    /// The last `msg_id` of any client. No two requests have the same, so no reply can be taken for another.
-    last_id: AtomicU64,
-    /// A number for each key. Many programs take only numbers as keys.
+    /// The number of connections so far. Each has a name of its own, so a late reply is never taken for another.
+    connections: AtomicU64,
+    /// A number for each key. The keys of Maelstrom are numbers.
     keys: Mutex<BTreeMap<Key, usize>>,
     /// The set that each element was added to. A program has one set, which holds the elements of all keys.
     elements: Mutex<BTreeMap<Value, Key>>,
 }
 
 impl Maelstrom {
-    pub(super) fn new(exercise: Exercise) -> Self {
+    pub(super) fn new(exercise: Exercise, first_node: FirstNode) -> Self {
         Self {
             exercise,
+            first_node,
             services_started: false.into(),
-            last_id: 0.into(),
+            connections: 0.into(),
             keys: Mutex::default(),
             elements: Mutex::default(),
         }
@@ -120,8 +178,12 @@ impl Maelstrom {
     pub(super) fn host_command(&self, node: &NodeSpec) -> [String; 4] {
         let own = std::env::current_exe()
             .map_or_else(|_| "raftcheck".to_owned(), |path| path.display().to_string());
-        let settings =
-            serde_json::json!({ "exercise": self.exercise, "node": node.id, "members": &node.members[..] });
+        let settings = serde_json::json!({
+            "exercise": self.exercise,
+            "first_node": self.first_node,
+            "node": node.id,
+            "members": &node.members[..],
+        });
         [own, "maelstrom-host".to_owned(), settings.to_string(), "--".to_owned()]
     }
 

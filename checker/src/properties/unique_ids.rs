@@ -1,0 +1,33 @@
+//! `unique-ids`: no generator answers the same id twice.
+//!
+//! An id may be any value. Reference: the workload `unique-ids` of Maelstrom.
+
+use rustc_hash::FxHashMap;
+
+use super::by_key::{answer, judge_keys, violated};
+use super::{PackedRun, PropertyInput, PropertyKind};
+use crate::params::Params;
+use crate::verdict::{Budget, Verdict};
+
+pub(super) const KIND: PropertyKind = PropertyKind {
+    name: "unique-ids",
+    summary: "No generator answers the same id twice.",
+    example: "checks: [unique-ids]",
+    settings: &[],
+    needs: PropertyInput::History,
+    judge: |run, params, budget| super::judge_history(run, params, budget, judge),
+    judge_packed: judge,
+};
+
+fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+    judge_keys(run, budget, "ids", |operations| {
+        let mut given = FxHashMap::default();
+        for call in operations.iter().filter(|call| call.op.name() == "generate") {
+            let Some(id) = answer(call) else { continue };
+            if let Some(first) = given.insert(id, call) {
+                return Err(violated(format!("the id {id} was given out twice"), &[first, call]));
+            }
+        }
+        Ok(given.len() as u64)
+    })
+}
