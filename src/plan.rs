@@ -68,6 +68,23 @@ pub struct Plan {
     /// Whether the packets on the network are written down.
     #[serde(default)]
     pub packets: Packets,
+    /// The evidence that the run must gather, beside the thresholds of its suite.
+    #[serde(default)]
+    pub demands: Demands,
+}
+
+/// The evidence that a run must gather. A search demands less of one episode than a gate does of its only run.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Demands {
+    /// An outage is confirmed on its own cluster: by waiting longer, and by a restart of all nodes.
+    pub confirmed_outage: bool,
+    /// Each node is called at the end, and named if it serves nothing.
+    pub every_node: bool,
+    /// The run is vacuous if a kind of fault could never be installed.
+    pub every_fault: bool,
+    /// The run is vacuous if the leader never changed.
+    pub leader_change: bool,
 }
 
 /// Whether the packets on the network are written down.
@@ -114,7 +131,13 @@ impl Plan {
                 .zip(faults.all_steps().filter_map(FaultStep::fault))
                 .map(|(id, used)| in_order(id, used))
                 .collect(),
-            Some(faults) => schedule::draw(&mix(faults), suite.duration_ns, streams.faults)?,
+            Some(faults) => schedule::draw_in(
+                faults.order,
+                faults.first_ns,
+                &mix(faults),
+                suite.duration_ns,
+                streams.faults,
+            )?,
             None => Vec::new(),
         };
         let permanent = suite.faults.as_ref().and_then(|plan| plan.permanent.as_ref());
@@ -131,6 +154,7 @@ impl Plan {
             faults,
             streams,
             packets: Packets::default(),
+            demands: Demands { confirmed_outage: true, ..Demands::default() },
         })
     }
 

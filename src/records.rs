@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use checker::history::Op;
 use nemesis::target::Effect;
 use serde::{Deserialize, Serialize};
+use stores::system::NodeId;
 
 use crate::events::CallCounts;
 
@@ -50,6 +51,73 @@ pub struct RunRecord {
     /// How often each moment happened during the faults, by name. Counted only if a fault waits for one.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub moments: BTreeMap<String, u64>,
+    /// The nodes that began to lead, in order. `None` if the store does not tell, and in older runs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub leaders: Option<Vec<LeaderRecord>>,
+    /// If no node ever led: what a node answered when it was asked.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub leader_answer: Option<String>,
+    /// How often a node was started again. Older runs have `None`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub restarts: Option<u64>,
+    /// What became of a cluster that did not recover in time, if that was examined.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub outage: Option<Outage>,
+    /// The nodes that served nothing after the healing, although they should.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub silent: Vec<SilentNode>,
+}
+
+#[cfg(test)]
+impl RunRecord {
+    /// The record of a complete run in which nothing happened.
+    pub(crate) fn empty() -> Self {
+        let fields = serde_json::json!({
+            "format": crate::rundir::FORMAT, "end": "complete", "calls": CallCounts::default(), "phases": [],
+            "peak_memory_bytes": 0, "unexpected_exits": [], "recovered_after": null,
+        });
+        serde_json::from_value(fields).expect("the other fields have defaults")
+    }
+}
+
+/// A node that began to say that it leads.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LeaderRecord {
+    pub node: NodeId,
+    /// When that was first seen.
+    pub at: Nanos,
+}
+
+/// An outage that outlasted its run, and was examined on the same cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Outage {
+    /// How long the harness waited after the final reads.
+    pub waited_ns: Nanos,
+    pub end: OutageEnd,
+}
+
+/// What ended an outage.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum OutageEnd {
+    /// Waiting longer did. The store, or the host, may only be slow.
+    Waiting,
+    /// Waiting did not, and no restart was tried.
+    NotWaiting,
+    /// A restart of all nodes from their files did.
+    Restart,
+    /// Neither did.
+    Nothing,
+}
+
+/// A node that served nothing after the healing.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SilentNode {
+    pub node: NodeId,
+    /// When it was last called, from the healing on.
+    pub after_ns: Nanos,
+    /// Its last answer, or its state.
+    pub why: String,
 }
 
 /// The facts at the start of a run: `started.json`.

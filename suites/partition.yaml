@@ -1,4 +1,4 @@
-# Cuts the network of a healthy cluster in six ways while clients read, write and compare-and-set.
+# Cuts the network of a healthy cluster in seven ways while clients read, write and compare-and-set.
 # No client may see a wrong answer, no acknowledged write may be lost, and no node may break a law of Raft.
 version: 1
 name: partition
@@ -8,8 +8,11 @@ duration: 30s
 faults:
   # Each fault ends before the next one begins, so there is one partition at a time.
   every: 2s..4s
+  # The faults take turns, so every run loses its leader several times.
+  order: in-turn
   mix:
-    - partition: { shape: [majority, isolate-leader, isolate, bridge, ring, one-way], for: 1s..2s, weight: 5 }
+    - partition: { shape: isolate-leader, for: 1s..2s, weight: 3 }
+    - partition: { shape: [majority, isolate, bridge, ring, one-way], for: 1s..2s, weight: 3 }
     - partition: { shape: clients, target: leader, for: 1s..2s }
 quiesce: 5s
 checks:

@@ -75,21 +75,49 @@ impl Planned {
     }
 }
 
+/// How the entry of each fault is chosen.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum FaultOrder {
+    /// By chance and weight.
+    #[default]
+    Random,
+    /// In turn, the heaviest first. Each round has every entry as often as its weight says, spread evenly.
+    InTurn,
+}
+
 /// Draws the faults of a phase of this length. `Err` says which argument cannot work.
 pub fn draw(mix: &Mix, duration_ns: u64, seed: u64) -> Result<Vec<Planned>, String> {
+    draw_in(FaultOrder::Random, None, mix, duration_ns, seed)
+}
+
+/// Draws the faults in this order. The first one begins at `first_ns`, if that is given.
+pub fn draw_in(
+    order: FaultOrder,
+    first_ns: Option<u64>,
+    mix: &Mix,
+    duration_ns: u64,
+    seed: u64,
+) -> Result<Vec<Planned>, String> {
     check(mix, duration_ns)?;
+    let mut credits = vec![0; mix.entries.len()];
     let (mut when, mut which) = (stream(seed, "faults.when"), stream(seed, "faults.which"));
     let (mut length, mut seeds) = (stream(seed, "faults.for"), stream(seed, "faults.seed"));
     let mut planned = Vec::new();
     let mut at_ns = 0_u64;
     for number in 0.. {
-        at_ns = at_ns.saturating_add(when.random_range(mix.every_ns.0..=mix.every_ns.1));
+        let pause = when.random_range(mix.every_ns.0..=mix.every_ns.1);
+        at_ns = first_ns.filter(|_| number == 0).unwrap_or(at_ns.saturating_add(pause));
         // Each stream gives exactly one number per fault, whether or not the fault is kept, so that none shifts.
         let (ticket, fraction, seed) = (which.next_u64(), length.next_u64(), seeds.next_u64());
         if at_ns >= duration_ns {
             break;
         }
-        let entry = pick(&mix.entries, ticket).ok_or("the mix has no entry with a weight")?;
+        let entry = match order {
+            FaultOrder::Random => pick(&mix.entries, ticket),
+            FaultOrder::InTurn => next_in_turn(&mix.entries, &mut credits),
+        };
+        let entry = entry.ok_or("the mix has no entry with a weight")?;
         let (low, high) = lasts(entry)?;
         let for_ns = scale(fraction, low, high).min(duration_ns - at_ns);
         if for_ns >= low {
@@ -134,6 +162,14 @@ fn pick(entries: &[MixEntry], ticket: u64) -> Option<&MixEntry> {
         rest = rest.saturating_sub(weight);
         hit
     })
+}
+
+/// The entry whose turn it is. Each earns its weight in every turn, and the richest one pays for all.
+fn next_in_turn<'e>(entries: &'e [MixEntry], credits: &mut [i128]) -> Option<&'e MixEntry> {
+    entries.iter().zip(&mut *credits).for_each(|(entry, credit)| *credit += i128::from(entry.weight));
+    let richest = (0..entries.len()).rev().max_by_key(|at| credits[*at])?;
+    credits[richest] -= entries.iter().map(|entry| i128::from(entry.weight)).sum::<i128>();
+    entries.get(richest)
 }
 
 /// The bounds of how long a fault of this entry lasts, in nanoseconds. One whose kind has no `for` is over at once.

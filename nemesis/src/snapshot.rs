@@ -86,17 +86,9 @@ impl ClusterSnapshot {
         self.nodes.iter().filter(|node| !is_new(node.id)).count()
     }
 
-    /// The leader: the running node that says that it leads, of the highest term among those that say so, by fresh views.
-    ///
-    /// A deposed leader behind a partition says so too, of a lower term; that is why the term decides. Between a
-    /// deposition and the next election it is still the best answer there is.
+    /// The leader among the running nodes, by fresh views. Until the next election, that may be a deposed one.
     pub fn leader(&self) -> Option<NodeId> {
-        self.nodes
-            .iter()
-            .filter_map(|node| Some((self.fresh_view(node)?, node.id)))
-            .filter(|(view, _)| view.role == Some(Role::Leader))
-            .max_by_key(|(view, id)| (view.term, std::cmp::Reverse(*id)))
-            .map(|(_, id)| id)
+        cluster::view::leader(self.nodes.iter().filter_map(|node| Some((node.id, self.fresh_view(node)?))))
     }
 
     /// The nodes that say that they follow, by fresh views.

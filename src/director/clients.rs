@@ -124,7 +124,12 @@ impl Clients {
             if !reads.reading.remove(&client) {
                 reads.leftover -= 1;
             } else if let Outcome::Ok(reply) = outcome {
-                reads.queue(client).extend(self.workload.next_final_read(op, reply));
+                let following = self.workload.next_final_read(op, reply);
+                // An empty poll is asked again, because a log may deliver its messages a little later.
+                if op.name() == "poll" && following.as_ref() == Some(op) {
+                    next = now + FINAL_READ_RETRY;
+                }
+                reads.queue(client).extend(following);
             } else {
                 // A write that failed is not repeated: the next read that gets no answer asks for another.
                 if !is_between_final_reads(op) {
@@ -149,7 +154,8 @@ impl Clients {
         waiting.extend(more.into_iter().filter(|read| !waiting.contains(read)).collect::<Vec<_>>());
         let mut own = BTreeMap::new();
         if let FinalReadMode::AtEachNode(nodes) = mode {
-            own.extend((0..nodes.min(self.processes.len())).map(|client| (client, waiting.clone())));
+            self.add_readers(nodes);
+            own.extend((0..nodes).map(|client| (client, waiting.clone())));
             waiting.clear();
         }
         self.final_reads = Some(FinalReads {
@@ -161,6 +167,19 @@ impl Clients {
             written: 0,
         });
         self.idle = self.idle.drain().map(|Reverse((_, client))| Reverse((now, client))).collect();
+    }
+
+    /// Adds idle clients until there are `count`. All go on under new processes, because the step between two of them changes.
+    fn add_readers(&mut self, count: usize) {
+        let known = self.processes.len();
+        if count <= known {
+            return;
+        }
+        let first = self.processes.iter().max().map_or(0, |highest| highest + 1);
+        self.processes = (first..).take(count).collect();
+        self.last_due.resize(count, 0);
+        self.called.resize(count, 0);
+        self.idle.extend((known..count).map(|client| Reverse((0, client))));
     }
 
     /// When the last call of a client began.

@@ -58,6 +58,16 @@ pub struct DirectorSettings {
     pub background: Background,
 }
 
+impl DirectorSettings {
+    /// How many clients ever call. A node that must answer final reads gets a client for them, if it has none.
+    pub fn callers(&self) -> usize {
+        match self.final_reads {
+            FinalReadMode::AtEachNode(nodes) => nodes.max(self.clients),
+            FinalReadMode::Plain | FinalReadMode::WithWrites => self.clients,
+        }
+    }
+}
+
 /// The clients that work during faults or steps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Background {

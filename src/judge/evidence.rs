@@ -56,6 +56,8 @@ pub struct RecordedRun {
 pub struct FaultsRecord {
     /// How many of each kind of end.
     pub counts: FaultCounts,
+    /// The kind of each fault that was installed, and had an effect.
+    pub struck: Vec<String>,
     /// The lines of `faults.jsonl`.
     pub lines: Vec<FaultLine>,
     /// The faults that could not be undone, with the reasons: the cluster did not do its part.
@@ -128,7 +130,7 @@ pub(super) fn read_all(dir: &RunDir) -> RecordedRun {
 }
 
 fn read_faults(dir: &RunDir, recorded: &mut RecordedRun) {
-    let mut installed: BTreeMap<u64, String> = BTreeMap::new();
+    let mut installed: BTreeMap<u64, (String, String)> = BTreeMap::new();
     let mut indeterminate = BTreeSet::new();
     let mut idle = BTreeSet::new();
     let mut stuck: BTreeMap<u64, String> = BTreeMap::new();
@@ -142,15 +144,13 @@ fn read_faults(dir: &RunDir, recorded: &mut RecordedRun) {
             recorded.remarks.push(format!("at first it was not undone: {why}"));
         }
         match line.event {
-            FaultEvent::Installed { .. } => {
-                drop(installed.insert(line.id, format!("{} {}", line.fault, line.what)))
-            }
+            FaultEvent::Installed { .. } => drop(installed.insert(line.id, (line.fault, line.what))),
             FaultEvent::Skipped { .. } => recorded.faults.counts.skipped += 1,
             FaultEvent::Indeterminate { .. } => drop(indeterminate.insert(line.id)),
             FaultEvent::Undone { effect: Effect::None(why), .. } => {
-                if let Some(fault) = installed.get(&line.id) {
+                if let Some((fault, what)) = installed.get(&line.id) {
                     idle.insert(line.id);
-                    recorded.remarks.push(format!("{fault} had no effect: {why}"));
+                    recorded.remarks.push(format!("{fault} {what} had no effect: {why}"));
                 }
             }
             FaultEvent::Undone { .. } => {}
@@ -164,6 +164,8 @@ fn read_faults(dir: &RunDir, recorded: &mut RecordedRun) {
     counts.idle = idle.len() as u64;
     counts.installed = installed.len() as u64 - counts.idle;
     counts.indeterminate = indeterminate.len() as u64;
+    installed.retain(|id, _| !idle.contains(id));
+    recorded.faults.struck = installed.into_values().map(|(fault, _)| fault).collect();
 }
 
 fn read_steps(dir: &RunDir, recorded: &mut RecordedRun) {

@@ -31,6 +31,8 @@ pub(super) struct RunContext<'a> {
     pub(super) missed: Option<&'a str>,
     /// Not all that was recorded could be read, for this reason.
     pub(super) unread: Option<&'a str>,
+    /// The run has not exercised what it is meant to, for this reason.
+    pub(super) vacuous: Option<&'a str>,
 }
 
 /// The result of a run and the sentence that says why.
@@ -93,7 +95,7 @@ pub(super) fn result(
             .collect::<Vec<_>>()
             .join(", ")
     };
-    let coverage = missed(ThresholdMeaning::Coverage);
+    let coverage = circumstances.vacuous.map_or_else(|| missed(ThresholdMeaning::Coverage), first_line);
     if !coverage.is_empty() {
         return (Exit::Vacuous, format!("too little happened to say anything: {coverage}"));
     }
@@ -156,6 +158,7 @@ mod tests {
             missed: None,
             unavailable: None,
             unread: None,
+            vacuous: Some("no leader changed"),
         };
         assert_eq!(
             exit(&checks, &[threshold(false, ThresholdMeaning::Coverage)], circumstances),
@@ -198,6 +201,8 @@ mod tests {
             exit(&safe, &[threshold(false, ThresholdMeaning::Coverage)], RunContext::default()),
             Exit::Vacuous
         );
+        let vacuous = RunContext { vacuous: Some("no leader changed"), ..RunContext::default() };
+        assert_eq!(exit(&safe, &[], vacuous), Exit::Vacuous);
         let slow =
             [threshold(false, ThresholdMeaning::Performance), threshold(true, ThresholdMeaning::Coverage)];
         assert_eq!(exit(&safe, &slow, RunContext::default()), Exit::Thresholds);

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use checker::verdict::Verdict;
 use serde::{Deserialize, Serialize};
 
+use super::exercised::Exercised;
 use crate::events::CallCounts;
 use crate::exit::Exit;
 use crate::records::StoryLine;
@@ -35,6 +36,9 @@ pub struct Judged {
     pub calls: CallCounts,
     /// The outcomes of the planned faults.
     pub faults: FaultCounts,
+    /// What the run has put the store through.
+    #[serde(default)]
+    pub exercised: Exercised,
     /// The properties, in the order of the suite.
     pub checks: Vec<Check>,
     /// The measures that the suite sets thresholds for.

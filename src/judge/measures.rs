@@ -8,7 +8,7 @@ use checker::history::{Moment, Recording};
 use super::evidence::RecordedRun;
 use super::judged::{JudgedThreshold, ThresholdMeaning};
 use crate::events::Phase;
-use crate::records::PhaseRecord;
+use crate::records::{LeaderRecord, PhaseRecord};
 use crate::suite::{self, Suite, Unit, WorseDirection};
 use leadership::Leadership;
 
@@ -66,6 +66,17 @@ pub(super) fn measure(
     Some((value, *unit))
 }
 
+/// How often another node took the lead from the first fault on. Traces tell every change, and views most of them.
+pub(super) fn leader_changes(recorded: &RecordedRun) -> Option<u64> {
+    let record = recorded.record.as_ref()?;
+    let window = window(&record.phases, &recorded.history)?;
+    let traced = Leadership::of(&recorded.trace, window).filter(|_| recorded.trace_spent.is_none());
+    let is_within = |leader: &&LeaderRecord| (window.from..=window.to).contains(&leader.at);
+    let viewed =
+        record.leaders.as_ref().map(|leaders| leaders.iter().skip(1).filter(is_within).count() as u64);
+    traced.map(|leadership| leadership.changes).or(viewed)
+}
+
 /// A measure over the period in which faults were injected and undone.
 fn during_faults(name: &str, aggregate: &str, node: Option<&str>, recorded: &RecordedRun) -> Option<f64> {
     let phases = &recorded.record.as_ref()?.phases;
@@ -95,7 +106,7 @@ fn during_faults(name: &str, aggregate: &str, node: Option<&str>, recorded: &Rec
         ("elections", _) => per_minute(leadership()?.elections),
         ("terms", "count") => Some(leadership()?.terms as f64),
         ("terms", _) => per_minute(leadership()?.terms),
-        ("leader_changes", _) => Some(leadership()?.changes as f64),
+        ("leader_changes", _) => Some(leader_changes(recorded)? as f64),
         ("memory", _) => memory::most(recorded.memory_samples(), node, window).map(|bytes| bytes as f64),
         ("leaderless", "max") => Some(leadership()?.leaderless.iter().copied().max().unwrap_or(0) as f64),
         ("leaderless", _) => Some(leadership()?.leaderless.iter().sum::<u64>() as f64),

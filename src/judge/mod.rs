@@ -6,29 +6,30 @@
 mod checks;
 mod claims;
 mod evidence;
+mod exercised;
 mod expectation;
 mod implied;
 mod judged;
 mod limits;
 mod measures;
+mod recovery;
 mod refusals;
 
 use std::collections::BTreeSet;
 use std::io;
 use std::sync::{Mutex, PoisonError};
 
-use checker::history::{Recording, visible};
-use checker::verdict::{Cause, Counterexample, Coverage, Evidence, Verdict, counted};
+use checker::verdict::{Cause, Counterexample, Evidence, Verdict, counted};
 
 pub use claims::{CONTROL, ControlRun};
 pub use evidence::traces_again;
+pub use exercised::{Exercised, Skipped};
 pub use judged::{Check, Expected, FaultCounts, Judged, JudgedThreshold, ThresholdMeaning};
 pub use limits::{JudgeLimits, MemoryCeiling};
 
-use crate::events::Phase;
 use crate::exit::Exit;
 use crate::plan::Plan;
-use crate::records::{EndRecord, StepFailure, is_between_final_reads};
+use crate::records::{EndRecord, StepFailure};
 use crate::rundir::RunDir;
 use crate::suite::{Claim, ClaimedEvent, Expect, Suite, When};
 pub use evidence::{FaultsRecord, RecordedRun};
@@ -111,7 +112,13 @@ fn verdicts(dir: &RunDir, ending: RecorderExit, limits: &JudgeLimits) -> io::Res
     let suite = &plan.suite;
     let mut checks = checks::judge(suite, dir, &mut recorded, limits);
     checks.extend(claims::judge(suite, dir, &recorded));
-    checks.extend(always(suite, &recorded));
+    checks.extend(recovery::always(suite, &recorded));
+    let exercised = Exercised::of(&recorded);
+    let vacuous = exercised::vacuity(&plan, &recorded, &exercised);
+    let untested = recovery::untested_nodes(&plan, &recorded)
+        .into_iter()
+        .chain(exercised::untested_faults(&plan, &recorded));
+    recorded.remarks.extend(untested);
     if suite.system.described.is_some() {
         recorded.remarks.extend(refusals::remark(&recorded.history));
     }
@@ -151,6 +158,7 @@ fn verdicts(dir: &RunDir, ending: RecorderExit, limits: &JudgeLimits) -> io::Res
             },
             missed: missed.as_deref(),
             unread: unread.first().map(String::as_str),
+            vacuous: vacuous.as_deref(),
         },
     );
     let counts = recorded.history.counts().all();
@@ -166,6 +174,7 @@ fn verdicts(dir: &RunDir, ending: RecorderExit, limits: &JudgeLimits) -> io::Res
         lasted: lasted(&recorded),
         calls: crate::events::CallCounts { ok: counts.ok, failed: counts.failed, unknown: counts.unknown },
         faults: recorded.faults.counts,
+        exercised,
         first_violation: first_violation(&checks),
         checks,
         thresholds,
@@ -226,92 +235,6 @@ fn ran_out(judged: &Judged) -> bool {
         matches!(check.verdict, Verdict::Inconclusive(Cause::Time { .. } | Cause::Memory { .. }))
     };
     judged.checks.iter().any(spent)
-}
-
-/// The checks that every run is subject to.
-fn always(suite: &Suite, recorded: &RecordedRun) -> Vec<Check> {
-    let Some(record) = &recorded.record else { return Vec::new() };
-    let check = |name: &str, verdict| Check {
-        name: name.to_owned(),
-        expected: expected(name, suite),
-        took_ms: 0,
-        verdict,
-    };
-    let mut checks = Vec::new();
-    let healed = record.phases.iter().find(|phase| phase.phase == Phase::Recovery).map(|phase| phase.at);
-    if let Some(healed) = healed.filter(|_| record.end == EndRecord::Complete) {
-        let left = &recorded.faults.left;
-        let verdict = match record.recovered_after {
-            // Part of the cluster works, and what was asked of it was not done all the time.
-            Some(_) if !left.is_empty() => {
-                undecided(format!("after healing it still waits for {}", left.join("; ")))
-            }
-            Some(_) => Verdict::Holds(Coverage { examined: 1, unit: "recovery".to_owned(), power: None }),
-            None => match &recorded.history_spent {
-                Some(cause) => Verdict::Inconclusive(cause.clone()),
-                None => not_recovered(suite, healed, &recorded.history),
-            },
-        };
-        checks.push(check(RECOVERS, verdict));
-    }
-    checks.push(check(NODES_STAY_UP, stay_up(suite, &record.unexpected_exits)));
-    checks
-}
-
-/// No write was acknowledged after everything was healed. That says something only if one was tried once the cluster had
-/// had time to elect a leader: a slow workload may not write in so short a time, and its clients may still be waiting
-/// for what they asked before.
-fn not_recovered(suite: &Suite, healed: u64, history: &Recording) -> Verdict {
-    let from = healed.saturating_add(suite.quiesce_ns / 2);
-    let late = history.operations().skip(history.since(from));
-    let tried = late.filter(|call| workloads::is_write(call.op) && !is_between_final_reads(call.op)).count();
-    let quiesce = crate::suite::duration_text(suite.quiesce_ns);
-    if tried == 0 {
-        return undecided(format!(
-            "no client wrote in the second half of the {quiesce} after everything was healed: make `quiesce` longer or \
-             the rate of writes higher"
-        ));
-    }
-    let summary = match suite.faults.as_ref().and_then(|faults| faults.permanent.as_ref()) {
-        Some(used) => format!(
-            "no write was acknowledged for {quiesce}, although only the permanent `{}` was left",
-            used.fault
-        ),
-        None => format!(
-            "no write was acknowledged in the {quiesce} after everything was healed, nor during the final reads"
-        ),
-    };
-    violated(
-        summary,
-        vec![Evidence {
-            start: healed,
-            end: Some(healed.saturating_add(suite.quiesce_ns)),
-            who: "all clients".to_owned(),
-            what: "wrote without success".to_owned(),
-        }],
-    )
-}
-
-fn stay_up(suite: &Suite, exits: &[crate::records::ExitRecord]) -> Verdict {
-    if exits.is_empty() {
-        return Verdict::Holds(Coverage {
-            examined: u64::from(suite.system.nodes),
-            unit: "nodes".to_owned(),
-            power: None,
-        });
-    }
-    let evidence = exits.iter().map(|exit| {
-        // In one line, in which nothing acts on a terminal.
-        let lines: Vec<_> =
-            exit.last.lines().map(str::trim_end).filter(|line| !line.is_empty()).map(visible).collect();
-        Evidence {
-            start: exit.at,
-            end: Some(exit.at),
-            who: exit.node.clone(),
-            what: format!("ended by itself ({}); it said last: {}", exit.status, lines.join(" | ")),
-        }
-    });
-    violated("a node ended although no fault ended it".to_owned(), evidence.collect())
 }
 
 fn violated(summary: String, evidence: Vec<Evidence>) -> Verdict {

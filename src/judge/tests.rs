@@ -6,10 +6,10 @@ use checker::history::jsonl::Writer;
 use checker::history::{Event, EventBody, Key, Op, Outcome, ProcessId, Recorder, Reply, Value};
 use checker::verdict::{Cause, Verdict};
 
+use super::recovery::not_recovered;
 use super::*;
-use crate::events::CallCounts;
+use crate::events::Phase;
 use crate::records::{PhaseRecord, RunRecord};
-use crate::rundir::FORMAT;
 
 const SUITE: &str = "version: 1\nname: s\nsystem: { use: raftkv, nodes: 3 }\nworkload: { kind: register }\nduration: 1s\nquiesce: 2s\n\
                      checks: [linearizable, lost-commits, vote-once]\nthresholds: { ops_ok: [count>=1] }\nexpect: safe\n";
@@ -52,19 +52,8 @@ fn run(out: &std::path::Path, calls: u64, wrong: bool) -> RunDir {
     std::fs::create_dir_all(&node).unwrap();
     std::fs::write(crate::records::trace_file(&node), votes).unwrap();
     let phase = |phase, events| PhaseRecord { phase, at: 0, events };
-    let record = RunRecord {
-        moments: Default::default(),
-        format: FORMAT,
-        end: EndRecord::Complete,
-        calls: CallCounts::default(),
-        phases: vec![phase(Phase::Faults, 0), phase(Phase::FinalReads, 2 * calls as usize)],
-        peak_memory_bytes: 0,
-        processor_ns: 0,
-        unexpected_exits: Vec::new(),
-        excused_exits: Vec::new(),
-        recovered_after: None,
-        missed: None,
-    };
+    let phases = vec![phase(Phase::Faults, 0), phase(Phase::FinalReads, 2 * calls as usize)];
+    let record = RunRecord { phases, ..RunRecord::empty() };
     dir.write_json("run.json", &record).unwrap();
     dir
 }
@@ -137,7 +126,7 @@ fn a_cluster_that_nobody_wrote_to_is_not_accused_of_refusing_writes() {
     let key = Key::new("a");
     let write = || Op::Write { key: key.clone(), value: Value::Int(1) };
     let healed = 1000 * ms;
-    let verdict = |history| not_recovered(&plan().suite, healed, &history);
+    let verdict = |history| not_recovered(&plan().suite, healed, &history, None);
     assert!(matches!(verdict(history(2500 * ms, write())), Verdict::Violated(_)));
     // Too early to have met a leader, not a write, before the healing.
     assert!(matches!(verdict(history(1500 * ms, write())), Verdict::Inconclusive(_)));

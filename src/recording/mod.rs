@@ -3,10 +3,12 @@
 //! Started by [`crate::runs`] for each run, so that its death, however it dies, ends a run and nothing else. It
 //! judges nothing.
 
+mod aftermath;
 mod clock;
 mod descriptors;
 mod executor;
 mod faults;
+mod leaders;
 mod memory;
 mod moments;
 mod observation;
@@ -43,7 +45,8 @@ use crate::plan::{Packets, Plan};
 use crate::recorder::{HistoryFile, LineFile};
 use crate::records::{EndRecord, RunRecord};
 use crate::rundir::RunDir;
-use crate::suite::{DataPlace, FaultUse, SCRIPTED, Suite, SystemUse};
+use crate::suite::{DataPlace, Expect, FaultUse, SCRIPTED, Suite, SystemUse};
+use aftermath::Aftermath;
 use clock::RunClock;
 #[cfg(feature = "developer-tools")]
 pub(crate) use clock::raw_now;
@@ -51,7 +54,7 @@ use executor::StepExecutor;
 use memory::Memory;
 use scripted::ScriptRunner;
 use tail::Tail;
-use timeline::{Incoming, Timeline, TimelineState, TimelineSummary};
+use timeline::{Incoming, Timeline, TimelineState};
 
 /// How long the nodes of a new cluster may take until all of them answer.
 pub(crate) const READY_TIMEOUT: Duration = Duration::from_secs(20);
@@ -145,7 +148,7 @@ async fn run(args: &Args, outside: u32) -> Result<(), String> {
         return Ok(());
     }
     let hosts = plan.suite.system.nodes + plan.suite.system.spares;
-    if let Err(message) = descriptors::reserve(plan.director_settings().clients, usize::from(hosts)) {
+    if let Err(message) = descriptors::reserve(plan.director_settings().callers(), usize::from(hosts)) {
         output::event(&RunEvent::Unavailable { message });
         return Ok(());
     }
@@ -177,20 +180,25 @@ async fn run(args: &Args, outside: u32) -> Result<(), String> {
     }
     forward_exits(exits, sender.clone());
 
-    let timeline = timeline(&plan, &dir, cluster.clone(), clock, incoming, sender)?;
-    let (record, result) = timeline.run().await;
-    let end = record.end;
-    let written = write_record(&dir, record, &result);
-    if args.keep_running && result.is_ok() && end == RunEnd::Complete {
-        keep(&cluster, outside).await?;
+    let mut timeline = timeline(&plan, &dir, cluster.clone(), clock, incoming, sender)?;
+    let result = timeline.run().await;
+    let mut record = timeline.run_record(result.clone().map_or(EndRecord::Failed, EndRecord::from));
+    let mut written = dir.write_json("run.json", &record);
+    let aftermath = timeline.into_aftermath(&plan);
+    match result {
+        Ok(RunEnd::Complete) if args.keep_running => keep(&cluster, outside).await?,
+        Ok(RunEnd::Complete) if examine(aftermath, &mut record).await => {
+            written = dir.write_json("run.json", &record)
+        }
+        _ => {}
     }
     cluster.stop_all(STOP_GRACE).await;
     let saved = cluster.save_disks().map_err(|error| format!("cannot save the nodes' disks: {error}"));
-    result?;
+    let end = result?;
     if end == RunEnd::NeverWarm {
         return Err(never_warm(&cluster));
     }
-    written?;
+    written.map_err(|error| error.to_string())?;
     saved?;
     let troubles = cluster.troubles();
     if troubles != cluster::switch::SwitchErrors::default() {
@@ -216,7 +224,7 @@ fn timeline(
     let faults = faults::FaultRunner::new(plan, control, dir.path(), sender.clone())?;
     // Clients are spread evenly, so that some are at home on every side of any partition.
     let homes: Vec<NodeId> =
-        (0..settings.clients).map(|client| NodeId((client % nodes) as u16 + 1)).collect();
+        (0..settings.callers()).map(|client| NodeId((client % nodes) as u16 + 1)).collect();
     let op_timeout = match settings.background {
         Background::Clients => suite.op_timeout(),
         Background::Nobody => LAST_CLIENT_TIMEOUT,
@@ -281,22 +289,24 @@ fn scripted(
     })
 }
 
-fn write_record(dir: &RunDir, record: TimelineSummary, result: &Result<(), String>) -> Result<(), String> {
-    let end = if result.is_err() { EndRecord::Failed } else { record.end.into() };
-    let record = RunRecord {
-        format: crate::rundir::FORMAT,
-        end,
-        calls: record.calls,
-        phases: record.phases,
-        peak_memory_bytes: peak_memory_bytes(),
-        processor_ns: processor_ns(),
-        unexpected_exits: record.unexpected_exits,
-        excused_exits: record.excused_exits,
-        recovered_after: record.recovered_after,
-        missed: record.missed,
-        moments: record.moments,
+/// Asks the healed cluster what the plan demands. Returns whether the record has changed.
+async fn examine(mut aftermath: Aftermath<'_>, record: &mut RunRecord) -> bool {
+    let Some(healed) = record.phases.iter().find(|phase| phase.phase == Phase::Recovery) else {
+        return false;
     };
-    dir.write_json("run.json", &record).map_err(|error| error.to_string())
+    let plan = aftermath.plan;
+    match record.recovered_after {
+        Some(_) if plan.demands.every_node => record.silent = aftermath.call_roll(healed.at).await,
+        // A permanent fault has ended by now, so a recovery would say nothing. Other suites ask for an outage.
+        None if plan.demands.confirmed_outage
+            && plan.permanent.is_none()
+            && plan.suite.expect == Expect::Safe =>
+        {
+            record.outage = aftermath.confirm_outage().await;
+        }
+        _ => {}
+    }
+    record.outage.is_some() || !record.silent.is_empty()
 }
 
 /// The processor time of this process so far, without its children.

@@ -18,9 +18,11 @@ use nemesis::snapshot::{ClusterSnapshot, NodeSnapshot};
 use nemesis::target::Target;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender};
 
+use super::aftermath::{Aftermath, Examples, Patience};
 use super::clock::RunClock;
 use super::executor::StepFaultEvent;
 use super::faults::{FaultReport, FaultRunner};
+use super::leaders::LeaderWatch;
 use super::memory::Memory;
 use super::moments::MomentWatch;
 use super::observation::{self, Need};
@@ -28,10 +30,13 @@ use super::output;
 use super::scripted::{ScriptRunner, StepCall};
 use crate::director::script::{ActionResult, ScriptEvent};
 use crate::director::{Director, DirectorCommand, DirectorEvent, RunEnd};
-use crate::events::{CallCounts, Phase, RunEvent};
+use crate::events::{Phase, RunEvent};
 use crate::moment::Moment;
+use crate::plan::Plan;
 use crate::recorder::HistoryFile;
-use crate::records::{ExitRecord, FaultEvent, Nanos, PhaseRecord, StepFailure, is_between_final_reads};
+use crate::records::{
+    EndRecord, ExitRecord, FaultEvent, Nanos, PhaseRecord, RunRecord, is_between_final_reads,
+};
 
 /// How often the traces are read while a fault waits for a moment.
 const WATCH_EVERY: Duration = Duration::from_millis(1);
@@ -40,7 +45,7 @@ const WATCH_SELDOM: Duration = Duration::from_millis(20);
 /// A view older than this counts as none. A leader answers within milliseconds; one that does not is paused or gone.
 const VIEW_FRESH: Duration = Duration::from_millis(500);
 /// How often progress is reported.
-const PROGRESS_EVERY: Duration = Duration::from_millis(200);
+pub(super) const PROGRESS_EVERY: Duration = Duration::from_millis(200);
 /// How long the report of an end may take.
 const LAST_EXITS: Duration = Duration::from_secs(2);
 
@@ -60,18 +65,6 @@ pub(super) enum Incoming {
     Exited(NodeExited),
     /// The user wants it to end.
     Interrupted,
-}
-
-/// The record of a finished timeline.
-pub(super) struct TimelineSummary {
-    pub(super) end: RunEnd,
-    pub(super) calls: CallCounts,
-    pub(super) phases: Vec<PhaseRecord>,
-    pub(super) unexpected_exits: Vec<ExitRecord>,
-    pub(super) excused_exits: Vec<ExitRecord>,
-    pub(super) recovered_after: Option<Nanos>,
-    pub(super) missed: Option<StepFailure>,
-    pub(super) moments: BTreeMap<String, u64>,
 }
 
 /// The loop and everything that it writes to.
@@ -101,8 +94,10 @@ pub(super) struct TimelineState {
     phases: Vec<PhaseRecord>,
     unexpected_exits: Vec<ExitRecord>,
     excused_exits: Vec<ExitRecord>,
-    /// How many ends of processes were reported.
-    exits: usize,
+    /// How many ends of processes were reported, for each host.
+    exits: BTreeMap<NodeId, u64>,
+    leaders: LeaderWatch,
+    examples: Examples,
     recovered_after: Option<Nanos>,
     open_calls: usize,
     last_completion: Nanos,
@@ -115,33 +110,55 @@ pub(super) struct TimelineState {
 
 impl Timeline {
     /// Runs until the director stops it. An error is one of the harness; what was recorded until then is on the disk.
-    pub(super) async fn run(mut self) -> (TimelineSummary, Result<(), String>) {
+    pub(super) async fn run(&mut self) -> Result<RunEnd, String> {
         let result = self.play().await;
         self.note_last_exits().await;
         let flushed = self.history.flush().map_err(|error| error.to_string());
         let faults = self.faults.flush();
         let memory = self.memory.flush();
         let story = self.scripted.as_mut().map_or(Ok(()), ScriptRunner::flush);
-        let (end, result) = match result {
-            Ok(end) => (end, flushed.and(faults).and(memory).and(story)),
-            Err(error) => (RunEnd::Interrupted, Err(error)),
-        };
-        let record = TimelineSummary {
+        result.and_then(|end| flushed.and(faults).and(memory).and(story).map(|()| end))
+    }
+
+    /// The record of a run that has ended like this.
+    pub(super) fn run_record(&self, end: EndRecord) -> RunRecord {
+        let (state, has_roles) = (&self.state, self.cluster.system().capabilities().roles);
+        let moments = self.moments.iter().flat_map(|watch| &watch.counts);
+        // The last end of a node that is down was followed by no start.
+        let restarts = self.cluster.nodes().into_iter().map(|node| {
+            let is_down = self.cluster.process(node) == ProcessState::Down;
+            state.exits.get(&node).map_or(0, |ends| ends - u64::from(is_down))
+        });
+        RunRecord {
+            format: crate::rundir::FORMAT,
             end,
             calls: self.director.calls(),
-            phases: self.state.phases,
-            unexpected_exits: self.state.unexpected_exits,
-            excused_exits: self.state.excused_exits,
-            recovered_after: self.state.recovered_after,
+            phases: state.phases.clone(),
+            peak_memory_bytes: super::peak_memory_bytes(),
+            processor_ns: super::processor_ns(),
+            unexpected_exits: state.unexpected_exits.clone(),
+            excused_exits: state.excused_exits.clone(),
+            recovered_after: state.recovered_after,
             missed: self.director.missed().cloned(),
-            moments: self
-                .moments
-                .iter()
-                .flat_map(|watch| &watch.counts)
-                .map(|(moment, count)| (moment.name().to_owned(), *count))
-                .collect(),
-        };
-        (record, result)
+            moments: moments.map(|(moment, count)| (moment.name().to_owned(), *count)).collect(),
+            leaders: has_roles.then(|| state.leaders.seen.clone()),
+            leader_answer: None,
+            restarts: Some(restarts.sum()),
+            outage: None,
+            silent: Vec::new(),
+        }
+    }
+
+    /// Closes the history, and keeps what later questions to the cluster need.
+    pub(super) fn into_aftermath(self, plan: &Plan) -> Aftermath<'_> {
+        let patience = Patience { clock: self.clock, calls: self.director.calls(), incoming: self.incoming };
+        Aftermath {
+            plan,
+            cluster: self.cluster,
+            examples: self.state.examples,
+            leaders: self.state.leaders,
+            patience,
+        }
     }
 
     async fn play(&mut self) -> Result<RunEnd, String> {
@@ -208,6 +225,10 @@ impl Timeline {
                 let outcome = completion.outcome;
                 let node = completion.node.map(|node| node.to_string());
                 self.note_recovery(now, client, &op, &outcome);
+                if matches!(outcome, Outcome::Ok(_)) {
+                    let phase = self.state.phases.last().map(|last| last.phase);
+                    self.state.examples.acknowledged(&op, completion.node, phase);
+                }
                 let writer =
                     completion.node.filter(|_| matches!(outcome, Outcome::Ok(_)) && workloads::is_write(&op));
                 let body = EventBody::Complete(outcome.clone());
@@ -223,6 +244,7 @@ impl Timeline {
                 }
                 if let Some(view) = &view {
                     self.state.views.insert(node, (View::clone(view), asked));
+                    self.state.leaders.viewed(node, view, now);
                     if let Some(moment) = self.moments.as_mut().and_then(|watch| watch.viewed(node, view)) {
                         self.moment(moment, node, now)?;
                     }
@@ -525,12 +547,11 @@ impl Timeline {
         }
     }
 
+    /// The leader in words, by the last views.
     fn leader(&self) -> Option<String> {
-        let leads = |(node, (view, asked)): (&NodeId, &(View, Instant))| {
-            let fresh = asked.elapsed() <= VIEW_FRESH && view.role == Some(Role::Leader);
-            fresh.then_some((view.term, *node))
-        };
-        let (term, node) = self.state.views.iter().filter_map(leads).max()?;
+        let fresh = self.state.views.iter().filter(|(_, (_, asked))| asked.elapsed() <= VIEW_FRESH);
+        let node = cluster::view::leader(fresh.map(|(node, (view, _))| (*node, view)))?;
+        let term = self.state.views.get(&node)?.0.term;
         Some(term.map_or_else(|| format!("{node} leads"), |term| format!("{node} leads term {term}")))
     }
 
@@ -557,7 +578,7 @@ impl Timeline {
     /// Waits for the reports of all processes that have ended: a step may have seen it a moment before its end was reported.
     async fn note_last_exits(&mut self) {
         let limit = Instant::now() + LAST_EXITS;
-        while self.state.exits < self.cluster.ended() {
+        while self.state.exits.values().sum::<u64>() < self.cluster.ended() as u64 {
             match tokio::time::timeout_at(limit.into(), self.incoming.recv()).await {
                 Ok(Some(Incoming::Exited(exited))) => self.note_exit(self.clock.now(), exited),
                 Ok(Some(_)) => {}
@@ -567,7 +588,7 @@ impl Timeline {
     }
 
     fn note_exit(&mut self, now: Nanos, exited: NodeExited) {
-        self.state.exits += 1;
+        *self.state.exits.entry(exited.node).or_default() += 1;
         // An exit is expected only if we asked this process to end (`exited.asked`), or if a step expects it.
         // An active fault on the node is not enough: a node that cannot start again after the fault has ended by itself.
         let scripted = self.scripted.as_ref().is_some_and(|scripted| scripted.excuses(&exited));

@@ -158,10 +158,11 @@ fn brief(judged: &Judged, style: Style) -> String {
         judged.calls.ok,
         judged.calls.failed,
         judged.calls.unknown,
-        counted(judged.faults.installed, "faults"),
+        judged.exercised.brief(judged.faults),
         judged.headline,
     );
     if !matches!(judged.exit, Exit::AsExpected | Exit::Interrupted) {
+        let _ = writeln!(text, "  {}", judged.exercised.line(judged.faults));
         text.push_str(&details(judged, style));
         let _ = writeln!(text, "  run directory {}", judged.directory.display());
         text.push_str(&page(judged));
@@ -189,18 +190,7 @@ fn full(judged: &Judged, advice: &str, style: Style) -> String {
         calls.failed,
         calls.unknown
     );
-    let faults = judged.faults;
-    let _ = write!(text, "  {} installed", counted(faults.installed, "faults"));
-    for (count, what) in [
-        (faults.skipped, "skipped"),
-        (faults.indeterminate, "indeterminate"),
-        (faults.idle, "without any effect"),
-    ] {
-        if count > 0 {
-            let _ = write!(text, ", {count} {what}");
-        }
-    }
-    text.push('\n');
+    let _ = writeln!(text, "  {}", judged.exercised.line(judged.faults));
     text.push_str(&story(judged, style));
     text.push_str(&details(judged, style));
     let _ = writeln!(text, "  run directory {}", judged.directory.display());

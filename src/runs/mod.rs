@@ -11,7 +11,7 @@ use std::path::Path;
 
 use crate::exit::Exit;
 use crate::judge::{ControlRun, Judged};
-use crate::plan::{self, Packets, Plan};
+use crate::plan::{self, Demands, Packets, Plan};
 use crate::recording;
 use crate::report::Reporter;
 use crate::rundir::RunDir;
@@ -36,6 +36,7 @@ pub struct RunRequest<'a> {
     /// The version of the store, from [`probe`].
     pub version: &'a str,
     pub packets: Packets,
+    pub demands: Demands,
     pub after: After,
     /// The run of the cell that this cell is compared with.
     pub control: Option<&'a Judged>,
@@ -53,6 +54,7 @@ impl<'a> RunRequest<'a> {
             seed,
             version: env!("CARGO_PKG_VERSION"),
             packets: Packets::default(),
+            demands: Demands::default(),
             after: After::Stop,
             control: None,
         }
@@ -61,7 +63,7 @@ impl<'a> RunRequest<'a> {
     /// Draws the plan. `Err` says why the faults of the suite cannot be drawn.
     pub fn plan(&self) -> Result<Plan, String> {
         let plan = Plan::draw(self.suite.clone(), &self.command, self.overrides, self.seed)?;
-        Ok(Plan { file: self.file.map(str::to_owned), packets: self.packets, ..plan })
+        Ok(Plan { file: self.file.map(str::to_owned), packets: self.packets, demands: self.demands, ..plan })
     }
 
     /// Plans, records and judges the run, in a new directory below `out`. `Err` is a failure of the harness.

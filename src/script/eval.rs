@@ -229,10 +229,8 @@ impl EvalContext<'_> {
             Function::Log => log(view()?),
             Function::VotedFor => voted_for(view()?),
             Function::Leader => {
-                let leaders = self.playing(RoleValue::Leader)?;
-                let &(term, node) = leaders.iter().max()?;
-                // Without terms, nobody knows which of two leaders is the later one.
-                (term.is_some() || leaders.len() == 1).then_some(ExprValue::Node(node))
+                let claims = self.playing(RoleValue::Leader)?.into_iter().map(|(term, node)| (node, term));
+                cluster::view::leader_among(claims).map(ExprValue::Node)
             }
             Function::Leaders => Some(only_nodes(self.playing(RoleValue::Leader)?)),
             Function::Followers => Some(only_nodes(self.playing(RoleValue::Follower)?)),

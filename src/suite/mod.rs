@@ -12,6 +12,7 @@ mod decode;
 mod diagnostics;
 mod encoding;
 mod fields;
+mod fit;
 mod model;
 mod programs;
 mod question;
@@ -36,8 +37,8 @@ pub use claim::{Behaviour, Claim, ClaimedEvent, Degrades, Factor, Liveness, Prog
 pub use decode::{STRICT_CHECKS, speed};
 pub use diagnostics::{Colour, Diagnostic, Located, Problems, Severity, SourceSpan, SourceText};
 pub use model::{
-    BoundComparison, CheckUse, DataPlace, Expect, FaultPlan, FaultStep, FaultUse, RuleUse, SCRIPTED, SEED,
-    Suite, SuiteFile, SystemUse, Threshold, WHEN, WorkloadUse,
+    BoundComparison, CheckUse, DataPlace, Expect, FaultOrder, FaultPlan, FaultStep, FaultUse, RuleUse,
+    SCRIPTED, SEED, Suite, SuiteFile, SystemUse, Threshold, WHEN, WorkloadUse,
 };
 pub use programs::ProgramUse;
 pub use question::{Bilingual, Language, Question};

@@ -11,6 +11,7 @@ use checker::params::Params;
 use cluster::network::NetworkKind;
 use cluster::system::NodeId;
 use cluster::systems::SystemOptions;
+pub use nemesis::schedule::FaultOrder;
 use serde::{Deserialize, Serialize};
 
 use crate::moment::Moment;
@@ -143,6 +144,12 @@ pub struct FaultPlan {
     pub every_ns: (u64, u64),
     /// The faults to draw from.
     pub mix: Vec<FaultUse>,
+    /// How each fault is chosen from the mix.
+    #[serde(default, skip_serializing_if = "is_random")]
+    pub order: FaultOrder,
+    /// The time before the first fault of the mix, in a suite that was fitted to a slow store. `None`: a draw of `every_ns`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub first_ns: Option<u64>,
     /// Faults and waits in order, in the place of a mix.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub steps: Vec<FaultStep>,
@@ -182,7 +189,16 @@ impl FaultStep {
 impl FaultPlan {
     /// These steps, taken once.
     pub fn of_steps(steps: Vec<FaultStep>) -> Self {
-        Self { every_ns: (0, 0), mix: Vec::new(), steps, repeat: 1, within_ns: None, permanent: None }
+        Self {
+            every_ns: (0, 0),
+            mix: Vec::new(),
+            order: FaultOrder::Random,
+            first_ns: None,
+            steps,
+            repeat: 1,
+            within_ns: None,
+            permanent: None,
+        }
     }
 
     /// Every fault that it names.
@@ -207,6 +223,10 @@ impl FaultPlan {
 pub const WHEN: &str = "when";
 /// The setting of a fault in steps that fixes its random choices.
 pub const SEED: &str = "seed";
+
+fn is_random(order: &FaultOrder) -> bool {
+    *order == FaultOrder::Random
+}
 
 fn one() -> u32 {
     1

@@ -337,6 +337,13 @@ fn faults(vocabulary: &Vocabulary) -> Value {
         ("every", every),
         ("mix", mix),
         (
+            "order",
+            described(
+                words(["random", "in-turn"].into_iter()),
+                "Whether the faults of the mix are drawn, or take turns.",
+            ),
+        ),
+        (
             "steps",
             json!({ "description": "Faults and waits in order.", "type": "array", "minItems": 1, "items": step }),
         ),

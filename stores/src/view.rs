@@ -204,6 +204,20 @@ impl View {
     }
 }
 
+/// The one answer to "who leads", among nodes that say that they do, each with its term.
+///
+/// The highest term counts, because a deposed leader behind a partition says so too. Without terms, or within one term, it is the
+/// node with the lowest number.
+pub fn leader_among<T: Ord>(claims: impl IntoIterator<Item = (NodeId, Option<T>)>) -> Option<NodeId> {
+    claims.into_iter().map(|(node, term)| (term, std::cmp::Reverse(node))).max().map(|(_, node)| node.0)
+}
+
+/// The leader by these views; see [`leader_among`].
+pub fn leader<'v>(views: impl IntoIterator<Item = (NodeId, &'v View)>) -> Option<NodeId> {
+    let leading = views.into_iter().filter(|(_, view)| view.role == Some(Role::Leader));
+    leader_among(leading.map(|(node, view)| (node, view.term)))
+}
+
 #[deprecated(note = "renamed to `PeerProgress`")]
 #[doc(hidden)]
 pub type Progress = PeerProgress;

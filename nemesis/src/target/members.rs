@@ -9,7 +9,7 @@ use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
 use cluster::ids::list;
 use cluster::order::{MemberChange, MemberRole, Order};
 use cluster::start::{StartAs, StartOutcome};
-use cluster::system::{BoxFuture, NodeId, Role};
+use cluster::system::{BoxFuture, NodeId};
 use cluster::view::Membership;
 use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, sleep};
@@ -205,9 +205,9 @@ async fn leader(control: &dyn ClusterControl) -> Option<(NodeId, Membership)> {
     let runs = |host: &NodeId| control.process(*host) == ProcessState::Running;
     let nodes: Vec<NodeId> = control.nodes().into_iter().chain(control.spares()).filter(runs).collect();
     let views = together(nodes.iter().map(|node| control.look(*node, LOOK_LIMIT)).collect()).await;
-    let leaders = nodes.into_iter().zip(views).filter_map(|(node, view)| Some((node, view?)));
-    let leaders = leaders.filter(|(_, view)| view.role == Some(Role::Leader));
-    let (node, view) = leaders.max_by_key(|(_, view)| view.term)?;
-    let config = view.config.filter(|config| config.committed && config.outgoing.is_empty())?;
+    let seen = || nodes.iter().zip(&views).filter_map(|(node, view)| Some((*node, view.as_ref()?)));
+    let leader = cluster::view::leader(seen())?;
+    let (node, view) = seen().find(|(node, _)| *node == leader)?;
+    let config = view.config.clone().filter(|config| config.committed && config.outgoing.is_empty())?;
     Some((node, config))
 }

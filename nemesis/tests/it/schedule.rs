@@ -34,6 +34,15 @@ fn times(planned: &[Planned]) -> Vec<(u64, u64)> {
     planned.iter().map(|fault| (fault.at_ns, fault.seed)).collect()
 }
 
+#[test]
+fn entries_in_turn_come_as_often_as_their_weights_say() {
+    use nemesis::schedule::{FaultOrder, draw_in};
+    let planned = draw_in(FaultOrder::InTurn, Some(7), &mix(), 300 * SECOND, 1).expect("a sound mix");
+    let kinds: Vec<&str> = planned.iter().take(12).map(|fault| fault.kind.as_str()).collect();
+    assert_eq!(kinds, ["partition", "kill", "partition", "pause", "kill", "partition"].repeat(2));
+    assert_eq!(planned[0].at_ns, 7);
+}
+
 proptest! {
     #[test]
     fn starts_and_lengths_keep_their_bounds(seed: u64, seconds in 1_u64..300) {

@@ -43,7 +43,7 @@ pub(super) fn main(args: &Args, loaded: &[LoadedSuite], first_seed: u64) -> Exit
         }
     }
     // Nobody asks which version of the system is here, or whether it is.
-    let suites: Vec<(&LoadedSuite, String)> = loaded.iter().map(|one| (one, String::new())).collect();
+    let suites: Vec<(LoadedSuite, String)> = loaded.iter().map(|one| (one.clone(), String::new())).collect();
     let mut text = String::new();
     let mut runs = Vec::new();
     for job in super::jobs(&suites, first_seed, args.runs) {

@@ -2,6 +2,7 @@
 
 mod cells;
 mod dry;
+mod failover;
 pub(super) mod sources;
 
 use std::collections::BTreeSet;
@@ -15,8 +16,8 @@ use super::Output;
 use crate::exit::Exit;
 use crate::hunt::found;
 use crate::interrupt;
-use crate::judge::Judged;
-use crate::plan::Packets;
+use crate::judge::{Check, Judged};
+use crate::plan::{Demands, Packets};
 use crate::report::{self, NotRun, Reporter};
 use crate::runs::{self, After, RunRequest, in_order, random_seed};
 use crate::shell;
@@ -128,10 +129,16 @@ pub(super) fn main(args: &Args) -> Exit {
         eprintln!("error: cannot watch for signals: {error}");
         return Exit::Harness;
     }
-    let (ready, mut not_run) = probe(&loaded);
+    let (mut ready, mut not_run) = probe(loaded);
+    let measured = failover::fit_to_measured(args, &mut ready, first);
     let jobs = jobs(&ready, first, args.runs);
     let reporter = report::reporter(args.output.format, jobs.len());
-    let (judged, failures) = carry_out(args, &jobs, reporter.as_ref());
+    let (mut judged, failures) = carry_out(args, &jobs, reporter.as_ref());
+    // A violation in the measurement of the failover must not hide behind runs that pass.
+    if !judged.iter().flat_map(|run| &run.checks).any(Check::is_unexpected) {
+        measured.iter().for_each(|run| reporter.judged(run));
+        judged.extend(measured);
+    }
     reporter.finished(&judged);
     for failure in &failures {
         eprintln!("error: {}", failure.why);
@@ -174,18 +181,18 @@ fn wanted(args: &Args) -> Result<Vec<LoadedSuite>, Exit> {
             "--keep-running leaves one cluster running: give it one suite or cell, and one run",
         ));
     }
+    failover::fit_to_stated(args, &mut loaded);
     loaded.splice(..0, found_before(args, &loaded)?);
     Ok(loaded)
 }
 
 /// The suites that `hunt` has kept for these suites, and for their stores.
 fn found_before(args: &Args, loaded: &[LoadedSuite]) -> Result<Vec<LoadedSuite>, Exit> {
-    let root = args.found.canonicalize().ok().filter(|_| !args.no_found && !args.keep_running);
-    let Some(root) = root else { return Ok(Vec::new()) };
+    if args.no_found || args.keep_running || !args.found.exists() {
+        return Ok(Vec::new());
+    }
     // A kept suite that you name yourself runs alone.
-    let asked = loaded
-        .iter()
-        .filter(|one| !std::fs::canonicalize(&one.file).is_ok_and(|file| file.starts_with(&root)));
+    let asked = loaded.iter().filter(|one| !is_kept(args, one));
     let keys: BTreeSet<String> = asked
         .flat_map(|one| {
             [None, Some(one.suite.title())]
@@ -202,9 +209,15 @@ fn found_before(args: &Args, loaded: &[LoadedSuite]) -> Result<Vec<LoadedSuite>,
     Ok(kept)
 }
 
+/// Whether a suite lies in the folder of the suites that `hunt` has kept.
+fn is_kept(args: &Args, one: &LoadedSuite) -> bool {
+    let (file, root) = (std::fs::canonicalize(&one.file), args.found.canonicalize());
+    file.is_ok_and(|file| root.is_ok_and(|root| file.starts_with(root)))
+}
+
 /// The runs of these suites, each with its system's version.
-fn jobs<'a>(suites: &'a [(&'a LoadedSuite, String)], first_seed: u64, runs: u64) -> Vec<Job<'a>> {
-    let of_suite = |(loaded, version): &'a (&'a LoadedSuite, String)| {
+fn jobs<'a>(suites: &'a [(LoadedSuite, String)], first_seed: u64, runs: u64) -> Vec<Job<'a>> {
+    let of_suite = |(loaded, version): &'a (LoadedSuite, String)| {
         (0..runs).map(move |run| Job { loaded, version, seed: first_seed.wrapping_add(run) })
     };
     suites.iter().flat_map(of_suite).collect()
@@ -225,7 +238,7 @@ fn usage(message: &str) -> Exit {
 
 /// Leaves out the suites whose system is not on this host, and says how to get it, and those whose faults the chosen network cannot
 /// make.
-fn probe(loaded: &[LoadedSuite]) -> (Vec<(&LoadedSuite, String)>, Vec<NotRun>) {
+fn probe(loaded: Vec<LoadedSuite>) -> (Vec<(LoadedSuite, String)>, Vec<NotRun>) {
     let mut ready = Vec::new();
     let mut not_run = Vec::new();
     for one in loaded {
@@ -276,8 +289,16 @@ impl Job<'_> {
     fn run<'a>(&'a self, args: &'a Args) -> RunRequest<'a> {
         let LoadedSuite { file, word, suite, text, is_found } = self.loaded;
         let mut command = format!("raftcheck run {word}");
+        let demands = Demands {
+            confirmed_outage: true,
+            every_node: true,
+            // A kept suite has all faults of its episode, also those that were skipped then.
+            every_fault: !is_kept(args, self.loaded),
+            leader_change: failover::applies(args, self.loaded),
+        };
         if *is_found {
             return RunRequest {
+                demands,
                 file: Some(file),
                 version: self.version,
                 ..RunRequest::new(suite, text, command, self.seed)
@@ -303,6 +324,7 @@ impl Job<'_> {
         RunRequest {
             file: Some(file),
             overrides: &args.set,
+            demands,
             version: self.version,
             packets: if args.pcap { Packets::Captured } else { Packets::Forgotten },
             after: if args.keep_running { After::Keep } else { After::Stop },

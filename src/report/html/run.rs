@@ -220,17 +220,6 @@ fn bands(lines: &[FaultLine]) -> Vec<Band> {
 fn facts(ran: &Ran<'_>) -> Vec<(&'static str, String)> {
     let judged = ran.judged;
     let calls = judged.calls;
-    let counts = judged.faults;
-    let mut faults = format!("{} installed", counts.installed);
-    for (count, what) in [
-        (counts.skipped, "skipped"),
-        (counts.indeterminate, "indeterminate"),
-        (counts.idle, "without effect"),
-    ] {
-        if count > 0 {
-            faults.push_str(&format!(", {count} {what}"));
-        }
-    }
     let mut facts = vec![
         ("cluster", judged.cluster.clone()),
         ("expected", judged.expect.clone()),
@@ -245,7 +234,7 @@ fn facts(ran: &Ran<'_>) -> Vec<(&'static str, String)> {
                 calls.unknown
             ),
         ),
-        ("faults", faults),
+        ("exercised", judged.exercised.line(judged.faults)),
     ];
     if let Some(rules) = &ran.plan.suite.system.rules {
         let set: Vec<String> = rules.set.iter().map(|(name, value)| format!("{name}: {value}")).collect();

@@ -9,7 +9,7 @@ use stores::system::NodeId;
 
 use super::super::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use super::super::fields::{Fields, scalar};
-use super::super::model::{FaultPlan, FaultStep, FaultUse, SEED, WHEN};
+use super::super::model::{FaultOrder, FaultPlan, FaultStep, FaultUse, SEED, WHEN};
 use super::super::scalars;
 use super::super::settings::{self, malformed};
 use super::super::tree::{YamlNode, YamlValue};
@@ -67,9 +67,12 @@ pub(super) fn read(
                 fields.require("every", "every: 2s..5s", out).and_then(|entry| every(&entry.value, out));
             let mix = fields.require("mix", "mix: [{ kill: { target: leader } }]", out);
             let mix = mix.and_then(|entry| mix_of(&entry.value, system, vocabulary, out));
-            faults.every.as_ref().zip(mix).map(|((every_ns, _), mix)| FaultPlan {
+            let order =
+                fields.take("order").map_or(Some(FaultOrder::Random), |entry| order(&entry.value, out));
+            faults.every.as_ref().zip(mix).zip(order).map(|(((every_ns, _), mix), order)| FaultPlan {
                 every_ns: *every_ns,
                 mix,
+                order,
                 ..FaultPlan::of_steps(Vec::new())
             })
         }
@@ -134,6 +137,17 @@ fn every(node: &YamlNode, out: &mut Diagnostics) -> Option<((u64, u64), SourceSp
         Ok(range) => Some((range, node.place.clone())),
         Err(error) => {
             out.push(malformed(node.place.clone(), "every", text, error));
+            None
+        }
+    }
+}
+
+fn order(node: &YamlNode, out: &mut Diagnostics) -> Option<FaultOrder> {
+    match scalar(node, "`random` or `in-turn`", out)?.text.as_str() {
+        "random" => Some(FaultOrder::Random),
+        "in-turn" => Some(FaultOrder::InTurn),
+        other => {
+            out.push(unknown(&node.place, "order", other, &["random", "in-turn"]));
             None
         }
     }

@@ -16,6 +16,17 @@ use crate::moment::{ACTOR_TARGETS, Moment};
 const KEPT: [&str; 6] = ["speed", "tcp-retry", "nodes", "spares", "data", "network"];
 /// The keys of `workload` that say nothing about the operations.
 const CLIENTS: [&str; 3] = ["clients", "rate", "op-timeout"];
+/// The settings of faults that a small cluster cannot have, each with the nodes that it needs.
+const NEEDS_NODES: [(&str, &str, u16); 8] = [
+    ("shape", "ring", 4),
+    ("shape", "bridge", 3),
+    ("shape", "majority", 3),
+    ("target", "minority", 3),
+    ("shape", "isolate-leader", 2),
+    ("shape", "isolate", 2),
+    ("shape", "one-way", 2),
+    ("shape", "split", 2),
+];
 /// Solutions of exercises are not written for speed.
 const MAELSTROM_RATE: &str = "50/s";
 
@@ -60,9 +71,9 @@ pub(in super::super) fn adapt(
 
 /// Gives the system of a suite so many nodes. A cell that has its own number keeps it.
 pub(in super::super) fn resize(root: &mut YamlNode, nodes: u16, notes: &mut Vec<String>) {
-    for (shape, needed) in [("ring", 4), ("bridge", 3)] {
-        if nodes < needed && drop_shape(root, shape) > 0 {
-            notes.push(format!("the shape `{shape}` is left out: it needs {needed} nodes"));
+    for (key, word, needed) in NEEDS_NODES {
+        if nodes < needed && drop_word(root, key, word) > 0 {
+            notes.push(format!("the {key} `{word}` is left out: it needs {needed} nodes"));
         }
     }
     if let YamlValue::Map(suite) = &mut root.value
@@ -79,19 +90,38 @@ pub(in super::super) fn resize(root: &mut YamlNode, nodes: u16, notes: &mut Vec<
     }
 }
 
-/// Removes a shape of partitions from each list that has another one. Returns how often it was removed.
-fn drop_shape(node: &mut YamlNode, shape: &str) -> usize {
-    let in_entry = |entry: &mut MapEntry| match &mut entry.value.value {
-        YamlValue::List(items) if entry.key == "shape" && items.len() > 1 => items
-            .extract_if(.., |item| matches!(&item.value, YamlValue::Scalar(word) if word.text == shape))
-            .count(),
-        _ => drop_shape(&mut entry.value, shape),
+/// Removes a word from each list under `key` that has another one, and from each mix the faults that have only this word, if the
+/// mix has another fault. Returns how often it was removed.
+fn drop_word(node: &mut YamlNode, key: &str, word: &str) -> usize {
+    let is_word = |item: &YamlNode| matches!(&item.value, YamlValue::Scalar(scalar) if scalar.text == word);
+    let has_only_word = |fault: &YamlNode| match setting(fault, key) {
+        Some(YamlNode { value: YamlValue::List(items), .. }) => items.iter().all(is_word),
+        other => other.is_some_and(is_word),
+    };
+    let in_entry = |entry: &mut MapEntry| {
+        let dropped = match &mut entry.value.value {
+            YamlValue::List(items) if entry.key == key && items.len() > 1 => {
+                items.extract_if(.., |item| is_word(item)).count()
+            }
+            YamlValue::List(faults) if entry.key == "mix" && !faults.iter().all(has_only_word) => {
+                faults.extract_if(.., |fault| has_only_word(fault)).count()
+            }
+            _ => 0,
+        };
+        dropped + drop_word(&mut entry.value, key, word)
     };
     match &mut node.value {
         YamlValue::Map(entries) => entries.iter_mut().map(in_entry).sum(),
-        YamlValue::List(items) => items.iter_mut().map(|item| drop_shape(item, shape)).sum(),
+        YamlValue::List(items) => items.iter_mut().map(|item| drop_word(item, key, word)).sum(),
         _ => 0,
     }
+}
+
+/// The value of one setting of a fault.
+fn setting<'n>(fault: &'n YamlNode, key: &str) -> Option<&'n YamlNode> {
+    let YamlValue::Map(named) = &fault.value else { return None };
+    let YamlValue::Map(settings) = &named.first()?.value.value else { return None };
+    settings.iter().find(|entry| entry.key == key).map(|entry| &entry.value)
 }
 
 /// Replaces the workload if the user names another one, or if the store does not have its functions.

@@ -1,0 +1,188 @@
+//! With `--store`: measures how long the store needs to replace its leader, and fits the built-in suites to that.
+//!
+//! Invariant: the measurement is a run like any other, with a fault that the suite has too. A violation in it is not lost.
+
+use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use checker::params::{Param, Params};
+use units::duration_text;
+
+use super::sources::LoadedSuite;
+use super::{Args, Job};
+use crate::cli::carried;
+use crate::events::{Phase, RunEvent};
+use crate::hunt::lab;
+use crate::judge::{Check, Judged};
+use crate::moment::Moment;
+use crate::plan::{Demands, Plan};
+use crate::records::{FaultEvent, FaultLine, RunRecord};
+use crate::report::Reporter;
+use crate::rundir::RunDir;
+use crate::runs::{After, RunRequest, Supervision};
+use crate::suite::{FaultPlan, FaultStep, FaultUse, Suite, write};
+
+/// The shortest wait for a new leader.
+const PATIENCE_NS_MIN: u64 = 10_000_000_000;
+/// The most calls a second during the measurement.
+const RATE_MAX: f64 = 40.0;
+
+/// Whether this suite is fitted to its store, and must see a new leader to pass.
+pub(super) fn applies(args: &Args, one: &LoadedSuite) -> bool {
+    is_built_in_for_other_store(args, one) && one.suite.faults_against_leader().next().is_some()
+}
+
+fn is_built_in_for_other_store(args: &Args, one: &LoadedSuite) -> bool {
+    args.store.is_some()
+        && !one.is_found
+        && one.suite.system.nodes > 1
+        && carried::all().any(|suite| suite.text == &*one.text)
+}
+
+/// Fits the suites whose store file states its failover.
+pub(super) fn fit_to_stated(args: &Args, loaded: &mut [LoadedSuite]) {
+    for one in loaded.iter_mut().filter(|one| is_built_in_for_other_store(args, one)) {
+        if let Some(failover_ns) = stated(&one.suite) {
+            fit(one, failover_ns);
+        }
+    }
+}
+
+fn stated(suite: &Suite) -> Option<u64> {
+    suite.system.described.as_ref().map(|store| store.failover_ns).filter(|ns| *ns > 0)
+}
+
+/// Fits the other suites, each with its store's version, to a measured failover. Returns the measuring runs that were violated.
+pub(super) fn fit_to_measured(args: &Args, ready: &mut [(LoadedSuite, String)], seed: u64) -> Vec<Judged> {
+    let mut known: BTreeMap<(String, u16), Option<u64>> = BTreeMap::new();
+    let mut violated = Vec::new();
+    for (one, version) in
+        ready.iter_mut().filter(|(one, _)| applies(args, one) && stated(&one.suite).is_none())
+    {
+        let Some(fault) = fault_to_measure(&one.suite).filter(|_| !crate::interrupt::interrupted()) else {
+            continue;
+        };
+        let failover = *known.entry((fault.fault.clone(), one.suite.system.nodes)).or_insert_with(|| {
+            let store = &one.suite.system.system;
+            eprintln!(
+                "note: measuring how long {store} needs to replace its leader, with one `{}`",
+                fault.fault
+            );
+            let measured = measure(args, &Job { loaded: one, version, seed }, fault, &mut violated);
+            measured.inspect_err(|why| eprintln!("note: the faults keep their lengths: {why}")).ok()
+        });
+        if let Some(failover_ns) = failover {
+            fit(one, failover_ns);
+        }
+    }
+    violated
+}
+
+fn fit(one: &mut LoadedSuite, failover_ns: u64) {
+    let factor = one.suite.fit_to_failover(failover_ns);
+    let changed = match factor > 1.0 {
+        true => format!(
+            "faults last {factor:.1} times as long, and the run takes {}",
+            duration_text(one.suite.duration_ns)
+        ),
+        false => "the faults are long enough".to_owned(),
+    };
+    eprintln!("note: {}: a failover takes {:.1} s, so {changed}", one.file, failover_ns as f64 / 1e9);
+}
+
+/// The fault of the suite whose failover takes longest, without an end. A store notices a kill sooner than silence.
+fn fault_to_measure(suite: &Suite) -> Option<FaultUse> {
+    let has = |fault: &&str| suite.faults_against_leader().any(|used| used.fault == *fault);
+    let fault = ["partition", "pause", "power-failure", "kill", "stop"].into_iter().find(has)?;
+    let mut settings: Params =
+        suite.faults_against_leader().find(|used| used.fault == fault)?.settings.clone();
+    settings.0.remove("for");
+    if let Some(shape) = settings.0.get_mut("shape") {
+        *shape = Param::List(vec![Param::Text("isolate-leader".to_owned())]);
+    }
+    Some(FaultUse { fault: fault.to_owned(), weight: 1, settings })
+}
+
+/// Takes the leader out until another node leads. `Err` says why there is no time.
+fn measure(args: &Args, job: &Job<'_>, fault: FaultUse, violated: &mut Vec<Judged>) -> Result<u64, String> {
+    let mut suite = Suite { name: "failover".to_owned(), thresholds: Vec::new(), ..job.loaded.suite.clone() };
+    let patience_ns = suite.quiesce_ns.max(PATIENCE_NS_MIN);
+    let steps =
+        vec![FaultStep::Wait(Moment::Leader), FaultStep::Fault(fault), FaultStep::Wait(Moment::Elected)];
+    suite.faults = Some(FaultPlan { within_ns: Some(patience_ns), ..FaultPlan::of_steps(steps) });
+    suite.duration_ns = 2 * patience_ns;
+    suite.workload.rate = Some(suite.workload.rate.map_or(RATE_MAX, |rate| rate.min(RATE_MAX)));
+    let text = write::suite(&suite, &crate::hunt::store::Store::of(&suite.system).word);
+    let request = RunRequest {
+        suite: &suite,
+        text: &text,
+        demands: Demands::default(),
+        after: After::Stop,
+        ..job.run(args)
+    };
+    let watch = LeaderlessWatch::default();
+    let supervision =
+        Supervision { is_cancelled: &|| watch.is_hopeless.load(Ordering::Relaxed), is_sought: &|_| false };
+    let judged = request.execute_plan(&request.plan()?, Some(supervision), &args.out, &watch)?;
+    let failover = match (failover_in(&judged), watch.is_hopeless.load(Ordering::Relaxed)) {
+        (Some(ns), _) => Ok(ns),
+        (None, true) => Err("no node said that it leads".to_owned()),
+        (None, false) if judged.harness_failure.is_some() || judged.unavailable.is_some() => {
+            Err(judged.headline.clone())
+        }
+        (None, false) => {
+            Err(format!("no other node took over within {} (`recovery`)", duration_text(patience_ns)))
+        }
+    };
+    if judged.checks.iter().any(Check::is_unexpected) {
+        violated.push(judged);
+    } else {
+        lab::discard(&judged);
+        let _ = judged.directory.parent().map(std::fs::remove_dir);
+    }
+    failover
+}
+
+/// The time from the fault of a run to its next leader.
+fn failover_in(judged: &Judged) -> Option<u64> {
+    let dir = RunDir::open(&judged.directory).ok()?;
+    let lines = std::fs::read_to_string(dir.file("faults.jsonl")).ok()?;
+    let struck =
+        lines.lines().find_map(|line| match serde_json::from_str::<FaultLine>(line).ok()?.event {
+            FaultEvent::Installed { effective, .. } => Some(effective),
+            _ => None,
+        })?;
+    let record: RunRecord = dir.read_json("run.json").ok()?;
+    let healing = record.phases.iter().find(|phase| phase.phase == Phase::Healing)?.at;
+    let next = record.leaders?.into_iter().find(|leader| leader.at > struck)?;
+    // Traces tell of a leader before its view does.
+    record.moments.contains_key(Moment::Elected.name()).then(|| next.at.min(healing) - struck)
+}
+
+/// Notices a measurement that cannot succeed, because the store acknowledges writes and no node says that it leads.
+#[derive(Default)]
+struct LeaderlessWatch {
+    /// When the faults began, unless a leader has been seen since.
+    waiting_since: std::sync::Mutex<Option<u64>>,
+    is_hopeless: AtomicBool,
+}
+
+impl Reporter for LeaderlessWatch {
+    fn event(&self, _: &Plan, event: &RunEvent) {
+        let Ok(mut since) = self.waiting_since.lock() else { return };
+        match event {
+            RunEvent::Phase { at, phase: Phase::Faults } => *since = Some(*at),
+            RunEvent::Progress { leader: Some(_), .. } | RunEvent::Fault { .. } => *since = None,
+            RunEvent::Progress { at, .. }
+                if since.is_some_and(|since| *at >= since + PATIENCE_NS_MIN / 2) =>
+            {
+                self.is_hopeless.store(true, Ordering::Relaxed);
+            }
+            _ => {}
+        }
+    }
+
+    fn judged(&self, _: &Judged) {}
+
+    fn finished(&self, _: &[Judged]) {}
+}

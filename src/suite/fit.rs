@@ -1,0 +1,152 @@
+//! Fits the faults of a built-in suite to the failover of another store.
+//!
+//! The suites are written for a store that replaces its leader within half a second. On a slower store, their faults would end
+//! before anything happens. Invariant: a fault that takes the leader out lasts longer than the failover, and faults that did not
+//! overlap still do not. Deliberately absent: suites of users, which mean what they say.
+
+use checker::params::Param;
+
+use super::model::{FaultOrder, FaultPlan, FaultUse, Suite};
+
+/// A fault that takes the leader out lasts at least so many failovers. One measurement is all there is, and timeouts are random.
+const MARGIN: f64 = 1.5;
+/// A run that is stretched lasts for so many of those faults. Stretching all of it would take a quarter of an hour on a slow store.
+const LENGTH: f64 = 8.0;
+/// The rate of calls is lowered for a longer run, but not below this.
+const RATE_MIN: f64 = 40.0;
+/// A call may take this share of a failover, up to [`TIMEOUT_NS_MAX`]. A store that fails over slowly is slow at other things too.
+const TIMEOUT_SHARE: u64 = 8;
+const TIMEOUT_NS_MAX: u64 = 5_000_000_000;
+/// The faults that leave the others without a word from their target.
+const OUTAGES: [&str; 4] = ["pause", "kill", "stop", "power-failure"];
+
+impl FaultUse {
+    /// Whether it may cut the leader off, or end or pause it. Another node should take over then.
+    pub fn takes_leader_out(&self) -> bool {
+        let has = |setting: &str, word: &str| match self.settings.0.get(setting) {
+            Some(Param::Text(text)) => text == word,
+            Some(Param::List(items)) => items.contains(&Param::Text(word.to_owned())),
+            _ => false,
+        };
+        has("shape", "isolate-leader") || (OUTAGES.contains(&self.fault.as_str()) && has("target", "leader"))
+    }
+
+    fn lasts(&self) -> Option<(u64, u64)> {
+        match self.settings.0.get("for")? {
+            Param::Range(low, high) => Some((*low, *high)),
+            _ => None,
+        }
+    }
+}
+
+impl Suite {
+    /// The faults of its mix that take the leader out.
+    pub fn faults_against_leader(&self) -> impl Iterator<Item = &FaultUse> {
+        self.faults.iter().flat_map(|faults| &faults.mix).filter(|used| used.takes_leader_out())
+    }
+
+    /// Makes its faults long enough for a store with this failover. Returns the factor, which is 1 if they are long enough.
+    pub fn fit_to_failover(&mut self, failover_ns: u64) -> f64 {
+        let needed = failover_ns as f64 * MARGIN;
+        // The faults that strike at a moment are short on purpose.
+        let lengths = self.faults_against_leader().filter_map(FaultUse::lasts);
+        let usual = lengths.map(|(low, high)| low.midpoint(high)).max().unwrap_or(u64::MAX);
+        let factor = (needed / usual as f64).max(1.0);
+        let Some(faults) = &mut self.faults else { return factor };
+        let before_ns = self.duration_ns;
+        self.duration_ns = round((needed * LENGTH).min(before_ns as f64 * factor)).max(before_ns);
+        stretch(faults, factor, round(needed));
+        // Few faults fit into the run. So that the leader is struck for certain, they come in turn if each can have one.
+        let (shortest, longest) = faults.every_ns;
+        if self.duration_ns / shortest.midpoint(longest) >= faults.mix.len() as u64 {
+            faults.order = FaultOrder::InTurn;
+        }
+        let workload = &mut self.workload;
+        let slower =
+            |rate: f64| (rate * before_ns as f64 / self.duration_ns as f64).round().max(RATE_MIN.min(rate));
+        workload.rate = workload.rate.map(slower);
+        let patience = round((failover_ns / TIMEOUT_SHARE).min(TIMEOUT_NS_MAX) as f64);
+        workload.op_timeout_ns = workload.op_timeout_ns.max(patience);
+        factor
+    }
+}
+
+/// Multiplies the times of a mix. A fault that takes the leader out then lasts at least `needed_ns`.
+fn stretch(faults: &mut FaultPlan, factor: f64, needed_ns: u64) {
+    let longer = |ns: u64| if factor > 1.0 { round(ns as f64 * factor) } else { ns };
+    for used in &mut faults.mix {
+        let Some((low, high)) = used.lasts() else { continue };
+        let least = if used.takes_leader_out() { needed_ns } else { 0 };
+        used.settings
+            .0
+            .insert("for".to_owned(), Param::Range(longer(low).max(least), longer(high).max(least)));
+    }
+    if factor > 1.0 {
+        faults.first_ns = Some(faults.every_ns.0);
+        faults.every_ns = (longer(faults.every_ns.0), longer(faults.every_ns.1));
+    }
+}
+
+/// A time with two significant digits.
+fn round(ns: f64) -> u64 {
+    let unit = 10_f64.powi((ns.max(10.0).log10().floor() as i32) - 1);
+    ((ns / unit).round() * unit) as u64
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::plan::Plan;
+
+    const SECOND: u64 = 1_000_000_000;
+
+    fn suite(text: &str) -> Suite {
+        crate::suite::read("x.yaml", text.as_bytes(), &[], &crate::suite::vocabulary()).unwrap()
+    }
+
+    fn partition() -> Suite {
+        suite(include_str!("../../suites/partition.yaml"))
+    }
+
+    #[test]
+    fn a_fast_store_gets_the_suite_as_it_is() {
+        let mut fitted = partition();
+        assert_eq!(fitted.fit_to_failover(SECOND / 2), 1.0);
+        assert_eq!(fitted, partition());
+    }
+
+    #[test]
+    fn every_run_takes_the_leader_out_for_longer_than_its_failover() {
+        let suites = [
+            partition(),
+            suite(include_str!("../../suites/kill.yaml")),
+            suite(include_str!("../../suites/pause.yaml")),
+        ];
+        for (original, failover) in
+            suites.iter().flat_map(|one| [SECOND / 2, 2 * SECOND, 22 * SECOND].map(|ns| (one, ns)))
+        {
+            let mut fitted = original.clone();
+            fitted.fit_to_failover(failover);
+            assert!(fitted.duration_ns <= 300 * SECOND);
+            for seed in 0..50 {
+                let faults = Plan::draw(fitted.clone(), "", &[], seed).unwrap().faults;
+                let is_aimed = |fault: &&nemesis::schedule::Planned| {
+                    FaultUse { fault: fault.kind.clone(), weight: 1, settings: fault.params.clone() }
+                        .takes_leader_out()
+                };
+                assert!(faults[0].at_ns <= 4 * SECOND && is_aimed(&&faults[0]), "{faults:?}");
+                assert!(faults.iter().filter(is_aimed).all(|fault| fault.for_ns > failover), "{faults:?}");
+                assert!(
+                    faults.windows(2).all(|two| two[0].at_ns + two[0].for_ns <= two[1].at_ns),
+                    "{faults:?}"
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn only_a_fault_that_silences_the_leader_needs_a_new_one() {
+        assert_eq!(suite(include_str!("../../suites/connections.yaml")).faults_against_leader().count(), 0);
+        assert_eq!(suite(include_str!("../../suites/disk.yaml")).faults_against_leader().count(), 1);
+    }
+}
