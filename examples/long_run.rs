@@ -133,6 +133,11 @@ impl Clients {
             excused_exits: Vec::new(),
             recovered_after: Some(0),
             missed: None,
+            leaders: None,
+            leader_answer: None,
+            restarts: None,
+            outage: None,
+            silent: Vec::new(),
         })
     }
 

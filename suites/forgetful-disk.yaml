@@ -10,7 +10,7 @@ system:
     # A leader needs three votes. An entry needs four copies, so three remain after a loss. Those nodes refuse a candidate without it.
     quorum: "election=3,replication=4"
     vote_loss_guard: abstain_term
-workload: { kind: register, clients: 10, rate: 400/s, keys: 8, mix: { read: 5, write: 4, cas: 1 }, op-timeout: 1s }
+workload: { kind: register, clients: 10, rate: 400/s, keys: 8, mix: { read: 5, write: 4, cas: 1 }, write-once: 20%, op-timeout: 1s }
 duration: 10s
 faults:
   every: 700ms..1200ms

@@ -7,7 +7,7 @@ system:
   nodes: 5
   # A lease lasts 400 ms divided by 1.5.
   rules: { preset: production, read_mode: lease, lease_clock_drift_bound: 1.5, election_timeout: 400ms..600ms, heartbeat_interval: 40ms }
-workload: { kind: register, clients: 10, rate: 400/s, keys: 2, mix: { read: 6, write: 4 }, op-timeout: 500ms }
+workload: { kind: register, clients: 10, rate: 400/s, keys: 2, mix: { read: 6, write: 4 }, write-once: 20%, op-timeout: 500ms }
 duration: 10s
 faults:
   every: 300ms..800ms

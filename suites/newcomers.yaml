@@ -3,7 +3,7 @@
 version: 1
 name: newcomers
 system: { use: raftkv, nodes: 5, spares: 1, rules: { preset: production } }
-workload: { kind: register, clients: 10, rate: 400/s, keys: 8, mix: { read: 5, write: 4, cas: 1 }, op-timeout: 1s }
+workload: { kind: register, clients: 10, rate: 400/s, keys: 8, mix: { read: 5, write: 4, cas: 1 }, write-once: 20%, op-timeout: 1s }
 duration: 15s
 faults:
   every: 400ms..1s

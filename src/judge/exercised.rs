@@ -191,8 +191,9 @@ mod tests {
     use nemesis::target::Effect;
 
     use super::*;
+    use crate::events::Phase;
     use crate::plan::Demands;
-    use crate::records::{LeaderRecord, RunRecord};
+    use crate::records::{LeaderRecord, PhaseRecord, RunRecord};
 
     const MIX: &str = "{ every: 1s, mix: [{ kill: { for: 1s } }, { pause: { for: 1s } }] }";
     const STEPS: &str = "{ steps: [{ pause: { for: 1s } }, { kill: { for: 1s } }] }";
@@ -258,8 +259,8 @@ mod tests {
             let leader =
                 |(node, at): (u16, &Nanos)| LeaderRecord { node: stores::system::NodeId(node), at: *at };
             record.leaders = Some((1..).zip(times).map(leader).collect());
-            record.phases =
-                vec![crate::records::PhaseRecord { phase: crate::events::Phase::Faults, at: 10, events: 0 }];
+            let phase = |phase, at| PhaseRecord { phase, at, events: 0 };
+            record.phases = vec![phase(Phase::Faults, 10), phase(Phase::Settling, 20)];
             lack(&plan, &recorded)
         };
         assert!(with_leaders(&[5]).unwrap().contains("no other node ever took over"));

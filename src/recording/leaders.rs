@@ -23,9 +23,9 @@ impl LeaderWatch {
     pub(super) fn viewed(&mut self, node: NodeId, view: &View, at: Nanos) {
         match view.role {
             Some(Role::Leader) => {
-                if self.leading.insert(node) && self.seen.last().is_none_or(|last| last.node != node) {
-                    self.seen.push(LeaderRecord { node, at });
-                }
+                let is_new =
+                    self.leading.insert(node) && self.seen.last().is_none_or(|last| last.node != node);
+                self.seen.extend(is_new.then_some(LeaderRecord { node, at }));
             }
             Some(_) => drop(self.leading.remove(&node)),
             None => {}

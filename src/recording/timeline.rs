@@ -44,6 +44,8 @@ const WATCH_EVERY: Duration = Duration::from_millis(1);
 const WATCH_SELDOM: Duration = Duration::from_millis(20);
 /// A view older than this counts as none. A leader answers within milliseconds; one that does not is paused or gone.
 const VIEW_FRESH: Duration = Duration::from_millis(500);
+/// The time that the last write gets to reach all replicas. A final read before that would take a stale read for a loss.
+const USUAL_LAG: Duration = Duration::from_millis(300);
 /// How often progress is reported.
 pub(super) const PROGRESS_EVERY: Duration = Duration::from_millis(200);
 /// How long the report of an end may take.
@@ -485,7 +487,7 @@ impl Timeline {
     }
 
     /// Whether no call is open and all nodes have applied the same since the clients fell silent, as far as they tell. A
-    /// system that does not tell what it has applied counts as agreed.
+    /// system that does not tell what it has applied counts as agreed after [`USUAL_LAG`].
     fn converged(&self) -> bool {
         let Some(settling) = self.state.phases.last().filter(|last| last.phase == Phase::Settling) else {
             return false;
@@ -496,7 +498,10 @@ impl Timeline {
         let silent_since = settling.at.max(self.state.last_completion);
         let mut applied = None;
         self.cluster.nodes().iter().all(|node| {
-            let fresh = self.state.views.get(node).filter(|(_, asked)| self.clock.at(*asked) > silent_since);
+            let fresh = self.state.views.get(node).filter(|(view, asked)| {
+                let lag = if view.last_applied.is_some() { 0 } else { self.clock.span(USUAL_LAG) };
+                self.clock.at(*asked) > silent_since + lag
+            });
             fresh.is_some_and(|(view, _)| {
                 let all_applied = view.last_applied == view.commit_index;
                 all_applied && *applied.get_or_insert(view.last_applied) == view.last_applied

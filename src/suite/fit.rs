@@ -17,6 +17,8 @@ const RATE_MIN: f64 = 40.0;
 /// A call may take this share of a failover, up to [`TIMEOUT_NS_MAX`]. A store that fails over slowly is slow at other things too.
 const TIMEOUT_SHARE: u64 = 8;
 const TIMEOUT_NS_MAX: u64 = 5_000_000_000;
+/// The share of the writes that nobody overwrites. A slow store may acknowledge only a few writes that a failover then loses.
+const WRITE_ONCE: f64 = 0.4;
 /// The faults that leave the others without a word from their target.
 const OUTAGES: [&str; 4] = ["pause", "kill", "stop", "power-failure"];
 
@@ -45,21 +47,33 @@ impl Suite {
         self.faults.iter().flat_map(|faults| &faults.mix).filter(|used| used.takes_leader_out())
     }
 
+    /// Gives a register workload under faults keys that nobody overwrites. The store may have got it in the place of another one.
+    pub fn fit_workload(&mut self) {
+        if let Some(share) = self.workload.settings.0.get_mut("write-once").filter(|_| self.faults.is_some())
+        {
+            *share = Param::Number(WRITE_ONCE);
+        }
+    }
+
     /// Makes its faults long enough for a store with this failover. Returns the factor, which is 1 if they are long enough.
     pub fn fit_to_failover(&mut self, failover_ns: u64) -> f64 {
         let needed = failover_ns as f64 * MARGIN;
-        // The faults that strike at a moment are short on purpose.
-        let lengths = self.faults_against_leader().filter_map(FaultUse::lasts);
-        let usual = lengths.map(|(low, high)| low.midpoint(high)).max().unwrap_or(u64::MAX);
+        // If no fault knows the leader, any of them may strike it.
+        let usual_of = |uses: &mut dyn Iterator<Item = &FaultUse>| {
+            uses.filter_map(FaultUse::lasts).map(|(low, high)| low.midpoint(high)).max()
+        };
+        let usual = usual_of(&mut self.faults_against_leader())
+            .or_else(|| usual_of(&mut self.faults.iter().flat_map(|faults| &faults.mix)))
+            .unwrap_or(u64::MAX);
         let factor = (needed / usual as f64).max(1.0);
         let Some(faults) = &mut self.faults else { return factor };
         let before_ns = self.duration_ns;
         self.duration_ns = round((needed * LENGTH).min(before_ns as f64 * factor)).max(before_ns);
         stretch(faults, factor, round(needed));
-        // Few faults fit into the run. So that the leader is struck for certain, they come in turn if each can have one.
+        // In a long mix, the last entries would never have their turn. Such a mix has enough faults to leave the leader to chance.
         let (shortest, longest) = faults.every_ns;
-        if self.duration_ns / shortest.midpoint(longest) >= faults.mix.len() as u64 {
-            faults.order = FaultOrder::InTurn;
+        if 2 * self.duration_ns / shortest.midpoint(longest) >= faults.mix.len() as u64 {
+            take_turns(faults);
         }
         let workload = &mut self.workload;
         let slower =
@@ -68,6 +82,16 @@ impl Suite {
         let patience = round((failover_ns / TIMEOUT_SHARE).min(TIMEOUT_NS_MAX) as f64);
         workload.op_timeout_ns = workload.op_timeout_ns.max(patience);
         factor
+    }
+}
+
+/// Lets the faults of a mix take turns, and one that takes the leader out begin.
+fn take_turns(faults: &mut FaultPlan) {
+    faults.order = FaultOrder::InTurn;
+    let heaviest = faults.mix.iter().map(|used| used.weight).max().unwrap_or(1);
+    if let Some(at) = faults.mix.iter().position(FaultUse::takes_leader_out) {
+        faults.mix[..=at].rotate_right(1);
+        faults.mix[0].weight = heaviest;
     }
 }
 
@@ -121,6 +145,7 @@ mod tests {
             partition(),
             suite(include_str!("../../suites/kill.yaml")),
             suite(include_str!("../../suites/pause.yaml")),
+            suite(include_str!("../../suites/disk.yaml")),
         ];
         for (original, failover) in
             suites.iter().flat_map(|one| [SECOND / 2, 2 * SECOND, 22 * SECOND].map(|ns| (one, ns)))

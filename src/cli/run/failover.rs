@@ -29,19 +29,19 @@ const RATE_MAX: f64 = 40.0;
 
 /// Whether this suite is fitted to its store, and must see a new leader to pass.
 pub(super) fn applies(args: &Args, one: &LoadedSuite) -> bool {
-    is_built_in_for_other_store(args, one) && one.suite.faults_against_leader().next().is_some()
+    is_built_in_for_other_store(args, one)
+        && one.suite.system.nodes > 1
+        && one.suite.faults_against_leader().next().is_some()
 }
 
 fn is_built_in_for_other_store(args: &Args, one: &LoadedSuite) -> bool {
-    args.store.is_some()
-        && !one.is_found
-        && one.suite.system.nodes > 1
-        && carried::all().any(|suite| suite.text == &*one.text)
+    args.store.is_some() && !one.is_found && carried::all().any(|suite| suite.text == &*one.text)
 }
 
-/// Fits the suites whose store file states its failover.
+/// Fits the built-in suites as far as that needs no run: their workload, and their faults if the store file states its failover.
 pub(super) fn fit_to_stated(args: &Args, loaded: &mut [LoadedSuite]) {
     for one in loaded.iter_mut().filter(|one| is_built_in_for_other_store(args, one)) {
+        one.suite.fit_workload();
         if let Some(failover_ns) = stated(&one.suite) {
             fit(one, failover_ns);
         }

@@ -187,9 +187,8 @@ mod tests {
     use checker::trace::TraceBuilder;
 
     use super::*;
-    use crate::events::{CallCounts, Phase};
+    use crate::events::Phase;
     use crate::records::{EndRecord, PhaseRecord, RunRecord};
-    use crate::rundir::FORMAT;
     use crate::suite::RunSection;
 
     /// A run whose steps began at 2 ns and were over at 5.
@@ -197,19 +196,8 @@ mod tests {
         let mut builder = TraceBuilder::new(0);
         builder.read("trace", lines).unwrap();
         let phase = |phase, at| PhaseRecord { phase, at, events: 0 };
-        let record = RunRecord {
-            moments: Default::default(),
-            format: FORMAT,
-            end,
-            calls: CallCounts::default(),
-            phases: vec![phase(Phase::Faults, 2), phase(Phase::Healing, 5)],
-            peak_memory_bytes: 0,
-            processor_ns: 0,
-            unexpected_exits: Vec::new(),
-            excused_exits: Vec::new(),
-            recovered_after: None,
-            missed: None,
-        };
+        let phases = vec![phase(Phase::Faults, 2), phase(Phase::Healing, 5)];
+        let record = RunRecord { end, phases, ..RunRecord::empty() };
         RecordedRun { trace: builder.finish(), record: Some(record), ..RecordedRun::default() }
     }
 
