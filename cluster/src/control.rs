@@ -44,6 +44,13 @@ pub trait ClusterControl: Send + Sync {
         Vec::new()
     }
 
+    /// The programs that have ended of a disk error or a limit while the node's first process went on, and that the node has not
+    /// started again by itself.
+    fn lost_servers(&self, node: NodeId) -> Vec<String> {
+        let _ = node;
+        Vec::new()
+    }
+
     /// Sends a signal to all processes of the node. For `Pause` and `Resume` returns once the kernel shows the new
     /// state, for `Kill` once they are gone and reaped.
     fn signal(&self, node: NodeId, signal: NodeSignal) -> BoxFuture<'_, Result<(), ControlError>>;

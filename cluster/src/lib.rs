@@ -12,6 +12,7 @@ pub mod disk;
 pub mod hosts;
 pub mod limits;
 mod links;
+mod log_limit;
 mod logs;
 mod looks;
 mod netlink;
@@ -24,6 +25,7 @@ pub mod sandbox;
 mod seccomp;
 pub mod start;
 pub mod switch;
+mod tracer;
 
 pub use stores::{client, edit, ids, messages, order, system, view};
 

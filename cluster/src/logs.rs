@@ -39,6 +39,8 @@ fn tail(path: &Path) -> std::io::Result<String> {
 fn read_from(path: &Path, offset: u64) -> std::io::Result<String> {
     let mut file = File::open(path)?;
     let length = file.metadata()?.len();
+    // The file may have been shortened since.
+    let offset = if offset > length && length > TAIL_BYTES { 0 } else { offset };
     file.seek(SeekFrom::Start(length.saturating_sub(TAIL_BYTES).max(offset)))?;
     let mut bytes = Vec::new();
     file.take(TAIL_BYTES).read_to_end(&mut bytes)?;

@@ -9,6 +9,10 @@ use std::io::Read;
 use std::os::unix::fs::MetadataExt;
 use std::time::Duration;
 
+/// The kernel shows hundredths of a second to programs, whatever it counts in itself.
+pub(crate) const TICK: Duration = Duration::from_millis(10);
+const PF_FORKNOEXEC: u32 = 0x40;
+
 /// The fields of `/proc/PID/stat` that matter here.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Stat {
@@ -16,10 +20,15 @@ pub(crate) struct Stat {
     pub(crate) id: i32,
     /// `R`, `S`, `D`, `T`, `Z`...
     pub(crate) state: char,
+    pub(crate) parent: i32,
     /// Its process group.
     pub(crate) group: i32,
+    /// Whether it still runs the program of the process that forked it.
+    pub(crate) is_fork: bool,
     /// How many threads the process has.
     pub(crate) threads: u32,
+    /// When it was forked, since the boot of the host, to a [`TICK`].
+    pub(crate) started: Duration,
 }
 
 impl Stat {
@@ -42,6 +51,14 @@ pub(crate) fn group_of(process: i32) -> Option<i32> {
 /// The name of the program that a process runs.
 pub(crate) fn name(process: i32) -> Option<String> {
     parse_start(&format!("/proc/{process}/comm"), |name| Some(name.trim_end().to_owned()))
+}
+
+/// The time since the boot of the host.
+pub(crate) fn since_boot() -> Duration {
+    let mut time = libc::timespec { tv_sec: 0, tv_nsec: 0 };
+    // SAFETY: the pointer is to a live timespec, which is all that the call writes.
+    unsafe { libc::clock_gettime(libc::CLOCK_BOOTTIME, &raw mut time) };
+    Duration::new(time.tv_sec as u64, time.tv_nsec as u32)
 }
 
 /// The threads of a process.
@@ -94,13 +111,15 @@ fn parse_start<T>(path: &str, parse: impl FnOnce(&str) -> Option<T>) -> Option<T
 }
 
 /// The name of the program stands in parentheses and may hold anything, parentheses and newlines too.
-fn parse_stat(line: &str) -> Option<Stat> {
+pub(crate) fn parse_stat(line: &str) -> Option<Stat> {
     let id = line.split(' ').next()?.parse().ok()?;
     let mut fields = line[line.rfind(')')? + 1..].split_whitespace();
     let state = fields.next()?.chars().next()?;
-    let group = fields.nth(1)?.parse().ok()?;
-    let threads = fields.nth(14)?.parse().ok()?;
-    Some(Stat { id, state, group, threads })
+    let (parent, group) = (fields.next()?.parse().ok()?, fields.next()?.parse().ok()?);
+    let is_fork = fields.nth(3)?.parse::<u32>().ok()? & PF_FORKNOEXEC != 0;
+    let threads = fields.nth(10)?.parse().ok()?;
+    let started = from_ticks(fields.nth(1)?.parse().ok()?);
+    Some(Stat { id, state, parent, group, is_fork, threads, started })
 }
 
 fn parse_resident_pages(line: &str) -> Option<u64> {
@@ -116,8 +135,11 @@ fn parse_data_bytes(status: &str) -> Option<u64> {
 fn parse_processor_time(line: &str) -> Option<Duration> {
     let mut fields = line[line.rfind(')')? + 1..].split_whitespace().skip(11);
     let ticks: u64 = fields.next()?.parse::<u64>().ok()? + fields.next()?.parse::<u64>().ok()?;
-    // The kernel shows hundredths of a second to programs, whatever it counts in itself.
-    Some(Duration::from_millis(ticks * 10))
+    Some(from_ticks(ticks))
+}
+
+fn from_ticks(ticks: u64) -> Duration {
+    Duration::from_millis(ticks * TICK.as_millis() as u64)
 }
 
 #[cfg(test)]
@@ -128,7 +150,10 @@ mod tests {
     fn a_program_may_be_called_anything() {
         let stat =
             parse_stat("17 (a) S 1 ) (\n) T 1 16 15 0 -1 4194560 5 6 7 8 31 12 99 98 20 0 3 0 77").unwrap();
-        assert_eq!(stat, Stat { id: 17, state: 'T', group: 16, threads: 3 });
+        assert_eq!(
+            stat,
+            Stat { id: 17, state: 'T', parent: 1, group: 16, is_fork: false, threads: 3, started: TICK * 77 }
+        );
         assert_eq!(parse_stat("17 (cut"), None);
         assert_eq!(parse_stat(""), None);
     }

@@ -1,9 +1,11 @@
 //! Clocks of a node's own, read from inside real processes.
 //!
-//! A probe prints what its clocks show beside CLOCK_MONOTONIC_RAW, which stays true, so that no comparison depends on when
+//! A probe prints what its clocks show beside CLOCK_MONOTONIC_RAW, which no fault moves, so that no comparison depends on when
 //! a line was read. Bounds are wide: they tell a moved clock from a true one, not a fast host from a busy one.
 
 mod common;
+#[path = "common/timers.rs"]
+mod timers;
 
 use std::fs;
 use std::io::Write;
@@ -13,7 +15,7 @@ use std::sync::{Condvar, Mutex};
 use std::time::{Duration, Instant};
 
 use cluster::clock::{ClockFamily, ClockSetting, ClockShift, Strobe, TRUE_SPEED_PPM};
-use cluster::cluster::{ClockSource, Cluster, ClusterOptions};
+use cluster::cluster::{ClockSource, Cluster, ClusterOptions, Pace};
 use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
 use cluster::system::NodeId;
 
@@ -34,6 +36,8 @@ fn main() -> ExitCode {
         Scene { name: "a_wall_clock_jumps_and_comes_back", play: Play::Inside(a_wall_clock_jumps) },
         Scene { name: "no_change_sends_a_monotonic_clock_back", play: Play::Inside(monotonic_stays_so) },
         Scene { name: "waits_go_by_the_clock_of_the_process", play: Play::Inside(waits_go_by_the_clock) },
+        Scene { name: "all_timers_follow_a_faster_run", play: Play::Inside(timers_follow_a_faster_run) },
+        Scene { name: "a_timeout_of_io_uring_is_noticed", play: Play::Inside(a_ring_timeout_is_noticed) },
         Scene { name: "clocks_reach_what_a_wrapper_starts", play: Play::Inside(wrappers) },
         Scene { name: "stops_and_kills_work_under_a_tracer", play: Play::Inside(stops_and_kills) },
         Scene { name: "exit_codes_pass_a_tracer", play: Play::Inside(exit_codes) },
@@ -61,6 +65,8 @@ fn probe(what: &str) -> ! {
     match what {
         "spin" => spin(),
         "wait" => waits(),
+        "timers" => timers::wait_in_every_way(),
+        "ring" => timers::time_out_in_a_ring(),
         "exit" => std::process::exit(7),
         _ => {}
     }
@@ -393,6 +399,43 @@ fn waits_go_by_the_clock(directory: &Path) {
             }
         }
     });
+}
+
+/// Runs a script in a faster run and under another user, until it prints `DONE`.
+fn faster(script: &'static str, speed: u32, directory: &Path) -> (Vec<String>, Option<String>) {
+    block_on(async {
+        let pace = Pace { speed, ..Pace::default() };
+        let (cluster, _exits) = Cluster::start_at(pace, probes(script, 1, directory)).await.unwrap();
+        eventually("the probe is done", || lines(directory, N1).iter().any(|line| line == "DONE"));
+        (lines(directory, N1), cluster.unscaled_time())
+    })
+}
+
+/// By the node's clock, a wait that kept the true time would take 20 times as long. One for an instant would be far too early or late.
+fn timers_follow_a_faster_run(directory: &Path) {
+    const TIMERS: &str = "touch $1/ready; exec unshare --map-user=1000 $1/../../../../probe --probe timers";
+    let (lines, unscaled) = faster(TIMERS, 20, directory);
+    assert_eq!((lines.len(), unscaled), (timers::WAYS.len() + 1, None), "{lines:?}");
+    for line in &lines[..timers::WAYS.len()] {
+        let words: Vec<&str> = line.split(' ').collect();
+        let is_right = |nanos: &&str| (SECOND - MS..15 * SECOND).contains(&nanos.parse().unwrap());
+        assert!(words[1..].iter().all(is_right), "{line}");
+    }
+}
+
+fn a_ring_timeout_is_noticed(directory: &Path) {
+    const RING: &str = "touch $1/ready; exec $1/../../../../probe --probe ring";
+    for (speed, is_noticed) in [(1, false), (2, true)] {
+        let place = directory.join(speed.to_string());
+        fs::create_dir(&place).unwrap();
+        let (lines, unscaled) = faster(RING, speed, &place);
+        if lines.len() == 1 {
+            return println!("NOT TESTED: this host has no io_uring");
+        }
+        let says_why =
+            |text: &String| text.starts_with("n1 ") && text.contains("io_uring") && text.contains("1x");
+        assert_eq!(unscaled.as_ref().map(says_why), is_noticed.then_some(true), "{unscaled:?}");
+    }
 }
 
 fn wrappers(directory: &Path) {

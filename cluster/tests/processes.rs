@@ -14,6 +14,7 @@ use std::time::{Duration, Instant};
 
 use cluster::cluster::{Cluster, ClusterOptions, Medium, NodeExited, StartError};
 use cluster::control::{ClusterControl, ControlError, Endpoint, Link, LinkRule, NodeSignal, ProcessState};
+use cluster::disk::DiskFault;
 use cluster::programs::{OWN, Programs};
 use cluster::sandbox::early_signal;
 use cluster::start::{StartAs, StartOutcome};
@@ -46,6 +47,15 @@ fn main() -> ExitCode {
             name: "nodes_inherit_no_blocked_signal_and_dump_no_core",
             play: Play::Inside(what_nodes_inherit),
         },
+        Scene { name: "a_pause_catches_a_node_that_forks", play: Play::Inside(a_pause_catches_forks) },
+        Scene {
+            name: "a_stop_waits_for_the_server_behind_a_wrapper",
+            play: Play::Inside(stop_behind_a_wrapper),
+        },
+        Scene { name: "deaths_of_other_processes_are_reported", play: Play::Inside(deaths_are_reported) },
+        Scene { name: "a_node_may_run_under_a_debugger", play: Play::Inside(under_a_debugger) },
+        Scene { name: "a_server_that_a_disk_error_ended_is_missed", play: Play::Inside(a_lost_server) },
+        Scene { name: "a_long_log_is_shortened", play: Play::Inside(a_long_log) },
         Scene { name: "nodes_of_two_programs_run_together", play: Play::Inside(two_programs) },
         Scene { name: "memory_is_a_medium", play: Play::Inside(memory_is_a_medium) },
         Scene {
@@ -87,6 +97,19 @@ fn others() -> Vec<(i32, String, char)> {
         Some((id, line[open + 1..close].to_owned(), line[close + 2..].chars().next()?))
     };
     numbers.filter(|id| *id != own).filter_map(stat).collect()
+}
+
+fn is_stopped(state: char) -> bool {
+    matches!(state, 'T' | 't')
+}
+
+/// As `eventually`, while the runtime goes on.
+async fn until(what: &str, mut holds: impl FnMut() -> bool) {
+    let deadline = Instant::now() + Duration::from_secs(20);
+    while !holds() {
+        assert!(Instant::now() < deadline, "never: {what}");
+        tokio::time::sleep(Duration::from_millis(1)).await;
+    }
 }
 
 fn a_sandbox_is_empty_and_private(_: &Path) {
@@ -146,11 +169,11 @@ fn a_pause_stops_every_process(directory: &Path) {
         assert_eq!(cluster.process(N1), ProcessState::Paused);
         assert_eq!(cluster.process(NodeId(2)), ProcessState::Running);
         // Of each family: the shell, two sleeps in its group, one sleep that left it.
-        let stopped = others().iter().filter(|(_, _, state)| *state == 'T').count();
+        let stopped = others().iter().filter(|(_, _, state)| is_stopped(*state)).count();
         assert_eq!(stopped, 4, "{:?}", others());
         cluster.signal(N1, NodeSignal::Resume).await.unwrap();
         assert_eq!(cluster.process(N1), ProcessState::Running);
-        assert!(others().iter().all(|(_, _, state)| *state != 'T'), "{:?}", others());
+        assert!(others().iter().all(|(_, _, state)| !is_stopped(*state)), "{:?}", others());
     });
 }
 
@@ -203,7 +226,8 @@ fn late_kill(directory: &Path) {
         fs::write(cluster.spec(N1).unwrap().data_dir.join("die"), "").unwrap();
         // This thread runs the runtime as well: nobody reaps until the next await.
         eventually("the node has crashed", || {
-            others().iter().any(|(_, name, state)| name == "sh" && *state == 'Z')
+            // Its tracer ends once it has passed the end on.
+            others().iter().all(|(_, _, state)| *state == 'Z')
         });
         let late = cluster.signal(N1, NodeSignal::Kill).await;
         assert!(matches!(late, Err(ControlError::WrongState(_))), "{late:?}");
@@ -313,12 +337,120 @@ fn orphans_are_reaped(directory: &Path) {
         let script = "for i in 1 2 3 4 5; do (sleep 0.05 &); (setsid sleep 0.05 &); done; touch $1/ready; exec sleep 1000";
         let (cluster, mut exits) = start(scripts(script, 1, directory)).await;
         let deadline = Instant::now() + Duration::from_secs(10);
-        while others().len() > 1 {
+        // The node and its tracer stay.
+        while others().len() > 2 {
             assert!(Instant::now() < deadline, "{:?}", others());
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
         assert_eq!(cluster.process(N1), ProcessState::Running);
         assert!(exits.try_recv().is_err());
+    });
+}
+
+/// Its processes detach in every way, and one keeps starting new sessions.
+fn a_pause_catches_forks(directory: &Path) {
+    block_on(async {
+        let script = "(setsid unshare --user --net sleep 1000 &)
+            setsid sh -c 'while :; do setsid sh -c \"echo >> $0/beats\"; touch $0/ready; done' $1 & wait";
+        let (cluster, _exits) = start(scripts(script, 1, directory)).await;
+        let beats = || fs::metadata(cluster.spec(N1).unwrap().data_dir.join("beats")).unwrap().len();
+        for _ in 0..20 {
+            cluster.signal(N1, NodeSignal::Pause).await.unwrap();
+            let awake =
+                |(_, name, state): &(i32, String, char)| name != "node-tracer" && "RS".contains(*state);
+            assert!(!others().iter().any(awake), "{:?}", others());
+            let before = beats();
+            cluster.signal(N1, NodeSignal::Resume).await.unwrap();
+            until("it goes on", || beats() > before).await;
+        }
+        cluster.signal(N1, NodeSignal::Kill).await.unwrap();
+        assert!(others().is_empty(), "{:?}", others());
+        assert_eq!(cluster.process_deaths(), []);
+    });
+}
+
+fn stop_behind_a_wrapper(directory: &Path) {
+    block_on(async {
+        // The wrapper ends at once. The server of n1 tidies up when a file lets it, and that of n2 never ends.
+        let script = "setsid sh -c 'trap \"until test -e $0/go; do sleep 0.01; done; echo tidy; exit\" TERM
+            touch $0/ready; while :; do sleep 0.01; done' $1 & wait";
+        let (cluster, mut exits) = start(scripts(script, 2, directory)).await;
+        cluster.signal(N1, NodeSignal::Terminate).await.unwrap();
+        let go = async {
+            until("the wrapper has ended", || {
+                others().iter().any(|(_, name, state)| name == "sh" && *state == 'Z')
+            })
+            .await;
+            assert_eq!(cluster.process(N1), ProcessState::Running);
+            fs::write(cluster.spec(N1).unwrap().data_dir.join("go"), "").unwrap();
+        };
+        assert!(tokio::join!(cluster.wait_down(N1, Duration::from_secs(20)), go).0);
+        assert!(cluster.last_output(N1).contains("tidy"));
+        assert_eq!(exits.recv().await.unwrap().asked, Some(NodeSignal::Terminate));
+        cluster.signal(NodeId(2), NodeSignal::Terminate).await.unwrap();
+        until("the second wrapper has ended", || {
+            others().iter().any(|(_, name, state)| name == "sh" && *state == 'Z')
+        })
+        .await;
+        assert!(cluster.wait_down(NodeId(2), Duration::from_millis(50)).await);
+        assert!(others().is_empty(), "{:?}", others());
+    });
+}
+
+fn deaths_are_reported(directory: &Path) {
+    block_on(async {
+        // Their parent reaps them. The last one handles its signal.
+        let script = "sleep 1000 & sh -c 'kill -BUS $$'; sh -c 'kill -TERM $$'; false
+            sh -c 'trap true SEGV; kill -SEGV $$'; touch $1/ready; wait";
+        let (cluster, _exits) = start(scripts(script, 1, directory)).await;
+        until("two deaths", || cluster.process_deaths().len() >= 2).await;
+        cluster.stop_all(Duration::from_secs(5)).await;
+        let deaths = cluster.process_deaths();
+        let seen: Vec<_> =
+            deaths.iter().map(|d| (d.node, &*d.program, &*d.signal, d.is_crash, d.excused)).collect();
+        assert_eq!(seen, [(N1, "sh", "SIGBUS", true, false), (N1, "sh", "SIGTERM", false, false)]);
+        assert!(cluster.sees_all_deaths());
+    });
+}
+
+fn under_a_debugger(directory: &Path) {
+    if std::process::Command::new("strace").args(["-o", "/dev/null", "true"]).status().is_err() {
+        return println!("NOT TESTED: strace is not there");
+    }
+    block_on(async {
+        let script = "strace -o /dev/null touch $1/ready && exec sleep 1000";
+        let (cluster, _exits) = start(scripts(script, 1, directory)).await;
+        assert!(!cluster.sees_all_deaths());
+    });
+}
+
+fn a_lost_server(directory: &Path) {
+    block_on(async {
+        // A "server" that ends at a failed sync. That of n2 has a supervisor.
+        let script = "cp /bin/sh $1/../server; serve() { $1/../server -c 'while sync $0; do sleep 0.01; done; exit 1' $1; }
+            if test $NODE = n1; then serve $1 & else while :; do serve $1; sleep 0.05; done & fi
+            touch $1/ready; exec sleep 1000";
+        let (cluster, _exits) =
+            start(ClusterOptions { medium: Medium::Watched, ..scripts(script, 2, directory) }).await;
+        let misses = |node| cluster.lost_servers(node).contains(&"server".to_owned());
+        for node in cluster.nodes() {
+            cluster.set_disk(node, DiskFault { sync_error_ppm: 1_000_000, ..DiskFault::default() }).unwrap();
+            until("the server is missed", || misses(node)).await;
+            cluster.set_disk(node, DiskFault::default()).unwrap();
+        }
+        until("the supervisor has replaced it", || !misses(NodeId(2))).await;
+        assert!(misses(N1));
+    });
+}
+
+fn a_long_log(directory: &Path) {
+    block_on(async {
+        let script = "echo first; seq 3000000 || exit; echo last; touch $1/ready; exec sleep 1000";
+        let (_cluster, _exits) = start(scripts(script, 1, directory)).await;
+        let path = directory.join("run/nodes/n1/stdout.log");
+        until("the log is short", || fs::metadata(&path).unwrap().len() <= 16 << 20).await;
+        let log = fs::read_to_string(&path).unwrap();
+        assert!(log.starts_with("first\n1\n") && log.contains("bytes are left out here"));
     });
 }
 

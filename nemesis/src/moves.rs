@@ -91,6 +91,8 @@ pub(crate) fn still_in(nodes: &[NodeId], state: ProcessState, control: &dyn Clus
 #[derive(Clone, Copy)]
 pub(crate) enum AfterExit {
     Start,
+    /// As `Start`. A node that has lost one of its servers counts as down, and is restarted as a whole.
+    StartWhole,
     Leave,
 }
 
@@ -115,15 +117,36 @@ fn bring_one_back(
     node: NodeId,
     after_exit: AfterExit,
     control: &dyn ClusterControl,
-) -> BoxFuture<'_, Result<&'static str, ControlError>> {
+) -> BoxFuture<'_, Result<String, ControlError>> {
     Box::pin(async move {
-        match (control.process(node), after_exit) {
+        let lost =
+            if let AfterExit::StartWhole = after_exit { control.lost_servers(node) } else { Vec::new() };
+        if !lost.is_empty() && control.process(node) != ProcessState::Down {
+            return restart(node, control).await.map(|()| format!("restarted, because {lost:?} had ended"));
+        }
+        let done = match (control.process(node), after_exit) {
             (ProcessState::Running, _) => Ok("was running"),
             (ProcessState::Paused, _) => control.signal(node, NodeSignal::Resume).await.map(|()| "resumed"),
-            (ProcessState::Down, AfterExit::Start) => control.start(node).await.map(|()| "started"),
+            (ProcessState::Down, AfterExit::Start | AfterExit::StartWhole) => {
+                control.start(node).await.map(|()| "started")
+            }
             (ProcessState::Down, AfterExit::Leave) => {
                 Ok("is gone; it was paused, not ended, so it is not started")
             }
-        }
+        };
+        done.map(str::to_owned)
     })
+}
+
+async fn restart(node: NodeId, control: &dyn ClusterControl) -> Result<(), ControlError> {
+    match control.signal(node, NodeSignal::Kill).await {
+        // Its first process may have followed meanwhile.
+        Ok(()) | Err(ControlError::WrongState(_)) => {}
+        Err(error) => return Err(error),
+    }
+    match control.start(node).await {
+        // Somebody else has seen it down, and has started it.
+        Err(ControlError::WrongState(_)) if control.process(node) == ProcessState::Running => Ok(()),
+        started => started,
+    }
 }

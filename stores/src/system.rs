@@ -217,6 +217,11 @@ pub trait System: Send + Sync {
         Duration::ZERO
     }
 
+    /// Whether a node never starts another process. It then needs no tracer to report the deaths of such processes.
+    fn is_one_process(&self) -> bool {
+        false
+    }
+
     /// Writes what a node needs before it starts: configuration files, directories. Called before each [`System::command`].
     fn lay_out(&self, node: &NodeSpec) -> std::io::Result<()> {
         let _ = node;

@@ -6,6 +6,7 @@ use std::time::Instant;
 use stores::error::ControlError;
 
 use super::{ClockFamily, ClockSetting, ClockState};
+use crate::tracer::Tracer;
 
 const WHY: &str = "a node can have clocks of its own on x86-64 only";
 
@@ -13,16 +14,12 @@ const WHY: &str = "a node can have clocks of its own on x86-64 only";
 #[derive(Debug)]
 pub struct NodeClock(std::convert::Infallible);
 
-/// Never started.
-#[derive(Debug)]
-pub(crate) struct Tracer(std::convert::Infallible);
-
-/// Never opened.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct TracerSocket(std::convert::Infallible);
-
 impl NodeClock {
-    pub(crate) fn speed_up<'a>(_: impl Iterator<Item = &'a Self>, _: u32) {}
+    pub(crate) fn speed_up<'a>(_: impl Iterator<Item = &'a Self>, _: u32, _: super::RawClock) {}
+
+    pub(crate) fn unscaled(&self) -> Option<String> {
+        match self.0 {}
+    }
 
     /// Says why there are none.
     pub fn new() -> io::Result<Self> {
@@ -65,40 +62,6 @@ impl NodeClock {
 
     /// Never called.
     pub fn translated_waits(&self) -> u64 {
-        match self.0 {}
-    }
-}
-
-/// Never counted.
-#[derive(Debug)]
-pub(crate) struct StoppedThreads(std::convert::Infallible);
-
-impl StoppedThreads {
-    pub(crate) fn count(&self) -> usize {
-        match self.0 {}
-    }
-}
-
-impl Tracer {
-    pub(crate) fn stopped(&self) -> StoppedThreads {
-        match self.0 {}
-    }
-
-    pub(crate) fn door(&self) -> Option<TracerSocket> {
-        match self.0 {}
-    }
-
-    pub(crate) fn close_door(&mut self) {
-        match self.0 {}
-    }
-
-    pub(crate) fn has_ended(&mut self) -> bool {
-        match self.0 {}
-    }
-}
-
-impl TracerSocket {
-    pub(crate) fn enter(self) -> io::Result<()> {
         match self.0 {}
     }
 }

@@ -4,7 +4,7 @@
 //! what the caller hands in, and never makes a system call of its own: the true time comes from the kernel's own function,
 //! whose address is written into the first word of each copy. A reading is a function of the true time and of one version
 //! of the control page ([`super::page`]); where the version changed half-way it is taken again.
-//! Lacks: CLOCK_MONOTONIC_RAW, CPU-time clocks and `clock_getres`, which stay the kernel's.
+//! Lacks: CPU-time clocks and `clock_getres`, which stay the kernel's.
 //! Reference: vdso(7), System V ABI for AMD64.
 
 use std::arch::global_asm;
@@ -21,7 +21,7 @@ global_asm!(
     ".Lraftcheck_clock_start:",
     "    .quad 0",                // the kernel's own clock_gettime
     ".Lraftcheck_clock_records:", // the record of each clock id, 255: left alone
-    "    .byte 0, 1, 255, 255, 255, 0, 1, 2, 255, 255, 255, 3",
+    "    .byte 0, 1, 255, 255, 4, 0, 1, 2, 255, 255, 255, 3",
     ".balign 16",
     ".globl raftcheck_clock_gettime",
     ".hidden raftcheck_clock_gettime",
@@ -56,7 +56,7 @@ global_asm!(
     "    lea rdi, [rip + .Lraftcheck_clock_start + 4096]",
     "    mov ecx, r14d",
     "    and ecx, 1",
-    "    shl ecx, 8",
+    "    shl ecx, 9",
     "    lea rcx, [rdi + rcx + 64]",
     "    add rcx, r13",
     "    mov rbx, rsi",

@@ -121,7 +121,7 @@ mod tests {
                     strobe_period,
                     strobe_by,
                 };
-                page.publish(&[record, ClockRecord::TRUE, record, record]);
+                page.publish(&[record, ClockRecord::TRUE, record, record, record]);
                 for since in
                     [-5_000_000_000i64, -1, 0, 1, 6_999, 7_000, 14_001, 999_999_999, 40_000_000_000_000]
                 {
@@ -130,7 +130,8 @@ mod tests {
                     assert_eq!(local.gettime(libc::CLOCK_REALTIME), record.shows(real), "{record:?} {since}");
                     assert_eq!(local.gettime(libc::CLOCK_BOOTTIME), record.shows(real));
                     assert_eq!(local.gettime(libc::CLOCK_MONOTONIC_COARSE), real);
-                    assert_eq!(local.gettime(libc::CLOCK_MONOTONIC_RAW), real);
+                    assert_eq!(local.gettime(libc::CLOCK_MONOTONIC_RAW), record.shows(real));
+                    assert_eq!(local.gettime(libc::CLOCK_THREAD_CPUTIME_ID), real);
                     cases += 1;
                 }
             }
@@ -143,10 +144,10 @@ mod tests {
         let page = Arc::new(ClockPage::new().unwrap());
         let local = Local::new(&page, kernels).unwrap();
         let record = ClockRecord { boundary: u64::MAX / 2, ..ClockRecord::TRUE };
-        let version = page.publish(&[record; 4]);
+        let version = page.publish(&[record; CLOCKS.len()]);
         local.gettime(libc::CLOCK_REALTIME);
         assert!(page.seen(0) < version);
-        let version = page.publish(&[ClockRecord::TRUE; 4]);
+        let version = page.publish(&[ClockRecord::TRUE; CLOCKS.len()]);
         local.gettime(libc::CLOCK_REALTIME);
         assert_eq!((page.seen(0), page.seen(1)), (version, 0));
     }

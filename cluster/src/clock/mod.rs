@@ -6,12 +6,16 @@
 //! Invariants: the host's clocks are never touched, nor those of another node; a monotonic clock never goes back; a node
 //! whose programs could not all be given clocks is never reported as having them.
 //!
-//! Lacks: CLOCK_MONOTONIC_RAW and the clocks of CPU time, which stay true (the traces of the bundled node use the first, so
-//! that they stay comparable); 32-bit programs; file times, which the kernel writes; TCP's timers; other architectures than
+//! Lacks: the clocks of CPU time and the processor's own counter, which stay true;
+//! 32-bit programs; file times, which the kernel writes; TCP's timers; other architectures than
 //! x86-64. Reference: vdso(7), ptrace(2), time_namespaces(7) for what the kernel itself can and cannot do.
 
 #[cfg(target_arch = "x86_64")]
 mod code;
+#[cfg(target_arch = "x86_64")]
+mod duties;
+#[cfg(target_arch = "x86_64")]
+mod filter;
 #[cfg(target_arch = "x86_64")]
 mod local;
 #[cfg(target_arch = "x86_64")]
@@ -21,7 +25,11 @@ mod page;
 #[cfg(target_arch = "x86_64")]
 mod patch;
 #[cfg(target_arch = "x86_64")]
-mod tracer;
+mod readings;
+#[cfg(target_arch = "x86_64")]
+mod times;
+#[cfg(target_arch = "x86_64")]
+mod unscaled;
 #[cfg(target_arch = "x86_64")]
 mod vdso;
 #[cfg(target_arch = "x86_64")]
@@ -42,7 +50,15 @@ pub use local::reading_cost_ns;
 pub use node::reading_cost_ns;
 
 pub use node::NodeClock;
-pub(crate) use node::{StoppedThreads, Tracer, TracerSocket};
+
+/// How CLOCK_MONOTONIC_RAW goes in a faster run. No fault moves it, as NTP does not.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum RawClock {
+    /// As fast as the other clocks.
+    Faster,
+    /// For nodes that stamp their traces with it: the harness compares those with its own time.
+    True,
+}
 
 /// A family of clocks that move together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]

@@ -10,14 +10,18 @@ use std::time::{Duration, Instant};
 
 use stores::error::ControlError;
 
-use super::page::{CLOCKS, ClockPage, ClockRecord, SPEED_ONE, TracerCounter, now};
+use super::duties::ClockDuties;
+use super::page::{
+    BOOT, CLOCKS, ClockPage, ClockRecord, MONOTONIC, RAW, SPEED_ONE, TAI, TracerCounter, WALL, now,
+};
 use super::patch::{PatchKit, PatchStep};
+use super::unscaled::Unscaled;
 use super::vdso::Vdso;
 use super::{
-    COARSE_TICK, ClockFamily, ClockSetting, ClockShift, ClockState, ClockTrial, TRUE_SPEED_PPM, code,
+    COARSE_TICK, ClockFamily, ClockSetting, ClockShift, ClockState, ClockTrial, RawClock, TRUE_SPEED_PPM,
+    code,
 };
-
-pub(crate) use super::tracer::{StoppedThreads, Tracer, TracerSocket};
+use crate::tracer::Tracer;
 
 /// How far ahead the instant of a change is chosen, and how much of that must be left when it is published.
 const LEAD: Duration = Duration::from_micros(300);
@@ -55,8 +59,8 @@ impl NodeClock {
     }
 
     /// Lets these clocks go `speed` times as fast from now on, all alike. Call this before their nodes start.
-    pub(crate) fn speed_up<'a>(clocks: impl Iterator<Item = &'a Self>, speed: u32) {
-        let base = CLOCKS.map(now).map(|now| {
+    pub(crate) fn speed_up<'a>(clocks: impl Iterator<Item = &'a Self>, speed: u32, raw: RawClock) {
+        let mut base = CLOCKS.map(now).map(|now| {
             ClockRecord {
                 boundary: now,
                 after: now,
@@ -65,7 +69,11 @@ impl NodeClock {
             }
             .without_before()
         });
+        if raw == RawClock::True {
+            base[RAW] = ClockRecord::TRUE;
+        }
         for clock in clocks {
+            clock.page.set_run_speed(base[MONOTONIC].speed_after);
             let mut book = clock.book.lock().unwrap_or_else(PoisonError::into_inner);
             (book.base, book.records) = (base, base);
             clock.page.publish(&base);
@@ -75,7 +83,8 @@ impl NodeClock {
     /// Starts the tracer of a process that is about to be started.
     pub(crate) fn tracer(&self) -> io::Result<Tracer> {
         let vdso = Vdso::own().map_err(io::Error::other)?;
-        Tracer::start(&PatchKit { vdso, code: code::bytes(), segment: self.page.segment() }, &self.page)
+        let kit = PatchKit { vdso, code: code::bytes(), segment: self.page.segment() };
+        Tracer::start(ClockDuties::new(kit, &self.page))
     }
 
     /// Changes a family of clocks and returns the instant from which on all of the node's processes see the change.
@@ -150,6 +159,20 @@ impl NodeClock {
         }
     }
 
+    /// What the node has done that did not go by these clocks, as the rest of a sentence about it, with the cure.
+    pub(crate) fn unscaled(&self) -> Option<String> {
+        let timer = Unscaled::noted(&self.page).map(|unscaled| unscaled.in_words().to_owned());
+        if !self.page.is_sped_up() {
+            return timer
+                .map(|what| format!("{what}. So a moved clock misleads it: run without the fault `clock`"));
+        }
+        let program =
+            || self.failure().map(|why| format!("has a program that kept the host's clocks ({why})"));
+        timer
+            .or_else(program)
+            .map(|what| format!("{what}. So its time cannot go faster: run at `--speed 1x`"))
+    }
+
     /// The longest that any of its programs was held up at its start.
     pub fn patch_time(&self) -> Duration {
         Duration::from_nanos(self.page.counter(TracerCounter::PatchNanos).load(Ordering::Relaxed))
@@ -190,19 +213,22 @@ impl NodeClock {
         Ok(ClockTrial { patch: clock.patch_time(), all: begun.elapsed() })
     }
 
+    /// Why a program could not be given these clocks, if one could not.
+    fn failure(&self) -> Option<String> {
+        let count = |counter| self.page.counter(counter).load(Ordering::Relaxed);
+        let last = count(TracerCounter::LastError);
+        let (step, error) = (PatchStep::in_words(last >> 32), io::Error::from_raw_os_error(last as i32));
+        (count(TracerCounter::Failed) > 0).then(|| format!("{step}: {error}"))
+    }
+
     /// Says which program kept the host's clocks, if one did: then nothing that is set here is true of the whole node.
     fn all_patched(&self) -> Result<(), ControlError> {
-        let count = |counter| self.page.counter(counter).load(Ordering::Relaxed);
-        if count(TracerCounter::Failed) > 0 {
-            let (step, error) =
-                (count(TracerCounter::LastError) >> 32, count(TracerCounter::LastError) as i32);
+        if let Some(why) = self.failure() {
             return Err(ControlError::Unsupported(format!(
-                "a program of the node kept the host's clocks: {}: {}",
-                PatchStep::in_words(step),
-                io::Error::from_raw_os_error(error)
+                "a program of the node kept the host's clocks: {why}"
             )));
         }
-        if count(TracerCounter::Patched) == 0 {
+        if self.programs() == 0 {
             return Err(ControlError::WrongState(
                 "no program of the node has clocks of its own yet".to_owned(),
             ));
@@ -224,8 +250,8 @@ fn fix() -> &'static str {
 /// The records of a family, the best known clock first.
 fn clocks(family: ClockFamily) -> [usize; 2] {
     match family {
-        ClockFamily::Wall => [0, 3],
-        ClockFamily::Monotonic => [1, 2],
+        ClockFamily::Wall => [WALL, TAI],
+        ClockFamily::Monotonic => [MONOTONIC, BOOT],
     }
 }
 

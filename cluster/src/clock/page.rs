@@ -10,14 +10,29 @@ use std::io;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 /// The clocks that have a record of their own, in the order of the records. The coarse clocks share those of the fine ones.
-pub(super) const CLOCKS: [libc::clockid_t; 4] =
-    [libc::CLOCK_REALTIME, libc::CLOCK_MONOTONIC, libc::CLOCK_BOOTTIME, libc::CLOCK_TAI];
+pub(super) const CLOCKS: [libc::clockid_t; 5] = [
+    libc::CLOCK_REALTIME,
+    libc::CLOCK_MONOTONIC,
+    libc::CLOCK_BOOTTIME,
+    libc::CLOCK_TAI,
+    libc::CLOCK_MONOTONIC_RAW,
+];
+/// The numbers of their records.
+pub(super) const WALL: usize = 0;
+pub(super) const MONOTONIC: usize = 1;
+pub(super) const BOOT: usize = 2;
+pub(super) const TAI: usize = 3;
+pub(super) const RAW: usize = 4;
+
+pub(super) const SECOND: u64 = 1_000_000_000;
 
 /// A speed of 1 in the page: 32 bits before and 32 after the point.
 pub(super) const SPEED_ONE: u64 = 1 << 32;
 
 /// The page's layout in bytes; `code.rs` has the same numbers.
 const RECORDS: usize = 64;
+const SLOT: usize = 512;
+const RUN_SPEED: usize = 16;
 const SEEN: usize = 2048;
 const TRACER: usize = 2048 + 64;
 /// Tells the page from a segment with the same id in another IPC namespace.
@@ -62,8 +77,12 @@ impl ClockRecord {
         Self { origin: self.boundary, before: self.after, speed_before: self.speed_after, ..self }
     }
 
+    /// Whether it shows the true time from its boundary on, but for a strobe.
+    pub(super) fn is_true(&self) -> bool {
+        self.speed_after == SPEED_ONE && self.after == self.boundary
+    }
+
     /// The reading of the clock at this true time. The machine code computes the same value.
-    #[cfg(test)]
     pub(super) fn shows(&self, real: u64) -> u64 {
         let strobed = self.strobe_period != 0
             && real >= self.boundary
@@ -127,8 +146,8 @@ pub(super) enum TracerCounter {
     LastError,
     /// Waits whose end was translated.
     Waits,
-    /// Threads that a stop of their group holds now.
-    Stopped,
+    /// The first timer that could not be translated.
+    Unscaled,
     /// The longest time that a program was held up at its start.
     PatchNanos,
 }
@@ -162,6 +181,7 @@ impl ClockPage {
         };
         let page = Self { memory: memory.cast(), segment };
         page.word(SIGNATURE_AT).store(u64::from_le_bytes(SIGNATURE), Ordering::Relaxed);
+        page.set_run_speed(SPEED_ONE);
         page.publish(&[ClockRecord::TRUE; CLOCKS.len()]);
         Ok(page)
     }
@@ -195,6 +215,43 @@ impl ClockPage {
         }
     }
 
+    /// Reads a clock for a process, as the machine code does. `None` for a clock that has no record.
+    pub(super) fn read(&self, id: libc::clockid_t) -> Option<u64> {
+        let clock = match id {
+            libc::CLOCK_REALTIME_COARSE => WALL,
+            libc::CLOCK_MONOTONIC_COARSE => MONOTONIC,
+            _ => CLOCKS.iter().position(|other| *other == id)?,
+        };
+        loop {
+            let version = self.word(0).load(Ordering::Acquire);
+            let (real, record) = (now(id), self.record(clock));
+            if self.word(0).load(Ordering::Acquire) == version {
+                if real >= record.boundary {
+                    self.word(SEEN + 8 * clock).store(version, Ordering::Relaxed);
+                }
+                return Some(record.shows(real));
+            }
+        }
+    }
+
+    /// Whether all clocks show the true time.
+    pub(super) fn is_true(&self) -> bool {
+        (0..CLOCKS.len()).all(|clock| self.record(clock).is_true())
+    }
+
+    /// The speed of the clocks without any fault.
+    pub(super) fn run_speed(&self) -> u64 {
+        self.word(RUN_SPEED).load(Ordering::Relaxed)
+    }
+
+    pub(super) fn set_run_speed(&self, speed: u64) {
+        self.word(RUN_SPEED).store(speed, Ordering::Relaxed);
+    }
+
+    pub(super) fn is_sped_up(&self) -> bool {
+        self.run_speed() != SPEED_ONE
+    }
+
     /// The latest version by which a process of the node has read this clock, after its boundary.
     pub(super) fn seen(&self, clock: usize) -> u64 {
         self.word(SEEN + 8 * clock).load(Ordering::Relaxed)
@@ -220,7 +277,7 @@ impl Drop for ClockPage {
 }
 
 fn record_at(version: u64, clock: usize) -> usize {
-    RECORDS + (version as usize % 2) * 64 * CLOCKS.len() + 64 * clock
+    RECORDS + (version as usize % 2) * SLOT + 64 * clock
 }
 
 /// The kernel's own clock, in nanoseconds.
@@ -281,7 +338,7 @@ mod tests {
         assert_eq!(page.record(1), ClockRecord::TRUE);
         for round in 1..5 {
             let record = ClockRecord { boundary: round, ..FAST };
-            page.publish(&[record; 4]);
+            page.publish(&[record; CLOCKS.len()]);
             assert_eq!(page.record(3), record);
         }
         assert_eq!(page.seen(0), 0);

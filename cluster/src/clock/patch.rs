@@ -5,10 +5,9 @@
 //! from a process with threads: it allocates nothing and takes no lock.
 //! Reference: ptrace(2), vdso(7).
 
-use std::io::Write;
-
 use super::page::{BYTES, SIGNATURE, SIGNATURE_AT};
 use super::vdso::Vdso;
+use crate::tracer::calls::{SYSCALL_STOP, errno, read_file, trace, trace_into};
 
 /// The data that a tracer gets before it is forked.
 pub(super) struct PatchKit {
@@ -66,11 +65,6 @@ fn last(step: PatchStep) -> PatchError {
         libc::ESRCH => PatchError::Gone,
         error => PatchError::Step(step, error),
     }
-}
-
-pub(super) fn errno() -> i32 {
-    // SAFETY: the location of this thread's errno is always valid.
-    unsafe { *libc::__errno_location() }
 }
 
 /// Replaces the clock functions of `pid`, which is in the stop that follows an exec. Leaves it stopped.
@@ -198,6 +192,10 @@ impl Stopped {
     }
 
     fn hold(&mut self, signal: i32) {
+        if signal == libc::SIGCONT {
+            // It undoes a stop that came before it.
+            self.held &= !(1 << libc::SIGSTOP);
+        }
         if (1..64).contains(&signal) {
             self.held |= 1 << signal;
         }
@@ -216,35 +214,19 @@ fn self_syscall(base: u64, kit: &PatchKit) -> u64 {
 }
 
 const NO_FD: u64 = u64::MAX;
-/// How a stop at the end of a system call shows (PTRACE_O_TRACESYSGOOD).
-pub(super) const SYSCALL_STOP: i32 = libc::SIGTRAP | 0x80;
-
-/// The C libraries differ in the type of a ptrace request.
-#[cfg(target_env = "musl")]
-type Request = libc::c_int;
-#[cfg(not(target_env = "musl"))]
-type Request = libc::c_uint;
-
-/// One ptrace request whose result is only success.
-pub(super) fn trace(request: Request, pid: i32, address: u64, data: u64) -> Result<(), ()> {
-    // SAFETY: none of the requests that are made through this writes to memory of this process.
-    let result = unsafe { libc::ptrace(request, pid, address, data) };
-    if result < 0 { Err(()) } else { Ok(()) }
-}
 
 pub(super) fn registers(pid: i32) -> Result<libc::user_regs_struct, ()> {
     // SAFETY: all zeroes is a valid value, and the kernel fills in exactly this structure.
     unsafe {
         let mut registers: libc::user_regs_struct = std::mem::zeroed();
-        let result = libc::ptrace(libc::PTRACE_GETREGS, pid, 0, &raw mut registers);
-        if result < 0 { Err(()) } else { Ok(registers) }
+        trace_into(libc::PTRACE_GETREGS, pid, 0, &raw mut registers as u64)?;
+        Ok(registers)
     }
 }
 
 pub(super) fn set_registers(pid: i32, registers: &libc::user_regs_struct) -> Outcome<()> {
-    // SAFETY: the kernel reads exactly this structure.
-    let result = unsafe { libc::ptrace(libc::PTRACE_SETREGS, pid, 0, std::ptr::from_ref(registers)) };
-    if result < 0 { Err(last(PatchStep::Exec)) } else { Ok(()) }
+    trace(libc::PTRACE_SETREGS, pid, 0, std::ptr::from_ref(registers) as u64)
+        .map_err(|()| last(PatchStep::Exec))
 }
 
 /// Reads memory of a process; false if not all of it is there.
@@ -268,23 +250,15 @@ pub(super) fn write(pid: i32, address: u64, from: &[u8]) -> bool {
 }
 
 /// Where the kernel mapped the vDSO of a process.
-fn vdso_address(pid: i32) -> Option<u64> {
-    let mut path = [0u8; 32];
-    write!(&mut path[..], "/proc/{pid}/auxv\0").ok()?;
+pub(super) fn vdso_address(pid: i32) -> Option<u64> {
     let mut vector = [0u8; 1024];
-    // SAFETY: the path ends with a zero byte, and the buffer is as long as is said.
-    let bytes = unsafe {
-        let fd = libc::open(path.as_ptr().cast(), libc::O_RDONLY | libc::O_CLOEXEC);
-        let bytes = libc::read(fd, vector.as_mut_ptr().cast(), vector.len());
-        libc::close(fd);
-        usize::try_from(bytes).ok()?
-    };
+    let vector = read_file(format_args!("/proc/{pid}/auxv"), &mut vector)?;
     let word = |pair: &[u8], at: usize| {
         let mut word = [0u8; 8];
         word.copy_from_slice(&pair[at..at + 8]);
         u64::from_le_bytes(word)
     };
-    let pairs = vector[..bytes].chunks_exact(16);
+    let pairs = vector.chunks_exact(16);
     pairs
         .map(|pair| (word(pair, 0), word(pair, 8)))
         .find(|(key, _)| *key == libc::AT_SYSINFO_EHDR)

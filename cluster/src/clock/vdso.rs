@@ -16,6 +16,8 @@ pub(super) struct Vdso {
     /// The address that the image is linked to. Together with the image's actual address, it converts an address to a symbol's
     /// value.
     pub(super) linked_at: u64,
+    /// Its length.
+    pub(super) bytes: u64,
     /// The function `clock_gettime`.
     pub(super) clock_gettime: u64,
     /// A `syscall` instruction.
@@ -75,7 +77,14 @@ fn parse(image: &[u8]) -> Option<Vdso> {
     }
     let syscall = image.windows(2).position(|bytes| bytes == [0x0f, 0x05])? as u64;
     let head = image.get(..HEAD_BYTES)?.to_vec();
-    Some(Vdso { head, linked_at, clock_gettime: clock_gettime?, syscall, symbols: found })
+    Some(Vdso {
+        bytes: image.len() as u64,
+        head,
+        linked_at,
+        clock_gettime: clock_gettime?,
+        syscall,
+        symbols: found,
+    })
 }
 
 /// The first loaded segment: where it is linked to, its offset in the file, its size.

@@ -47,6 +47,11 @@ impl ClusterControl for Cluster {
         self.node(node).ok().and_then(NodeHost::running).map(|process| process.awake()).unwrap_or_default()
     }
 
+    fn lost_servers(&self, node: NodeId) -> Vec<String> {
+        let process = self.node(node).ok().and_then(NodeHost::running);
+        process.map(|process| process.lost_servers()).unwrap_or_default()
+    }
+
     fn signal(&self, node: NodeId, signal: NodeSignal) -> BoxFuture<'_, Result<(), ControlError>> {
         Box::pin(self.signal_and_settle(node, signal))
     }

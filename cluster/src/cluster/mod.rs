@@ -5,7 +5,9 @@
 //! every detail of a store is behind [`System`].
 
 mod control;
+mod deaths;
 mod edits;
+mod log_keeper;
 mod node;
 mod pace;
 mod starting;
@@ -26,7 +28,7 @@ use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 
 use crate::client::Client;
-use crate::clock::NodeClock;
+use crate::clock::{NodeClock, RawClock};
 use crate::disk::{Disk, DiskFault, FaultyStorage, Metadata};
 use crate::hosts::Hosts;
 use crate::limits::Limits;
@@ -40,6 +42,8 @@ use crate::programs::Programs;
 use crate::start::StartAs;
 use crate::switch::SwitchErrors;
 use crate::system::{Direct, NodeId, NodeSpec, System, View};
+pub use deaths::ProcessDeath;
+use log_keeper::LogKeeper;
 use node::{KnownHosts, NodeHost};
 pub use pace::Pace;
 
@@ -198,8 +202,9 @@ pub struct NodeExited {
 pub struct Cluster {
     system: Arc<dyn System>,
     // The order of these fields is the order in which they go.
-    reaper: JoinHandle<()>,
-    historian: Option<JoinHandle<()>>,
+    /// The tasks that look after all nodes.
+    chores: Vec<JoinHandle<()>>,
+    logs: LogKeeper,
     nodes: Arc<[NodeHost]>,
     network: Network,
     hosts: Hosts,
@@ -244,7 +249,8 @@ impl Cluster {
             tracing::warn!("TCP keeps its usual timers, so healed links come back late: {error}");
         }
         if pace.speed > 1 {
-            NodeClock::speed_up(cluster.nodes.iter().filter_map(|node| node.clock.as_ref()), pace.speed);
+            let raw = if cluster.system.capabilities().trace { RawClock::True } else { RawClock::Faster };
+            NodeClock::speed_up(cluster.nodes.iter().filter_map(|node| node.clock.as_ref()), pace.speed, raw);
         }
         for (position, node) in cluster.nodes[..cluster.members.len()].iter().enumerate() {
             if position > 0 {
@@ -283,13 +289,15 @@ impl Cluster {
             })
             .collect::<Result<Arc<[NodeHost]>, _>>()?;
         let children = signal(SignalKind::child()).map_err(failed("watching for ended processes"))?;
-        let reaper = tokio::spawn(reap_orphans(Arc::clone(&nodes), children));
+        let logs = LogKeeper::of(&nodes);
+        let mut chores =
+            vec![tokio::spawn(reap_orphans(Arc::clone(&nodes), children)), tokio::spawn(logs.clone().keep())];
         let remembers =
             matches!(options.medium, Medium::Failing(FailingDisk { past: DiskHistory::Remembered, .. }));
-        let historian = remembers.then(|| tokio::spawn(remember_disks(Arc::clone(&nodes))));
+        chores.extend(remembers.then(|| tokio::spawn(remember_disks(Arc::clone(&nodes)))));
         let exits = Reporter { sender: exits, stopping: Arc::default(), started: Arc::default() };
         let (system, programs) = (Arc::clone(&options.system), options.programs.clone());
-        Ok(Self { system, reaper, historian, nodes, network, hosts, members, programs, exits })
+        Ok(Self { system, chores, logs, nodes, network, hosts, members, programs, exits })
     }
 
     /// All members of the initial cluster with their addresses.
@@ -348,6 +356,30 @@ impl Cluster {
         held.collect()
     }
 
+    /// The processes that have died by a signal that the harness did not send, oldest first. The first process of a node is never
+    /// among them: see [`NodeExited`]. Each host keeps the first hundred of each kind.
+    pub fn process_deaths(&self) -> Vec<ProcessDeath> {
+        let mut deaths: Vec<ProcessDeath> = self.nodes.iter().flat_map(|node| node.deaths.all()).collect();
+        deaths.sort_by_key(|death| death.at);
+        deaths
+    }
+
+    /// False if [`Self::process_deaths`] may lack some, because a process could not be traced.
+    pub fn sees_all_deaths(&self) -> bool {
+        let sees_all = |node: &NodeHost| {
+            !node.deaths.has_gaps() && node.lock().as_ref().is_none_or(|process| process.sees_all_ends())
+        };
+        self.system.is_one_process() || self.nodes.iter().all(sees_all)
+    }
+
+    /// Says which node has used a timer or a clock that does not follow its faster or moved clocks, and what to do. Such a run
+    /// proves nothing about the store.
+    pub fn unscaled_time(&self) -> Option<String> {
+        self.nodes
+            .iter()
+            .find_map(|node| Some(format!("{} {}", node.host(), node.clock.as_ref()?.unscaled()?)))
+    }
+
     /// The addresses at which the programs of a node listen.
     pub fn listens(&self, node: NodeId) -> Vec<SocketAddr> {
         let process = self.node(node).ok().and_then(NodeHost::running);
@@ -401,6 +433,7 @@ impl Cluster {
         for process in &running {
             let _ = tokio::time::timeout(SETTLE_LIMIT, process.exited()).await;
         }
+        self.logs.shorten().await;
         if let Err(error) = self.network.flush_capture() {
             tracing::warn!("the last packets are missing in the capture: {error}");
         }
@@ -423,10 +456,7 @@ impl Cluster {
 impl Drop for Cluster {
     fn drop(&mut self) {
         self.exits.stopping.store(true, Ordering::SeqCst);
-        self.reaper.abort();
-        if let Some(historian) = &self.historian {
-            historian.abort();
-        }
+        self.chores.iter().for_each(JoinHandle::abort);
         for process in self.nodes.iter().filter_map(NodeHost::running) {
             let _ = process.signal(NodeSignal::Kill);
         }
@@ -445,7 +475,7 @@ async fn reap_orphans(nodes: Arc<[NodeHost]>, mut ended: tokio::signal::unix::Si
     while ended.recv().await.is_some() {
         for zombie in children::zombies() {
             match nodes.iter().filter_map(NodeHost::running).find(|node| node.contains(zombie.id)) {
-                Some(node) => node.reap_orphan(zombie.id),
+                Some(node) => node.reap_orphan(&zombie),
                 None => children::reap_stray(&zombie),
             }
         }

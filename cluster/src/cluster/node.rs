@@ -22,6 +22,7 @@ use crate::programs::OWN;
 use crate::start::{StartAs, Twin, TwinData};
 use crate::system::{JoinMode, NodeId, NodeSpec, StartOptions};
 
+use super::deaths::Deaths;
 use super::{ClockSource, ClusterOptions, Medium};
 
 /// A host and its node.
@@ -38,6 +39,7 @@ pub(super) struct NodeHost {
     disk_blame: Mutex<DiskBlame>,
     /// Its clocks, if it does not go by the host's.
     pub(super) clock: Option<NodeClock>,
+    pub(super) deaths: Deaths,
     /// The limits on the resources of its process, if there are any.
     pub(super) limited: HostLimits,
     process: Mutex<Option<Arc<NodeProcess>>>,
@@ -150,6 +152,7 @@ impl NodeHost {
             disk,
             disk_blame,
             clock,
+            deaths: Deaths::default(),
             limited,
             process,
             identity,

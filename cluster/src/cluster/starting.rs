@@ -42,7 +42,9 @@ impl Cluster {
         let netns = self.hosts.node(host).ok_or_else(|| failed(std::io::ErrorKind::NotFound.into()))?;
         // A twin may use the data of another host.
         let home = self.nodes.iter().find(|other| other.data_dir() == spec.data_dir);
+        let (ends, failed_processes) = tokio::sync::mpsc::unbounded_channel();
         let under = Interposers {
+            ends: (!self.system.is_one_process()).then_some(&ends),
             clock: node.clock.as_ref(),
             watched: home.and_then(|home| home.disk.as_ref()).and_then(FaultyStorage::watched),
         };
@@ -54,6 +56,12 @@ impl Cluster {
         self.exits.started.fetch_add(1, Ordering::SeqCst);
         let errors = node.disk_errors();
         let watched = (Arc::clone(&self.nodes), host);
+        tokio::spawn(super::deaths::note_deaths(
+            watched.clone(),
+            errors,
+            Arc::clone(&process),
+            failed_processes,
+        ));
         tokio::spawn(report_exit(watched, errors, Arc::clone(&process), self.exits.clone()));
         *node.lock() = Some(process);
         Ok(())

@@ -15,10 +15,10 @@ use std::process::{Command, Stdio};
 use nix::sys::signal::SigSet;
 
 use super::members::Mark;
-use crate::clock::TracerSocket;
 use crate::disk::watched;
 use crate::hosts::Netns;
 use crate::system::NodeCommand;
+use crate::tracer::TracerSocket;
 
 /// Where a node's process lives.
 #[derive(Clone, Debug)]

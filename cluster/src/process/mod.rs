@@ -7,6 +7,7 @@
 pub(crate) mod children;
 mod launch;
 mod members;
+mod victims;
 
 use std::io;
 use std::os::fd::OwnedFd;
@@ -16,19 +17,22 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use tokio::io::unix::AsyncFd;
-use tokio::sync::watch;
+use tokio::sync::{mpsc, watch};
 
-use crate::clock::{NodeClock, StoppedThreads, Tracer};
+use crate::clock::NodeClock;
 use crate::disk::watched::{SyncFilter, WatchedDirectory};
 use crate::hosts::Netns;
 use crate::limits::values::Limits;
 use crate::process_state::{Answered, NodeSignal, ProcessState};
-use crate::procfs;
+use crate::procfs::{self, Stat};
 use crate::system::NodeCommand;
+pub use crate::tracer::ProcessEnd;
+use crate::tracer::{Tracer, TracerState};
 use children::{has_ended, open_pidfd, reap};
 pub use launch::ProcessHome;
 use launch::{PreExecHooks, prepare};
 use members::{Mark, Members};
+use victims::Victims;
 
 /// Between two looks at `/proc` while the kernel changes the state of a process.
 const LOOK_INTERVAL: Duration = Duration::from_micros(200);
@@ -46,6 +50,8 @@ pub struct Interposers<'a> {
     pub clock: Option<&'a NodeClock>,
     /// Its data directory, if what it does there is watched.
     pub watched: Option<&'a Arc<WatchedDirectory>>,
+    /// Where the processes that fail are reported, but for the first. For this the node runs under a tracer, if the host allows it.
+    pub ends: Option<&'a mpsc::UnboundedSender<ProcessEnd>>,
 }
 
 /// A started node.
@@ -55,8 +61,7 @@ pub struct NodeProcess {
     leader: i32,
     members: Members,
     inner: Mutex<Inner>,
-    /// If it runs under a tracer, which stops threads for moments: how many are stopped for longer.
-    traced: Option<StoppedThreads>,
+    traced: Option<Arc<TracerState>>,
     exit: watch::Sender<Option<ExitStatus>>,
 }
 
@@ -66,6 +71,11 @@ struct Inner {
     reaped: Option<ExitStatus>,
     /// The last signal that was asked for and that ends a process.
     asked: Option<NodeSignal>,
+    /// Since when it is asked to end, or is being swept.
+    ending_since: Option<Instant>,
+    /// Where failed processes are reported, until all are gone.
+    ends: Option<mpsc::UnboundedSender<ProcessEnd>>,
+    victims: Victims,
     /// Until when the other processes may outlive the leader.
     grace_until: Option<Instant>,
     /// Whether the leader has ended, and the rest is being killed.
@@ -104,7 +114,11 @@ impl NodeProcess {
         under: Interposers<'_>,
     ) -> io::Result<Arc<Self>> {
         let mark = Mark::new()?;
-        let mut tracer = under.clock.map(NodeClock::tracer).transpose()?;
+        let mut tracer = match (under.clock, under.ends) {
+            (Some(clock), _) => Some(clock.tracer()?),
+            (None, Some(_)) => Tracer::onlooker()?,
+            (None, None) => None,
+        };
         let sync_filter = under.watched.map(|_| SyncFilter::new()).transpose()?;
         let hooks = PreExecHooks {
             mark,
@@ -128,8 +142,17 @@ impl NodeProcess {
             }
         };
         let (exit, _) = watch::channel(None);
-        let traced = tracer.as_ref().map(Tracer::stopped);
-        let process = Arc::new(Self { leader, members, inner: Mutex::default(), traced, exit });
+        let traced = tracer.as_ref().map(Tracer::state).filter(|state| state.has_seized());
+        let inner = Mutex::new(Inner { ends: under.ends.cloned(), ..Inner::default() });
+        let process = Arc::new(Self { leader, members, inner, traced, exit });
+        if let Some((ends, to)) = tracer.as_mut().and_then(Tracer::take_ends).zip(under.ends.cloned()) {
+            tokio::spawn(ends.for_each(move |end| {
+                if end.stat.id != leader {
+                    // Nobody listens any more at the end of a run.
+                    let _ = to.send(end);
+                }
+            }));
+        }
         tokio::spawn(Arc::clone(&process).watch(pidfd, tracer));
         Ok(process)
     }
@@ -232,6 +255,9 @@ impl NodeProcess {
         if self.is_over(&inner) {
             return Ok(false);
         }
+        if matches!(signal, NodeSignal::Kill | NodeSignal::Terminate) {
+            inner.ending_since.get_or_insert_with(Instant::now);
+        }
         match signal {
             NodeSignal::Kill => {
                 (inner.asked, inner.grace_until) = (Some(signal), None);
@@ -329,7 +355,7 @@ impl NodeProcess {
         }
         let threads = members.iter().flat_map(|id| procfs::threads(*id));
         let states: Vec<char> = threads.map(|thread| thread.state).filter(|state| !is_dead(*state)).collect();
-        let held = self.traced.as_ref().map(StoppedThreads::count);
+        let held = self.traced.as_ref().map(|tracer| tracer.stopped());
         let stopped = states.iter().filter(|state| is_stopped(**state)).count();
         let there = match wanted {
             ProcessState::Paused => {
@@ -344,11 +370,43 @@ impl NodeProcess {
         Some(there && !states.is_empty())
     }
 
-    /// Reaps a zombie of the node that pid 1 has inherited, but never the leader.
-    pub(crate) fn reap_orphan(&self, zombie: i32) {
-        if zombie != self.leader {
-            reap(zombie);
+    /// Reaps a zombie of the node that pid 1 has inherited, but never the leader. Without a tracer, only such ends are seen.
+    pub(crate) fn reap_orphan(&self, zombie: &Stat) {
+        if zombie.id == self.leader {
+            return;
         }
+        let program = procfs::name(zombie.id).unwrap_or_default();
+        let failed = reap(zombie.id).filter(|status| !status.success() && self.traced.is_none());
+        if let Some((status, ends)) = failed.zip(self.lock().ends.as_ref()) {
+            let _ = ends.send(ProcessEnd { at: Instant::now(), status, program, stat: *zombie });
+        }
+    }
+
+    /// Whether the end of each of its processes is seen.
+    pub(crate) fn sees_all_ends(&self) -> bool {
+        self.traced.as_ref().is_some_and(|tracer| tracer.sees_all())
+    }
+
+    /// Whether the node as a whole was ending at this instant.
+    pub(crate) fn was_ending(&self, at: Instant) -> bool {
+        self.lock().ending_since.is_some_and(|since| since <= at)
+    }
+
+    /// Whether a process that ends at this moment may end of the node's limits.
+    pub(crate) fn may_end_of_limits(&self) -> bool {
+        self.lock().limits_to_blame().may_end_it()
+    }
+
+    /// This process has failed, and a fault may be to blame.
+    pub(crate) fn note_victim(&self, end: ProcessEnd) {
+        if let Some(leader) = procfs::process(self.leader) {
+            self.lock().victims.note(end, &leader);
+        }
+    }
+
+    /// The servers that it has lost to a fault, and has not started again.
+    pub(crate) fn lost_servers(&self) -> Vec<String> {
+        self.lock().victims.missing(&self.members.living())
     }
 
     fn lock(&self) -> MutexGuard<'_, Inner> {
@@ -376,7 +434,7 @@ impl NodeProcess {
             tokio::time::sleep(LOOK_INTERVAL).await;
         }
         let mut inner = self.lock();
-        inner.reaped = reap(self.leader);
+        (inner.reaped, inner.ends) = (reap(self.leader), None);
         self.exit.send_replace(inner.reaped);
     }
 
@@ -385,6 +443,7 @@ impl NodeProcess {
         let mut inner = self.lock();
         if self.is_over(&inner) {
             inner.swept = true;
+            inner.ending_since.get_or_insert_with(Instant::now);
             inner.limits = inner.limits_to_blame();
         }
         inner.swept
@@ -398,7 +457,9 @@ impl NodeProcess {
         if !left.is_empty() {
             // What cannot be killed is still there at the next look.
             let _ = self.members.kill();
-            left.iter().for_each(|id| self.reap_orphan(*id));
+            for id in &left {
+                reap(*id);
+            }
         }
         left.is_empty()
     }

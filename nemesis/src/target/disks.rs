@@ -151,6 +151,6 @@ async fn undo_trouble(nodes: &[NodeId], control: &dyn ClusterControl) -> Result<
         let released = control.set_disk(*node, DiskFault::default());
         effective = Some(released.map_err(|error| format!("{node}: {error}"))?);
     }
-    let undone = bring_back(nodes, AfterExit::Start, control).await?;
+    let undone = bring_back(nodes, AfterExit::StartWhole, control).await?;
     Ok(Undone { effective, ..undone })
 }

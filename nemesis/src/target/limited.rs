@@ -63,7 +63,7 @@ impl Family for Limited {
     fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
         Box::pin(async {
             lift(&self.nodes, control)?;
-            bring_back(&self.nodes, AfterExit::Start, control).await
+            bring_back(&self.nodes, AfterExit::StartWhole, control).await
         })
     }
 }

@@ -124,6 +124,10 @@ impl System for Etcd {
         KIND.name
     }
 
+    fn is_one_process(&self) -> bool {
+        true
+    }
+
     fn capabilities(&self) -> Capabilities {
         Capabilities {
             ops: &["read", "write", "cas", "delete", "append", "add", "members"],

@@ -49,6 +49,10 @@ impl System for Design {
         self.name
     }
 
+    fn is_one_process(&self) -> bool {
+        true
+    }
+
     fn capabilities(&self) -> Capabilities {
         self.capabilities
     }

@@ -119,6 +119,10 @@ impl System for RaftKv {
         KIND.name
     }
 
+    fn is_one_process(&self) -> bool {
+        true
+    }
+
     fn capabilities(&self) -> Capabilities {
         Capabilities {
             ops: &[

@@ -1,0 +1,72 @@
+//! What the tracer of a node does for its clocks: it patches each program, translates waits, and answers readings.
+//!
+//! Invariant: it allocates nothing and takes no lock (see [`crate::tracer`]).
+
+use std::sync::atomic::Ordering;
+
+use super::page::{ClockPage, TracerCounter, now};
+use super::patch::{PatchError, PatchKit, patch, registers};
+use super::waits::Waits;
+use super::{filter, readings};
+use crate::tracer::calls::{go_on, trace};
+use crate::tracer::{Duties, Sight};
+
+pub(super) struct ClockDuties<'a> {
+    kit: PatchKit,
+    page: &'a ClockPage,
+    waits: Waits,
+}
+
+impl<'a> ClockDuties<'a> {
+    pub(super) fn new(kit: PatchKit, page: &'a ClockPage) -> Self {
+        // The filter is made here, before the fork.
+        filter::filter();
+        Self { kit, page, waits: Waits::new() }
+    }
+
+    fn count(&self, counter: TracerCounter) {
+        self.page.counter(counter).fetch_add(1, Ordering::Relaxed);
+    }
+}
+
+impl Duties for ClockDuties<'_> {
+    fn filter(&self) -> Option<&'static [libc::sock_filter]> {
+        Some(filter::filter())
+    }
+
+    fn executed(&mut self, process: i32) -> Sight {
+        self.waits.forget(process);
+        let begun = now(libc::CLOCK_MONOTONIC);
+        match patch(process, &self.kit) {
+            Ok(()) => self.count(TracerCounter::Patched),
+            Err(PatchError::Gone) => {}
+            Err(PatchError::Step(step, error)) => {
+                let reason = (step as u64) << 32 | u64::from(error.unsigned_abs());
+                self.page.counter(TracerCounter::LastError).store(reason, Ordering::Relaxed);
+                self.count(TracerCounter::Failed);
+            }
+        }
+        let took = now(libc::CLOCK_MONOTONIC) - begun;
+        self.page.counter(TracerCounter::PatchNanos).fetch_max(took, Ordering::Relaxed);
+        Sight::Keep
+    }
+
+    fn call_begins(&mut self, thread: i32) {
+        let Ok(call) = registers(thread) else { return };
+        let is_answered = readings::answer(thread, &call, &self.kit.vdso, self.page).is_some();
+        if !is_answered && self.waits.begin(thread, &call, self.page).is_some() {
+            self.count(TracerCounter::Waits);
+            let _ = trace(libc::PTRACE_SYSCALL, thread, 0, 0);
+        } else {
+            go_on(thread, 0);
+        }
+    }
+
+    fn call_ends(&mut self, thread: i32) {
+        self.waits.end(thread);
+    }
+
+    fn forget(&mut self, thread: i32) {
+        self.waits.forget(thread);
+    }
+}

@@ -1,0 +1,97 @@
+//! Processes of a node that die while its first process goes on.
+//!
+//! Invariant: no signal of ours is among the deaths, and no first process: its end is the end of the node.
+
+use std::os::unix::process::ExitStatusExt;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Instant;
+
+use nix::sys::signal::Signal;
+use tokio::sync::mpsc;
+
+use super::node::NodeHost;
+use crate::process::NodeProcess;
+use crate::system::NodeId;
+use crate::tracer::ProcessEnd;
+
+/// The signals of a program that has gone wrong. With the others, programs end their own children.
+const CRASHES: [i32; 7] =
+    [libc::SIGSEGV, libc::SIGBUS, libc::SIGILL, libc::SIGFPE, libc::SIGABRT, libc::SIGSYS, libc::SIGTRAP];
+/// How many deaths of one kind a host keeps, so that harmless ones never crowd out a crash.
+const KEPT_MAX: usize = 100;
+
+/// A process of a node, other than its first, has died by a signal that the harness did not send.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ProcessDeath {
+    pub node: NodeId,
+    pub at: Instant,
+    /// The name of its program, as the kernel has it: 15 bytes at most.
+    pub program: String,
+    /// Such as "SIGSEGV".
+    pub signal: String,
+    /// Whether the signal stands for a defect, unlike SIGTERM, SIGPIPE or SIGKILL.
+    pub is_crash: bool,
+    /// Whether a fault may have caused it: a disk error, a limit, or the end of the node.
+    pub excused: bool,
+}
+
+/// The deaths on one host, over all its starts.
+#[derive(Debug, Default)]
+pub(super) struct Deaths(Mutex<Book>);
+
+#[derive(Debug, Default)]
+struct Book {
+    deaths: Vec<ProcessDeath>,
+    /// Whether a process of an earlier start was not traced.
+    has_gaps: bool,
+}
+
+impl Deaths {
+    pub(super) fn all(&self) -> Vec<ProcessDeath> {
+        self.lock().deaths.clone()
+    }
+
+    pub(super) fn has_gaps(&self) -> bool {
+        self.lock().has_gaps
+    }
+
+    fn add(&self, death: ProcessDeath) {
+        let kind = |death: &ProcessDeath| (death.is_crash, death.excused);
+        let mut book = self.lock();
+        if book.deaths.iter().filter(|other| kind(other) == kind(&death)).count() < KEPT_MAX {
+            book.deaths.push(death);
+        }
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Book> {
+        // A panic cannot leave a list half changed.
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Notes the processes that fail during one start of a node. Its disk had given `errors_before` until that start.
+pub(super) async fn note_deaths(
+    (nodes, node): (Arc<[NodeHost]>, NodeId),
+    errors_before: u64,
+    process: Arc<NodeProcess>,
+    mut ends: mpsc::UnboundedReceiver<ProcessEnd>,
+) {
+    let Some(host) = nodes.iter().find(|host| host.host() == node) else { return };
+    while let Some(end) = ends.recv().await {
+        let is_ending = process.was_ending(end.at);
+        let of_a_fault = host.disk_errors_to_blame(errors_before) > 0 || process.may_end_of_limits();
+        if let Some(signal) = end.status.signal() {
+            let is_crash = CRASHES.contains(&signal);
+            let signal = Signal::try_from(signal).map_or(format!("signal {signal}"), |name| name.to_string());
+            let (at, program, excused) = (end.at, end.program.clone(), of_a_fault || is_ending);
+            if is_crash || !is_ending {
+                host.deaths.add(ProcessDeath { node, at, program, signal, is_crash, excused });
+            }
+        }
+        if of_a_fault && !is_ending {
+            process.note_victim(end);
+        }
+    }
+    host.deaths.lock().has_gaps |= !process.sees_all_ends();
+}

@@ -1,0 +1,44 @@
+//! Keeps the logs of all nodes within their limit while the cluster runs.
+//!
+//! Invariant: the event loop never waits for a log to be copied.
+
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use super::node::NodeHost;
+use crate::log_limit::LimitedLog;
+
+const LOOK_INTERVAL: Duration = Duration::from_millis(250);
+
+#[derive(Clone, Debug)]
+pub(super) struct LogKeeper(Arc<Mutex<Vec<LimitedLog>>>);
+
+impl LogKeeper {
+    pub(super) fn of(nodes: &[NodeHost]) -> Self {
+        let paths = nodes.iter().flat_map(|node| [node.place.stdout.clone(), node.place.stderr.clone()]);
+        Self(Arc::new(Mutex::new(paths.map(LimitedLog::new).collect())))
+    }
+
+    /// Until its task is aborted.
+    pub(super) async fn keep(self) {
+        loop {
+            tokio::time::sleep(LOOK_INTERVAL).await;
+            self.shorten().await;
+        }
+    }
+
+    /// Shortens the logs that are too long.
+    pub(super) async fn shorten(&self) {
+        let logs = Arc::clone(&self.0);
+        if logs.try_lock().is_ok_and(|logs| !logs.iter().any(LimitedLog::is_too_long)) {
+            return;
+        }
+        let work = move || {
+            let mut logs = logs.lock().unwrap_or_else(PoisonError::into_inner);
+            logs.iter_mut().filter(|log| log.is_too_long()).try_for_each(LimitedLog::shorten)
+        };
+        if let Ok(Err(error)) = tokio::task::spawn_blocking(work).await {
+            tracing::warn!("the log of a node cannot be shortened: {error}");
+        }
+    }
+}

@@ -1,0 +1,147 @@
+//! The tracer of a node: a process inside the sandbox that follows everything the node starts.
+//!
+//! It is forked before the node, and seizes the node's first process before that executes its program. It reports the processes
+//! that fail ([`ends`]), and does its [`Duties`], such as those of the clocks. Signals, stops and ends of the traced processes go on
+//! as without it.
+//!
+//! Invariants: no traced process outlives its tracer (PTRACE_O_EXITKILL), and the tracer ends with the last of them; it
+//! allocates nothing and takes no lock, because the process that it was forked from has threads.
+//! Reference: ptrace(2).
+
+pub(crate) mod calls;
+mod ends;
+mod follow;
+mod onlooker;
+mod shared;
+
+use std::io;
+use std::os::fd::{AsRawFd, OwnedFd, RawFd};
+use std::sync::Arc;
+
+use nix::sys::signal::{SigSet, SigmaskHow, sigprocmask};
+use nix::sys::socket::{AddressFamily, SockFlag, SockType, socketpair};
+
+use crate::seccomp;
+pub(crate) use ends::Ends;
+pub use ends::ProcessEnd;
+use follow::Follower;
+pub(crate) use follow::{Duties, Sight};
+use onlooker::Onlooker;
+pub(crate) use shared::TracerState;
+
+/// With this variable set to `off`, only clocks bring a node under a tracer. You can then attach a debugger.
+const SWITCH: &str = "RAFTCHECK_TRACER";
+
+/// A tracer that nobody has turned to yet, or that traces. Dropping it kills it, and with it whatever it traces.
+#[derive(Debug)]
+pub(crate) struct Tracer {
+    pid: i32,
+    /// The end of the socket that the node's first process turns to; closed once that has been started.
+    door: Option<OwnedFd>,
+    filter: Filter,
+    state: Arc<TracerState>,
+    ends: Option<Ends>,
+    reaped: bool,
+}
+
+/// The system calls that a tracer needs to see. A process with such a filter cannot run without its tracer.
+type Filter = Option<&'static [libc::sock_filter]>;
+
+/// The socket by which a starting process asks to be traced.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct TracerSocket(RawFd, Filter);
+
+impl Tracer {
+    /// A tracer that only reports ends. The node runs without it where the host forbids tracing. `None` if it is switched off.
+    pub(crate) fn onlooker() -> io::Result<Option<Self>> {
+        let is_off = std::env::var_os(SWITCH).is_some_and(|value| value == "off");
+        (!is_off).then(|| Self::start(Onlooker)).transpose()
+    }
+
+    pub(crate) fn start(duties: impl Duties) -> io::Result<Self> {
+        let (door, inner) =
+            socketpair(AddressFamily::Unix, SockType::SeqPacket, None, SockFlag::SOCK_CLOEXEC)?;
+        let (filter, state) = (duties.filter(), Arc::new(TracerState::new()?));
+        let (ends, reporter) = ends::pipe()?;
+        let follower = Follower::new(duties, &state, reporter);
+        let mut before = SigSet::empty();
+        // A handler of this process has no meaning in the tracer, which shares its pipes.
+        sigprocmask(SigmaskHow::SIG_SETMASK, Some(&SigSet::all()), Some(&mut before))?;
+        // SAFETY: the child allocates nothing and takes no lock (see the head of this file).
+        let pid = unsafe { libc::fork() };
+        if pid == 0 {
+            follower.run(inner.as_raw_fd());
+        }
+        let forked = if pid < 0 { Err(io::Error::last_os_error()) } else { Ok(()) };
+        sigprocmask(SigmaskHow::SIG_SETMASK, Some(&before), None)?;
+        forked?;
+        drop(follower);
+        Ok(Self { pid, door: Some(door), filter, state, ends: Some(ends), reaped: false })
+    }
+
+    /// What it knows about the node.
+    pub(crate) fn state(&self) -> Arc<TracerState> {
+        Arc::clone(&self.state)
+    }
+
+    /// The processes that fail. There is one receiver.
+    pub(crate) fn take_ends(&mut self) -> Option<Ends> {
+        self.ends.take()
+    }
+
+    /// The socket on which the node's first process calls [`TracerSocket::enter`].
+    pub(crate) fn door(&self) -> Option<TracerSocket> {
+        self.door.as_ref().map(|door| TracerSocket(door.as_raw_fd(), self.filter))
+    }
+
+    /// To be called once the first process has been started, or will never be.
+    pub(crate) fn close_door(&mut self) {
+        self.door = None;
+    }
+
+    /// Whether it has ended, as it does after the last process that it traces. Reaps it.
+    pub(crate) fn has_ended(&mut self) -> bool {
+        if !self.reaped {
+            // SAFETY: a plain system call on a child that is not reaped yet.
+            self.reaped = unsafe { libc::waitpid(self.pid, std::ptr::null_mut(), libc::WNOHANG) } != 0;
+        }
+        self.reaped
+    }
+}
+
+impl Drop for Tracer {
+    fn drop(&mut self) {
+        if !self.reaped {
+            // SAFETY: plain system calls on a child that is not reaped yet.
+            unsafe {
+                libc::kill(self.pid, libc::SIGKILL);
+                libc::waitpid(self.pid, std::ptr::null_mut(), 0);
+            }
+        }
+    }
+}
+
+impl TracerSocket {
+    /// Has the calling process traced from its next exec on. Called between fork and exec: async-signal-safe.
+    pub(crate) fn enter(self) -> io::Result<()> {
+        let asked = self.ask();
+        match self.1 {
+            Some(filter) => asked.and_then(|()| seccomp::install(filter, 0)).map(drop),
+            None => Ok(()),
+        }
+    }
+
+    fn ask(self) -> io::Result<()> {
+        let mut answer = [0u8; 4];
+        // SAFETY: getpid always succeeds; the buffers are as long as is said.
+        let answered = unsafe {
+            let own = libc::getpid().to_ne_bytes();
+            libc::send(self.0, own.as_ptr().cast(), 4, libc::MSG_NOSIGNAL) == 4
+                && libc::recv(self.0, answer.as_mut_ptr().cast(), 4, 0) == 4
+        };
+        match if answered { i32::from_ne_bytes(answer) } else { libc::ESRCH } {
+            0 => Ok(()),
+            error => Err(io::Error::from_raw_os_error(error)),
+        }
+    }
+}

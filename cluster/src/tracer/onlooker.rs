@@ -1,0 +1,96 @@
+//! The duties of a tracer that only looks on: it makes way for programs that need ptrace themselves.
+//!
+//! A process has one tracer at most. Debuggers trace their children, and a sanitizer traces its own process to find leaks. Both
+//! are known by the symbols and libraries that their programs name.
+//!
+//! Invariant: it allocates nothing and takes no lock.
+//! Reference: elf(5).
+
+use std::fs::File;
+use std::os::unix::fs::FileExt;
+
+use super::calls::open;
+use super::follow::{Duties, Sight};
+
+/// In the dynamic string table, where each name has a zero byte before and after it.
+const NAMES: [&[u8]; 5] = [b"\0ptrace\0", b"libasan.so", b"liblsan.so", b"__asan_init", b"__lsan_init"];
+const CHUNK_BYTES: usize = 16 << 10;
+/// More than the longest of the names, so that no chunk cuts one.
+const OVERLAP_BYTES: usize = 16;
+
+const SHT_STRTAB: u64 = 3;
+const SHF_ALLOC: u64 = 2;
+
+pub(super) struct Onlooker;
+
+impl Duties for Onlooker {
+    fn executed(&mut self, process: i32) -> Sight {
+        match open(format_args!("/proc/{process}/exe")).and_then(|program| needs_ptrace(&program)) {
+            Some(true) => Sight::Release,
+            _ => Sight::Keep,
+        }
+    }
+}
+
+fn needs_ptrace(program: &File) -> Option<bool> {
+    let (start, bytes) = dynamic_strings(program)?;
+    let mut chunk = [0; CHUNK_BYTES];
+    for at in (0..bytes).step_by(CHUNK_BYTES - OVERLAP_BYTES) {
+        let chunk = &mut chunk[..(bytes - at).min(CHUNK_BYTES as u64) as usize];
+        program.read_exact_at(chunk, start.checked_add(at)?).ok()?;
+        if NAMES.iter().any(|name| contains(chunk, name)) {
+            return Some(true);
+        }
+    }
+    Some(false)
+}
+
+/// Where the dynamic string table of a 64-bit program lies, and its length. It is the only string table that is loaded.
+fn dynamic_strings(program: &File) -> Option<(u64, u64)> {
+    let block = |at: u64| {
+        let mut block = [0; 64];
+        program.read_exact_at(&mut block, at).ok().map(|()| block)
+    };
+    let header = block(0).filter(|header| header.starts_with(b"\x7fELF\x02"))?;
+    let (table, count) = (number(&header[0x28..0x30]), number(&header[0x3c..0x3e]));
+    let mut sections = (0..count).map_while(|index| block(table.checked_add(index * 64)?));
+    let strings = sections
+        .find(|section| number(&section[4..8]) == SHT_STRTAB && number(&section[8..16]) & SHF_ALLOC != 0)?;
+    Some((number(&strings[24..32]), number(&strings[32..40])))
+}
+
+fn number(little_endian: &[u8]) -> u64 {
+    little_endian.iter().rev().fold(0, |number, byte| number << 8 | u64::from(*byte))
+}
+
+fn contains(text: &[u8], part: &[u8]) -> bool {
+    // SAFETY: both slices are as long as is said.
+    !unsafe { libc::memmem(text.as_ptr().cast(), text.len(), part.as_ptr().cast(), part.len()) }.is_null()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A header, one section, and its strings.
+    fn program(strings: &[u8]) -> File {
+        let mut bytes = vec![0; 128];
+        bytes[..5].copy_from_slice(b"\x7fELF\x02");
+        (bytes[0x28], bytes[0x3c], bytes[64 + 4], bytes[64 + 8], bytes[64 + 24]) = (64, 1, 3, 2, 128);
+        bytes[64 + 32..64 + 40].copy_from_slice(&(strings.len() as u64).to_le_bytes());
+        let file = tempfile::tempfile().unwrap();
+        file.write_all_at(&[&bytes, strings].concat(), 0).unwrap();
+        file
+    }
+
+    #[test]
+    fn a_program_that_needs_ptrace_is_told_from_others() {
+        assert_eq!(needs_ptrace(&program(b"\0read\0libasan.so.8\0")), Some(true));
+        assert_eq!(needs_ptrace(&program(b"\0read\0no_ptraces\0")), Some(false));
+        let across_chunks = [&[b'x'; CHUNK_BYTES - 3][..], b"\0ptrace\0"].concat();
+        assert_eq!(needs_ptrace(&program(&across_chunks)), Some(true));
+        for path in ["/bin/sh", "/proc/self/exe", "/proc/self/status"] {
+            assert_ne!(needs_ptrace(&File::open(path).unwrap()), Some(true), "{path}");
+        }
+    }
+}
