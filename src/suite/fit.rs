@@ -48,7 +48,12 @@ impl Suite {
     }
 
     /// Gives a register workload under faults keys that nobody overwrites. The store may have got it in the place of another one.
+    /// The clients of a Maelstrom program wait as long as those of Maelstrom.
     pub fn fit_workload(&mut self) {
+        if let Some(exercise) = self.system.described.as_ref().and_then(|store| store.maelstrom) {
+            let usual_ns = self.quiesce_ns.min(exercise.op_timeout().as_nanos() as u64);
+            self.workload.op_timeout_ns = self.workload.op_timeout_ns.max(usual_ns);
+        }
         if let Some(share) = self.workload.settings.0.get_mut("write-once").filter(|_| self.faults.is_some())
         {
             *share = Param::Number(WRITE_ONCE);

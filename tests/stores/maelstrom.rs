@@ -91,11 +91,12 @@ fn the_old_names_have_no_n0_and_the_error_says_how_to_get_it() {
 
 #[test]
 fn clients_wait_as_long_as_those_of_maelstrom_unless_the_suite_says_otherwise() {
-    for (exercise, entry, more, seconds) in [
-        ("echo", "", "", 5),
-        ("lin-kv", "", "", 1),
-        ("echo", ", op-timeout: 2s", "", 2),
-        ("echo", "", "recovery: 3s", 3),
+    for (suite, exercise, entry, more, seconds) in [
+        ("pause", "echo", "", "", 5),
+        ("short.yaml", "echo", "", "", 5),
+        ("short.yaml", "lin-kv", "", "", 1),
+        ("short.yaml", "echo", ", op-timeout: 2s", "", 2),
+        ("short.yaml", "echo", "", "recovery: 3s", 3),
     ] {
         let folder = tempfile::tempdir().expect("a folder");
         let store = format!("name: solution\nmaelstrom: {exercise}\nstart: /bin/true\n{more}");
@@ -105,7 +106,7 @@ fn clients_wait_as_long_as_those_of_maelstrom_unless_the_suite_says_otherwise() 
             SUITE.replace("clients: 6", &format!("clients: 6{entry}")),
         )
         .expect("written");
-        let arguments = ["run", "short.yaml", "--store", "store.yaml", "--dry-run", "--format", "json"];
+        let arguments = ["run", suite, "--store", "store.yaml", "--dry-run", "--format", "json"];
         let done = finish(raftcheck(&arguments).current_dir(folder.path()));
         done.exits(0).prints(&format!("\"op-timeout-ns\": {seconds}000000000"));
     }

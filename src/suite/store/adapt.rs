@@ -27,8 +27,6 @@ const NEEDS_NODES: [(&str, &str, u16); 8] = [
     ("shape", "one-way", 2),
     ("shape", "split", 2),
 ];
-/// Solutions of exercises are not written for speed.
-const MAELSTROM_RATE: &str = "50/s";
 
 /// Changes the tree of a suite so that it runs on this store, with the workload `kind` if one is named. Returns the changes.
 pub(in super::super) fn adapt(
@@ -64,6 +62,7 @@ pub(in super::super) fn adapt(
     if let Some(workload) = suite.iter_mut().find(|entry| entry.key == "workload") {
         calls(&mut workload.value, store, kind, vocabulary, &workload.key_place, &mut notes);
     }
+    notes.extend(store.description.and_then(|store| store.first_node.note()));
     faults(suite, store, vocabulary, &mut notes);
     notes.dedup();
     notes
@@ -136,7 +135,7 @@ fn calls(
     let YamlValue::Map(entries) = &mut workload.value else { return };
     let wanted = match (kind, store.description.and_then(|store| store.maelstrom)) {
         (Some(kind), _) => format!("kind: {kind}"),
-        (None, Some(exercise)) => format!("{}, rate: {MAELSTROM_RATE}", exercise.workload()),
+        (None, Some(exercise)) => format!("{}, rate: {}", exercise.workload(), exercise.rate()),
         (None, None) => match substitute(entries, store, vocabulary) {
             Some(wanted) => wanted,
             None => return,
