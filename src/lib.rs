@@ -9,6 +9,7 @@ pub mod director;
 pub mod events;
 pub mod exit;
 pub mod files;
+pub mod guard;
 pub mod hunt;
 pub mod interrupt;
 pub mod judge;

@@ -117,6 +117,9 @@ enum Command {
     /// Run a program that speaks the protocol of Maelstrom, as one node
     #[command(hide = true)]
     MaelstromHost { settings: String, command: Vec<String> },
+    /// Run a command, and end all that it leaves behind
+    #[command(hide = true)]
+    Guard { command: Vec<String> },
     /// Edit the files of a stopped node
     #[command(hide = true)]
     NodeEdit(raftkv::offline::Args),
@@ -206,6 +209,7 @@ fn carry_out(cli: Cli) -> Exit {
         Command::MaelstromHost { settings, command } => {
             exit_of(::stores::described::maelstrom::host::run(&settings, &command))
         }
+        Command::Guard { command } => crate::guard::main(&command),
         Command::NodeEdit(args) => exit_of(raftkv::offline::run(&args)),
         Command::Record(args) => crate::recording::main(&args),
         Command::InsideTry(args) => crate::trial::main(&args),

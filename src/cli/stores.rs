@@ -1,10 +1,15 @@
 //! Store files on the command line: read once, and known to all suites of the command.
 
+use std::collections::BTreeMap;
 use std::io::Write;
 use std::path::Path;
 
+use serde::de::IgnoredAny;
+
+use super::carried;
 use crate::exit::Exit;
 use crate::report::Style;
+use crate::shell;
 use crate::suite::{self, Colour, Vocabulary};
 
 /// The words with the store of a file, under the name by which a suite calls it. The name of a built-in store needs no file.
@@ -17,7 +22,18 @@ pub(super) fn with_file(vocabulary: Vocabulary, path: &Path, name: &str) -> Resu
         return Ok(vocabulary);
     }
     let shown = path.display().to_string();
-    let bytes = std::fs::read(path).map_err(|error| {
+    let bytes = std::fs::read(path);
+    if bytes.as_ref().map_or_else(|_| carried::find(name).is_some(), |bytes| is_suite(bytes)) {
+        eprintln!(
+            "error: {shown} is a suite, not a store file\n  to run it: raftcheck run {}",
+            shell::path(path)
+        );
+        eprintln!(
+            "  A store file says how to start a store and how to call it. `raftcheck init` writes one."
+        );
+        return Err(Exit::Usage);
+    }
+    let bytes = bytes.map_err(|error| {
         let names: Vec<&str> = vocabulary.systems.iter().map(|system| system.entry.name).collect();
         eprintln!(
             "error: {shown}: {error}\n  a store is a file, or one of the built-in ones: {}",
@@ -37,4 +53,19 @@ pub(super) fn with_file(vocabulary: Vocabulary, path: &Path, name: &str) -> Resu
             Err(Exit::Usage)
         }
     }
+}
+
+/// The keys at the top of a file; none if it is no map.
+fn keys(bytes: &[u8]) -> BTreeMap<String, IgnoredAny> {
+    serde_yaml::from_slice(bytes).unwrap_or_default()
+}
+
+fn is_suite(bytes: &[u8]) -> bool {
+    suite::has_system(bytes) && !keys(bytes).contains_key("start")
+}
+
+/// Whether a file that was given as a suite describes a store.
+pub(super) fn is_store_file(bytes: &[u8]) -> bool {
+    !suite::has_system(bytes)
+        && ["start", "client", "maelstrom"].iter().any(|key| keys(bytes).contains_key(*key))
 }

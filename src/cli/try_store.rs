@@ -5,9 +5,14 @@ use std::process::{Command, Stdio};
 
 use std::os::unix::process::CommandExt;
 
+use super::carried;
 use crate::exit::Exit;
 use crate::interrupt;
-use crate::{shell, stdout, suite, trial};
+use crate::rundir::named;
+use crate::{files, runs, shell, stdout, suite, trial};
+
+const OUT: &str = "raftcheck-runs";
+const NODES: u16 = 3;
 
 /// The arguments of `raftcheck try`.
 #[derive(Clone, Debug, clap::Args)]
@@ -15,42 +20,58 @@ pub(super) struct Args {
     /// A store file, or the name of a built-in store
     #[arg(value_name = "FILE|NAME")]
     store: PathBuf,
-    /// How many nodes to start
-    #[arg(long, default_value = "3", value_parser = clap::value_parser!(u16).range(1..=9))]
-    nodes: u16,
+    /// How many nodes to start [default: 3]
+    #[arg(long, value_parser = clap::value_parser!(u16).range(1..=9))]
+    nodes: Option<u16>,
     /// Choose a setting of the store file
     #[arg(long, value_name = "NAME=VALUE")]
     set: Vec<String>,
     /// Where the data and the logs of the nodes go
-    #[arg(long, value_name = "DIR", default_value = "raftcheck-runs")]
+    #[arg(long, value_name = "DIR", default_value = OUT)]
     out: PathBuf,
 }
 
 /// Tries a store.
 pub(super) fn main(args: &Args) -> Exit {
-    let suite = match read(args) {
-        Ok(suite) => suite,
+    let name = args.store.display().to_string();
+    let read = super::stores::with_file(suite::vocabulary(), &args.store, &name)
+        .and_then(|vocabulary| Ok((read(args, &name, &vocabulary)?, vocabulary)));
+    let (suite, vocabulary) = match read {
+        Ok(read) => read,
         Err(exit) => return exit,
     };
-    let version = match crate::recording::probe(&suite) {
-        Ok(Ok(version)) => version,
-        Ok(Err(unavailable)) => return fail(&unavailable.to_string(), Exit::Unavailable),
-        Err(why) => return fail(&why, Exit::Usage),
+    let directory = match fresh(&args.out.join("try").join(&suite.system.system)) {
+        Ok(directory) => directory,
+        Err(error) => return fail(&format!("{error}; choose another place with --out DIR"), Exit::Harness),
     };
-    stdout::print(&format!("{}  {version}\n", suite.system.system));
     if let Err(error) = interrupt::watch() {
         return fail(&format!("cannot watch for signals: {error}"), Exit::Harness);
     }
-    match carry_out(args, &suite) {
-        Ok(exit) => {
-            if exit == Exit::AsExpected {
-                let store = shell::path(&args.store);
-                stdout::print(&format!("\nNow break it: raftcheck run partition --store {store}\n"));
-            }
-            exit
-        }
-        Err(error) => fail(&error.to_string(), Exit::Harness),
+    match runs::probe(&suite, &name) {
+        Ok(version) => stdout::print(&format!("{}  {version}\n", suite.system.system)),
+        Err((exit, why)) => return fail(&why, exit),
     }
+    let exit = carry_out(&directory, &suite).unwrap_or_else(|error| fail(&error.to_string(), Exit::Harness));
+    if let Some(command) = next_command(args, &name, &vocabulary).filter(|_| exit == Exit::AsExpected) {
+        stdout::print(&format!("\nNow break it: {command}\n"));
+    }
+    exit
+}
+
+/// The command that runs the first suite that fits the store as it was tried. One node has no partition, for example.
+fn next_command(args: &Args, name: &str, vocabulary: &suite::Vocabulary) -> Option<String> {
+    let replaced = suite::Replaced { nodes: args.nodes, ..suite::Replaced::store(name) };
+    let fits = |one: &carried::Carried| {
+        // A file or folder of that name would be run instead.
+        !Path::new(one.name()).exists()
+            && suite::read_file_for(replaced, one.name(), one.text.as_bytes(), &args.set, vocabulary).is_ok()
+    };
+    let suite = ["partition", "kill", "pause", "race"].into_iter().filter_map(carried::find).find(fits)?;
+    let mut command = format!("raftcheck run {} --store {}", suite.name(), shell::path(&args.store));
+    command.extend(args.nodes.map(|nodes| format!(" --nodes {nodes}")));
+    command.extend(args.set.iter().map(|set| format!(" --set {}", shell::quote(set))));
+    command.extend((args.out != Path::new(OUT)).then(|| format!(" --out {}", shell::path(&args.out))));
+    Some(command)
 }
 
 fn fail(message: &str, exit: Exit) -> Exit {
@@ -59,20 +80,18 @@ fn fail(message: &str, exit: Exit) -> Exit {
 }
 
 /// The smallest suite of this store: its `system` is what is tried.
-fn read(args: &Args) -> Result<suite::Suite, Exit> {
-    let name = args.store.display().to_string();
-    let vocabulary = super::stores::with_file(suite::vocabulary(), &args.store, &name)?;
+fn read(args: &Args, name: &str, vocabulary: &suite::Vocabulary) -> Result<suite::Suite, Exit> {
     let text = format!(
         "version: 1\nname: try\nsystem: {{ use: {}, nodes: {} }}\nworkload: {{ kind: register, mix: {{ read: 1, write: 1 }} }}\nduration: 1s\n",
-        serde_json::Value::from(name.as_str()),
-        args.nodes
+        serde_json::Value::from(name),
+        args.nodes.unwrap_or(NODES)
     );
     let read = suite::read_file_for(
-        suite::Replaced::store(&name),
+        suite::Replaced::store(name),
         "the store",
         text.as_bytes(),
         &args.set,
-        &vocabulary,
+        vocabulary,
     );
     read.map(|(mut file, _)| file.suites.swap_remove(0)).map_err(|problems| {
         eprintln!("{problems}");
@@ -80,12 +99,11 @@ fn read(args: &Args) -> Result<suite::Suite, Exit> {
     })
 }
 
-fn carry_out(args: &Args, suite: &suite::Suite) -> std::io::Result<Exit> {
-    let directory = fresh(&args.out.join("try").join(&suite.system.system))?;
-    std::fs::write(directory.join(trial::SYSTEM), serde_json::to_vec_pretty(&suite.system)?)?;
-    let mut child = Command::new(crate::runs::executable()?)
+fn carry_out(directory: &Path, suite: &suite::Suite) -> std::io::Result<Exit> {
+    files::replace(&directory.join(trial::SYSTEM), &serde_json::to_vec_pretty(&suite.system)?)?;
+    let mut child = Command::new(runs::executable()?)
         .arg("inside-try")
-        .arg(&directory)
+        .arg(directory)
         .args(["--parent".to_owned(), std::process::id().to_string()])
         .stdin(Stdio::null())
         .process_group(0)
@@ -93,7 +111,11 @@ fn carry_out(args: &Args, suite: &suite::Suite) -> std::io::Result<Exit> {
     let registered = interrupt::register(child.id());
     let status = child.wait()?;
     drop(registered);
-    stdout::print(&format!("  logs      {}\n", directory.join("nodes").display()));
+    stdout::print(&format!("\n  logs      {}\n", files::shown(&directory.join("nodes"))));
+    let log = directory.join(trial::LOG);
+    if log.metadata().is_ok_and(|log| log.len() > 0) {
+        stdout::print(&format!("            {}, of the client programs\n", files::shown(&log)));
+    }
     if interrupt::interrupted() {
         return Ok(Exit::Interrupted);
     }
@@ -103,9 +125,9 @@ fn carry_out(args: &Args, suite: &suite::Suite) -> std::io::Result<Exit> {
 
 /// A directory for this trial. The one before is removed: a look leaves nothing that somebody would want to keep.
 fn fresh(directory: &Path) -> std::io::Result<PathBuf> {
-    match std::fs::remove_dir_all(directory) {
-        Err(error) if error.kind() != std::io::ErrorKind::NotFound => return Err(error),
-        _ => std::fs::create_dir_all(directory)?,
-    }
-    directory.canonicalize()
+    let made = match std::fs::remove_dir_all(directory) {
+        Err(error) if error.kind() != std::io::ErrorKind::NotFound => Err(error),
+        _ => std::fs::create_dir_all(directory),
+    };
+    made.and_then(|()| directory.canonicalize()).map_err(|error| named(directory, error))
 }

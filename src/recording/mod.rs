@@ -5,6 +5,7 @@
 
 mod aftermath;
 mod clock;
+pub(crate) mod cold;
 mod descriptors;
 mod executor;
 mod faults;
@@ -23,13 +24,12 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use checker::history::visible;
 use cluster::clock::NodeClock;
 use cluster::cluster::{ClockSource, Cluster, ClusterOptions, FailingDisk, Medium, Pace};
 use cluster::control::ClusterControl;
 use cluster::network::NetworkKind;
 use cluster::sandbox::{self, Entered};
-use cluster::system::{NodeId, System, Unavailable};
+use cluster::system::{NodeId, System};
 use nix::sys::resource::{UsageWho, getrusage};
 use nix::sys::time::TimeValLike;
 use stores::described::{Described, Description};
@@ -184,6 +184,10 @@ async fn run(args: &Args, outside: u32) -> Result<(), String> {
     let result = timeline.run().await;
     let mut record = timeline.run_record(result.clone().map_or(EndRecord::Failed, EndRecord::from));
     let mut written = dir.write_json("run.json", &record);
+    // The nodes must still run for this.
+    let cold = (result == Ok(RunEnd::NeverWarm)).then(|| {
+        cold::never_warm(timeline.warm_up_errors(), &cluster, plan.suite.system.described.as_deref())
+    });
     let aftermath = timeline.into_aftermath(&plan);
     match result {
         Ok(RunEnd::Complete) if args.keep_running => keep(&cluster, outside).await?,
@@ -195,9 +199,7 @@ async fn run(args: &Args, outside: u32) -> Result<(), String> {
     cluster.stop_all(STOP_GRACE).await;
     let saved = cluster.save_disks().map_err(|error| format!("cannot save the nodes' disks: {error}"));
     let end = result?;
-    if end == RunEnd::NeverWarm {
-        return Err(never_warm(&cluster));
-    }
+    cold.map_or(Ok(()), Err)?;
     written.map_err(|error| error.to_string())?;
     saved?;
     let troubles = cluster.troubles();
@@ -321,20 +323,6 @@ fn peak_memory_bytes() -> u64 {
     getrusage(UsageWho::RUSAGE_SELF).map_or(0, |usage| usage.max_rss() as u64 * 1024)
 }
 
-/// Why a cluster that answers, but acknowledges nothing, cannot be tested.
-fn never_warm(cluster: &Cluster) -> String {
-    let last = |node: &NodeId| {
-        let said = cluster.last_output(*node);
-        let lines: String = said.lines().map(|line| format!("\n  {}", visible(line))).collect();
-        format!("{node}:{lines}")
-    };
-    let nodes: Vec<String> = cluster.nodes().iter().map(last).collect();
-    format!(
-        "the cluster did not acknowledge enough calls before any fault; its nodes said last\n{}",
-        nodes.join("\n")
-    )
-}
-
 /// Waits for Ctrl-C with the nodes running.
 async fn keep(cluster: &Cluster, outside: u32) -> Result<(), String> {
     let members: Vec<String> =
@@ -433,11 +421,4 @@ pub fn system_of(using: &SystemUse) -> Result<Arc<dyn System>, String> {
         rules.extend(book.set.iter().map(|(name, value)| (name.clone(), value.clone())));
     }
     (kind.build)(&cluster::systems::SystemOptions { params: using.settings.clone(), rules })
-}
-
-/// Looks for the programs of a suite. The inner error says what is missing here, the outer one what is wrong with the suite.
-pub fn probe(suite: &Suite) -> Result<Result<String, Unavailable>, String> {
-    let system = system(suite)?;
-    let unpacked = suite.system.described.as_deref().map_or(Ok(()), crate::suite::shipped::unpack);
-    Ok(unpacked.and_then(|()| suite.system.find_programs()).and_then(|_| system.probe()))
 }

@@ -13,13 +13,14 @@ use checker::history::{Event, EventBody, Op, Outcome, ProcessId};
 use cluster::client::{Client, Completion};
 use cluster::cluster::{Cluster, NodeExited};
 use cluster::control::{ClusterControl, ProcessState};
-use cluster::system::{NodeId, Role, View};
+use cluster::system::{NodeId, Outlook, Role, View};
 use nemesis::snapshot::{ClusterSnapshot, NodeSnapshot};
 use nemesis::target::Target;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender};
 
 use super::aftermath::{Aftermath, Examples, Patience};
 use super::clock::RunClock;
+use super::cold::CallErrors;
 use super::executor::StepFaultEvent;
 use super::faults::{FaultReport, FaultRunner};
 use super::leaders::LeaderWatch;
@@ -108,6 +109,7 @@ pub(super) struct TimelineState {
     last_observation: Option<Nanos>,
     last_watch: Nanos,
     next_progress: Nanos,
+    warm_up_errors: CallErrors,
 }
 
 impl Timeline {
@@ -131,6 +133,7 @@ impl Timeline {
             let is_down = self.cluster.process(node) == ProcessState::Down;
             state.exits.get(&node).map_or(0, |ends| ends - u64::from(is_down))
         });
+        let no_leader = self.cluster.system().why_no_leader().filter(|_| state.leaders.seen.is_empty());
         RunRecord {
             format: crate::rundir::FORMAT,
             end,
@@ -144,11 +147,16 @@ impl Timeline {
             missed: self.director.missed().cloned(),
             moments: moments.map(|(moment, count)| (moment.name().to_owned(), *count)).collect(),
             leaders: has_roles.then(|| state.leaders.seen.clone()),
-            leader_answer: None,
+            leader_answer: no_leader.and_then(|why| why.cause.lines().next().map(str::to_owned)),
             restarts: Some(restarts.sum()),
             outage: None,
             silent: Vec::new(),
         }
+    }
+
+    /// The errors of the calls before any fault.
+    pub(super) fn warm_up_errors(&self) -> &CallErrors {
+        &self.state.warm_up_errors
     }
 
     /// Closes the history, and keeps what later questions to the cluster need.
@@ -235,6 +243,12 @@ impl Timeline {
                     completion.node.filter(|_| matches!(outcome, Outcome::Ok(_)) && workloads::is_write(&op));
                 let body = EventBody::Complete(outcome.clone());
                 self.record(&Event { time: now, process, node, body })?;
+                if self.state.phases.last().is_some_and(|record| record.phase == Phase::WarmUp) {
+                    self.state.warm_up_errors.note(&op, &outcome);
+                    if self.state.warm_up_errors.are_steadily(Outlook::Lasting) {
+                        return Ok(Some(RunEnd::NeverWarm));
+                    }
+                }
                 let end = self.handle_at(now, DirectorEvent::Completed { client, process, op, outcome })?;
                 writer.map_or(Ok(()), |actor| self.moment(Moment::Write, actor, now))?;
                 Ok(end)

@@ -3,6 +3,7 @@
 //! [`RunRequest`] is one run. [`in_order`] does many things side by side.
 
 mod in_order;
+mod installed;
 mod session;
 mod supervision;
 
@@ -12,7 +13,6 @@ use std::path::Path;
 use crate::exit::Exit;
 use crate::judge::{ControlRun, Judged};
 use crate::plan::{self, Demands, Packets, Plan};
-use crate::recording;
 use crate::report::Reporter;
 use crate::rundir::RunDir;
 use crate::suite::Suite;
@@ -105,8 +105,7 @@ pub fn probe(suite: &Suite, name: &str) -> Result<String, (Exit, String)> {
     if let Some(lack) = plan::network_lacks(suite) {
         return Err((Exit::Unavailable, format!("{name} cannot run like this: {lack}")));
     }
-    let found = recording::probe(suite).map_err(|error| (Exit::Usage, format!("{name}: {error}")))?;
-    found.map_err(|lack| (Exit::Unavailable, format!("{name} cannot run here: {lack}")))
+    installed::version(suite, name)
 }
 
 /// A seed for those who do not ask for one. Short, because people type it again.

@@ -1,43 +1,40 @@
-//! `raftcheck try`: a look at a store before any suite. It starts the nodes, makes each call once at each node, kills the leader,
-//! and says what came of it in the store's own words.
+//! `raftcheck try`: a look at a store before any suite. It starts the nodes, makes each call at each node, kills the leader, and
+//! says what came of it in the store's own words.
 //!
-//! This is the part inside the sandbox. It prints as it goes, and judges nothing but whether the store does what its file says.
+//! This is the part inside the sandbox. It prints as it goes.
+//! Invariant: it passes only a store that does what its file says, and it fails none for refusing, lagging or starting slowly.
 
 mod calls;
+mod failover;
+mod findings;
+mod leader;
+mod pace;
+mod report;
+mod script;
+mod store;
+#[cfg(test)]
+mod tests;
 
-use std::collections::VecDeque;
+use std::fs::File;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use checker::history::{Op, Outcome, ProcessId, Reply};
-use cluster::client::Client;
-use cluster::cluster::{ClockSource, Cluster, ClusterOptions, Medium};
-use cluster::control::{ClusterControl, NodeSignal, ProcessState};
+use cluster::cluster::{ClockSource, Cluster, ClusterOptions, Medium, Pace};
 use cluster::network::NetworkKind;
 use cluster::sandbox::{self, Entered};
-use cluster::system::{NodeId, Role, System};
-use stores::described::maelstrom::Exercise;
-use stores::described::{Description, Keeps};
+use cluster::system::{NodeId, Obstacle, Outlook};
 use tokio::signal::unix::{SignalKind, signal};
 
 use crate::exit::Exit;
-use crate::stdout;
+use crate::rundir::named;
 use crate::suite::SystemUse;
-use calls::TrialCall;
+use report::{say, took};
+use store::{ELECTION_LIMIT, Trial};
 
 /// The file in the directory of a trial that says what is tried.
 pub const SYSTEM: &str = "system.json";
-/// How long the nodes may take until one of them leads.
-const ELECTION_LIMIT: Duration = Duration::from_secs(20);
-/// How long writes may take to succeed again after the leader was killed.
-const FAILOVER_LIMIT: Duration = Duration::from_secs(60);
-/// How long a node may take until it answers again.
-const RESTART_LIMIT: Duration = Duration::from_secs(60);
-/// How long one call may take.
-const CALL_LIMIT: Duration = Duration::from_secs(2);
-const LOOK_EVERY: Duration = Duration::from_millis(20);
-const ANSWER_LIMIT: Duration = Duration::from_millis(500);
+/// The file in it for the standard error of client programs.
+pub const LOG: &str = "harness.log";
 
 /// The arguments of the hidden command.
 #[derive(Clone, Debug, clap::Args)]
@@ -67,7 +64,7 @@ pub fn main(args: &Args) -> Exit {
     match tried {
         Ok(exit) => exit,
         Err(why) => {
-            eprintln!("error: {why}");
+            eprintln!("error: {}", why.trim_end());
             Exit::Differs
         }
     }
@@ -88,12 +85,16 @@ async fn run_until_interrupted(directory: &Path) -> Result<Exit, String> {
 }
 
 async fn run(directory: &Path) -> Result<Exit, String> {
-    let text = std::fs::read(directory.join(SYSTEM)).map_err(|error| error.to_string())?;
-    let using: SystemUse = serde_json::from_slice(&text).map_err(|error| error.to_string())?;
+    let (file, log) = (directory.join(SYSTEM), directory.join(LOG));
+    let text = std::fs::read(&file).map_err(|error| named(&file, error).to_string())?;
+    let using: SystemUse =
+        serde_json::from_slice(&text).map_err(|error| format!("{}: {error}", file.display()))?;
+    stores::printed::log_clients_to(File::create(&log).map_err(|error| named(&log, error).to_string())?);
     let system = crate::recording::system_of(&using)?;
     let begun = Instant::now();
     let options = ClusterOptions {
-        system: Arc::clone(&system),
+        ready_timeout: system.startup().unwrap_or(crate::recording::READY_TIMEOUT),
+        system,
         nodes: using.nodes,
         spares: 0,
         network: NetworkKind::Switch,
@@ -103,225 +104,59 @@ async fn run(directory: &Path) -> Result<Exit, String> {
         medium: Medium::Disk,
         clocks: ClockSource::Host,
         seed: 1,
-        ready_timeout: system.startup().unwrap_or(crate::recording::READY_TIMEOUT),
     };
-    let (cluster, _exits) = Cluster::start(options).await.map_err(|error| error.to_string())?;
-    say("start", &format!("{} nodes answer after {}", using.nodes, took(begun)));
-    let trial = Trial { system, cluster, store: using.described.unwrap_or_default() };
+    let waiting = |why: &Obstacle| match why.outlook {
+        Outlook::MayPass => say("waiting", &why.cause),
+        _ => say("waiting", &format!("{}\nif this stays so: {}", why.cause, why.cure)),
+    };
+    let started = Cluster::start_watched(Pace::default(), options, Some(&waiting)).await;
+    let (cluster, _exits) = started.map_err(|error| error.to_string())?;
+    let who = if using.nodes == 1 {
+        "the node answers".to_owned()
+    } else {
+        format!("{} nodes answer", using.nodes)
+    };
+    say("start", &format!("{who} after {}", took(begun)));
+    let mut trial = Trial::new(cluster, using.described);
+    let mistakes = examine(&mut trial, begun).await;
+    trial.cluster.stop_all(Duration::from_millis(500)).await;
+    mistakes.iter().for_each(|mistake| report::conclude("error", mistake));
+    Ok(if mistakes.is_empty() { Exit::AsExpected } else { Exit::Differs })
+}
+
+/// Tries a cluster that was started at this time, and returns the mistakes that it finds.
+async fn examine(trial: &mut Trial, begun: Instant) -> Vec<String> {
+    if trial.groups.is_empty() {
+        return vec!["the store has no update to try\n  to fix it: describe `write`, or another update, under `client`".to_owned()];
+    }
+    let nodes: Vec<NodeId> = trial.nodes().collect();
+    let rest_of_startup = trial.system.startup().map(|time| time.saturating_sub(begun.elapsed()));
+    let limit = [rest_of_startup, trial.recovery()].into_iter().flatten().fold(ELECTION_LIMIT, Duration::max);
+    if let Err(errors) = trial.first_update(&nodes, 100, Duration::from_secs(limit.as_secs())).await {
+        return vec![format!(
+            "no update succeeded: {}",
+            errors.explain(&trial.cluster, trial.store.as_deref())
+        )];
+    }
+    say("serves", &format!("the first update succeeded after {}", took(begun)));
     let leader = trial.leader().await;
     trial.places();
-    let serves = trial.first_update(&trial.cluster.nodes(), 100, ELECTION_LIMIT).await.is_ok();
-    let told = trial.calls().await;
-    let failover = serves && trial.failover(leader).await;
-    let works = calls::advise(&told);
-    trial.cluster.stop_all(Duration::from_millis(500)).await;
-    Ok(if works && failover { Exit::AsExpected } else { Exit::Differs })
-}
-
-/// One line of the report.
-fn say(what: &str, text: &str) {
-    print(&format!("  {what:<9} {text}"));
-}
-
-fn print(line: &str) {
-    stdout::print(&format!("{line}\n"));
-}
-
-fn took(since: Instant) -> String {
-    match since.elapsed() {
-        short if short < Duration::from_secs(1) => format!("{} ms", short.as_millis()),
-        long => format!("{:.1} s", long.as_secs_f64()),
+    trial.choose_transactions().await;
+    let evidence = trial.calls().await;
+    // The errors of the calls are only a consequence of that.
+    if let Some(ended) = trial.ended(&nodes) {
+        return vec![format!("without any fault, {ended}")];
     }
-}
-
-struct Trial {
-    system: Arc<dyn System>,
-    cluster: Arc<Cluster>,
-    /// The store file. It is empty for a built-in store.
-    store: Box<Description>,
-}
-
-impl Trial {
-    fn can(&self, op: &str) -> bool {
-        self.system.capabilities().ops.contains(&op)
+    let mut mistakes = findings::mistakes(&evidence, trial.speaker(), trial.clients.lag);
+    match leader {
+        Err(mistake) => mistakes.insert(0, mistake),
+        Ok(leader) if mistakes.is_empty() => {
+            let killed = leader.unwrap_or(NodeId(1));
+            let others: Vec<NodeId> = nodes.into_iter().filter(|node| *node != killed).collect();
+            mistakes.extend(trial.failover(killed).await.err().or_else(|| trial.ended(&others)));
+        }
+        Ok(_) => {}
     }
-
-    fn round(&self, number: i64) -> Vec<Op> {
-        calls::of(
-            number,
-            self.system.capabilities().ops,
-            self.store.maelstrom == Some(Exercise::TxnRwRegister),
-        )
-    }
-
-    /// Tries updates at these nodes in turn, from the round `first` on. Returns the one that succeeded, or the last refusal.
-    async fn first_update(
-        &self,
-        nodes: &[NodeId],
-        first: i64,
-        limit: Duration,
-    ) -> Result<(Arc<dyn Client>, Op), String> {
-        let clients: Vec<_> = nodes.iter().map(|node| self.cluster.connect(*node, CALL_LIMIT)).collect();
-        let (begun, mut last) = (Instant::now(), "the store has no update".to_owned());
-        for (round, client) in (first..).zip(clients.iter().cycle()) {
-            let Some(op) = self.round(round).into_iter().next().filter(|_| begun.elapsed() < limit) else {
-                break;
-            };
-            match client.call(ProcessId(round.unsigned_abs()), &op).await.outcome {
-                Outcome::Ok(_) => return Ok((Arc::clone(client), op)),
-                Outcome::Failed(why) | Outcome::Unknown(why) => last = why,
-            }
-            tokio::time::sleep(LOOK_EVERY).await;
-        }
-        Err(last)
-    }
-
-    /// Waits until a node says that it leads.
-    async fn leader(&self) -> Option<NodeId> {
-        if self.store.maelstrom.is_some() {
-            return None;
-        }
-        if !self.system.capabilities().roles {
-            say("leader", "the store file has no `leader:`, so faults cannot aim at the leader");
-            return None;
-        }
-        let begun = Instant::now();
-        while begun.elapsed() < ELECTION_LIMIT {
-            if let Some(leader) = self.leads().await {
-                say("leader", &format!("{leader} says that it leads, after {}", took(begun)));
-                return Some(leader);
-            }
-            tokio::time::sleep(LOOK_EVERY).await;
-        }
-        say("leader", &format!("no node says within {ELECTION_LIMIT:?} that it leads: check `leader:`"));
-        None
-    }
-
-    /// The node that says that it leads; of several the one with the highest term.
-    async fn leads(&self) -> Option<NodeId> {
-        let mut found = None;
-        for node in self.cluster.nodes() {
-            let Some(view) = self.cluster.observe(node, ANSWER_LIMIT).await else { continue };
-            if view.role == Some(Role::Leader) {
-                found = found.max(Some((view.term, node)));
-            }
-        }
-        found.map(|(_, node)| node)
-    }
-
-    /// Prints the addresses where a node listens, and the files that are open for writing outside the directories of the nodes.
-    fn places(&self) {
-        let Some(node) = self.cluster.nodes().first().copied() else { return };
-        let listens: Vec<String> = self.cluster.listens(node).iter().map(ToString::to_string).collect();
-        say("listens", &format!("{node} at {}", listens.join(", ")));
-        let elsewhere = self.cluster.writes_elsewhere(node);
-        for path in &elsewhere {
-            let shared = "all nodes of a host may share it, and then look like nodes that lose data";
-            say("files", &format!("{node} writes to {}: {shared}", path.display()));
-        }
-    }
-
-    /// Makes each call once at each node.
-    async fn calls(&self) -> Vec<TrialCall> {
-        let mut told = Vec::new();
-        for node in self.cluster.nodes() {
-            let direct = cluster::system::Direct {
-                op_timeout: CALL_LIMIT,
-                read_mode: Default::default(),
-                write_mode: Default::default(),
-            };
-            let client = match self.cluster.connect_to(node, direct) {
-                Ok(client) => client,
-                Err(error) => {
-                    say(&format!("at {node}"), &error.to_string());
-                    continue;
-                }
-            };
-            let mut ops = VecDeque::from(self.round(node.0.into()));
-            while let Some(op) = ops.pop_front() {
-                let begun = Instant::now();
-                let outcome = client.call(ProcessId(u64::from(node.0)), &op).await.outcome;
-                if let Some(write) = calls::fenced_write(&op, &outcome).filter(|write| self.can(write.name()))
-                {
-                    ops.push_front(write);
-                }
-                told.push(TrialCall::new(node, &op, &outcome));
-                say(
-                    &format!("at {node}"),
-                    &format!("{} {}, {}", calls::name(&op), calls::meant(&outcome), took(begun)),
-                );
-            }
-        }
-        told
-    }
-
-    /// Kills the leader, or the first node, and waits until writes succeed again; then starts it again. False if that did not
-    /// happen.
-    async fn failover(&self, leader: Option<NodeId>) -> bool {
-        let Some(killed) = leader.or_else(|| self.cluster.nodes().first().copied()) else { return false };
-        let others: Vec<NodeId> = self.cluster.nodes().into_iter().filter(|node| *node != killed).collect();
-        if others.is_empty() {
-            return true;
-        }
-        if let Err(error) = self.cluster.signal(killed, NodeSignal::Kill).await {
-            say("kill", &error.to_string());
-            return false;
-        }
-        let begun = Instant::now();
-        let (client, update) = match self.first_update(&others, 10_000, FAILOVER_LIMIT).await {
-            Ok(acknowledged) => acknowledged,
-            Err(last) => {
-                say(
-                    "kill",
-                    &format!("{killed} was killed, and no write succeeded within {FAILOVER_LIMIT:?}: {last}"),
-                );
-                return false;
-            }
-        };
-        say("kill", &format!("{killed} was killed; the next write succeeded after {}", took(begun)));
-        if self.store.keeps == Keeps::Nothing {
-            say("restart", "left out: a node forgets everything when it is killed (`keeps: nothing`)");
-            return true;
-        }
-        let begun = Instant::now();
-        if let Err(error) = self.cluster.start(killed).await {
-            say("restart", &error.to_string());
-            return false;
-        }
-        while self.cluster.observe(killed, ANSWER_LIMIT).await.is_none() {
-            if begun.elapsed() > RESTART_LIMIT || self.cluster.process(killed) == ProcessState::Down {
-                let said = self.cluster.last_output(killed);
-                say("restart", &format!("{killed} does not answer any more. It said last:\n{said}"));
-                return false;
-            }
-            tokio::time::sleep(LOOK_EVERY).await;
-        }
-        say("restart", &format!("{killed} answers again after {}", took(begun)));
-        self.reads_back(&*client, update).await
-    }
-
-    /// Whether the last acknowledged write is there.
-    async fn reads_back(&self, client: &dyn Client, update: Op) -> bool {
-        let (Op::Write { key, value }, true) = (update, self.can("read")) else { return true };
-        // The node that came back may cause another election.
-        let (begun, read) = (Instant::now(), Op::Read { key });
-        let mut outcome = client.call(ProcessId(0), &read).await.outcome;
-        while !matches!(outcome, Outcome::Ok(_)) && begun.elapsed() < ELECTION_LIMIT {
-            tokio::time::sleep(LOOK_EVERY).await;
-            outcome = client.call(ProcessId(0), &read).await.outcome;
-        }
-        match outcome {
-            Outcome::Ok(Reply::Value(found)) if found == value => {
-                say("read", &format!("the last acknowledged write is there: {value}"));
-                true
-            }
-            other => {
-                say(
-                    "read",
-                    &format!("the last acknowledged write was {value}; the read {}", calls::meant(&other)),
-                );
-                false
-            }
-        }
-    }
+    findings::advice(&evidence, trial.speaker()).iter().for_each(|advice| report::conclude("note", advice));
+    mistakes
 }

@@ -1,7 +1,7 @@
 //! The seam between raftcheck and a store: how to start it, speak to it, and look into it.
 
 use std::ffi::OsString;
-use std::net::IpAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -14,6 +14,7 @@ use crate::order::{Failpoint, Order, OrderKind};
 
 pub use crate::edit::FileEdit;
 pub use crate::ids::{BoxFuture, NodeId};
+pub use crate::obstacle::{Obstacle, Outlook};
 pub use crate::view::{Role, View};
 
 /// Everything about one node that a system needs in order to start it and to talk to it.
@@ -187,6 +188,28 @@ pub struct Unavailable {
     pub fix: String,
 }
 
+/// What a command on this host does for a store.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Purpose {
+    /// It makes the programs. It runs before [`System::probe`].
+    Build,
+    /// It prints the version. It runs after [`System::probe`], whose version it replaces.
+    Version,
+}
+
+/// A command that runs outside the sandbox, with the user's network, files and identity.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct HostCommand {
+    /// The program and its arguments.
+    pub words: Vec<String>,
+    /// Its working directory.
+    pub folder: PathBuf,
+    /// What supplies its program, if that is missing.
+    pub fix: String,
+}
+
 /// A replicated store that raftcheck can run.
 pub trait System: Send + Sync {
     /// The name in suite files.
@@ -197,6 +220,12 @@ pub trait System: Send + Sync {
 
     /// Looks for its programs; called before the sandbox is entered. Returns the version, for `env.json`.
     fn probe(&self) -> Result<String, Unavailable>;
+
+    /// The command for this purpose, if the store has one.
+    fn host_command(&self, purpose: Purpose) -> Result<Option<HostCommand>, Unavailable> {
+        let _ = purpose;
+        Ok(None)
+    }
 
     /// The command that starts this node, on its first start and on every later one. A start that is not plain is asked
     /// for only where [`Capabilities::starts`] says so.
@@ -260,6 +289,32 @@ pub trait System: Send + Sync {
     /// Asks one node about itself, over the control link that no fault ever cuts. `None` if it does not answer within
     /// `timeout`.
     fn observe<'a>(&'a self, node: &'a NodeSpec, timeout: Duration) -> BoxFuture<'a, Option<View>>;
+
+    /// Why [`System::observe`] gets no answer from a node that runs, and listens at these addresses.
+    fn why_unready<'a>(
+        &'a self,
+        node: &'a NodeSpec,
+        listens: &'a [SocketAddr],
+    ) -> BoxFuture<'a, Option<Obstacle>> {
+        let _ = (node, listens);
+        Box::pin(async { None })
+    }
+
+    /// Why [`System::prepare`] has not succeeded so far.
+    fn why_unprepared(&self) -> Option<Obstacle> {
+        None
+    }
+
+    /// Why the last observations may not have shown one leader. The cause has a line for the answer of each node.
+    fn why_no_leader(&self) -> Option<Obstacle> {
+        None
+    }
+
+    /// What to do about a node that has ended by itself with these last words, if they show it.
+    fn cure_for_exit(&self, said: &str) -> Option<String> {
+        let _ = said;
+        None
+    }
 
     /// Asks a running node for something, over the control link that no fault ever cuts. `Ok` is what it answered, in
     /// words, once it has begun; [`ControlError::Refused`] means that it did not want to.

@@ -10,6 +10,7 @@ mod edits;
 mod log_keeper;
 mod node;
 mod pace;
+mod ready;
 mod starting;
 
 use std::fs;
@@ -46,6 +47,7 @@ pub use deaths::ProcessDeath;
 use log_keeper::LogKeeper;
 use node::{KnownHosts, NodeHost};
 pub use pace::Pace;
+pub use ready::StartWatcher;
 
 /// The medium under the data directories.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -242,6 +244,15 @@ impl Cluster {
         pace: Pace,
         options: ClusterOptions,
     ) -> Result<(Arc<Self>, mpsc::UnboundedReceiver<NodeExited>), StartError> {
+        Self::start_watched(pace, options, None).await
+    }
+
+    /// The same for somebody who wants to know soon why a start takes long, and not to wait for a hopeless one.
+    pub async fn start_watched(
+        pace: Pace,
+        options: ClusterOptions,
+        watcher: Option<StartWatcher<'_>>,
+    ) -> Result<(Arc<Self>, mpsc::UnboundedReceiver<NodeExited>), StartError> {
         let deadline = Instant::now() + options.ready_timeout;
         let (exits, exits_receiver) = mpsc::unbounded_channel();
         let cluster = Self::prepare(&options, exits)?;
@@ -258,10 +269,7 @@ impl Cluster {
             }
             cluster.spawn(node, &StartAs::default())?;
         }
-        cluster.all_ready(deadline, options.ready_timeout).await?;
-        let members = &cluster.nodes[..cluster.members.len()];
-        let members: Vec<NodeSpec> = members.iter().map(|node| node.spec(&cluster.nodes)).collect();
-        cluster.system.prepare(&members, deadline).await.map_err(StartError::Unprepared)?;
+        cluster.become_usable(deadline, options.ready_timeout, watcher).await?;
         Ok((Arc::new(cluster), exits_receiver))
     }
 

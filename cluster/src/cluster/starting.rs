@@ -1,13 +1,11 @@
 //! Starting nodes: all of a new cluster, one again, one otherwise than before.
 
-use std::collections::BTreeSet;
 use std::process::ExitStatus;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use stores::error::ControlError;
-use tokio::task::JoinSet;
 
 use crate::disk::FaultyStorage;
 use crate::order::FailpointAction;
@@ -20,7 +18,7 @@ use super::node::NodeHost;
 use super::{Cluster, NodeExited, Reporter, StartError};
 
 /// How often a starting node is asked whether it is there, and how long it may take over the answer.
-const READY_INTERVAL: Duration = Duration::from_millis(5);
+pub(super) const READY_INTERVAL: Duration = Duration::from_millis(5);
 const READY_ANSWER_LIMIT: Duration = Duration::from_millis(250);
 
 impl Cluster {
@@ -64,36 +62,6 @@ impl Cluster {
         ));
         tokio::spawn(report_exit(watched, errors, Arc::clone(&process), self.exits.clone()));
         *node.lock() = Some(process);
-        Ok(())
-    }
-
-    /// Waits until every node has answered once. A node that ends meanwhile is the error, not one that waits for it.
-    pub(super) async fn all_ready(&self, deadline: Instant, timeout: Duration) -> Result<(), StartError> {
-        let mut silent: BTreeSet<NodeId> = self.members.iter().map(|(id, _)| *id).collect();
-        let mut answers = JoinSet::new();
-        let members = &self.nodes[..self.members.len()];
-        for node in members {
-            answers.spawn(first_answer(Arc::clone(&self.system), node.spec(&self.nodes)));
-        }
-        while let Some(some_silent) = silent.first().copied() {
-            match tokio::time::timeout(READY_INTERVAL, answers.join_next()).await {
-                Ok(Some(Ok(id))) => {
-                    silent.remove(&id);
-                }
-                // A task that panicked never answers; the deadline says so.
-                Ok(_) => tokio::time::sleep(READY_INTERVAL).await,
-                Err(_) => {}
-            }
-            for node in members {
-                if let Some(status) = node.lock().as_ref().and_then(|process| process.exit_status()) {
-                    return Err(StartError::Exited(node.host(), status, node.last_output()));
-                }
-            }
-            if Instant::now() >= deadline && !silent.is_empty() {
-                return Err(StartError::Silent(some_silent, timeout, self.last_output(some_silent)));
-            }
-        }
-        members.iter().filter_map(NodeHost::running).for_each(|process| process.has_answered());
         Ok(())
     }
 
@@ -203,7 +171,7 @@ async fn report_exit(
     }
 }
 
-async fn first_answer(system: Arc<dyn System>, spec: NodeSpec) -> NodeId {
+pub(super) async fn first_answer(system: Arc<dyn System>, spec: NodeSpec) -> NodeId {
     while system.observe(&spec, READY_ANSWER_LIMIT).await.is_none() {
         tokio::time::sleep(READY_INTERVAL).await;
     }

@@ -129,6 +129,18 @@ fn with_own_store(vocabulary: Vocabulary, source: &Source, bytes: &[u8]) -> Resu
     stores::with_file(vocabulary, &folder.join(&written), &written)
 }
 
+/// The command that was typed, with this store file as its `--store`. `sources` is the number of files that it names.
+fn with_store_option(store: &str, sources: usize) -> String {
+    let mut words: Vec<String> = std::env::args_os().skip(1).map(shell::quote).collect();
+    let has_store = words.iter().any(|word| word == "--store" || word.starts_with("--store="));
+    match words.iter().position(|word| word == store).filter(|_| !has_store) {
+        Some(at) if sources == 1 => words[at] = format!("partition --store {store}"),
+        Some(at) => words[at] = format!("--store {store}"),
+        None => return format!("raftcheck run partition --store {store}"),
+    }
+    format!("raftcheck {}", words.join(" "))
+}
+
 /// Reads every suite, for this store if one is named; prints all problems of all of them.
 pub(in crate::cli) fn load(
     sources: &[Source],
@@ -153,6 +165,13 @@ pub(in crate::cli) fn load(
             }
         };
         let (file, word) = (source.name(), source.word());
+        if stores::is_store_file(&bytes) {
+            eprintln!("error: {file} is a store file, not a suite");
+            eprintln!("  to run a suite on this store: {}", with_store_option(&word, sources.len()));
+            eprintln!("  to see whether the file fits: raftcheck try {word}");
+            wrong += 1;
+            continue;
+        }
         let words = if store.is_some() {
             Ok(vocabulary.clone())
         } else {

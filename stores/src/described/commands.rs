@@ -1,13 +1,11 @@
 //! The commands of a store file: where their programs are, and whether the store is installed.
 
-use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
-use std::sync::{Mutex, PoisonError};
+use std::path::{Component, Path, PathBuf};
 
 use super::Description;
 use super::fill::{PlaceholderValues, fill_all};
-use crate::system::Unavailable;
+use crate::obstacle::excerpt;
+use crate::system::{HostCommand, Purpose, Unavailable};
 
 /// Where programs are looked for beside the search path: servers often lie there, and ordinary users do not have them on theirs.
 const MORE_PLACES: [&str; 3] = ["/usr/sbin", "/usr/local/sbin", "/sbin"];
@@ -40,43 +38,129 @@ fn find(program: &str) -> Option<PathBuf> {
     places.map(|place| place.join(program)).find(|path| path.is_file())
 }
 
-/// Builds the store if its file says how, looks for its programs, and returns its version.
-pub(super) fn installed(store: &Description, settings: &PlaceholderValues) -> Result<String, Unavailable> {
-    /// The builds that this process has done.
-    static BUILT: Mutex<BTreeSet<(PathBuf, Vec<String>)>> = Mutex::new(BTreeSet::new());
-    let fix = match store.install.as_str() {
+/// The way to get the programs of a store.
+fn fix(store: &Description) -> String {
+    match store.install.as_str() {
         "" => format!("install it, or correct the command in the store file of {}", store.name),
         install => install.to_owned(),
-    };
-    let missing = |what| Unavailable { what, fix: fix.clone() };
-    let command = |words| resolve(&store.folder, fill_all(words, settings));
-    let build = (store.folder.clone(), fill_all(&store.build, settings));
-    let mut built = BUILT.lock().unwrap_or_else(PoisonError::into_inner);
-    if !built.contains(&build) {
-        first_line(&store.folder, &build.1).map_err(missing)?;
-        built.insert(build);
     }
-    drop(built);
-    let programs = [&store.first_start, &store.start, &store.client.program]
-        .map(|words| command(words).into_iter().next());
-    let wrapper = store.ordinary_user.then(|| AS_ORDINARY_USER[0].to_owned());
-    if let Some(program) =
-        programs.into_iter().flatten().chain(wrapper).find(|program| find(program).is_none())
-    {
-        return Err(missing(format!("{program} is not on this host")));
-    }
-    let version = first_line(&store.folder, &command(&store.version)).map_err(missing)?;
-    Ok(version.unwrap_or_else(|| "version unknown".to_owned()))
 }
 
-/// Runs a command, unless it is empty, and returns the first line that it prints. `Err` says how it failed.
-fn first_line(folder: &Path, words: &[String]) -> Result<Option<String>, String> {
-    let Some((program, arguments)) = words.split_first() else { return Ok(None) };
-    let output = Command::new(program).args(arguments).current_dir(folder).stdin(Stdio::null()).output();
-    let output = output.map_err(|error| format!("{program} cannot be run: {error}"))?;
-    let said = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
-    if !output.status.success() {
-        return Err(format!("`{}` failed ({}):\n{}", words.join(" "), output.status, said.trim_end()));
+/// The command of the store file for this purpose, if it has one.
+pub(super) fn on_host(
+    store: &Description,
+    settings: &PlaceholderValues,
+    purpose: Purpose,
+) -> Option<HostCommand> {
+    let words = match purpose {
+        // A word of a build may name the file that it makes, and must not change when that is there.
+        Purpose::Build => fill_all(&store.build, settings),
+        Purpose::Version => resolve(&store.folder, fill_all(&store.version, settings)),
+    };
+    (!words.is_empty()).then(|| HostCommand { words, folder: store.folder.clone(), fix: fix(store) })
+}
+
+/// Looks for the programs of a store. Its version is unknown until the command for that has run.
+pub(super) fn installed(store: &Description, settings: &PlaceholderValues) -> Result<String, Unavailable> {
+    let programs = [&store.first_start, &store.start, &store.client.program]
+        .map(|words| resolve(&store.folder, fill_all(words, settings)).into_iter().next());
+    let wrapper = store.ordinary_user.then(|| AS_ORDINARY_USER[0].to_owned());
+    match programs.into_iter().flatten().chain(wrapper).find(|program| find(program).is_none()) {
+        Some(program) => Err(Unavailable { what: format!("{program} is not on this host"), fix: fix(store) }),
+        None => Ok("version unknown".to_owned()),
     }
-    Ok(said.lines().next().map(|line| line.trim().to_owned()))
+}
+
+/// The cure for a node that has ended, if its last words miss a file that lies beside the store file.
+pub(super) fn misses_folder(store: &Description, said: &str) -> Option<String> {
+    const SIGNS: [&str; 9] = [
+        "no such file",
+        "no module named",
+        "not found",
+        "cannot find",
+        "could not find",
+        "can't open",
+        "cannot open",
+        "unable to access",
+        "enoent",
+    ];
+    const ELSEWHERE: &str = "a node runs in a folder of its own, not in that of the store file";
+    let complaints: Vec<&str> =
+        said.lines().filter(|line| SIGNS.iter().any(|sign| line.to_lowercase().contains(sign))).collect();
+    let command: Vec<&str> =
+        store.first_start.iter().chain(&store.start).flat_map(|word| names_in(word)).collect();
+    // `server.go:33` is the place of the complaint, not its subject.
+    let is_place = |line: &str, name| {
+        line.split(&format!("{name}:")).skip(1).any(|rest| rest.starts_with(char::is_numeric))
+    };
+    let mut missed =
+        complaints.iter().flat_map(|line| names_in(line).filter(move |name| !is_place(line, *name)));
+    let started = command.windows(2).find(|pair| pair[0] == "-m").and_then(|pair| pair[1].split('.').next());
+    let is_module = |name: &str| {
+        Some(name) == started
+            || store.folder.join(name).is_dir()
+            || store.folder.join(format!("{name}.py")).is_file()
+    };
+    let module =
+        said.split("No module named").nth(1).and_then(|rest| names_in(rest).next()?.split('.').next());
+    if module.is_some_and(is_module) {
+        return Some(format!("{ELSEWHERE}. Add `environment: {{ PYTHONPATH: \"{{folder}}\" }}`"));
+    }
+    let beside = missed.find_map(|name| {
+        let name = relative(name)?;
+        store.folder.join(&name).exists().then_some(name)
+    });
+    match beside {
+        Some(name) => Some(format!(
+            "{ELSEWHERE}. Write `{{folder}}/{}`, or start it with `sh -c 'cd {{folder}} && exec ...'`",
+            excerpt(&name.to_string_lossy())
+        )),
+        // `go run .` and `java -cp . Main` do not name what they miss.
+        None if !complaints.is_empty() && command.contains(&".") => {
+            Some(format!("{ELSEWHERE}. Write `{{folder}}` for `.`"))
+        }
+        None => None,
+    }
+}
+
+/// The parts of a text that may name a file or a module.
+fn names_in(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|sign: char| !sign.is_alphanumeric() && !"/._-".contains(sign)).filter(|name| !name.is_empty())
+}
+
+/// A path from the working directory of a node on, which is `nodes/NAME` in a run directory.
+fn relative(name: &str) -> Option<PathBuf> {
+    let below = match name.rsplit_once("/nodes/") {
+        Some((_, rest)) => rest.split_once('/')?.1,
+        None => name,
+    };
+    let path: PathBuf = Path::new(below).components().filter(|part| *part != Component::CurDir).collect();
+    (path.is_relative() && path.file_name().is_some()).then_some(path)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_node_that_misses_a_file_of_the_folder_is_told_where_it_runs() {
+        let cure = |start: &str, said: &str| {
+            let start = start.split(' ').map(str::to_owned).collect();
+            let store =
+                Description { folder: env!("CARGO_MANIFEST_DIR").into(), start, ..Description::default() };
+            misses_folder(&store, said).unwrap_or_default()
+        };
+        let module = "Error while finding module specification for 'kv.main' (ModuleNotFoundError: No module named 'kv')";
+        assert!(cure("python3 -m kv.main", module).contains("PYTHONPATH"));
+        let file = "open ./src/lib.rs: no such file or directory";
+        assert!(cure("kv --config=./src/lib.rs", file).contains("`{folder}/src/lib.rs`"));
+        let whole = "python3: can't open file '/runs/nodes/n2/build.rs': [Errno 2]";
+        assert!(cure("sh -c x", whole).contains("`{folder}/build.rs`"));
+        assert!(
+            cure("java -cp . Main", "Error: Could not find or load main class Main").contains("{folder}")
+        );
+        for said in ["No module named 'yaml'", "open /etc/passwd: no such file", "src is full"] {
+            assert_eq!(cure("python3 -m kv.main", said), "", "{said}");
+        }
+    }
 }

@@ -10,30 +10,25 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use serde_json::json;
-
 use super::calls::TemplateClient;
 use super::commands::{self, AS_ORDINARY_USER, resolve};
 use super::fill::{Escaping, PlaceholderValues, fill, fill_all};
 use super::maelstrom::Maelstrom;
-use super::probe::{Watcher, run, says_yes};
-use super::program::{NoAnswer, ProgramClient};
-use super::wire::Wire;
-use super::{Description, MemberScope, Transport, WriteTime};
+use super::probe::{Subject, Watcher};
+use super::program::ProgramClient;
+use super::{Description, MemberScope, WriteTime};
 use crate::client::Client;
-use crate::drivers::http::HttpError;
 use crate::edit::FileEdit;
 use crate::error::ControlError;
-use crate::ids::{BoxFuture, CONTROL, NodeId};
+use crate::ids::{BoxFuture, NodeId};
 use crate::intern;
 use crate::system::{
-    Capabilities, Direct, NodeCommand, NodeSpec, ReadMode, System, Unavailable, View, WriteMode,
+    Capabilities, Direct, HostCommand, NodeCommand, NodeSpec, Obstacle, Purpose, ReadMode, System,
+    Unavailable, View, WriteMode,
 };
 
 /// How long one try to prepare a new cluster may take.
 const PREPARE_LIMIT: Duration = Duration::from_secs(5);
-/// Between two tries to prepare a new cluster.
-const PREPARE_INTERVAL: Duration = Duration::from_millis(100);
 
 /// A store that a file describes.
 pub struct Described {
@@ -115,6 +110,11 @@ impl Described {
         };
         let Ok(entries) = fs::read_dir(&node.data_dir) else { return true };
         !entries.flatten().any(|entry| !described(Path::new(&entry.file_name())))
+    }
+
+    fn subject(&self, node: &NodeSpec) -> Subject<'_> {
+        let address = SocketAddr::new(node.address, self.description.client.port);
+        Subject { store: &self.description, node: node.id, address, names: self.names(node) }
     }
 
     /// A client that speaks through the program of the description.
@@ -214,39 +214,10 @@ impl System for Described {
 
     fn prepare<'a>(&'a self, nodes: &'a [NodeSpec], deadline: Instant) -> BoxFuture<'a, Result<(), String>> {
         Box::pin(async move {
-            let Some(probe) = &self.description.prepare else { return Ok(()) };
             let Some(first) = nodes.first() else { return Ok(()) };
-            let (names, wire) = (self.names(first), Wire::for_observer(CONTROL.into()));
-            let address = SocketAddr::new(first.address, self.description.client.port);
             let members: Vec<(NodeId, IpAddr)> = nodes.iter().map(|node| (node.id, node.address)).collect();
             let program = self.program_client(&members, first.id, PREPARE_LIMIT);
-            loop {
-                let why = match &probe.request.how {
-                    Transport::Client => match program.ask(&json!({ "op": "prepare" })).await {
-                        Ok(answer) if answer.get("ok").is_some_and(|ok| *ok != false) => return Ok(()),
-                        Ok(answer) => answer.to_string(),
-                        Err(NoAnswer::NotAsked(why) | NoAnswer::Unclear(why)) => why,
-                    },
-                    Transport::Run(words) => {
-                        let words = resolve(&self.description.folder, fill_all(words, &names));
-                        let shown = words.join(" ");
-                        match tokio::task::spawn_blocking(move || run(&words)).await.ok().flatten() {
-                            Some(answer) if says_yes(probe, &answer, &names) => return Ok(()),
-                            Some(answer) => answer.text,
-                            None => format!("`{shown}` failed"),
-                        }
-                    }
-                    _ => match wire.ask(address, &probe.request, &names, deadline).await {
-                        Ok(answer) if says_yes(probe, &answer, &names) => return Ok(()),
-                        Ok(answer) => answer.text,
-                        Err(HttpError::NotSent(why) | HttpError::Unclear(why)) => why,
-                    },
-                };
-                if Instant::now() + PREPARE_INTERVAL >= deadline {
-                    return Err(format!("the new cluster could not be prepared: {why}"));
-                }
-                tokio::time::sleep(PREPARE_INTERVAL).await;
-            }
+            self.watcher.prepare(self.subject(first), program, deadline).await
         })
     }
 
@@ -273,10 +244,33 @@ impl System for Described {
     }
 
     fn observe<'a>(&'a self, node: &'a NodeSpec, timeout: Duration) -> BoxFuture<'a, Option<View>> {
+        Box::pin(self.watcher.look(self.subject(node), timeout))
+    }
+
+    fn why_unready<'a>(
+        &'a self,
+        node: &'a NodeSpec,
+        listens: &'a [SocketAddr],
+    ) -> BoxFuture<'a, Option<Obstacle>> {
         Box::pin(async move {
-            let address = SocketAddr::new(node.address, self.description.client.port);
-            let names = self.names(node);
-            self.watcher.look(&self.description, (node.id, address), &names, timeout).await
+            let obstacle = self.watcher.why_unready(self.subject(node), listens).await?;
+            Some(if self.maelstrom.is_some() { Obstacle::without_init(node.id) } else { obstacle })
         })
+    }
+
+    fn why_unprepared(&self) -> Option<Obstacle> {
+        self.watcher.why_unprepared()
+    }
+
+    fn why_no_leader(&self) -> Option<Obstacle> {
+        self.watcher.why_no_leader(self.description.leader.as_ref()?)
+    }
+
+    fn cure_for_exit(&self, said: &str) -> Option<String> {
+        commands::misses_folder(&self.description, said)
+    }
+
+    fn host_command(&self, purpose: Purpose) -> Result<Option<HostCommand>, Unavailable> {
+        Ok(commands::on_host(&self.description, &self.of_store(), purpose))
     }
 }

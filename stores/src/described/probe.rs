@@ -1,33 +1,72 @@
-//! Looking at a node of a described store: whether it serves, and whether it leads.
+//! Looking at a node of a described store: whether it serves, whether it leads, and why not.
 //!
 //! Invariant: a question never holds up the run. Commands on this host may take seconds, so they run beside it, and their last
 //! answer counts until it is [`FRESH`] old.
 
+mod command;
+mod explain;
+
 use std::collections::BTreeMap;
-use std::io::Read;
 use std::net::SocketAddr;
-use std::path::Path;
-use std::process::{Command, Stdio};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
+
+use serde_json::json;
 
 use super::commands::resolve;
 use super::fill::{Escaping, PlaceholderValues, fill, fill_all};
+use super::program::{NoAnswer, ProgramClient};
 use super::resp::connect;
 use super::wire::{StoreAnswer, Wire};
 use super::{Description, Probe, RequestTemplate, Transport};
+use crate::drivers::http::HttpError;
 use crate::ids::{CONTROL, NodeId};
+use crate::obstacle::{self, Obstacle, Outlook};
 use crate::view::{Role, View};
+use explain::Question;
 
 /// How old the answer of a command may be.
 const FRESH: Duration = Duration::from_secs(10);
-/// How long a command may take.
-const COMMAND_LIMIT: Duration = Duration::from_secs(30);
+/// Between two tries to prepare a new cluster.
+const PREPARE_INTERVAL: Duration = Duration::from_millis(100);
+/// How long a question may take that only explains something.
+const EXPLAIN_LIMIT: Duration = Duration::from_secs(1);
+
+/// An answer, or why there is none.
+type Heard = Result<StoreAnswer, String>;
+
+/// A node, as the probes of its store see it.
+pub(super) struct Subject<'a> {
+    pub(super) store: &'a Description,
+    pub(super) node: NodeId,
+    /// Where its clients call.
+    pub(super) address: SocketAddr,
+    pub(super) names: PlaceholderValues,
+}
+
+impl Subject<'_> {
+    fn question<'a>(&'a self, key: &'static str, probe: &'a Probe) -> Question<'a> {
+        Question { key, probe, node: self.node, names: &self.names }
+    }
+
+    /// Where a request goes. A command goes nowhere.
+    fn target(&self, request: &RequestTemplate) -> Option<SocketAddr> {
+        match (&request.how, request.port) {
+            (Transport::Run(_), _) => None,
+            (_, 0) => Some(self.address),
+            (_, port) => Some(SocketAddr::new(self.address.ip(), port)),
+        }
+    }
+}
 
 /// The one who looks at the nodes.
 pub(super) struct Watcher {
     wire: Wire,
     commands: Mutex<BTreeMap<Asked, Arc<Mutex<Seen>>>>,
+    /// What came of the last question whether a node leads, with the placeholders of the node.
+    leads: Mutex<BTreeMap<NodeId, (Heard, PlaceholderValues)>>,
+    /// Why the last try to prepare the cluster failed.
+    unprepared: Mutex<Option<Obstacle>>,
 }
 
 /// A command, and the node that it is about.
@@ -36,122 +75,223 @@ type Asked = (NodeId, Vec<String>);
 /// The latest answer of a command.
 #[derive(Default)]
 struct Seen {
-    answer: Option<(Instant, Option<StoreAnswer>)>,
+    answer: Option<(Instant, Heard)>,
     running: bool,
+}
+
+fn locked<T>(shared: &Mutex<T>) -> MutexGuard<'_, T> {
+    shared.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl Watcher {
     pub(super) fn new() -> Self {
-        Self { wire: Wire::for_observer(CONTROL.into()), commands: Mutex::default() }
+        let wire = Wire::for_observer(CONTROL.into());
+        Self { wire, commands: Mutex::default(), leads: Mutex::default(), unprepared: Mutex::default() }
     }
 
     /// The state that a node reports; `None` if the node does not serve.
-    pub(super) async fn look(
-        &self,
-        description: &Description,
-        (node, address): (NodeId, SocketAddr),
-        names: &PlaceholderValues,
-        timeout: Duration,
-    ) -> Option<View> {
+    pub(super) async fn look(&self, subject: Subject<'_>, timeout: Duration) -> Option<View> {
         let deadline = Instant::now() + timeout;
-        let ready = match &description.ready {
+        let ready = match &subject.store.ready {
             Some(probe) => {
-                let answer =
-                    self.ask(&description.folder, (node, address), &probe.request, names, deadline).await?;
-                if !says_yes(probe, &answer, names) {
+                let answer = self.ask(&subject, &probe.request, deadline).await?.ok()?;
+                if !says_yes(probe, &answer, &subject.names) {
                     return None;
                 }
                 Some((&probe.request, answer))
             }
             None => {
-                connect(address, Some(CONTROL.into()), deadline).await.ok()?;
+                connect(subject.address, Some(CONTROL.into()), deadline).await.ok()?;
                 None
             }
         };
-        let Some(probe) = &description.leader else { return Some(View::default()) };
-        let answer = match ready {
+        let Some(probe) = &subject.store.leader else { return Some(View::default()) };
+        let heard = match ready {
             // One question is enough where both are answered by it.
-            Some((request, answer)) if *request == probe.request => Some(answer),
-            _ => self.ask(&description.folder, (node, address), &probe.request, names, deadline).await,
+            Some((request, answer)) if *request == probe.request => Some(Ok(answer)),
+            _ => self.ask(&subject, &probe.request, deadline).await,
         };
         // A node that serves and does not say who leads does not lead, as far as anybody knows.
-        let Some(answer) = answer else { return Some(View::default()) };
-        let role = if says_yes(probe, &answer, names) { Role::Leader } else { Role::Follower };
-        let leader = (role == Role::Leader).then_some(node);
-        Some(View { role: Some(role), leader, term: term(&probe.term, &answer), ..View::default() })
+        let Some(heard) = heard else { return Some(View::default()) };
+        let Subject { node, names, .. } = subject;
+        let view = heard.as_ref().map_or_else(
+            |_| View::default(),
+            |answer| {
+                let role = if says_yes(probe, answer, &names) { Role::Leader } else { Role::Follower };
+                let term = term(&fill(&probe.term, &names, Escaping::Plain), answer);
+                View {
+                    role: Some(role),
+                    leader: (role == Role::Leader).then_some(node),
+                    term,
+                    ..View::default()
+                }
+            },
+        );
+        locked(&self.leads).insert(node, (heard, names));
+        Some(view)
     }
 
-    async fn ask(
+    /// Why a node does not serve. `listens` are its sockets.
+    pub(super) async fn why_unready(&self, subject: Subject<'_>, listens: &[SocketAddr]) -> Option<Obstacle> {
+        let Some(probe) = &subject.store.ready else {
+            return obstacle::of_sockets(subject.node, subject.address, listens);
+        };
+        let target = subject.target(&probe.request);
+        if let Some(deaf) = target.and_then(|target| obstacle::of_sockets(subject.node, target, listens)) {
+            return Some(self.ready_elsewhere(&subject, probe, listens, &deaf).await.unwrap_or(deaf));
+        }
+        let heard = self.ask(&subject, &probe.request, Instant::now() + EXPLAIN_LIMIT).await?;
+        if heard.as_ref().is_ok_and(|answer| says_yes(probe, answer, &subject.names)) {
+            return None;
+        }
+        let mut obstacle = subject.question("ready", probe).obstacle(&heard);
+        // A server that answers another path at this port has its routes.
+        let beside = subject.store.leader.as_ref().filter(|other| subject.target(&other.request) == target);
+        if let Some(other) = beside.filter(|_| heard.is_ok_and(|answer| answer.code == "404")) {
+            let heard = self.ask(&subject, &other.request, Instant::now() + EXPLAIN_LIMIT).await;
+            if obstacle.outlook == Outlook::Doubtful
+                && heard.is_some_and(|heard| heard.is_ok_and(|answer| answer.good))
+            {
+                obstacle.outlook = Outlook::Lasting;
+            }
+        }
+        Some(obstacle)
+    }
+
+    /// The obstacle, if the node says that it is ready at another port than the one that is asked. A store with `startup` is
+    /// known to open its ports late, and is not asked.
+    async fn ready_elsewhere(
         &self,
-        folder: &Path,
-        (node, address): (NodeId, SocketAddr),
-        request: &RequestTemplate,
-        names: &PlaceholderValues,
+        subject: &Subject<'_>,
+        probe: &Probe,
+        listens: &[SocketAddr],
+        deaf: &Obstacle,
+    ) -> Option<Obstacle> {
+        if deaf.outlook != Outlook::Doubtful || subject.store.startup_ns > 0 {
+            return None;
+        }
+        let deadline = Instant::now() + EXPLAIN_LIMIT;
+        for port in listens.iter().map(SocketAddr::port) {
+            let mut request = probe.request.clone();
+            request.port = port;
+            let turn = deadline.min(Instant::now() + EXPLAIN_LIMIT / 3);
+            let heard = self.ask(subject, &request, turn).await?;
+            if heard.is_ok_and(|answer| says_yes(probe, &answer, &subject.names)) {
+                let cure = format!("the node answers `ready` at {port}: write `port: {port}`");
+                return Some(Obstacle::new(&deaf.cause, (Outlook::Lasting, cure)));
+            }
+        }
+        None
+    }
+
+    /// Why the last answers to `leader` do not name one node: none fits, or all do.
+    pub(super) fn why_no_leader(&self, probe: &Probe) -> Option<Obstacle> {
+        let explain = |(node, (heard, names)): (&NodeId, &(Heard, PlaceholderValues))| {
+            let question = Question { key: "leader", probe, node: *node, names };
+            if !heard.as_ref().is_ok_and(|answer| says_yes(probe, answer, names)) {
+                return question.obstacle(heard);
+            }
+            let cure = "give `has:` of `leader` a text that only the answer of the leader has. `value: /pointer` looks at \
+                        one part of an answer";
+            Obstacle::new(question.outcome(heard), (Outlook::MayPass, cure))
+        };
+        let mut all: Vec<Obstacle> = locked(&self.leads).iter().map(explain).collect();
+        // The answer that nearly fits is that of the leader.
+        all.sort_by_key(|one| std::cmp::Reverse(one.outlook));
+        let causes: Vec<&str> = all.iter().map(|one| one.cause.as_str()).collect();
+        all.first().map(|first| Obstacle::new(causes.join("\n"), (first.outlook, &first.cure)))
+    }
+
+    /// Repeats the request that makes a new cluster usable, until it succeeds. `program` speaks for the clients.
+    pub(super) async fn prepare(
+        &self,
+        subject: Subject<'_>,
+        program: ProgramClient,
         deadline: Instant,
-    ) -> Option<StoreAnswer> {
-        match &request.how {
-            Transport::Run(words) => self.last_said(node, resolve(folder, fill_all(words, names))),
-            _ => self.wire.ask(address, request, names, deadline).await.ok(),
+    ) -> Result<(), String> {
+        let Some(probe) = &subject.store.prepare else { return Ok(()) };
+        loop {
+            let heard = match &probe.request.how {
+                Transport::Client => match program.ask(&json!({ "op": "prepare" })).await {
+                    Ok(answer) if answer.get("ok").is_some_and(|ok| *ok != false) => return Ok(()),
+                    Ok(answer) => Err(answer.to_string()),
+                    Err(NoAnswer::NotAsked(why) | NoAnswer::Unclear(why)) => Err(why),
+                },
+                Transport::Run(words) => {
+                    let words = resolve(&subject.store.folder, fill_all(words, &subject.names));
+                    let ran = tokio::task::spawn_blocking(move || command::run(&words)).await;
+                    ran.unwrap_or_else(|error| Err(error.to_string()))
+                }
+                _ => self.send(&subject, &probe.request, deadline).await,
+            };
+            if heard.as_ref().is_ok_and(|answer| says_yes(probe, answer, &subject.names)) {
+                return Ok(());
+            }
+            let mut obstacle = subject.question("prepare", probe).obstacle(&heard);
+            obstacle.cause.push_str(&crate::printed::last_words_of_client());
+            if Instant::now() + 2 * PREPARE_INTERVAL >= deadline {
+                return Err(format!("the new cluster could not be prepared: {obstacle}"));
+            }
+            *locked(&self.unprepared) = Some(obstacle);
+            tokio::time::sleep(PREPARE_INTERVAL).await;
         }
     }
 
+    /// Why the last try to prepare the cluster failed.
+    pub(super) fn why_unprepared(&self) -> Option<Obstacle> {
+        locked(&self.unprepared).clone()
+    }
+
+    /// `None` while a command has not answered lately.
+    async fn ask(
+        &self,
+        subject: &Subject<'_>,
+        request: &RequestTemplate,
+        deadline: Instant,
+    ) -> Option<Heard> {
+        match &request.how {
+            Transport::Run(words) => {
+                self.last_said(subject.node, resolve(&subject.store.folder, fill_all(words, &subject.names)))
+            }
+            _ => Some(self.send(subject, request, deadline).await),
+        }
+    }
+
+    async fn send(&self, subject: &Subject<'_>, request: &RequestTemplate, deadline: Instant) -> Heard {
+        let answer = self.wire.ask(subject.address, request, &subject.names, deadline).await;
+        answer.map_err(|(HttpError::NotSent(why) | HttpError::Unclear(why))| why)
+    }
+
     /// The latest answer of a command. Starts the command again if it is not running.
-    fn last_said(&self, node: NodeId, words: Vec<String>) -> Option<StoreAnswer> {
-        let mut commands = self.commands.lock().unwrap_or_else(PoisonError::into_inner);
-        let place = Arc::clone(commands.entry((node, words.clone())).or_default());
-        drop(commands);
-        let mut seen = place.lock().unwrap_or_else(PoisonError::into_inner);
+    fn last_said(&self, node: NodeId, words: Vec<String>) -> Option<Heard> {
+        let place = Arc::clone(locked(&self.commands).entry((node, words.clone())).or_default());
+        let mut seen = locked(&place);
         if !seen.running {
             let told = Arc::clone(&place);
             let asking = std::thread::Builder::new().name("probe".to_owned());
             let asked = asking.spawn(move || {
-                let answer = run(&words);
-                let mut seen = told.lock().unwrap_or_else(PoisonError::into_inner);
-                *seen = Seen { answer: Some((Instant::now(), answer)), running: false };
+                let answer = command::run(&words);
+                *locked(&told) = Seen { answer: Some((Instant::now(), answer)), running: false };
             });
             seen.running = asked.is_ok();
         }
-        seen.answer.as_ref().filter(|(at, _)| at.elapsed() < FRESH)?.1.clone()
+        seen.answer.as_ref().filter(|(at, _)| at.elapsed() < FRESH).map(|(_, heard)| heard.clone())
     }
 }
 
-/// Runs a command; `None` unless it ends well, in time.
-pub(super) fn run(words: &[String]) -> Option<StoreAnswer> {
-    let (program, arguments) = words.split_first()?;
-    let mut command = Command::new(program);
-    command.args(arguments).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null());
-    let mut child = command.spawn().ok()?;
-    let output = child.stdout.take()?;
-    // The output is read during the wait, so that a long answer does not block the command.
-    let reader = std::thread::spawn(move || {
-        let mut text = Vec::new();
-        let _ = output.take(1 << 20).read_to_end(&mut text);
-        text
-    });
-    let deadline = Instant::now() + COMMAND_LIMIT;
-    let status = loop {
-        match child.try_wait().ok()? {
-            Some(status) => break status,
-            None if Instant::now() < deadline => std::thread::sleep(Duration::from_millis(10)),
-            None => {
-                child.kill().ok()?;
-                break child.wait().ok()?;
-            }
-        }
-    };
-    let text = String::from_utf8_lossy(&reader.join().ok()?).into_owned();
-    status.success().then_some(StoreAnswer { good: true, text, ..StoreAnswer::default() })
+/// The part of an answer that a probe looks at; `None` if the answer has no such part.
+fn looked_at(probe: &Probe, answer: &StoreAnswer, names: &PlaceholderValues) -> Option<String> {
+    if probe.value.is_empty() {
+        return Some(answer.text.clone());
+    }
+    let part = answer.part(&fill(&probe.value, names, Escaping::Plain))?;
+    Some(part.as_str().map_or_else(|| part.to_string(), str::to_owned))
 }
 
 /// Whether the answer is a yes.
-pub(super) fn says_yes(probe: &Probe, answer: &StoreAnswer, names: &PlaceholderValues) -> bool {
-    let part = match probe.value.as_str() {
-        "" => Some(answer.text.clone()),
-        pointer => {
-            answer.part(pointer).map(|part| part.as_str().map_or_else(|| part.to_string(), str::to_owned))
-        }
-    };
-    answer.good && part.is_some_and(|part| part.contains(&fill(&probe.has, names, Escaping::Plain)))
+fn says_yes(probe: &Probe, answer: &StoreAnswer, names: &PlaceholderValues) -> bool {
+    let wanted = fill(&probe.has, names, Escaping::Plain);
+    answer.good && looked_at(probe, answer, names).is_some_and(|part| part.contains(&wanted))
 }
 
 /// The term in an answer: at a pointer into its JSON, or the number after a text, which may be hexadecimal.
@@ -192,13 +332,5 @@ mod tests {
         );
         assert_eq!(term("epoch=", &answer("epoch=12,mode=x")), Some(12));
         assert_eq!(term("epoch=", &answer("mode=x")), None);
-    }
-
-    #[test]
-    fn a_command_answers_if_it_ends_well() {
-        let words = |script: &str| ["sh", "-c", script].map(str::to_owned).to_vec();
-        assert_eq!(run(&words("echo leader")).map(|answer| answer.text), Some("leader\n".to_owned()));
-        assert_eq!(run(&words("echo leader; exit 3")), None);
-        assert_eq!(run(&["/nonexistent".to_owned()]), None);
     }
 }

@@ -6,8 +6,8 @@
 
 use std::net::IpAddr;
 use std::os::unix::process::CommandExt;
-use std::process::{Child, Command, Stdio};
-use std::time::Duration;
+use std::process::{Child, Command, ExitStatus, Stdio};
+use std::time::{Duration, Instant};
 
 use serde_json::{Value as Json, json};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
@@ -19,6 +19,8 @@ use super::answers::{self, text_of, unclear, value_of};
 use super::fill::PlaceholderValues;
 use crate::client::{Client, Completion};
 use crate::ids::{BoxFuture, NodeId};
+use crate::obstacle::{CLIENT_PROGRAM, excerpt};
+use crate::printed::Printed;
 
 /// How much longer than the timeout of a call its answer is waited for: the program keeps the timeout, too, and its "unknown"
 /// says more than silence.
@@ -38,7 +40,9 @@ pub(super) struct ProgramClient {
 
 /// A program that runs.
 struct Running {
-    child: Child,
+    /// `None` once it is reaped.
+    child: Option<Child>,
+    complaints: Printed,
     input: pipe::Sender,
     output: BufReader<pipe::Receiver>,
     /// The first line, until it is sent.
@@ -47,20 +51,20 @@ struct Running {
 
 impl Drop for Running {
     fn drop(&mut self) {
-        // The group: a shell may stand between us and the program.
-        // SAFETY: a plain system call. The child is not reaped yet, so its group is its own.
-        unsafe { libc::kill(-(self.child.id() as i32), libc::SIGKILL) };
-        let _ = self.child.wait();
+        self.stop();
     }
 }
 
 impl Running {
     fn start(command: &[String], greeting: &Json) -> std::io::Result<Self> {
         let (program, arguments) = command.split_first().ok_or(std::io::ErrorKind::InvalidInput)?;
+        let (complaints, stderr) = std::io::pipe()?;
+        let complaints = Printed::logged(complaints)?;
         let mut child = Command::new(program)
             .args(arguments)
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
+            .stderr(stderr)
             .process_group(0)
             .spawn()?;
         let (Some(input), Some(output)) = (child.stdin.take(), child.stdout.take()) else {
@@ -68,7 +72,35 @@ impl Running {
         };
         let (input, output) =
             (pipe::Sender::from_owned_fd(input.into())?, pipe::Receiver::from_owned_fd(output.into())?);
-        Ok(Self { child, input, output: BufReader::new(output), greeting: Some(format!("{greeting}\n")) })
+        let greeting = Some(format!("{greeting}\n"));
+        Ok(Self { child: Some(child), complaints, input, output: BufReader::new(output), greeting })
+    }
+
+    fn stop(&mut self) -> Option<ExitStatus> {
+        let mut child = self.child.take()?;
+        // The group: a shell may stand between us and the program.
+        // SAFETY: a plain system call. The child is not reaped yet, so its group is its own.
+        unsafe { libc::kill(-(child.id() as i32), libc::SIGKILL) };
+        child.wait().ok()
+    }
+
+    /// How a program ended that has closed its pipes, with its last words.
+    async fn ending(&mut self, when: &str) -> String {
+        let deadline = Instant::now() + GRACE;
+        while !self.complaints.is_complete() && Instant::now() < deadline {
+            tokio::time::sleep(Duration::from_millis(2)).await;
+        }
+        self.complaints.remember_as_last_words();
+        let status = self.stop().map(|status| format!(" ({status})")).unwrap_or_default();
+        // After the error, some runtimes print a stack, or their version.
+        let lines = self.complaints.last_lines(usize::MAX);
+        let is_error = |line: &&String| {
+            !line.starts_with([' ', '\t'])
+                && ["Error", "Exception", "panic"].iter().any(|sign| line.contains(sign))
+        };
+        let said = lines.iter().rfind(is_error).or(lines.last());
+        let said = said.map(|line| format!(": {}", excerpt(line))).unwrap_or_default();
+        format!("{CLIENT_PROGRAM} ended{status}{when}{said}")
     }
 
     /// Sends one line and waits for one. `Err` says why nothing is known.
@@ -77,11 +109,12 @@ impl Running {
         if !self.output.buffer().is_empty()
             || self.output.get_ref().try_read(&mut [0]).is_ok_and(|read| read > 0)
         {
-            return Err(
-                "the client program printed a line without being asked: log to standard error".to_owned()
-            );
+            return Err(format!(
+                "{CLIENT_PROGRAM} printed a line without being asked: log to standard error"
+            ));
         }
-        let grace = if self.greeting.is_some() { START_GRACE } else { GRACE };
+        let (grace, when) =
+            if self.greeting.is_some() { (START_GRACE, " before its first answer") } else { (GRACE, "") };
         let request = format!("{}{line}\n", self.greeting.take().unwrap_or_default());
         let mut answer = String::new();
         let exchange = async {
@@ -89,11 +122,12 @@ impl Running {
             self.output.read_line(&mut answer).await
         };
         match tokio::time::timeout(limit + grace, exchange).await {
-            Ok(Ok(0)) => Err("the client program ended".to_owned()),
+            Ok(Ok(0)) => Err(self.ending(when).await),
+            Ok(Err(error)) if error.kind() == std::io::ErrorKind::BrokenPipe => Err(self.ending(when).await),
             Ok(Ok(_)) => serde_json::from_str(&answer)
-                .map_err(|_| format!("the client program said: {}", answer.trim_end())),
-            Ok(Err(error)) => Err(format!("the client program cannot be reached: {error}")),
-            Err(_) => Err("the client program did not answer in time".to_owned()),
+                .map_err(|_| format!("{CLIENT_PROGRAM} said: {}", excerpt(&answer))),
+            Ok(Err(error)) => Err(format!("{CLIENT_PROGRAM} cannot be reached: {error}")),
+            Err(_) => Err(format!("{CLIENT_PROGRAM} did not answer in time")),
         }
     }
 }
@@ -124,7 +158,9 @@ impl ProgramClient {
         if place.is_none() {
             let started = Running::start(&self.command, &self.greeting);
             let command = self.command.first().map_or("", String::as_str);
-            *place = Some(started.map_err(|error| NoAnswer::NotAsked(format!("{command}: {error}")))?);
+            let failed =
+                |error| NoAnswer::NotAsked(format!("{CLIENT_PROGRAM} cannot be started: {command}: {error}"));
+            *place = Some(started.map_err(failed)?);
         }
         let Some(running) = place.as_mut() else { return Err(NoAnswer::NotAsked(String::new())) };
         let answer = running.ask(line, self.op_timeout).await;
@@ -181,7 +217,7 @@ fn meant(answer: &Json, op: &Op) -> Outcome {
         }
         Some(("failed" | "fail" | "mismatch", why)) => Outcome::Failed(text_of(why)),
         Some(("unknown" | "info", why)) => unclear(op, text_of(why)),
-        _ => unclear(op, format!("the client program said: {answer}")),
+        _ => unclear(op, format!("{CLIENT_PROGRAM} said: {}", excerpt(&answer.to_string()))),
     }
 }
 
@@ -235,6 +271,14 @@ mod tests {
                 assert!(matches!(outcome, Outcome::Unknown(_)), "{answer}: {outcome:?}");
             }
         }
+    }
+
+    #[tokio::test]
+    async fn a_program_that_ends_is_quoted() {
+        let client =
+            client("echo TypeError: no driver >&2; echo Runtime v1 >&2; exit 4", Duration::from_secs(5));
+        let why = "the client program ended (exit status: 4) before its first answer: TypeError: no driver";
+        assert_eq!(write(&client, 1).await, Outcome::Unknown(why.to_owned()));
     }
 
     #[tokio::test]

@@ -1,0 +1,176 @@
+//! The wait for a new cluster, and the reason if it does not come up.
+//!
+//! Invariant: without a watcher, the wait ends only with the end of a node or at the deadline. With one, it also ends at an
+//! obstacle that has lasted for its patience, unless the store says that it starts slowly or one of its nodes is ready.
+
+use std::collections::BTreeSet;
+use std::process::ExitStatus;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use tokio::task::JoinSet;
+
+use super::node::NodeHost;
+use super::starting::{READY_INTERVAL, first_answer};
+use super::{Cluster, StartError};
+use crate::system::{NodeId, NodeSpec, Obstacle};
+
+/// How long a start may take before a watcher is told why.
+const QUIET: Duration = Duration::from_secs(2);
+/// Between two searches for the reason.
+const EXPLAIN_INTERVAL: Duration = Duration::from_secs(1);
+
+/// Somebody who is told why a start takes long, once for each cure.
+pub type StartWatcher<'a> = &'a (dyn Fn(&Obstacle) + Sync);
+
+/// The obstacles of one wait.
+struct Delay<'a> {
+    watcher: Option<StartWatcher<'a>>,
+    next_look: Instant,
+    /// The present obstacle, and since when it has had this cure.
+    present: Option<(Obstacle, Instant)>,
+    told: BTreeSet<String>,
+}
+
+impl<'a> Delay<'a> {
+    fn new(watcher: Option<StartWatcher<'a>>) -> Self {
+        Self { watcher, next_look: Instant::now() + QUIET, present: None, told: BTreeSet::new() }
+    }
+
+    fn is_due(&self) -> bool {
+        self.watcher.is_some() && Instant::now() >= self.next_look
+    }
+
+    /// Takes note of what a look has found. Returns the obstacle if it has lasted for its patience.
+    fn note(&mut self, found: Option<Obstacle>) -> Option<&Obstacle> {
+        self.next_look = Instant::now() + EXPLAIN_INTERVAL;
+        let before = self.present.take();
+        let found = found?;
+        if let Some(watcher) = self.watcher.filter(|_| self.told.insert(found.cure.clone())) {
+            watcher(&found);
+        }
+        let before = before.filter(|(before, _)| before.cure == found.cure);
+        let (obstacle, since) =
+            self.present.insert((found, before.map_or_else(Instant::now, |(_, since)| since)));
+        (since.elapsed() >= obstacle.outlook.patience()?).then_some(obstacle)
+    }
+}
+
+impl Cluster {
+    /// Waits until every node has answered once, and the cluster is prepared. A node that ends meanwhile is the error, not one
+    /// that waits for it.
+    pub(super) async fn become_usable(
+        &self,
+        deadline: Instant,
+        timeout: Duration,
+        watcher: Option<StartWatcher<'_>>,
+    ) -> Result<(), StartError> {
+        let ready = async {
+            self.all_ready(deadline, timeout, Delay::new(watcher)).await?;
+            self.initial().iter().filter_map(NodeHost::running).for_each(|process| process.has_answered());
+            self.prepared(deadline, Delay::new(watcher)).await
+        };
+        tokio::select! {
+            biased;
+            (node, status) = self.first_exit() => Err(StartError::Exited(node, status, self.after_exit(node, status))),
+            ready = ready => ready,
+        }
+    }
+
+    /// How a node has ended, with its last words and what to do. `None` while it runs.
+    pub fn how_ended(&self, node: NodeId) -> Option<String> {
+        let status = self.node(node).ok()?.lock().as_ref()?.exit_status()?;
+        Some(format!("{node} ended ({status})\n{}", self.after_exit(node, status)).trim_end().to_owned())
+    }
+
+    fn initial(&self) -> &[NodeHost] {
+        &self.nodes[..self.members.len()]
+    }
+
+    async fn first_exit(&self) -> (NodeId, ExitStatus) {
+        loop {
+            let ended = |node: &NodeHost| Some((node.host(), node.lock().as_ref()?.exit_status()?));
+            if let Some(ended) = self.initial().iter().find_map(ended) {
+                return ended;
+            }
+            tokio::time::sleep(READY_INTERVAL).await;
+        }
+    }
+
+    /// The last words of a node that has ended, and the cure if there is a known one.
+    fn after_exit(&self, node: NodeId, status: ExitStatus) -> String {
+        const FOREGROUND: &str = "the server must stay in the foreground, because a node ends with its first process. \
+                                  Switch its daemon mode off, and do not end `start` with `&`";
+        let said = self.last_output(node);
+        match self.system.cure_for_exit(&said).or_else(|| status.success().then(|| FOREGROUND.to_owned())) {
+            Some(cure) => format!("{said}  to fix it: {cure}\n"),
+            None => said,
+        }
+    }
+
+    async fn all_ready(
+        &self,
+        deadline: Instant,
+        timeout: Duration,
+        mut delay: Delay<'_>,
+    ) -> Result<(), StartError> {
+        let mut silent: BTreeSet<NodeId> = self.members.iter().map(|(id, _)| *id).collect();
+        let mut answers = JoinSet::new();
+        for node in self.initial() {
+            answers.spawn(first_answer(Arc::clone(&self.system), node.spec(&self.nodes)));
+        }
+        while let Some(node) = silent.first().copied() {
+            match tokio::time::timeout(READY_INTERVAL, answers.join_next()).await {
+                Ok(Some(Ok(id))) => {
+                    silent.remove(&id);
+                    continue;
+                }
+                // A task that panicked never answers; the deadline says so.
+                Ok(_) => tokio::time::sleep(READY_INTERVAL).await,
+                Err(_) => {}
+            }
+            let left = deadline.saturating_duration_since(Instant::now());
+            if left.is_zero() {
+                let why = self.why_unready(node).await.map(|why| format!("  {why}\n")).unwrap_or_default();
+                return Err(StartError::Silent(node, timeout, why + &self.last_output(node)));
+            }
+            if delay.is_due()
+                && let Some(obstacle) = delay.note(self.why_unready(node).await)
+                && self.system.startup().is_none()
+                && silent.len() == self.members.len()
+            {
+                let waited = Duration::from_secs(timeout.saturating_sub(left).as_secs());
+                let why = format!("  {obstacle}\n  {SLOW_START}\n{}", self.last_output(node));
+                return Err(StartError::Silent(node, waited, why));
+            }
+        }
+        Ok(())
+    }
+
+    /// Why a node that runs does not answer, if its store can tell.
+    pub async fn why_unready(&self, node: NodeId) -> Option<Obstacle> {
+        self.system.why_unready(&self.spec(node)?, &self.listens(node)).await
+    }
+
+    async fn prepared(&self, deadline: Instant, mut delay: Delay<'_>) -> Result<(), StartError> {
+        let members: Vec<NodeSpec> = self.initial().iter().map(|node| node.spec(&self.nodes)).collect();
+        let hopeless = async {
+            loop {
+                tokio::time::sleep_until(delay.next_look.into()).await;
+                let may_give_up = delay.watcher.is_some() && self.system.startup().is_none();
+                if let Some(obstacle) = delay.note(self.system.why_unprepared()).filter(|_| may_give_up) {
+                    return format!("the new cluster could not be prepared: {obstacle}\n  {SLOW_START}");
+                }
+            }
+        };
+        tokio::select! {
+            biased;
+            prepared = self.system.prepare(&members, deadline) => prepared.map_err(StartError::Unprepared),
+            why = hopeless => Err(StartError::Unprepared(why)),
+        }
+    }
+}
+
+/// The way out for a store that was given up too early.
+const SLOW_START: &str =
+    "If your store only does this while it starts, give the time that it needs: `startup: 1m`.";

@@ -1,0 +1,137 @@
+//! A command on this host that leaves no process behind: the `build` and the `version` of a store.
+//!
+//! Such a command needs the user's network, files and identity, so it gets no namespace. It runs below a guard instead, which is
+//! this program once more. The guard inherits every orphan below it, whatever its session. Its standard input is a pipe that only
+//! its parent holds, so it learns of the parent's end, however that comes.
+//! Invariant: when the command has ended, or the pipe is closed, the guard ends all that is below it.
+//! Reference: `PR_SET_CHILD_SUBREAPER` in prctl(2).
+
+use std::io;
+use std::os::fd::AsFd;
+use std::os::unix::process::CommandExt;
+use std::path::Path;
+use std::process::{Child, Command, ExitStatus, Stdio};
+use std::time::{Duration, Instant};
+
+use nix::poll::{PollFd, PollFlags, poll};
+use nix::sys::signal::{SigSet, Signal, kill};
+use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
+use nix::unistd::{Pid, setpgid};
+use stores::printed::Printed;
+
+/// The exit code of a shell for a program that is not there.
+pub const NOT_FOUND: i32 = 127;
+/// How long processes may take to end after SIGTERM. A build removes its half-written files in that time.
+const GRACE: Duration = Duration::from_millis(500);
+/// How long the guard tries to end what is left. It may not signal a process of another user.
+const END_LIMIT: Duration = Duration::from_secs(5);
+const LOOK_EVERY_MS: u8 = 5;
+
+/// A command below its guard. Dropping this ends both.
+pub struct Guarded {
+    guard: Child,
+    pub stdout: Printed,
+    pub stderr: Printed,
+}
+
+impl Guarded {
+    /// Starts a command in a folder.
+    pub fn start(executable: &Path, words: &[String], folder: &Path) -> io::Result<Self> {
+        let ((output, stdout), (complaints, stderr)) = (io::pipe()?, io::pipe()?);
+        let (output, complaints) = (Printed::read(output)?, Printed::read(complaints)?);
+        let mut command = Command::new(executable);
+        command.args(["guard", "--"]).args(words).current_dir(folder);
+        let guard = command.stdin(Stdio::piped()).stdout(stdout).stderr(stderr).spawn()?;
+        Ok(Self { guard, stdout: output, stderr: complaints })
+    }
+
+    /// How the command ended, once it has. A signal is told as a shell tells it.
+    pub fn status(&mut self) -> io::Result<Option<ExitStatus>> {
+        let status = self.guard.try_wait()?;
+        if status.is_some() {
+            [&self.stdout, &self.stderr].iter().for_each(|output| output.wait(END_LIMIT));
+        }
+        Ok(status)
+    }
+}
+
+impl Drop for Guarded {
+    fn drop(&mut self) {
+        // This closes the pipe first.
+        let _ = self.guard.wait();
+    }
+}
+
+/// The guard itself. It ends with the exit code of the command.
+pub fn main(words: &[String]) -> ! {
+    let code = guard(words).unwrap_or_else(|error| {
+        eprintln!("{} cannot be run: {error}", words.first().map_or("", String::as_str));
+        if error.kind() == io::ErrorKind::NotFound { NOT_FOUND } else { NOT_FOUND - 1 }
+    });
+    end_all();
+    std::process::exit(code)
+}
+
+fn guard(words: &[String]) -> io::Result<i32> {
+    let (program, arguments) = words.split_first().ok_or(io::ErrorKind::InvalidInput)?;
+    [Signal::SIGINT, Signal::SIGTERM, Signal::SIGHUP, Signal::SIGQUIT]
+        .into_iter()
+        .collect::<SigSet>()
+        .thread_block()?;
+    nix::sys::prctl::set_child_subreaper(true)?;
+    let mut command = Command::new(program);
+    command.args(arguments).stdin(Stdio::null());
+    // SAFETY: setting the signal mask is async-signal-safe, and the closure allocates nothing.
+    unsafe { command.pre_exec(|| Ok(SigSet::empty().thread_set_mask()?)) };
+    let first = Pid::from_raw(command.spawn()?.id() as i32);
+    // The command stays in the user's process group, so that it can ask for a password. The guard must survive a kill of that group.
+    setpgid(Pid::from_raw(0), Pid::from_raw(0))?;
+    loop {
+        match waitpid(None, Some(WaitPidFlag::WNOHANG))? {
+            WaitStatus::Exited(ended, code) if ended == first => return Ok(code),
+            WaitStatus::Signaled(ended, signal, _) if ended == first => return Ok(128 + signal as i32),
+            WaitStatus::StillAlive if parent_leaves() => return Ok(128 + Signal::SIGTERM as i32),
+            _ => {}
+        }
+    }
+}
+
+/// Waits a moment for the end of the pipe. The parent never writes, so any event is that.
+fn parent_leaves() -> bool {
+    poll(&mut [PollFd::new(io::stdin().as_fd(), PollFlags::POLLIN)], LOOK_EVERY_MS)
+        .is_ok_and(|ready| ready > 0)
+}
+
+/// Ends all children. Their children become children of this process, and are next.
+fn end_all() {
+    let (begun, mut asked) = (Instant::now(), Vec::new());
+    while begun.elapsed() < END_LIMIT {
+        match waitpid(None, Some(WaitPidFlag::WNOHANG)) {
+            Err(_) => return,
+            Ok(WaitStatus::StillAlive) => {}
+            Ok(_) => continue,
+        }
+        for child in children() {
+            // Only this process reaps them, so their ids are still theirs.
+            if begun.elapsed() > GRACE {
+                let _ = kill(child, Signal::SIGKILL);
+            } else if !asked.contains(&child) {
+                let _ = kill(child, Signal::SIGTERM);
+                asked.push(child);
+            }
+        }
+        std::thread::sleep(Duration::from_millis(LOOK_EVERY_MS.into()));
+    }
+}
+
+fn children() -> Vec<Pid> {
+    let own = std::process::id().to_string();
+    let child = |entry: std::fs::DirEntry| {
+        let id = entry.file_name().to_str()?.parse().ok()?;
+        let stat = std::fs::read(entry.path().join("stat")).ok()?;
+        // The name of the program stands in parentheses, and may hold anything.
+        let is_own = String::from_utf8_lossy(&stat).rsplit_once(')')?.1.split_whitespace().nth(1)? == own;
+        is_own.then_some(Pid::from_raw(id))
+    };
+    std::fs::read_dir("/proc").into_iter().flatten().flatten().filter_map(child).collect()
+}

@@ -1,0 +1,94 @@
+//! A probe that is a command on this host.
+//!
+//! Invariant: it ends in time, and a failure tells the exit status and what the command printed last.
+
+use std::io::{self, Read};
+use std::os::unix::process::CommandExt;
+use std::process::{Child, Command, ExitStatus, Stdio};
+use std::time::{Duration, Instant};
+
+use super::Heard;
+use crate::described::wire::StoreAnswer;
+use crate::obstacle::excerpt;
+use crate::printed::Printed;
+
+/// How long a command may take.
+const LIMIT: Duration = Duration::from_secs(30);
+/// How long the rest of its output may take after its end.
+const OUTPUT_LIMIT: Duration = Duration::from_secs(1);
+
+/// Runs a command. It answers if it ends well, in time.
+pub(super) fn run(words: &[String]) -> Heard {
+    let (status, text, complaints) = outputs(words).map_err(|error| format!("cannot be started: {error}"))?;
+    let how = match status {
+        Some(status) if status.success() => {
+            return Ok(StoreAnswer { good: true, text, ..StoreAnswer::default() });
+        }
+        Some(status) => format!("failed ({status})"),
+        None => format!("did not end within {LIMIT:?}"),
+    };
+    complaints.wait(OUTPUT_LIMIT);
+    let mut lines: Vec<&str> = text.lines().filter(|line| !line.trim().is_empty()).rev().take(3).collect();
+    lines.reverse();
+    let complaints = complaints.last_lines(3);
+    let said: Vec<String> =
+        lines.into_iter().chain(complaints.iter().map(String::as_str)).map(excerpt).collect();
+    Err(if said.is_empty() {
+        format!("{how}, and printed nothing")
+    } else {
+        format!("{how}: {}", said.join(" | "))
+    })
+}
+
+/// The exit status, unless it came too late, the standard output, and the standard error.
+fn outputs(words: &[String]) -> io::Result<(Option<ExitStatus>, String, Printed)> {
+    let (program, arguments) = words.split_first().ok_or(io::ErrorKind::InvalidInput)?;
+    let ((output, stdout), (complaints, stderr)) = (io::pipe()?, io::pipe()?);
+    let complaints = Printed::read(complaints)?;
+    // The output is read during the wait, so that a long answer does not block the command.
+    let (sender, text) = std::sync::mpsc::channel();
+    std::thread::Builder::new().spawn(move || {
+        let mut text = Vec::new();
+        let _ = output.take(1 << 20).read_to_end(&mut text);
+        sender.send(String::from_utf8_lossy(&text).into_owned())
+    })?;
+    let deadline = Instant::now() + LIMIT;
+    let mut child = Command::new(program)
+        .args(arguments)
+        .stdin(Stdio::null())
+        .stdout(stdout)
+        .stderr(stderr)
+        .process_group(0)
+        .spawn()?;
+    let status = wait(&mut child, deadline)?;
+    let left = deadline.saturating_duration_since(Instant::now()).max(OUTPUT_LIMIT);
+    Ok((status, text.recv_timeout(left).unwrap_or_default(), complaints))
+}
+
+fn wait(child: &mut Child, deadline: Instant) -> io::Result<Option<ExitStatus>> {
+    while Instant::now() < deadline {
+        if let Some(status) = child.try_wait()? {
+            return Ok(Some(status));
+        }
+        std::thread::sleep(Duration::from_millis(10));
+    }
+    // SAFETY: a plain system call. The child is not reaped yet, so its group is its own.
+    unsafe { libc::kill(-(child.id() as i32), libc::SIGKILL) };
+    child.wait().map(|_| None)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_command_answers_if_it_ends_well_and_otherwise_says_how_it_failed() {
+        let text = |script: &str| run(&["sh", "-c", script].map(str::to_owned)).map(|answer| answer.text);
+        assert_eq!(text("echo leader; echo noise >&2"), Ok("leader\n".to_owned()));
+        assert_eq!(
+            text("echo leader; echo oh no >&2; exit 3"),
+            Err("failed (exit status: 3): leader | oh no".to_owned())
+        );
+        assert!(run(&["/nonexistent".to_owned()]).is_err_and(|why| why.starts_with("cannot be started")));
+    }
+}

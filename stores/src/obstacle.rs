@@ -1,0 +1,275 @@
+//! Why a store does not do what it is asked before any fault, what cures that, and whether waiting can.
+//!
+//! Invariant: an answer that speaks of the state of the cluster is never taken for a mistake in a file. A slow start must not look
+//! like one.
+
+use std::fmt;
+use std::net::SocketAddr;
+use std::time::Duration;
+
+use vocabulary::visible;
+
+use crate::ids::NodeId;
+
+/// How every error of a client program begins that is no answer of the store.
+pub const CLIENT_PROGRAM: &str = "the client program";
+/// The most characters of an answer in a message.
+const EXCERPT: usize = 300;
+
+/// Whether waiting helps.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Outlook {
+    /// A correct store does this while it starts, or while it has no leader.
+    MayPass,
+    /// It is usually a mistake, but some stores do it for a while.
+    Doubtful,
+    /// It is a mistake.
+    Lasting,
+}
+
+impl Outlook {
+    /// How long an obstacle must stay the same before it is believed. `None`: until the time is over.
+    pub fn patience(self) -> Option<Duration> {
+        match self {
+            Outlook::MayPass => None,
+            Outlook::Doubtful => Some(Duration::from_secs(11)),
+            Outlook::Lasting => Some(Duration::from_secs(3)),
+        }
+    }
+}
+
+/// Something that keeps a store from being tested.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Obstacle {
+    /// What was seen. Nothing in it acts on a terminal.
+    pub cause: String,
+    /// What to do.
+    pub cure: String,
+    pub outlook: Outlook,
+}
+
+impl Obstacle {
+    /// An obstacle with this cause, and this advice.
+    pub fn new(cause: impl Into<String>, (outlook, cure): (Outlook, impl Into<String>)) -> Self {
+        Self { cause: cause.into(), cure: cure.into(), outlook }
+    }
+
+    /// The obstacle of a Maelstrom program whose port for clients stays closed.
+    pub(crate) fn without_init(node: NodeId) -> Self {
+        let cure = "make it answer `init` with `init_ok`, and `topology` with `topology_ok`, each with `in_reply_to`. It must \
+                    flush its output after each line";
+        Self::new(
+            format!("the program of {node} has not answered its first messages"),
+            (Outlook::MayPass, cure),
+        )
+    }
+}
+
+impl fmt::Display for Obstacle {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}\n  to fix it: {}", self.cause, self.cure)
+    }
+}
+
+/// A text from outside as one short line.
+pub fn excerpt(text: &str) -> String {
+    let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
+    let mut characters = lines.flat_map(|line| " ".chars().chain(line.chars())).skip(1);
+    let start: String = characters.by_ref().take(EXCERPT).collect();
+    format!("{}{}", visible(&start), if characters.next().is_some() { "..." } else { "" })
+}
+
+/// Why nobody answers at `asked`, if the sockets of the node show it.
+pub fn of_sockets(node: NodeId, asked: SocketAddr, listens: &[SocketAddr]) -> Option<Obstacle> {
+    let list = |all: &[SocketAddr]| all.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
+    let at_port: Vec<SocketAddr> = listens.iter().copied().filter(|own| own.port() == asked.port()).collect();
+    if at_port.iter().any(|own| own.ip().is_unspecified() || own.ip().to_canonical() == asked.ip()) {
+        return None;
+    }
+    Some(if !at_port.is_empty() {
+        Obstacle::new(
+            format!("{node} listens at {}, but clients call {asked}", list(&at_port)),
+            (Outlook::Lasting, "make the server bind to `{address}`. Each node has a host of its own"),
+        )
+    } else if listens.is_empty() {
+        Obstacle::new(
+            format!("{node} listens at no TCP port, and clients call {asked}"),
+            (Outlook::MayPass, "look at the log of the node. If it needs longer to start, raise `startup:`"),
+        )
+    } else {
+        let is_hidden = listens.iter().all(|own| own.ip().to_canonical().is_loopback());
+        let bind = if is_hidden { ", and make the server bind to `{address}`" } else { "" };
+        Obstacle::new(
+            format!("nothing listens at {asked}; {node} listens at {}", list(listens)),
+            (Outlook::Doubtful, format!("if the server never opens {}, correct `port:`{bind}", asked.port())),
+        )
+    })
+}
+
+/// The status or the error word that an answer begins with.
+pub fn code_of(words: &str) -> &str {
+    words.split([':', ' ']).next().unwrap_or_default()
+}
+
+/// Whether these words speak of a cluster that is not ready, or of a node that does not lead.
+fn is_about_state(words: &str) -> bool {
+    const SIGNS: &str = "leader,primary,master,follower,replica,standby,read-only,read only,readonly,quorum,election,ready,\
+                         starting,initiali,loading,unavailable,not yet";
+    let words = words.to_lowercase();
+    SIGNS.split(',').any(|sign| words.contains(sign))
+}
+
+/// Whether a node has only said that another one is in charge.
+pub fn is_redirect(words: &str) -> bool {
+    let says = |words: String| {
+        ["notleader", "nottheleader", "notprimary", "nottheprimary"].iter().any(|sign| words.contains(sign))
+    };
+    code_of(words) == "421"
+        || of_answer(words).is_some_and(|(outlook, _)| outlook == Outlook::MayPass)
+        || says(words.to_lowercase().replace([' ', '_', '-'], ""))
+}
+
+/// The advice for an error that a request of a store file got, if the error is a known one.
+pub fn of_answer(words: &str) -> Option<(Outlook, String)> {
+    let code = code_of(words);
+    let begins = |starts: &[&str]| starts.iter().any(|start| words.starts_with(start));
+    let refusal =
+        |row: &str| format!("write `failed: {row}` under `client`. raftcheck then asks the next node");
+    let (outlook, cure) = match code {
+        "301" | "302" | "303" | "307" | "308" => {
+            let cure = format!(
+                "raftcheck follows no redirect. If a node that redirects has done nothing, {}. If all nodes redirect, \
+                 correct the path",
+                refusal(code)
+            );
+            return Some((Outlook::MayPass, cure));
+        }
+        "MOVED" | "ASK" => {
+            let cure = format!(
+                "another node has this key, and this one has done nothing: {}",
+                refusal("[MOVED, ASK]")
+            );
+            return Some((Outlook::MayPass, cure));
+        }
+        "READONLY" => {
+            return Some((Outlook::MayPass, format!("a replica has refused the call: {}", refusal(code))));
+        }
+        "DENIED" => {
+            (Outlook::Lasting, "start the server with `protected-mode no`: clients come from another host")
+        }
+        "NOAUTH" | "WRONGPASS" | "NOPERM" => (
+            Outlook::Lasting,
+            "start the server without a password, or begin each call with the request `AUTH PASSWORD`",
+        ),
+        _ if is_about_state(words) => return None,
+        "401" | "403" => (
+            Outlook::Lasting,
+            "the store wants a header with credentials. Write `headers: { Authorization: Bearer TOKEN }` under `client`, \
+             and all requests send it",
+        ),
+        "404" => (Outlook::Doubtful, "the server does not know this path: correct the path of the request"),
+        "405" | "501" => {
+            (Outlook::Lasting, "the server does not take this method here: correct the method or the path")
+        }
+        "400" | "406" | "411" | "415" | "422" => (
+            Outlook::Doubtful,
+            "the server does not understand the request: correct its `body` or its `headers`",
+        ),
+        _ if begins(&["ERR unknown", "ERR wrong number", "ERR syntax"]) => {
+            (Outlook::Lasting, "the server does not understand the command: correct its words")
+        }
+        _ if begins(&["say with `value", "the answer has no", "the answer to `"]) => (
+            Outlook::Doubtful,
+            "make the pointers of the request (`value:`, `take:`) name the right parts of the answer",
+        ),
+        _ if begins(&["invalid HTTP"]) || words.ends_with("is no reply") => (
+            Outlook::Doubtful,
+            "the server speaks another protocol at this port: correct `port:` or the form of the request",
+        ),
+        _ => return None,
+    };
+    Some((outlook, cure.to_owned()))
+}
+
+/// The advice for an error that is the client program's own. `None` for any other error.
+pub fn of_program(words: &str) -> Option<(Outlook, String)> {
+    let what = words.strip_prefix(CLIENT_PROGRAM)?.trim_start();
+    let lower = what.to_lowercase();
+    let missed_the_store = is_about_state(what)
+        || ["connection", "refused", "timeout", "timed out"].iter().any(|sign| lower.contains(sign));
+    let (outlook, cure) = if what.starts_with("cannot be started") {
+        (Outlook::Lasting, "correct `program:`. A script needs `chmod +x` and a first line with `#!`")
+    } else if what.starts_with("did not answer") {
+        (
+            Outlook::MayPass,
+            "make the program flush its output after each line, and give up a call after `timeout_ms`",
+        )
+    } else if what.starts_with("ended") {
+        let is_broken = what.contains("before its first answer") && !missed_the_store;
+        (
+            if is_broken { Outlook::Lasting } else { Outlook::MayPass },
+            "mend the program of `client`. It must keep running, and answer an error of the store with `failed` or `unknown`",
+        )
+    } else {
+        (
+            if missed_the_store { Outlook::MayPass } else { Outlook::Lasting },
+            "make the program answer each call with one line of JSON, such as {\"ok\": 5}, and log to standard error",
+        )
+    };
+    Some((outlook, cure.to_owned()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_sockets_of_a_node_tell_a_wrong_address_from_a_wrong_port() {
+        let seen = |listens: &[&str]| {
+            let listens: Vec<SocketAddr> = listens.iter().map(|one| one.parse().unwrap()).collect();
+            of_sockets(NodeId(2), "10.77.0.2:80".parse().unwrap(), &listens).map(|seen| seen.outlook)
+        };
+        for right in ["10.77.0.2:80", "0.0.0.0:80", "[::]:80", "[::ffff:10.77.0.2]:80"] {
+            assert_eq!(seen(&["127.0.0.1:80", right]), None, "{right}");
+        }
+        assert_eq!(seen(&["[::1]:80", "10.77.0.2:81"]), Some(Outlook::Lasting));
+        assert_eq!(seen(&["10.77.0.2:81"]), Some(Outlook::Doubtful));
+        assert_eq!(seen(&[]), Some(Outlook::MayPass));
+    }
+
+    #[test]
+    fn known_answers_have_their_cure_and_a_cluster_that_starts_has_none() {
+        for (words, cure) in [
+            ("401: who are you", "headers: {"),
+            ("403", "headers: {"),
+            ("307: {\"leader\": \"n2\"}", "`failed: 307`"),
+            ("MOVED 866 10.77.0.3:6379", "`failed: [MOVED, ASK]`"),
+            ("NOAUTH Authentication required.", "AUTH"),
+            ("405", "method"),
+        ] {
+            assert!(of_answer(words).is_some_and(|(_, told)| told.contains(cure)), "{words}");
+        }
+        for words in ["403: not the leader", "404: still starting", "503", "500: oops", "no answer in time"] {
+            assert_eq!(of_answer(words), None, "{words}");
+        }
+    }
+
+    #[test]
+    fn a_program_that_ends_for_want_of_the_store_may_work_later() {
+        let outlook = |said: &str| {
+            of_program(&format!("{CLIENT_PROGRAM} ended (exit status: 1) before its first answer: {said}"))
+                .unwrap()
+                .0
+        };
+        assert_eq!(outlook("No module named 'driver'"), Outlook::Lasting);
+        assert_eq!(outlook("ConnectionRefusedError"), Outlook::MayPass);
+        assert_eq!(of_program("503"), None);
+    }
+
+    #[test]
+    fn an_excerpt_is_one_short_line() {
+        assert_eq!(excerpt("{\r\n  \"a\": 1\n}\x1b\n"), "{ \"a\": 1 }\\u{1b}");
+        assert_eq!(excerpt(&"ü".repeat(9999)).chars().count(), EXCERPT + 3);
+    }
+}
