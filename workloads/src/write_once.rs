@@ -9,6 +9,8 @@ use std::collections::VecDeque;
 use vocabulary::params::{Param, Params, Setting, SettingType};
 use vocabulary::{Key, Op, Outcome, Value, WRITE_ONCE_PREFIX};
 
+use crate::step::is_write;
+
 pub(crate) const SETTING: Setting = Setting {
     name: "write-once",
     kind: SettingType::Ratio,
@@ -61,13 +63,13 @@ impl WriteOnce {
     /// Takes note of how any call of a client ended.
     pub(crate) fn completed(&mut self, client: usize, op: &Op, outcome: &Outcome) {
         let latest = &mut self.clients[client].latest;
-        match (op, outcome) {
-            (Op::Write { key, .. }, Outcome::Ok(_)) if key.0.starts_with(WRITE_ONCE_PREFIX) => {
+        match outcome {
+            Outcome::Ok(_) if is_write(op) && op.key().0.starts_with(WRITE_ONCE_PREFIX) => {
                 *latest = Some(self.acknowledged.len());
-                self.acknowledged.push(key.clone());
+                self.acknowledged.push(op.key().clone());
             }
-            (_, Outcome::Ok(_)) => {}
-            (_, Outcome::Failed(_) | Outcome::Unknown(_)) => self.before_trouble.extend(latest.take()),
+            Outcome::Ok(_) => {}
+            Outcome::Failed(_) | Outcome::Unknown(_) => self.before_trouble.extend(latest.take()),
         }
     }
 
@@ -124,6 +126,21 @@ mod tests {
         let acknowledged = once.iter().filter(|call| call.outcome == Outcome::Ok(Reply::Done));
         let read: BTreeSet<_> = run.final_reads.iter().filter(|op| is_once(op)).map(Op::key).collect();
         assert_eq!(read, acknowledged.map(|call| call.op.key()).collect());
+    }
+
+    #[test]
+    fn a_transaction_that_is_written_once_has_registers_of_its_own() {
+        let kind = crate::find("transactions").unwrap();
+        let mut params = testing::defaults(kind);
+        params.0.insert(SETTING.name.to_owned(), Param::Number(0.5));
+        let run = testing::run(kind, &params, 5, 3, 1000);
+        let once: Vec<_> = run.calls.iter().filter(|call| is_once(&call.op)).collect();
+        assert!((300..450).contains(&once.len()), "{}", once.len());
+        let acknowledged = once.iter().filter(|call| matches!(call.outcome, Outcome::Ok(_)));
+        let read: BTreeSet<_> = run.final_reads.iter().filter(|op| is_once(op)).map(Op::key).collect();
+        assert_eq!(read, acknowledged.map(|call| call.op.key()).collect());
+        let arguments = run.final_reads.iter().map(|read| format!("{read:?}").replace(&*read.key().0, ""));
+        assert_eq!(arguments.collect::<BTreeSet<_>>().len(), run.final_reads.len());
     }
 
     #[test]

@@ -9,6 +9,7 @@
 //! may take effect at any later time or never. Reference: Herlihy & Wing 1990.
 
 use super::{PackedRun, PropertyInput, PropertyKind};
+use crate::history::formats::Specification;
 use crate::linearizability::{self, FailedCas};
 use crate::params::{Param, Params, Setting, SettingType};
 use crate::verdict::{Budget, Verdict};
@@ -33,5 +34,14 @@ fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
         Some(Param::Text(word)) if word == "drop" => FailedCas::Drop,
         _ => FailedCas::Observe,
     };
-    linearizability::check_store(run.history, failed_cas, budget)
+    let specification = linearizability::specification_of_run(run.history);
+    let verdict = linearizability::check_recording(run.history, specification, failed_cas, budget);
+    // This is the only check of counters by default, and a loss matters more than the first wrong answer.
+    if specification == Specification::Counter
+        && !matches!(verdict, Verdict::Holds(_))
+        && let lost @ Verdict::Violated(_) = super::lost_commits::of_counters(run, budget)
+    {
+        return lost;
+    }
+    verdict
 }

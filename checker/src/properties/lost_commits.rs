@@ -12,6 +12,7 @@
 //! A write that a later one replaced is in no final read. [`overwritten`] finds the losses among those that a CAS proves,
 //! and counts the rest, so that "holds" can say what it could not judge.
 
+mod counters;
 mod overwritten;
 
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -23,6 +24,7 @@ use crate::linearizability::{self, Call, Contradiction, FailedCas, KeyResult, OP
 use crate::model::Turn;
 use crate::params::Params;
 use crate::verdict::{Budget, Cause, Coverage, Verdict};
+pub(super) use counters::judge as of_counters;
 use overwritten::{Hidden, Timeline};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
@@ -40,6 +42,16 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let Some(from) = run.final_reads_from else {
         return evidence("the run ended before its final reads".to_owned());
     };
+    match run
+        .history
+        .operations()
+        .map(|call| call.op.name())
+        .find(|name| matches!(*name, "txn" | "increment"))
+    {
+        Some("txn") => return super::isolation::lost_commits(run),
+        Some(_) => return of_counters(run, budget),
+        None => {}
+    }
     let is_final = |call: &Call<'_>| {
         call.op.is_read() && run.history.operation(call.origin as usize).invoked.index >= from
     };

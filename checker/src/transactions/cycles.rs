@@ -9,7 +9,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::anomaly::{Anomaly, FoundAnomaly, Time};
 use super::components::Components;
 use super::graph::{DependencyKind, Graph, Kinds};
-use super::level::Consistency;
+use super::level::Isolation;
 use super::shortest::{Link, Orders, Reads, Shape};
 use super::versions::Versions;
 use super::watch::BudgetWatch;
@@ -75,7 +75,7 @@ impl Goal {
 pub(super) fn search(
     transactions: &Transactions,
     (graph, versions): (&Graph, &Versions),
-    level: Consistency,
+    level: Isolation,
     watch: &mut BudgetWatch<'_>,
     all: &mut Vec<FoundAnomaly>,
 ) -> Result<(), Cause> {

@@ -6,7 +6,7 @@ use super::anomaly::FoundAnomaly;
 use super::graph::DependencyKind;
 use super::shortest::Link;
 use super::versions::Versions;
-use super::{Element, Fate, MicroOp, Transaction, Transactions};
+use super::{Element, Fate, MicroOp, Objects, Transaction, Transactions};
 use crate::history::{Value, visible};
 use crate::verdict::{Counterexample, Evidence};
 
@@ -48,45 +48,52 @@ pub(super) fn list(transactions: &Transactions, elements: &[Element]) -> String 
     }
 }
 
-/// A transaction as the history spells it.
+/// A transaction on lists as the history spells it.
 pub fn describe(transactions: &Transactions, transaction: &Transaction) -> String {
-    let mut text = String::new();
-    for step in &transaction.steps {
-        if !text.is_empty() {
-            text.push_str(", ");
-        }
-        // Writing to a String cannot fail.
-        let _ = match step {
-            MicroOp::Append(one) => {
+    Objects::Lists.describe(transactions, transaction)
+}
+
+impl Objects {
+    /// A transaction as the history spells it.
+    pub fn describe(self, transactions: &Transactions, transaction: &Transaction) -> String {
+        let step = |step: &MicroOp| match (step, self) {
+            (MicroOp::Append(one), _) => {
                 let (key, value) = &transactions.elements[one.0 as usize];
-                write!(text, "append {} {value}", name(transactions, *key))
+                let verb = if self == Objects::Lists { "append" } else { "write" };
+                format!("{verb} {} {value}", name(transactions, *key))
             }
-            MicroOp::Read { key, seen } => {
-                let name = name(transactions, *key);
-                match seen {
-                    Some(seen) => write!(text, "read {name} -> {}", list(transactions, seen)),
-                    None => write!(text, "read {name}"),
-                }
+            (MicroOp::Read { key, seen: None }, _) => format!("read {}", name(transactions, *key)),
+            (MicroOp::Read { key, seen: Some(seen) }, Objects::Lists) => {
+                format!("read {} -> {}", name(transactions, *key), list(transactions, seen))
+            }
+            (MicroOp::Read { key, seen: Some(seen) }, Objects::Registers) => {
+                format!("read {} -> {}", name(transactions, *key), held(transactions, seen.first().copied()))
             }
         };
+        let steps: Vec<String> = transaction.steps.iter().map(step).collect();
+        steps.join(", ")
+            + match transaction.fate {
+                Fate::Committed => "",
+                Fate::Aborted => " (aborted)",
+                Fate::Unknown => " (outcome unknown)",
+            }
     }
-    text.push_str(match transaction.fate {
-        Fate::Committed => "",
-        Fate::Aborted => " (aborted)",
-        Fate::Unknown => " (outcome unknown)",
-    });
-    text
+}
+
+/// The value of a register.
+pub(super) fn held(transactions: &Transactions, value: Option<Element>) -> String {
+    value.map_or_else(|| Value::Nil.to_string(), |value| element(transactions, value))
 }
 
 /// The transactions of an anomaly, called T1, T2... in the order in which the sentence names them.
-pub(super) fn evidence(transactions: &Transactions, found: &FoundAnomaly) -> Vec<Evidence> {
+pub(super) fn evidence(transactions: &Transactions, objects: Objects, found: &FoundAnomaly) -> Vec<Evidence> {
     let named = found.transactions.iter().enumerate().map(|(position, &number)| {
         let transaction = &transactions.list[number as usize];
         Evidence {
             start: transaction.times.0,
             end: transaction.times.1,
             who: format!("T{} process {}", position + 1, transaction.process.0),
-            what: describe(transactions, transaction),
+            what: objects.describe(transactions, transaction),
         }
     });
     named.collect()
@@ -102,7 +109,12 @@ pub(super) fn cycle(transactions: &Transactions, versions: &Versions, cycle: &[L
         // Writing to a String cannot fail.
         let _ = write!(text, "{}. ", reason(transactions, versions, &pair, (link, cycle[next].from)));
     }
-    text + if cycle.len() == 2 { NEITHER } else { NONE }
+    text + conclusion(cycle.len())
+}
+
+/// The last sentence about a cycle of so many transactions.
+pub(super) fn conclusion(length: usize) -> &'static str {
+    if length == 2 { NEITHER } else { NONE }
 }
 
 const NEITHER: &str = "So neither can be the first";
@@ -176,10 +188,11 @@ pub fn dependencies(counterexample: &Counterexample) -> Vec<Dependency> {
 /// The inverse of [`reason`].
 fn kind(why: &str, from: &str, to: &str) -> Option<&'static str> {
     let (first, second) = why.strip_prefix(from)?.rsplit_once(&format!(" before {to} "))?;
+    let updates = second.starts_with("appended ") || second.starts_with("wrote ");
     match (first.split(' ').nth(1)?, second) {
-        ("appended", "saw it there") => Some("wr"),
-        ("appended", _) if second.starts_with("appended ") => Some("ww"),
-        ("read", _) if second.starts_with("appended ") => Some("rw"),
+        ("appended" | "wrote", "saw it there") => Some("wr"),
+        ("appended" | "wrote", _) if updates => Some("ww"),
+        ("read", _) if updates => Some("rw"),
         ("completed", "was invoked by the same process") => Some("process"),
         ("completed", "was invoked") => Some("realtime"),
         _ => None,

@@ -9,6 +9,7 @@
 //! may be none in the rare case that each order of two appends that nobody read is a contradiction); where the
 //! budget ended first the answer is inconclusive, unless what was found by then is forbidden. Nothing is concluded
 //! from a transaction of unknown outcome unless somebody saw what it appended.
+//! Transactions on registers show no such order; [`registers`] searches for one.
 //! References: Kingsbury and Alvaro, "Elle: Inferring Isolation Anomalies from Experimental Observations", VLDB
 //! 2020; Adya, "Weak Consistency: A Generalized Theory and Optimistic Implementations for Distributed
 //! Transactions", 1999.
@@ -22,6 +23,7 @@ mod graph;
 mod level;
 mod own;
 mod read;
+mod registers;
 mod shortest;
 #[cfg(test)]
 mod tests;
@@ -31,8 +33,8 @@ mod watch;
 
 pub use anomaly::Anomaly;
 pub use explain::{Dependency, dependencies, describe};
-pub use level::Consistency;
-pub use read::{RecordedTransactions, TransactionReader, looks_like, read, read_from};
+pub use level::{Consistency, Isolation};
+pub use read::{RecordedTransactions, TransactionReader, looks_like, objects_in, read, read_from};
 
 use std::collections::BTreeSet;
 
@@ -49,6 +51,35 @@ pub enum Fate {
     Aborted,
     /// Nobody knows.
     Unknown,
+}
+
+/// What the keys of a history hold.
+///
+/// Transactions on registers have the form of those on lists: a write is a [`MicroOp::Append`], and a read sees one element or none.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Objects {
+    #[default]
+    Lists,
+    Registers,
+}
+
+impl Objects {
+    /// The name of such histories in Elle.
+    pub fn model(self) -> &'static str {
+        match self {
+            Objects::Lists => "list-append",
+            Objects::Registers => "rw-register",
+        }
+    }
+
+    /// "lists" or "registers".
+    pub fn plural(self) -> &'static str {
+        match self {
+            Objects::Lists => "lists",
+            Objects::Registers => "registers",
+        }
+    }
 }
 
 /// An element of a list: its number in [`Transactions::elements`]. It names its list, too.
@@ -95,7 +126,7 @@ pub struct Transactions {
 }
 
 impl Transactions {
-    fn key_of(&self, element: Element) -> u32 {
+    pub(crate) fn key_of(&self, element: Element) -> u32 {
         self.elements[element.0 as usize].0
     }
 
@@ -121,13 +152,24 @@ impl Transaction {
 /// Judges the transactions at a level of consistency. The memory of the budget is what the judgement may hold beside
 /// them.
 pub fn check(transactions: &Transactions, level: Consistency, budget: &Budget<'_>) -> Verdict {
+    check_at(transactions, Objects::Lists, level.into(), budget)
+}
+
+/// The same for lists or registers, at any level.
+pub fn check_at(
+    transactions: &Transactions,
+    objects: Objects,
+    level: Isolation,
+    budget: &Budget<'_>,
+) -> Verdict {
     let mut found = Vec::new();
     let mut watch = BudgetWatch::new(budget);
-    let looked = match level {
-        Consistency::ReadUncommitted => {
+    let looked = match (objects, level.base()) {
+        (Objects::Registers, _) => registers::look(transactions, level, &mut watch, &mut found),
+        (Objects::Lists, Consistency::ReadUncommitted) => {
             look(&uncommitted::left_out(transactions), level, &mut watch, &mut found)
         }
-        _ => look(transactions, level, &mut watch, &mut found),
+        (Objects::Lists, _) => look(transactions, level, &mut watch, &mut found),
     };
     found.sort_by_key(FoundAnomaly::rank);
     found.retain(|found| level.forbids(found.anomaly));
@@ -139,7 +181,7 @@ pub fn check(transactions: &Transactions, level: Consistency, budget: &Budget<'_
             if others.is_empty() { String::new() } else { format!(" (also found: {})", others.join(", ")) };
         return Verdict::Violated(Counterexample {
             summary: format!("{}: {}{also}", first.anomaly, first.why),
-            evidence: explain::evidence(transactions, first),
+            evidence: explain::evidence(transactions, objects, first),
         });
     }
     match looked {
@@ -155,7 +197,7 @@ pub fn check(transactions: &Transactions, level: Consistency, budget: &Budget<'_
 /// Looks for everything that the level forbids. What was found is in `found`, also where the budget ends first.
 fn look(
     transactions: &Transactions,
-    level: Consistency,
+    level: Isolation,
     watch: &mut BudgetWatch<'_>,
     found: &mut Vec<FoundAnomaly>,
 ) -> Result<(), Cause> {

@@ -10,13 +10,13 @@
 mod detect;
 mod record;
 
-pub use detect::looks_like;
+pub use detect::{looks_like, objects_in};
 
 use std::io::Read;
 
 use rustc_hash::FxHashMap;
 
-use super::{Element, Fate, MicroOp, Transaction, Transactions};
+use super::{Element, Fate, MicroOp, Objects, Transaction, Transactions};
 use crate::history::formats::brief::Brief;
 use crate::history::formats::edn::Edn;
 use crate::history::formats::entry::{Field, HistoryEntry, Sink, TextPosition};
@@ -85,17 +85,33 @@ pub fn read_from(
     source: &mut (dyn Read + Send),
     budget: &Budget<'_>,
 ) -> Result<RecordedTransactions, ReadError> {
-    let mut reader = TransactionReader::default();
-    pump(source, &mut reader.stream, &mut reader.builder, Meter::new(budget))?;
-    Ok(reader.finish()?)
+    Objects::Lists.read_from(source, budget)
+}
+
+impl Objects {
+    /// Reads a history of transactions on such objects, as [`read_from`] does for lists.
+    pub fn read_from(
+        self,
+        source: &mut (dyn Read + Send),
+        budget: &Budget<'_>,
+    ) -> Result<RecordedTransactions, ReadError> {
+        let mut reader = TransactionReader::default();
+        reader.builder.objects = self;
+        pump(source, &mut reader.stream, &mut reader.builder, Meter::new(budget))?;
+        Ok(reader.finish()?)
+    }
 }
 
 /// The hint for transactions on registers.
-const OF_REGISTERS: &str = "; registers are judged with --model multi-register";
+const OF_REGISTERS: &str = "; registers are judged with --consistency alone, or with --model multi-register";
+
+/// The function, the key and the value of a step.
+type Step<'e> = (Option<&'e str>, u32, &'e Edn<'e>);
 
 /// Turns entries into transactions.
 #[derive(Default)]
 struct Builder {
+    objects: Objects,
     transactions: Transactions,
     keys: FxHashMap<Value, u32>,
     /// The lists whose names are numbers.
@@ -199,7 +215,10 @@ impl Builder {
             self.transactions.list.push(transaction);
             return Ok(());
         }
-        let at = self.open.remove(&process).ok_or("a completion of a transaction that was never invoked")?;
+        let Some(at) = self.open.remove(&process) else {
+            let who = self.processes.called(process);
+            return Err(format!("a completion of a transaction that was never invoked: {who} has none open"));
+        };
         if fate == Fate::Committed {
             let steps = self.steps(entry, fate)?;
             if !same_shape(&self.transactions.list[at].steps, &steps) {
@@ -224,14 +243,46 @@ impl Builder {
     }
 
     fn step(&mut self, step: &Edn<'_>, fate: Fate) -> Result<MicroOp, String> {
-        let Edn::List(parts) = step else {
-            return Err("a step is [:append key value] or [:r key list]".to_owned());
-        };
-        let [f, key, value] = parts.as_slice() else {
-            return Err("a step is [:append key value] or [:r key list]".to_owned());
+        let Edn::List(parts) = step else { return Err(self.no_step()) };
+        let (f, key, value) = match parts.as_slice() {
+            [f, key, value] => (f, key, value),
+            [f, _] if f.word() == Some("r") && fate == Fate::Committed => {
+                return Err("a read of a committed transaction needs its answer: [:r key answer]".to_owned());
+            }
+            [f, key] if f.word() == Some("r") => (f, key, &Edn::Nil),
+            _ => return Err(self.no_step()),
         };
         let key = self.key(key)?;
-        match (f.word(), value) {
+        match self.objects {
+            Objects::Lists => self.step_on_list((f.word(), key, value), fate),
+            Objects::Registers => self.step_on_register((f.word(), key, value), fate),
+        }
+    }
+
+    fn no_step(&self) -> String {
+        match self.objects {
+            Objects::Lists => "a step is [:append key value] or [:r key list]".to_owned(),
+            Objects::Registers => "a step is [:w key value] or [:r key value]".to_owned(),
+        }
+    }
+
+    fn step_on_register(&mut self, (f, key, value): Step<'_>, fate: Fate) -> Result<MicroOp, String> {
+        match (f, value) {
+            (Some("w" | "write"), Edn::Nil) => {
+                Err("a write of nil cannot be told from a register that nobody wrote".to_owned())
+            }
+            (Some("w" | "write"), value) => Ok(MicroOp::Append(self.element(key, value)?)),
+            (Some("r" | "read"), _) if fate != Fate::Committed => Ok(MicroOp::Read { key, seen: None }),
+            (Some("r" | "read"), Edn::Nil) => Ok(MicroOp::Read { key, seen: Some(Box::default()) }),
+            (Some("r" | "read"), value) => {
+                Ok(MicroOp::Read { key, seen: Some([self.element(key, value)?].into()) })
+            }
+            _ => Err(self.no_step()),
+        }
+    }
+
+    fn step_on_list(&mut self, (f, key, value): Step<'_>, fate: Fate) -> Result<MicroOp, String> {
+        match (f, value) {
             (Some("append"), value) => Ok(MicroOp::Append(self.element(key, value)?)),
             (Some("r"), Edn::Nil) => {
                 // A committed read of nil saw a list that does not exist yet, which is empty.
@@ -249,7 +300,7 @@ impl Builder {
             (Some("w"), _) => Err(format!(
                 "writes of registers (:w) do not show the order of versions, as :append does{OF_REGISTERS}"
             )),
-            _ => Err("a step is [:append key value] or [:r key list]".to_owned()),
+            _ => Err(self.no_step()),
         }
     }
 

@@ -1,14 +1,20 @@
 //! Named anomalies one by one, and the notations.
 
 mod orders;
+mod registers;
 mod sentences;
 mod shortest;
 
 use super::*;
 use crate::verdict::render;
 
-fn judge(transactions: &Transactions, level: Consistency) -> Verdict {
-    check(transactions, level, &Budget { expired: &|| false, memory_bytes: usize::MAX })
+fn judge(transactions: &Transactions, level: impl Into<Isolation>) -> Verdict {
+    check_at(
+        transactions,
+        Objects::Lists,
+        level.into(),
+        &Budget { expired: &|| false, memory_bytes: usize::MAX },
+    )
 }
 
 /// A history from the steps of committed transactions that ran one after the other in processes of their own.

@@ -5,12 +5,13 @@
 //! ```
 //!
 //! The key of a call names a group of four lists or registers, and all steps of a transaction stay in that group. The store sees
-//! only the numbers of those lists or registers, which are unique in the run.
+//! only the numbers of those lists or registers, which are unique in the run. With `write-once`, a share of the transactions that
+//! write get a group of their own.
 
 use std::collections::BTreeMap;
 
 use vocabulary::params::{Params, Setting, SettingType};
-use vocabulary::{Key, Op, Outcome, ProcessId, Value};
+use vocabulary::{Key, Op, Outcome, ProcessId, Value, WRITE_ONCE_PREFIX};
 
 use super::{WorkloadKind, call};
 use crate::draw::Draws;
@@ -18,6 +19,7 @@ use crate::keys::KeyPool;
 use crate::settings;
 use crate::step::{Context, Step, Workload};
 use crate::values::UniqueValues;
+use crate::write_once::{self, WriteOnce};
 
 pub(super) const KIND: WorkloadKind = WorkloadKind {
     name: "transactions",
@@ -40,6 +42,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
             default: Some("4"),
             doc: "The most steps of one transaction.",
         },
+        write_once::SETTING,
     ],
     functions: |_| WORDS.to_vec(),
     model: "transactions",
@@ -57,6 +60,8 @@ fn build(params: &Params, clients: usize, seed: u64) -> Result<Box<dyn Workload>
         update: if settings::is(params, "of", "registers") { "w" } else { "append" },
         steps: settings::count(params, "steps")?.clamp(1, 8) as u32,
         groups: BTreeMap::new(),
+        once: WriteOnce::of(params, clients),
+        clients: BTreeMap::new(),
     }))
 }
 
@@ -69,6 +74,9 @@ struct Transactions {
     steps: u32,
     /// For each group, the number of its first member.
     groups: BTreeMap<Key, i64>,
+    once: WriteOnce,
+    /// The client of each process whose call is open.
+    clients: BTreeMap<ProcessId, usize>,
 }
 
 /// How many lists or registers a group has.
@@ -81,9 +89,6 @@ fn step(function: &str, key: i64, value: Value) -> Value {
 impl Workload for Transactions {
     fn next(&mut self, cx: &Context) -> Step {
         let draw = self.draws.next(cx.client);
-        let key = self.keys.take(draw.slot);
-        let unused = self.groups.len() as i64 * i64::from(GROUP);
-        let first = *self.groups.entry(key.clone()).or_insert(unused);
         // One drawn number holds all choices, as its digits. Eight steps need 27 of its 32 bits.
         let mut digits = draw.pick;
         let mut choose = |count: u32| {
@@ -91,24 +96,37 @@ impl Workload for Transactions {
             digits /= count;
             digit
         };
-        let steps = (0..=choose(self.steps)).map(|_| {
-            let member = first + i64::from(choose(GROUP));
-            match choose(2) {
-                0 => step("r", member, Value::Nil),
-                _ => step(self.update, member, self.values.fresh(cx.client)),
-            }
+        let mut drawn = Vec::new();
+        for _ in 0..=choose(self.steps) {
+            let member = i64::from(choose(GROUP));
+            drawn.push((member, (choose(2) != 0).then(|| self.values.fresh(cx.client))));
+        }
+        let written = drawn.iter().find_map(|(_, value)| value.as_ref());
+        let once = written.and_then(|value| self.once.key_for(cx.client, value));
+        let key = once.unwrap_or_else(|| self.keys.take(draw.slot));
+        let unused = self.groups.len() as i64 * i64::from(GROUP);
+        let first = *self.groups.entry(key.clone()).or_insert(unused);
+        let steps = drawn.into_iter().map(|(member, value)| match value {
+            None => step("r", first + member, Value::Nil),
+            Some(value) => step(self.update, first + member, value),
         });
+        self.clients.insert(cx.process, cx.client);
         Step::Call(call("txn", key, Value::List(steps.collect())))
     }
 
-    fn completed(&mut self, _: ProcessId, _: &Op, _: &Outcome) {}
+    fn completed(&mut self, process: ProcessId, op: &Op, outcome: &Outcome) {
+        if let Some(client) = self.clients.remove(&process) {
+            self.once.completed(client, op, outcome);
+        }
+    }
 
     fn final_reads(&mut self) -> Vec<Op> {
-        let reads =
-            |first: i64| (first..first + i64::from(GROUP)).map(|member| step("r", member, Value::Nil));
-        self.groups
-            .iter()
-            .map(|(key, first)| call("txn", key.clone(), Value::List(reads(*first).collect())))
-            .collect()
+        let shared = self.groups.keys().filter(|key| !key.0.starts_with(WRITE_ONCE_PREFIX)).cloned();
+        let read = |key: Key| {
+            let first = self.groups[&key];
+            let steps = (first..first + i64::from(GROUP)).map(|member| step("r", member, Value::Nil));
+            call("txn", key, Value::List(steps.collect()))
+        };
+        shared.chain(self.once.final_reads()).map(read).collect()
     }
 }

@@ -50,3 +50,89 @@ fn keys_that_are_written_once_are_sampled() {
     assert_violated(&on("2 invoke read once-1\n2 ok nil"), "lost write");
     assert!(matches!(on(""), Verdict::Inconclusive(_)));
 }
+
+/// Judges committed transactions of one step, `;` between them: `node function key value`, or `node r key values...`. They are a
+/// second apart, unless one begins with `+`. `final` begins the final reads.
+fn isolation(level: &str, calls: &str) -> Verdict {
+    let (mut history, mut final_reads_from, mut time) = (History::default(), None, 0);
+    for (number, call) in calls.split(';').map(str::trim).enumerate() {
+        time += if call.starts_with('+') { 1 } else { 1_000_000_000 };
+        let words: Vec<&str> = call.trim_start_matches('+').split_whitespace().collect();
+        let [node, function, key, ref values @ ..] = words[..] else {
+            final_reads_from = Some(history.events.len());
+            continue;
+        };
+        let values: Vec<Value> = values.iter().map(|value| Value::Int(value.parse().unwrap())).collect();
+        let is_list = function == "r" && calls.contains("append");
+        let told = if is_list { Value::List(values) } else { values.first().cloned().unwrap_or_default() };
+        let txn = |value| {
+            Value::List(vec![Value::List(vec![Value::Text(function.into()), Value::Text(key.into()), value])])
+        };
+        let argument = txn(if function == "r" { Value::Nil } else { told.clone() });
+        let op = Op::Other { key: Key::new("t"), function: "txn".into(), argument };
+        for body in [EventBody::Invoke(op), EventBody::Complete(Outcome::Ok(Reply::Value(txn(told))))] {
+            history.events.push(Event {
+                time,
+                process: ProcessId(number as u64),
+                node: Some(node.to_owned()),
+                body,
+            });
+        }
+    }
+    let params = Params([("level".to_owned(), Param::Text(level.to_owned()))].into());
+    let run = Run { history: &history, final_reads_from, trace: &Trace::default() };
+    (find("isolation").unwrap().judge)(&run, &params, &Budget { expired: &never, memory_bytes: 1 << 30 })
+}
+
+#[test]
+fn no_level_allows_a_lost_commit() {
+    for level in crate::transactions::Isolation::WORDS {
+        for calls in [
+            "n1 append x 1; n1 append y 2; final; n1 r x; n1 r y 2",
+            "n1 append x 1; +n1 append x 2; +final; +n1 r x 2",
+            "n1 append x 1; final; n1 r x",
+            "n1 w x 1; n1 w x 2; final; n1 r x 1",
+            "n1 w x 1; final; n1 r x",
+        ] {
+            assert_violated(&isolation(level, calls), "lost commit");
+        }
+        assert_holds(&isolation(level, "n1 append x 1; n1 append x 2; final; n2 r x 1 2"));
+        assert!(
+            unit(&isolation(level, "n1 w x 1; n1 w x 2; final; n2 r x 2"))
+                .ends_with("1 update overwritten, which can hide a loss")
+        );
+        assert!(unit(&isolation(level, "n1 append x 1")).ends_with("1 update not read at the end"));
+    }
+}
+
+#[test]
+fn a_stale_final_read_loses_no_commit() {
+    for calls in [
+        // The node is known to lag.
+        "n1 append x 1; n1 r x; n1 append x 2; final; n1 r x 1",
+        // The commit is very young.
+        "n1 append x 1; n1 append x 2; +final; +n1 r x 1",
+        // Another node has not come so far.
+        "n1 append x 1; n1 append x 2; final; n2 r x 1",
+    ] {
+        assert!(
+            unit(&isolation("serializable", calls))
+                .ends_with("1 update missing from final reads that may be stale")
+        );
+        assert_violated(&isolation("strict-serializable", calls), "");
+    }
+}
+
+#[test]
+fn nodes_that_commit_by_themselves_need_not_agree() {
+    let apart = "n1 append x 1; n2 append y 2; final; n2 r x; n2 r y 2";
+    assert_holds(&isolation("read-committed", apart));
+    assert_violated(&isolation("snapshot-isolation", apart), "lost commit");
+    assert_holds(&isolation("read-committed", "n2 w x 1; n1 w x 2; final; n1 r x 1"));
+    // After a failover the old primary commits nothing any more.
+    let later: String = (2..60).map(|value| format!("n2 w y {value}; ")).collect();
+    assert_violated(
+        &isolation("read-committed", &format!("n1 w x 1; {later} final; n2 r x; n2 r y 59")),
+        "lost commit",
+    );
+}

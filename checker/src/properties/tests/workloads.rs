@@ -134,10 +134,10 @@ fn transactions_on_lists_are_judged_at_their_level() {
 }
 
 #[test]
-fn registers_decide_only_what_they_can_show() {
+fn transactions_on_registers_are_judged_at_their_level() {
     assert_holds(&on("isolation", "txn [[w,1,5]] [[w,1,5]]; txn [[r,1,_]] [[r,1,5]]"));
     assert_violated(&on("isolation", "txn [[w,1,5]] [[w,1,5]]; txn [[r,1,_]] [[r,1,_]]"), "");
-    assert_undecided(&on("isolation level serializable", "txn [[w,1,5]] [[w,1,5]]; txn [[r,1,_]] [[r,1,_]]"));
+    assert_holds(&on("isolation level serializable", "txn [[w,1,5]] [[w,1,5]]; txn [[r,1,_]] [[r,1,_]]"));
     assert_holds(&on("isolation level read-committed", "txn [[w,1,5]] [[w,1,5]]; txn [[r,1,_]] [[r,1,_]]"));
     assert_violated(
         &on("isolation level read-committed", "txn [[w,1,5],[w,1,6]] ?; txn [[r,1,_]] [[r,1,5]]"),
@@ -149,6 +149,18 @@ fn registers_decide_only_what_they_can_show() {
         &on("isolation", "txn [[w,1,5],[r,2,_]] [[w,1,5],[r,2,6]]; txn [[w,2,6],[r,1,_]] [[w,2,6],[r,1,5]]"),
         "G1c",
     );
+}
+
+#[test]
+fn a_lost_increment_is_named() {
+    for check in ["linearizable", "lost-commits"] {
+        assert_violated(&on(check, "increment 2 ok; increment 3 ok; final; read _ 3"), "lost update");
+        assert_violated(&on(check, "increment -2 ok; final; read _ _"), "lost update");
+        assert_holds(&on(check, "increment 2 ok; increment 3 ?; final; read _ 2"));
+    }
+    assert_holds(&on("lost-commits", "increment 2 ok; read _ 0; final; read _ 0; read _ 2"));
+    assert_holds(&on("lost-commits", "increment 2 ok; final; read _ 4"));
+    assert_undecided(&on("lost-commits", "increment 2 ok; final; read _ ?"));
 }
 
 #[test]

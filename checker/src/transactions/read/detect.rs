@@ -1,4 +1,4 @@
-//! Whether a history is one of transactions on lists, told by its beginning.
+//! Whether a history is one of transactions, and on what, told by its beginning.
 //!
 //! Reads alone may be of registers as well: the first append or write tells, or the first read that saw something. Where all of
 //! them saw nothing it is taken for one of lists.
@@ -9,20 +9,30 @@ use crate::history::formats::entry::{Field, HistoryEntry, Sink, TextPosition};
 use crate::history::formats::stream::Stream;
 use crate::history::formats::{Format, detect};
 use crate::history::processes::Processes;
+use crate::transactions::Objects;
 
 /// As many entries are looked at.
 const MOST: usize = 1000;
 
 /// Whether a text that begins like this is a history of transactions on lists.
 pub fn looks_like(text: &[u8]) -> bool {
+    objects_in(text) == Some(Objects::Lists)
+}
+
+/// The objects of a history that begins like this, if it is one of transactions as Jepsen writes them.
+pub fn objects_in(text: &[u8]) -> Option<Objects> {
     if detect(text) == Some(Format::Raftcheck) {
-        return false;
+        return None;
     }
     let mut signs = Signs::default();
     // The reader of the whole text reports any mistake in it.
     let mut stream = Stream::any();
     let _ = stream.push(text, &mut signs).and_then(|()| stream.finish(&mut signs));
-    matches!(signs.latest, Some(Sign::Lists | Sign::Reads))
+    match signs.latest? {
+        Sign::Lists | Sign::Reads => Some(Objects::Lists),
+        Sign::Registers => Some(Objects::Registers),
+        Sign::Others => None,
+    }
 }
 
 /// The kind of history that an entry or a step indicates.
@@ -30,6 +40,8 @@ pub fn looks_like(text: &[u8]) -> bool {
 enum Sign {
     /// Transactions on lists.
     Lists,
+    /// Transactions on registers.
+    Registers,
     /// Transactions on lists or on registers.
     Reads,
     /// Anything else.
@@ -53,7 +65,8 @@ impl Sink for Signs {
         if !is_note && matches!(self.processes.of(name), Ok(Some(_))) {
             self.latest = of_entry(entry).or(self.latest);
         }
-        match matches!(self.latest, Some(Sign::Lists | Sign::Others)) || self.entries > MOST {
+        match matches!(self.latest, Some(Sign::Lists | Sign::Registers | Sign::Others)) || self.entries > MOST
+        {
             true => Err("this is enough".to_owned()),
             false => Ok(()),
         }
@@ -80,7 +93,8 @@ fn of_step(step: &Edn<'_>) -> Sign {
     let Edn::List(parts) = step else { return Sign::Others };
     match (parts.as_slice(), parts.first().and_then(Edn::word)) {
         (_, Some("append")) | ([_, _, Edn::List(_)], Some("r")) => Sign::Lists,
-        ([_, _, Edn::Nil], Some("r")) => Sign::Reads,
+        ([_, _, Edn::Nil] | [_, _], Some("r")) => Sign::Reads,
+        ([_, _, _], Some("r" | "read" | "w" | "write")) => Sign::Registers,
         _ => Sign::Others,
     }
 }

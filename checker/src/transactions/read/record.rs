@@ -7,7 +7,7 @@ use super::Builder;
 use crate::history::formats::brief::{Atom, Brief, BriefCall, BriefKind};
 use crate::history::formats::entry::TextPosition;
 use crate::history::{ProcessId, Value};
-use crate::transactions::{Element, Fate, MicroOp, Transaction};
+use crate::transactions::{Element, Fate, MicroOp, Objects, Transaction};
 
 impl Builder {
     /// Records a call or a commit of which nothing is special. Otherwise nothing is recorded, except that lists and elements
@@ -16,7 +16,7 @@ impl Builder {
         let (BriefCall::Txn, [Atom::List(_), parts @ ..]) = (brief.call, brief.value) else { return None };
         let process = ProcessId(brief.process);
         let entries = self.entries + 1;
-        if !self.processes.are_numbers() {
+        if !self.processes.are_numbers() || self.objects != Objects::Lists {
             return None;
         }
         let time = self.times.brief(brief, place)?;

@@ -18,8 +18,8 @@ type State = Vec<Vec<Element>>;
 
 /// Whether a store of this level could have answered so: in some order of all committed transactions, and of any of
 /// those whose outcome is unknown.
-fn explained(transactions: &Transactions, level: Consistency) -> bool {
-    match level {
+fn explained(transactions: &Transactions, level: Isolation) -> bool {
+    match level.base() {
         Consistency::ReadUncommitted => {
             let transactions = without_uncommitted(transactions);
             let lists = || transactions.list.iter().flat_map(|one| reads(&one.steps)).map(|read| read.2);
@@ -53,8 +53,18 @@ fn possible(transactions: &Transactions, seen: &[Element]) -> bool {
     seen.iter().enumerate().all(|(at, element)| appended(element) && !seen[..at].contains(element))
 }
 
+/// Whether the order of time that the level keeps puts the first before the second.
+pub(super) fn is_ordered(level: Isolation, first: &Transaction, second: &Transaction) -> bool {
+    let kept = match level.uses() {
+        Time::Unused => false,
+        Time::Process => first.process == second.process,
+        Time::Real => true,
+    };
+    kept && first.fate == Fate::Committed && first.completed < second.invoked
+}
+
 /// Tries all ways to go on with this order.
-fn extend(transactions: &Transactions, level: Consistency, order: &mut Vec<usize>) -> bool {
+fn extend(transactions: &Transactions, level: Isolation, order: &mut Vec<usize>) -> bool {
     let all = &transactions.list;
     let left: Vec<usize> = (0..all.len())
         .filter(|number| !order.contains(number) && all[*number].fate != Fate::Aborted)
@@ -63,16 +73,7 @@ fn extend(transactions: &Transactions, level: Consistency, order: &mut Vec<usize
         return true;
     }
     left.iter().any(|&next| {
-        let must_come_first = |&other: &usize| {
-            let other = &all[other];
-            let ordered = match level.uses() {
-                Time::Unused => false,
-                Time::Process => other.process == all[next].process,
-                Time::Real => true,
-            };
-            ordered && other.fate == Fate::Committed && other.completed < all[next].invoked
-        };
-        if left.iter().any(must_come_first) {
+        if left.iter().any(|&other| is_ordered(level, &all[other], &all[next])) {
             return false;
         }
         order.push(next);
@@ -83,7 +84,8 @@ fn extend(transactions: &Transactions, level: Consistency, order: &mut Vec<usize
 }
 
 /// Whether a store of this level could have answered every read, had the transactions been committed in this order.
-fn allows(transactions: &Transactions, level: Consistency, order: &[usize]) -> bool {
+fn allows(transactions: &Transactions, level: Isolation, order: &[usize]) -> bool {
+    let all = &transactions.list;
     let mut states: Vec<State> = vec![vec![Vec::new(); transactions.keys.len()]];
     for &number in order {
         let mut state = states.last().cloned().unwrap_or_default();
@@ -94,7 +96,7 @@ fn allows(transactions: &Transactions, level: Consistency, order: &[usize]) -> b
     }
     order.iter().enumerate().all(|(place, &number)| {
         let steps = &transactions.list[number].steps;
-        match level {
+        match level.base() {
             Consistency::ReadUncommitted => {
                 let last = &states[order.len()];
                 reads(steps)
@@ -114,6 +116,7 @@ fn allows(transactions: &Transactions, level: Consistency, order: &[usize]) -> b
                 appends(transactions, steps)
                     .all(|(key, _)| states[from][key as usize] == states[place][key as usize])
                     && replays(transactions, steps, &states[from])
+                    && !order[from..place].iter().any(|&missed| is_ordered(level, &all[missed], &all[number]))
             }),
             _ => replays(transactions, steps, &states[place]),
         }
@@ -292,16 +295,17 @@ fn falsify(random: &mut ChaCha8Rng, transactions: &mut Transactions) {
 fn random_histories_agree_with_every_order_of_their_transactions() {
     let histories =
         std::env::var("CHECKER_HISTORIES").ok().and_then(|text| text.parse().ok()).unwrap_or(3_000);
-    let mut counts = vec![(0, 0); Consistency::ALL.len()];
+    let mut counts = vec![(0, 0); Isolation::ALL.len()];
     let (mut wrong, mut missed) = (Vec::new(), 0);
     for seed in 0..histories {
         let transactions = random(&mut ChaCha8Rng::seed_from_u64(seed));
-        for (&(level, name), (held, violated)) in Consistency::ALL.iter().zip(&mut counts) {
+        for (level, (held, violated)) in Isolation::ALL.into_iter().zip(&mut counts) {
+            let name = level.name();
             let expected = explained(&transactions, level);
             *(if expected { held } else { violated }) += 1;
             let verdict = judge(&transactions, level);
             let holds = matches!(verdict, Verdict::Holds(_));
-            if holds && !expected && level == Consistency::SnapshotIsolation {
+            if holds && !expected && level.base() == Consistency::SnapshotIsolation {
                 // Of two appends that nobody read either order would be a contradiction: that is not looked for.
                 missed += 1;
             } else if holds != expected {
@@ -320,7 +324,7 @@ fn random_histories_agree_with_every_order_of_their_transactions() {
     assert!(counts.iter().all(|&(held, violated)| held.min(violated) > histories / 25), "{counts:?}");
 }
 
-fn told(transactions: &Transactions) -> String {
+pub(super) fn told(transactions: &Transactions) -> String {
     let told = transactions.list.iter().map(|one| {
         format!(
             "{}..{} process {}: {}",

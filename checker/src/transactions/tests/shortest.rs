@@ -129,7 +129,7 @@ fn no_cycle_is_shorter_than_the_one_that_is_shown() {
     for seed in 0..histories {
         let transactions = random(&mut ChaCha8Rng::seed_from_u64(seed));
         let mut found = Vec::new();
-        look(&transactions, Consistency::StrictSerializable, &mut BudgetWatch::new(&budget), &mut found)
+        look(&transactions, Isolation::default(), &mut BudgetWatch::new(&budget), &mut found)
             .unwrap_or_else(|cause| panic!("seed {seed}: {cause:?}\n{transactions:?}"));
         let direct = |found: &FoundAnomaly| found.anomaly < Anomaly::G0(Time::Unused);
         // Lists that contradict each other, or show what was rolled back, have no order.

@@ -1,0 +1,54 @@
+//! Lost updates of counters. An update stays in the sum for ever, so the final reads show a loss unless other updates make up for it.
+
+use crate::history::{Operation, Value};
+use crate::properties::PackedRun;
+use crate::properties::by_key::{answer, argument, is_final, judge_keys, precedes, undecided, violated};
+use crate::verdict::{Budget, Verdict};
+
+/// Violated if every final read of a counter lacks acknowledged updates.
+pub(in crate::properties) fn judge(run: &PackedRun<'_>, budget: &Budget<'_>) -> Verdict {
+    judge_keys(run, budget, "acknowledged updates", |calls| {
+        let acknowledged =
+            calls.iter().filter(|call| amount(call).is_some() && call.reply().is_some()).count();
+        let reads =
+            calls.iter().filter(|call| call.op.is_read() && is_final(run, call) && call.reply().is_some());
+        let losses: Option<Vec<Verdict>> = reads.map(|read| loss(calls, read)).collect();
+        match losses.map(|losses| losses.into_iter().next()) {
+            Some(Some(lost)) => Err(lost),
+            Some(None) if acknowledged > 0 => {
+                Err(undecided(format!("key {} was never read at the end", calls[0].op.key())))
+            }
+            _ => Ok(acknowledged as u64),
+        }
+    })
+}
+
+fn amount(call: &Operation<'_>) -> Option<i128> {
+    match argument(call, "increment") {
+        Some(Value::Int(by)) if !call.failed() => Some((*by).into()),
+        _ => None,
+    }
+}
+
+/// The violation, if no outcome of the unknown updates explains the read, and a missing update would.
+fn loss(calls: &[Operation<'_>], read: &Operation<'_>) -> Option<Verdict> {
+    let seen = match answer(read)? {
+        Value::Int(sum) => i128::from(*sum),
+        Value::Nil => 0,
+        _ => return None,
+    };
+    let (certain, open): (Vec<_>, Vec<_>) = calls.iter().partition(|call| precedes(call, read));
+    let sum: i128 = certain.iter().copied().filter_map(amount).sum();
+    let direction = (sum - seen).signum();
+    let excused: i128 = open.into_iter().filter_map(amount).filter(|by| by.signum() == -direction).sum();
+    let missing = sum + excused - seen;
+    if direction == 0 || missing.signum() != direction {
+        return None;
+    }
+    let latest = certain.into_iter().rfind(|call| amount(call).is_some_and(|by| by.signum() == direction))?;
+    let summary = format!(
+        "lost update: the acknowledged updates of {} add up to {sum}, but the final read saw {seen}. No update of unknown outcome explains that",
+        read.op.key()
+    );
+    Some(violated(summary, &[latest, read]))
+}
