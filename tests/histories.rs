@@ -5,6 +5,8 @@
 
 #[path = "histories/formats.rs"]
 mod formats;
+#[path = "histories/promises.rs"]
+mod promises;
 mod support;
 
 use std::io::Write;

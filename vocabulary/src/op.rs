@@ -3,7 +3,7 @@
 use std::fmt;
 use std::sync::Arc;
 
-use crate::value::{Value, visible};
+use crate::value::{TEXT_SHOWN, Value, by_its_ends, visible};
 
 /// How the keys begin that a workload writes only once. The final reads take a sample of them.
 pub const WRITE_ONCE_PREFIX: &str = "once-";
@@ -102,7 +102,7 @@ impl fmt::Debug for Key {
 /// For people: nothing in it acts on a terminal. The name itself is the field.
 impl fmt::Display for Key {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&visible(&self.0))
+        f.write_str(&by_its_ends(&visible(&self.0), TEXT_SHOWN))
     }
 }
 

@@ -105,27 +105,45 @@ impl fmt::Debug for Value {
     }
 }
 
-/// For people: nothing in it acts on a terminal.
+/// For people: nothing in it acts on a terminal, and a long value is shown by its ends. [`Value::edn`] has all of it.
 impl fmt::Display for Value {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Value::Nil => f.write_str("nil"),
-            Value::Int(n) => write!(f, "{n}"),
-            Value::Text(text) => write!(f, "{text:?}"),
-            Value::Word(word) => f.write_str(&visible(word)),
-            Value::List(items) => f.debug_list().entries(items).finish(),
+        let (whole, most) = match self {
+            Value::Nil => return f.write_str("nil"),
+            Value::Int(n) => return write!(f, "{n}"),
+            Value::Text(text) => (format!("{text:?}"), TEXT_SHOWN),
+            Value::Word(word) => (visible(word).into_owned(), TEXT_SHOWN),
+            Value::List(items) => (format!("{items:?}"), COLLECTION_SHOWN),
             Value::Set(items) => {
-                f.write_char('#')?;
-                f.debug_set().entries(items.iter()).finish()
+                (format!("#{{{}}}", joined(items.iter().map(Value::to_string))), COLLECTION_SHOWN)
             }
             Value::Map(entries) => {
-                for (at, (key, value)) in entries.iter().enumerate() {
-                    write!(f, "{}{key} {value}", if at > 0 { ", " } else { "{" })?;
-                }
-                f.write_str(if entries.is_empty() { "{}" } else { "}" })
+                let entries = entries.iter().map(|(key, value)| format!("{key} {value}"));
+                (format!("{{{}}}", joined(entries)), COLLECTION_SHOWN)
             }
-        }
+        };
+        f.write_str(&by_its_ends(&whole, most))
     }
+}
+
+/// The most characters that people see of a text, and of a list, set or map.
+pub(crate) const TEXT_SHOWN: usize = 200;
+const COLLECTION_SHOWN: usize = 1000;
+
+fn joined(items: impl Iterator<Item = String>) -> String {
+    items.collect::<Vec<_>>().join(", ")
+}
+
+/// The text itself if it has at most so many characters, or else its beginning and its end.
+pub(crate) fn by_its_ends(text: &str, most: usize) -> std::borrow::Cow<'_, str> {
+    let length = text.chars().count();
+    if length <= most {
+        return text.into();
+    }
+    let (head, tail) = (most / 2, most / 4);
+    let (begin, end): (String, String) =
+        (text.chars().take(head).collect(), text.chars().skip(length - tail).collect());
+    format!("{begin}...({} more characters)...{end}", length - head - tail).into()
 }
 
 /// A text from outside as one line that acts on no terminal: what is no letter, sign or blank is written as an escape, as
@@ -158,6 +176,20 @@ mod tests {
         assert_eq!(visible("a\u{1b}[31m\nPASS"), "a\\u{1b}[31m\\nPASS");
         assert_eq!(visible("it's \"ä\" \\ \u{202e}x"), "it's \"ä\" \\ \\u{202e}x");
         assert!(matches!(visible("it's a \"key\""), std::borrow::Cow::Borrowed(_)));
+    }
+
+    #[test]
+    fn a_long_value_is_shown_by_its_ends_and_stored_whole() {
+        let text = Value::Text(format!("begin{}end", "é".repeat(100_000)).into());
+        let shown = text.to_string();
+        assert!(
+            shown.starts_with("\"beginé")
+                && shown.ends_with("éend\"")
+                && shown.contains("(99860 more characters)")
+        );
+        assert!(text.edn().len() > 200_000);
+        let nested = Value::List(vec![Value::set((0..9000).map(Value::Int).collect()), text]);
+        assert!(Value::map(vec![(nested.clone(), nested)]).to_string().chars().count() <= COLLECTION_SHOWN);
     }
 
     #[test]

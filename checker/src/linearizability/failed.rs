@@ -70,7 +70,7 @@ impl<'h> Failed<'h> {
     fn because(&self) -> String {
         match self.why {
             "" => String::new(),
-            why => format!(" ({why})"),
+            why => format!(" ({})", Value::Word(why.into())),
         }
     }
 }

@@ -8,7 +8,7 @@
 //! Several adds of one element count as one, from the first of their calls to the first of their returns: some add made it a
 //! member within that time, and the others can stand after that one, where they change nothing.
 
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::lists::Layers;
 use super::{Call, Contradiction, KeyResult, OPEN};
@@ -110,14 +110,11 @@ fn grow<'h>(
 fn torn(calls: &[Call<'_>], reads: &[(usize, &[Value])], rank: usize) -> Contradiction {
     let ((a, smaller), (b, larger)) = (reads[rank - 1], reads[rank]);
     // A member listed twice makes a list look larger than its set; counting those is the later read's own affair.
-    let missing =
-        |from: &[Value], of: &[Value]| of.iter().find(|item| !from.contains(item)).map(Value::to_string);
     let (lacks, has) = (missing(larger, smaller), missing(smaller, larger));
     let mut picked = vec![a, b];
-    let puts = |item: &Option<String>| {
-        calls.iter().position(|c| c.puts().map(Value::to_string) == *item && item.is_some())
-    };
-    picked.extend(puts(&lacks).into_iter().chain(puts(&has)));
+    let puts = |item: Option<&Value>| item.and_then(|item| calls.iter().position(|c| c.puts() == Some(item)));
+    picked.extend(puts(lacks).into_iter().chain(puts(has)));
+    let (lacks, has) = (lacks.map(Value::to_string), has.map(Value::to_string));
     let why = format!(
         "{} contains {} without {}, and {} contains {} without {}. So neither can come first",
         calls[a],
@@ -150,7 +147,7 @@ fn inverted(calls: &[Call<'_>], early: usize, late: usize) -> Contradiction {
         (Some(lost), None) => format!("{l} does not contain {lost}, but {e} had ended before it began"),
         (None, Some(early)) => format!("{e} already contains {early}, but it ended before {l} began"),
         (None, None) => {
-            let lacking = contents(e).iter().find(|item| !contents(l).contains(item));
+            let lacking = missing(contents(l), contents(e));
             picked.extend(lacking.and_then(|item| calls.iter().position(|c| c.puts() == Some(item))));
             let lacking = lacking.map(Value::to_string).unwrap_or_default();
             format!("{l} does not contain {lacking}, but {e} had contained it and ended before {l} began")
@@ -164,6 +161,12 @@ fn inverted(calls: &[Call<'_>], early: usize, late: usize) -> Contradiction {
         }
     };
     Contradiction { calls: picked, why }
+}
+
+/// The first element of `of` that `from` lacks.
+fn missing<'h>(from: &[Value], of: &'h [Value]) -> Option<&'h Value> {
+    let present: FxHashSet<&Value> = from.iter().collect();
+    of.iter().find(|item| !present.contains(item))
 }
 
 fn contents<'h>(call: &Call<'h>) -> &'h [Value] {

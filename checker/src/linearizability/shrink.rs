@@ -35,6 +35,10 @@ pub(super) struct KeptCall<'h> {
 /// of all others.
 const LOOKS_PER_ATTEMPT: u64 = 128;
 
+/// A read needs the writer of each element that it shows, and each would be tried in vain. With more elements than these, the few
+/// calls that a rule names are the better proof.
+const ELEMENTS_MAX: usize = 500;
+
 /// Shrinks calls that this judge found violated.
 pub(super) fn shrink<'h>(calls: &[Call<'h>], judge: &dyn Judge, budget: &Budget<'_>) -> Vec<KeptCall<'h>> {
     let violated = |kept: &[KeptCall<'h>], budget: &Budget<'_>| is_violated(kept, judge, budget);
@@ -81,6 +85,9 @@ pub(super) fn sharpen<'h>(
     judge: &dyn Judge,
     budget: &Budget<'_>,
 ) -> Contradiction {
+    if found.calls.iter().any(|&at| observed(&calls[at]).count() > ELEMENTS_MAX) {
+        return found;
+    }
     let violated = |kept: &[KeptCall<'h>]| {
         with_ration(budget, LOOKS_PER_ATTEMPT, |budget| is_violated(kept, judge, budget))
     };

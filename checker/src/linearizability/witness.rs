@@ -16,7 +16,7 @@ pub(super) fn replay<M: Model>(calls: &[Call<'_>], model: &M, order: &[usize]) -
             return false;
         }
         latest_call = latest_call.max(call.call);
-        state = match model.step(&state, call.op, call.reply) {
+        state = match model.advance(state, call.op, call.reply) {
             Some(next) => next,
             None => return false,
         };

@@ -79,17 +79,17 @@ impl Model for FifoQueue {
     }
 
     fn step(&self, queue: &VecDeque<Value>, op: &Op, reply: Option<&Reply>) -> Option<VecDeque<Value>> {
-        let rest = || queue.iter().skip(1).cloned().collect();
+        self.advance(queue.clone(), op, reply)
+    }
+
+    fn advance(&self, mut queue: VecDeque<Value>, op: &Op, reply: Option<&Reply>) -> Option<VecDeque<Value>> {
         match Passing::of(op, reply)? {
-            Passing::Enqueue(value) => {
-                let mut next = queue.clone();
-                next.push_back(value.clone());
-                Some(next)
-            }
-            Passing::Dequeue(value) => (queue.front() == Some(value)).then(rest),
-            Passing::Empty => queue.is_empty().then(|| queue.clone()),
-            Passing::Unseen => (!queue.is_empty()).then(rest),
+            Passing::Enqueue(value) => queue.push_back(value.clone()),
+            Passing::Dequeue(value) => drop(queue.pop_front().filter(|first| first == value)?),
+            Passing::Empty => return queue.is_empty().then_some(queue),
+            Passing::Unseen => drop(queue.pop_front()?),
         }
+        Some(queue)
     }
 
     fn is_read_only(&self, op: &Op, reply: Option<&Reply>) -> bool {

@@ -78,6 +78,16 @@ impl Model for List {
         }
     }
 
+    fn advance(&self, state: Value, op: &Op, reply: Option<&Reply>) -> Option<Value> {
+        match (state, op, reply) {
+            (Value::List(mut items), Op::Append { value, .. }, None | Some(Reply::Done)) => {
+                items.push(value.clone());
+                Some(Value::List(items))
+            }
+            (state, ..) => self.step(&state, op, reply),
+        }
+    }
+
     fn specification(&self) -> Option<Specification> {
         Some(Specification::Append)
     }

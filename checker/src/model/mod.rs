@@ -74,6 +74,12 @@ pub trait Model: Sync {
     /// question is what an operation of unknown outcome does *if* it takes effect; `None` if it then has none.
     fn step(&self, state: &Self::State, op: &Op, reply: Option<&Reply>) -> Option<Self::State>;
 
+    /// The same as [`Model::step`] for a state that nobody needs any more. A model with a large state changes it in place here, so
+    /// that an order is replayed in linear time.
+    fn advance(&self, state: Self::State, op: &Op, reply: Option<&Reply>) -> Option<Self::State> {
+        self.step(&state, op, reply)
+    }
+
     /// Whether the operation, if it answered this, cannot have changed anything in any state: a CAS that was refused, a
     /// dequeue that found nothing. It is then treated as [`Class::ReadOnly`].
     fn is_read_only(&self, op: &Op, reply: Option<&Reply>) -> bool {

@@ -81,7 +81,15 @@ impl Model for MultiRegister {
         op: &Op,
         reply: Option<&Reply>,
     ) -> Option<BTreeMap<Value, Value>> {
-        let mut next = state.clone();
+        self.advance(state.clone(), op, reply)
+    }
+
+    fn advance(
+        &self,
+        mut next: BTreeMap<Value, Value>,
+        op: &Op,
+        reply: Option<&Reply>,
+    ) -> Option<BTreeMap<Value, Value>> {
         for step in steps(op, reply)? {
             match step {
                 RegisterStep::Read(_, None) => {}

@@ -33,22 +33,24 @@ impl Model for GrowSet {
     }
 
     fn step(&self, state: &BTreeSet<Value>, op: &Op, reply: Option<&Reply>) -> Option<BTreeSet<Value>> {
-        match (op, reply) {
+        self.advance(state.clone(), op, reply)
+    }
+
+    fn advance(&self, mut state: BTreeSet<Value>, op: &Op, reply: Option<&Reply>) -> Option<BTreeSet<Value>> {
+        let is_legal = match (op, reply) {
             (Op::Add { value, .. }, None | Some(Reply::Done)) => {
-                let mut next = state.clone();
-                next.insert(value.clone());
-                Some(next)
+                state.insert(value.clone());
+                true
             }
+            // A member that is listed twice is no set.
             (Op::Members { .. }, Some(Reply::Value(Value::List(seen)))) => {
-                // A member that is listed twice is no set.
-                let same = seen.len() == state.len()
-                    && seen.iter().collect::<BTreeSet<_>>() == state.iter().collect();
-                same.then(|| state.clone())
+                seen.len() == state.len() && seen.iter().collect::<BTreeSet<_>>().into_iter().eq(&state)
             }
-            (Op::Members { .. }, Some(Reply::Value(Value::Nil))) => state.is_empty().then(|| state.clone()),
-            (Op::Members { .. }, None) => Some(state.clone()),
-            _ => None,
-        }
+            (Op::Members { .. }, Some(Reply::Value(Value::Nil))) => state.is_empty(),
+            (Op::Members { .. }, None) => true,
+            _ => false,
+        };
+        is_legal.then_some(state)
     }
 
     fn specification(&self) -> Option<Specification> {

@@ -55,7 +55,10 @@ impl Model for UnorderedQueue {
     }
 
     fn step(&self, state: &Vec<Batch>, op: &Op, reply: Option<&Reply>) -> Option<Vec<Batch>> {
-        let mut next = state.clone();
+        self.advance(state.clone(), op, reply)
+    }
+
+    fn advance(&self, mut next: Vec<Batch>, op: &Op, reply: Option<&Reply>) -> Option<Vec<Batch>> {
         match Passing::of(op, reply)? {
             Passing::Enqueue(value) => {
                 if next.last().is_none_or(|batch| batch.unseen > 0) {
@@ -93,6 +96,9 @@ impl Model for UnorderedQueue {
 
 /// Leaves out what is gone for certain; `None` if the unknown dequeues took more than there was.
 fn settle(mut batches: Vec<Batch>) -> Option<Vec<Batch>> {
+    if batches.iter().all(|batch| batch.unseen == 0 && !batch.values.is_empty()) {
+        return Some(batches);
+    }
     let (mut held, mut unseen, mut gone) = (0, 0, 0);
     for (at, batch) in batches.iter().enumerate() {
         held += batch.values.values().sum::<u32>();

@@ -6,17 +6,12 @@
 
 mod lost;
 
-use rustc_hash::FxHashMap;
-
-use super::by_key::{answer, argument, items, undecided};
+use super::by_key::undecided;
 use super::{PackedRun, PropertyInput, PropertyKind};
 use crate::history::formats::Specification;
-use crate::history::{Operation, Value};
 use crate::linearizability::{self, FailedCas};
 use crate::params::{Param, Params, Setting, SettingType};
-use crate::transactions::{
-    self, Consistency, Element, Fate, Isolation, MicroOp, Objects, Transaction, Transactions,
-};
+use crate::transactions::{self, Consistency, Isolation, Objects, Transactions};
 use crate::verdict::{Budget, Coverage, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
@@ -34,9 +29,6 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     judge_packed: judge,
 };
 
-/// One step of a transaction: function, key and value.
-type TxnStep<'h> = (&'h str, &'h Value, &'h Value);
-
 fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
     let level = match params.0.get("level") {
         Some(Param::Text(word)) => match Isolation::named(word) {
@@ -45,7 +37,7 @@ fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
         },
         _ => Isolation::default(),
     };
-    let (all, objects) = match transactions_of(run) {
+    let (all, objects) = match Transactions::of(run.history) {
         Ok(read) => read,
         Err(reason) => return undecided(reason),
     };
@@ -68,7 +60,7 @@ fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
 
 /// The check `lost-commits` on transactions. It knows no level, so it assumes a weak one.
 pub(super) fn lost_commits(run: &PackedRun<'_>) -> Verdict {
-    match transactions_of(run) {
+    match Transactions::of(run.history) {
         Ok((all, objects)) => match lost::judge(run, (&all, objects), Consistency::ReadCommitted.into()) {
             Ok(commits) => commits.verdict(),
             Err(lost) => lost,
@@ -96,73 +88,4 @@ fn anomalies(
             budget,
         ),
     }
-}
-
-/// The steps as they were answered, or as they were asked if there is no answer.
-fn steps<'h>(call: &Operation<'h>) -> Option<Vec<TxnStep<'h>>> {
-    let asked = argument(call, "txn")?;
-    let step = |step: &'h Value| match items(step)? {
-        [Value::Text(function), key, value] => Some((&**function, key, value)),
-        _ => None,
-    };
-    let steps = items(answer(call).unwrap_or(asked))?;
-    (steps.len() == items(asked)?.len()).then(|| steps.iter().map(step).collect())?
-}
-
-/// The history in the form of [`crate::transactions`], or why it has none. Each operation becomes one transaction.
-fn transactions_of(run: &PackedRun<'_>) -> Result<(Transactions, Objects), String> {
-    let mut objects = Objects::Lists;
-    for call in run.history.operations() {
-        let strange = || format!("{} is no transaction", linearizability::describe(call.op, call.reply()));
-        if steps(&call).ok_or_else(strange)?.iter().any(|(function, ..)| *function == "w") {
-            objects = Objects::Registers;
-        }
-    }
-    let all = numbered(run, objects).ok_or("a read of a list was answered with something else")?;
-    Ok((all, objects))
-}
-
-fn numbered(run: &PackedRun<'_>, objects: Objects) -> Option<Transactions> {
-    let mut all = Transactions::default();
-    let (mut keys, mut elements) = (FxHashMap::default(), FxHashMap::default());
-    for call in run.history.operations() {
-        let fate = match call.reply() {
-            Some(_) => Fate::Committed,
-            None if call.failed() => Fate::Aborted,
-            None => Fate::Unknown,
-        };
-        let mut micro_ops = Vec::new();
-        for (function, name, value) in steps(&call)? {
-            let key = *keys.entry(name).or_insert_with(|| {
-                all.keys.push(name.clone());
-                all.keys.len() as u32 - 1
-            });
-            let mut element = |value: &Value| {
-                *elements.entry((key, value.clone())).or_insert_with(|| {
-                    all.elements.push((key, value.clone()));
-                    Element(all.elements.len() as u32 - 1)
-                })
-            };
-            micro_ops.push(match (function, fate) {
-                ("append" | "w", _) => MicroOp::Append(element(value)),
-                (_, Fate::Committed) => {
-                    let seen = match objects {
-                        Objects::Registers if *value != Value::Nil => std::slice::from_ref(value),
-                        _ => items(value)?,
-                    };
-                    MicroOp::Read { key, seen: Some(seen.iter().map(element).collect()) }
-                }
-                _ => MicroOp::Read { key, seen: None },
-            });
-        }
-        all.list.push(Transaction {
-            process: call.process,
-            invoked: call.invoked.index,
-            completed: call.settled().map_or(usize::MAX, |end| end.index),
-            times: (call.invoked.time, call.settled().map(|end| end.time)),
-            fate,
-            steps: micro_ops,
-        });
-    }
-    Some(all)
 }

@@ -15,6 +15,7 @@
 //! Transactions", 1999.
 
 mod anomaly;
+mod calls;
 mod components;
 mod cycles;
 mod direct;

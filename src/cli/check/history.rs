@@ -2,23 +2,28 @@
 
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
+use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use checker::history::formats::{
-    self, CasFailure, Clock, Format, ReadError, Reading, Recorded, Specification, UnknownFunction,
+    self, CasFailure, Clock, Format, Keys, ReadError, Reading, Recorded, Specification, UnknownFunction,
 };
 use checker::history::{ProcessId, Recording, Tally, Value};
 use checker::linearizability::{self, FailedCas};
-use checker::verdict::{Budget, Evidence, Verdict, counted};
+use checker::transactions::Isolation;
+use checker::verdict::{Budget, Cause, Evidence, Verdict, counted};
 
+use super::deadline::Deadline;
 use super::encoding;
 use super::input::{self, HistoryInput};
+use super::maelstrom::{MaelstromTest, Workload};
 use super::names::ProcessNames;
-use super::options::Options;
+use super::options::{Options, YesNo};
 use super::picture::{self, JudgedOperations};
 use super::show::{self, RenderedHistory};
 use super::transactions;
 use crate::cli::OutputFormat;
+use crate::cli::model::ModelOption;
 use crate::exit::Exit;
 use crate::judge::JudgeLimits;
 
@@ -48,7 +53,7 @@ pub(super) fn check_all(files: &[PathBuf], options: &Options, output: OutputForm
     let mut all = Vec::new();
     let mut exits = Vec::new();
     for file in files {
-        match check(file, options, input_count) {
+        match check_in_time(file, options, input_count) {
             Ok(shown) => {
                 exits.push(shown.exit);
                 show::judged(&shown, output);
@@ -84,23 +89,74 @@ impl InputCount {
     }
 }
 
-fn check(file: &Path, options: &Options, input_count: InputCount) -> Result<RenderedHistory, String> {
-    let begun = Instant::now();
-    let limits = options.limits();
-    // The time limit includes reading the file.
-    let expired = || limits.timeout.is_some_and(|timeout| begun.elapsed() >= timeout);
-    let cost =
-        Cost { begun, budget: Budget { expired: &expired, memory_bytes: limits.memory }, limits: &limits };
+/// Judges a history, and ends soon after its time limit whatever happens.
+fn check_in_time(file: &Path, options: &Options, input_count: InputCount) -> Result<RenderedHistory, String> {
+    let (begun, limits) = (Instant::now(), options.limits());
+    let unexplained = Arc::new(OnceLock::new());
+    let own = (file.to_owned(), options.clone(), Arc::clone(&unexplained));
+    let work = move || {
+        let (file, options, unexplained) = &own;
+        let limits = options.limits();
+        // The time limit includes reading the file.
+        let expired = || limits.timeout.is_some_and(|timeout| begun.elapsed() >= timeout);
+        let budget = Budget { expired: &expired, memory_bytes: limits.memory };
+        let keep = |shown: &RenderedHistory| drop(unexplained.set(shown.clone()));
+        check(file, options, input_count, Cost { begun, budget, limits: &limits, keep: &keep })
+    };
+    Deadline::after(limits.timeout).wait_for(work).unwrap_or_else(|| {
+        let name = input::name(file);
+        if let Some(shown) = unexplained.get() {
+            if options.showing.is_wanted() {
+                eprintln!("note: {name}: the --timeout ended before the verdict was explained");
+            }
+            return Ok(shown.clone());
+        }
+        let budget = Budget { expired: &|| true, memory_bytes: limits.memory };
+        let cost = Cost { begun, budget, limits: &limits, keep: &|_| {} };
+        let cause = Cause::Time { reached: "the history was still being read or judged".to_owned() };
+        let property = options.consistency.map_or(show::PROPERTY, Isolation::name);
+        Ok(show::unread(&name, property, cause, &cost, options))
+    })
+}
+
+/// The typed options, and those that follow from a test of Maelstrom.
+fn completed(options: &Options, test: &MaelstromTest, input: &HistoryInput) -> Result<Options, String> {
+    let mut options = options.clone();
+    let (name, head) = (&input.name, &input.head);
+    // Other tests may have that name too, so the values must be pairs.
+    let has_pairs = |format| {
+        let lines = &head[..head.iter().rposition(|byte| *byte == b'\n').unwrap_or(0)];
+        formats::read(format, lines, &Reading { keys: Keys::Independent, ..Reading::default() }).is_ok()
+    };
+    if test.workload == Some(Workload::LinKv) && formats::detect(head).is_some_and(has_pairs) {
+        options.independent.get_or_insert(YesNo::Yes);
+    }
+    if options.consistency.is_none() && options.specification().is_none() {
+        options.consistency = test.level().map_err(|level| {
+            format!("{name}: its jepsen.log asks for {level}, which raftcheck does not judge. Name a level with --consistency")
+        })?;
+    }
+    Ok(options)
+}
+
+fn check(
+    file: &Path,
+    options: &Options,
+    input_count: InputCount,
+    cost: Cost<'_>,
+) -> Result<RenderedHistory, String> {
     let input = HistoryInput::open(file)?;
     let name = input.name.clone();
+    let test = MaelstromTest::of(file, options.workload);
+    let is_own = formats::detect(&input.head) == Some(Format::Raftcheck);
+    let options = &if is_own { options.clone() } else { completed(options, &test, &input)? };
     let advice = encoding::advice(&input.head).unwrap_or_default();
-    if options.is_transactions(|| checker::transactions::looks_like(&input.head)) {
-        return transactions::check(name, &mut input.into_text(), (&cost, input_count), options)
+    if let Some(objects) =
+        options.objects(|| checker::transactions::objects_in(&input.head)).filter(|_| !is_own)
+    {
+        return transactions::check(name, (&mut input.into_text(), objects), (&cost, input_count), options)
             .map_err(|problem| problem + advice);
     }
-    let why = "transactions (:txn), and this history has none";
-    let left_out =
-        options.consistency.map(|_| input_count.left_out(&name, "--consistency", why)).transpose()?;
     let format = options
         .format(formats::detect(&input.head))
         .ok_or_else(|| format!("{name}:1:1: {}", input::strange(&input.head)))?;
@@ -112,6 +168,19 @@ fn check(file: &Path, options: &Options, input_count: InputCount) -> Result<Rend
         }
         Err(error) => return Err(unreadable(&name, &error) + advice),
     };
+    if let Some(judged) =
+        is_own.then(|| transactions::check_own(&name, &recorded, (&cost, input_count), options)).flatten()
+    {
+        return judged;
+    }
+    if options.model == Some(ModelOption::ListAppend) {
+        return Err(format!(
+            "{name}: --model list-append is for transactions on lists, and this history has none"
+        ));
+    }
+    let why = "transactions (:txn), and this history has none";
+    let left_out =
+        options.consistency.map(|_| input_count.left_out(&name, "--consistency", why)).transpose()?;
     if let Some(shown) = super::exercises::check(&name, &recorded, &cost, options) {
         return Ok(shown);
     }
@@ -124,11 +193,8 @@ fn check(file: &Path, options: &Options, input_count: InputCount) -> Result<Rend
     };
     let specification = specification.map_err(place)?;
     specification.settle(&mut recorded, reading.nil_reads).map_err(place)?;
-    // Maelstrom writes `store/g-set/TIME/history.edn`, and marks no final reads in this exercise.
-    if file
-        .canonicalize()
-        .is_ok_and(|path| path.ancestors().nth(2).is_some_and(|test| test.ends_with("g-set")))
-    {
+    // Maelstrom marks no final reads in `g-set`, and none in any `history.txt`.
+    if test.is_eventual() {
         recorded.mark_reads_after_pause();
     }
     let initial = match &options.initial {
@@ -153,6 +219,8 @@ pub(super) struct Cost<'b> {
     pub(super) budget: Budget<'b>,
     /// Where it comes from.
     pub(super) limits: &'b JudgeLimits,
+    /// Takes the verdict before it is explained, in case the time ends during that.
+    pub(super) keep: &'b dyn Fn(&RenderedHistory),
 }
 
 /// How a history is understood, and what that may cost.
@@ -170,7 +238,7 @@ fn judge(
     terms: Terms<'_>,
     options: &Options,
 ) -> Result<JudgedHistory, String> {
-    let Terms { format, specification, reading, initial, cost: Cost { begun, budget, limits } } = terms;
+    let Terms { format, specification, reading, initial, cost: Cost { begun, budget, limits, keep } } = terms;
     // If the user named the model, all reads are checked.
     let finals_only = options.specification().is_none() && recorded.promises_finals(specification);
     let before = Before::put(recorded, specification, &initial);
@@ -249,10 +317,10 @@ fn judge(
         exit,
         remarks: &remarks,
     };
-    let explained = picture::of_operations(&about, &options.showing)?;
-    names.in_verdict(&mut verdict);
-    Ok(JudgedHistory {
-        file,
+    let mut named = verdict.clone();
+    names.in_verdict(&mut named);
+    let mut judged = JudgedHistory {
+        file: file.clone(),
         format,
         specification,
         detected,
@@ -261,12 +329,15 @@ fn judge(
         clock: recorded.clock,
         keys,
         calls,
-        verdict,
+        verdict: named,
         took,
-        remarks,
-        explained,
+        remarks: remarks.clone(),
+        explained: String::new(),
         exit,
-    })
+    };
+    keep(&show::operations(&judged));
+    judged.explained = picture::of_operations(&about, &options.showing)?;
+    Ok(judged)
 }
 
 /// Judges each final read by itself.

@@ -6,6 +6,8 @@ use std::fs::File;
 use std::io::{self, Cursor, Read};
 use std::path::{Path, PathBuf};
 
+use flate2::read::MultiGzDecoder;
+
 use super::encoding;
 
 /// So many bytes tell what a history is written in.
@@ -23,11 +25,10 @@ pub(super) struct HistoryInput {
 impl HistoryInput {
     /// Opens a file, or standard input if it is called `-`. Fails with a message that names it.
     pub(super) fn open(file: &Path) -> Result<HistoryInput, String> {
-        let is_stdin = file.as_os_str() == "-";
-        let name = if is_stdin { "standard input".to_owned() } else { file.display().to_string() };
+        let (name, is_stdin) = (name(file), file.as_os_str() == "-");
         let open = || -> io::Result<(Vec<u8>, Box<dyn Read + Send>)> {
-            let mut rest =
-                encoding::text(if is_stdin { Box::new(io::stdin()) } else { Box::new(File::open(file)?) })?;
+            let bytes = unpacked(if is_stdin { Box::new(io::stdin()) } else { Box::new(File::open(file)?) })?;
+            let mut rest = encoding::text(bytes)?;
             let mut head = Vec::new();
             rest.by_ref().take(HEAD).read_to_end(&mut head)?;
             if encoding::ends_with_returns(&head) {
@@ -46,6 +47,20 @@ impl HistoryInput {
     pub(super) fn into_text(self) -> impl Read + Send {
         Cursor::new(self.head).chain(self.rest)
     }
+}
+
+/// The name of a history in messages.
+pub(super) fn name(file: &Path) -> String {
+    if file.as_os_str() == "-" { "standard input".to_owned() } else { file.display().to_string() }
+}
+
+/// The bytes of a source, unpacked if they begin as those of gzip do.
+fn unpacked(mut source: Box<dyn Read + Send>) -> io::Result<Box<dyn Read + Send>> {
+    let mut first = Vec::new();
+    source.by_ref().take(2).read_to_end(&mut first)?;
+    let is_packed = first == [0x1f, 0x8b];
+    let whole = Cursor::new(first).chain(source);
+    Ok(if is_packed { Box::new(MultiGzDecoder::new(whole)) } else { Box::new(whole) })
 }
 
 /// Why a text that begins like this is not taken for a history, and what may help.
@@ -70,7 +85,7 @@ pub(super) fn strange(head: &[u8]) -> &'static str {
 }
 
 /// The files of a Jepsen test directory that hold its history, the better one first.
-const JEPSEN: [&str; 2] = ["history.edn", "history.txt"];
+const JEPSEN: [&str; 4] = ["history.edn", "history.edn.gz", "history.txt", "history.txt.gz"];
 
 /// Files by which a test directory is known that lacks them.
 const OTHERS: [&str; 4] = ["test.jepsen", "test.fressian", "jepsen.log", "results.edn"];

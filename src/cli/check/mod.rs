@@ -3,10 +3,12 @@
 //! Invariant: a run directory is judged by its own suite and nothing typed here changes that; a history file brings no
 //! settings, so every one that counts is named in the output, whether it was typed, found in the file, or a default.
 
+mod deadline;
 mod encoding;
 mod exercises;
 mod history;
 mod input;
+mod maelstrom;
 mod names;
 mod options;
 mod picture;
@@ -23,6 +25,7 @@ use crate::exit::Exit;
 use crate::judge::{self, JudgeLimits};
 use crate::report;
 use crate::rundir::RunDir;
+use deadline::Deadline;
 use options::Options;
 
 /// The arguments of `raftcheck check`.
@@ -163,14 +166,25 @@ fn check_runs(args: &Args, runs: &[PathBuf]) -> Exit {
             exit = exit.worst(Exit::Inconclusive);
             continue;
         }
-        match RunDir::open(directory).and_then(|dir| judge::again(&dir, &args.options.limits_of_run())) {
-            Ok(judgement) => {
+        let (limits, path) = (args.options.limits_of_run(), directory.clone());
+        let deadline = Deadline::after(limits.timeout);
+        let too_late = |what: &str| {
+            eprintln!("error: {}: the --timeout ended before {what}", directory.display());
+            Exit::Inconclusive
+        };
+        match deadline.wait_for(move || RunDir::open(&path).and_then(|dir| judge::again(&dir, &limits))) {
+            None => exit = exit.worst(too_late("the run was judged")),
+            Some(Ok(judgement)) => {
                 exit = exit.worst(judgement.judged.exit);
                 reporter.judged(&judgement.judged);
-                exit = exit.worst(picture::of_run(&judgement, &args.options.showing));
-                all.push(judgement.judged);
+                all.push(judgement.judged.clone());
+                let showing = args.options.showing.clone();
+                if showing.is_wanted() {
+                    let shown = deadline.wait_for(move || picture::of_run(&judgement, &showing));
+                    exit = exit.worst(shown.unwrap_or_else(|| too_late("the verdict was explained")));
+                }
             }
-            Err(error) => {
+            Some(Err(error)) => {
                 eprintln!("error: {}: {error}", directory.display());
                 exit = exit.worst(Exit::Usage);
             }

@@ -4,10 +4,12 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use checker::history::formats::{CasFailure, Format, Keys, NilReads, Reading, Specification};
-use checker::transactions::Consistency;
+use checker::transactions::{Isolation, Objects};
 use clap::ValueEnum;
+use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 
 use super::super::amount;
+use super::maelstrom::Workload;
 use crate::cli::model::ModelOption;
 use crate::judge::JudgeLimits;
 
@@ -28,21 +30,11 @@ pub(super) enum InputFormat {
     PorcupineKv,
 }
 
-/// The isolation level of transactions.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(super) enum Level {
-    /// Writes are not interleaved
-    ReadUncommitted,
-    /// Only committed data is read
-    ReadCommitted,
-    /// Each transaction reads from one snapshot, the first committer wins
-    SnapshotIsolation,
-    /// The transactions seem to run one after another
-    Serializable,
-    /// Serializable, in the order of each process
-    StrongSessionSerializable,
-    /// Serializable, in the order of real time
-    StrictSerializable,
+/// Reads the name of an isolation level. The help leaves out their other names.
+fn level() -> impl TypedValueParser<Value = Isolation> {
+    let is_alias = |word: &str| Isolation::ALL.iter().all(|level| level.name() != word);
+    PossibleValuesParser::new(Isolation::WORDS.map(|word| PossibleValue::new(word).hide(is_alias(word))))
+        .map(|word| Isolation::named(&word).unwrap_or_default())
 }
 
 /// The meaning of a read of nil.
@@ -83,8 +75,11 @@ pub(super) struct Options {
     #[arg(long, value_enum)]
     pub(super) model: Option<ModelOption>,
     /// The isolation level of transactions [default: strict-serializable]
-    #[arg(long, value_enum, value_name = "LEVEL")]
-    pub(super) consistency: Option<Level>,
+    #[arg(long, value_parser = level(), value_name = "LEVEL")]
+    pub(super) consistency: Option<Isolation>,
+    /// The workload of Maelstrom that recorded the history [default: as its directory says]
+    #[arg(long, value_enum, value_name = "NAME")]
+    pub(super) workload: Option<Workload>,
     /// Whether every value is a pair [key value] of jepsen.independent
     #[arg(long, value_enum, num_args = 0..=1, require_equals = true, default_missing_value = "yes", value_name = "yes|no")]
     pub(super) independent: Option<YesNo>,
@@ -128,6 +123,11 @@ pub(super) struct DisplayOptions {
 }
 
 impl DisplayOptions {
+    /// Whether more than the verdict is to be shown.
+    pub(super) fn is_wanted(&self) -> bool {
+        self.explain || self.html.is_some()
+    }
+
     fn contradiction(&self, paths: &[PathBuf], output: crate::cli::OutputFormat) -> Option<String> {
         if self.explain && output != crate::cli::OutputFormat::Human {
             return Some(
@@ -173,7 +173,8 @@ impl Options {
         let model = self.model.unwrap_or(ModelOption::Auto);
         let transactions = model == ModelOption::ListAppend;
         let named = model.name();
-        if self.consistency.is_some() && !transactions && model != ModelOption::Auto {
+        let has_levels = matches!(model, ModelOption::Auto | ModelOption::Of(Specification::MultiRegister));
+        if self.consistency.is_some() && !transactions && !has_levels {
             return Some(format!(
                 "--consistency is for transactions, and --model {named} is for single operations"
             ));
@@ -208,6 +209,7 @@ impl Options {
             (self.input_format.is_some(), "--input-format"),
             (self.model.is_some(), "--model"),
             (self.consistency.is_some(), "--consistency"),
+            (self.workload.is_some(), "--workload"),
             (self.independent.is_some(), "--independent"),
             (self.initial.is_some(), "--initial"),
             (self.nil_reads.is_some(), "--nil-reads"),
@@ -251,13 +253,16 @@ impl Options {
         }
     }
 
-    /// Whether the history is one of transactions: as the model says, or as it looks.
-    pub(super) fn is_transactions(&self, looks_like: impl FnOnce() -> bool) -> bool {
-        match self.model.unwrap_or(ModelOption::Auto) {
-            ModelOption::ListAppend => true,
-            ModelOption::Auto => looks_like(),
-            _ => false,
-        }
+    /// The objects of a history that is judged at an isolation level: as the model says, or as it looks. Without a level,
+    /// transactions on registers are operations of the model `multi-register`, which also allows repeated values.
+    pub(super) fn objects(&self, looks_like: impl FnOnce() -> Option<Objects>) -> Option<Objects> {
+        let objects = match self.model.unwrap_or(ModelOption::Auto) {
+            ModelOption::ListAppend => Objects::Lists,
+            ModelOption::Auto => looks_like()?,
+            ModelOption::Of(Specification::MultiRegister) => looks_like().map(|_| Objects::Registers)?,
+            ModelOption::Of(_) => return None,
+        };
+        (objects == Objects::Lists || self.consistency.is_some()).then_some(objects)
     }
 
     /// An option that means nothing for transactions, if one was typed.
@@ -272,15 +277,8 @@ impl Options {
     }
 
     /// The isolation level of transactions.
-    pub(super) fn level(&self) -> Consistency {
-        match self.consistency.unwrap_or(Level::StrictSerializable) {
-            Level::ReadUncommitted => Consistency::ReadUncommitted,
-            Level::ReadCommitted => Consistency::ReadCommitted,
-            Level::SnapshotIsolation => Consistency::SnapshotIsolation,
-            Level::Serializable => Consistency::Serializable,
-            Level::StrongSessionSerializable => Consistency::StrongSessionSerializable,
-            Level::StrictSerializable => Consistency::StrictSerializable,
-        }
+    pub(super) fn level(&self) -> Isolation {
+        self.consistency.unwrap_or_default()
     }
 
     /// How a history of this format is read.

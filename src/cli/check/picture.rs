@@ -3,7 +3,7 @@
 use checker::history::Recording;
 use checker::history::formats::{Clock, Specification};
 use checker::linearizability::FailedCas;
-use checker::transactions::{Fate, RecordedTransactions};
+use checker::transactions::{Fate, Objects, RecordedTransactions};
 use checker::verdict::Verdict;
 
 use super::names::ProcessNames;
@@ -40,7 +40,7 @@ pub(super) fn of_operations(
     about: &JudgedOperations<'_>,
     showing: &DisplayOptions,
 ) -> Result<String, String> {
-    if !showing.explain && showing.html.is_none() {
+    if !showing.is_wanted() {
         return Ok(String::new());
     }
     let material = ExplainContext {
@@ -91,12 +91,12 @@ pub(super) fn of_operations(
 pub(super) fn of_transactions(
     file: &str,
     level: &str,
-    recorded: &RecordedTransactions,
+    (recorded, objects): (&RecordedTransactions, Objects),
     verdict: &Verdict,
     exit: Exit,
     showing: &DisplayOptions,
 ) -> Result<String, String> {
-    if !showing.explain && showing.html.is_none() {
+    if !showing.is_wanted() {
         return Ok(String::new());
     }
     let (none, room) = (Recording::default(), 0);
@@ -110,7 +110,7 @@ pub(super) fn of_transactions(
     };
     let (all, names) = (&recorded.transactions, ProcessNames(&recorded.names));
     let mut explanation = explain::explain(level, verdict, &material);
-    let draw = || html::picture_of_transactions(all, &explanation.actors, recorded.clock);
+    let draw = || html::picture_of_transactions((all, objects), &explanation.actors, recorded.clock);
     let drawn = showing.html.is_some().then(draw);
     names.in_explanation(&mut explanation);
     let text = text(&explanation, showing);
@@ -129,14 +129,15 @@ pub(super) fn of_transactions(
         };
         let page = Page {
             facts: vec![
-                ("model", "list-append".to_owned()),
+                ("model", objects.model().to_owned()),
                 ("consistency", level.to_owned()),
                 (
                     "transactions",
                     format!(
-                        "{} on {} lists: {} committed, {} aborted, {} unknown",
+                        "{} on {} {}: {} committed, {} aborted, {} unknown",
                         all.list.len(),
                         all.keys.len(),
+                        objects.plural(),
                         count(Fate::Committed),
                         count(Fate::Aborted),
                         count(Fate::Unknown)

@@ -37,6 +37,7 @@ pub(super) fn remarks(cut_off: Option<usize>, times_back: Option<usize>) -> Vec<
 }
 
 /// A judged history in both forms.
+#[derive(Clone)]
 pub(super) struct RenderedHistory {
     /// For people.
     pub(super) human: String,

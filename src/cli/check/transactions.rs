@@ -3,10 +3,10 @@
 use std::fmt::Write as _;
 use std::io::Read;
 
-use checker::history::formats::ReadError;
+use checker::history::formats::{ReadError, Recorded};
 use checker::history::visible;
-use checker::transactions::{self, Fate, MicroOp, RecordedTransactions};
-use checker::verdict::{Budget, Verdict};
+use checker::transactions::{self, Fate, MicroOp, Objects, RecordedTransactions, Transactions};
+use checker::verdict::{Budget, Verdict, counted};
 use serde_json::json;
 
 use super::history::{Cost, InputCount, unreadable};
@@ -19,37 +19,65 @@ use crate::exit::Exit;
 /// Judges the history in `text`.
 pub(super) fn check(
     name: String,
-    text: &mut (dyn Read + Send),
+    (text, objects): (&mut (dyn Read + Send), Objects),
     (cost, input_count): (&Cost<'_>, InputCount),
     options: &Options,
 ) -> Result<RenderedHistory, String> {
+    let left_out = left_out(&name, input_count, options)?;
+    match objects.read_from(text, &cost.budget) {
+        Ok(recorded) => judge(&name, (&recorded, objects), left_out, cost, options),
+        Err(ReadError::Spent(cause)) => Ok(show::unread(&name, options.level().name(), cause, cost, options)),
+        Err(error) => Err(unreadable(&name, &error)),
+    }
+}
+
+/// Judges a history in raftcheck's own format, if it is one of transactions that are judged at a level.
+pub(super) fn check_own(
+    name: &str,
+    recorded: &Recorded,
+    (cost, input_count): (&Cost<'_>, InputCount),
+    options: &Options,
+) -> Option<Result<RenderedHistory, String>> {
+    let (transactions, found) =
+        Transactions::of(&recorded.recording).ok().filter(|(all, _)| !all.elements.is_empty())?;
+    let objects = options.objects(|| Some(found)).filter(|objects| *objects == found)?;
+    let Recorded { clock, cut_off, times_back, .. } = *recorded;
+    let recorded =
+        RecordedTransactions { transactions, clock, cut_off, times_back, names: recorded.names.clone() };
+    Some(
+        left_out(name, input_count, options)
+            .and_then(|left_out| judge(name, (&recorded, objects), left_out, cost, options)),
+    )
+}
+
+/// The note about an option that means nothing for transactions.
+fn left_out(name: &str, input_count: InputCount, options: &Options) -> Result<Option<String>, String> {
     let why = "single operations, and these are transactions";
-    let left_out = options.first_for_operations().map(|option| input_count.left_out(&name, option, why));
-    let left_out = left_out.transpose()?;
-    let level = options.level().name();
-    let recorded = match transactions::read_from(text, &cost.budget) {
-        Ok(recorded) => recorded,
-        Err(ReadError::Spent(cause)) => return Ok(show::unread(&name, level, cause, cost, options)),
-        Err(error) => return Err(unreadable(&name, &error)),
-    };
+    options.first_for_operations().map(|option| input_count.left_out(name, option, why)).transpose()
+}
+
+fn judge(
+    name: &str,
+    (recorded, objects): (&RecordedTransactions, Objects),
+    left_out: Option<String>,
+    cost: &Cost<'_>,
+    options: &Options,
+) -> Result<RenderedHistory, String> {
     let memory_bytes = cost.budget.memory_bytes.saturating_sub(recorded.transactions.bytes());
     let budget = Budget { memory_bytes, ..cost.budget };
-    let verdict = transactions::check(&recorded.transactions, options.level(), &budget);
-    let mut shown = shown(&name, &recorded, (&verdict, left_out), options, cost);
-    shown.human.push_str(&picture::of_transactions(
-        &name,
-        level,
-        &recorded,
-        &verdict,
-        shown.exit,
-        &options.showing,
-    )?);
+    let verdict = transactions::check_at(&recorded.transactions, objects, options.level(), &budget);
+    let mut shown = shown(name, (recorded, objects), (&verdict, left_out), options, cost);
+    (cost.keep)(&shown);
+    let level = options.level().name();
+    let explained =
+        picture::of_transactions(name, level, (recorded, objects), &verdict, shown.exit, &options.showing)?;
+    shown.human.push_str(&explained);
     Ok(shown)
 }
 
 fn shown(
     name: &str,
-    recorded: &RecordedTransactions,
+    (recorded, objects): (&RecordedTransactions, Objects),
     (verdict, left_out): (&Verdict, Option<String>),
     options: &Options,
     cost: &Cost<'_>,
@@ -82,11 +110,12 @@ fn shown(
     // Writing to a String cannot fail.
     let _ = writeln!(
         human,
-        "{}: model list-append, --consistency {level}\n{} transactions on {} lists: {ok} committed, {failed} aborted, {unknown} \
+        "{}: model {}, --consistency {level}\n{} on {}: {ok} committed, {failed} aborted, {unknown} \
          unknown; judged in {:.3} s",
         show::style().bold(&visible(name)),
-        all.list.len(),
-        all.keys.len(),
+        objects.model(),
+        counted(all.list.len() as u64, "transactions"),
+        counted(all.keys.len() as u64, objects.plural()),
         took.as_secs_f64()
     );
     human.push_str(&show::verdict(level, &verdict, recorded.clock));
@@ -95,7 +124,7 @@ fn shown(
     }
     let value = json!({
         "file": name,
-        "model": "list-append",
+        "model": objects.model(),
         "times": show::times(recorded.clock),
         "keys": all.keys.len(),
         "calls": { "ok": ok, "failed": failed, "unknown": unknown },

@@ -260,7 +260,7 @@ fn in_words(outcome: &Outcome) -> String {
 /// A value for people, who need no more than the beginning of a long one.
 fn in_short(value: &Datum) -> String {
     const SHOWN: usize = 80;
-    let text = value.to_string();
+    let text = if let Datum::Text(text) = value { format!("{text:?}") } else { value.to_string() };
     match text.char_indices().nth(SHOWN) {
         None => text,
         Some((end, _)) => format!("{}... ({} bytes)", &text[..end], text.len()),

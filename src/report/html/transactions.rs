@@ -1,7 +1,7 @@
 //! The picture of transactions: one tab, a row for each process.
 
 use checker::history::formats::Clock;
-use checker::transactions::{Fate, Transactions, describe};
+use checker::transactions::{Fate, Objects, Transactions};
 
 use super::escape::{clip, cost};
 use super::items;
@@ -18,17 +18,23 @@ const SHORT: usize = 32;
 const LONG: usize = 320;
 
 /// The picture of the transactions around these actors, and the tab that shows them.
-pub fn picture(transactions: &Transactions, core: &[Actor], clock: Clock) -> (Chart, Option<usize>) {
+pub fn picture(
+    (transactions, objects): (&Transactions, Objects),
+    core: &[Actor],
+    clock: Clock,
+) -> (Chart, Option<usize>) {
     let list = &transactions.list;
-    let found: Vec<(usize, &str)> =
-        core.iter().filter_map(|actor| Some((find(transactions, actor)?, actor.letter.as_str()))).collect();
+    let found: Vec<(usize, &str)> = core
+        .iter()
+        .filter_map(|actor| Some((find(transactions, objects, actor)?, actor.letter.as_str())))
+        .collect();
     let positions: Vec<usize> = found.iter().map(|(at, _)| *at).collect();
     let mut picked = items::pick(list.len(), |at| list[at].times, &positions, BARS);
     let mut items: Vec<Item> = picked
         .iter()
         .map(|&at| {
             let letter = found.iter().find(|(core, _)| *core == at).map_or("", |(_, letter)| letter);
-            let words = describe(transactions, &list[at]);
+            let words = objects.describe(transactions, &list[at]);
             Item {
                 start: list[at].times.0,
                 end: list[at].times.1,
@@ -83,10 +89,10 @@ pub fn picture(transactions: &Transactions, core: &[Actor], clock: Clock) -> (Ch
     (picture, shown)
 }
 
-fn find(transactions: &Transactions, actor: &Actor) -> Option<usize> {
+fn find(transactions: &Transactions, objects: Objects, actor: &Actor) -> Option<usize> {
     let process: u64 = actor.who.strip_prefix("process ")?.parse().ok()?;
     let same = |t: &checker::transactions::Transaction| {
         t.process.0 == process && t.times == (actor.start, actor.end)
     };
-    transactions.list.iter().position(|t| same(t) && describe(transactions, t) == actor.what)
+    transactions.list.iter().position(|t| same(t) && objects.describe(transactions, t) == actor.what)
 }

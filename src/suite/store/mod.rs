@@ -13,7 +13,7 @@ pub mod shipped;
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use checker::transactions::Consistency;
+use checker::transactions::Isolation;
 use stores::described::maelstrom::{Exercise, FirstNode};
 use stores::described::{
     Description, FUNCTIONS, Keeps, MemberList, MemberScope, NodeFile, StoreSetting, WriteTime, placeholders,
@@ -135,7 +135,7 @@ fn store(root: &YamlNode, folder: &Path, out: &mut Diagnostics) -> Option<Descri
         choice(&mut fields, "keeps", &[("everything", Keeps::Everything), ("nothing", Keeps::Nothing)], out);
     let ordinary_user = choice(&mut fields, "user", &[("root", false), ("ordinary", true)], out);
     let crash_is_violation = choice(&mut fields, "crashes", &[("note", false), ("violation", true)], out);
-    let levels: Vec<_> = Consistency::ALL.iter().map(|(_, name)| (*name, *name)).collect();
+    let levels: Vec<_> = Isolation::WORDS.iter().map(|word| (*word, *word)).collect();
     let isolation = choice(&mut fields, "isolation", &levels, out);
     let mut time = |name, out: &mut Diagnostics| time(&mut fields, name, out);
     let (recovery_ns, startup_ns) = (time("recovery", out), time("startup", out));

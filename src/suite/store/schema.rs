@@ -1,13 +1,13 @@
 //! The JSON schema of store files, for editors. `raftcheck list store-keys` prints its descriptions.
 
-use checker::transactions::Consistency;
+use checker::transactions::Isolation;
 use serde_json::{Value, json};
 use stores::described::FUNCTIONS;
 use stores::described::maelstrom::Exercise;
 
 /// The schema. The reader checks more: placeholders, durations, and keys that need one another.
 pub fn store_schema() -> Value {
-    let levels: Vec<&str> = Consistency::ALL.iter().map(|(_, name)| *name).collect();
+    let levels = Isolation::WORDS;
     let list =
         object([("of", words(&["members", "others", "first"])), ("each", text()), ("between", text())]);
     let probe = || object(request().chain(texts(&["value", "has", "term"])));

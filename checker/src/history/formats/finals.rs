@@ -4,22 +4,31 @@
 //! asked about these reads alone, and about each by itself: two nodes may differ in what became of a call of unknown outcome.
 //! Reference: the checkers in `maelstrom.workload.pn-counter`.
 
-use super::{Recorded, Specification};
+use rustc_hash::FxHashSet;
+
+use super::{Clock, Recorded, Specification};
 use crate::history::{EventBody, History, Op, Outcome, Recording};
 
 /// The reason for the unknown outcome that replaces the answer of a read which is not judged.
 const NOT_FINAL: &str = "a read that is not the last one";
 
 impl Recorded {
-    /// Marks the final reads of a test that did not mark them. They follow the longest pause after the last update.
+    /// Marks the final reads of a test that did not mark them. They follow the longest pause after the last update. Without times,
+    /// they are the reads after the last update with which a process ends.
     pub fn mark_reads_after_pause(&mut self) {
+        if !self.finals.is_empty() {
+            return;
+        }
         let call = |at| self.recording.operation(at);
         let only_reads = (1..self.recording.len()).rev().take_while(|at| call(*at).op.is_read());
+        if self.clock == Clock::Lines {
+            let mut ended = FxHashSet::default();
+            self.finals = only_reads.filter(|at| ended.insert(call(*at).process)).collect();
+            return self.finals.reverse();
+        }
         let first =
             only_reads.max_by_key(|at| call(*at).invoked.time.saturating_sub(call(at - 1).invoked.time));
-        if let Some(first) = first.filter(|_| self.finals.is_empty()) {
-            self.finals = (first..self.recording.len()).collect();
-        }
+        self.finals.extend(first.into_iter().flat_map(|first| first..self.recording.len()));
     }
 
     /// Whether a history that is judged as this promises only what its last reads show, as far as the text says it.

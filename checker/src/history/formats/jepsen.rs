@@ -173,8 +173,12 @@ impl Sink for Builder<'_> {
         match kind {
             "invoke" => self.invoke((time, process, node), entry, place),
             "ok" | "fail" | "info" => {
-                let op =
-                    self.recorder.open(process).ok_or("a completion of a call that was never invoked")?;
+                let Some(op) = self.recorder.open(process) else {
+                    let who = self.processes.called(process);
+                    return Err(format!(
+                        "a completion of a call that was never invoked: {who} has none open"
+                    ));
+                };
                 let asked = match op {
                     Op::Cas { .. } => Asked::Cas,
                     Op::Other { .. } => Asked::Told,

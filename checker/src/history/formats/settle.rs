@@ -368,10 +368,11 @@ fn step(function: &str, register: Value, value: Value) -> Value {
 /// One step as a tool spells it.
 fn read_step(value: &Value) -> Option<Value> {
     let Value::List(parts) = value else { return None };
-    let [function, register, value] = parts.as_slice() else { return None };
-    match word(function)? {
-        "r" | "read" => Some(step("r", register.clone(), value.clone())),
-        "w" | "write" => Some(step("w", register.clone(), value.clone())),
+    let [function, register, rest @ ..] = parts.as_slice() else { return None };
+    match (word(function)?, rest) {
+        ("r" | "read", []) => Some(step("r", register.clone(), Value::Nil)),
+        ("r" | "read", [value]) => Some(step("r", register.clone(), value.clone())),
+        ("w" | "write", [value]) => Some(step("w", register.clone(), value.clone())),
         _ => None,
     }
 }
@@ -451,6 +452,11 @@ fn transacted(reply: Reply, nil_reads: NilReads) -> Result<Outcome, String> {
             entries.into_iter().map(|(register, value)| step("r", register, value)).collect()
         }
         (None, Value::List(steps)) => {
+            if let Some(step) =
+                steps.iter().find(|step| matches!(step, Value::List(parts) if parts.len() == 2))
+            {
+                return Err(format!("the step {step} of a committed transaction has no value"));
+            }
             let steps = steps.iter().map(|step| read_step(step).ok_or_else(|| no_step(step)));
             steps.collect::<Result<Vec<_>, _>>()?
         }

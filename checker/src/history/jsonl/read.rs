@@ -180,7 +180,9 @@ impl JsonlReader {
             }
             kind => {
                 let Some((_, op)) = self.open.remove(&process) else {
-                    return Err(order(number, Problem::CompletionWithoutInvocation(process)));
+                    let why =
+                        format!("{} completes a call that it never invoked", self.processes.called(process));
+                    return Err(LineError::Fatal(JsonlError::Order(number, why)));
                 };
                 EventBody::Complete(outcome(number, kind, &op, &line)?)
             }
@@ -279,10 +281,6 @@ fn outcome(number: usize, kind: Type, op: &Op, line: &Line<'_>) -> Result<Outcom
             (None, false) => Reply::Done,
         }),
     })
-}
-
-fn order(number: usize, problem: Problem) -> LineError {
-    LineError::Fatal(JsonlError::Order(number, problem.to_string()))
 }
 
 fn missing(number: usize, why: &str) -> LineError {

@@ -139,7 +139,7 @@ fn short(chance: &mut ChaCha8Rng) -> Transactions {
     all
 }
 
-/// Concurrent blind writes of two registers, and reads of any two values. Here the search must take choices back.
+/// Concurrent blind writes of three registers, and reads of any values. Here the search must take choices back.
 fn tangled(chance: &mut ChaCha8Rng) -> Transactions {
     let mut all = Transactions { keys: (0..3).map(Value::Int).collect(), ..Transactions::default() };
     let mut steps = vec![Vec::new(); 7];
@@ -175,6 +175,52 @@ fn tangled(chance: &mut ChaCha8Rng) -> Transactions {
         });
     }
     all
+}
+
+/// The transactions of a store with snapshots that may be old. A transaction aborts if a register that it writes has changed since.
+fn of_snapshots(chance: &mut ChaCha8Rng, count: usize) -> Transactions {
+    let mut all = Transactions { keys: (0..8).map(Value::Int).collect(), ..Transactions::default() };
+    let mut states: Vec<State> = vec![vec![None; 8]];
+    for at in 0..count {
+        let (mut latest, mut steps) = (states[states.len() - 1].clone(), Vec::new());
+        let mut seen = states[states.len().saturating_sub(chance.random_range(1..5))].clone();
+        let (snapshot, before) = (seen.clone(), latest.clone());
+        for _ in 0..chance.random_range(1..5) {
+            let key = chance.random_range(0..8);
+            if chance.random_bool(0.5) {
+                steps.push(MicroOp::Read { key, seen: Some(seen[key as usize].into_iter().collect()) });
+                continue;
+            }
+            let value = Element(all.elements.len() as u32);
+            all.elements.push((key, Value::Int(value.0.into())));
+            (seen[key as usize], latest[key as usize]) = (Some(value), Some(value));
+            steps.push(MicroOp::Append(value));
+        }
+        if (0..8).all(|key| latest[key] == before[key] || snapshot[key] == before[key]) {
+            states.push(latest);
+            // The answers do not come in the order of the commits.
+            let (process, completed) =
+                (ProcessId(at as u64), 100 * (at + chance.random_range(1..9)) + at % 100);
+            all.list.push(Transaction {
+                process,
+                invoked: 100 * at,
+                completed,
+                times: (0, None),
+                fate: Fate::Committed,
+                steps,
+            });
+        }
+    }
+    all
+}
+
+#[test]
+fn a_long_history_of_snapshots_is_not_serializable_and_no_more() {
+    for seed in 0..4 {
+        let all = of_snapshots(&mut ChaCha8Rng::seed_from_u64(seed), 3000);
+        assert!(matches!(judge(&all, Consistency::SnapshotIsolation.into()), Verdict::Holds(_)), "{seed}");
+        assert!(matches!(judge(&all, Consistency::Serializable.into()), Verdict::Violated(_)), "{seed}");
+    }
 }
 
 #[test]

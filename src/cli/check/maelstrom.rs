@@ -1,0 +1,72 @@
+//! What a test of Maelstrom promised. Its history does not say that, but its directory does: `store/WORKLOAD/TIME/history.edn`, with
+//! the options of the test in `jepsen.log` beside it.
+//!
+//! Invariant: a typed option wins over anything that is found here.
+
+use std::fs::File;
+use std::io::Read;
+use std::path::Path;
+
+use checker::transactions::Isolation;
+use clap::ValueEnum;
+
+/// Jepsen logs the options of a test within so many bytes.
+const LOG_HEAD: u64 = 64 << 10;
+
+/// The workloads of Maelstrom.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(super) enum Workload {
+    Echo,
+    UniqueIds,
+    Broadcast,
+    GSet,
+    GCounter,
+    PnCounter,
+    LinKv,
+    Kafka,
+    TxnListAppend,
+    TxnRwRegister,
+}
+
+/// The test that recorded a history, as far as it is one of Maelstrom.
+pub(super) struct MaelstromTest {
+    pub(super) workload: Option<Workload>,
+    /// The beginning of its log.
+    log: String,
+}
+
+impl MaelstromTest {
+    pub(super) fn of(history: &Path, typed: Option<Workload>) -> Self {
+        let history = history.canonicalize().unwrap_or_default();
+        let mut log = Vec::new();
+        if let Some(Ok(file)) = history.parent().map(|test| File::open(test.join("jepsen.log"))) {
+            // A log that cannot be read says nothing, like one that is missing.
+            let _ = file.take(LOG_HEAD).read_to_end(&mut log);
+        }
+        let log = String::from_utf8_lossy(&log).into_owned();
+        let logged = ["--workload", " -w ", ":workload "].into_iter().filter_map(|name| option(&log, name));
+        let folder = history.ancestors().nth(2).and_then(|test| test.file_name()?.to_str());
+        let found = folder.into_iter().chain(logged).find_map(|name| Workload::from_str(name, false).ok());
+        Self { workload: typed.or(found), log }
+    }
+
+    /// Whether only the final reads must be right.
+    pub(super) fn is_eventual(&self) -> bool {
+        use Workload::{Broadcast, GCounter, GSet, PnCounter};
+        matches!(self.workload, Some(Broadcast | GSet | GCounter | PnCounter))
+    }
+
+    /// The isolation level that the test asked for. The error is the name of one that raftcheck does not judge.
+    pub(super) fn level(&self) -> Result<Option<Isolation>, &str> {
+        let has_transactions =
+            matches!(self.workload, Some(Workload::TxnListAppend | Workload::TxnRwRegister));
+        let name = option(&self.log, "consistency-models").filter(|_| has_transactions);
+        name.map(|name| Isolation::named(name).ok_or(name)).transpose()
+    }
+}
+
+/// The first word after the name of an option, on a command line or in a map of Clojure.
+fn option<'l>(log: &'l str, name: &str) -> Option<&'l str> {
+    let is_of_word = |letter: char| letter.is_ascii_alphanumeric() || matches!(letter, '-' | '.');
+    log.split_once(name)?.1.split(|letter| !is_of_word(letter)).find(|word| !word.is_empty())
+}
