@@ -8,6 +8,7 @@ use rustc_hash::FxHashMap;
 
 use super::{NilReads, Recorded, Specification, jepsen, usual};
 use crate::history::{Event, EventBody, Key, Op, Outcome, ProcessId, Recording, Reply, Value};
+use crate::model::pieces;
 
 /// Something that the model has no words for.
 pub(super) struct Unmodelled {
@@ -82,7 +83,7 @@ pub(super) fn settle(
             })
         }),
         S::MultiRegister => by_event(recorded, |events| {
-            respell(events, |op, _| transaction(op), |_, reply| transacted(reply, nil_reads))
+            respell(events, |op, _| transaction(op), |op, reply| transacted(op, reply, nil_reads))
         }),
     }
 }
@@ -440,23 +441,27 @@ fn no_step(value: &Value) -> String {
     )
 }
 
-fn transacted(reply: Reply, nil_reads: NilReads) -> Result<Outcome, String> {
+fn transacted(op: &Op, reply: Reply, nil_reads: NilReads) -> Result<Outcome, String> {
     let told = match reply {
         Reply::Value(Value::Nil) | Reply::Done => return Ok(Outcome::Ok(Reply::Done)),
         // Which of the registers differed is not told.
         Reply::Mismatch(_) => return Ok(Outcome::Failed("refused".to_owned())),
         Reply::Value(told) => told,
     };
+    // A `:read` may be answered by pairs [register value]. Among the steps of a transaction, a pair is a read without its answer.
+    let has_steps = matches!(op, Op::Other { argument, .. } if are_steps(argument));
+    let is_unanswered =
+        |step: &&Value| matches!(step, Value::List(parts) if parts.len() == 2) && read_step(step).is_some();
+    if let Some(step) =
+        pieces(&told).iter().find(is_unanswered).filter(|_| has_steps || entries(&told).is_none())
+    {
+        return Err(format!("a read of a committed transaction needs its answer, and {step} has none"));
+    }
     let mut steps = match (entries(&told), &told) {
         (Some(entries), _) => {
             entries.into_iter().map(|(register, value)| step("r", register, value)).collect()
         }
         (None, Value::List(steps)) => {
-            if let Some(step) =
-                steps.iter().find(|step| matches!(step, Value::List(parts) if parts.len() == 2))
-            {
-                return Err(format!("the step {step} of a committed transaction has no value"));
-            }
             let steps = steps.iter().map(|step| read_step(step).ok_or_else(|| no_step(step)));
             steps.collect::<Result<Vec<_>, _>>()?
         }
