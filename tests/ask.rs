@@ -1,5 +1,10 @@
 //! `raftcheck ask` and its kin as people type them.
 
+use std::fs::File;
+use std::io::{Read, Write};
+use std::os::fd::FromRawFd;
+use std::ptr::{null, null_mut};
+
 use support::{finish, raftcheck};
 
 mod support;
@@ -38,19 +43,52 @@ fn an_unknown_question_names_the_three_nearest() {
 }
 
 #[test]
-fn words_that_fit_several_questions_get_the_best_answer_and_the_names_of_the_others() {
-    let done = finish(&mut raftcheck(&["ask", "fsync", "--lang", "en"])).exits(0);
-    assert_eq!(done.stderr, "", "{done}");
-    let (best, others) = done.stdout.split_once("see also:").unwrap_or_else(|| panic!("{done}"));
-    let id = best.split_whitespace().next().expect("a name");
-    assert!(best.contains(&format!("raftcheck ask {id}\n")), "{done}");
-    assert!(others.lines().filter(|line| line.starts_with("  ")).count() >= 1, "{done}");
-    let done = finish(&mut raftcheck(&["ask", "fsync", "--json"])).exits(0);
+fn the_understood_question_comes_first() {
+    let done = finish(&mut raftcheck(&["ask", "split", "brain", "--lang", "en"])).exits(0);
+    assert!(done.stdout.starts_with("Understood as: What is split brain"), "{done}");
+}
+
+#[test]
+fn words_that_are_not_clear_get_candidates_and_no_answer() {
+    let query = "Seven nodes, four die: what follows?";
+    let done = finish(&mut raftcheck(&["ask", query, "--json"])).exits(64);
     let document: serde_json::Value = serde_json::from_str(&done.stdout).expect("one JSON document");
-    assert_eq!(document["questions"][0]["id"], id);
-    // Results are those of one question.
-    let kept = ["ask", "fsync", "--results", "results.json", "--lang", "en"];
-    finish(&mut raftcheck(&kept)).exits(64).complains("several questions");
+    assert_eq!(document["questions"], serde_json::json!([]));
+    let first = &document["candidates"][0];
+    assert!(first["answer"].is_null(), "{done}");
+    let command = format!("raftcheck ask {}\n", first["id"].as_str().expect("a name"));
+    let done = finish(&mut raftcheck(&["ask", query])).exits(64).prints(&command);
+    assert!(!done.stdout.contains("Understood"), "{done}");
+    finish(&mut raftcheck(&["ask", "how do I bake bread for three guests"]))
+        .exits(64)
+        .complains("nothing fits");
+}
+
+/// The two ends of a new terminal: that of the user, and that of the program.
+fn terminal() -> (File, File) {
+    let (mut user, mut program) = (0, 0);
+    // SAFETY: `openpty` only fills the two numbers, and nobody else owns these descriptors.
+    unsafe {
+        assert_eq!(libc::openpty(&mut user, &mut program, null_mut(), null(), null()), 0);
+        (File::from_raw_fd(user), File::from_raw_fd(program))
+    }
+}
+
+#[test]
+fn on_a_terminal_a_candidate_is_picked() {
+    let pick = |typed: &str| {
+        let (mut keyboard, terminal) = terminal();
+        keyboard.write_all(typed.as_bytes()).unwrap();
+        let mut command = raftcheck(&["ask", "What is split brain? What is the FLP theorem?"]);
+        let mut child = command.stdin(terminal.try_clone().unwrap()).stdout(terminal).spawn().unwrap();
+        drop(command);
+        let mut screen = Vec::new();
+        // A terminal without a process ends with an error.
+        let _ = keyboard.read_to_end(&mut screen);
+        (child.wait().unwrap().code(), String::from_utf8_lossy(&screen).matches("Understood as").count())
+    };
+    assert_eq!(pick("99\n1 2\n"), (Some(0), 2));
+    assert_eq!(pick("\n"), (Some(64), 0));
 }
 
 #[test]

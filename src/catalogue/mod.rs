@@ -5,6 +5,7 @@
 //! yet; the index is derived from the files, and no question is named in Rust. Deliberately absent: verdicts, which come
 //! from runs ([`results`]).
 
+mod clear;
 mod data;
 pub mod results;
 mod search;
@@ -20,7 +21,7 @@ use crate::suite::{self, Bilingual, Language, SuiteFile};
 use data::{NotYetFile, NumberFile, TextFile};
 
 pub use search::QueryResult;
-pub use words::is_chinese;
+pub use words::{is_chinese, parts};
 
 /// The files of the catalogue, by their paths from `suites/questions`.
 static FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/questions.rs"));

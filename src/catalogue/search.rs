@@ -3,16 +3,19 @@
 //! Words are ranked by BM25F: a rare word counts more than a common one, and a title more than an answer.
 //! Reference: Robertson and Zaragoza, "The probabilistic relevance framework: BM25 and beyond", 2009.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use super::words::units;
+use super::clear::{CLOSENESS_MIN, clear_match};
+use super::words::{parts, units};
 use super::{Catalogue, CatalogueEntry, EntryAnswer};
 use crate::suite::Bilingual;
 
 /// How many similar names an error offers.
 const NEAREST: usize = 3;
 /// How many entries are named if none is meant for certain.
-const SEVERAL: usize = 5;
+pub(super) const CANDIDATES: usize = 8;
+/// So many of the best entries of the search may be a clear match.
+const COMPARED: usize = 16;
 /// The weights of an entry's name, title, questions as they were asked, short answer and long answer.
 const WEIGHTS: [f64; 5] = [3.0, 2.0, 0.7, 0.4, 0.15];
 /// BM25's `k1` and `b`: how soon repetitions stop counting, and how much the length of a text matters.
@@ -20,16 +23,18 @@ const SATURATION: f64 = 2.0;
 const LENGTH: f64 = 0.6;
 
 /// For each term, the entries that have it, by their positions, with its weighted frequency.
-pub(super) type Index = HashMap<String, HashMap<usize, f64>>;
+pub(super) type Index = HashMap<String, BTreeMap<usize, f64>>;
 
 /// The result of a query.
 pub enum QueryResult<'c> {
     /// These entries, for certain.
     Entries(Vec<&'c CatalogueEntry>),
-    /// All of these are about that, the best first.
-    Several(Vec<&'c CatalogueEntry>),
+    /// It is not clear which is meant. These may be, the likeliest first.
+    Unclear(Vec<&'c CatalogueEntry>),
     /// None; these have similar names.
     Near(Vec<&'c CatalogueEntry>),
+    /// No entry is about that.
+    Nothing,
     /// It has the form of a number, and there is none such: the first and the last of its source, if there is that.
     NoNumber(Option<(&'c str, &'c str)>),
 }
@@ -55,13 +60,40 @@ impl Catalogue {
         if let Some(exact) = self.exactly(query) {
             return exact;
         }
-        match self.ranked(query).as_slice() {
-            [] => QueryResult::Near(self.alike(query)),
-            [(best, entry), rest @ ..] if rest.first().is_none_or(|(second, _)| *best >= 2.0 * second) => {
-                QueryResult::Entries(vec![entry])
-            }
-            ranked => QueryResult::Several(ranked.iter().take(SEVERAL).map(|(_, entry)| *entry).collect()),
+        let close = self.closest(query);
+        if let Some(entry) = clear_match(&close) {
+            return QueryResult::Entries(vec![entry]);
         }
+        let is_word = query.is_ascii() && !query.contains(char::is_whitespace);
+        match !close.is_empty() && self.is_on_subject(query) {
+            true => QueryResult::Unclear(self.candidates(query, &close)),
+            false if is_word => QueryResult::Near(self.alike(query)),
+            false => QueryResult::Nothing,
+        }
+    }
+
+    /// The best entries of the search with their closeness, the likeliest first.
+    fn closest(&self, query: &str) -> Vec<(f64, &CatalogueEntry)> {
+        let meaning = self.words.meaning(query);
+        let ranked = self.ranked(query).into_iter().take(COMPARED);
+        let mut close: Vec<_> = ranked.map(|entry| (self.closeness(&meaning, entry), entry)).collect();
+        // Among entries that are not close, the search knows better.
+        close.sort_by(|(one, _), (other, _)| other.max(CLOSENESS_MIN).total_cmp(&one.max(CLOSENESS_MIN)));
+        close
+    }
+
+    /// The entries that a query may mean. Its parts take turns, so that none of them is left without a candidate.
+    fn candidates<'c>(&'c self, query: &str, close: &[(f64, &'c CatalogueEntry)]) -> Vec<&'c CatalogueEntry> {
+        let parts = Some(parts(query)).filter(|parts| parts.len() > 1).unwrap_or_default();
+        let of_parts: Vec<_> = parts.iter().take(CANDIDATES).map(|part| self.closest(part)).collect();
+        let lists = || of_parts.iter().map(Vec::as_slice).chain([close]);
+        let mut seen = BTreeSet::new();
+        (0..CANDIDATES)
+            .flat_map(|place| lists().filter_map(move |list| list.get(place)))
+            .map(|(_, entry)| *entry)
+            .filter(|entry| seen.insert(&entry.id))
+            .take(CANDIDATES)
+            .collect()
     }
 
     /// The entry with this title, the entries of a question that was asked in these words, or a misspelt name.
@@ -75,11 +107,7 @@ impl Catalogue {
             let mut entries: Vec<&CatalogueEntry> =
                 number.entries.iter().filter_map(|id| self.entry(id)).collect();
             entries.sort_by_key(|entry| entry.id != number.best);
-            return Some(if entries.len() == 1 {
-                QueryResult::Entries(entries)
-            } else {
-                QueryResult::Several(entries)
-            });
+            return Some(QueryResult::Entries(entries));
         }
         // A script with a wrong name must fail, and must not get the answer to another question.
         let is_name = query.contains('-') && !query.contains(' ');
@@ -88,21 +116,28 @@ impl Catalogue {
     }
 
     /// The entries that have a term of the query, the best first.
-    fn ranked(&self, query: &str) -> Vec<(f64, &CatalogueEntry)> {
-        let index = self.index.get_or_init(|| self.build_index());
+    fn ranked(&self, query: &str) -> Vec<&CatalogueEntry> {
         let mut ranked: Vec<(f64, &CatalogueEntry)> = self.entries().map(|entry| (0.0, entry)).collect();
-        for holders in self.words.sought(query).iter().filter_map(|term| index.get(term)) {
-            // An entry that only mentions a term hardly makes it a common one.
-            let common: f64 =
-                (0..ranked.len()).filter_map(|at| holders.get(&at)).map(|frequency| frequency.min(1.0)).sum();
-            let rarity = (1.0 + ranked.len() as f64 / (common + 1.0)).ln();
-            for (at, frequency) in holders {
+        for term in self.words.sought(query) {
+            let rarity = self.rarity(&term);
+            for (at, frequency) in self.index().get(&term).into_iter().flatten() {
                 ranked[*at].0 += rarity * frequency / (SATURATION + frequency);
             }
         }
         ranked.retain(|(score, _)| *score > 0.0);
         ranked.sort_by(|(one, _), (other, _)| other.total_cmp(one));
-        ranked
+        ranked.into_iter().map(|(_, entry)| entry).collect()
+    }
+
+    /// The weight of a term. An entry that only mentions a term hardly makes it a common one.
+    pub(super) fn rarity(&self, term: &str) -> f64 {
+        let holders = self.index().get(term).into_iter().flat_map(BTreeMap::values);
+        let common: f64 = holders.map(|frequency| frequency.min(1.0)).sum();
+        (1.0 + self.entries.len() as f64 / (common + 1.0)).ln()
+    }
+
+    pub(super) fn index(&self) -> &Index {
+        self.index.get_or_init(|| self.build_index())
     }
 
     fn build_index(&self) -> Index {

@@ -51,7 +51,7 @@ fn entries_are_found_by_name_number_and_words() {
         // A letter too few.
         let short = &entry.id[..entry.id.len() - 1];
         let near = all(catalogue.find(short));
-        assert!(!near.is_empty() && near.len() <= 5, "{short}");
+        assert!(!near.is_empty() && near.len() <= search::CANDIDATES, "{short}");
     }
     let first = |query: &str| {
         all(catalogue.find(query)).iter().map(|entry| entry.question.en.clone()).collect::<Vec<_>>()
@@ -62,7 +62,7 @@ fn entries_are_found_by_name_number_and_words() {
     }
     for strange in ["", "----", "日", "\u{0}", "xyzzy plugh"] {
         let found = all(catalogue.find(strange));
-        assert!(found.len() <= 5, "{strange}");
+        assert!(found.len() <= search::CANDIDATES, "{strange}");
     }
 }
 
@@ -104,7 +104,7 @@ fn people_in_trouble_find_their_question() {
 /// The names of the entries that a query gets without an error.
 fn shown(query: &str) -> Vec<&'static str> {
     match catalogue().find(query) {
-        QueryResult::Entries(found) | QueryResult::Several(found) => {
+        QueryResult::Entries(found) | QueryResult::Unclear(found) => {
             found.iter().map(|entry| entry.id.as_str()).collect()
         }
         _ => Vec::new(),
@@ -114,7 +114,8 @@ fn shown(query: &str) -> Vec<&'static str> {
 #[test]
 fn titles_and_questions_as_they_were_asked_find_their_entries() {
     for entry in catalogue().entries() {
-        assert_eq!(shown(&entry.question.en), [&entry.id]);
+        assert_eq!(answered(&entry.question.en), [&entry.id]);
+        assert_eq!(answered(&entry.question.zh), [&entry.id]);
     }
     let is_found = |number: &super::Number| {
         shown(&number.question.zh).first().is_some_and(|id| number.entries.iter().any(|entry| entry == id))
@@ -136,6 +137,83 @@ fn questions_in_other_words_find_their_entries() {
     assert!(among(1) >= 50 && among(5) >= 58, "{} and {}: {ranks:?}", among(1), among(5));
 }
 
+/// The names of the entries whose answers a query gets.
+fn answered(query: &str) -> Vec<&'static str> {
+    match catalogue().find(query) {
+        QueryResult::Entries(found) => found.iter().map(|entry| entry.id.as_str()).collect(),
+        _ => Vec::new(),
+    }
+}
+
+/// With `--nocapture`, it prints the figures of each half.
+#[test]
+fn questions_in_other_words_get_no_wrong_answer() {
+    for (name, file) in [("everyday", include_str!("everyday.txt")), ("close", include_str!("wordings.txt"))]
+    {
+        let rows: Vec<(&str, &str)> = file.lines().filter_map(|line| line.split_once(" | ")).collect();
+        for half in [0, 1] {
+            let mut counts: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+            for (query, right) in rows.iter().skip(half).step_by(2) {
+                let is_right = |entry: &&CatalogueEntry| right.split(' ').any(|id| id == entry.id);
+                let outcome = match (catalogue().find(query), *right) {
+                    (QueryResult::Entries(found), _) if found.iter().any(is_right) => "answered",
+                    (QueryResult::Entries(_), _) => "wrong",
+                    (QueryResult::Unclear(_), "-") => "unrelated, with candidates",
+                    (_, "-") => "unrelated, nothing fits",
+                    (QueryResult::Unclear(found), _) if found.iter().any(is_right) => "among the candidates",
+                    (QueryResult::Unclear(_), _) => "not among the candidates",
+                    _ => "nothing fits",
+                };
+                counts.entry(outcome).or_default().push(query);
+            }
+            let figures: Vec<_> = counts.iter().map(|(outcome, queries)| (outcome, queries.len())).collect();
+            println!("{name}, half {half}: {figures:?}");
+            assert_eq!(counts.get("wrong"), None);
+            let astray = counts.get("unrelated, with candidates");
+            assert!(astray.is_none_or(|queries| queries.len() <= 1), "{astray:?}");
+        }
+    }
+}
+
+#[test]
+fn a_close_wording_is_answered_unless_a_small_word_turns_it_around() {
+    for (close, turned, id) in [
+        (
+            "what happens if more than half of the servers crash",
+            "what happens if less than half of the servers crash",
+            "majority-down",
+        ),
+        ("超过半数节点挂了怎么办", "不超过半数节点挂了怎么办", "majority-down"),
+        ("can replicas serve reads", "can leaders serve reads", "follower-read"),
+        (
+            "three servers, one crashes (leader or follower)",
+            "one server, three crash (leader or follower)",
+            "one-of-three-down",
+        ),
+        (
+            "how many servers should my cluster have",
+            "how many clients should my cluster have",
+            "cluster-size-cost",
+        ),
+    ] {
+        assert_eq!(answered(close), [id], "{close}");
+        assert!(!answered(turned).contains(&id), "{turned}");
+    }
+}
+
+#[test]
+fn each_part_of_a_question_has_a_candidate_and_none_is_answered_alone() {
+    for query in [
+        "What is split brain? Can a follower serve reads?",
+        "what is split brain and can a follower serve reads",
+        "从节点可以读吗，什么是脑裂",
+    ] {
+        assert!(answered(query).is_empty(), "{query}");
+        let first = &shown(query)[..2];
+        assert!(first.contains(&"t-split-brain") && first.contains(&"follower-read"), "{query}: {first:?}");
+    }
+}
+
 #[test]
 fn every_cell_has_its_situation_in_words() {
     for entry in catalogue().entries() {
@@ -150,8 +228,8 @@ fn every_cell_has_its_situation_in_words() {
 
 fn all(found: QueryResult<'static>) -> Vec<&'static CatalogueEntry> {
     match found {
-        QueryResult::Entries(found) | QueryResult::Several(found) | QueryResult::Near(found) => found,
-        QueryResult::NoNumber(_) => Vec::new(),
+        QueryResult::Entries(found) | QueryResult::Unclear(found) | QueryResult::Near(found) => found,
+        QueryResult::Nothing | QueryResult::NoNumber(_) => Vec::new(),
     }
 }
 

@@ -8,6 +8,19 @@ silent: >-
   的 了 吗 呢 吧 啊 是 在 和 与 或 有 要 会 能 还 就 都 被 把 给 我 你 它 时 里 什么 怎么 怎样 怎么办 如何 为什么 哪些 可以 是否 会不会 能不能
   一下 一个 一条 一块 这个 那个 如果 出现 情况 问题 东西 干什么 有什么用 说说 讲讲 介绍 请问 影响 注意 合适 选不出主 没有主
 
+# Words that can turn an answer around, like any number. A clear match has the same ones as the question, in the same order.
+decisive: >-
+  not no never without nobody none only all before after fewer less more one two three four five six seven eight nine
+  leader follower candidate learner client majority minority old new read write
+  不 没 无 未 非 只 全 少 前 后 一 二 两 三 四 五 六 七 八 九 选不出主 没有主
+
+# Words that any question may add without a change of its meaning.
+implied: raft node cluster
+
+# A question with one of these words is about the subject of the catalogue.
+subject: >-
+  raft paxos consensus distributed node cluster computer database data follower majority backup snapshot log disk fsync network 台
+
 # Each line has words of one meaning. Endings of English words do not matter.
 same:
   - leader, leadership, master, 领导者, 领导人, 领导, 主节点, 主
@@ -79,7 +92,7 @@ same:
   - corrupt, corruption, damage, bitflip, bit flip, bit rot, 损坏, 翻位
   - power, blackout, 掉电, 断电, 停电
   - rack, 机架, 机柜
-  - wan, region, geo, data centre, data center, datacenter, 机房, 数据中心, 异地, 地域
+  - wan, region, continent, geo, data centre, data center, datacenter, 机房, 数据中心, 异地, 地域
   - deploy, deployment, 部署
   - pause, stop the world, 暂停, 停顿
   - gc, garbage collection, 垃圾回收

@@ -1,9 +1,10 @@
 //! `raftcheck ask`: a question in, its answer out, shown by running it.
 //!
 //! Invariant: what is printed as the result of a cell comes from a run that was just made and judged; the answer in words
-//! stands beside it and never in its place. A cell that is inconclusive is a miss.
+//! stands beside it and never in its place. A cell that is inconclusive is a miss. A question that is not clear gets no answer.
 
 pub(super) mod cells;
+mod pick;
 mod show;
 mod verdict;
 
@@ -76,11 +77,10 @@ pub(super) fn main(args: &Args) -> Exit {
             print(&if args.json { contents(catalogue, language) } else { show::groups(catalogue, language) });
             return Exit::AsExpected;
         }
-        Ok(Chosen::Several(near)) => {
-            let document = || document(&near, &Results::default(), language);
-            print(&if args.json { document() } else { show::several(&near, catalogue, language) });
-            return Exit::AsExpected;
-        }
+        Ok(Chosen::Unclear(candidates)) => match settle(args, &candidates, language) {
+            picked if picked.is_empty() => return Exit::Usage,
+            picked => picked,
+        },
         Err(message) => return usage(&message),
     };
     if let Err(exit) = possible(args, &entries) {
@@ -94,6 +94,20 @@ pub(super) fn main(args: &Args) -> Exit {
         print(&document(&entries, &results, language));
     }
     exit
+}
+
+/// Shows the entries that a query may mean, and returns those that the user picks.
+fn settle<'c>(args: &Args, candidates: &[&'c CatalogueEntry], language: Language) -> Vec<&'c CatalogueEntry> {
+    if candidates.is_empty() {
+        usage(show::nothing_fits(language));
+    }
+    if args.json {
+        print(&unanswered(candidates, language));
+    } else if !candidates.is_empty() {
+        print(&pick::list(&args.query.join(" "), candidates, language));
+        return pick::choose(candidates, language);
+    }
+    Vec::new()
 }
 
 fn harness(problem: &str) -> Exit {
@@ -151,8 +165,8 @@ enum Chosen<'c> {
     Nothing,
     /// These entries are meant.
     Certain(Vec<&'c CatalogueEntry>),
-    /// All of these are about that, the best first. None is worth a minute of runs before somebody has chosen it.
-    Several(Vec<&'c CatalogueEntry>),
+    /// Any of these may be meant, the likeliest first. It is empty if nothing fits.
+    Unclear(Vec<&'c CatalogueEntry>),
 }
 
 fn chosen<'c>(args: &Args, catalogue: &'c Catalogue, language: Language) -> Result<Chosen<'c>, String> {
@@ -173,8 +187,8 @@ fn chosen<'c>(args: &Args, catalogue: &'c Catalogue, language: Language) -> Resu
     }
     match catalogue.find(&query) {
         QueryResult::Entries(entries) => Ok(Chosen::Certain(entries)),
-        QueryResult::Several(near) if wants_runs(args) => Err(show::which(&query, &near, language)),
-        QueryResult::Several(near) => Ok(Chosen::Several(near)),
+        QueryResult::Unclear(candidates) => Ok(Chosen::Unclear(candidates)),
+        QueryResult::Nothing => Ok(Chosen::Unclear(Vec::new())),
         QueryResult::Near(near) => Err(show::nearest(&query, &near, language)),
         QueryResult::NoNumber(Some((first, last))) => {
             Err(format!("there is no question {query}; that source has {first} to {last}"))
@@ -185,17 +199,13 @@ fn chosen<'c>(args: &Args, catalogue: &'c Catalogue, language: Language) -> Resu
     }
 }
 
-/// A user who says how to run, or what to do with the results, would take an answer in words for one of runs.
-fn wants_runs(args: &Args) -> bool {
-    args.results.is_some() || !args.cell.is_empty() || args.runs > 1 || args.seed.is_some()
-}
-
 /// Whether the stores of a question are on this host. If not, a note says that the question is left out.
 pub(super) fn is_installed(entry: &CatalogueEntry) -> bool {
     let suites = entry.runs().into_iter().flat_map(|runs| &runs.suite.suites);
     let mut stores: Vec<_> = suites.filter(|suite| suite.system.described.is_some()).collect();
     stores.dedup_by_key(|suite| &suite.system.system);
     let missing = stores.into_iter().find_map(|suite| crate::runs::probe(suite, &entry.id).err());
+    let missing = missing.filter(|(exit, _)| *exit != Exit::Interrupted);
     missing.inspect(|(_, why)| eprintln!("note: left out: {why}")).is_none()
 }
 
@@ -227,6 +237,8 @@ fn answer(
     language: Language,
 ) -> (Exit, Results) {
     let runner = Runner::new(&args.out, args.seed, args.runs);
+    let opening =
+        if args.query.is_empty() { "" } else { show::word(language, "理解为：", "Understood as: ") };
     let one = |at: usize, entry: &&CatalogueEntry, say: &dyn Fn(String)| {
         let say = |text: &str| {
             if args.json {
@@ -235,7 +247,7 @@ fn answer(
             }
         };
         say(if at > 0 { "\n" } else { "" });
-        say(&show::question(entry, language));
+        say(&show::question(opening, entry, language));
         match &entry.answer {
             EntryAnswer::Words { text, see } => say(&show::words(text, see, language)),
             EntryAnswer::NotYet => say(&show::not_yet(entry, catalogue, language)),
@@ -330,6 +342,14 @@ fn contents(catalogue: &Catalogue, language: Language) -> String {
     format!("{}\n", serde_json::to_string_pretty(&document).unwrap_or_default())
 }
 
+/// The document of a query that is not clear. Its candidates have no answers.
+fn unanswered(candidates: &[&CatalogueEntry], language: Language) -> String {
+    let candidate = |entry: &&CatalogueEntry| json!({ "id": entry.id, "group": entry.group, "question": entry.question.text(language) });
+    let mut document = value(&[], &Results::default(), language);
+    document["candidates"] = candidates.iter().map(candidate).collect();
+    format!("{document:#}\n")
+}
+
 /// Everything as one JSON document.
 fn document(entries: &[&CatalogueEntry], results: &Results, language: Language) -> String {
     let document = value(entries, results, language);
@@ -356,5 +376,5 @@ fn value(entries: &[&CatalogueEntry], results: &Results, language: Language) -> 
     };
     let language = language.to_possible_value().map(|value| value.get_name().to_owned());
     let entries: Vec<serde_json::Value> = entries.iter().map(entry).collect();
-    json!({ "format": 1, "language": language, "questions": entries })
+    json!({ "format": 1, "language": language, "questions": entries, "candidates": [] })
 }

@@ -3,10 +3,11 @@
 use std::fmt::Write as _;
 use std::io;
 
+use checker::history::visible;
 use checker::verdict::counted;
 
 use crate::catalogue::results::Results;
-use crate::catalogue::{Catalogue, CatalogueEntry, EntryAnswer, GROUPS, Runs, group_title};
+use crate::catalogue::{Catalogue, CatalogueEntry, GROUPS, Runs, group_title};
 use crate::report::Style;
 use crate::suite::{Bilingual, Language};
 
@@ -51,39 +52,24 @@ pub(super) fn groups(catalogue: &Catalogue, language: Language) -> String {
     text
 }
 
-/// The best of several entries that a query may mean, answered in words, and the others.
-pub(super) fn several(near: &[&CatalogueEntry], catalogue: &Catalogue, language: Language) -> String {
-    let Some((best, others)) = near.split_first() else { return String::new() };
-    let mut text = question(best, language);
-    match &best.answer {
-        EntryAnswer::Runs(runs) => text.push_str(why(runs, language).trim_start()),
-        EntryAnswer::Words { text: answer, see } => text.push_str(&words(answer, see, language)),
-        EntryAnswer::NotYet => text.push_str(&not_yet(best, catalogue, language)),
-    }
-    if best.runs().is_some() {
-        let how = word(language, "在真实进程上运行：", "to see it happen on real processes:");
-        let _ = writeln!(text, "\n{how} raftcheck ask {}", best.id);
-    }
-    let also = word(language, "另请参见：", "see also:");
-    let _ = writeln!(text, "\n{also}{}", listed(others, language));
-    text
-}
-
-/// That more than one question is about that, where one has to be chosen.
-pub(super) fn which(query: &str, entries: &[&CatalogueEntry], language: Language) -> String {
-    let what = word(
+/// That the catalogue has nothing on a query.
+pub(super) fn nothing_fits(language: Language) -> &'static str {
+    word(
         language,
-        "有多个问题与此有关，请用名称提问：",
-        "several questions are about that; ask one by its name:",
-    );
-    format!("`{query}`: {what}{}", listed(entries, language))
+        "没有合适的问题。这里的问题都是关于 Raft 和多副本存储的；全部问题：raftcheck ask",
+        "nothing fits this question. The catalogue is about Raft and replicated stores; all questions: raftcheck ask",
+    )
 }
 
 /// That no question has this name, and which have similar ones.
 pub(super) fn nearest(query: &str, near: &[&CatalogueEntry], language: Language) -> String {
-    let what = word(language, "没有这个问题；最接近的是：", "there is no such question; the nearest are:");
+    let what = word(
+        language,
+        "没有这个问题；最接近的是：",
+        "nothing fits, there is no such question; the nearest names are:",
+    );
     let all = word(language, "全部问题：raftcheck ask", "all questions: raftcheck ask");
-    format!("`{query}`: {what}{}\n{all}", listed(near, language))
+    format!("`{}`: {what}{}\n{all}", visible(query), listed(near, language))
 }
 
 fn listed(entries: &[&CatalogueEntry], language: Language) -> String {
@@ -93,19 +79,19 @@ fn listed(entries: &[&CatalogueEntry], language: Language) -> String {
         .collect()
 }
 
-/// The head of an entry: its name, the question, the short answer.
-pub(super) fn question(entry: &CatalogueEntry, language: Language) -> String {
+/// The head of an entry: the question after these opening words, its name, the short answer.
+pub(super) fn question(opening: &str, entry: &CatalogueEntry, language: Language) -> String {
     let style = style();
-    let mut text = style.bold(&entry.id);
+    let mut text = format!("{opening}{}\n{}", style.bold(entry.question.text(language).trim()), entry.id);
     if let Some(group) = entry.group {
         let _ = write!(text, "  {group}  {}", group_title(group, language));
     }
     if !entry.asked.is_empty() {
         let _ = write!(text, "  {}", style.faint(&entry.asked.join(" ")));
     }
-    let _ = writeln!(text, "\n{}", entry.question.text(language).trim());
+    text.push('\n');
     if let Some(question) = entry.runs().and_then(|runs| runs.suite.question.as_ref()) {
-        let _ = writeln!(text, "{}\n", question.answer.text(language).trim());
+        let _ = writeln!(text, "\n{}\n", question.answer.text(language).trim());
     }
     text
 }
