@@ -48,7 +48,7 @@ pub struct Plan {
     pub seed: u64,
     /// The suite, resolved.
     pub suite: Suite,
-    /// The command that asked for it, without its seed, as a shell reads it: "raftcheck run suites/kill.yaml".
+    /// The command that asked for it, without its seed, as a shell reads it: "raftcheck run suites/kill.yaml". It may be empty.
     pub command: String,
     /// The suite file as messages name it; none for a suite that was asked for in another way.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -250,6 +250,11 @@ impl Plan {
         let lost = script.is_some_and(Script::loses_power).then(FailingDisk::default);
         let needed = uses.filter_map(|one| (nemesis::faults::find(&one.fault)?.needs)(&one.settings).disk);
         needed.chain(lost).reduce(FailingDisk::and)
+    }
+
+    /// Whether a command line names this plan. If none does, as in a hunt or a replay, only its run directory can reproduce it.
+    pub fn has_command(&self) -> bool {
+        !self.command.is_empty()
     }
 
     /// The command that draws and runs the same plan again. It can be pasted into a shell.

@@ -15,7 +15,7 @@ use raftkv::versions::{RELEASE, is_later};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize, Serializer};
 
-use crate::files;
+use crate::{files, shell};
 
 /// The log of the recording process itself. It is locked as long as that process lives.
 const LOG: &str = "harness.log";
@@ -32,6 +32,11 @@ pub struct RunDir {
 impl RunDir {
     /// Creates `<out>/<suite>/<utc>-s<seed>/` and points `<out>/<suite>/latest` at it.
     pub fn create(out: &Path, suite: &str, seed: u64) -> io::Result<Self> {
+        Self::create_aside(out, suite, seed).inspect(|dir| make_latest(&dir.path))
+    }
+
+    /// The same for a run that must not move `latest`.
+    pub fn create_aside(out: &Path, suite: &str, seed: u64) -> io::Result<Self> {
         let parent = out.join(suite);
         fs::create_dir_all(&parent).map_err(|error| named(&parent, error))?;
         let stamp = chrono::DateTime::<chrono::Utc>::from(std::time::SystemTime::now())
@@ -42,10 +47,7 @@ impl RunDir {
             let name = if attempt == 0 { base.clone() } else { format!("{base}.{attempt}") };
             let path = parent.join(&name);
             match fs::create_dir(&path) {
-                Ok(()) => {
-                    point_latest(&parent, &name);
-                    return Ok(Self { path: path.canonicalize()? });
-                }
+                Ok(()) => return Ok(Self { path: path.canonicalize()? }),
                 Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
                 Err(error) => return Err(named(&path, error)),
             }
@@ -183,11 +185,20 @@ pub fn path_as_text<S: Serializer>(path: &Path, to: S) -> Result<S::Ok, S::Error
     to.serialize_str(&path.to_string_lossy())
 }
 
-const LATEST: &str = "latest";
+/// The line that tells how to run the plan of a run directory again, from any folder.
+pub fn reproduce(run: &Path) -> String {
+    format!("REPRODUCE WITH: raftcheck replay {}", shell::path(run))
+}
+
+/// The link to the newest run of a suite.
+pub const LATEST: &str = "latest";
 
 /// Points the link `latest` at a run. It is a convenience: a run is none the worse without it, as on file systems that have no
 /// links.
-fn point_latest(parent: &Path, name: &str) {
+pub fn make_latest(run: &Path) {
+    let Some((parent, name)) = run.parent().zip(run.file_name().and_then(|name| name.to_str())) else {
+        return;
+    };
     let latest = parent.join(LATEST);
     // An archive that follows links holds a copy of the newest run under this name. It is kept, under another one.
     if !latest.is_symlink() && latest.join("plan.json").is_file() {

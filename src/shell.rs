@@ -26,6 +26,12 @@ pub fn path(path: &Path) -> String {
     if path.as_os_str().as_bytes().starts_with(b"-") { quote(Path::new(".").join(path)) } else { quote(path) }
 }
 
+/// A path as a shell reads it, from the working directory on if it lies below that.
+pub fn near(full: &Path) -> String {
+    let below = std::env::current_dir().ok().and_then(|here| full.strip_prefix(here).ok());
+    path(below.filter(|below| !below.as_os_str().is_empty()).unwrap_or(full))
+}
+
 /// The command that was typed, to be typed again.
 pub fn typed() -> String {
     let arguments = std::env::args_os().skip(1).map(quote);

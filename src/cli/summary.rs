@@ -5,10 +5,10 @@ use std::{fs, io};
 
 use crate::exit::Exit;
 use crate::hunt::Failure;
-use crate::hunt::summary::Summary;
+use crate::hunt::results::{self, Stored};
 use crate::judge::Judged;
 use crate::report::ci;
-use crate::rundir::named;
+use crate::rundir::{self, named};
 use crate::stdout;
 
 /// The arguments of `raftcheck summary`.
@@ -28,7 +28,7 @@ pub(super) struct Args {
 #[derive(Default)]
 struct Results {
     runs: Vec<Judged>,
-    hunts: Vec<Summary>,
+    hunts: Vec<Stored>,
 }
 
 /// Prints the summary. Its exit code does not depend on the verdicts.
@@ -46,10 +46,17 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         stdout::print(
             &runs.iter().filter_map(|run| ci::annotation(run, args.file.as_deref())).collect::<String>(),
         );
+        // A finding has the annotation of its run.
+        for hunt in hunts.iter().filter(|hunt| !hunt.is_earlier() && hunt.summary.findings.is_empty()) {
+            let annotation = ci::annotate(hunt.summary.exit(), &hunt.summary.text(), args.file.as_deref());
+            stdout::print(&annotation.unwrap_or_default());
+        }
         return Ok(Exit::AsExpected);
     }
     for hunt in hunts {
-        stdout::print(&format!("### raftcheck hunt\n\n{}", ci::code_block(&hunt.text())));
+        let title = if hunt.is_earlier() { "raftcheck hunt (earlier)" } else { "raftcheck hunt" };
+        let reminder = hunt.reminder().map(|reminder| format!("\nnote: {reminder}")).unwrap_or_default();
+        stdout::print(&format!("### {title}\n\n{}", ci::code_block(&(hunt.summary.text() + &reminder))));
     }
     if !runs.is_empty() {
         stdout::print(&ci::markdown(&runs));
@@ -60,18 +67,17 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
 impl Results {
     fn collect(&mut self, dir: &Path) -> io::Result<()> {
         if dir.join("plan.json").is_file() {
-            self.runs.extend(read(&dir.join("verdict.json")));
+            self.runs.extend(or_warn(&dir.join("verdict.json"), read_run));
             return Ok(());
         }
         let entries = fs::read_dir(dir).map_err(|error| named(dir, error))?;
         let mut paths: Vec<PathBuf> = entries.flatten().map(|entry| entry.path()).collect();
         paths.sort();
         for path in paths.iter().filter(|path| !path.is_symlink()) {
-            let name = path.file_name().unwrap_or_default().to_string_lossy();
             if path.is_dir() {
                 self.collect(path)?;
-            } else if name.starts_with("hunt-") && name.ends_with(".json") {
-                self.hunts.extend(read(path));
+            } else if results::is_result(path) {
+                self.hunts.extend(or_warn(path, Stored::read));
             }
         }
         Ok(())
@@ -79,9 +85,19 @@ impl Results {
 }
 
 /// A damaged file gets a warning, so that it does not hide the other results.
-fn read<T: serde::de::DeserializeOwned>(path: &Path) -> Option<T> {
-    fs::read(path)
-        .and_then(|bytes| Ok(serde_json::from_slice(&bytes)?))
-        .inspect_err(|error| eprintln!("warning: {} is left out: {error}", path.display()))
-        .ok()
+fn or_warn<T>(path: &Path, read: fn(&Path) -> Result<T, String>) -> Option<T> {
+    read(path).inspect_err(|why| eprintln!("warning: {} is left out: {why}", path.display())).ok()
+}
+
+/// Reads a verdict. A command that needs the run directory gets the place where that lies now.
+fn read_run(verdict: &Path) -> Result<Judged, String> {
+    let bytes = fs::read(verdict).map_err(|error| error.to_string())?;
+    let mut judged: Judged = serde_json::from_slice(&bytes).map_err(|error| error.to_string())?;
+    // Older hunts named the suite file of the run directory without its folder.
+    let is_old_episode =
+        judged.suite == "hunt" && judged.reproduce.contains("raftcheck run suite.yaml --seed");
+    if is_old_episode || judged.reproduce == rundir::reproduce(&judged.directory) {
+        judged.reproduce = rundir::reproduce(verdict.parent().unwrap_or(&judged.directory));
+    }
+    Ok(judged)
 }

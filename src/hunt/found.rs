@@ -34,6 +34,18 @@ pub fn files(folder: &Path) -> Vec<PathBuf> {
     files
 }
 
+/// A file for a new suite of this name. A file that is there may have been shrunk or edited.
+pub(super) fn free_file(folder: &Path, name: &str) -> PathBuf {
+    let mut file = folder.join(format!("{name}.yaml"));
+    for number in 2.. {
+        if file.symlink_metadata().is_err() {
+            break;
+        }
+        file = folder.join(format!("{name}-{number}.yaml"));
+    }
+    file
+}
+
 /// Writes a suite below these lines of comment, and returns its text.
 pub fn save(path: &Path, comment: &[String], suite: &Suite, store: &Store) -> io::Result<String> {
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));

@@ -8,9 +8,15 @@ use checker::verdict::Verdict;
 use serde::Serialize;
 
 use crate::judge::{Check, Judged};
-use crate::plan::Plan;
-use crate::report::Silent;
+use crate::plan::{Demands, Plan};
+use crate::report::{Reporter, Silent};
 use crate::runs::{RunRequest, Supervision, in_order};
+use crate::suite::Suite;
+
+/// Draws the plan of a suite that no command line names. Its run is reproduced by `replay`, and does not move `latest`.
+pub(super) fn plan(suite: Suite, seed: u64) -> Result<Plan, String> {
+    Plan::draw(suite, "", &[], seed)
+}
 
 /// The place and the means for many runs.
 #[derive(Clone, Debug)]
@@ -73,9 +79,20 @@ impl fmt::Display for Rate {
 impl Lab {
     /// Records and judges a plan. `text` is its suite. `Err` is a failure of the harness.
     pub fn run(&self, plan: &Plan, text: &str, supervision: Supervision<'_>) -> Result<Judged, String> {
+        self.run_with(plan, text, supervision, &Silent)
+    }
+
+    /// The same with a listener.
+    pub(super) fn run_with(
+        &self,
+        plan: &Plan,
+        text: &str,
+        supervision: Supervision<'_>,
+        listener: &dyn Reporter,
+    ) -> Result<Judged, String> {
         let request =
             RunRequest { version: &self.version, ..RunRequest::new(&plan.suite, text, "", plan.seed) };
-        request.execute_plan(plan, Some(supervision), &self.out, &Silent)
+        request.execute_plan(plan, Some(supervision), &self.out, listener)
     }
 
     /// Runs the plans side by side until the rate of `check` is `enough`. Their directories are removed.
@@ -88,6 +105,18 @@ impl Lab {
         check: &str,
         enough: &(dyn Fn(&Rate) -> bool + Sync),
     ) -> Result<Vec<Judged>, String> {
+        self.repeat_until(plans, text, check, enough, &|| false)
+    }
+
+    /// The same until it `is_late`. The runs that were complete by then count.
+    pub fn repeat_until(
+        &self,
+        plans: &[Plan],
+        text: &str,
+        check: &str,
+        enough: &(dyn Fn(&Rate) -> bool + Sync),
+        is_late: &(dyn Fn() -> bool + Sync),
+    ) -> Result<Vec<Judged>, String> {
         let done: Mutex<Vec<Option<Judged>>> = Mutex::new(vec![None; plans.len()]);
         let lock = || done.lock().unwrap_or_else(PoisonError::into_inner);
         let needed = || {
@@ -95,12 +124,14 @@ impl Lab {
             let first: Vec<&Judged> = done.iter().map_while(Option::as_ref).collect();
             (0..=first.len()).find(|count| enough(&Rate::of(check, first[..*count].iter().copied())))
         };
-        let is_cancelled = || crate::interrupt::interrupted() || needed().is_some();
+        let is_cancelled = || crate::interrupt::interrupted() || is_late() || needed().is_some();
         let is_sought = |one: &Check| one.name == check && one.is_violated();
         let work = |at: usize, plan: &Plan, _: &dyn Fn(String)| {
             if is_cancelled() {
                 return Ok(());
             }
+            // A rate does not depend on what would have ended an outage.
+            let plan = &Plan { demands: Demands { confirmed_outage: false, ..plan.demands }, ..plan.clone() };
             let judged =
                 self.run(plan, text, Supervision { is_cancelled: &is_cancelled, is_sought: &is_sought })?;
             discard(&judged);
@@ -118,7 +149,7 @@ impl Lab {
 /// Removes the directory of a run that nobody needs. A directory that stays does no harm.
 pub fn discard(judged: &Judged) {
     let _ = fs::remove_dir_all(&judged.directory);
-    let latest = judged.directory.with_file_name("latest");
+    let latest = judged.directory.with_file_name(crate::rundir::LATEST);
     if !latest.exists() {
         let _ = fs::remove_file(latest);
     }

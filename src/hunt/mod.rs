@@ -4,10 +4,12 @@
 //! suite, and goes through the ordinary reader and judge. Nothing here decides a verdict, and nothing here knows a bug.
 
 mod episode;
+mod exercise;
 pub mod found;
 pub mod lab;
 mod profile;
 pub mod replay;
+pub mod results;
 pub mod search;
 pub mod shrink;
 mod simpler;
@@ -15,8 +17,10 @@ pub mod store;
 mod storms;
 pub mod subject;
 pub mod summary;
+mod tally;
 #[cfg(test)]
 mod tests;
+pub mod true_speed;
 
 /// The reason why a command cannot go on, with its exit code.
 pub type Failure = (crate::exit::Exit, String);

@@ -44,7 +44,8 @@ impl Recorded {
     /// The plan with the targets of the ledger. A fault that is aimed by a role or by an actor chooses anew, because another node
     /// may lead this time.
     pub fn replay(&self) -> Plan {
-        let mut plan = self.plan.clone();
+        // The recorded command may work only in the folder where it was typed.
+        let mut plan = Plan { command: String::new(), ..self.plan.clone() };
         if !plan.has_steps() {
             plan.faults.retain(|fault| self.targets.contains_key(&fault.id.0));
         }

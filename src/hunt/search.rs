@@ -2,31 +2,36 @@
 //!
 //! Invariant: an episode that was cut off counts only if its closed files prove a violation.
 
-use std::fs;
 use std::path::PathBuf;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError, mpsc};
 use std::time::{Duration, Instant};
 
 use checker::verdict::Verdict;
 
 use super::episode::{self, Episode};
+use super::exercise::Exercised;
 use super::lab::{self, Lab, Rate};
-use super::subject::{Faults, Subject};
+use super::subject::{self, Faults, Subject};
 use super::summary::{FORMAT, Finding, Summary};
+use super::tally::Finished;
+use super::true_speed::TrueSpeed;
 use super::{Failure, found, storms};
+use crate::events::{Phase, RunEvent};
 use crate::exit::Exit;
 use crate::files::shown;
 use crate::interrupt;
 use crate::judge::{Check, Judged, RECOVERS};
 use crate::plan::Plan;
-use crate::records::{FaultEvent, FaultLine, RunRecord};
-use crate::rundir::RunDir;
+use crate::records::{OutageEnd, RunRecord};
+use crate::report::Reporter;
+use crate::rundir::{self, RunDir};
 use crate::runs::Supervision;
 use crate::suite::Suite;
 
 /// How often each suite that has failed before is tried.
 const KEPT_RUNS: usize = 3;
-/// A cluster may also stall because the machine is busy. So a stall counts only if it comes back in one of so many more runs.
+/// A cluster may also stall because the machine is busy. So a stall that waiting has ended counts only if it comes back in one of so many more runs.
 const STALL_RUNS: usize = 3;
 /// So many directories of episodes without a verdict stay.
 const UNDECIDED_KEPT: usize = 5;
@@ -62,14 +67,34 @@ struct State {
     begun: usize,
     /// The faults that this host cannot do.
     banned: Vec<&'static str>,
+    /// Whether an episode was refused for the speed that the hunt chose.
+    is_slowed: bool,
     failures_in_a_row: u32,
     failure: Option<Failure>,
 }
 
 struct Searching<'a> {
     orders: &'a Search<'a>,
+    /// The subject at 1x.
+    slowed: Subject,
     start: Instant,
     state: Mutex<State>,
+}
+
+/// Notes that an episode has healed its faults.
+#[derive(Default)]
+struct Healed(AtomicBool);
+
+impl Reporter for Healed {
+    fn event(&self, _: &Plan, event: &RunEvent) {
+        if matches!(event, RunEvent::Phase { phase: Phase::Recovery, .. }) {
+            self.0.store(true, Ordering::Relaxed);
+        }
+    }
+
+    fn judged(&self, _: &Judged) {}
+
+    fn finished(&self, _: &[Judged]) {}
 }
 
 impl Search<'_> {
@@ -81,10 +106,16 @@ impl Search<'_> {
             parts: vec![self.part],
             reached,
             next_seed: self.seed,
+            seed: Some(self.seed),
+            exercised: Some(Exercised { needs: self.subject.needs(), ..Exercised::default() }),
+            remarks: self.subject.speed_refused.iter().cloned().collect(),
             ..Summary::default()
         };
+        let mut slowed = self.subject.clone();
+        slowed.set_speed(1);
         let searching = &Searching {
             orders: self,
+            slowed,
             start: Instant::now(),
             state: Mutex::new(State { summary, ..State::default() }),
         };
@@ -115,11 +146,13 @@ impl Searching<'_> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn is_over(&self) -> bool {
+    fn is_decided(&self) -> bool {
         let state = self.state();
-        !state.summary.findings.is_empty()
-            || state.failure.is_some()
-            || self.start.elapsed() >= self.orders.limit
+        !state.summary.findings.is_empty() || state.failure.is_some()
+    }
+
+    fn is_over(&self) -> bool {
+        self.is_decided() || self.start.elapsed() >= self.orders.limit
     }
 
     fn work(&self) {
@@ -138,8 +171,12 @@ impl Searching<'_> {
         state.begun += 1;
         let Some(drawn) = number.checked_sub(kept.len() * KEPT_RUNS) else {
             let Kept { file, suite, text } = &kept[number % kept.len()];
+            let mut suite = suite.clone();
+            if state.is_slowed {
+                suite.system.speed = 1;
+            }
             return Ok((
-                Episode { suite: suite.clone(), text: text.clone() },
+                Episode { suite, text: text.clone() },
                 seed.wrapping_add(number as u64),
                 Some(file.clone()),
             ));
@@ -147,23 +184,34 @@ impl Searching<'_> {
         let round = seed.wrapping_add(drawn as u64 * parts);
         state.summary.next_seed = round.wrapping_add(parts);
         let (seed, banned) = (round.wrapping_add(part - 1), state.banned.clone());
+        let subject = if state.is_slowed { &self.slowed } else { subject };
         drop(state);
         Ok((episode::draw(subject, seed, &banned)?, seed, None))
     }
 
     fn episode(&self) -> Result<(), String> {
         let (Episode { suite, text }, seed, file) = self.next()?;
-        let plan = Plan::draw(suite, "raftcheck run suite.yaml", &[], seed)?;
-        let supervision = Supervision { is_cancelled: &|| self.is_over(), is_sought: &Check::is_unexpected };
-        let judged = self.orders.lab.run(&plan, &text, supervision)?;
+        let faults = self.orders.subject.faults;
+        let mut plan = lab::plan(suite, seed)?;
+        plan.demands.every_fault = faults == Faults::AsWritten && file.is_none();
+        // The end of the time must not hide an outage. An episode that has none ends soon after its healing.
+        let healed = Healed::default();
+        let is_cancelled = || self.is_decided() || (self.is_over() && !healed.0.load(Ordering::Relaxed));
+        let supervision = Supervision { is_cancelled: &is_cancelled, is_sought: &Check::is_unexpected };
+        let judged = self.orders.lab.run_with(&plan, &text, supervision, &healed)?;
         let record =
             RunDir::open(&judged.directory).and_then(|dir| dir.read_json::<RunRecord>("run.json")).ok();
         // Without its record the run was killed, and its nodes may still have been writing.
         let violated: Vec<&Check> =
             judged.checks.iter().filter(|check| record.is_some() && check.is_unexpected()).collect();
-        let only_stalled = matches!(violated[..], [only] if only.name == RECOVERS);
-        let is_finding = !violated.is_empty() && (!only_stalled || self.stalls_again(&plan, &text)?);
-        let was_cut_off = violated.is_empty() && (self.is_over() || interrupt::interrupted());
+        let doubt = match violated[..] {
+            [only] if only.name == RECOVERS && !record.as_ref().is_some_and(is_lasting) => {
+                self.doubt_of_stall(&plan, &text)?
+            }
+            _ => None,
+        };
+        let was_cut_off =
+            violated.is_empty() && (record.is_none() && self.is_over() || interrupt::interrupted());
 
         let mut state = self.state();
         if was_cut_off || !state.summary.findings.is_empty() {
@@ -172,28 +220,27 @@ impl Searching<'_> {
         }
         if let Some(why) = &judged.unavailable {
             lab::discard(&judged);
-            state.do_without(why, self.orders.subject);
+            state.do_without(why, self.orders.subject, plan.suite.system.speed);
             return Ok(());
         }
-        state.count(&judged, record.as_ref());
-        if is_finding {
-            let mut finding = Finding {
+        Finished { suite: &plan.suite, faults, judged: &judged, record: record.as_ref() }
+            .add_to(&mut state.summary);
+        state.count_failure(&judged);
+        if let Some(doubt) = doubt {
+            state.undecided(doubt, &judged);
+        } else if !violated.is_empty() {
+            rundir::make_latest(&judged.directory);
+            let finding = Finding {
                 violated: violated.iter().filter_map(|check| sentence(check)).collect(),
                 seed,
                 after_seconds: self.start.elapsed().as_secs_f64(),
                 directory: shown(&judged.directory),
                 suite: text,
                 file,
+                true_speed: TrueSpeed::untried(plan.suite.system.speed),
+                moved_to: None,
             };
-            if let Err(error) = self.keep(&mut finding, &plan.suite) {
-                state
-                    .summary
-                    .remarks
-                    .push(format!("the suite could not be kept, and is in the run directory only: {error}"));
-            }
-            state.summary.findings.push(finding);
-        } else if only_stalled {
-            state.undecided("the cluster did not recover once, and that did not come back", &judged);
+            self.found(finding, &plan.suite, &mut state.summary);
         } else if matches!(judged.exit, Exit::Harness | Exit::Inconclusive | Exit::Interrupted) {
             state.undecided(&judged.headline, &judged);
         } else {
@@ -202,11 +249,29 @@ impl Searching<'_> {
         Ok(())
     }
 
-    fn stalls_again(&self, plan: &Plan, text: &str) -> Result<bool, String> {
-        let runs = self.orders.lab.repeat(&vec![plan.clone(); STALL_RUNS], text, RECOVERS, &|rate| {
-            rate.failed > 0 || self.is_over()
-        })?;
-        Ok(Rate::of(RECOVERS, &runs).failed > 0)
+    /// Why an episode that only failed to recover is no finding. `None` if it is one.
+    fn doubt_of_stall(&self, plan: &Plan, text: &str) -> Result<Option<&'static str>, String> {
+        let plans = vec![plan.clone(); STALL_RUNS];
+        let runs = self
+            .orders
+            .lab
+            .repeat_until(&plans, text, RECOVERS, &|rate| rate.failed > 0, &|| self.is_over())?;
+        Ok(match Rate::of(RECOVERS, &runs) {
+            rate if rate.failed > 0 => None,
+            _ if runs.len() < STALL_RUNS => {
+                Some("the cluster recovered too late once, and no time was left for new runs")
+            }
+            _ => Some("the cluster recovered too late once, and that did not come back"),
+        })
+    }
+
+    fn found(&self, mut finding: Finding, suite: &Suite, summary: &mut Summary) {
+        if let Err(error) = self.keep(&mut finding, suite) {
+            summary
+                .remarks
+                .push(format!("the suite could not be kept, and is in the run directory only: {error}"));
+        }
+        summary.findings.push(finding);
     }
 
     /// Writes the suite of a new finding to the folder.
@@ -225,7 +290,7 @@ impl Searching<'_> {
             &mut suite,
             &finding.violated.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>(),
         );
-        let path = folder.join(format!("{}.yaml", suite.name));
+        let path = found::free_file(folder, &suite.name);
         let comment = [
             format!("`raftcheck hunt` found this with seed {}.", finding.seed),
             format!("{check}: {sentence}"),
@@ -237,22 +302,7 @@ impl Searching<'_> {
 }
 
 impl State {
-    fn count(&mut self, judged: &Judged, record: Option<&RunRecord>) {
-        let summary = &mut self.summary;
-        summary.episodes += 1;
-        summary.calls += judged.calls.ok;
-        for name in record.iter().flat_map(|record| record.moments.keys()) {
-            summary.reached.entry(name.clone()).and_modify(|count| *count += 1);
-        }
-        let lines = fs::read_to_string(judged.directory.join("faults.jsonl")).unwrap_or_default();
-        for line in lines.lines().filter_map(|line| serde_json::from_str::<FaultLine>(line).ok()) {
-            let installed = match line.event {
-                FaultEvent::Installed { .. } => 1,
-                FaultEvent::Skipped { .. } => 0,
-                _ => continue,
-            };
-            *summary.faults.entry(line.fault).or_default() += installed;
-        }
+    fn count_failure(&mut self, judged: &Judged) {
         self.failures_in_a_row = judged.harness_failure.as_ref().map_or(0, |_| self.failures_in_a_row + 1);
         if let Some(why) = judged.harness_failure.as_ref().filter(|_| self.failures_in_a_row >= FAILURES_MAX)
         {
@@ -272,11 +322,21 @@ impl State {
         }
     }
 
-    /// Goes on without the faults that this host cannot do, if the others suffice.
-    fn do_without(&mut self, why: &str, subject: &Subject) {
+    /// Goes on without the speed or the faults that an episode was refused for, if the rest suffices.
+    fn do_without(&mut self, why: &str, subject: &Subject, speed: u32) {
         let family = match subject.faults {
-            Faults::Storms if why.contains("clocks") && subject.suite().system.speed == 1 => storms::CLOCKS,
-            Faults::Storms if why.to_lowercase().contains("fuse") => storms::DISKS,
+            Faults::Storms
+                if why.to_lowercase().split(|c: char| !c.is_alphabetic()).any(|word| word == "fuse") =>
+            {
+                storms::DISKS
+            }
+            _ if speed > 1 && !subject.has_given_speed => {
+                if !std::mem::replace(&mut self.is_slowed, true) {
+                    self.summary.remarks.push(subject::refusal(speed, why));
+                }
+                return;
+            }
+            Faults::Storms if why.contains("clocks") && speed == 1 => storms::CLOCKS,
             _ => return self.failure = Some((Exit::Unavailable, why.to_owned())),
         };
         if !self.banned.contains(&family[0]) {
@@ -286,9 +346,36 @@ impl State {
     }
 }
 
+/// Whether the run had an outage that waiting did not end. A busy host does not explain that.
+fn is_lasting(record: &RunRecord) -> bool {
+    record.outage.is_some_and(|outage| outage.end != OutageEnd::Waiting)
+}
+
 fn sentence(check: &Check) -> Option<(String, String)> {
     match &check.verdict {
         Verdict::Violated(found) => Some((check.name.clone(), found.summary.clone())),
         _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_speed_that_the_hunt_chose_is_given_up() {
+        let chosen = Subject::of_store("etcd", &[], &crate::suite::vocabulary()).unwrap();
+        let refused = |subject: &Subject, speed| {
+            let mut state = State::default();
+            (0..2)
+                .for_each(|_| state.do_without("n1 uses a timer that refuses to be scaled", subject, speed));
+            (state.is_slowed, state.summary.remarks.len(), state.failure.map(|(exit, _)| exit))
+        };
+        assert_eq!(refused(&chosen, 5), (true, 1, None));
+        assert_eq!(refused(&chosen, 1), (false, 0, Some(Exit::Unavailable)));
+        assert_eq!(
+            refused(&Subject { has_given_speed: true, ..chosen }, 5),
+            (false, 0, Some(Exit::Unavailable))
+        );
     }
 }

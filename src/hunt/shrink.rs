@@ -6,11 +6,10 @@
 use std::time::Instant;
 
 use super::found;
-use super::lab::{Lab, Rate};
+use super::lab::{self, Lab, Rate};
 use super::simpler::{self, Candidate};
 use super::store::Store;
 use crate::interrupt;
-use crate::plan::Plan;
 use crate::runs::random_seed;
 use crate::suite::{Suite, write};
 
@@ -42,9 +41,8 @@ impl Trials for RealTrials<'_> {
     ) -> Result<Rate, String> {
         let text = write::suite(&Suite { name: "shrink".to_owned(), ..suite.clone() }, &self.store.word);
         let Ok(suite) = self.store.read(&text) else { return Ok(Rate::default()) };
-        let plans = (0..runs)
-            .map(|_| Plan::draw(suite.clone(), "raftcheck run suite.yaml", &[], random_seed()))
-            .collect::<Result<Vec<_>, _>>()?;
+        let plans =
+            (0..runs).map(|_| lab::plan(suite.clone(), random_seed())).collect::<Result<Vec<_>, _>>()?;
         Ok(Rate::of(self.check, &self.lab.repeat(&plans, &text, self.check, enough)?))
     }
 }

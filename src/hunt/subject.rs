@@ -2,13 +2,13 @@
 
 use checker::params::Params;
 
+use super::exercise::{DRAWN_EPISODES_MIN, Needs};
 use super::lab::{self, Lab};
 use super::store::Store;
 use super::{Failure, profile, storms};
 use crate::events::Phase;
 use crate::exit::Exit;
 use crate::moment::Moment;
-use crate::plan::Plan;
 use crate::records::RunRecord;
 use crate::rundir::RunDir;
 use crate::runs::Supervision;
@@ -22,6 +22,8 @@ const TRUE_BEAT_NS: u64 = 400_000_000;
 /// The beat of a store whose change of leaders cannot be seen.
 const USUAL_BEAT_NS: u64 = SECOND;
 const BEAT_NS_MIN: u64 = 100_000_000;
+/// The longest wait for a new leader, unless the store file states a slower failover.
+const FAILOVER_PATIENCE_NS: u64 = 40 * SECOND;
 /// The patience for a recovery. It is long, because episodes share the processors.
 const QUIESCE_NS_MIN: u64 = 10 * SECOND;
 
@@ -64,6 +66,10 @@ pub struct Subject {
     pub(super) fails_over: bool,
     /// Whether the hunt has set the timers of the store.
     pub(super) has_fast_timers: bool,
+    /// Whether the user or the suite asks for a higher speed. A hunt gives up only a speed that a hunt has chosen.
+    pub(super) has_given_speed: bool,
+    /// Why the store did not run at the speed that the hunt tried first.
+    pub(super) speed_refused: Option<String>,
 }
 
 impl Subject {
@@ -130,6 +136,8 @@ impl Subject {
             beat_ns: 0,
             fails_over: false,
             has_fast_timers: false,
+            has_given_speed: false,
+            speed_refused: None,
         }
     }
 
@@ -177,10 +185,15 @@ impl Subject {
         let keeps_speed = self.faults != Faults::Storms || profile::is_bundled(system);
         let given = speed.or(keeps_speed.then_some(system.speed));
         let mut speed = given.unwrap_or(SPEED_MAX);
+        self.has_given_speed = given.is_some_and(|given| given > 1);
         if self.beat_ns == 0 && self.faults != Faults::AsWritten {
             let mut measured = self.failover_ns(speed, lab);
-            if measured.is_err() && given.is_none() && !crate::interrupt::interrupted() {
+            if let Err((_, why)) = &measured
+                && given.is_none()
+                && !crate::interrupt::interrupted()
+            {
                 // This host, or this store, does not work with faster clocks.
+                self.speed_refused = Some(refusal(speed, why));
                 speed = 1;
                 measured = self.failover_ns(speed, lab);
             }
@@ -189,14 +202,37 @@ impl Subject {
             self.beat_ns = storms::round(measured.unwrap_or(USUAL_BEAT_NS).max(BEAT_NS_MIN) as f64);
         }
         let speed = given.unwrap_or((self.beat_ns / TRUE_BEAT_NS).clamp(1, speed.into()) as u32);
-        self.bases.iter_mut().for_each(|base| base.system.speed = speed);
+        self.set_speed(speed);
         Ok(())
+    }
+
+    pub(super) fn set_speed(&mut self, speed: u32) {
+        self.bases.iter_mut().for_each(|base| base.system.speed = speed);
+    }
+
+    /// The evidence that a pass needs, before the episodes add their calls.
+    pub(super) fn needs(&self) -> Needs {
+        let mix = self.suite().faults.iter().flat_map(|faults| &faults.mix);
+        let shows_failover = self.sizes[0] > 1 && self.moments().any(|moment| moment == Moment::Elected);
+        let aims_at_leader = match self.faults {
+            Faults::Storms => true,
+            Faults::Mix => self.suite().faults_against_leader().next().is_some(),
+            Faults::AsWritten => false,
+        };
+        Needs {
+            episodes: if self.faults == Faults::AsWritten { 1 } else { DRAWN_EPISODES_MIN },
+            calls: 0,
+            leader_change: aims_at_leader && shows_failover,
+            faults: mix.map(|used| used.fault.clone()).collect(),
+        }
     }
 
     /// Pauses the leader once, and measures the time until another node leads. `None` if that is not seen.
     fn failover_ns(&self, speed: u32, lab: &Lab) -> Result<Option<u64>, Failure> {
         let failed = |why: String| (Exit::Harness, why);
-        let mut suite = Suite { name: "hunt".to_owned(), duration_ns: 40 * SECOND, ..self.suite().clone() };
+        let stated_ns = self.suite().system.described.as_ref().map_or(0, |store| store.failover_ns);
+        let patience_ns = FAILOVER_PATIENCE_NS.max(stated_ns.saturating_mul(2));
+        let mut suite = Suite { name: "hunt".to_owned(), duration_ns: patience_ns, ..self.suite().clone() };
         (suite.system.speed, suite.system.nodes, suite.workload.rate) = (speed, self.sizes[0], Some(20.0));
         let steps = match self.sizes[0] >= 3 && self.moments().any(|moment| moment == Moment::Elected) {
             true => "wait: leader, pause: { target: actor }, wait: elected",
@@ -205,16 +241,16 @@ impl Subject {
         let text = write::with_faults(
             &suite,
             &self.store.word,
-            &format!("faults: {{ within: 40s, steps: [{steps}] }}\n"),
+            &format!("faults: {{ within: {}, steps: [{steps}] }}\n", units::duration_text(patience_ns)),
         );
-        let plan = Plan::draw(self.store.read(&text).map_err(failed)?, "raftcheck run suite.yaml", &[], 1)
-            .map_err(failed)?;
+        let plan = lab::plan(self.store.read(&text).map_err(failed)?, 1).map_err(failed)?;
         let judged = lab
             .run(&plan, &text, Supervision { is_cancelled: &|| false, is_sought: &|_| false })
             .map_err(failed)?;
         let record = RunDir::open(&judged.directory).and_then(|dir| dir.read_json::<RunRecord>("run.json"));
-        if let Some(why) = judged.unavailable {
-            return Err((Exit::Unavailable, why));
+        if let Some(why) = &judged.unavailable {
+            lab::discard(&judged);
+            return Err((Exit::Unavailable, why.clone()));
         }
         if let Some(why) = judged.harness_failure {
             return Err(failed(format!("{why}\n  the run is in {}", judged.directory.display())));
@@ -228,4 +264,12 @@ impl Subject {
             .filter(|_| elected)
             .map(|(end, begin)| end - begin))
     }
+}
+
+/// The remark of a hunt that gives up a speed.
+pub(super) fn refusal(speed: u32, why: &str) -> String {
+    format!(
+        "the hunt went on at 1x, because a run at {speed}x said: {}",
+        why.lines().next().unwrap_or_default()
+    )
 }

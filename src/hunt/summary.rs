@@ -2,12 +2,16 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
+use std::path::{Path, PathBuf};
 
 use checker::verdict::counted;
 use serde::{Deserialize, Serialize};
 
+use super::exercise::{self, Exercised, add_counts};
+use super::true_speed::TrueSpeed;
 use crate::exit::Exit;
 use crate::moment::Moment;
+use crate::report::cut;
 use crate::shell;
 
 /// The version of the file.
@@ -44,6 +48,12 @@ pub struct Summary {
     pub interrupted: bool,
     /// The `--seed` with which the same share goes on.
     pub next_seed: u64,
+    /// The `--seed` with which it began. Hunts of one part with one seed draw the same episodes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seed: Option<u64>,
+    /// The evidence for a pass. A result without it is never starved.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exercised: Option<Exercised>,
 }
 
 /// A violation that was not expected.
@@ -60,31 +70,63 @@ pub struct Finding {
     pub suite: String,
     /// The file that keeps that suite.
     pub file: Option<String>,
+    /// What happened at 1x, if it was found at a higher speed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub true_speed: Option<TrueSpeed>,
+    /// Where the reader of a stored result has found the run directory.
+    #[serde(skip)]
+    pub moved_to: Option<PathBuf>,
 }
 
 impl Summary {
     /// Adds the result of another part.
     pub fn add(&mut self, other: Summary) {
-        for (mine, theirs) in [
-            (&mut self.undecided, other.undecided),
-            (&mut self.faults, other.faults),
-            (&mut self.reached, other.reached),
-        ] {
-            for (name, count) in theirs {
-                let sum = mine.entry(name).or_default();
-                *sum = sum.saturating_add(count);
+        add_counts(&mut self.undecided, other.undecided);
+        add_counts(&mut self.faults, other.faults);
+        add_counts(&mut self.reached, other.reached);
+        // A sum that lacks the evidence of some episodes would look starved.
+        self.exercised = match (self.exercised.take(), other.exercised) {
+            (Some(mut mine), Some(theirs)) => {
+                mine.add(theirs);
+                Some(mine)
             }
-        }
+            (_, theirs) if self.episodes == 0 => theirs,
+            (mine, _) => mine.filter(|_| other.episodes == 0),
+        };
+        self.seed = self.seed.filter(|seed| other.seed == Some(*seed));
         self.seconds += other.seconds;
         self.episodes = self.episodes.saturating_add(other.episodes);
         self.calls = self.calls.saturating_add(other.calls);
         self.interrupted |= other.interrupted;
         self.next_seed = self.next_seed.max(other.next_seed);
-        self.parts.extend(other.parts);
-        self.findings.extend(other.findings);
+        add_new(&mut self.parts, other.parts);
+        self.add_findings(other.findings);
         self.undecided_runs.extend(other.undecided_runs);
-        self.remarks.extend(other.remarks);
-        self.remarks.dedup();
+        add_new(&mut self.remarks, other.remarks);
+    }
+
+    /// Adds the findings that it does not have yet.
+    pub(super) fn add_findings(&mut self, findings: Vec<Finding>) {
+        for finding in findings {
+            let is_same = |known: &Finding| {
+                (&known.directory, known.after_seconds) == (&finding.directory, finding.after_seconds)
+            };
+            if !self.findings.iter().any(is_same) {
+                self.findings.push(finding);
+            }
+        }
+    }
+
+    /// Each reason why the hunt has tested too little for a pass, with its cure.
+    fn starvation(&self) -> Vec<String> {
+        let reasons = self.exercised.as_ref().map(|done| done.starvation(&self.faults)).unwrap_or_default();
+        let is_empty = self.episodes == 0 || (!self.faults.is_empty() && sum(&self.faults) == 0);
+        match reasons.is_empty() && is_empty {
+            true => vec![
+                "No episode with a fault came to its end. Give the hunt more time with --for.".to_owned(),
+            ],
+            false => reasons,
+        }
     }
 
     /// The shares that no part of this result covers: "2/5".
@@ -104,7 +146,7 @@ impl Summary {
             Exit::Interrupted
         } else if !self.missing.is_empty() || sum(&self.undecided) > self.episodes / 4 {
             Exit::Inconclusive
-        } else if self.episodes == 0 || (!self.faults.is_empty() && sum(&self.faults) == 0) {
+        } else if !self.starvation().is_empty() {
             Exit::Vacuous
         } else {
             Exit::AsExpected
@@ -133,7 +175,21 @@ impl Summary {
 
     /// The report for people.
     pub fn text(&self) -> String {
-        let mut text: String = self.findings.iter().map(Finding::text).collect();
+        let findings: String = self.findings.iter().map(Finding::text).collect();
+        let mut text =
+            format!("{findings}{}{}\n{}: {}", self.lists(), self.verdict(), self.subject, self.line());
+        let unseen = Moment::ALL.len().saturating_sub(self.reached.len());
+        if !self.reached.is_empty() && unseen > 0 {
+            let _ = write!(text, ", and {unseen} more cannot be seen in this store");
+        }
+        if let Some(exercised) = self.exercised.as_ref().filter(|_| self.episodes > 0) {
+            let _ = write!(text, "\nexercised: {}", exercised.line(sum(&self.faults)));
+        }
+        text + "\n"
+    }
+
+    /// What the reader should know beside the findings.
+    fn lists(&self) -> String {
         let never = |counts: &BTreeMap<String, u64>| {
             counts.iter().filter(|(_, count)| **count == 0).map(|(name, _)| name.clone()).collect::<Vec<_>>()
         };
@@ -154,43 +210,66 @@ impl Summary {
             ),
             ("Parts without a result".to_owned(), self.missing.clone()),
             ("Remarks".to_owned(), self.remarks.clone()),
+            (
+                "Too little was tested".to_owned(),
+                if self.exit() == Exit::Vacuous { self.starvation() } else { Vec::new() },
+            ),
         ];
+        let mut text = String::new();
         for (title, lines) in lists.iter().filter(|(_, lines)| !lines.is_empty()) {
             let _ = writeln!(text, "{title}:\n  {}\n", lines.join("\n  "));
         }
-        let verdict = match self.exit() {
+        text
+    }
+
+    fn verdict(&self) -> &'static str {
+        match self.exit() {
             Exit::Differs => "FAIL  found a violation",
             Exit::Interrupted => "INTERRUPTED  no violation so far",
             Exit::Inconclusive if !self.missing.is_empty() => "INCONCLUSIVE  a part is missing",
             Exit::Inconclusive => {
                 "INCONCLUSIVE  too many episodes have no verdict; try fewer --jobs or --speed 1x"
             }
-            Exit::Vacuous => "VACUOUS  no episode with a fault came to its end; give it more time with --for",
+            Exit::Vacuous => "VACUOUS  the hunt was starved, so it says nothing about the store",
             _ => "PASS  no violation found",
-        };
-        format!("{text}{verdict}\n{}: {}\n", self.subject, self.line())
+        }
     }
 }
 
 fn sum(counts: &BTreeMap<String, u64>) -> u64 {
-    counts.values().fold(0, |sum, count| sum.saturating_add(*count))
+    exercise::sum(counts.values())
+}
+
+fn add_new<T: PartialEq>(known: &mut Vec<T>, more: Vec<T>) {
+    for one in more {
+        if !known.contains(&one) {
+            known.push(one);
+        }
+    }
 }
 
 impl Finding {
     fn text(&self) -> String {
         let mut text = format!("Found after {:.1} s, with seed {}:\n", self.after_seconds, self.seed);
         for (check, sentence) in &self.violated {
-            let _ = writeln!(text, "  {check}: {sentence}");
+            let _ = writeln!(text, "  {check}: {}", cut::lines(sentence));
+        }
+        if let Some(true_speed) = &self.true_speed {
+            let _ = writeln!(text, "  {}", true_speed.text());
         }
         text.push('\n');
         let from_faults = self.suite.lines().skip_while(|line| *line != "faults:").enumerate();
         for (_, line) in from_faults.take_while(|(number, line)| *number == 0 || line.starts_with(' ')) {
             let _ = writeln!(text, "  {line}");
         }
-        let run = shell::quote(&self.directory);
-        let _ = writeln!(text, "\n  page       {}/report.html", self.directory);
+        let directory = self.moved_to.as_deref().unwrap_or(Path::new(&self.directory));
+        let run = shell::path(directory);
+        let _ = writeln!(text, "\n  page       {}/report.html", directory.display());
         if let Some(file) = &self.file {
             let _ = writeln!(text, "  suite      {file}");
+        }
+        if self.true_speed.is_some() {
+            let _ = writeln!(text, "  at 1x      raftcheck replay {run} --runs 20 --speed 1x");
         }
         format!(
             "{text}  how often  raftcheck replay {run} --runs 20\n  why        raftcheck shrink {run}\n\n"

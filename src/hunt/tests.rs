@@ -1,14 +1,18 @@
 //! Tests of drawing, writing and shrinking, without processes.
 
 use std::collections::BTreeSet;
+use std::path::Path;
 use std::time::{Duration, Instant};
 
 use rand::SeedableRng;
 
+use super::exercise::{Exercised, Needs, Skipped, calls_needed};
 use super::lab::Rate;
+use super::results::{self, Stored};
 use super::shrink::{Shrinker, Trials, clean_runs_to_refuse};
 use super::subject::Subject;
-use super::summary::Summary;
+use super::summary::{Finding, Summary};
+use super::true_speed::TrueSpeed;
 use super::{episode, simpler, storms};
 use crate::exit::Exit;
 use crate::suite::{self, Suite, write};
@@ -162,4 +166,144 @@ fn a_moment_is_unreached_only_if_no_part_reached_it() {
     assert_eq!(all.missing_parts(), ["2/3"]);
     all.undecided.insert("busy".to_owned(), 3);
     assert_eq!((all.exit(), Summary::default().exit()), (Exit::Inconclusive, Exit::Vacuous));
+}
+
+/// A hunt that has earned its pass.
+fn clean(seed: u64) -> Summary {
+    let needs = Needs { calls: 400, ..subject("etcd", &[]).needs() };
+    Summary {
+        subject: "etcd".to_owned(),
+        parts: vec![(1, 1)],
+        seed: Some(seed),
+        episodes: 4,
+        faults: [("kill".to_owned(), 9)].into(),
+        exercised: Some(Exercised {
+            counting: 4,
+            calls: 2000,
+            leader_changes: Some(5),
+            needs,
+            ..Exercised::default()
+        }),
+        ..Summary::default()
+    }
+}
+
+fn failed(subject: &str, directory: &str) -> Summary {
+    let finding = Finding {
+        violated: vec![("linearizable".to_owned(), "a read saw an old value".to_owned())],
+        seed: 1,
+        after_seconds: 1.0,
+        directory: directory.to_owned(),
+        suite: String::new(),
+        file: None,
+        true_speed: None,
+        moved_to: None,
+    };
+    Summary { subject: subject.to_owned(), findings: vec![finding], ..clean(1) }
+}
+
+fn merged(folder: &Path) -> Summary {
+    let stored: Vec<Stored> =
+        results::in_folder(folder).iter().map(|file| Stored::read(file).unwrap()).collect();
+    results::merge(&stored).unwrap()
+}
+
+#[test]
+fn a_starved_hunt_says_why_and_does_not_pass() {
+    let starved = |starve: &dyn Fn(&mut Exercised), words: &str| {
+        let mut summary = clean(1);
+        starve(summary.exercised.as_mut().unwrap());
+        assert_eq!(summary.exit(), Exit::Vacuous, "{words}");
+        assert!(summary.text().contains(words), "{}", summary.text());
+    };
+    assert!(clean(1).text().ends_with("exercised: 5 leader changes, 0 restarts, 9 faults struck\n"));
+    assert_eq!(clean(1).exit(), Exit::AsExpected);
+    starved(&|done| done.counting = 2, "2 episodes tested the store, and a pass needs 3");
+    starved(&|done| done.calls = 320, "The store answered 320 calls");
+    starved(&|done| done.leader_changes = Some(0), "The leader never changed");
+    starved(
+        &|done| done.vacuous.extend([("no fault struck".to_owned(), 13)]),
+        "13 of 17 episodes tested nothing",
+    );
+    let never_a_clock = |done: &mut Exercised| {
+        done.needs.faults.insert("clock".to_owned());
+        done.skipped.insert("clock".to_owned(), Skipped { count: 8, why: "no way".to_owned() });
+    };
+    starved(&never_a_clock, "`clock` was skipped all 8 times: no way");
+    assert_eq!(
+        [Some(10.0), Some(400.0), None].map(|rate| calls_needed(rate, 12_000_000_000)),
+        [15, 100, 100]
+    );
+}
+
+#[test]
+fn short_parts_pass_together_and_a_result_without_evidence_is_not_starved() {
+    let short = |part| {
+        let mut summary = Summary { parts: vec![(part, 2)], ..clean(1) };
+        summary.exercised.as_mut().unwrap().counting = 2;
+        summary
+    };
+    for other in [short(2), Summary { exercised: None, ..short(2) }] {
+        let mut all = short(1);
+        all.add(other);
+        assert_eq!((short(1).exit(), all.exit()), (Exit::Vacuous, Exit::AsExpected));
+    }
+}
+
+#[test]
+fn the_moments_that_a_store_does_not_show_are_counted() {
+    let reached = subject("etcd", &[]).moments().map(|moment| (moment.name().to_owned(), 1)).collect();
+    let text = Summary { reached, ..clean(1) }.text();
+    assert!(text.contains("6 of 6 moments reached, and 11 more cannot be seen in this store"), "{text}");
+}
+
+#[test]
+fn a_later_hunt_hides_no_finding_and_tells_how_to_be_rid_of_it() {
+    for subject in ["etcd", "etcd+reads=local"] {
+        let folder = tempfile::tempdir().unwrap();
+        let first = failed(subject, "elsewhere/hunt/run-1");
+        results::save(folder.path(), &first).unwrap();
+        results::save(folder.path(), &clean(1)).unwrap();
+        results::update(folder.path(), &first, &Summary { calls: 7, ..first.clone() }).unwrap();
+        std::fs::create_dir_all(folder.path().join("hunt/run-1")).unwrap();
+
+        let (all, earlier) = (merged(folder.path()), folder.path().join("hunt-1-of-1.earlier-1.json"));
+        assert_eq!(Stored::read(&earlier).unwrap().summary.calls, 7);
+        assert_eq!((all.exit(), all.subject.as_str()), (Exit::Differs, "etcd"));
+        for command in
+            [format!("rm {}", earlier.display()), format!("shrink {}/hunt/run-1", folder.path().display())]
+        {
+            assert!(all.text().contains(&command), "{}", all.text());
+        }
+        std::fs::remove_file(earlier).unwrap();
+        assert_eq!(merged(folder.path()).exit(), Exit::AsExpected);
+    }
+}
+
+#[test]
+fn earlier_hunts_add_their_episodes_and_do_not_spoil_a_pass() {
+    let folder = tempfile::tempdir().unwrap();
+    let undecided = Summary { undecided: [("busy".to_owned(), 4)].into(), ..clean(2) };
+    for summary in [Summary { interrupted: true, ..clean(1) }, undecided, clean(3)] {
+        results::save(folder.path(), &summary).unwrap();
+    }
+    let all = merged(folder.path());
+    assert_eq!((all.exit(), all.episodes, all.parts), (Exit::AsExpected, 8, vec![(1, 1)]));
+}
+
+#[test]
+fn a_part_that_is_there_twice_counts_once_with_all_its_findings() {
+    let stored =
+        |(name, summary): (&str, Summary)| Stored { file: Path::new(name).join("hunt-1-of-1.json"), summary };
+    let copies = [("a", failed("etcd", "x")), ("b", failed("etcd", "x")), ("c", failed("etcd", "y"))];
+    let all = results::merge(&copies.map(stored)).unwrap();
+    assert_eq!((all.episodes, all.findings.len(), all.faults["kill"]), (4, 2, 9));
+}
+
+#[test]
+fn a_finding_that_does_not_come_again_at_the_true_speed_stays_a_finding() {
+    let mut summary = failed("etcd", "x");
+    summary.findings[0].true_speed = Some(TrueSpeed { found_at: 5, runs: 5, failed: 0 });
+    assert!(summary.text().contains("did not come again in 5 runs. It may be an effect of the speed"));
+    assert_eq!(summary.exit(), Exit::Differs);
 }

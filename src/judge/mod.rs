@@ -184,7 +184,7 @@ fn verdicts(dir: &RunDir, ending: RecorderExit, limits: &JudgeLimits) -> io::Res
         missed,
         steps: recorded.steps.clone(),
         remarks: recorded.remarks.clone(),
-        reproduce: plan.reproduce(),
+        reproduce: if plan.has_command() { plan.reproduce() } else { crate::rundir::reproduce(dir.path()) },
     };
     let room = limits.memory.saturating_sub(recorded.history.bytes());
     Ok(Judgement { judged, recorded, plan, room })

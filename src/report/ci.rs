@@ -5,7 +5,7 @@
 
 use checker::verdict::{Verdict, counted, render};
 
-use super::word;
+use super::{cut, word};
 use crate::exit::Exit;
 use crate::judge::Judged;
 
@@ -40,7 +40,12 @@ pub fn code_block(text: &str) -> String {
 
 /// The line that makes GitHub show an unexpected result, at a file of the repository if one is given.
 pub fn annotation(run: &Judged, file: Option<&str>) -> Option<String> {
-    let level = match run.exit {
+    annotate(run.exit, &proof(run), file)
+}
+
+/// The same for any result with its text.
+pub fn annotate(exit: Exit, text: &str, file: Option<&str>) -> Option<String> {
+    let level = match exit {
         Exit::AsExpected => return None,
         Exit::Differs | Exit::Thresholds => "error",
         _ => "warning",
@@ -48,11 +53,11 @@ pub fn annotation(run: &Judged, file: Option<&str>) -> Option<String> {
     let data = |text: &str| text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A");
     let property = |text: &str| data(text).replace(':', "%3A").replace(',', "%2C");
     let place = file.map(|file| format!("file={},line=1,", property(file))).unwrap_or_default();
-    Some(format!("::{level} {place}title=raftcheck {}::{}\n", word(run.exit), data(&proof(run))))
+    Some(format!("::{level} {place}title=raftcheck {}::{}\n", word(exit), data(text)))
 }
 
 fn headline(run: &Judged) -> String {
-    format!("{}, seed {}: {}\n", run.suite, run.seed, run.headline)
+    format!("{}, seed {}: {}\n", run.suite, run.seed, cut::lines(&run.headline))
 }
 
 fn proof(run: &Judged) -> String {
@@ -61,6 +66,6 @@ fn proof(run: &Judged) -> String {
         .map(|check| render(&check.name, &check.verdict).trim_end().to_owned())
         .chain([&run.missed, &run.unavailable, &run.harness_failure].into_iter().flatten().cloned())
         .collect();
-    let shown: String = parts.join("\n").chars().take(PROOF_CHARACTERS).collect();
+    let shown = cut::to(PROOF_CHARACTERS, &cut::lines(&parts.join("\n")));
     format!("{}{shown}\n{}", headline(run), run.reproduce)
 }

@@ -206,7 +206,7 @@ fn full(judged: &Judged, advice: &str, style: Style) -> String {
 /// Tells that the same seed may not fail again, and how to measure that.
 fn how_often(judged: &Judged) -> Option<String> {
     judged.checks.iter().any(Check::is_unexpected).then(|| {
-        let run = crate::shell::quote(crate::files::shown(&judged.directory)).to_string();
+        let run = crate::shell::near(&judged.directory);
         format!("  a seed does not fix the timing. To see how often it fails again: raftcheck replay {run} --runs 20\n")
     })
 }

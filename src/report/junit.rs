@@ -11,9 +11,13 @@ use std::time::Duration;
 use checker::verdict::Verdict;
 use quick_junit::{NonSuccessKind, Property, Report, TestCase, TestCaseStatus, TestSuite};
 
+use super::cut;
 use crate::exit::Exit;
 use crate::files;
 use crate::judge::Judged;
+
+/// CI servers refuse or hide large reports. The page of the run has the whole proof.
+const PROOF_CHARACTERS: usize = 20_000;
 
 /// A run that left nothing to judge.
 #[derive(Clone, Debug)]
@@ -60,7 +64,7 @@ fn missing_case(one: &NotRun) -> TestCase {
         Exit::Unavailable => TestCaseStatus::skipped(),
         _ => TestCaseStatus::non_success(NonSuccessKind::Error),
     };
-    status.set_message(&one.why);
+    status.set_message(cut::lines(&one.why));
     TestCase::new("", status)
 }
 
@@ -69,21 +73,21 @@ fn status(judged: &Judged) -> TestCaseStatus {
         Exit::AsExpected => return TestCaseStatus::success(),
         Exit::Unavailable => {
             let mut status = TestCaseStatus::skipped();
-            status.set_message(&judged.headline);
+            status.set_message(cut::lines(&judged.headline));
             return status;
         }
         Exit::Differs | Exit::Thresholds => NonSuccessKind::Failure,
         _ => NonSuccessKind::Error,
     };
     let mut status = TestCaseStatus::non_success(kind);
-    status.set_message(&judged.headline);
+    status.set_message(cut::lines(&judged.headline));
     let evidence: Vec<String> = judged
         .checks
         .iter()
         .filter(|check| !matches!(check.verdict, Verdict::Holds(_)))
         .map(|check| checker::verdict::render(&check.name, &check.verdict))
         .collect();
-    status.set_description(evidence.join("\n"));
+    status.set_description(cut::to(PROOF_CHARACTERS, &cut::lines(&evidence.join("\n"))));
     status
 }
 
@@ -117,6 +121,25 @@ mod tests {
         assert_eq!(names(&report(1)), names(&report(70)));
         assert!(report(70).contains("<property name=\"seed\" value=\"71\"/>"), "{}", report(70));
         assert!(report(70).contains("REPRODUCE WITH: raftcheck run kill --seed 71"));
+    }
+
+    #[test]
+    fn a_long_value_is_cut_in_every_report_for_a_ci() {
+        let mut run = judged("pages", 1, "differs");
+        let summary = format!("read k -> {} was never written", "<p>".repeat(1 << 20));
+        let verdict = Verdict::Violated(checker::verdict::Counterexample { summary, evidence: Vec::new() });
+        let expected = crate::judge::Expected::Holds;
+        run.checks.push(crate::judge::Check {
+            name: "linearizable".to_owned(),
+            expected,
+            took_ms: 0,
+            verdict,
+        });
+        let annotation = crate::report::ci::annotation(&run, None).unwrap();
+        for report in [annotation, text(&[run], &[]).unwrap()] {
+            assert!(report.len() < 8_000 && report.contains("was never written"), "{} bytes", report.len());
+            assert!(report.contains("REPRODUCE WITH"));
+        }
     }
 
     #[test]

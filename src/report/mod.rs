@@ -1,6 +1,7 @@
 //! The reports of runs. A reporter sees only the events and verdicts of a run.
 
 pub mod ci;
+pub mod cut;
 pub mod explain;
 pub mod html;
 mod human;

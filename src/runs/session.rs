@@ -59,7 +59,8 @@ struct Heard {
 impl Session<'_> {
     /// Carries the run out and judges it.
     pub(super) fn run(&self, reporter: &dyn Reporter) -> io::Result<Judged> {
-        let dir = RunDir::create(self.out, &self.plan.suite.title(), self.plan.seed)?;
+        let create = if self.plan.has_command() { RunDir::create } else { RunDir::create_aside };
+        let dir = create(self.out, &self.plan.suite.title(), self.plan.seed)?;
         // From here on the directory tells that its run goes on.
         let log = dir.start_log()?;
         self.write_inputs(&dir)?;

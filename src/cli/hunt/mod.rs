@@ -12,12 +12,14 @@ use super::run::sources::{self, Source};
 use super::{amount, carried, stores};
 use crate::exit::Exit;
 use crate::hunt::lab::Lab;
+use crate::hunt::replay::Recorded;
+use crate::hunt::results::{self, Stored};
 use crate::hunt::search::{Kept, Search};
 use crate::hunt::subject::Subject;
-use crate::hunt::summary::Summary;
-use crate::hunt::{Failure, found};
+use crate::hunt::summary::{Finding, Summary};
+use crate::hunt::{Failure, found, true_speed};
 use crate::suite::{self, Replaced, Suite};
-use crate::{files, interrupt, runs, stdout};
+use crate::{interrupt, runs, stdout};
 
 /// The arguments of `raftcheck hunt`.
 #[derive(Clone, Debug, clap::Args)]
@@ -186,30 +188,58 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         kept: &kept,
         keep_in: Some(folder),
     };
-    let summary = Summary { subject: key, ..with_status_line(&search)? };
-    let mut json = serde_json::json!(summary);
-    let result = args.common.out.join(format!("hunt-{}-of-{}.json", args.part.0, args.part.1));
-    let written = std::fs::create_dir_all(&args.common.out)
-        .and_then(|()| files::replace(&result, format!("{json:#}\n").as_bytes()));
-    let mut ending = summary.exit().worst(exit(written.map(|()| Exit::AsExpected).map_err(failed)));
+    let mut summary = Summary { subject: key, ..with_status_line(&search)? };
+    let saved = save(&mut summary, &lab).map(|()| Exit::AsExpected).map_err(failed);
+    Ok(exit(saved).worst(report(args, &summary, &kept, &lab)))
+}
+
+/// Saves the result, and again when its finding was tried at 1x. So nothing is lost if the hunt is killed meanwhile.
+fn save(summary: &mut Summary, lab: &Lab) -> std::io::Result<()> {
+    let first = summary.clone();
+    let saved = results::save(&lab.out, &first);
+    if let Some(Err(why)) = summary.findings.first_mut().map(|finding| try_at_true_speed(finding, lab)) {
+        summary.remarks.push(format!("the finding could not be tried at 1x: {why}"));
+    }
+    let stored = results::in_folder(&lab.out).into_iter().filter_map(|file| Stored::read(&file).ok());
+    stored.filter_map(|one| one.reminder()).for_each(|reminder| eprintln!("note: {reminder}"));
+    saved.and_then(|()| if *summary == first { Ok(()) } else { results::update(&lab.out, &first, summary) })
+}
+
+fn try_at_true_speed(finding: &mut Finding, lab: &Lab) -> Result<(), String> {
+    let (Some(trial), Some((check, _))) = (&mut finding.true_speed, finding.violated.first()) else {
+        return Ok(());
+    };
+    eprintln!(
+        "`{check}` was violated at {}x. Trying that at 1x, for up to {} runs or {}; Ctrl-C skips it",
+        trial.found_at,
+        true_speed::RUNS,
+        units::duration_text(true_speed::LIMIT.as_nanos() as u64)
+    );
+    let recorded = Recorded::read(Path::new(&finding.directory)).map_err(|error| error.to_string())?;
+    trial.measure(&recorded, check, lab)
+}
+
+/// Prints the result, and shrinks its finding if that is wanted.
+fn report(args: &Args, summary: &Summary, kept: &[Kept], lab: &Lab) -> Exit {
+    let (mut json, mut ending) = (serde_json::json!(summary), summary.exit());
     let mut text = format!("\n{}", summary.text());
     if ending == Exit::Interrupted {
         text += &format!("To go on, run the same command with --seed {}\n", summary.next_seed);
     }
-    if let Some(finding) = summary.findings.first().filter(|_| args.shrink && !summary.interrupted) {
+    if let Some(finding) = summary.findings.first().filter(|_| args.shrink && !interrupt::interrupted()) {
         if args.common.format == Format::Human {
             stdout::print(&std::mem::take(&mut text));
         }
         // The file of an earlier hunt may have been edited by hand, so only a new one is replaced.
         let file = finding.file.as_deref().filter(|file| kept.iter().all(|one| one.file != *file));
-        let shrunk = shrink::after_hunt(Path::new(&finding.directory), file.map(Path::new), &lab);
+        let shrunk = shrink::after_hunt(Path::new(&finding.directory), file.map(Path::new), lab);
         ending = ending.worst(exit(shrunk.map(|result| {
             (text, json["shrunk"]) = result;
             Exit::AsExpected
         })));
     }
     args.common.print(&text, &json);
-    Ok(ending)
+    ending
 }
 
 /// Reads the subject, and returns it with its name.
@@ -228,8 +258,8 @@ fn subject(args: &Args) -> Result<(Subject, String), Failure> {
         return Ok((subject, key));
     }
     let source = sources::of(std::slice::from_ref(&args.subject)).map_err(|why| (Exit::Usage, why))?;
-    let cells =
-        sources::load(&source, &args.set, args.store.as_deref(), Replaced::default()).map_err(told)?;
+    let replaced = Replaced { nodes: args.nodes, ..Replaced::default() };
+    let cells = sources::load(&source, &args.set, args.store.as_deref(), replaced).map_err(told)?;
     let Some(one) = cells.iter().find(|one| one.suite.cell == args.cell) else {
         let names: Vec<&str> = cells.iter().filter_map(|one| one.suite.cell.as_deref()).collect();
         let advice = if names.is_empty() {

@@ -1,13 +1,18 @@
 //! `raftcheck replay`: the plan of a recorded run, once more.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+
+use checker::verdict::counted;
 
 use super::{Common, Format, failed};
 use crate::exit::Exit;
 use crate::hunt::Failure;
 use crate::hunt::lab::{Rate, violations};
 use crate::hunt::replay::Recorded;
+use crate::judge::Judged;
+use crate::records::{EndRecord, RunRecord};
 use crate::report::{self, OutputFormat, Reporter, Silent};
+use crate::rundir::{self, RunDir};
 use crate::runs::{RunRequest, in_order};
 
 /// The arguments of `raftcheck replay`.
@@ -18,6 +23,9 @@ pub(in crate::cli) struct Args {
     /// How often to run it
     #[arg(long, default_value = "1", value_parser = clap::value_parser!(u16).range(1..))]
     runs: u16,
+    /// Run at this speed instead of the recorded one, such as 1x
+    #[arg(long, value_parser = crate::suite::speed)]
+    speed: Option<u32>,
     #[command(flatten)]
     common: Common,
 }
@@ -25,7 +33,8 @@ pub(in crate::cli) struct Args {
 /// Replays. The exit code is that of `raftcheck run` for the same runs.
 pub(in crate::cli) fn main(args: &Args) -> Result<Exit, Failure> {
     let recorded = Recorded::read(&args.run).map_err(|error| (Exit::Usage, error.to_string()))?;
-    let plan = recorded.replay();
+    let mut plan = recorded.replay();
+    plan.suite.system.speed = args.speed.unwrap_or(plan.suite.system.speed);
     let lab = args.common.lab(&plan.suite)?;
     let reporter: Box<dyn Reporter> = match args.common.format {
         Format::Human => report::reporter(OutputFormat::Human, args.runs.into()),
@@ -42,20 +51,51 @@ pub(in crate::cli) fn main(args: &Args) -> Result<Exit, Failure> {
         .into_iter()
         .collect::<Result<Vec<_>, _>>()
         .map_err(failed)?;
-    reporter.finished(&runs);
+    if let Some(last) = runs.last() {
+        move_latest(&last.directory, &args.run);
+    }
+    let whole: Vec<Judged> = runs.iter().filter(|judged| !was_cut_short(judged)).cloned().collect();
+    reporter.finished(&whole);
 
     let rates: Vec<(&str, Rate)> = violations(&recorded.judged)
         .iter()
-        .map(|check| (check.name.as_str(), Rate::of(&check.name, &runs)))
+        .map(|check| (check.name.as_str(), Rate::of(&check.name, &whole)))
         .collect();
-    let mut text: String =
-        rates.iter().map(|(check, rate)| format!("`{check}` was violated again in {rate} runs\n")).collect();
-    if rates.is_empty() {
-        text = "the recorded run had no violation\n".to_owned();
-    }
+    let cut_short = runs.len() - whole.len();
     let again: serde_json::Map<_, _> =
         rates.iter().map(|(check, rate)| ((*check).to_owned(), serde_json::json!(rate))).collect();
-    args.common.print(&format!("\n{text}"), &serde_json::json!({ "again": again, "runs": runs }));
+    let json = serde_json::json!({ "again": again, "cut_short": cut_short, "runs": runs });
+    args.common.print(&text(&rates, cut_short), &json);
     let start = if crate::interrupt::interrupted() { Exit::Interrupted } else { Exit::AsExpected };
     Ok(runs.iter().fold(start, |exit, judged| exit.worst(judged.exit)))
+}
+
+/// Points `latest` at a replay, unless it leads to the replayed run. People go on with `shrink .../latest`.
+fn move_latest(replay: &Path, replayed: &Path) {
+    let latest = replay.with_file_name(rundir::LATEST).canonicalize().ok();
+    if latest.is_none() || latest != replayed.canonicalize().ok() {
+        rundir::make_latest(replay);
+    }
+}
+
+/// Whether Ctrl-C has ended a run. To count only those of them that had failed already would flatter the rate.
+fn was_cut_short(judged: &Judged) -> bool {
+    let record = RunDir::open(&judged.directory).and_then(|dir| dir.read_json::<RunRecord>("run.json"));
+    crate::interrupt::interrupted()
+        && !record.is_ok_and(|record| matches!(record.end, EndRecord::Complete | EndRecord::Missed))
+}
+
+fn text(rates: &[(&str, Rate)], cut_short: usize) -> String {
+    let mut lines: Vec<String> = rates
+        .iter()
+        .filter(|(_, rate)| rate.runs > 0)
+        .map(|(check, rate)| format!("`{check}` was violated again in {rate} runs"))
+        .collect();
+    if rates.is_empty() {
+        lines.push("the recorded run had no violation".to_owned());
+    }
+    if cut_short > 0 {
+        lines.push(format!("not counted: {} that Ctrl-C cut short", counted(cut_short as u64, "runs")));
+    }
+    format!("\n{}\n", lines.join("\n"))
 }

@@ -123,7 +123,7 @@ impl Task {
                 .map(|(fault, rate)| format!("  {rate} without {fault}")),
         );
         let written = found::save(file, &comment, &suite, store).map_err(failed)?;
-        let mut text = format!("\n{written}\nRun it: raftcheck run {} --runs 20\n", shell::path(file));
+        let mut text = format!("\n{written}\nRun it: raftcheck run {} --runs 20\n", shell::near(file));
         if !is_complete {
             text += "Not every change was tried. To go on, run that suite and shrink a run that fails.\n";
         }

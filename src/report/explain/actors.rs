@@ -65,7 +65,7 @@ pub(super) fn actors(evidence: &[Evidence], material: &ExplainContext<'_>) -> Ve
         Actor {
             letter,
             who,
-            what: evidence.what.clone(),
+            what: crate::report::cut::lines(&evidence.what),
             start: evidence.start,
             end: evidence.end,
             operation,

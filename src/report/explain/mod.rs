@@ -90,6 +90,11 @@ pub fn undecided(property: &str, cause: &Cause) -> Explanation {
 
 fn about(property: &str, mut explanation: Explanation) -> Explanation {
     explanation.property = property.to_owned();
+    let lines = explanation.points.iter_mut().flat_map(|point| &mut point.lines);
+    let reasons = explanation.cycle.iter_mut().map(|arrow| &mut arrow.why);
+    for text in lines.chain(reasons).chain([&mut explanation.sentence]) {
+        *text = super::cut::lines(text);
+    }
     if let Some(kind) = properties::find(property) {
         explanation
             .points
