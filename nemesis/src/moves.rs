@@ -122,7 +122,9 @@ fn bring_one_back(
         let lost =
             if let AfterExit::StartWhole = after_exit { control.lost_servers(node) } else { Vec::new() };
         if !lost.is_empty() && control.process(node) != ProcessState::Down {
-            return restart(node, control).await.map(|()| format!("restarted, because {lost:?} had ended"));
+            return restart(node, control)
+                .await
+                .map(|()| format!("restarted (it had lost {})", lost.join(" and ").escape_debug()));
         }
         let done = match (control.process(node), after_exit) {
             (ProcessState::Running, _) => Ok("was running"),

@@ -112,16 +112,19 @@ impl NodeClock {
                 continue;
             }
             let version = self.page.publish(&records);
-            let late = Instant::now() > instant;
+            let published = Instant::now();
+            let first = clocks(family)[0];
+            let slows_down = records[first].speed_after < book.records[first].speed_after;
             book.records = records;
             book.versions[family as usize] = version;
             book.instants[family as usize] = Some(instant);
-            if late {
+            // A wall clock may go back anyway, and a clock that does not slow down only takes a step forward.
+            if published > instant && family == ClockFamily::Monotonic && slows_down {
                 let message =
                     "the change was published after its instant; a clock may have gone back a little";
                 return Err(ControlError::Failed(message.to_owned()));
             }
-            return Ok(instant);
+            return Ok(instant.max(published));
         }
         Err(ControlError::WrongState("the host is too busy to change a clock at an exact instant".to_owned()))
     }

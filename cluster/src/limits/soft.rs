@@ -4,7 +4,7 @@
 //! forked meanwhile gets back what its leader had.
 //! Reference: prlimit(2), getrlimit(2).
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 use super::LimitError;
@@ -33,7 +33,12 @@ pub(super) fn lower(
     wanted: impl Fn(i32) -> Option<u64>,
 ) -> Result<Lowered, LimitError> {
     let (mut before, mut lower) = (BTreeMap::new(), 0);
-    for member in process.members() {
+    for (member, round) in members(process) {
+        // A latecomer may have inherited the lowered limit.
+        let is_untouched = |soft| before.values().any(|other| *other == soft);
+        if round > 0 && !limit(member, resource).is_some_and(is_untouched) {
+            continue;
+        }
         let Some(wanted) = wanted(member) else { continue };
         match change(member, resource, |limit| limit.rlim_cur = wanted.min(limit.rlim_cur)) {
             Ok(limit) => {
@@ -60,6 +65,15 @@ pub(super) fn lower(
     Ok(Lowered { resource, before })
 }
 
+/// The processes of a node, each once and with the number of the look that found it. A later look finds those that were forked
+/// while the caller changed their parents.
+fn members(process: &NodeProcess) -> impl Iterator<Item = (i32, usize)> {
+    const LOOKS: usize = 3;
+    let mut seen = BTreeSet::new();
+    let found = (0..LOOKS).flat_map(|round| process.members().into_iter().map(move |member| (member, round)));
+    found.filter(move |(member, _)| seen.insert(*member))
+}
+
 /// The soft limit of a process; `None` if it has ended.
 pub(super) fn limit(process: i32, resource: Resource) -> Option<u64> {
     change(process, resource, |_| {}).ok().map(|limit| limit.rlim_cur)
@@ -69,7 +83,7 @@ impl Lowered {
     /// Puts the limits back.
     pub(super) fn restore(&self, process: &NodeProcess) -> io::Result<()> {
         let of_leader = self.before.get(&process.id()).or(self.before.values().next()).copied();
-        for member in process.members() {
+        for (member, _) in members(process) {
             let Some(soft) = self.before.get(&member).copied().or(of_leader) else { continue };
             match change(member, self.resource, |limit| limit.rlim_cur = soft.min(limit.rlim_max)) {
                 Err(error) if !gone(&error) => return Err(error),

@@ -7,7 +7,7 @@
 //! A paused process keeps its connections, and still believes in its role. This models a long garbage collection or a stopped
 //! virtual machine. It finds leaders that answer after their lease has ended.
 //!
-//! You see that the kernel showed the nodes as stopped, at the beginning and at the end.
+//! You see that the kernel showed all processes of the nodes as stopped, at the beginning and at the end.
 
 use rand::Rng;
 use vocabulary::params::Params;

@@ -5,7 +5,8 @@
 //! ```
 //!
 //! This is the shutdown of a service manager. A node that does not end within `grace` is not killed, and the fault is
-//! indeterminate. If it ends later, the final healing restarts it.
+//! indeterminate. If it ends later, the final healing restarts it. Each process of the node gets the signal. Those that
+//! outlive the first process are killed when `grace` is over.
 //!
 //! You see that the nodes ended by themselves.
 
