@@ -15,6 +15,8 @@ use crate::verdict::{Coverage, Verdict, counted};
 
 /// The time by which the keys of one node may be out of step, as those of several shards are.
 const SKEW_NS: u64 = 250_000_000;
+/// The same for a node that is known to answer stale reads. Each of its reads may have another age.
+const LAG_NS: u64 = 5_000_000_000;
 /// A node has left if the others have committed so many times for each node since its last commit.
 const COMMITS_WITHOUT: usize = 20;
 
@@ -212,14 +214,15 @@ impl<'r> Commits<'r> {
     /// Whether a final read that began after a commit cannot lack it by being stale.
     fn had_to_show(&self, read: &Read<'_>, writer: usize) -> bool {
         let (commit, node, home) = (&self.all.list[writer], self.nodes[read.by], self.nodes[writer]);
-        let settled = commit.times.1.unwrap_or(u64::MAX).saturating_add(SKEW_NS);
+        let lags = self.lagging.contains(&node);
+        let settled = commit.times.1.unwrap_or(u64::MAX).saturating_add(if lags { LAG_NS } else { SKEW_NS });
         // The node shows newer commits, so it is past this one.
         let is_newer =
             |element: &Element| self.writer(*element).is_some_and(|other| commit.completed < other.invoked);
         let is_past =
             read.seen.iter().any(is_newer) || self.reached.get(&node).is_some_and(|began| settled < *began);
         // Or it acknowledged this one long before, and its reads are never stale.
-        let is_prompt = !self.lagging.contains(&node) && settled < self.all.list[read.by].times.0;
+        let is_prompt = !lags && settled < self.all.list[read.by].times.0;
         match node == home {
             _ if self.level.reads_are_fresh() => true,
             true => is_past || is_prompt,

@@ -91,6 +91,7 @@ fn no_level_allows_a_lost_commit() {
             "n1 append x 1; n1 append y 2; final; n1 r x; n1 r y 2",
             "n1 append x 1; +n1 append x 2; +final; +n1 r x 2",
             "n1 append x 1; final; n1 r x",
+            "n1 append x 1; n1 append y 2; n1 r y; n1 r y; n1 r y; n1 r y; n1 append y 3; final; n1 r x; n1 r y 2 3",
             "n1 w x 1; n1 w x 2; final; n1 r x 1",
             "n1 w x 1; final; n1 r x",
         ] {
@@ -110,6 +111,8 @@ fn a_stale_final_read_loses_no_commit() {
     for calls in [
         // The node is known to lag.
         "n1 append x 1; n1 r x; n1 append x 2; final; n1 r x 1",
+        // Its reads have different ages.
+        "n1 append x 1; n1 r x; n1 append x 2; n1 append y 3; final; n1 r x 1; n1 r y 3",
         // The commit is very young.
         "n1 append x 1; n1 append x 2; +final; +n1 r x 1",
         // Another node has not come so far.

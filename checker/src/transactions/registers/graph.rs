@@ -76,21 +76,24 @@ impl Acyclic {
         (self.edges, self.places.len() * node + 2 * self.edges * (size_of::<Edge>() + size_of::<u32>()))
     }
 
-    /// Adds an edge, or returns a cycle that it would close. The cycle begins with that edge.
-    pub(super) fn add(&mut self, edge: Edge) -> Result<(), Vec<Edge>> {
-        let (low, high) = (self.place(edge.to), self.place(edge.from));
+    /// The nodes that this edge would move behind its source, or a cycle that it would close. The cycle begins with that edge.
+    pub(super) fn after(&mut self, edge: Edge) -> Result<Vec<u32>, Vec<Edge>> {
+        let high = self.place(edge.from);
         self.work += 1;
-        if low < high {
-            let after = reach(edge.to, |node| {
-                self.outgoing[node as usize]
-                    .iter()
-                    .map(|edge| edge.to)
-                    .filter(|&next| self.place(next) <= high)
-            });
-            self.work += after.len();
-            if after.contains(&edge.from) {
-                return Err(self.cycle(edge));
-            }
+        if self.place(edge.to) > high {
+            return Ok(Vec::new());
+        }
+        let after = reach(edge.to, |node| {
+            self.outgoing[node as usize].iter().map(|edge| edge.to).filter(|&next| self.place(next) <= high)
+        });
+        self.work += after.len();
+        if after.contains(&edge.from) { Err(self.cycle(edge)) } else { Ok(after) }
+    }
+
+    /// Adds an edge, or returns a cycle that it would close.
+    pub(super) fn add(&mut self, edge: Edge) -> Result<(), Vec<Edge>> {
+        let (after, low) = (self.after(edge)?, self.place(edge.to));
+        if !after.is_empty() {
             let before = reach(edge.from, |node| {
                 self.incoming[node as usize].iter().copied().filter(|&next| self.place(next) > low)
             });

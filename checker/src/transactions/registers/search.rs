@@ -8,7 +8,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::facts::Facts;
 use super::graph::{Acyclic, Edge, Link};
@@ -20,6 +20,11 @@ use crate::verdict::Cause;
 
 /// Two versions of one register, the earlier one first.
 pub(super) type Pair = (usize, usize);
+
+/// With how many of the next writes of its register a write is compared before any free choice.
+const NEAR: usize = 3;
+/// The memory of a choice with a reason of the usual size.
+const CHOICE_BYTES: usize = 512;
 
 /// A cycle of dependencies.
 #[derive(Clone)]
@@ -150,13 +155,17 @@ impl Search<'_, '_> {
             self.add_overwrites()?;
         }
         self.add_time()?;
-        while has_snapshots && self.order_writes()? > 0 {}
+        if has_snapshots {
+            let mut ordered = FxHashSet::default();
+            while self.deduce(&mut ordered)? > 0 {}
+            while self.order_writes()? > 0 {}
+        }
         Ok(())
     }
 
     fn spend(&mut self) -> Result<(), Cause> {
         let (edges, bytes) = self.graph.size();
-        self.watch.hold(edges, bytes)?;
+        self.watch.hold(edges, bytes + self.choices.len() * CHOICE_BYTES)?;
         self.watch.visit(self.graph.take_work())
     }
 
@@ -253,21 +262,58 @@ impl Search<'_, '_> {
         edges
     }
 
+    fn place(&self, version: usize) -> Option<u32> {
+        self.writer(version).map(|writer| self.graph.place(self.commit(writer)))
+    }
+
+    /// These versions in the order of the graph.
+    fn in_order(&mut self, versions: &[usize]) -> Result<Vec<usize>, Cause> {
+        self.watch.visit(1 + versions.len())?;
+        let mut order = versions.to_vec();
+        order.sort_by_key(|&version| self.place(version));
+        Ok(order)
+    }
+
+    /// Orders the near writes that have only one possible order. That keeps the free choices out of most dead ends. Returns the
+    /// number of pairs that it adds to `ordered`.
+    fn deduce(&mut self, ordered: &mut FxHashSet<Pair>) -> Result<usize, End> {
+        let known = ordered.len();
+        for written in &self.facts.written {
+            let order = self.in_order(written)?;
+            for (at, &first) in order.iter().enumerate() {
+                for &second in order[at + 1..].iter().take(NEAR) {
+                    if ordered.contains(&(first, second)) {
+                        continue;
+                    }
+                    let pairs = [(second, first), (first, second)];
+                    if let Some((pair, why)) =
+                        pairs.into_iter().find_map(|pair| Some((pair, self.refutation(pair)?)))
+                    {
+                        self.reverse(pair, why)?;
+                        ordered.insert((pair.1, pair.0));
+                    }
+                    self.spend()?;
+                }
+            }
+        }
+        Ok(ordered.len() - known)
+    }
+
+    /// Why two writes cannot come in this order, if a single edge shows that.
+    fn refutation(&mut self, pair: Pair) -> Option<Conflict> {
+        let cycle = self.edges(pair, None).into_iter().find_map(|edge| self.graph.after(edge).err())?;
+        Some(self.explain(&cycle, Some(pair)))
+    }
+
     /// Chooses an order for the neighbouring writes that the order of the graph does not explain. Returns their number.
     fn order_writes(&mut self) -> Result<usize, End> {
         let mut settled = 0;
         for written in &self.facts.written {
-            self.watch.visit(1 + written.len())?;
-            let place = |search: &Self, version| {
-                search.writer(version).map(|one| search.graph.place(search.commit(one)))
-            };
-            let mut order = written.clone();
-            order.sort_by_key(|&version| place(self, version));
+            let order = self.in_order(written)?;
             for pair in order.windows(2).map(|pair| (pair[0], pair[1])) {
                 let leads_back = |edge: &Edge| self.graph.place(edge.from) > self.graph.place(edge.to);
                 // An earlier choice may have exchanged the two. Then the next round looks at them.
-                if place(self, pair.0) < place(self, pair.1) && self.edges(pair, None).iter().any(leads_back)
-                {
+                if self.place(pair.0) < self.place(pair.1) && self.edges(pair, None).iter().any(leads_back) {
                     self.settle(pair)?;
                     settled += 1;
                 }
@@ -276,9 +322,16 @@ impl Search<'_, '_> {
         Ok(settled)
     }
 
-    /// Chooses this order of two writes, or else the other one, or else takes back earlier choices.
-    fn settle(&mut self, mut pair: Pair) -> Result<(), End> {
-        let Err(mut refuted) = self.choose(pair, None) else { return Ok(self.spend()?) };
+    /// Chooses this order of two writes, or else the other one.
+    fn settle(&mut self, pair: Pair) -> Result<(), End> {
+        match self.choose(pair, None) {
+            Ok(()) => Ok(self.spend()?),
+            Err(refuted) => self.reverse(pair, refuted),
+        }
+    }
+
+    /// Chooses the reverse of a refuted order, or else takes back earlier choices.
+    fn reverse(&mut self, mut pair: Pair, mut refuted: Conflict) -> Result<(), End> {
         loop {
             self.spend()?;
             let Err(mut conflict) = self.choose((pair.1, pair.0), Some(refuted.clone())) else {
