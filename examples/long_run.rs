@@ -17,8 +17,8 @@ use checker::history::jsonl::Writer;
 use checker::history::{Event, EventBody, Key, Op, Outcome, ProcessId, Reply, Value};
 use raftcheck::events::{CallCounts, Phase};
 use raftcheck::plan::Plan;
-use raftcheck::records::{EndRecord, PhaseRecord, RunRecord, Started};
-use raftcheck::rundir::{FORMAT, RunDir};
+use raftcheck::records::{PhaseRecord, RunRecord, Started};
+use raftcheck::rundir::RunDir;
 use raftcheck::suite;
 use raftkv::raft::io::NodeId;
 use raftkv::raft::rules::Rules;
@@ -121,24 +121,7 @@ impl Clients {
         begin(Phase::Stopping, &self);
         self.file.flush()?;
         self.cluster.flush()?;
-        Ok(RunRecord {
-            moments: Default::default(),
-            format: FORMAT,
-            end: EndRecord::Complete,
-            calls: self.calls,
-            phases,
-            peak_memory_bytes: 0,
-            processor_ns: 0,
-            unexpected_exits: Vec::new(),
-            excused_exits: Vec::new(),
-            recovered_after: Some(0),
-            missed: None,
-            leaders: None,
-            leader_answer: None,
-            restarts: None,
-            outage: None,
-            silent: Vec::new(),
-        })
+        Ok(RunRecord { calls: self.calls, phases, recovered_after: Some(0), ..RunRecord::empty() })
     }
 
     fn invoke(&mut self, client: usize, op: Op) -> Result<(), Box<dyn Error>> {

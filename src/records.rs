@@ -66,18 +66,56 @@ pub struct RunRecord {
     /// The nodes that served nothing after the healing, although they should.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub silent: Vec<SilentNode>,
+    /// The processes that died by a signal that the harness did not send, other than the first one of a node.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub deaths: Vec<DeathRecord>,
+    /// Whether a process could not be traced, so that its death would not be among them.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub may_lack_deaths: bool,
+    /// Which node used a timer that did not follow its clocks, and what to do. Such a run has no verdict.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unscaled_time: Option<String>,
 }
 
-#[cfg(test)]
 impl RunRecord {
     /// The record of a complete run in which nothing happened.
-    pub(crate) fn empty() -> Self {
-        let fields = serde_json::json!({
-            "format": crate::rundir::FORMAT, "end": "complete", "calls": CallCounts::default(), "phases": [],
-            "peak_memory_bytes": 0, "unexpected_exits": [], "recovered_after": null,
-        });
-        serde_json::from_value(fields).expect("the other fields have defaults")
+    pub fn empty() -> Self {
+        Self {
+            format: crate::rundir::FORMAT,
+            end: EndRecord::Complete,
+            calls: CallCounts::default(),
+            phases: Vec::new(),
+            peak_memory_bytes: 0,
+            processor_ns: 0,
+            unexpected_exits: Vec::new(),
+            excused_exits: Vec::new(),
+            recovered_after: None,
+            missed: None,
+            moments: BTreeMap::new(),
+            leaders: None,
+            leader_answer: None,
+            restarts: None,
+            outage: None,
+            silent: Vec::new(),
+            deaths: Vec::new(),
+            may_lack_deaths: false,
+            unscaled_time: None,
+        }
     }
+}
+
+/// A process of a node that died by a signal.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DeathRecord {
+    pub node: NodeId,
+    pub at: Nanos,
+    pub program: String,
+    /// Its name: "SIGSEGV".
+    pub signal: String,
+    /// Whether the signal is that of a crash, and none with which a store ends its own processes.
+    pub is_crash: bool,
+    /// Whether a fault of the node's disk or limits may have caused it.
+    pub is_excused: bool,
 }
 
 /// A node that began to say that it leads.

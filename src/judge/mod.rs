@@ -12,6 +12,7 @@ mod implied;
 mod judged;
 mod limits;
 mod measures;
+mod processes;
 mod recovery;
 mod refusals;
 
@@ -110,9 +111,16 @@ fn verdicts(dir: &RunDir, ending: RecorderExit, limits: &JudgeLimits) -> io::Res
         );
     }
     let suite = &plan.suite;
+    let unscaled = recorded.record.as_ref().and_then(|record| record.unscaled_time.clone());
     let mut checks = checks::judge(suite, dir, &mut recorded, limits);
     checks.extend(claims::judge(suite, dir, &recorded));
     checks.extend(recovery::always(suite, &recorded));
+    if unscaled.is_some() {
+        // The harness has set the clocks of a node against its timers. No real machine does that.
+        checks.clear();
+    }
+    let unavailable = unavailable.or(unscaled);
+    recorded.remarks.extend(recorded.record.iter().flat_map(|record| processes::remarks(suite, record)));
     let exercised = Exercised::of(&recorded);
     let vacuous = exercised::vacuity(&plan, &recorded, &exercised);
     let untested = recovery::untested_nodes(&plan, &recorded)

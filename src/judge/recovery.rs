@@ -8,7 +8,7 @@ use stores::system::NodeId;
 
 use super::evidence::RecordedRun;
 use super::judged::Check;
-use super::{NODES_STAY_UP, RECOVERS, expected, undecided, violated};
+use super::{NODES_STAY_UP, RECOVERS, expected, processes, undecided, violated};
 use crate::events::Phase;
 use crate::plan::Plan;
 use crate::records::{EndRecord, Nanos, Outage, OutageEnd, is_between_final_reads};
@@ -43,7 +43,7 @@ pub(super) fn always(suite: &Suite, recorded: &RecordedRun) -> Vec<Check> {
         };
         checks.push(check(RECOVERS, verdict));
     }
-    checks.push(check(NODES_STAY_UP, stay_up(suite, &record.unexpected_exits)));
+    checks.push(check(NODES_STAY_UP, processes::stay_up(suite, record)));
     checks
 }
 
@@ -133,26 +133,4 @@ fn unread_nodes(plan: &Plan, recorded: &RecordedRun) -> Option<String> {
             suite.system.nodes
         )
     })
-}
-
-fn stay_up(suite: &Suite, exits: &[crate::records::ExitRecord]) -> Verdict {
-    if exits.is_empty() {
-        return Verdict::Holds(Coverage {
-            examined: u64::from(suite.system.nodes),
-            unit: "nodes".to_owned(),
-            power: None,
-        });
-    }
-    let evidence = exits.iter().map(|exit| {
-        // In one line, in which nothing acts on a terminal.
-        let lines: Vec<_> =
-            exit.last.lines().map(str::trim_end).filter(|line| !line.is_empty()).map(visible).collect();
-        Evidence {
-            start: exit.at,
-            end: Some(exit.at),
-            who: exit.node.clone(),
-            what: format!("ended by itself ({}); it said last: {}", exit.status, lines.join(" | ")),
-        }
-    });
-    violated("a node ended although no fault ended it".to_owned(), evidence.collect())
 }

@@ -133,3 +133,17 @@ fn a_cluster_that_nobody_wrote_to_is_not_accused_of_refusing_writes() {
     assert!(matches!(verdict(history(2500 * ms, Op::Read { key: key.clone() })), Verdict::Inconclusive(_)));
     assert!(matches!(verdict(history(500 * ms, write())), Verdict::Inconclusive(_)));
 }
+
+#[test]
+fn a_run_whose_timers_did_not_follow_its_clocks_has_no_verdict() {
+    let out = tempfile::tempdir().unwrap();
+    let dir = run(out.path(), 5, true);
+    let record: RunRecord = dir.read_json("run.json").unwrap();
+    dir.write_json("run.json", &RunRecord { unscaled_time: Some("n1 uses a timer".to_owned()), ..record })
+        .unwrap();
+    let judged = again(&dir, &limits(ENOUGH, None)).unwrap().judged;
+    assert_eq!(
+        (judged.exit, judged.headline.as_str(), judged.first_violation),
+        (Exit::Unavailable, "n1 uses a timer", None)
+    );
+}

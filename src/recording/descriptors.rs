@@ -8,10 +8,12 @@ use nix::sys::resource::{Resource, getrlimit, setrlimit};
 /// The descriptors that the recording process needs apart from its clients' connections. They are for files, the sockets of the
 /// network, and its own requests to the nodes.
 const OWN: u64 = 256;
+/// The descriptors of a client that speaks through a program.
+const PIPES: usize = 3;
 
 /// Raises the soft limit as far as the clients need it. `Err` says why that is not possible, and what to change.
 pub(super) fn reserve(clients: usize, hosts: usize) -> Result<(), String> {
-    let needed = OWN + 16 * hosts as u64 + clients as u64 * hosts as u64;
+    let needed = OWN + 16 * hosts as u64 + clients as u64 * hosts.max(PIPES) as u64;
     let (soft, hard) = getrlimit(Resource::RLIMIT_NOFILE).map_err(|error| error.to_string())?;
     if needed <= soft {
         return Ok(());

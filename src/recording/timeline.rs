@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use checker::history::{Event, EventBody, Op, Outcome, ProcessId};
 use cluster::client::{Client, Completion};
-use cluster::cluster::{Cluster, NodeExited};
+use cluster::cluster::{Cluster, NodeExited, ProcessDeath};
 use cluster::control::{ClusterControl, ProcessState};
 use cluster::system::{NodeId, Outlook, Role, View};
 use nemesis::snapshot::{ClusterSnapshot, NodeSnapshot};
@@ -36,7 +36,7 @@ use crate::moment::Moment;
 use crate::plan::Plan;
 use crate::recorder::HistoryFile;
 use crate::records::{
-    EndRecord, ExitRecord, FaultEvent, Nanos, PhaseRecord, RunRecord, is_between_final_reads,
+    DeathRecord, EndRecord, ExitRecord, FaultEvent, Nanos, PhaseRecord, RunRecord, is_between_final_reads,
 };
 
 /// How often the traces are read while a fault waits for a moment.
@@ -133,9 +133,16 @@ impl Timeline {
             let is_down = self.cluster.process(node) == ProcessState::Down;
             state.exits.get(&node).map_or(0, |ends| ends - u64::from(is_down))
         });
+        let death = |death: ProcessDeath| DeathRecord {
+            node: death.node,
+            at: self.clock.at(death.at),
+            program: death.program,
+            signal: death.signal,
+            is_crash: death.is_crash,
+            is_excused: death.excused,
+        };
         let no_leader = self.cluster.system().why_no_leader().filter(|_| state.leaders.seen.is_empty());
         RunRecord {
-            format: crate::rundir::FORMAT,
             end,
             calls: self.director.calls(),
             phases: state.phases.clone(),
@@ -149,8 +156,10 @@ impl Timeline {
             leaders: has_roles.then(|| state.leaders.seen.clone()),
             leader_answer: no_leader.and_then(|why| why.cause.lines().next().map(str::to_owned)),
             restarts: Some(restarts.sum()),
-            outage: None,
-            silent: Vec::new(),
+            deaths: self.cluster.process_deaths().into_iter().map(death).collect(),
+            may_lack_deaths: !self.cluster.sees_all_deaths(),
+            unscaled_time: self.cluster.unscaled_time(),
+            ..RunRecord::empty()
         }
     }
 
@@ -470,6 +479,10 @@ impl Timeline {
         }
         if now >= self.state.next_progress {
             self.state.next_progress = now + self.clock.span(PROGRESS_EVERY);
+            if self.cluster.unscaled_time().is_some() {
+                // The run will have no verdict, so it ends as at Ctrl-C.
+                let _ = self.sender.send(Incoming::Interrupted);
+            }
             // The reader of this event may judge the history up to now.
             self.history.flush().map_err(|error| error.to_string())?;
             output::event(&RunEvent::Progress {

@@ -150,3 +150,15 @@ fn of_two_leaders_without_terms_faults_steps_and_the_status_mean_the_same() {
         )
         .exits(0);
 }
+
+#[test]
+fn the_crash_of_a_side_process_is_a_note_unless_the_file_asks_for_more() {
+    let crashing = STORE.replace(
+        "start: python3",
+        r#"start: sh -c 'python3 -c "import os; os.abort()"; exec "$@"' - python3"#,
+    );
+    let noted = place_with(&crashing).run(&suite(1, 1, ""), &[]).exits(0);
+    noted.prints("note n1: its process `python3").prints("died by SIGABRT");
+    let place = place_with(&format!("{crashing}crashes: violation\n"));
+    place.run(&suite(1, 1, ""), &[]).exits(1).prints("violated: nodes-stay-up").prints("died by SIGABRT");
+}
