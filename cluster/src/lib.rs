@@ -17,6 +17,7 @@ mod logs;
 mod looks;
 mod netlink;
 pub mod network;
+pub mod plain;
 pub mod process;
 mod process_state;
 mod procfs;

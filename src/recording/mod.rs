@@ -409,7 +409,10 @@ pub fn system_of(using: &SystemUse) -> Result<Arc<dyn System>, String> {
         let chosen: Vec<(String, String)> = (using.rules.iter())
             .flat_map(|rules| rules.set.iter().map(|(name, value)| (name.clone(), value.clone())))
             .collect();
-        return Ok(Arc::new(Described::new(Description::clone(description), &chosen)?));
+        let folder = cluster::plain::folder(&description.folder)
+            .map_err(|error| format!("{}: {error}", description.folder.display()))?;
+        let description = Description { folder, ..Description::clone(description) };
+        return Ok(Arc::new(Described::new(description, &chosen)?));
     }
     let kind = crate::suite::built_in_systems()
         .iter()

@@ -27,5 +27,6 @@ with rados.Rados(conf=OPTIONS) as ceph:
             else:
                 answer = {"ok": list(json.loads(command("dump", key=f"{call['key']}/")).values())}
         except rados.Error as error:
+            # No error proves a failure: an earlier copy of the command may have reached another monitor.
             answer = {"unknown": str(error)}
         print(json.dumps(answer), flush=True)

@@ -22,4 +22,5 @@ client:
   read:  { get: "/kv/{key}", missing: 404 }
   write: { put: "/kv/{key}", body: "{value}" }
   cas:   { post: "/kv/{key}?expect={expected}", body: "{new}", mismatch: 409 }
+  # ErrNotLeader and ErrEnqueueTimeout: the entry is in no log. ErrLeadershipLost is a 504.
   failed: 421

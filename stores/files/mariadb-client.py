@@ -39,6 +39,7 @@ def answer(call):
     # A client that is meant for one node knows no other.
     if node not in START["nodes"]:
         return {"failed": "not the primary"}
+    # Only a lack of a connection proves a failure. After the statement is sent, an error may follow its commit.
     after_error = "failed"
     try:
         server = cursor(node)

@@ -67,6 +67,7 @@ class Connection:
                         continue
                     size = int(words[-2]) if words[0] == b"HMSG" else 0
                     head, body = data[:size].decode(), data[size:]
+                    # The server says "no responders" only of a message that it has passed to nobody.
                     if head.startswith("NATS/1.0 503"):
                         raise NoEffect("503: no server takes this request")
                     return head, body

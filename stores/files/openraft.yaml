@@ -19,7 +19,15 @@ recovery: 30s
 
 client:
   port: 8000
-  read:  { post: "/{reads}", body: '"{key}"', value: /Ok/value/value, missing: { has: '"value":null' } }
-  write: { post: /write, body: '{"Set": {"key": "{key}", "value": "{value}"}}' }
+  read:
+    post: "/{reads}"
+    body: '"{key}"'
+    value: /Ok/value/value
+    missing: { has: '"value":null' }
+    failed: { has: ForwardToLeader }
+  # For a write, ForwardToLeader proves nothing: a deposed leader also says it of an entry that another node may still commit
+  # (github.com/databendlabs/openraft/issues/2095). So the first request looks for the leader.
+  write:
+    - { get: /metrics, ok: { status: 200, has: '"state":"Leader"' } }
+    - { post: /write, body: '{"Set": {"key": "{key}", "value": "{value}"}}' }
   ok: { status: 200, has: '{"Ok"' }
-  failed: { has: ForwardToLeader }

@@ -21,4 +21,5 @@ client:
   read:  { get: "/kv/{key}", missing: 404 }
   write: { put: "/kv/{key}", body: "{value}" }
   cas:   { put: "/kv/{key}?{expected}", body: "{new}", mismatch: 409 }
+  # The command was refused before it came into a log: see NO_EFFECT in the node.
   failed: 421

@@ -1,12 +1,15 @@
-# Redis with Sentinel, three of each. A node is two processes in one process group: a kill ends both, a pause holds both.
+# Redis with Sentinel, three of each. A node is two processes: a kill ends both, a pause holds both.
 #
 # What it promises: a master that was given up may have acknowledged writes that are lost ("Redis Sentinel ... is not able to
 # guarantee that acknowledged writes are retained", redis.io, High availability with Redis Sentinel). raftcheck shows it after one
 # pause of the master: `raftcheck run pause --store redis-sentinel`.
 name: redis-sentinel
-about: Redis with Sentinel and asynchronous replicas
+about: Redis 7 or later, with Sentinel and asynchronous replicas
 install: apt-get install -y redis-server redis-sentinel
-version: redis-sentinel --version
+# Scripts that begin with `#!lua` need Redis 7.
+version: >-
+  sh -c 'redis-sentinel --version || exit;
+  if redis-server --version | grep -q "^Redis server v=[1-6][.]"; then echo "redis-sentinel needs Redis 7 or later"; exit 1; fi'
 settings:
   appendonly: ["yes", "no"]          # no: a master that restarts at once is empty, and its replicas copy that
   appendfsync: [always, everysec]
@@ -113,5 +116,6 @@ client:
   fenced-write:
     resp: [EVAL, "#!lua\nreturn redis.call('get', '{lock}-token') == '{token}' and redis.call('set', '{key}', '{value}')", 0]
     mismatch: nil
-  # Errors that Redis gives before it has done anything.
-  failed: [READONLY, LOADING, MASTERDOWN, NOREPLICAS, MISCONF, OOM, WRONGTYPE, BUSY, NOSCRIPT, NOAUTH, NOPERM, EXECABORT]
+  # Redis gives these errors before it runs a command, and never after a script has written (script.c of Redis).
+  # WRONGTYPE is not among them: a script that meets it keeps its earlier writes.
+  failed: [READONLY, LOADING, MASTERDOWN, NOREPLICAS, MISCONF, OOM, BUSY, EXECABORT]

@@ -11,8 +11,8 @@ import sys
 
 CREATE, GET_DATA, SET_DATA, SYNC = 1, 4, 5, 9
 NO_NODE, BAD_VERSION, NODE_EXISTS = -101, -103, -110
-# Errors that the server gives before it changes anything. After every other one nobody knows.
-NO_EFFECT = {-8, NO_NODE, -102, BAD_VERSION, -108, NODE_EXISTS, -111, -112, -114, -118, -119, -127}
+# The leader finds these errors before it proposes a change, and logs the error in its place. Errors about the session prove nothing.
+NO_EFFECT = {NO_NODE, BAD_VERSION, NODE_EXISTS}
 OPEN_TO_ALL = struct.pack(">ii", 1, 31) + b"\0\0\0\5world\0\0\0\6anyone"
 
 

@@ -287,7 +287,8 @@ impl Cluster {
         let all = hosts.members();
         let members = all[..usize::from(options.nodes).min(all.len())].to_vec();
         fs::create_dir_all(&options.run_dir).map_err(failed("the run directory"))?;
-        let run_dir = options.run_dir.canonicalize().map_err(failed("the run directory"))?;
+        let run_dir = options.run_dir.canonicalize().and_then(|path| crate::plain::directory(&path));
+        let run_dir = run_dir.map_err(failed("the run directory"))?;
         let hosting = KnownHosts { members: &members, hosts: &all };
         let nodes = all
             .iter()

@@ -22,7 +22,9 @@ leader: { get: /status, has: '"role":"leader"' }
 
 client:
   port: 8000                                                                                                # <-
-  # A status of 200 to 299 is a success. `value: /data/value` picks a part of an answer in JSON.              <-
+  # Headers for all requests, such as a token.
+  # headers: { Authorization: Bearer abc }
+  # A status such as 200 or 204 is a success. `value: /data/value` picks a part of an answer in JSON.         <-
   read:  { get: "/kv/{key}", missing: 404 }
   write: { put: "/kv/{key}", body: "{value}" }
   # Compare and set, if your store has it.

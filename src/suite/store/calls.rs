@@ -1,17 +1,18 @@
 //! `client:` of a store file: how a client speaks to the store, and what the answers mean.
 
-use stores::described::outcome::{Meanings, Pattern};
-use stores::described::{CallStep, CallTemplate, ClientDescription, FUNCTIONS, Transport};
+use stores::described::steps::{deciding, is_queued};
+use stores::described::{
+    CallStep, CallTemplate, ClientDescription, FUNCTIONS, RequestTemplate, Transport, placeholders,
+};
 
-use super::super::diagnostics::{Diagnostic, Diagnostics};
+use super::super::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use super::super::fields::{Fields, items, scalar};
 use super::super::tree::{YamlNode, YamlValue};
-use super::requests::{port, request};
-use super::{Known, choice, command, pairs};
+use super::known::can_be_a_name;
+use super::requests::{self, pointer, port, request};
+use super::rows::{self, Row};
+use super::{Known, choice, command};
 use crate::suggest;
-
-/// Statuses that servers also send after they have begun to change something.
-const NEVER_SURE: [&str; 4] = ["500", "502", "503", "504"];
 
 /// The client, and the headers for all HTTP requests of the file.
 pub(super) fn read(
@@ -24,8 +25,8 @@ pub(super) fn read(
     let mut fields = Fields::of(&entry.value, "`client`", out)?.at(entry.key_place.clone());
     let port = fields.require("port", "port: 8000", out).and_then(|entry| port(&entry.value, out));
     let program = command(&mut fields, "program", &known.and(["folder"]), out);
-    let headers = pairs(&mut fields, "headers", known, out);
-    let shared = meanings(&mut fields, out);
+    let headers = requests::headers(&mut fields, known, out);
+    let shared = rows::read(&mut fields, &known.and(["key"]), out);
     let mut calls = Vec::new();
     let names = FUNCTIONS.map(|(name, _)| name);
     for (op, placeholders) in FUNCTIONS {
@@ -65,6 +66,7 @@ pub(super) fn read(
         calls.extend(["read", "write"].map(|op| CallTemplate { op: op.to_owned(), steps: Vec::new() }));
     }
     fields.finish(out);
+    refuse_idle_rows(&shared, &program, &calls, out);
     let has = |op: &str| calls.iter().any(|call| call.op == op);
     if !["read", "members", "dequeue", "poll", "txn", "acquire", "echo", "generate"].into_iter().any(has) {
         let message = "the client reads nothing, so that no run could show anything";
@@ -75,12 +77,25 @@ pub(super) fn read(
     Some((ClientDescription { port: port?, program, calls }, headers))
 }
 
+/// Reports the rows under `client` that no answer can fit.
+fn refuse_idle_rows(shared: &[Row], program: &[String], calls: &[CallTemplate], out: &mut Diagnostics) {
+    let requests: Vec<_> = calls.iter().flat_map(|call| &call.steps).map(|step| &step.request.how).collect();
+    rows::refuse_unfit(shared, &requests, out);
+    // For a `cas`, the most rows differ in their meaning.
+    rows::refuse_hidden(shared, shared, "cas", out);
+    for row in shared.iter().filter(|_| !program.is_empty()) {
+        let message = format!("`{}` can never fit, because a program speaks for the client", row.name);
+        let help = format!("leave it out, and let the program answer `{{\"{}\": ...}}`", row.name);
+        out.push(Diagnostic::new(row.place.clone(), message).help(help));
+    }
+}
+
 /// One request, or several.
 fn steps(
     node: &YamlNode,
     op: &str,
     known: &Known,
-    shared: &Meanings,
+    shared: &[Row],
     out: &mut Diagnostics,
 ) -> Option<Vec<CallStep>> {
     let mut known = known.clone();
@@ -94,125 +109,100 @@ fn steps(
         out.push(Diagnostic::new(node.place.clone(), format!("`{op}` has no request")));
         return None;
     }
+    for (index, item) in items(node).iter().enumerate() {
+        refuse_idle_keys(item, &steps, index, op, out);
+    }
     Some(steps)
 }
 
-fn step(
-    node: &YamlNode,
-    op: &str,
-    known: &Known,
-    shared: &Meanings,
-    out: &mut Diagnostics,
-) -> Option<CallStep> {
+/// Reports what a request cannot do at its place in the call.
+fn refuse_idle_keys(node: &YamlNode, steps: &[CallStep], index: usize, op: &str, out: &mut Diagnostics) {
+    let entries = if let YamlValue::Map(entries) = &node.value { &entries[..] } else { &[] };
+    let place = |key: &str| entries.iter().find(|entry| entry.key == key).map(|entry| &entry.key_place);
+    let mut refuse = |place: Option<&SourceSpan>, message: String, help: &str| {
+        place.into_iter().for_each(|place| out.push(Diagnostic::new(place.clone(), &message).help(help)));
+    };
+    let (step, deciding) = (&steps[index], deciding(steps));
+    if is_queued(steps, index) {
+        if index + 1 == steps.len() {
+            refuse(
+                Some(&node.place),
+                format!("`{op}` ends after `MULTI`, so nothing is ever done"),
+                "add `EXEC` as its last request",
+            );
+        }
+        for key in ["value", "take", "equals", "at-least", "missing", "mismatch"] {
+            let help =
+                "move it to `EXEC`, whose reply is the list of all replies: `{ resp: EXEC, value: /0 }`";
+            refuse(place(key), format!("`{key}` gets only `QUEUED` after `MULTI`"), help);
+        }
+    } else if ["read", "members", "dequeue", "poll"].contains(&op) {
+        let is_used = step.equals.is_some() || step.at_least.is_some();
+        if index == deciding {
+            refuse(
+                place("equals"),
+                format!("`equals` would hide each other value that `{op}` finds"),
+                "leave it out",
+            );
+        } else if !is_used && steps[deciding].value.is_empty() {
+            let message = format!("`{op}` takes its value from request {}, not from this one", deciding + 1);
+            refuse(place("value"), message, "move `value` there, or mark this request with `changes: true`");
+        }
+    }
+}
+
+fn step(node: &YamlNode, op: &str, known: &Known, shared: &[Row], out: &mut Diagnostics) -> Option<CallStep> {
     // In a list of commands of Redis, each may stand alone.
     if let YamlValue::Scalar(_) = node.value {
-        let how = Transport::Resp(super::words(node, known, out));
-        let request = stores::described::RequestTemplate { how, port: 0 };
-        return Some(CallStep { request, meanings: shared.clone(), ..CallStep::default() });
+        let request = RequestTemplate { how: requests::resp(node, known, out), port: 0 };
+        return Some(CallStep { request, meanings: rows::meanings(shared), ..CallStep::default() });
     }
     let mut fields = Fields::of(node, format!("`{op}`"), out)?;
     let request = request(&mut fields, known, out);
-    let meanings = meanings(&mut fields, out);
-    let pointer = |node: &YamlNode, out: &mut Diagnostics| {
-        let text = scalar(node, "a pointer into JSON such as `/kv/value`", out)?.text.clone();
-        if !text.starts_with('/') {
-            let message = format!("`{text}` is no pointer into JSON");
-            out.push(Diagnostic::new(node.place.clone(), message).help(format!("did you mean `/{text}`?")));
+    let own = rows::read(&mut fields, known, out);
+    let value = fields.take("value").and_then(|entry| pointer(&entry.value, known, out));
+    let take = fields.take("take").map(|entry| take(&entry.value, known, out)).unwrap_or_default();
+    let mut template = |key, out: &mut Diagnostics| {
+        let entry = fields.take(key)?;
+        let text = scalar(&entry.value, "a text such as `\"{expected}\"`", out)?.text.clone();
+        known.check_sent(&text, &entry.value.place, out);
+        if key == "at-least" && text.parse::<i64>().is_err() && placeholders(&text).next().is_none() {
+            out.push(Diagnostic::new(
+                entry.value.place.clone(),
+                format!("`at-least` is a whole number, not `{text}`"),
+            ));
         }
         Some(text)
     };
-    let value = fields.take("value").and_then(|entry| pointer(&entry.value, out));
-    let mut take = Vec::new();
-    if let Some(entry) = fields.take("take") {
-        match &entry.value.value {
-            YamlValue::Map(entries) => {
-                take = entries
-                    .iter()
-                    .filter_map(|entry| Some((entry.key.clone(), pointer(&entry.value, out)?)))
-                    .collect();
-            }
-            _ => {
-                let message = "`take` is a map from names to pointers into the answer's JSON";
-                out.push(
-                    Diagnostic::new(entry.value.place.clone(), message)
-                        .help("write `take: { version: /index }`"),
-                );
-            }
-        }
-    }
-    let mut template = |key| {
-        fields.take(key).and_then(|entry| {
-            let text = scalar(&entry.value, "a text such as `\"{expected}\"`", out)?.text.clone();
-            known.check(&text, &entry.value.place, out);
-            Some(text)
-        })
-    };
-    let (equals, at_least) = (template("equals"), template("at-least"));
+    let (equals, at_least) = (template("equals", out), template("at-least", out));
     let base64 = choice(&mut fields, "decode", &[("base64", ())], out).is_some();
     let changes = choice(&mut fields, "changes", &[("true", true), ("false", false)], out).unwrap_or(false);
-    if request.as_ref().is_some_and(|request| matches!(request.how, Transport::Run(_))) {
+    fields.finish(out);
+    let request = request?;
+    if matches!(request.how, Transport::Run(_)) {
         let help = "write a client program: `raftcheck init --from program`";
         out.push(Diagnostic::new(node.place.clone(), "a call cannot `run` a command").help(help));
     }
-    fields.finish(out);
-    let own = |own: Vec<Pattern>, shared: &[Pattern]| if own.is_empty() { shared.to_vec() } else { own };
-    let meanings = Meanings {
-        ok: own(meanings.ok, &shared.ok),
-        missing: own(meanings.missing, &shared.missing),
-        mismatch: own(meanings.mismatch, &shared.mismatch),
-        failed: [meanings.failed, shared.failed.clone()].concat(),
-    };
-    Some(CallStep {
-        request: request?,
-        meanings,
-        value: value.unwrap_or_default(),
-        take,
-        equals,
-        base64,
-        changes,
-        at_least,
-    })
+    let all = rows::combined(&own, shared);
+    rows::refuse_unfit(&own, &[&request.how], out);
+    rows::refuse_hidden(&own, &all, op, out);
+    let (meanings, value) = (rows::meanings(&all), value.unwrap_or_default());
+    Some(CallStep { request, meanings, value, take, equals, base64, changes, at_least })
 }
 
-/// `failed: 421`, `failed: [421, { has: ForwardToLeader }]`, and the same for the other rows.
-fn meanings(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Meanings {
-    let mut row = |name: &'static str| -> Vec<Pattern> {
-        let Some(entry) = fields.take(name) else { return Vec::new() };
-        items(&entry.value).iter().filter_map(|item| pattern(item, name, out)).collect()
+/// `take: { version: /index }`.
+fn take(node: &YamlNode, known: &Known, out: &mut Diagnostics) -> Vec<(String, String)> {
+    let YamlValue::Map(entries) = &node.value else {
+        let message = "`take` is a map from names to pointers into the answer's JSON";
+        out.push(Diagnostic::new(node.place.clone(), message).help("write `take: { version: /index }`"));
+        return Vec::new();
     };
-    let (ok, missing, mismatch, failed) = (row("ok"), row("missing"), row("mismatch"), row("failed"));
-    Meanings { ok, missing, mismatch, failed }
-}
-
-fn pattern(node: &YamlNode, row: &str, out: &mut Diagnostics) -> Option<Pattern> {
-    if let YamlValue::Map(_) = node.value {
-        let mut fields = Fields::of(node, format!("`{row}`"), out)?;
-        let mut text = |name: &'static str, out: &mut Diagnostics| {
-            let entry = fields.take(name)?;
-            scalar(&entry.value, "a text", out).map(|scalar| scalar.text.clone())
-        };
-        let (code, has, lacks) = (text("status", out), text("has", out), text("lacks", out));
-        fields.finish(out);
-        if code.is_none() && has.is_none() {
-            let help = "write `{ status: 200, has: \"no leader\" }`, or one of the two";
-            out.push(
-                Diagnostic::new(node.place.clone(), format!("this fits every answer as `{row}`")).help(help),
-            );
-            return None;
-        }
-        return Some(Pattern { code: code.unwrap_or_default(), has: has.unwrap_or_default(), lacks });
-    }
-    let code = scalar(node, "a status such as `404`, or `{ has: text }`", out)?.text.clone();
-    if row == "failed" && NEVER_SURE.contains(&code.as_str()) {
-        let message = format!("a status {code} alone does not prove that nothing was done");
-        let help = format!(
-            "leave it out: the outcome is then unknown. If this server proves it, write `{{ status: {code} }}`, best with the words \
-             that prove it: `{{ status: {code}, has: \"no leader\" }}`"
-        );
+    for entry in entries.iter().filter(|entry| !can_be_a_name(&entry.key)) {
+        let message = format!("`{{{}}}` would not be filled", entry.key);
         out.push(
-            Diagnostic::new(node.place.clone(), message).label("servers send it half-way, too").help(help),
+            Diagnostic::new(entry.key_place.clone(), message)
+                .help("use lower-case letters, digits, `-` and `_`"),
         );
-        return None;
     }
-    Some(Pattern { code, ..Pattern::default() })
+    entries.iter().filter_map(|entry| Some((entry.key.clone(), pointer(&entry.value, known, out)?))).collect()
 }

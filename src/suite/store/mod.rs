@@ -6,11 +6,12 @@
 
 mod adapt;
 mod calls;
+mod known;
 mod requests;
+mod rows;
 mod schema;
 pub mod shipped;
 
-use std::collections::BTreeSet;
 use std::path::Path;
 
 use checker::transactions::Isolation;
@@ -22,10 +23,11 @@ use stores::described::{
 use super::diagnostics::{Diagnostic, Diagnostics, Problems, SourceSpan};
 use super::fields::{Fields, items, scalar};
 use super::settings::{malformed, word};
-use super::tree::{self, YamlNode, YamlValue};
+use super::tree::{self, MapEntry, YamlNode, YamlValue};
 use super::{characters, encoding, scalars};
 use crate::suggest;
 pub(super) use adapt::{adapt, resize};
+use known::{Known, can_be_a_name};
 pub use schema::store_schema;
 
 /// The placeholders that every text about a node may contain.
@@ -44,7 +46,7 @@ pub fn read_store(file: &str, bytes: &[u8], folder: &Path) -> Result<Description
     let root = if out.is_empty() { tree::parse(&source, &mut out) } else { None };
     let read = root.and_then(|mut root| {
         characters::clean(&mut root, &source, &mut out);
-        store(&root, folder, &mut out)
+        store(&root, folder, &Known::nothing(&source), &mut out)
     });
     match read {
         Some(description) if out.is_empty() => Ok(description),
@@ -57,38 +59,7 @@ pub fn read_store(file: &str, bytes: &[u8], folder: &Path) -> Result<Description
     }
 }
 
-/// The placeholders that a text may hold.
-#[derive(Clone)]
-struct Known(BTreeSet<String>);
-
-impl Known {
-    fn and<'a>(&self, more: impl IntoIterator<Item = &'a str>) -> Self {
-        let mut all = self.0.clone();
-        all.extend(more.into_iter().map(str::to_owned));
-        Self(all)
-    }
-
-    /// Reports the placeholders of a text that are unknown. What only looks like one stays as it is.
-    fn check(&self, text: &str, place: &SourceSpan, out: &mut Diagnostics) {
-        for found in placeholders(text) {
-            let known = self.0.contains(found.name);
-            let message = match found.form {
-                None if !known => format!("`{{{}}}` stands for nothing here", found.name),
-                Some(form) if known && form != "base64" => {
-                    format!("`{{{}}}` can be written as `base64`, and not as `{form}`", found.name)
-                }
-                _ => continue,
-            };
-            let words: Vec<&str> = self.0.iter().map(String::as_str).collect();
-            let label = suggest::did_you_mean(found.name, &words).filter(|_| !known).unwrap_or_default();
-            let all: Vec<String> = words.iter().map(|word| format!("{{{word}}}")).collect();
-            let help = format!("known here: {}", all.join(" "));
-            out.push(Diagnostic::new(place.clone(), message).label(label).help(help));
-        }
-    }
-}
-
-fn store(root: &YamlNode, folder: &Path, out: &mut Diagnostics) -> Option<Description> {
+fn store(root: &YamlNode, folder: &Path, nothing: &Known, out: &mut Diagnostics) -> Option<Description> {
     let mut fields = Fields::of(root, "the store file", out)?;
     let name = fields.require("name", "name: my-kv", out).and_then(|entry| {
         let text = &scalar(&entry.value, "a name", out)?.text;
@@ -100,13 +71,16 @@ fn store(root: &YamlNode, folder: &Path, out: &mut Diagnostics) -> Option<Descri
         None
     });
     let settings = settings(&mut fields, out);
-    let lists = lists(&mut fields, out);
-    let own = settings.iter().map(|choice| choice.name.as_str());
-    let chosen = Known(own.clone().map(str::to_owned).collect());
+    let lists = lists(&mut fields, nothing, out);
+    let chosen = nothing.and(settings.iter().map(|choice| choice.name.as_str()));
     let known = chosen.and(OF_NODES).and(lists.iter().map(|list| list.name.as_str()));
     let (first_start, start) = starts(&mut fields, &known, out);
     let files = files(&mut fields, &known, out);
-    let environment = pairs(&mut fields, "environment", &known, out);
+    let environment = pairs(&mut fields, "environment", out, |entry, text, out| {
+        nothing.check(&entry.key, &entry.key_place, out);
+        known.check(text, &entry.value.place, out);
+        known.refuse_variables(text, &entry.value.place, out);
+    });
     let version = command(&mut fields, "version", &chosen.and(["folder"]), out);
     let build = command(&mut fields, "build", &chosen.and(["folder"]), out);
     let maelstrom = choice(&mut fields, "maelstrom", &Exercise::ALL, out);
@@ -212,9 +186,7 @@ fn settings(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Vec<StoreSetting>
     };
     let mut choices = Vec::new();
     for entry in entries {
-        if reserved(&entry.key)
-            || !placeholders(&format!("{{{}}}", entry.key)).any(|found| found.form.is_none())
-        {
+        if reserved(&entry.key) || !can_be_a_name(&entry.key) {
             let message = format!("a setting cannot be called `{}`", entry.key);
             let help = "its name is also a placeholder: use lower-case letters, digits, `-` and `_`, and no placeholder of the reader's own";
             out.push(Diagnostic::new(entry.key_place.clone(), message).help(help));
@@ -224,6 +196,19 @@ fn settings(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Vec<StoreSetting>
         let values: Vec<String> = values
             .filter_map(|item| scalar(item, "a value", out).map(|scalar| scalar.text.clone()))
             .collect();
+        // `{name}` and the like may be meant for a client program, which gets the settings as they are.
+        for item in items(&entry.value) {
+            let YamlValue::Scalar(value) = &item.value else { continue };
+            if let Some(found) = placeholders(&value.text)
+                .find(|found| ["data", "folder", "address", "members", "others"].contains(&found.name))
+            {
+                let message = format!("`{{{}}}` is not filled in the value of a setting", found.name);
+                out.push(
+                    Diagnostic::new(item.place.clone(), message)
+                        .help(format!("write it beside `{{{}}}`, where you use the setting", entry.key)),
+                );
+            }
+        }
         if values.is_empty() {
             out.push(Diagnostic::new(entry.key_place.clone(), format!("`{}` has no value", entry.key)));
         }
@@ -233,8 +218,8 @@ fn settings(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Vec<StoreSetting>
 }
 
 /// `members: "{name}={address}"` makes `{members}` and `{others}`; a map makes a list of each name.
-fn lists(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Vec<MemberList> {
-    let known = Known(OF_MEMBERS.map(str::to_owned).into());
+fn lists(fields: &mut Fields<'_>, nothing: &Known, out: &mut Diagnostics) -> Vec<MemberList> {
+    let known = nothing.and(OF_MEMBERS);
     let list = |name: &str, of, each: &str, between: &str| MemberList {
         name: name.to_owned(),
         of,
@@ -268,7 +253,14 @@ fn lists(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Vec<MemberList> {
             let text = &scalar(&entry.value, "`members`, `others` or `first`", out)?.text;
             word(&entry.value, text, &["members", "others", "first"], "of", out)
         });
-        let mut text = |name: &'static str, out: &mut Diagnostics| {
+        if !can_be_a_name(&entry.key) {
+            let message = format!("`{{{}}}` would not be filled", entry.key);
+            out.push(
+                Diagnostic::new(entry.key_place.clone(), message)
+                    .help("use lower-case letters, digits, `-` and `_`"),
+            );
+        }
+        let mut text = |name: &'static str, known: &Known, out: &mut Diagnostics| {
             let entry = fields.take(name)?;
             let text = match entry.value.value {
                 YamlValue::Null => String::new(),
@@ -277,7 +269,7 @@ fn lists(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Vec<MemberList> {
             known.check(&text, &entry.value.place, out);
             Some(text)
         };
-        let (each, between) = (text("each", out), text("between", out));
+        let (each, between) = (text("each", &known, out), text("between", nothing, out));
         fields.finish(out);
         let of = match of {
             Some("others") => MemberScope::Others,
@@ -306,8 +298,15 @@ fn starts(fields: &mut Fields<'_>, known: &Known, out: &mut Diagnostics) -> (Vec
     (first.unwrap_or_default(), again.unwrap_or_default())
 }
 
-/// A command: a list is taken word for word, a text is split as a shell would.
+/// A command of this host.
 fn words(node: &YamlNode, known: &Known, out: &mut Diagnostics) -> Vec<String> {
+    let words = split(node, out);
+    known.check_command(&words, &node.place, out);
+    words
+}
+
+/// A list is taken word for word, and a text is split as a shell would.
+fn split(node: &YamlNode, out: &mut Diagnostics) -> Vec<String> {
     let split = match &node.value {
         YamlValue::List(items) => items
             .iter()
@@ -327,7 +326,6 @@ fn words(node: &YamlNode, known: &Known, out: &mut Diagnostics) -> Vec<String> {
     if split.is_empty() {
         out.push(Diagnostic::new(node.place.clone(), "the command is empty"));
     }
-    split.iter().for_each(|word| known.check(word, &node.place, out));
     split
 }
 
@@ -353,6 +351,7 @@ fn files(fields: &mut Fields<'_>, known: &Known, out: &mut Diagnostics) -> Vec<N
                     .help("use a name such as `zoo.cfg` or `conf/node.conf`"),
             );
         }
+        known.check(&entry.key, &entry.key_place, out);
         let (node, written) = match &entry.value.value {
             YamlValue::Map(only) if only.len() == 1 && only[0].key == "once" => {
                 (&only[0].value, WriteTime::Once)
@@ -366,11 +365,12 @@ fn files(fields: &mut Fields<'_>, known: &Known, out: &mut Diagnostics) -> Vec<N
     files
 }
 
+/// A map from names to texts. `check` reports what is wrong with one of them.
 fn pairs(
     fields: &mut Fields<'_>,
     name: &'static str,
-    known: &Known,
     out: &mut Diagnostics,
+    check: impl Fn(&MapEntry, &str, &mut Diagnostics),
 ) -> Vec<(String, String)> {
     let Some(entry) = fields.take(name) else { return Vec::new() };
     let YamlValue::Map(entries) = &entry.value.value else {
@@ -380,9 +380,9 @@ fn pairs(
         ));
         return Vec::new();
     };
-    let pair = |entry: &tree::MapEntry| {
+    let pair = |entry: &MapEntry| {
         let text = &scalar(&entry.value, "a text", out)?.text;
-        known.check(text, &entry.value.place, out);
+        check(entry, text, out);
         Some((entry.key.clone(), text.clone()))
     };
     entries.iter().filter_map(pair).collect()

@@ -67,6 +67,89 @@ fn mistakes_are_shown_with_their_places_and_a_way_out() {
 }
 
 #[test]
+fn a_row_that_cannot_decide_is_refused_with_its_cure() {
+    let read = r#"{ get: "/kv/{key}", missing: 404 }"#;
+    for (old, new, said) in [
+        ("missing: 404", "missing: 4xx", "list each one"),
+        ("failed: 421", "failed: not leader", r#"{ has: "not leader" }"#),
+        ("failed: 421", "failed: [421, 404]", "`failed` takes its answers"),
+        ("failed: 421", "failed: 202\n  ok: [200, 202]", "`failed` takes its answers"),
+        ("failed: 421", "failed: { has: '' }", "fits every answer"),
+        ("missing: 404", "missing: { has: not found, lacks: found }", "fits no answer"),
+        (read, "{ resp: GET k, missing: 404 }", "a status of HTTP"),
+        (read, "{ resp: GET k, missing: (nil) }", "write `nil`"),
+        (read, "{ resp: GET k, failed: -LOADING }", "write `LOADING`"),
+        (read, "{ resp: GET k, failed: ERR no leader }", "only the first word"),
+        (read, "{ line: get, missing: none }", "has no status"),
+        (read, "{ resp: GET k, body: x }", "sends no `body`"),
+        (read, "[MULTI, GET k]", "add `EXEC`"),
+        (read, "[MULTI, { resp: GET k, missing: nil }, EXEC]", "only `QUEUED`"),
+        (read, "[{ get: /a, value: /v }, { get: /b }]", "from request 2"),
+        ("missing: 404", "equals: 1", "would hide"),
+        ("missing: 404", "at-least: two", "whole number"),
+        ("missing: 404", "value: doc.data", "`/doc/data`"),
+        ("missing: 404", "value: '$.rows[0].v'", "`/rows/0/v`"),
+        ("missing: 404", "value: '/rows[0]'", "`/rows/0`"),
+        ("get: /status, has", "get: /status, value: raft.role, has", "`/raft/role`"),
+    ] {
+        let problems = wrong(old, new);
+        assert!(problems.contains(said), "{new}: {problems}");
+    }
+    let program = "name: a\nstart: b\nclient: { port: 1, program: c, failed: 421 }";
+    let problems = read_store("a.yaml", program.as_bytes(), Path::new("/")).unwrap_err().to_string();
+    assert!(problems.contains("a program speaks"), "{problems}");
+}
+
+#[test]
+fn what_nobody_would_fill_is_refused() {
+    for (old, new, said) in [
+        ("missing: 404", "value: '/{kye}'", "did you mean `key`?"),
+        ("missing: 404", "missing: { has: '{value}' }", "stands for nothing"),
+        ("missing: 404", "take: { Version: /v }", "would not be filled"),
+        ("missing: 404", "headers: { 'X-{key}': a }", "cannot name a header"),
+        ("missing: 404", "headers: { A: 'Bearer ${TOKEN}' }", "`${TOKEN}` is not filled"),
+        ("  port: 8000", "  port: 8000\n  headers: { A: Bearer $TOKEN }", "`$TOKEN` is not filled"),
+        ("-id {name}", "-token ${TOKEN}", "`${TOKEN}` is not filled"),
+        ("-id {name}", "-log=$HOME/log", "`$HOME` is not filled"),
+        ("-data {data}", "-data ${data}", "keeps its `$`"),
+        ("/kv/{key}", "/kv/{KEY}", "did you mean `{key}`?"),
+        ("/kv/{key}", "/kv#{key}", "`%23`"),
+        ("{value}", "{valeu:base64}", "stands for nothing"),
+        ("[verify, local]", "[verify, '{data}/x']", "value of a setting"),
+        ("node.conf:", "'{nmae}.conf':", "did you mean `name`?"),
+        ("ready: ", "lists: { all: { between: '{port},' } }\nready: ", "no placeholder is filled here"),
+        ("ready: ", "environment: { PATH: '/opt:${PATH}' }\nready: ", "`${PATH}` is not filled"),
+    ] {
+        let problems = wrong(old, new);
+        assert!(problems.contains(said), "{new}: {problems}");
+    }
+}
+
+#[test]
+fn dollars_and_rows_that_somebody_reads_are_taken() {
+    for (old, new) in [
+        ("./kv -id {name}", "sh -c 'exec ./kv ${TOKEN} $HOME'"),
+        ("./kv -id {name}", "perl -e 'print ${X}'"),
+        ("own {address}", "log ${LOG_DIR}"),
+        ("/kv/{key}", "/$SYS/{key}"),
+        ("missing: 404", "missing: 404, ok: [200, 404]"),
+        ("missing: 404", "missing: { has: '{undefined}', lacks: '{key}' }"),
+        ("body: \"{value}\"", "body: \"{value}\", mismatch: 421"),
+    ] {
+        let read = read_store("my-kv.yaml", MY_KV.replacen(old, new, 1).as_bytes(), Path::new("/here"));
+        read.unwrap_or_else(|problems| panic!("{problems}"));
+    }
+}
+
+#[test]
+fn a_placeholder_in_a_long_text_is_marked_on_its_own_line() {
+    let text = "name: a\nstart: b\nmaelstrom: echo\nfiles:\n  a.conf: |\n    one\n    {name}\n    at {adress}\n    end\n";
+    let problems = read_store("a.yaml", text.as_bytes(), Path::new("/")).unwrap_err().to_string();
+    assert!(problems.contains("a.yaml:8:8"), "{problems}");
+    assert_eq!(wrong("name: my-kv", "name: my-kv\nzzz: 1").matches("maelstrom").count(), 1);
+}
+
+#[test]
 fn headers_of_the_client_go_to_every_http_request_that_has_none_of_that_name() {
     let text = MY_KV
         .replace("  port: 8000", "  port: 8000\n  headers: { X-Token: all }")

@@ -96,8 +96,16 @@ pub(super) fn value_of(json: &Json) -> Value {
     match json {
         Json::Null => Value::Nil,
         Json::Array(items) => Value::List(items.iter().map(value_of).collect()),
-        other => values::value(&text_of(other)),
+        other => match other.as_f64().and_then(whole_number) {
+            Some(number) => Value::Int(number),
+            None => values::value(&text_of(other)),
+        },
     }
+}
+
+/// The whole number that `5.0` or `5e0` stands for. From 2^53 on, such a spelling stands for several.
+pub(super) fn whole_number(number: f64) -> Option<i64> {
+    (number.fract() == 0.0 && number.abs() < (1u64 << 53) as f64).then_some(number as i64)
 }
 
 pub(super) fn text_of(json: &Json) -> String {

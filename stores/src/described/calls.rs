@@ -1,8 +1,9 @@
 //! A client whose requests stand in the description.
 //!
 //! Invariant: a call goes on to the next node only after an answer, or a lack of one, that proves that nothing was done. If a call
-//! has several requests, it has no effect until it comes to the last one, or to one that is marked with `changes`.
+//! has several requests, it has no effect until it comes to the one that decides ([`steps`]).
 
+use std::cmp::Ordering;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -15,8 +16,8 @@ use vocabulary::{Op, Outcome, ProcessId, Reply, Value};
 use super::answers::{self, text_of, value_of};
 use super::fill::{Escaping, PlaceholderValues, fill};
 use super::outcome::Meaning;
-use super::wire::{Session, StoreAnswer, Wire};
-use super::{CallStep, CallTemplate, Description};
+use super::wire::{Body, Caveat, Session, StoreAnswer, Wire};
+use super::{CallStep, CallTemplate, Description, steps};
 use crate::client::{Client, Completion};
 use crate::drivers::http::HttpError;
 use crate::drivers::route::Route;
@@ -90,41 +91,95 @@ impl TemplateClient {
         let mut names = self.settings.clone();
         names.extend(answers::arguments(op).map(|(name, value)| (name.to_owned(), text_of(&value))));
         let (mut session, mut done) = (Session::default(), None);
+        let deciding = steps::deciding(&call.steps);
         for (at, step) in call.steps.iter().enumerate() {
-            let answer = self.wire.ask_in(&mut session, node, &step.request, &names, deadline).await;
-            let is_last = at + 1 == call.steps.len();
-            let decides = done.is_none() && (step.changes || is_last);
-            let ended = match &answer {
-                Ok(answer) if decides => match meant(step, answer, op, &names) {
-                    Ending::Reply(reply) => {
-                        done = Some(reply);
-                        None
-                    }
-                    other => Some(other),
-                },
-                Ok(answer) if done.is_some() => {
-                    (meaning(step, answer, &names) != Meaning::Ok).then(|| Ending::Unclear(said(answer)))
-                }
-                Ok(answer) => match meaning(step, answer, &names) {
-                    Meaning::Ok => take(step, answer, &mut names).err(),
-                    Meaning::Missing | Meaning::Mismatch => Some(other_value()),
-                    Meaning::Failed | Meaning::Unknown => Some(Ending::NoEffect(said(answer))),
-                },
-                Err(HttpError::Unclear(why)) if decides => Some(Ending::Unclear(why.clone())),
-                Err(HttpError::NotSent(why) | HttpError::Unclear(why)) if done.is_some() => {
-                    Some(Ending::Unclear(why.clone()))
-                }
-                Err(HttpError::NotSent(why) | HttpError::Unclear(why)) => Some(Ending::NoEffect(why.clone())),
-            };
+            let turn = Turn { node, step, op, order: at.cmp(&deciding), deadline };
+            let answer = self.ask(&mut session, &turn, &names).await;
             // Before the last request, a transaction may be open on the connection. Such a connection is not used again.
-            if is_last {
+            if at + 1 == call.steps.len() {
                 self.wire.keep(std::mem::take(&mut session));
             }
-            if let Some(ended) = ended {
-                return ended;
+            let answer = match (answer, turn.order) {
+                (Ok(answer), _) => answer,
+                (Err(HttpError::NotSent(why)), Ordering::Less | Ordering::Equal)
+                | (Err(HttpError::Unclear(why)), Ordering::Less) => return Ending::NoEffect(why),
+                (Err(HttpError::NotSent(why) | HttpError::Unclear(why)), _) => return Ending::Unclear(why),
+            };
+            match turn.order {
+                Ordering::Less => match before_the_change(step, &answer, &mut names) {
+                    Some(ending) => return ending,
+                    None => continue,
+                },
+                Ordering::Equal => match meant(step, &answer, op, &names) {
+                    Ending::Reply(reply) => done = Some(reply),
+                    other => return other,
+                },
+                Ordering::Greater if lets_go_on(step, &answer, &names) => {}
+                Ordering::Greater => return Ending::Unclear(said(&answer)),
+            }
+            if at + 1 < call.steps.len()
+                && let Err(why) = take(step, &answer, &mut names)
+            {
+                return Ending::Unclear(why);
             }
         }
         done.map_or_else(|| Ending::NoEffect(format!("`{}` has no request", call.op)), Ending::Reply)
+    }
+
+    /// Sends one request. If the text of its answer matters and may not be what the store meant, there is no answer.
+    async fn ask(
+        &self,
+        session: &mut Session,
+        turn: &Turn<'_>,
+        names: &PlaceholderValues,
+    ) -> Result<StoreAnswer, HttpError> {
+        let Turn { node, step, op, deadline, .. } = *turn;
+        let answer = self.wire.ask_in(session, node, &step.request, names, deadline).await?;
+        let why = match &answer.body {
+            Body::Whole => return Ok(answer),
+            _ if !turn.needs_text(&answer, names) => return Ok(answer),
+            Body::Encoded(coding) => {
+                format!("{}: the body is in the coding {coding}, which raftcheck does not read", answer.code)
+            }
+            Body::UntilClose => {
+                // No text at all is also what a handler leaves that fails in a living server. A read can be asked again.
+                let is_whole = if answer.text.is_empty() && op.is_read() {
+                    self.wire
+                        .ask_in(session, node, &step.request, names, deadline)
+                        .await
+                        .is_ok_and(|again| again == answer)
+                } else {
+                    self.wire.still_serves(node, &step.request, deadline).await
+                };
+                if is_whole {
+                    return Ok(answer);
+                }
+                "the answer may be cut off: it has no length, and the node did not confirm it".to_owned()
+            }
+        };
+        Err(HttpError::Unclear(why))
+    }
+}
+
+/// One request of a call at one node.
+struct Turn<'c> {
+    node: SocketAddr,
+    step: &'c CallStep,
+    op: &'c Op,
+    /// Its place beside the request that decides.
+    order: Ordering,
+    deadline: Instant,
+}
+
+impl Turn<'_> {
+    /// Whether the status of an answer is not enough.
+    fn needs_text(&self, answer: &StoreAnswer, names: &PlaceholderValues) -> bool {
+        let step = self.step;
+        let gives_the_value = self.order == Ordering::Equal && answers::has_value(self.op);
+        let is_read =
+            gives_the_value || !step.take.is_empty() || step.equals.is_some() || step.at_least.is_some();
+        let may_go_on = step.meanings.of(answer, names) == Meaning::Ok || answer.caveat.is_some();
+        answer.code.is_empty() || step.meanings.look_at_text(answer, names) || (is_read && may_go_on)
     }
 }
 
@@ -134,21 +189,49 @@ impl Client for TemplateClient {
     }
 }
 
-/// Takes from the answer of an early request what later ones need. `Err` if the call ends here.
-fn take(step: &CallStep, answer: &StoreAnswer, names: &mut PlaceholderValues) -> Result<(), Ending> {
+/// How the answer to an early request ends the call; `None` if it goes on.
+fn before_the_change(step: &CallStep, answer: &StoreAnswer, names: &mut PlaceholderValues) -> Option<Ending> {
+    // An early request has no effect to prove: the store may only accept it, or find that a key is prepared already.
+    let is_excused = answer.code == "202" || answer.caveat == Some(Caveat::Declined);
+    let excused = is_excused.then(|| StoreAnswer { caveat: None, ..answer.clone() });
+    let answer = excused.as_ref().unwrap_or(answer);
+    match meaning(step, answer, names) {
+        Meaning::Missing | Meaning::Mismatch => return Some(other_value()),
+        Meaning::Unknown if answer.caveat == Some(Caveat::Queued) => return None,
+        Meaning::Ok => {}
+        Meaning::Failed | Meaning::Unknown => return Some(Ending::NoEffect(said(answer))),
+    }
+    match take(step, answer, names) {
+        Ok(()) => (!is_as_wanted(step, answer, names)).then(other_value),
+        Err(why) => Some(Ending::NoEffect(why)),
+    }
+}
+
+/// Whether the answer to a request after the change leaves the success standing.
+fn lets_go_on(step: &CallStep, answer: &StoreAnswer, names: &PlaceholderValues) -> bool {
+    answer.caveat == Some(Caveat::Queued)
+        || (meaning(step, answer, names) == Meaning::Ok && is_as_wanted(step, answer, names))
+}
+
+/// Takes from an answer what later requests need. `Err` says what it lacks.
+fn take(step: &CallStep, answer: &StoreAnswer, names: &mut PlaceholderValues) -> Result<(), String> {
     for (name, pointer) in &step.take {
-        let Some(part) = answer.part(pointer) else {
-            return Err(Ending::NoEffect(format!("the answer has no {pointer}: {}", short(&answer.text))));
+        let Some(part) = answer.part(&fill(pointer, names, Escaping::Pointer)) else {
+            return Err(format!("the answer has no {pointer}: {}", short(&answer.text)));
         };
         names.insert(name.clone(), text_of(&part));
     }
-    if let Some(wanted) = &step.equals {
-        let wanted = values::value(&fill(wanted, names, Escaping::Plain));
-        if found(step, answer).is_none_or(|found| found != wanted) {
-            return Err(other_value());
-        }
-    }
     Ok(())
+}
+
+/// Whether the answer has the value that `equals` asks for.
+fn is_as_wanted(step: &CallStep, answer: &StoreAnswer, names: &PlaceholderValues) -> bool {
+    step.equals.as_ref().is_none_or(|wanted| {
+        let wanted = fill(wanted, names, Escaping::Plain);
+        let number = wanted.parse().ok().map(|number| value_of(&Json::Number(number)));
+        found(step, answer, names)
+            .is_some_and(|found| found == values::value(&wanted) || Some(found) == number)
+    })
 }
 
 /// An early request found another value than the call is for. It may have asked a node that lags, so this says nothing about what
@@ -161,9 +244,9 @@ fn other_value() -> Ending {
 fn meaning(step: &CallStep, answer: &StoreAnswer, names: &PlaceholderValues) -> Meaning {
     let is_enough = |least: &String| {
         let least = values::value(&fill(least, names, Escaping::Plain));
-        matches!((found(step, answer), least), (Some(Value::Int(found)), Value::Int(least)) if found >= least)
+        matches!((found(step, answer, names), least), (Some(Value::Int(found)), Value::Int(least)) if found >= least)
     };
-    match step.meanings.of(answer) {
+    match step.meanings.of(answer, names) {
         Meaning::Ok if !step.at_least.as_ref().is_none_or(is_enough) => Meaning::Unknown,
         meaning => meaning,
     }
@@ -173,8 +256,7 @@ fn meaning(step: &CallStep, answer: &StoreAnswer, names: &PlaceholderValues) -> 
 fn meant(step: &CallStep, answer: &StoreAnswer, op: &Op, names: &PlaceholderValues) -> Ending {
     let reply = |value| answers::reply(op, value).map_or_else(Ending::Unclear, Ending::Reply);
     match meaning(step, answer, names) {
-        Meaning::Ok if !answers::has_value(op) => Ending::Reply(Reply::Done),
-        Meaning::Ok => match found(step, answer) {
+        Meaning::Ok if answers::has_value(op) => match found(step, answer, names) {
             Some(value) => reply(value),
             None if step.value.is_empty() => Ending::Unclear(format!(
                 "say with `value: /pointer` where the value is in {}",
@@ -186,47 +268,65 @@ fn meant(step: &CallStep, answer: &StoreAnswer, op: &Op, names: &PlaceholderValu
                 short(&answer.text)
             )),
         },
+        Meaning::Ok if is_as_wanted(step, answer, names) => Ending::Reply(Reply::Done),
+        Meaning::Ok => Ending::Unclear(format!("the answer lacks the value of `equals`: {}", said(answer))),
         Meaning::Missing if answers::may_find_nothing(op) => reply(Value::Nil),
         Meaning::Missing | Meaning::Mismatch if op.name() == "cas" => Ending::Reply(Reply::Mismatch(None)),
         Meaning::Mismatch => Ending::Refused(said(answer)),
+        Meaning::Failed if matches!(answer.caveat, Some(Caveat::Aborted | Caveat::Declined)) => {
+            Ending::Refused(said(answer))
+        }
         Meaning::Missing | Meaning::Failed => Ending::NoEffect(said(answer)),
         Meaning::Unknown => Ending::Unclear(said(answer)),
     }
 }
 
 /// The value in an answer; `None` if it has no such part.
-fn found(step: &CallStep, answer: &StoreAnswer) -> Option<Value> {
+fn found(step: &CallStep, answer: &StoreAnswer, names: &PlaceholderValues) -> Option<Value> {
+    let pointer = fill(&step.value, names, Escaping::Pointer);
     if step.base64 {
-        let part =
-            if step.value.is_empty() { answer.text.trim().into() } else { answer.part(&step.value)? };
+        let part = if pointer.is_empty() { answer.text.trim().into() } else { answer.part(&pointer)? };
         let Some(text) = part.as_str() else { return part.is_null().then_some(Value::Nil) };
         return Some(values::value(&String::from_utf8(BASE64_STANDARD.decode(text).ok()?).ok()?));
     }
-    if !step.value.is_empty() {
-        return Some(value_of(&answer.part(&step.value)?));
-    }
-    if let Some(json) = &answer.json {
-        return Some(value_of(json));
-    }
     // Many servers end what they say with a line break.
     let text = answer.text.trim_end_matches(['\r', '\n']);
-    Some(match serde_json::from_str(text) {
-        Ok(json @ (Json::Array(_) | Json::String(_) | Json::Null)) => value_of(&json),
+    match answer.part(&pointer) {
         // Clients write no objects, so the file has not said where in it the value is.
-        Ok(Json::Object(_)) => return None,
-        _ if text.is_empty() => Value::Nil,
-        _ => values::value(text),
-    })
+        Some(json) if has_an_object(&json) => None,
+        Some(json) => Some(value_of(&json)),
+        None if !pointer.is_empty() => None,
+        None if text.is_empty() => Some(Value::Nil),
+        None => Some(values::value(text)),
+    }
 }
 
-/// The store's own words.
+fn has_an_object(json: &Json) -> bool {
+    json.is_object() || json.as_array().is_some_and(|items| items.iter().any(has_an_object))
+}
+
+/// The store's own words, and what its protocol says about them.
 fn said(answer: &StoreAnswer) -> String {
-    let text = short(&answer.text);
-    match (answer.code.as_str(), text.is_empty()) {
-        ("", _) => text,
-        (code, true) => code.to_owned(),
-        (code, false) if text.starts_with(code) => text,
-        (code, false) => format!("{code}: {text}"),
+    let (code, text) = (answer.code.as_str(), short(&answer.text));
+    let words = match code {
+        _ if text.starts_with(code) => text,
+        _ if text.is_empty() => code.to_owned(),
+        _ => format!("{code}: {text}"),
+    };
+    match &answer.caveat {
+        None => words,
+        Some(Caveat::Unproven(why)) if code.is_empty() => format!("{words} ({why})"),
+        Some(Caveat::Unproven(why)) => {
+            format!(
+                "{code}: {why}. If it proves the effect in this store, list {code} under `ok`, beside the other successes"
+            )
+        }
+        Some(Caveat::Queued) => "QUEUED: the command waits for an EXEC".to_owned(),
+        Some(Caveat::Aborted) => "nil: EXEC did nothing, because a watched key had changed".to_owned(),
+        Some(Caveat::Declined) => format!("{words}: the condition of the command did not hold"),
+        Some(Caveat::Partly(error)) => {
+            format!("a command of the transaction failed, and others did not: {}", short(error))
+        }
     }
 }
 
@@ -236,65 +336,4 @@ fn short(text: &str) -> String {
 }
 
 #[cfg(test)]
-mod tests {
-    use tokio::io::{AsyncReadExt, AsyncWriteExt};
-    use tokio::net::TcpListener;
-    use vocabulary::Key;
-
-    use super::super::outcome::{Meanings, Pattern};
-    use super::super::{ClientDescription, RequestTemplate, Transport};
-    use super::*;
-
-    fn step(word: &str) -> CallStep {
-        let failed = vec![Pattern { code: "READONLY".to_owned(), ..Pattern::default() }];
-        let request = RequestTemplate { how: Transport::Resp(vec![word.to_owned()]), port: 0 };
-        CallStep { request, meanings: Meanings { failed, ..Meanings::default() }, ..CallStep::default() }
-    }
-
-    /// A write of these steps. The server gives these replies on each connection, and then closes it.
-    async fn write(steps: Vec<CallStep>, replies: &'static [&str]) -> Outcome {
-        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let node = listener.local_addr().unwrap();
-        tokio::spawn(async move {
-            while let Ok((mut stream, _)) = listener.accept().await {
-                for reply in replies {
-                    if stream.read(&mut [0; 64]).await.unwrap() > 0 {
-                        stream.write_all(format!("{reply}\r\n").as_bytes()).await.unwrap();
-                    }
-                }
-            }
-        });
-        let calls = vec![CallTemplate { op: "write".to_owned(), steps }];
-        let client = ClientDescription { port: node.port(), program: Vec::new(), calls };
-        let store = Arc::new(Description { client, ..Description::default() });
-        let client = TemplateClient::new(
-            store,
-            [].into(),
-            &[(NodeId(1), node.ip())],
-            NodeId(1),
-            Duration::from_secs(30),
-        );
-        client.perform(&Op::Write { key: Key::new("k"), value: Value::Int(1) }).await.outcome
-    }
-
-    #[tokio::test]
-    async fn after_a_change_nothing_proves_a_failure() {
-        let steps = || {
-            vec![
-                CallStep { changes: true, ..step("SET") },
-                CallStep { at_least: Some("2".to_owned()), ..step("WAIT") },
-            ]
-        };
-        assert_eq!(write(steps(), &["+OK", ":2"]).await, Outcome::Ok(Reply::Done));
-        assert!(matches!(write(steps(), &["-READONLY"]).await, Outcome::Failed(_)));
-        for replies in [&["+OK", ":1"][..], &["+OK", "-READONLY"], &["+OK"]] {
-            assert!(matches!(write(steps(), replies).await, Outcome::Unknown(_)), "{replies:?}");
-        }
-    }
-
-    #[tokio::test]
-    async fn a_transaction_does_not_go_on_over_a_new_connection() {
-        let outcome = write(["MULTI", "SET", "EXEC"].map(step).into(), &["+OK"]).await;
-        assert!(matches!(outcome, Outcome::Failed(_)), "{outcome:?}");
-    }
-}
+mod tests;

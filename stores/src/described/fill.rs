@@ -9,6 +9,12 @@ use std::ops::Range;
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
+use serde::de::IgnoredAny;
+
+use super::shell::{self, Quotes};
+
+/// The placeholders whose values the author of the file has not written.
+const PATHS: [&str; 2] = ["data", "folder"];
 
 /// The values of the placeholders.
 pub(super) type PlaceholderValues = BTreeMap<String, String>;
@@ -46,10 +52,81 @@ pub(super) enum Escaping {
     Plain,
     /// As a part of a URL.
     Url,
+    /// As in a URL where it is the value of a field: `name={value}`.
+    Form,
+    /// As a part of a string of JSON, or as a whole value of JSON.
+    Json,
+    /// As one step of a pointer into JSON.
+    Pointer,
 }
 
 /// The text with its placeholders replaced. One without a value stays: the reader of the file has refused those that are unknown.
 pub(super) fn fill(text: &str, names: &PlaceholderValues, spelling: Escaping) -> String {
+    replace(text, names, |place, value, filled| {
+        let before = &text[..place.range.start];
+        let is_value_of_field = || before.rsplit('&').next().is_some_and(|field| field.contains('='));
+        let quoted = || serde_json::Value::from(value).to_string();
+        match spelling {
+            Escaping::Url => value.bytes().for_each(|byte| escape(byte, filled)),
+            Escaping::Form if is_value_of_field() => value.bytes().for_each(|byte| escape(byte, filled)),
+            Escaping::Json if ends_in_a_string(before) => {
+                let quoted = quoted();
+                filled.push_str(&quoted[1..quoted.len() - 1]);
+            }
+            Escaping::Json if serde_json::from_str::<IgnoredAny>(value).is_err() => {
+                filled.push_str(&quoted())
+            }
+            Escaping::Pointer => filled.push_str(&value.replace('~', "~0").replace('/', "~1")),
+            Escaping::Plain | Escaping::Form | Escaping::Json => filled.push_str(value),
+        }
+    })
+}
+
+/// The words of a command, filled in. In the script of a shell, a path stays one word. Settings and lists are the author's own
+/// text, which the shell splits at its blanks.
+pub(super) fn fill_all(words: &[String], names: &PlaceholderValues) -> Vec<String> {
+    let fill_word = |(index, word): (usize, &String)| {
+        replace(word, names, |place, value, filled| {
+            let is_text =
+                if PATHS.contains(&place.name) { shell::has_syntax(value) } else { is_one_word(value) };
+            let layers = is_text.then(|| quotes_around(words, index, place)).flatten().unwrap_or_default();
+            filled.push_str(&layers.iter().fold(value.to_owned(), |value, quotes| quotes.protect(&value)));
+        })
+    };
+    words.iter().enumerate().map(fill_word).collect()
+}
+
+/// The name of a path that [`fill_all`] cannot keep whole in this command.
+pub(super) fn unquotable<'w>(words: &'w [String], names: &PlaceholderValues) -> Option<&'w str> {
+    let places = words
+        .iter()
+        .enumerate()
+        .flat_map(|(index, word)| placeholders(word).map(move |place| (index, place)));
+    places
+        .filter(|(_, place)| PATHS.contains(&place.name) && place.form.is_none())
+        .filter(|(_, place)| names.get(place.name).is_some_and(|path| shell::has_syntax(path)))
+        .find(|(index, place)| quotes_around(words, *index, place).is_none())
+        .map(|(_, place)| place.name)
+}
+
+fn quotes_around(words: &[String], index: usize, place: &Placeholder<'_>) -> Option<Vec<Quotes>> {
+    let mut marked = words.to_vec();
+    marked[index].replace_range(place.range.clone(), &shell::MARK.to_string());
+    shell::place_of(&marked)
+}
+
+/// Whether a setting or list is plainly meant as one word although a shell would end a command in it: `a:1;b:2`, `x=1&y=2`.
+fn is_one_word(value: &str) -> bool {
+    let parts = [';', '&', '|'];
+    value.trim_matches(parts).contains(parts)
+        && !shell::has_syntax(&value.replace(parts, "").replace('?', ""))
+}
+
+fn replace(
+    text: &str,
+    names: &PlaceholderValues,
+    mut write: impl FnMut(&Placeholder<'_>, &str, &mut String),
+) -> String {
     let mut filled = String::with_capacity(text.len());
     let mut done = 0;
     for place in placeholders(text) {
@@ -59,19 +136,15 @@ pub(super) fn fill(text: &str, names: &PlaceholderValues, spelling: Escaping) ->
             Some("base64") => Cow::Owned(BASE64_STANDARD.encode(value)),
             _ => Cow::Borrowed(value.as_str()),
         };
-        match spelling {
-            Escaping::Plain => filled.push_str(&value),
-            Escaping::Url => value.bytes().for_each(|byte| escape(byte, &mut filled)),
-        }
+        write(&place, &value, &mut filled);
         done = place.range.end;
     }
     filled.push_str(&text[done..]);
     filled
 }
 
-/// All texts filled in.
-pub(super) fn fill_all(texts: &[String], names: &PlaceholderValues) -> Vec<String> {
-    texts.iter().map(|text| fill(text, names, Escaping::Plain)).collect()
+fn ends_in_a_string(json: &str) -> bool {
+    json.replace(r"\\", "").replace(r#"\""#, "").matches('"').count() % 2 == 1
 }
 
 fn escape(byte: u8, out: &mut String) {

@@ -10,6 +10,7 @@ mod answers;
 mod calls;
 mod commands;
 mod fill;
+mod http;
 mod kind;
 pub mod maelstrom;
 mod node;
@@ -17,6 +18,8 @@ pub mod outcome;
 mod probe;
 mod program;
 mod resp;
+mod shell;
+pub mod steps;
 mod wire;
 
 use std::path::PathBuf;
@@ -27,6 +30,7 @@ pub use fill::{Placeholder, placeholders};
 pub use kind::kind;
 pub use node::Described;
 use outcome::Meanings;
+pub use shell::{is_plain_path, is_script};
 
 /// A store, as its file describes it. Texts may hold placeholders such as `{address}`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -247,7 +251,7 @@ pub struct CallStep {
     pub value: String,
     /// The parts of the answer that later requests of the call need: a name for a placeholder, and a pointer into the JSON.
     pub take: Vec<(String, String)>,
-    /// The value that lets the call go on; anything else is a mismatch.
+    /// The value that lets the call go on. Another one ends it: as a failure before the change, and as unknown from there on.
     pub equals: Option<String>,
     /// Whether the value in the answer is written in base64.
     pub base64: bool,

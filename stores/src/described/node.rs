@@ -12,10 +12,11 @@ use std::time::{Duration, Instant};
 
 use super::calls::TemplateClient;
 use super::commands::{self, AS_ORDINARY_USER, resolve};
-use super::fill::{Escaping, PlaceholderValues, fill, fill_all};
+use super::fill::{Escaping, PlaceholderValues, fill, fill_all, unquotable};
 use super::maelstrom::Maelstrom;
 use super::probe::{Subject, Watcher};
 use super::program::ProgramClient;
+use super::shell::has_syntax;
 use super::{Description, MemberScope, WriteTime};
 use crate::client::Client;
 use crate::edit::FileEdit;
@@ -117,6 +118,35 @@ impl Described {
         Subject { store: &self.description, node: node.id, address, names: self.names(node) }
     }
 
+    /// `build` and `version` run outside of the sandbox, so they get the folder by its real path.
+    fn refuse_split_folder(&self) -> Result<(), Unavailable> {
+        let store = &self.description;
+        for (key, words) in [("build", &store.build), ("version", &store.version)] {
+            if unquotable(words, &self.of_store()).is_some() {
+                return Err(Unavailable {
+                    what: format!("the shell of `{key}` would split the path {:?}", store.folder),
+                    fix: format!("write `.` in place of {{folder}}: `{key}` runs in that folder"),
+                });
+            }
+        }
+        Ok(())
+    }
+
+    /// The sandbox gives a path with special characters a second, plain one. Where it could not, no node starts: a script or a
+    /// configuration file would take the path for that of another file.
+    fn refuse_special_paths(&self, node: &NodeSpec) -> io::Result<()> {
+        let paths = [
+            (&node.data_dir, "choose another directory with --out"),
+            (&self.description.folder, "move the store file to another folder"),
+        ];
+        match paths.into_iter().find(|(path, _)| has_syntax(&path.to_string_lossy())) {
+            Some((path, cure)) => {
+                Err(io::Error::other(format!("a node could split the path {path:?}: {cure}")))
+            }
+            None => Ok(()),
+        }
+    }
+
     /// A client that speaks through the program of the description.
     fn program_client(
         &self,
@@ -155,6 +185,7 @@ impl System for Described {
 
     fn lay_out(&self, node: &NodeSpec) -> io::Result<()> {
         let own = node.data_dir.parent().unwrap_or(&node.data_dir);
+        self.refuse_special_paths(node)?;
         if let Some(maelstrom) = &self.maelstrom {
             maelstrom.start_services()?;
         }
@@ -198,6 +229,17 @@ impl System for Described {
         let given = description.environment.iter();
         env.extend(given.map(|(name, value)| (name.into(), fill(value, &names, Escaping::Plain).into())));
         NodeCommand { program, args: words.map(Into::into).collect(), env }
+    }
+
+    /// The store's own program comes after the wrappers, each of which ends with `--`.
+    fn with_program(&self, mut command: NodeCommand, program: &Path) -> NodeCommand {
+        let wrappers = usize::from(self.description.ordinary_user) + usize::from(self.maelstrom.is_some());
+        let last_end = (0..command.args.len()).filter(|at| command.args[*at] == "--").take(wrappers).last();
+        match last_end.and_then(|at| command.args.get_mut(at + 1)) {
+            Some(own) => *own = program.into(),
+            None => command.program = program.to_owned(),
+        }
+        command
     }
 
     fn edit(&self, _: &NodeSpec, _: &FileEdit) -> Option<NodeCommand> {
@@ -271,6 +313,36 @@ impl System for Described {
     }
 
     fn host_command(&self, purpose: Purpose) -> Result<Option<HostCommand>, Unavailable> {
+        self.refuse_split_folder()?;
         Ok(commands::on_host(&self.description, &self.of_store(), purpose))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn store(description: Description) -> Described {
+        Described::new(description, &[]).unwrap()
+    }
+
+    #[test]
+    fn another_build_replaces_the_program_and_not_its_wrapper() {
+        let args = ["--map-user=1000", "--", "old", "--", "x"].map(Into::into).to_vec();
+        let command = || NodeCommand { program: "first".into(), args: args.clone(), env: Vec::new() };
+        let wrapped = store(Description { ordinary_user: true, ..Description::default() })
+            .with_program(command(), "new".as_ref());
+        assert_eq!((wrapped.program.to_str(), wrapped.args[2].to_str()), (Some("first"), Some("new")));
+        let bare = store(Description::default()).with_program(command(), "new".as_ref());
+        assert_eq!((bare.program.to_str(), bare.args), (Some("new"), args));
+    }
+
+    #[test]
+    fn a_build_that_would_split_its_folder_does_not_run() {
+        let build = ["sh", "-c", "eval ls {folder}"].map(str::to_owned).to_vec();
+        let refused = store(Description { folder: "/a b".into(), build, ..Description::default() })
+            .host_command(Purpose::Build)
+            .unwrap_err();
+        assert!(refused.fix.contains("write `.`"), "{refused:?}");
     }
 }

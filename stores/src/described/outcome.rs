@@ -5,13 +5,14 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::wire::StoreAnswer;
+use super::fill::{Escaping, PlaceholderValues, fill};
+use super::wire::{Caveat, StoreAnswer};
 
 /// The rows of one request, each a list of answers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
 pub struct Meanings {
-    /// It took effect, or it is what was asked for. Empty: every good answer that no other row fits.
+    /// It took effect, or it is what was asked for. Empty: every answer that proves this by its protocol, and that no other row fits.
     pub ok: Vec<Pattern>,
     /// There is no such key.
     pub missing: Vec<Pattern>,
@@ -21,7 +22,7 @@ pub struct Meanings {
     pub failed: Vec<Pattern>,
 }
 
-/// Which answers a row is about. All parts must fit; an empty part fits all.
+/// Which answers a row is about. All parts must fit; an empty part fits all. Each may hold placeholders.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Pattern {
@@ -49,28 +50,43 @@ pub enum Meaning {
 }
 
 impl Pattern {
-    fn fits(&self, answer: &StoreAnswer) -> bool {
-        (self.code.is_empty() || self.code == answer.code)
-            && answer.text.contains(&self.has)
-            && self.lacks.as_ref().is_none_or(|text| !answer.text.contains(text))
+    fn fits_code(&self, answer: &StoreAnswer, names: &PlaceholderValues) -> bool {
+        self.code.is_empty() || fill(&self.code, names, Escaping::Plain) == answer.code
+    }
+
+    fn fits(&self, answer: &StoreAnswer, names: &PlaceholderValues) -> bool {
+        let has = |text: &String| answer.text.contains(&fill(text, names, Escaping::Plain));
+        self.fits_code(answer, names) && has(&self.has) && !self.lacks.as_ref().is_some_and(has)
     }
 }
 
 impl Meanings {
     /// The meaning of the answer. Refusals are matched first, because some stores send them with a status that looks good.
-    pub(super) fn of(&self, answer: &StoreAnswer) -> Meaning {
+    pub(super) fn of(&self, answer: &StoreAnswer, names: &PlaceholderValues) -> Meaning {
         let rows = [
             (&self.failed, Meaning::Failed),
             (&self.mismatch, Meaning::Mismatch),
             (&self.missing, Meaning::Missing),
             (&self.ok, Meaning::Ok),
         ];
-        let fits = |patterns: &[Pattern]| patterns.iter().any(|pattern| pattern.fits(answer));
-        match rows.into_iter().find(|(patterns, _)| fits(patterns)) {
-            Some((_, meaning)) => meaning,
-            None if self.ok.is_empty() && answer.good => Meaning::Ok,
-            None => Meaning::Unknown,
+        let fits = |patterns: &[Pattern]| patterns.iter().any(|pattern| pattern.fits(answer, names));
+        let row = rows.into_iter().find(|(patterns, _)| fits(patterns)).map(|(_, meaning)| meaning);
+        match (row, &answer.caveat) {
+            (Some(row @ (Meaning::Failed | Meaning::Mismatch)), _) => row,
+            (_, Some(Caveat::Aborted)) | (None, Some(Caveat::Declined)) => Meaning::Failed,
+            (_, Some(Caveat::Queued | Caveat::Partly(_))) => Meaning::Unknown,
+            (Some(row), _) => row,
+            (None, None) if self.ok.is_empty() && answer.good => Meaning::Ok,
+            (None, _) => Meaning::Unknown,
         }
+    }
+
+    /// Whether the text of the answer has a say in its meaning.
+    pub(super) fn look_at_text(&self, answer: &StoreAnswer, names: &PlaceholderValues) -> bool {
+        let mut patterns = [&self.failed, &self.mismatch, &self.missing, &self.ok].into_iter().flatten();
+        patterns.any(|pattern| {
+            pattern.fits_code(answer, names) && (!pattern.has.is_empty() || pattern.lacks.is_some())
+        })
     }
 }
 
@@ -79,7 +95,7 @@ mod tests {
     use super::*;
 
     fn answer(code: &str, good: bool, text: &str) -> StoreAnswer {
-        StoreAnswer { code: code.to_owned(), good, text: text.to_owned(), json: None }
+        StoreAnswer { code: code.to_owned(), good, text: text.to_owned(), ..StoreAnswer::default() }
     }
 
     fn pattern(code: &str, has: &str) -> Vec<Pattern> {
@@ -89,24 +105,27 @@ mod tests {
     #[test]
     fn what_no_row_fits_is_unknown() {
         let meanings = Meanings { failed: pattern("421", ""), ..Meanings::default() };
-        assert_eq!(meanings.of(&answer("200", true, "")), Meaning::Ok);
-        assert_eq!(meanings.of(&answer("421", false, "")), Meaning::Failed);
+        assert_eq!(meanings.of(&answer("200", true, ""), &[].into()), Meaning::Ok);
+        assert_eq!(meanings.of(&answer("421", false, ""), &[].into()), Meaning::Failed);
         for code in ["500", "503", "404", "302"] {
-            assert_eq!(meanings.of(&answer(code, false, "")), Meaning::Unknown, "{code}");
+            assert_eq!(meanings.of(&answer(code, false, ""), &[].into()), Meaning::Unknown, "{code}");
         }
     }
 
     #[test]
     fn a_refusal_may_have_a_good_status() {
         let meanings = Meanings { failed: pattern("", "ForwardToLeader"), ..Meanings::default() };
-        assert_eq!(meanings.of(&answer("200", true, r#"{"Err":{"ForwardToLeader":{}}}"#)), Meaning::Failed);
-        assert_eq!(meanings.of(&answer("200", true, r#"{"Ok":{}}"#)), Meaning::Ok);
+        assert_eq!(
+            meanings.of(&answer("200", true, r#"{"Err":{"ForwardToLeader":{}}}"#), &[].into()),
+            Meaning::Failed
+        );
+        assert_eq!(meanings.of(&answer("200", true, r#"{"Ok":{}}"#), &[].into()), Meaning::Ok);
     }
 
     #[test]
     fn a_row_for_ok_leaves_no_other_answer_good() {
         let meanings = Meanings { ok: pattern("", "true"), ..Meanings::default() };
-        assert_eq!(meanings.of(&answer("200", true, "true")), Meaning::Ok);
-        assert_eq!(meanings.of(&answer("200", true, "<html>")), Meaning::Unknown);
+        assert_eq!(meanings.of(&answer("200", true, "true"), &[].into()), Meaning::Ok);
+        assert_eq!(meanings.of(&answer("200", true, "<html>"), &[].into()), Meaning::Unknown);
     }
 }

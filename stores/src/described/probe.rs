@@ -284,7 +284,7 @@ fn looked_at(probe: &Probe, answer: &StoreAnswer, names: &PlaceholderValues) -> 
     if probe.value.is_empty() {
         return Some(answer.text.clone());
     }
-    let part = answer.part(&fill(&probe.value, names, Escaping::Plain))?;
+    let part = answer.part(&fill(&probe.value, names, Escaping::Pointer))?;
     Some(part.as_str().map_or_else(|| part.to_string(), str::to_owned))
 }
 

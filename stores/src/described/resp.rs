@@ -1,22 +1,20 @@
-//! The protocol of Redis (RESP 2): the words of a command out, one reply in.
+//! A connection that speaks the protocol of Redis: the words of a command out, one reply in.
 //!
-//! Invariant: after any error the connection is not used again, so that no reply is taken for that of another command.
-//! Deliberately lacks pipelining and RESP 3, which nobody gets who does not ask for it.
-//! Reference: redis.io, "Redis serialization protocol specification".
+//! Invariant: after any error the connection is not used again, so that no reply is taken for that of another command. Nor does it
+//! serve another call while `MULTI` or `WATCH` is in force. Deliberately lacks pipelining.
+//! Reference: redis.io, "Transactions".
+
+mod reply;
 
 use std::net::{IpAddr, SocketAddr};
-use std::pin::Pin;
 use std::time::Instant;
 
-use serde_json::Value as Json;
-use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
+use tokio::io::{AsyncWriteExt, BufReader};
 use tokio::net::{TcpSocket, TcpStream};
 
-use super::wire::StoreAnswer;
+use super::wire::{Caveat, StoreAnswer};
 use crate::drivers::http::{HttpError, note_lack};
-
-/// The longest text of a reply, in bytes: what Redis itself allows.
-const TEXT_MAX: usize = 512 << 20;
+use reply::Reply;
 
 /// Connects to a node until `deadline`, from this address if one is given.
 pub(super) async fn connect(
@@ -46,18 +44,25 @@ pub(super) async fn connect(
 pub(super) struct Connection {
     stream: BufReader<TcpStream>,
     node: SocketAddr,
+    /// The commands since `MULTI`; `None` outside of a transaction.
+    queued: Option<Vec<Vec<String>>>,
+    watches: bool,
 }
 
 impl Connection {
     pub(super) fn new(stream: TcpStream, node: SocketAddr) -> Self {
-        Self { stream: BufReader::new(stream), node }
+        Self { stream: BufReader::new(stream), node, queued: None, watches: false }
     }
 
-    /// Whether it leads to this node, which has not closed it.
+    /// Whether a new call can use it: it leads to this node, which has not closed it, and nothing of an earlier call is in force.
     pub(super) fn is_open_to(&self, node: SocketAddr) -> bool {
         // Nothing may arrive between two commands: neither the end of the connection nor bytes that nobody asked for.
         let silent = |error: std::io::Error| error.kind() == std::io::ErrorKind::WouldBlock;
-        self.node == node && self.stream.get_ref().try_read(&mut [0]).is_err_and(silent)
+        self.node == node
+            && self.queued.is_none()
+            && !self.watches
+            && self.stream.buffer().is_empty()
+            && self.stream.get_ref().try_read(&mut [0]).is_err_and(silent)
     }
 
     /// Sends a command and reads its reply.
@@ -69,96 +74,87 @@ impl Connection {
             command.extend_from_slice(b"\r\n");
         }
         self.stream.get_mut().write_all(&command).await.map_err(|error| error.to_string())?;
-        self.reply(0).await.map(answer)
+        let reply = reply::read(&mut self.stream).await?;
+        let caveat = self.follow(words, &reply);
+        Ok(answer(reply, caveat))
     }
 
-    fn reply(&mut self, depth: usize) -> Pin<Box<dyn Future<Output = Result<Reply, String>> + Send + '_>> {
-        Box::pin(async move {
-            let mut line = String::new();
-            self.stream.read_line(&mut line).await.map_err(|error| error.to_string())?;
-            let line = line.strip_suffix("\r\n").ok_or("the connection was closed before the reply")?;
-            let (kind, rest) = line.split_at_checked(1).ok_or("an empty line is no reply")?;
-            let length = || rest.parse::<i64>().map_err(|_| format!("`{line}` is no reply"));
-            Ok(match kind {
-                "+" => Reply::Word(rest.to_owned()),
-                "-" => Reply::Error(rest.to_owned()),
-                ":" => Reply::Number(length()?),
-                "$" => match usize::try_from(length()?) {
-                    Err(_) => Reply::Nil,
-                    Ok(length) if length > TEXT_MAX => return Err(format!("a text of {length} bytes")),
-                    Ok(length) => Reply::Text(self.text(length).await?),
-                },
-                "*" if depth < 8 => match usize::try_from(length()?) {
-                    Err(_) => Reply::Nil,
-                    Ok(length) => {
-                        let mut items = Vec::new();
-                        for _ in 0..length {
-                            items.push(self.reply(depth + 1).await?);
-                        }
-                        Reply::List(items)
-                    }
-                },
-                _ => return Err(format!("`{line}` is no reply")),
-            })
-        })
-    }
-
-    async fn text(&mut self, length: usize) -> Result<String, String> {
-        let mut bytes = vec![0; length + 2];
-        self.stream.read_exact(&mut bytes).await.map_err(|error| error.to_string())?;
-        bytes.truncate(length);
-        Ok(String::from_utf8_lossy(&bytes).into_owned())
-    }
-}
-
-/// A reply, as the protocol has it.
-enum Reply {
-    Word(String),
-    Error(String),
-    Number(i64),
-    Text(String),
-    Nil,
-    List(Vec<Reply>),
-}
-
-impl Reply {
-    fn json(&self) -> Json {
-        match self {
-            Reply::Word(text) | Reply::Error(text) | Reply::Text(text) => text.as_str().into(),
-            Reply::Number(number) => (*number).into(),
-            Reply::Nil => Json::Null,
-            Reply::List(items) => items.iter().map(Reply::json).collect(),
+    /// Keeps track of the transaction, and says what the reply to this command leaves open.
+    fn follow(&mut self, words: &[String], reply: &Reply) -> Option<Caveat> {
+        match (name(words).as_str(), reply) {
+            (_, Reply::Error(_)) => {}
+            (_, Reply::Word(word)) if word == "QUEUED" => {
+                let Some(queued) = &mut self.queued else {
+                    return Some(Caveat::Unproven("it is only queued"));
+                };
+                queued.push(words.to_vec());
+                return Some(Caveat::Queued);
+            }
+            ("MULTI", _) => self.queued = Some(Vec::new()),
+            ("WATCH", _) => self.watches = true,
+            ("UNWATCH", _) => self.watches = false,
+            ("DISCARD" | "RESET", _) => (self.queued, self.watches) = (None, false),
+            ("EXEC", _) => {
+                self.watches = false;
+                return executed(&self.queued.take().unwrap_or_default(), reply);
+            }
+            _ => return declines(words, reply).then_some(Caveat::Declined),
         }
-    }
-
-    /// Whether any part of it is an error: of a transaction, the rest may have taken effect.
-    fn is_good(&self) -> bool {
-        match self {
-            Reply::Error(_) => false,
-            Reply::List(items) => items.iter().all(Reply::is_good),
-            _ => true,
-        }
+        None
     }
 }
 
-fn answer(reply: Reply) -> StoreAnswer {
-    let (json, good) = (reply.json(), reply.is_good());
+/// The name of a command, in capitals.
+pub(super) fn name(words: &[String]) -> String {
+    words.first().map(|word| word.to_ascii_uppercase()).unwrap_or_default()
+}
+
+/// What the reply to `EXEC` leaves open. Redis takes nothing back: if one command fails, the others still take effect.
+fn executed(queued: &[Vec<String>], reply: &Reply) -> Option<Caveat> {
+    let Reply::List(replies) = reply else { return matches!(reply, Reply::Nil).then_some(Caveat::Aborted) };
+    if let Some(error) = replies.iter().find_map(Reply::error) {
+        let all_failed = replies.iter().all(|reply| matches!(reply, Reply::Error(_)));
+        return (!all_failed).then(|| Caveat::Partly(error.to_owned()));
+    }
+    // An earlier command with a condition may only prepare the key.
+    let declined = queued.last().zip(replies.last()).is_some_and(|(words, reply)| declines(words, reply));
+    declined.then_some(Caveat::Unproven("the condition of its last command did not hold"))
+}
+
+/// Whether the reply says that the condition of a write did not hold.
+fn declines(words: &[String], reply: &Reply) -> bool {
+    let options = || words.iter().skip(3).map(|word| word.to_ascii_uppercase());
+    let is_condition = |option: String| option == "NX" || option == "XX" || option.starts_with("IF");
+    match (name(words).as_str(), reply) {
+        // With the option GET, the reply is the old value.
+        ("SET", Reply::Nil) => options().any(is_condition) && options().all(|option| option != "GET"),
+        ("SETNX" | "MSETNX" | "HSETNX", Reply::Number(0)) => true,
+        _ => false,
+    }
+}
+
+fn answer(reply: Reply, caveat: Option<Caveat>) -> StoreAnswer {
+    let good = reply.error().is_none();
+    // A row about an error must not fit a transaction whose other commands took effect.
+    let reply = if matches!(caveat, Some(Caveat::Partly(_))) { reply.without_errors() } else { reply };
+    let json = reply.json();
     let (code, text) = match reply {
         Reply::Error(text) => (text.split(' ').next().unwrap_or_default().to_owned(), text),
         Reply::Word(text) => (text.clone(), text),
         Reply::Number(number) => (number.to_string(), number.to_string()),
         Reply::Text(text) => (String::new(), text),
         Reply::Nil => ("nil".to_owned(), String::new()),
-        Reply::List(_) => (String::new(), json.to_string()),
+        Reply::List(_) | Reply::Map(_) => (String::new(), json.to_string()),
     };
-    StoreAnswer { code, good, text, json: Some(json) }
+    StoreAnswer { code, good, text, json: Some(json), caveat, ..StoreAnswer::default() }
 }
 
 #[cfg(test)]
 mod tests {
     use std::time::Duration;
 
-    use serde_json::json;
+    use serde_json::{Value as Json, json};
+    use tokio::io::AsyncReadExt;
     use tokio::net::TcpListener;
 
     use super::*;
@@ -189,7 +185,13 @@ mod tests {
     #[tokio::test]
     async fn replies_are_told_apart() {
         let answer = |code: &str, good, text: &str, json| {
-            Ok(StoreAnswer { code: code.to_owned(), good, text: text.to_owned(), json: Some(json) })
+            Ok(StoreAnswer {
+                code: code.to_owned(),
+                good,
+                text: text.to_owned(),
+                json: Some(json),
+                ..StoreAnswer::default()
+            })
         };
         assert_eq!(replied("+OK\r\n").await, answer("OK", true, "OK", json!("OK")));
         assert_eq!(replied(":0\r\n").await, answer("0", true, "0", json!(0)));
@@ -204,12 +206,5 @@ mod tests {
         assert_eq!(list, answer("", true, r#"[["master"],"5"]"#, json!([["master"], "5"])));
         // A transaction of which one part failed is no success.
         assert!(!replied("*2\r\n+OK\r\n-ERR no\r\n").await.unwrap().good);
-    }
-
-    #[tokio::test]
-    async fn half_a_reply_is_none() {
-        for bytes in ["", "+OK", "$5\r\nab", "*2\r\n+OK\r\n", "hello\r\n"] {
-            assert!(replied(bytes).await.is_err(), "{bytes:?}");
-        }
     }
 }

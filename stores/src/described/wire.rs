@@ -7,20 +7,18 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use reqwest::Method;
-use reqwest::header::{CONTENT_TYPE, HeaderMap, HeaderName, HeaderValue};
 use serde_json::Value as Json;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
-use super::fill::{Escaping, PlaceholderValues, fill, fill_all};
+use super::fill::{Escaping, PlaceholderValues, fill};
 use super::resp::{Connection, connect};
-use super::{RequestTemplate, Transport};
-use crate::drivers::http::{Http, HttpError, HttpRequest};
+use super::{RequestTemplate, Transport, http};
+use crate::drivers::http::{Http, HttpError};
 
 /// The longest answer to a line over TCP, in bytes.
 const LINE_ANSWER_MAX: u64 = 1 << 20;
 
-/// A complete answer.
+/// An answer.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct StoreAnswer {
     /// The answer in one word, if it is not a text: `404`, `nil`, `READONLY`.
@@ -30,6 +28,34 @@ pub(super) struct StoreAnswer {
     pub(super) text: String,
     /// Its parts, if the protocol has any.
     pub(super) json: Option<Json>,
+    pub(super) body: Body,
+    pub(super) caveat: Option<Caveat>,
+}
+
+/// Whether the text of an answer is what the store meant to say.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) enum Body {
+    #[default]
+    Whole,
+    /// Only the end of the connection marks its end. A node that dies also ends its connections.
+    UntilClose,
+    /// It came in this coding, and is not read.
+    Encoded(String),
+}
+
+/// Why an answer is no plain success, although it is no error.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Caveat {
+    /// It proves no effect, for this reason, unless the file lists it under `ok`.
+    Unproven(&'static str),
+    /// The command waits for `EXEC`.
+    Queued,
+    /// `EXEC` ran no command, because a watched key had changed.
+    Aborted,
+    /// A write with a condition was not done.
+    Declined,
+    /// A command of a transaction failed with this error, and others did not.
+    Partly(String),
 }
 
 impl StoreAnswer {
@@ -94,16 +120,17 @@ impl Wire {
         names: &PlaceholderValues,
         deadline: Instant,
     ) -> Result<StoreAnswer, HttpError> {
-        let node = if request.port == 0 { node } else { SocketAddr::new(node.ip(), request.port) };
+        let node = address(node, request);
         match &request.how {
             Transport::Http { method, path, body, headers } => {
-                let request = http_request(node, (method, path), body, headers, names)?;
-                let answer = self.http.send(request, deadline).await?;
-                let text = String::from_utf8_lossy(&answer.body).into_owned();
-                let good = (200..300).contains(&answer.status);
-                Ok(StoreAnswer { code: answer.status.to_string(), good, text, json: None })
+                let request = http::request(node, (method, path), body, headers, names)?;
+                Ok(http::answer(&self.http.send(request, deadline).await?))
             }
-            Transport::Resp(words) => self.resp(session, node, &fill_all(words, names), deadline).await,
+            Transport::Resp(words) => {
+                let words: Vec<String> =
+                    words.iter().map(|word| fill(word, names, Escaping::Plain)).collect();
+                self.resp(session, node, &words, deadline).await
+            }
             Transport::Line(line) => {
                 let line = fill(line, names, Escaping::Plain);
                 let late = || HttpError::Unclear("no answer in time".to_owned());
@@ -111,6 +138,7 @@ impl Wire {
                 Ok(StoreAnswer {
                     good: true,
                     text: text.await.map_err(|_| late())??,
+                    body: Body::UntilClose,
                     ..StoreAnswer::default()
                 })
             }
@@ -118,6 +146,19 @@ impl Wire {
                 Err(HttpError::NotSent("only a request to a node can be sent to one".to_owned()))
             }
         }
+    }
+
+    /// Whether the server of a request still runs: it takes a connection, and ends it in good order when nothing is asked. The
+    /// kernel refuses or resets the connections of a server that has died.
+    pub(super) async fn still_serves(
+        &self,
+        node: SocketAddr,
+        request: &RequestTemplate,
+        deadline: Instant,
+    ) -> bool {
+        let Ok(mut stream) = connect(address(node, request), self.own, deadline).await else { return false };
+        let ends_well = async { stream.shutdown().await.is_ok() && stream.read(&mut [0]).await.is_ok() };
+        tokio::time::timeout_at(deadline.into(), ends_well).await.unwrap_or(false)
     }
 
     /// Keeps the connections of a finished call for later calls.
@@ -162,30 +203,13 @@ impl Wire {
         stream.write_all(format!("{line}\n").as_bytes()).await.map_err(unclear)?;
         let mut answer = Vec::new();
         stream.take(LINE_ANSWER_MAX).read_to_end(&mut answer).await.map_err(unclear)?;
+        if answer.len() as u64 == LINE_ANSWER_MAX {
+            return Err(HttpError::Unclear("the answer has a megabyte or more".to_owned()));
+        }
         Ok(String::from_utf8_lossy(&answer).into_owned())
     }
 }
 
-fn http_request(
-    node: SocketAddr,
-    (method, path): (&str, &str),
-    body: &str,
-    headers: &[(String, String)],
-    names: &PlaceholderValues,
-) -> Result<HttpRequest, HttpError> {
-    let wrong = |what: String| HttpError::NotSent(what);
-    let method = Method::from_bytes(method.as_bytes()).map_err(|error| wrong(error.to_string()))?;
-    let url = format!("http://{node}{}", fill(path, names, Escaping::Url));
-    let mut fields = HeaderMap::new();
-    let body = fill(body, names, Escaping::Plain);
-    // Many servers take no JSON without being told that it is some.
-    if body.trim_start().starts_with(['{', '[', '"']) {
-        fields.insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
-    }
-    for (name, value) in headers {
-        let value = fill(value, names, Escaping::Plain);
-        let name = HeaderName::from_bytes(name.as_bytes()).map_err(|error| wrong(error.to_string()))?;
-        fields.insert(name, HeaderValue::from_str(&value).map_err(|error| wrong(error.to_string()))?);
-    }
-    Ok(HttpRequest { method, url, headers: fields, body: body.into_bytes() })
+fn address(node: SocketAddr, request: &RequestTemplate) -> SocketAddr {
+    if request.port == 0 { node } else { SocketAddr::new(node.ip(), request.port) }
 }

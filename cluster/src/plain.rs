@@ -1,0 +1,86 @@
+//! A second path, without special characters, for a directory such as `~/My Projects & more`.
+//!
+//! Nodes put their paths into shell scripts and configuration files, where a space or an `&` names another file. No quoting fits
+//! all of these languages, so the nodes get a path that needs none.
+//!
+//! Invariant: the second paths lie in a file system of the sandbox, which covers an empty directory. So nothing of the host is hidden,
+//! and nothing is left. Outside of a sandbox, or on a host without such a directory, a path stays as it is.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Mutex, OnceLock, PoisonError};
+use std::{fs, io};
+
+use nix::mount::{MsFlags, mount};
+use stores::described::is_plain_path;
+
+/// Directories that most hosts have, and leave empty.
+const PLACES: [&str; 8] =
+    ["/srv", "/mnt", "/media", "/var/empty", "/var/opt", "/var/local", "/usr/local/src", "/usr/local/games"];
+
+static MOUNTS_ARE_PRIVATE: AtomicBool = AtomicBool::new(false);
+
+/// Says that this process is inside a sandbox.
+pub(crate) fn allow() {
+    MOUNTS_ARE_PRIVATE.store(true, Ordering::Relaxed);
+}
+
+/// The directory of a run. It is mounted at its second path, so that a node that resolves links finds no special character either.
+pub(crate) fn directory(path: &Path) -> io::Result<PathBuf> {
+    second_path(path, |second| {
+        fs::create_dir(second)?;
+        Ok(mount(Some(path), second, None::<&str>, MsFlags::MS_BIND | MsFlags::MS_REC, None::<&str>)?)
+    })
+}
+
+/// The folder of a store file. Its second path leads through a link, so that `..` means what it means in the first.
+pub fn folder(path: &Path) -> io::Result<PathBuf> {
+    let has_special_name = |part: &&Path| part.file_name().is_some_and(|name| !is_plain_path(name.as_ref()));
+    let Some(special) = path.ancestors().find(has_special_name).filter(|_| path.is_dir()) else {
+        return Ok(path.to_owned());
+    };
+    let mut second = second_path(special, |second| std::os::unix::fs::symlink(special, second))?;
+    second.extend(path.components().skip(special.components().count()));
+    Ok(second)
+}
+
+fn second_path(path: &Path, make: impl FnOnce(&Path) -> io::Result<()>) -> io::Result<PathBuf> {
+    static PLACE: OnceLock<Option<&Path>> = OnceLock::new();
+    static MADE: Mutex<BTreeMap<PathBuf, PathBuf>> = Mutex::new(BTreeMap::new());
+    if is_plain_path(path) || !MOUNTS_ARE_PRIVATE.load(Ordering::Relaxed) {
+        return Ok(path.to_owned());
+    }
+    let Some(place) = PLACE.get_or_init(cover_an_empty_directory) else { return Ok(path.to_owned()) };
+    let mut made = MADE.lock().unwrap_or_else(PoisonError::into_inner);
+    if !made.contains_key(path) {
+        let second = place.join(format!("raftcheck-{}", made.len() + 1));
+        make(&second)?;
+        tracing::info!("for the nodes, {} is {}", path.display(), second.display());
+        made.insert(path.to_owned(), second);
+    }
+    Ok(made[path].clone())
+}
+
+fn cover_an_empty_directory() -> Option<&'static Path> {
+    let is_empty = |place: &&Path| {
+        !place.is_symlink() && fs::read_dir(place).is_ok_and(|mut entries| entries.next().is_none())
+    };
+    let flags = MsFlags::MS_NOSUID | MsFlags::MS_NODEV;
+    let cover = |place: &&Path| mount(Some("tmpfs"), *place, Some("tmpfs"), flags, Some("mode=0755")).is_ok();
+    PLACES.into_iter().map(Path::new).filter(is_empty).find(cover)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn outside_of_a_sandbox_nothing_is_mounted() {
+        let root = tempfile::tempdir().unwrap();
+        let path = root.path().join("a b/c");
+        fs::create_dir_all(&path).unwrap();
+        assert_eq!(directory(&path).unwrap(), path);
+        assert_eq!(folder(&path).unwrap(), path);
+    }
+}

@@ -1,0 +1,29 @@
+//! The part that each request of a call plays.
+//!
+//! Invariant: exactly one request decides the outcome. Those before it change nothing, and those after it can only put a success in doubt.
+
+use super::{CallStep, Transport, resp};
+
+/// Commands of Redis that follow the work of a call, and do none themselves.
+const AFTERWARDS: [&str; 4] = ["WAIT", "WAITAOF", "UNWATCH", "QUIT"];
+
+fn command(step: &CallStep) -> String {
+    match &step.request.how {
+        Transport::Resp(words) => resp::name(words),
+        _ => String::new(),
+    }
+}
+
+/// Whether the request at this index follows a `MULTI`, so that the server only queues it.
+pub fn is_queued(steps: &[CallStep], index: usize) -> bool {
+    let is_bracket = |name: &String| matches!(name.as_str(), "MULTI" | "EXEC" | "DISCARD");
+    !is_bracket(&command(&steps[index]))
+        && steps[..index].iter().map(command).rfind(is_bracket).is_some_and(|name| name == "MULTI")
+}
+
+/// The index of the request that does the work: the one that says so, or the last. For a queued command it is that of its `EXEC`.
+pub fn deciding(steps: &[CallStep]) -> usize {
+    let last = || steps.iter().rposition(|step| !AFTERWARDS.contains(&command(step).as_str()));
+    let named = steps.iter().position(|step| step.changes).or_else(last).unwrap_or(0);
+    (named..steps.len()).find(|index| !is_queued(steps, *index)).unwrap_or(named)
+}
