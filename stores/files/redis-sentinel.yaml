@@ -79,8 +79,8 @@ client:
   enqueue: { resp: "RPUSH {key} {value}" }
   dequeue: { resp: "LPOP {key}" }
   echo: { resp: "ECHO {value}" }
-  # A log is a list. The offset of a message is its position, from 1.
   generate: { resp: "INCR {key}" }
+  # A log is a list. The offset of a message is its position, from 1.
   send: { resp: "RPUSH {key} {value}" }
   # A replica refuses a script that begins with `#!lua`.
   poll:
