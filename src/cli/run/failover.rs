@@ -44,8 +44,22 @@ pub(super) fn fit_to_stated(args: &Args, loaded: &mut [LoadedSuite]) {
         one.suite.fit_workload();
         if let Some(failover_ns) = stated(&one.suite) {
             fit(one, failover_ns);
+        } else if one.suite.faults.is_some() && one.suite.system.nodes > 1 && is_unmeasurable(&one.suite) {
+            eprintln!(
+                "note: {}: without `leader:`, no failover can be measured. If yours takes over a second, state it: `failover: 5s`",
+                one.file
+            );
         }
     }
+}
+
+/// Whether a store may have a failover, and does not tell who leads. An eventually consistent store needs none.
+fn is_unmeasurable(suite: &Suite) -> bool {
+    suite
+        .system
+        .described
+        .as_ref()
+        .is_some_and(|store| store.leader.is_none() && store.converges_ns.is_none())
 }
 
 fn stated(suite: &Suite) -> Option<u64> {
