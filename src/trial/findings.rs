@@ -17,7 +17,7 @@ pub(super) fn mistakes(all: &[Evidence], speaker: Speaker, lag: Duration) -> Vec
         let rule = &evidence.aim.rule;
         if let Some((line, fit)) = &evidence.wrong {
             let late = match fit {
-                Fit::Behind => format!(
+                Fit::Behind if evidence.function != "cas" && speaker != Speaker::BuiltIn => format!(
                     "\n  No node answered better within {lag:?}. If your store may lag for longer, say so with `converges:`."
                 ),
                 _ => String::new(),

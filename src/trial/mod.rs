@@ -57,10 +57,13 @@ pub fn main(args: &Args) -> Exit {
             return Exit::Unavailable;
         }
     }
-    let tried = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    let tried = tried
-        .map_err(|error| error.to_string())
-        .and_then(|runtime| runtime.block_on(run_until_interrupted(&args.directory)));
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    let tried = runtime.map_err(|error| error.to_string()).and_then(|runtime| {
+        let tried = runtime.block_on(run_until_interrupted(&args.directory));
+        // The command of `prepare` may still run. It ends with the sandbox.
+        runtime.shutdown_background();
+        tried
+    });
     match tried {
         Ok(exit) => exit,
         Err(why) => {

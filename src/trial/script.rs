@@ -240,6 +240,8 @@ async fn log(round: &mut Round<'_>, send: Op) {
     let poll = |from: &Value| other("poll", key.clone(), from.clone());
     let aim = Aim::new("a poll must return messages with the offsets that `send` answered", cure);
     round.expect(aim, poll(&Value::Int(0)), value(|seen| part_of(items(seen), &sent, 1))).await;
+    let cure = "check that `poll` sends `{offset}`. If the store answers whole batches, drop the earlier messages in a client \
+                program, or give your suites `log-order: { start: may-be-early }`";
     let aim = Aim::new("a poll must begin at its offset", cure);
     round.expect(aim, poll(&items(&sent[1])[0]), value(|seen| part_of(items(seen), &sent[1..], 1))).await;
 

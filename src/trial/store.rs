@@ -6,10 +6,10 @@ use std::time::{Duration, Instant};
 use checker::history::{Op, Outcome};
 use cluster::client::Client;
 use cluster::cluster::Cluster;
-use cluster::system::{Direct, NodeId, Outlook, System};
+use cluster::system::{Direct, NodeId, Obstacle, Outlook, System};
 use stores::described::Description;
 use stores::described::maelstrom::Exercise;
-use stores::obstacle::excerpt;
+use stores::obstacle::{excerpt, is_redirect};
 
 use super::calls::{Clients, Evidence, Round};
 use super::pace::back_off;
@@ -25,6 +25,8 @@ pub(super) const ANSWER_LIMIT: Duration = Duration::from_millis(500);
 const CALL_LIMIT: Duration = Duration::from_secs(2);
 /// How long an update may take until some node shows it, beyond `converges`.
 const LAG: Duration = Duration::from_secs(5);
+/// How many more rounds of calls there may be, while nodes only point to others.
+const ROUNDS_MAX: i64 = 60;
 /// How long updates may fail before the user is told why.
 const QUIET: Duration = Duration::from_secs(4);
 
@@ -113,10 +115,8 @@ impl Trial {
                 return Err(errors);
             }
             if let Some(words) = errors.most_frequent().filter(|_| !is_told && begun.elapsed() > QUIET) {
-                say(
-                    "waiting",
-                    &format!("for a write to succeed, for up to {limit:?}. So far: {}", excerpt(words)),
-                );
+                let why = self.deaf_port(&errors).map_or_else(|| excerpt(words), |deaf| deaf.cause);
+                say("waiting", &format!("for a write to succeed, for up to {limit:?}. So far: {why}"));
                 is_told = true;
             }
             back_off(begun).await;
@@ -128,12 +128,15 @@ impl Trial {
         if self.system.startup().is_some() {
             return errors.are_steadily(Outlook::Lasting);
         }
-        let deaf = errors.most_frequent().zip(self.store.as_deref());
-        let deaf = deaf.and_then(|(words, store)| cold::deaf_port(words, &self.cluster, store));
+        let deaf = self.deaf_port(errors);
         errors.are_steadily(Outlook::Doubtful)
             || deaf
                 .and_then(|deaf| deaf.outlook.patience())
                 .is_some_and(|patience| begun.elapsed() > patience)
+    }
+
+    fn deaf_port(&self, errors: &CallErrors) -> Option<Obstacle> {
+        cold::deaf_port(errors.most_frequent()?, &self.cluster, self.store.as_deref()?)
     }
 
     /// Turns to transactions on registers, if the store has those and none on lists.
@@ -190,10 +193,16 @@ impl Trial {
             self.round(first.0.0.into(), first, &mut evidence, &show).await;
         }
         if is_open(&evidence) && self.first_update(&nodes, 4000, ELECTION_LIMIT).await.is_ok() {
-            for first in &self.at_nodes {
-                if is_open(&evidence) {
-                    self.round(10 + i64::from(first.0.0), first, &mut evidence, &|_| ()).await;
+            for (number, first) in (10..10 + ROUNDS_MAX).zip(self.at_nodes.iter().cycle()) {
+                // With shards, it is luck whether a key belongs to the node that is asked.
+                let is_unlucky =
+                    |one: &Evidence| !one.was_right && one.errors.most_frequent().is_some_and(is_redirect);
+                if !is_open(&evidence)
+                    || (number >= 10 + nodes.len() as i64 && !evidence.iter().any(is_unlucky))
+                {
+                    break;
                 }
+                self.round(number, first, &mut evidence, &|_| ()).await;
             }
         }
         evidence

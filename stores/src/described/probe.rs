@@ -229,7 +229,9 @@ impl Watcher {
             }
             let mut obstacle = subject.question("prepare", probe).obstacle(&heard);
             obstacle.cause.push_str(&crate::printed::last_words_of_client());
-            if Instant::now() + 2 * PREPARE_INTERVAL >= deadline {
+            if Instant::now() + PREPARE_INTERVAL >= deadline {
+                // The last request may have had no time left, which says less than the answer before it.
+                let obstacle = self.why_unprepared().filter(|_| heard.is_err()).unwrap_or(obstacle);
                 return Err(format!("the new cluster could not be prepared: {obstacle}"));
             }
             *locked(&self.unprepared) = Some(obstacle);
