@@ -2,9 +2,10 @@
 
 use std::fs::File;
 use std::io::{Read, Write};
-use std::os::fd::FromRawFd;
+use std::os::fd::{AsFd, FromRawFd};
 use std::ptr::{null, null_mut};
 
+use nix::poll::{PollFd, PollFlags, poll};
 use support::{finish, raftcheck};
 
 mod support;
@@ -78,11 +79,18 @@ fn terminal() -> (File, File) {
 fn on_a_terminal_a_candidate_is_picked() {
     let pick = |typed: &str| {
         let (mut keyboard, terminal) = terminal();
-        keyboard.write_all(typed.as_bytes()).unwrap();
         let mut command = raftcheck(&["ask", "What is split brain? What is the FLP theorem?"]);
         let mut child = command.stdin(terminal.try_clone().unwrap()).stdout(terminal).spawn().unwrap();
         drop(command);
         let mut screen = Vec::new();
+        while !screen.ends_with(b"for none: ") {
+            let waiting = poll(&mut [PollFd::new(keyboard.as_fd(), PollFlags::POLLIN)], 60_000_u16);
+            assert_eq!(waiting, Ok(1), "no prompt after {}", String::from_utf8_lossy(&screen));
+            let mut byte = [0];
+            keyboard.read_exact(&mut byte).unwrap();
+            screen.extend(byte);
+        }
+        keyboard.write_all(typed.as_bytes()).unwrap();
         // A terminal without a process ends with an error.
         let _ = keyboard.read_to_end(&mut screen);
         (child.wait().unwrap().code(), String::from_utf8_lossy(&screen).matches("Understood as").count())

@@ -12,25 +12,46 @@ use super::{Catalogue, CatalogueEntry};
 pub(super) const CLOSENESS_MIN: f64 = 0.5;
 /// No other entry may come nearer than this share of the closeness of the best one.
 const RIVAL_MAX: f64 = 0.75;
+/// The first entry of the search is meant if its score is this many times that of the second, and it is close at all.
+const LEAD_MIN: f64 = 1.5;
+/// The same for a mere topic, such as "figure 8". It has no decisive word, so the entry may have any.
+const LEAD_OF_TOPIC_MIN: f64 = 2.0;
 /// A query without a word of the subject is about something else, unless the catalogue knows this share of its words.
 const KNOWN_MIN: f64 = 0.7;
 
 impl Catalogue {
     /// How close a query is to the nearest wording of an entry, from 0 to 1. It is 0 if they may mean different things.
     pub(super) fn closeness(&self, query: &Meaning, entry: &CatalogueEntry) -> f64 {
-        let wordings: Vec<Meaning> = self.wordings(entry).map(|text| self.words.meaning(text)).collect();
-        let is_explained = |term: &String| {
-            self.words.is_implied(term) || wordings.iter().any(|wording| wording.terms.contains(term))
-        };
-        if query.terms.is_empty() || !query.terms.iter().all(is_explained) {
-            return 0.0;
-        }
+        let wordings = self.explaining(query, entry).unwrap_or_default();
         let weight = |terms: BTreeSet<String>| terms.iter().map(|term| self.rarity(term)).sum::<f64>();
         wordings
             .iter()
             .filter(|wording| wording.decisive == query.decisive && wording.parts >= query.parts)
             .map(|wording| weight(&wording.terms & &query.terms) / weight(&wording.terms | &query.terms))
             .fold(0.0, f64::max)
+    }
+
+    /// The first entry of the search, if it stands out and explains the query.
+    pub(super) fn outstanding<'c>(
+        &self,
+        query: &Meaning,
+        ranked: &[(f64, &'c CatalogueEntry)],
+    ) -> Option<&'c CatalogueEntry> {
+        let ((best, entry), others) = ranked.split_first()?;
+        let leads_by = |factor: f64| others.first().is_none_or(|(second, _)| *best >= factor * second);
+        let is_topic =
+            query.decisive.is_empty() && query.parts == 1 && self.explaining(query, entry).is_some();
+        let is_close = self.closeness(query, entry) > 0.0;
+        (is_close && leads_by(LEAD_MIN) || is_topic && leads_by(LEAD_OF_TOPIC_MIN)).then_some(entry)
+    }
+
+    /// The wordings of an entry, if each word of the query is in one of them.
+    fn explaining(&self, query: &Meaning, entry: &CatalogueEntry) -> Option<Vec<Meaning>> {
+        let wordings: Vec<Meaning> = self.wordings(entry).map(|text| self.words.meaning(text)).collect();
+        let is_explained = |term: &String| {
+            self.words.is_implied(term) || wordings.iter().any(|wording| wording.terms.contains(term))
+        };
+        (!query.terms.is_empty() && query.terms.iter().all(is_explained)).then_some(wordings)
     }
 
     /// The name and the titles of an entry, and the questions that it answers best.

@@ -61,7 +61,8 @@ impl Catalogue {
             return exact;
         }
         let close = self.closest(query);
-        if let Some(entry) = clear_match(&close) {
+        let outstanding = || self.outstanding(&self.words.meaning(query), &self.ranked(query));
+        if let Some(entry) = clear_match(&close).or_else(outstanding) {
             return QueryResult::Entries(vec![entry]);
         }
         let is_word = query.is_ascii() && !query.contains(char::is_whitespace);
@@ -76,7 +77,7 @@ impl Catalogue {
     fn closest(&self, query: &str) -> Vec<(f64, &CatalogueEntry)> {
         let meaning = self.words.meaning(query);
         let ranked = self.ranked(query).into_iter().take(COMPARED);
-        let mut close: Vec<_> = ranked.map(|entry| (self.closeness(&meaning, entry), entry)).collect();
+        let mut close: Vec<_> = ranked.map(|(_, entry)| (self.closeness(&meaning, entry), entry)).collect();
         // Among entries that are not close, the search knows better.
         close.sort_by(|(one, _), (other, _)| other.max(CLOSENESS_MIN).total_cmp(&one.max(CLOSENESS_MIN)));
         close
@@ -116,7 +117,7 @@ impl Catalogue {
     }
 
     /// The entries that have a term of the query, the best first.
-    fn ranked(&self, query: &str) -> Vec<&CatalogueEntry> {
+    fn ranked(&self, query: &str) -> Vec<(f64, &CatalogueEntry)> {
         let mut ranked: Vec<(f64, &CatalogueEntry)> = self.entries().map(|entry| (0.0, entry)).collect();
         for term in self.words.sought(query) {
             let rarity = self.rarity(&term);
@@ -126,7 +127,7 @@ impl Catalogue {
         }
         ranked.retain(|(score, _)| *score > 0.0);
         ranked.sort_by(|(one, _), (other, _)| other.total_cmp(one));
-        ranked.into_iter().map(|(_, entry)| entry).collect()
+        ranked
     }
 
     /// The weight of a term. An entry that only mentions a term hardly makes it a common one.

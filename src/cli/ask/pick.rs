@@ -3,11 +3,11 @@
 //! Invariant: a candidate is shown by its question only. Any answer here would be read as the answer to what was asked.
 
 use std::fmt::Write as _;
-use std::io::{self, BufRead, IsTerminal};
+use std::io::{self, BufRead, IsTerminal, Write as _};
 
 use super::show::word;
 use crate::catalogue::{CatalogueEntry, parts};
-use crate::stdout::print;
+use crate::stdout::{self, print};
 use crate::suite::Language;
 
 /// The list of candidates, with numbers.
@@ -48,6 +48,7 @@ pub(super) fn choose<'c>(candidates: &[&'c CatalogueEntry], language: Language) 
     );
     loop {
         print(prompt);
+        stdout::note(io::stdout().flush());
         let mut line = Vec::new();
         if io::stdin().lock().read_until(b'\n', &mut line).is_err() {
             return Vec::new();
