@@ -8,7 +8,6 @@ use rustc_hash::FxHashMap;
 
 use super::{NilReads, Recorded, Specification, jepsen, usual};
 use crate::history::{Event, EventBody, Key, Op, Outcome, ProcessId, Recording, Reply, Value};
-use crate::model::pieces;
 
 /// Something that the model has no words for.
 pub(super) struct Unmodelled {
@@ -449,12 +448,11 @@ fn transacted(op: &Op, reply: Reply, nil_reads: NilReads) -> Result<Outcome, Str
         Reply::Value(told) => told,
     };
     // A `:read` may be answered by pairs [register value]. Among the steps of a transaction, a pair is a read without its answer.
+    let items = if let Value::List(items) = &told { &items[..] } else { &[] };
     let has_steps = matches!(op, Op::Other { argument, .. } if are_steps(argument));
     let is_unanswered =
         |step: &&Value| matches!(step, Value::List(parts) if parts.len() == 2) && read_step(step).is_some();
-    if let Some(step) =
-        pieces(&told).iter().find(is_unanswered).filter(|_| has_steps || entries(&told).is_none())
-    {
+    if let Some(step) = items.iter().find(is_unanswered).filter(|_| has_steps || entries(&told).is_none()) {
         return Err(format!("a read of a committed transaction needs its answer, and {step} has none"));
     }
     let mut steps = match (entries(&told), &told) {
