@@ -17,7 +17,7 @@ pub(crate) fn last_lines(path: &Path, count: usize) -> String {
         return String::new();
     }
     let shown = &lines[lines.len().saturating_sub(count)..];
-    let mut message = format!("  the end of {}:\n", path.display());
+    let mut message = format!("  the end of {}:\n", crate::plain::of_user(path).display());
     for line in shown {
         message.push_str(&format!("    {line}\n"));
     }

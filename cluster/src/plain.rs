@@ -20,6 +20,8 @@ const PLACES: [&str; 8] =
     ["/srv", "/mnt", "/media", "/var/empty", "/var/opt", "/var/local", "/usr/local/src", "/usr/local/games"];
 
 static MOUNTS_ARE_PRIVATE: AtomicBool = AtomicBool::new(false);
+/// The second path of each directory that has one.
+static MADE: Mutex<BTreeMap<PathBuf, PathBuf>> = Mutex::new(BTreeMap::new());
 
 /// Says that this process is inside a sandbox.
 pub(crate) fn allow() {
@@ -45,9 +47,15 @@ pub fn folder(path: &Path) -> io::Result<PathBuf> {
     Ok(second)
 }
 
+/// A path as the user knows it, for messages. A second path exists only inside the sandbox.
+pub(crate) fn of_user(path: &Path) -> PathBuf {
+    let made = MADE.lock().unwrap_or_else(PoisonError::into_inner);
+    let known = made.iter().find_map(|(first, second)| Some(first.join(path.strip_prefix(second).ok()?)));
+    known.unwrap_or_else(|| path.to_owned())
+}
+
 fn second_path(path: &Path, make: impl FnOnce(&Path) -> io::Result<()>) -> io::Result<PathBuf> {
     static PLACE: OnceLock<Option<&Path>> = OnceLock::new();
-    static MADE: Mutex<BTreeMap<PathBuf, PathBuf>> = Mutex::new(BTreeMap::new());
     if is_plain_path(path) || !MOUNTS_ARE_PRIVATE.load(Ordering::Relaxed) {
         return Ok(path.to_owned());
     }

@@ -35,6 +35,10 @@ pub struct Exercised {
     pub struck: BTreeMap<String, u64>,
     /// The faults that were skipped, the most frequent reason first.
     pub skipped: Vec<Skipped>,
+    /// How many processes crashed while their nodes went on, without a fault to explain it.
+    pub crashes: u64,
+    /// The nodes that served nothing after the healing.
+    pub silent: Vec<String>,
 }
 
 /// Faults of one kind that were skipped for one reason.
@@ -52,7 +56,11 @@ impl Exercised {
         for fault in &recorded.faults.struck {
             *struck.entry(fault.clone()).or_default() += 1;
         }
+        let deaths = recorded.record.iter().flat_map(|record| &record.deaths);
+        let silent = recorded.record.iter().flat_map(|record| &record.silent);
         Self {
+            crashes: deaths.filter(|death| death.is_crash && !death.is_excused).count() as u64,
+            silent: silent.map(|one| one.node.to_string()).collect(),
             leader_changes: measures::leader_changes(recorded),
             restarts: recorded.record.as_ref().and_then(|record| record.restarts),
             struck,
@@ -60,10 +68,14 @@ impl Exercised {
         }
     }
 
-    /// The counts that are not zero, for a list of runs: "9 faults, 1 skipped, 3 leader changes".
+    /// The counts that are not zero, for a list of runs, which shows no remarks of a pass: "9 faults, 1 skipped, 3 leader changes".
     pub fn brief(&self, counts: FaultCounts) -> String {
         let skipped = (counts.skipped > 0).then(|| format!("{} skipped", counts.skipped));
-        let events = [(self.leader_changes, "leader changes"), (self.restarts, "restarts")];
+        let events = [
+            (self.leader_changes, "leader changes"),
+            (self.restarts, "restarts"),
+            (Some(self.crashes), "deaths by a crash"),
+        ];
         let events = events
             .into_iter()
             .filter_map(|(count, what)| Some(counted(count.filter(|count| *count > 0)?, what)));
@@ -71,6 +83,7 @@ impl Exercised {
             .into_iter()
             .chain(skipped)
             .chain(events)
+            .chain(self.silent.iter().map(|node| format!("{node} serves nothing")))
             .collect::<Vec<_>>()
             .join(", ")
     }
@@ -206,7 +219,7 @@ mod tests {
         Plan { demands, ..Plan::draw(suite, "", &[], 1).unwrap() }
     }
 
-    /// One event a second: `P` installs a pause, `p` undoes it, `.` is nothing, and a digit skips a kill of that node.
+    /// One event every 600 ms: `P` installs a pause, `p` undoes it, `.` is nothing, and a digit skips a kill of that node.
     fn recorded(events: &str) -> RecordedRun {
         let line = |(at, letter): (usize, char)| {
             let (fault, event) = match letter {
@@ -276,7 +289,13 @@ mod tests {
             restarts: Some(2),
             struck: [("kill".to_owned(), 2), ("pause".to_owned(), 1)].into(),
             skipped: skipped(&recorded("12").faults.lines),
+            crashes: 1,
+            silent: vec!["n3".to_owned()],
         };
+        assert_eq!(
+            exercised.brief(FaultCounts { installed: 3, ..FaultCounts::default() }),
+            "3 faults, 1 leader change, 2 restarts, 1 death by a crash, n3 serves nothing"
+        );
         assert_eq!(
             exercised.line(FaultCounts { installed: 3, skipped: 2, ..FaultCounts::default() }),
             "3 faults installed (kill 2, pause 1), 2 skipped (kill: n1 is busy); 1 leader change, 2 restarts"
