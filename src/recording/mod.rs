@@ -256,6 +256,7 @@ fn timeline(
         cluster,
         clients,
         homes,
+        view_timeout: observation::timeout(suite),
         incoming,
         sender,
         state: TimelineState::default(),

@@ -6,9 +6,10 @@ use std::time::Duration;
 
 use super::clock::RunClock;
 use crate::records::Nanos;
+use crate::suite::Suite;
 
-/// How long a node may take over the answer.
-pub(super) const TIMEOUT: Duration = Duration::from_millis(300);
+/// How long a node may usually take over the answer.
+const TIMEOUT: Duration = Duration::from_millis(300);
 /// The usual time between two rounds, by the clock of the nodes.
 const USUAL: Duration = Duration::from_millis(100);
 /// The time between two rounds while the run waits for a change. It is the least at any speed.
@@ -25,6 +26,13 @@ pub(super) enum Need {
     Always,
     /// No decision depends on them before this time.
     From(Nanos),
+}
+
+/// How long a node of this suite may take over the answer. A store from a file gets as long as for a call, or a slow one would never
+/// show its leader. Steps wait for the silence of nodes too, so they keep the short time.
+pub(super) fn timeout(suite: &Suite) -> Duration {
+    let may_be_slow = suite.system.described.is_some() && suite.script.is_none();
+    if may_be_slow { suite.op_timeout().max(TIMEOUT) } else { TIMEOUT }
 }
 
 /// The time of the round after the one at `last`.

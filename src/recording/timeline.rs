@@ -80,6 +80,8 @@ pub(super) struct Timeline {
     pub(super) cluster: Arc<Cluster>,
     pub(super) clients: Vec<Arc<dyn Client>>,
     pub(super) homes: Vec<NodeId>,
+    /// How long a node may take to tell of itself.
+    pub(super) view_timeout: Duration,
     pub(super) incoming: UnboundedReceiver<Incoming>,
     pub(super) sender: UnboundedSender<Incoming>,
     pub(super) state: TimelineState,
@@ -501,12 +503,12 @@ impl Timeline {
         }
         let asked = Instant::now();
         self.state.asked.insert(node, asked);
-        let (cluster, sender) = (self.cluster.clone(), self.sender.clone());
+        let (cluster, sender, timeout) = (self.cluster.clone(), self.sender.clone(), self.view_timeout);
         tokio::spawn(async move {
             let process = cluster.process(node);
             let view = match process {
                 ProcessState::Down => None,
-                _ => cluster.observe(node, observation::TIMEOUT).await,
+                _ => cluster.observe(node, timeout).await,
             };
             let view = view.map(Box::new);
             let _ = sender.send(Incoming::Observed { node, asked, view, process });
@@ -575,13 +577,19 @@ impl Timeline {
             programs,
             healed,
             active,
-            fresh: (VIEW_FRESH / self.clock.speed()).max(observation::TIMEOUT),
+            fresh: self.view_freshness(),
         }
+    }
+
+    /// The greatest age at which a view still counts.
+    fn view_freshness(&self) -> Duration {
+        (VIEW_FRESH / self.clock.speed()).max(self.view_timeout)
     }
 
     /// The leader in words, by the last views.
     fn leader(&self) -> Option<String> {
-        let fresh = self.state.views.iter().filter(|(_, (_, asked))| asked.elapsed() <= VIEW_FRESH);
+        let fresh =
+            self.state.views.iter().filter(|(_, (_, asked))| asked.elapsed() <= self.view_freshness());
         let node = cluster::view::leader(fresh.map(|(node, (view, _))| (*node, view)))?;
         let term = self.state.views.get(&node)?.0.term;
         Some(term.map_or_else(|| format!("{node} leads"), |term| format!("{node} leads term {term}")))

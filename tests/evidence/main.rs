@@ -7,7 +7,7 @@ use serde_json::Value;
 use support::{Done, Place, finish, json, raftcheck, slot, verdict};
 
 const STORE: &str = r#"name: pair
-settings: { mode: [fixed, async, stuck, slow, wedged, dead] }
+settings: { mode: [fixed, async, stuck, slow, wedged, dead, sluggish] }
 start: python3 store.py {name} {address} "{others}" {data} {mode}
 ready: { get: /status }
 leader: { get: /status, value: /role, has: primary, term: /term }
@@ -80,6 +80,13 @@ fn a_stated_failover_stretches_the_built_in_suites_only() {
 fn a_declared_leader_that_is_never_seen_is_no_pass() {
     let place = place_with(&STORE.replace("has: primary", "has: master"));
     place.run(&suite(2, 2, ""), &[]).exits(4).prints("no node ever said that it leads").prints("master");
+}
+
+#[test]
+fn a_leader_that_is_slow_to_say_so_is_seen() {
+    let place = place_with(&STORE.replace("leader: { get: /status,", "leader: { get: /status?role,"));
+    let patient = suite(1, 1, "").replace("rate: 40/s", "rate: 40/s, op-timeout: 5s");
+    place.run(&patient, &["--set", "mode=sluggish"]).exits(0);
 }
 
 #[test]

@@ -53,7 +53,7 @@ class Handler(BaseHTTPRequestHandler):
     def answer(self, body):
         if self.path == "/copy":
             return 200, json.dumps({**state, "leads": leads})
-        if self.path == "/status":
+        if self.path.startswith("/status"):
             return 200, json.dumps({"role": "primary" if leads else "backup", "term": state["term"]})
         if mode == "stuck" and starts > 1:
             return 421, "catching up"
@@ -70,6 +70,8 @@ class Handler(BaseHTTPRequestHandler):
 
     def do_GET(self):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0))).decode()
+        if mode == "sluggish" and self.path == "/status?role":
+            time.sleep(0.5)
         with lock:
             status, text = self.answer(body)
         self.wfile.write(f"HTTP/1.1 {status} X\r\nContent-Length: {len(text)}\r\n\r\n{text}".encode())
