@@ -42,7 +42,11 @@ pub(super) fn stay_up(suite: &Suite, record: &RunRecord) -> Verdict {
 /// Remarks on the deaths that are no violation. Crashes come first.
 pub(super) fn remarks(suite: &Suite, record: &RunRecord) -> Vec<String> {
     let mut kinds: BTreeMap<_, (&DeathRecord, u64)> = BTreeMap::new();
-    for death in record.deaths.iter().filter(|death| !violates(suite, death)) {
+    // A node that gives up kills its other processes. That is no news.
+    let has_given_up =
+        |death: &DeathRecord| record.unexpected_exits.iter().any(|exit| exit.node == death.node.to_string());
+    let is_news = |death: &&DeathRecord| !violates(suite, death) && (death.is_crash || !has_given_up(death));
+    for death in record.deaths.iter().filter(is_news) {
         let kind = (Reverse(death.is_crash), death.is_excused, &death.program, &death.signal);
         kinds.entry(kind).or_insert((death, 0)).1 += 1;
     }
