@@ -119,7 +119,8 @@ fn fault_to_measure(suite: &Suite) -> Option<FaultUse> {
 
 /// Takes the leader out until another node leads. `Err` says why there is no time.
 fn measure(args: &Args, job: &Job<'_>, fault: FaultUse, violated: &mut Vec<Judged>) -> Result<u64, String> {
-    let mut suite = Suite { name: "failover".to_owned(), thresholds: Vec::new(), ..job.loaded.suite.clone() };
+    let mut suite =
+        Suite { name: "failover-measurement".to_owned(), thresholds: Vec::new(), ..job.loaded.suite.clone() };
     let patience_ns = suite.quiesce_ns.max(PATIENCE_NS_MIN);
     let steps =
         vec![FaultStep::Wait(Moment::Leader), FaultStep::Fault(fault), FaultStep::Wait(Moment::Elected)];
