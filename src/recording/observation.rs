@@ -35,6 +35,11 @@ pub(super) fn timeout(suite: &Suite) -> Duration {
     if may_be_slow { suite.op_timeout().max(TIMEOUT) } else { TIMEOUT }
 }
 
+/// How long a view must count at least. Its age counts from the question, and a slow node takes as long again for the next answer.
+pub(super) fn lifetime(timeout: Duration) -> Duration {
+    if timeout > TIMEOUT { 2 * timeout } else { TIMEOUT }
+}
+
 /// The time of the round after the one at `last`.
 pub(super) fn next(clock: &RunClock, last: Nanos, need: Need) -> Nanos {
     let after = |pause| last + clock.span(pause);

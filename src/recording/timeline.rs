@@ -270,8 +270,7 @@ impl Timeline {
                     self.state.asked.remove(&node);
                 }
                 if let Some(view) = &view {
-                    self.state.views.insert(node, (View::clone(view), asked));
-                    self.state.leaders.viewed(node, view, now);
+                    self.note_view(now, node, view, asked);
                     if let Some(moment) = self.moments.as_mut().and_then(|watch| watch.viewed(node, view)) {
                         self.moment(moment, node, now)?;
                     }
@@ -581,9 +580,20 @@ impl Timeline {
         }
     }
 
+    fn note_view(&mut self, now: Nanos, node: NodeId, view: &View, asked: Instant) {
+        self.state.leaders.viewed(node, view, now);
+        // A node that is ready, and was too slow to tell its role this time, keeps the role that it has just told.
+        let says_more = |(known, asked): &(View, Instant)| {
+            view.role.is_none() && known.role.is_some() && asked.elapsed() <= self.view_freshness()
+        };
+        if self.scripted.is_some() || !self.state.views.get(&node).is_some_and(says_more) {
+            self.state.views.insert(node, (view.clone(), asked));
+        }
+    }
+
     /// The greatest age at which a view still counts.
     fn view_freshness(&self) -> Duration {
-        (VIEW_FRESH / self.clock.speed()).max(self.view_timeout)
+        (VIEW_FRESH / self.clock.speed()).max(observation::lifetime(self.view_timeout))
     }
 
     /// The leader in words, by the last views.
