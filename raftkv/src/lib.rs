@@ -4,6 +4,7 @@ mod clock;
 pub mod datadir;
 mod driver;
 pub mod failpoints;
+#[cfg(feature = "simulation")]
 pub mod fuzz;
 pub mod host;
 pub mod http;
@@ -17,6 +18,7 @@ pub mod raft;
 mod scheduling;
 pub mod sessions;
 mod shards;
+#[cfg(feature = "simulation")]
 pub mod sim;
 pub mod snapshot;
 pub mod store;

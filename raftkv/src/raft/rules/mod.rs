@@ -66,6 +66,7 @@ mod preset;
 mod read;
 mod snapshot;
 mod storage;
+mod unsafe_values;
 mod vote;
 
 pub use client::*;
@@ -77,6 +78,7 @@ pub use preset::{MAX_ENTRY_BYTES_MAX, PRESETS};
 pub use read::*;
 pub use snapshot::*;
 pub use storage::*;
+pub use unsafe_values::UNSAFE_RULES;
 pub use vote::*;
 
 pub use super::switch::{Count, Millis, MillisRange, RuleValue, Toggle};
