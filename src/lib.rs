@@ -1,29 +1,25 @@
-//! The `raftcheck` command as a library: suite file -> plan -> run directory -> verdict -> report.
+//! The `raftcheck` command. Its work is done by the crates of `harness/`, which it exports too.
 //!
 //! `docs/architecture.md` tells where things are and what is deliberately absent.
 
-pub mod allocator;
 pub mod catalogue;
 pub mod cli;
-pub mod director;
-pub mod events;
-pub mod exit;
-pub mod files;
-pub mod guard;
-pub mod hunt;
 pub mod interrupt;
-pub mod judge;
-pub mod moment;
-pub mod plan;
-pub mod recorder;
-pub mod recording;
-pub mod records;
-pub mod report;
-pub mod rundir;
-pub mod runs;
-pub mod script;
-pub mod shell;
-pub mod stdout;
-mod suggest;
-pub mod suite;
-pub mod trial;
+
+pub use ::events::moment;
+pub use basics::{allocator, exit, files, shell, stdout};
+pub use director;
+pub use hunt;
+pub use judge;
+pub use recording::{self, recorder};
+pub use records::{self, plan, rundir};
+pub use report;
+pub use runs::{self, guard};
+pub use script;
+pub use suite;
+pub use trial;
+
+/// What a run tells its reporters.
+pub mod events {
+    pub use records::{CallCounts, Lack, Phase, RunEvent};
+}

@@ -17,11 +17,11 @@ mod tests;
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
-use crate::suite::{self, Bilingual, Language, SuiteFile};
 use data::{NotYetFile, NumberFile, TextFile};
-
 pub use search::QueryResult;
 pub use words::{is_chinese, parts};
+
+use crate::suite::{self, Bilingual, Language, SuiteFile};
 
 /// The files of the catalogue, by their paths from `suites/questions`.
 static FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/questions.rs"));

@@ -88,13 +88,13 @@ impl Results {
         let file = match File::open(path) {
             Ok(file) => file,
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Self::default()),
-            Err(error) => return Err(crate::rundir::named(path, error)),
+            Err(error) => return Err(crate::files::named(path, error)),
         };
         let read: Self = serde_json::from_reader(BufReader::new(file))
-            .map_err(|error| crate::rundir::named(path, error.into()))?;
+            .map_err(|error| crate::files::named(path, error.into()))?;
         if read.format != FORMAT {
             let problem = format!("results of format {}, and this raftcheck knows {FORMAT}", read.format);
-            return Err(crate::rundir::named(path, io::Error::other(problem)));
+            return Err(crate::files::named(path, io::Error::other(problem)));
         }
         Ok(read)
     }

@@ -12,7 +12,8 @@ use nix::sys::wait::{Id, WaitPidFlag, waitid};
 use nix::unistd::{Pid, getppid};
 
 use crate::exit::Exit;
-use crate::{interrupt, runs};
+use crate::interrupt;
+use crate::interrupt::runner;
 
 /// The handling of the child's standard error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,7 +27,7 @@ pub(super) enum StderrMode {
 /// [`interrupt::watch`].
 pub(super) fn run(arguments: &[impl AsRef<OsStr>], complaints: StderrMode) -> io::Result<Output> {
     let scratch = tempfile::Builder::new().prefix("raftcheck-").tempdir()?;
-    let mut command = Command::new(runs::executable()?);
+    let mut command = Command::new(runner().executable()?);
     command
         .args(arguments)
         .env("TMPDIR", scratch.path())
@@ -45,7 +46,7 @@ pub(super) fn run(arguments: &[impl AsRef<OsStr>], complaints: StderrMode) -> io
         });
     }
     let mut child = command.spawn()?;
-    let registered = interrupt::register_to_kill(child.id());
+    let registered = runner().interrupt().register_to_kill(child.id());
     let mut output = Vec::new();
     if let Some(mut stdout) = child.stdout.take() {
         io::copy(&mut stdout, &mut output)?;

@@ -6,15 +6,14 @@ use std::io;
 use checker::params::{Setting, SettingType};
 use clap::ValueEnum;
 
+use super::carried::{self, Carried};
+#[cfg(feature = "developer-tools")]
+use super::reference;
 use crate::exit::Exit;
 use crate::report::Style;
 use crate::script::expr::Function;
 use crate::stdout::print;
 use crate::suite::{self, RegistryEntry, Vocabulary};
-
-use super::carried::{self, Carried};
-#[cfg(feature = "developer-tools")]
-use super::reference;
 
 /// The arguments of `raftcheck list`.
 #[derive(Clone, Debug, clap::Args)]

@@ -4,12 +4,12 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use crate::exit::Exit;
+use crate::files::named;
 use crate::hunt::Failure;
 use crate::hunt::results::{self, Stored};
 use crate::judge::Judged;
 use crate::report::ci;
-use crate::rundir::{self, named};
-use crate::stdout;
+use crate::{rundir, stdout};
 
 /// The arguments of `raftcheck summary`.
 #[derive(Clone, Debug, clap::Args)]
@@ -34,13 +34,13 @@ struct Results {
 /// Prints the summary. Its exit code does not depend on the verdicts.
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let mut results = Results::default();
-    results.collect(&args.dir).map_err(|error| (Exit::Usage, error.to_string()))?;
+    results.collect(&args.dir).map_err(|error| Failure::usage(error.to_string()))?;
     let Results { runs, hunts } = results;
     if runs.is_empty() && hunts.is_empty() {
-        return Err((
-            Exit::Usage,
-            format!("{} has no results. Name the --out folder of a run or a hunt", args.dir.display()),
-        ));
+        return Err(Failure::usage(format!(
+            "{} has no results. Name the --out folder of a run or a hunt",
+            args.dir.display()
+        )));
     }
     if args.annotations {
         stdout::print(

@@ -1,15 +1,14 @@
 //! `raftcheck try`: a first look at a store, without any suite. The work is done in `crate::trial`, inside a sandbox.
 
+use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use std::os::unix::process::CommandExt;
-
 use super::carried;
 use crate::exit::Exit;
-use crate::interrupt;
-use crate::rundir::named;
-use crate::{files, runs, shell, stdout, suite, trial};
+use crate::files::named;
+use crate::interrupt::runner;
+use crate::{files, interrupt, shell, stdout, suite, trial};
 
 const OUT: &str = "raftcheck-runs";
 const NODES: u16 = 3;
@@ -47,9 +46,9 @@ pub(super) fn main(args: &Args) -> Exit {
     if let Err(error) = interrupt::watch() {
         return fail(&format!("cannot watch for signals: {error}"), Exit::Harness);
     }
-    match runs::probe(&suite, &name) {
+    match runner().probe(&suite, &name) {
         Ok(version) => stdout::print(&format!("{}  {version}\n", suite.system.system)),
-        Err((exit, why)) => return fail(&why, exit),
+        Err(crate::exit::Failure { exit, message: why, .. }) => return fail(&why, exit),
     }
     let exit = carry_out(&directory, &suite).unwrap_or_else(|error| fail(&error.to_string(), Exit::Harness));
     if let Some(command) = next_command(args, &name, &vocabulary).filter(|_| exit == Exit::AsExpected) {
@@ -101,14 +100,14 @@ fn read(args: &Args, name: &str, vocabulary: &suite::Vocabulary) -> Result<suite
 
 fn carry_out(directory: &Path, suite: &suite::Suite) -> std::io::Result<Exit> {
     files::replace(&directory.join(trial::SYSTEM), &serde_json::to_vec_pretty(&suite.system)?)?;
-    let mut child = Command::new(runs::executable()?)
+    let mut child = Command::new(runner().executable()?)
         .arg("inside-try")
         .arg(directory)
         .args(["--parent".to_owned(), std::process::id().to_string()])
         .stdin(Stdio::null())
         .process_group(0)
         .spawn()?;
-    let registered = interrupt::register(child.id());
+    let registered = runner().interrupt().register(child.id());
     let status = child.wait()?;
     drop(registered);
     stdout::print(&format!("\n  logs      {}\n", files::shown(&directory.join("nodes"))));

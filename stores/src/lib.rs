@@ -9,6 +9,7 @@ mod drivers;
 pub mod edit;
 pub mod error;
 pub mod etcd;
+pub mod facts;
 pub mod ids;
 pub mod intern;
 pub mod messages;

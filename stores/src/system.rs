@@ -13,6 +13,7 @@ use crate::error::ControlError;
 use crate::order::{Failpoint, Order, OrderKind};
 
 pub use crate::edit::FileEdit;
+pub use crate::facts::StoreFacts;
 pub use crate::ids::{BoxFuture, NodeId};
 pub use crate::obstacle::{Obstacle, Outlook};
 pub use crate::view::{Role, View};
@@ -217,6 +218,11 @@ pub trait System: Send + Sync {
 
     /// The features that the system supports.
     fn capabilities(&self) -> Capabilities;
+
+    /// What else the harness needs to know about it.
+    fn facts(&self) -> StoreFacts {
+        StoreFacts::of(&self.capabilities())
+    }
 
     /// Looks for its programs; called before the sandbox is entered. Returns the version, for `env.json`.
     fn probe(&self) -> Result<String, Unavailable>;

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use super::{CRATES, read, root, sources};
+use super::{CRATES, HARNESS, read, root, sources};
 
 const FILES_MAX: usize = 5;
 /// This file chooses a rule of the checker, and some rules hand parts of a history back to it.
@@ -18,8 +18,13 @@ type Imports = BTreeMap<String, BTreeSet<String>>;
 #[test]
 fn circles_of_imports_are_small() {
     let mut large = Vec::new();
-    for folder in CRATES.into_iter().chain(["."]) {
-        let imports = imports(&modules(&root().join(folder).join("src")));
+    for folder in CRATES
+        .map(String::from)
+        .into_iter()
+        .chain(HARNESS.map(|name| format!("harness/{name}")))
+        .chain([".".into()])
+    {
+        let imports = imports(&modules(&root().join(&folder).join("src")));
         for circle in circles(&imports) {
             if circle.len() > FILES_MAX && !circle.contains(DISPATCHER) {
                 large.push(format!("{} files of {folder}:", circle.len()));
@@ -51,6 +56,7 @@ fn modules(folder: &Path) -> BTreeMap<String, String> {
     let name = |file: &Path| {
         let path = file.strip_prefix(folder).unwrap().with_extension("");
         format!("crate::{}", path.to_str().unwrap().trim_end_matches("/mod").replace('/', "::"))
+            .replace("crate::lib", "crate")
     };
     files.iter().map(|file| (name(file), read(file))).collect()
 }

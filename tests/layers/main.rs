@@ -10,6 +10,24 @@ use std::path::{Path, PathBuf};
 const CRATES: [&str; 9] =
     ["units", "vocabulary", "checker", "workloads", "stores", "cluster", "nemesis", "raftkv", "designs"];
 
+/// The crates of `harness/`. Each uses only those before it.
+const HARNESS: [&str; 12] = [
+    "basics",
+    "events",
+    "script",
+    "suite",
+    "records",
+    "director",
+    "recording",
+    "trial",
+    "judge",
+    "report",
+    "runs",
+    "hunt",
+];
+/// The most lines of Rust in one of them, tests included.
+const HARNESS_LINES_MAX: usize = 14_000;
+
 fn root() -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR"))
 }
@@ -48,10 +66,18 @@ fn the_workspace_has_the_crates_that_the_page_names() {
     let manifest = read(&root().join("Cargo.toml"));
     let members = manifest.lines().find(|line| line.starts_with("members")).expect("members");
     let named: BTreeSet<&str> = members.split('"').skip(1).step_by(2).collect();
-    assert_eq!(named, CRATES.into_iter().collect());
+    assert_eq!(named, CRATES.into_iter().chain(["harness/*"]).collect());
     let page = read(&root().join("docs/architecture.md"));
     for folder in CRATES {
         assert!(page.contains(&format!("\n{folder}/")), "docs/architecture.md does not name {folder}/");
+    }
+    let folders = std::fs::read_dir(root().join("harness")).unwrap().map(|entry| entry.unwrap().file_name());
+    assert_eq!(folders.collect::<BTreeSet<_>>(), HARNESS.map(Into::into).into());
+    for name in HARNESS {
+        assert!(
+            page.contains(&format!("\n| `{name}` |")),
+            "docs/architecture.md does not name harness/{name}"
+        );
     }
 }
 
@@ -70,10 +96,33 @@ fn dependencies_point_one_way() {
             }
         }
     }
-    let root = dependencies(".");
-    // The command takes the vocabulary from the checker.
-    for folder in CRATES.into_iter().filter(|folder| *folder != "vocabulary") {
-        assert!(root.contains(folder), "the command does not use {folder}");
+    for (place, name) in HARNESS.iter().enumerate() {
+        let used = dependencies(&format!("harness/{name}"));
+        assert_eq!(HARNESS[place..].iter().find(|later| used.contains(**later)), None, "{name} uses it");
+    }
+    for folder in CRATES {
+        assert_eq!(
+            HARNESS.iter().find(|name| dependencies(folder).contains(**name)),
+            None,
+            "{folder} uses it"
+        );
+    }
+}
+
+#[test]
+fn no_crate_of_the_harness_outgrows_a_reader() {
+    fn lines(path: &Path) -> usize {
+        match std::fs::read_dir(path) {
+            Ok(entries) => entries.map(|entry| lines(&entry.unwrap().path())).sum(),
+            Err(_) if path.extension().is_some_and(|extension| extension == "rs") => {
+                read(path).lines().count()
+            }
+            Err(_) => 0,
+        }
+    }
+    for name in HARNESS {
+        let lines = lines(&root().join("harness").join(name));
+        assert!((1..=HARNESS_LINES_MAX).contains(&lines), "harness/{name} has {lines} lines: split it");
     }
 }
 
@@ -132,15 +181,17 @@ fn the_core_of_the_node_does_no_io_and_reads_no_clock() {
 
 #[test]
 fn the_judge_and_the_reports_know_a_run_only_by_its_files() {
-    for folder in ["src/judge", "src/report"] {
-        refuse(folder, &["crate::recording", "crate::recorder", "crate::director", "crate::cli"]);
+    for folder in ["harness/judge", "harness/report"] {
+        for forbidden in ["recording", "director", "cluster", "tokio"] {
+            assert!(!dependencies(folder).contains(forbidden), "{folder} must not depend on {forbidden}");
+        }
     }
 }
 
 #[test]
 fn the_director_reads_no_clock() {
-    refuse("src/director", IO_AND_CLOCKS);
-    refuse("src/director", &["tokio::", "std::thread"]);
+    refuse("harness/director/src", IO_AND_CLOCKS);
+    refuse("harness/director/src", &["tokio::", "std::thread"]);
 }
 
 const IO_AND_CLOCKS: &[&str] =

@@ -4,6 +4,7 @@
 //! Invariant: nothing here judges, and nothing does IO or reads a clock.
 
 mod counted;
+pub mod event;
 mod op;
 pub mod params;
 mod value;

@@ -9,12 +9,12 @@ use std::time::Instant;
 use crate::catalogue::results::{CellResult, Sample};
 use crate::catalogue::{CatalogueEntry, Runs};
 use crate::exit::Exit;
-use crate::interrupt;
+use crate::interrupt::runner;
 use crate::judge::Judged;
 use crate::report::Silent;
-use crate::runs::{self, RunRequest, random_seed};
-use crate::shell;
+use crate::runs::{RunRequest, random_seed};
 use crate::suite::Suite;
+use crate::{interrupt, shell};
 
 /// The result of planning or running an entry.
 pub(in crate::cli) enum EntryRun {
@@ -43,13 +43,13 @@ pub(in crate::cli) struct FinishedCell<'a> {
 }
 
 /// Runs cells.
-pub(in crate::cli) struct Runner<'a> {
+pub(in crate::cli) struct CellRunner<'a> {
     out: &'a Path,
     first_seed: u64,
     runs: u64,
 }
 
-impl<'a> Runner<'a> {
+impl<'a> CellRunner<'a> {
     pub(in crate::cli) fn new(out: &'a Path, seed: Option<u64>, runs: u64) -> Self {
         Self { out, first_seed: seed.unwrap_or_else(random_seed), runs }
     }
@@ -137,9 +137,11 @@ impl<'a> Runner<'a> {
     ) -> (Sample, Option<Judged>) {
         let begun = Instant::now();
         let seconds = || begun.elapsed().as_secs_f64();
-        let version = match runs::probe(suite, &entry.id) {
+        let version = match runner().probe(suite, &entry.id) {
             Ok(version) => version,
-            Err((exit, why)) => return (Sample::failed(exit, &why, seconds()), None),
+            Err(crate::exit::Failure { exit, message: why, .. }) => {
+                return (Sample::failed(exit, &why, seconds()), None);
+            }
         };
         let cell =
             suite.cell.as_ref().map_or_else(String::new, |cell| format!(" --cell {}", shell::quote(cell)));
@@ -150,9 +152,9 @@ impl<'a> Runner<'a> {
             control: controls.iter().find(is_control).map(|(_, judged)| judged),
             ..RunRequest::new(suite, runs.text, format!("raftcheck ask {}{cell}", entry.id), seed)
         };
-        match run.execute(self.out, &Silent) {
+        match runner().execute(&run, self.out, &Silent) {
             Ok(judged) => (Sample::of(&judged, seconds()), Some(judged)),
-            Err(error) => (Sample::failed(Exit::Harness, &error, seconds()), None),
+            Err(failure) => (Sample::failed(failure.exit, &failure.message, seconds()), None),
         }
     }
 }

@@ -10,6 +10,7 @@ mod verdict;
 
 use std::path::PathBuf;
 
+use cells::{CellRunner, EntryOutcome, EntryRun};
 use checker::verdict::counted;
 use clap::ValueEnum;
 use serde_json::json;
@@ -18,10 +19,9 @@ use crate::catalogue::results::{EntryResult, Results, digest, host};
 use crate::catalogue::{Catalogue, CatalogueEntry, EntryAnswer, GROUPS, QueryResult, Runs, group_title};
 use crate::exit::Exit;
 use crate::interrupt;
-use crate::runs::in_order;
+use crate::interrupt::runner;
 use crate::stdout::print;
 use crate::suite::Language;
-use cells::{EntryOutcome, EntryRun, Runner};
 
 /// The arguments of `raftcheck ask`.
 #[derive(Clone, Debug, clap::Args)]
@@ -202,11 +202,11 @@ fn chosen<'c>(args: &Args, catalogue: &'c Catalogue, language: Language) -> Resu
 /// Whether the stores of a question are on this host. If not, a note says that the question is left out.
 pub(super) fn is_installed(entry: &CatalogueEntry) -> bool {
     let suites = entry.runs().into_iter().flat_map(|runs| &runs.suite.suites);
-    let mut stores: Vec<_> = suites.filter(|suite| suite.system.described.is_some()).collect();
+    let mut stores: Vec<_> = suites.filter(|suite| suite.system.facts().needs_installing).collect();
     stores.dedup_by_key(|suite| &suite.system.system);
-    let missing = stores.into_iter().find_map(|suite| crate::runs::probe(suite, &entry.id).err());
-    let missing = missing.filter(|(exit, _)| *exit != Exit::Interrupted);
-    missing.inspect(|(_, why)| eprintln!("note: left out: {why}")).is_none()
+    let missing = stores.into_iter().find_map(|suite| runner().probe(suite, &entry.id).err());
+    let missing = missing.filter(|failure| failure.exit != Exit::Interrupted);
+    missing.inspect(|why| eprintln!("note: left out: {why}")).is_none()
 }
 
 /// The entries of a group.
@@ -236,7 +236,7 @@ fn answer(
     entries: &[&CatalogueEntry],
     language: Language,
 ) -> (Exit, Results) {
-    let runner = Runner::new(&args.out, args.seed, args.runs);
+    let cell_runner = CellRunner::new(&args.out, args.seed, args.runs);
     let opening =
         if args.query.is_empty() { "" } else { show::word(language, "理解为：", "Understood as: ") };
     let one = |at: usize, entry: &&CatalogueEntry, say: &dyn Fn(String)| {
@@ -260,14 +260,14 @@ fn answer(
                         language,
                     ));
                 };
-                let run = tried(args, &runner, entry, runs, &say, show);
+                let run = tried(args, &cell_runner, entry, runs, &say, show);
                 say(&show::why(runs, language));
                 return run;
             }
         }
         (Exit::AsExpected, None)
     };
-    let done = in_order(args.jobs, entries, one, print);
+    let done = runner().in_order(args.jobs, entries, one, print);
     let mut exit = done.iter().fold(Exit::AsExpected, |exit, (worst, _)| exit.worst(*worst));
     let left = entries.len() - done.len();
     let mut results = Results::default();
@@ -289,7 +289,7 @@ fn answer(
 /// Runs the cells of an entry, or says what would be run.
 fn tried(
     args: &Args,
-    runner: &Runner<'_>,
+    cell_runner: &CellRunner<'_>,
     entry: &CatalogueEntry,
     runs: &Runs,
     say: &dyn Fn(&str),
@@ -297,7 +297,7 @@ fn tried(
 ) -> (Exit, Option<EntryResult>) {
     let tried = match args.dry_run {
         true => cells::dry(entry, runs, &args.cell),
-        false => runner.entry(entry, runs, &args.cell, show),
+        false => cell_runner.entry(entry, runs, &args.cell, show),
     };
     match tried {
         Ok(EntryRun::Planned(planned)) => {

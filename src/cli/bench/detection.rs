@@ -8,6 +8,7 @@ use crate::hunt::Failure;
 use crate::hunt::lab::Lab;
 use crate::hunt::search::Search;
 use crate::hunt::subject::Subject;
+use crate::interrupt::runner;
 use crate::{interrupt, runs, stdout, suite};
 
 /// The arguments of `raftcheck bench detection`.
@@ -55,12 +56,11 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         .filter(|value| args.only.is_empty() || args.only.iter().any(|text| value.contains(text)))
         .collect();
     if values.is_empty() {
-        return Err((
-            Exit::Usage,
+        return Err(Failure::usage(
             "no unsafe rule value contains a text of --only; docs/detection.md lists them".to_owned(),
         ));
     }
-    interrupt::watch().map_err(|error| (Exit::Harness, error.to_string()))?;
+    interrupt::watch().map_err(|error| Failure::harness(error.to_string()))?;
     let limit = args.limit.as_secs_f64();
     let seconds = |time: f64| if time.is_finite() { format!("{time:.1}") } else { format!("> {limit}") };
     let head: String = args
@@ -109,8 +109,9 @@ fn searches(args: &Args, value: &str, checks: Checks) -> Result<Vec<(f64, String
     if checks == Checks::Clients {
         subject.judge_clients_only();
     }
-    let out = tempfile::tempdir().map_err(|error| (Exit::Harness, error.to_string()))?;
+    let out = tempfile::tempdir().map_err(|error| Failure::harness(error.to_string()))?;
     let lab = Lab {
+        runner: runner().clone(),
         out: out.path().to_owned(),
         jobs: args.jobs.unwrap_or_else(|| Subject::usual_jobs(subject.suite())),
         version: env!("CARGO_PKG_VERSION").to_owned(),
@@ -133,7 +134,7 @@ fn searches(args: &Args, value: &str, checks: Checks) -> Result<Vec<(f64, String
         };
         let summary = search.run(|_| ())?;
         if summary.interrupted {
-            return Err((Exit::Interrupted, String::new()));
+            return Err(Failure::new(Exit::Interrupted, String::new()));
         }
         found.extend(
             summary.findings.first().map(|finding| (finding.after_seconds, finding.violated[0].0.clone())),

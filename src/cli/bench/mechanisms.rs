@@ -6,7 +6,7 @@ use cluster::clock::NodeClock;
 use cluster::control::{Endpoint, Link, LinkRule};
 use cluster::sandbox::{self, Entered};
 use cluster::switch::Switch;
-use cluster::system::NodeId;
+use stores::system::NodeId;
 
 use super::{CLOCK, CUT, PATCH, SANDBOX, SYNC, Sample, network, victim};
 use crate::cli::child::{self, StderrMode};

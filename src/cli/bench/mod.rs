@@ -16,12 +16,12 @@ mod writes;
 use std::fmt::Write as _;
 use std::path::Path;
 
+use Bar::{AtLeast, AtMost};
 use serde::{Deserialize, Serialize};
 
 use super::child;
 use crate::exit::Exit;
 use crate::{files, interrupt, stdout};
-use Bar::{AtLeast, AtMost};
 
 /// The arguments of `raftcheck bench`.
 #[derive(Clone, Debug, clap::Args)]
@@ -156,7 +156,7 @@ pub(super) fn main(args: &Args) -> Exit {
     match &args.part {
         Some(Part::Checker(args)) => return checker::main(args),
         Some(Part::Groups) => {
-            return super::hunt::exit(groups::main().map_err(|error| (Exit::Harness, error.to_string())));
+            return super::hunt::exit(groups::main().map_err(crate::exit::Failure::harness));
         }
         Some(Part::Detection(args)) => return super::hunt::exit(detection::main(args)),
         None => {}

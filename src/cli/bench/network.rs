@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use cluster::control::{Endpoint, Link, LinkRule};
 use cluster::hosts::{Hosts, node_address};
 use cluster::network::{Network, NetworkKind};
-use cluster::system::NodeId;
+use stores::system::NodeId;
 
 use super::{ADDED, KERNEL_STREAM, KERNEL_TRIP, SEEN_CUT, SEEN_KERNEL_CUT, STREAM, Sample};
 

@@ -9,14 +9,14 @@ use tempfile::TempDir;
 use super::{END, INSIDE_MEMORY, LEADER, OUTSIDE_MEMORY, PROCESSOR, RATE, Sample};
 use crate::events::Phase;
 use crate::exit::Exit;
-use crate::interrupt;
+use crate::interrupt::runner;
 use crate::judge::Judged;
 use crate::recording::processor_ns;
 use crate::records::{RunRecord, Started};
 use crate::report::Silent;
 use crate::rundir::RunDir;
 use crate::runs::RunRequest;
-use crate::suite;
+use crate::{interrupt, suite};
 
 /// Five nodes with default timers, and faults, as in the suites.
 const FAULTS: &str = "\
@@ -116,7 +116,9 @@ pub(super) fn run(text: &str) -> Result<Measured, String> {
         .map_err(|error| error.to_string())?;
     let suite = suite::read("bench", text.as_bytes(), &[], &suite::vocabulary())
         .map_err(|problems| problems.to_string())?;
-    let judged = RunRequest::new(&suite, text, "raftcheck bench", 1).execute(out.path(), &Silent)?;
+    let judged = runner()
+        .execute(&RunRequest::new(&suite, text, "raftcheck bench", 1), out.path(), &Silent)
+        .map_err(|failure| failure.message)?;
     if interrupt::interrupted() {
         return Err("interrupted".to_owned());
     }

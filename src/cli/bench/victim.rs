@@ -10,12 +10,12 @@ use cluster::clock::{ClockFamily, ClockSetting, ClockShift, NodeClock, TRUE_SPEE
 use cluster::control::NodeSignal;
 use cluster::hosts::Hosts;
 use cluster::process::{Interposers, NodeProcess, ProcessHome};
-use cluster::system::{NodeCommand, NodeId};
+use stores::system::{NodeCommand, NodeId};
 
 use super::{SEEN_CLOCK, Sample};
 use crate::exit::Exit;
+use crate::interrupt::runner;
 use crate::recording::raw_now;
-use crate::runs;
 
 /// Changes whose effect is looked for.
 const CHANGES: usize = 40;
@@ -61,7 +61,7 @@ pub(super) async fn figures() -> Result<Vec<Sample>, String> {
         stdout: directory.path().join("stdout"),
         stderr: directory.path().join("stderr"),
     };
-    let program = runs::executable().map_err(|error| error.to_string())?;
+    let program = runner().executable().map_err(|error| error.to_string())?;
     let command = NodeCommand { program, args: vec!["bench".into(), "--victim".into()], env: Vec::new() };
     let clock = NodeClock::new().map_err(|error| error.to_string())?;
     let under = Interposers { clock: Some(&clock), ..Interposers::default() };

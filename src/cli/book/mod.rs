@@ -6,16 +6,15 @@
 mod page;
 
 use std::collections::BTreeMap;
-use std::fs;
-use std::io;
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
 use checker::verdict::counted;
 
 use crate::catalogue::Catalogue;
 use crate::catalogue::results::{Results, digest};
 use crate::exit::Exit;
-use crate::rundir::named;
+use crate::files::named;
 use crate::{shell, stdout};
 
 /// The file with the results, in the book's directory.

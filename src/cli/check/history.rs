@@ -14,14 +14,13 @@ use checker::transactions::Isolation;
 use checker::verdict::{Budget, Cause, Evidence, Verdict, counted};
 
 use super::deadline::Deadline;
-use super::encoding;
 use super::input::{self, HistoryInput};
 use super::maelstrom::{MaelstromTest, Workload};
 use super::names::ProcessNames;
 use super::options::{Options, YesNo};
 use super::picture::{self, JudgedOperations};
 use super::show::{self, RenderedHistory};
-use super::transactions;
+use super::{encoding, transactions};
 use crate::cli::OutputFormat;
 use crate::cli::model::ModelOption;
 use crate::exit::Exit;

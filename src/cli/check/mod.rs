@@ -19,14 +19,14 @@ use std::path::{Path, PathBuf};
 
 #[cfg(feature = "developer-tools")]
 use checker::history::formats::{Format, Reading};
+use deadline::Deadline;
+use options::Options;
 
 use super::Output;
 use crate::exit::Exit;
 use crate::judge::{self, JudgeLimits};
 use crate::report;
 use crate::rundir::RunDir;
-use deadline::Deadline;
-use options::Options;
 
 /// The arguments of `raftcheck check`.
 #[derive(Clone, Debug, clap::Args)]

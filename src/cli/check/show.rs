@@ -11,8 +11,7 @@ use super::history::{Cost, JudgedHistory};
 use super::options::Options;
 use crate::cli::OutputFormat;
 use crate::exit::Exit;
-use crate::report::Style;
-use crate::report::explain;
+use crate::report::{Style, explain};
 use crate::stdout::print;
 
 /// The name of the property in suites, here too.

@@ -3,12 +3,11 @@
 use std::path::PathBuf;
 
 use crate::exit::Exit;
-use crate::interrupt;
+use crate::interrupt::runner;
 use crate::judge::Judged;
-use crate::report;
 use crate::runs::{RunRequest, random_seed};
 use crate::stdout::print;
-use crate::suite;
+use crate::{interrupt, report, suite};
 
 /// The arguments of `raftcheck demo`.
 #[derive(Clone, Debug, clap::Args)]
@@ -71,8 +70,9 @@ fn side(args: &Args, text: &str, seed: u64) -> Result<Judged, String> {
     let suite = suite::read("demo", text.as_bytes(), &[], &suite::vocabulary())
         .map_err(|problems| problems.to_string())?;
     let reporter = report::reporter(super::OutputFormat::Human, 1);
-    let judged =
-        RunRequest::new(&suite, text, "raftcheck demo", seed).execute(&args.out, reporter.as_ref())?;
+    let judged = runner()
+        .execute(&RunRequest::new(&suite, text, "raftcheck demo", seed), &args.out, reporter.as_ref())
+        .map_err(|failure| failure.message)?;
     reporter.judged(&judged);
     Ok(judged)
 }

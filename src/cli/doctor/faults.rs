@@ -10,14 +10,14 @@ use checker::history::{Key, Op, ProcessId, Value};
 use checker::params::Param;
 use cluster::cluster::Cluster;
 use cluster::control::{ClusterControl, ProcessState};
-use cluster::order::Order;
-use cluster::system::{NodeId, Role};
 use nemesis::claims::FaultId;
 use nemesis::fault::{Injection, TargetChoice};
 use nemesis::nemesis::Nemesis;
 use nemesis::snapshot::ClusterSnapshot;
 use nemesis::stream::stream;
 use nemesis::target::{Effect, Target, before, effect};
+use stores::order::Order;
+use stores::system::{NodeId, Role};
 
 use super::Finding;
 use crate::suite;

@@ -15,9 +15,9 @@ use cluster::control::{ClusterControl, Endpoint, Link, LinkRule, NodeSignal, Pro
 use cluster::network::NetworkKind;
 use cluster::programs::Programs;
 use cluster::sandbox::{self, Entered};
-use cluster::system::{NodeId, System};
 use cluster::systems::{self, SystemOptions};
 use serde::{Deserialize, Serialize};
+use stores::system::{NodeId, System};
 
 use super::child::{self, StderrMode};
 use crate::exit::Exit;

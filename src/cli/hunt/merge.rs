@@ -20,7 +20,7 @@ pub(super) fn main(paths: &[PathBuf], common: &Common) -> Result<Exit, Failure> 
     files.dedup();
     if files.is_empty() {
         let why = "these folders hold no file hunt-I-of-N.json; each hunt writes one into its --out folder";
-        return Err((Exit::Usage, why.to_owned()));
+        return Err(Failure::usage(why.to_owned()));
     }
     let (mut stored, mut problems) = (Vec::new(), Vec::new());
     for file in files {
@@ -36,7 +36,7 @@ pub(super) fn main(paths: &[PathBuf], common: &Common) -> Result<Exit, Failure> 
         }
         merged => {
             problems.extend(merged.err().unwrap_or_default());
-            Err((Exit::Usage, problems.join("\nerror: ")))
+            Err(Failure::usage(problems.join("\nerror: ")))
         }
     }
 }

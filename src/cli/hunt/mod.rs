@@ -18,6 +18,7 @@ use crate::hunt::search::{Kept, Search};
 use crate::hunt::subject::Subject;
 use crate::hunt::summary::{Finding, Summary};
 use crate::hunt::{Failure, found, true_speed};
+use crate::interrupt::runner;
 use crate::suite::{self, Replaced, Suite};
 use crate::{interrupt, runs, stdout};
 
@@ -99,7 +100,7 @@ fn part(text: &str) -> Result<(u64, u64), String> {
 
 /// Prints the reason of a failure, unless that was done already.
 pub(super) fn exit(result: Result<Exit, Failure>) -> Exit {
-    result.unwrap_or_else(|(exit, why)| {
+    result.unwrap_or_else(|Failure { exit, message: why, .. }| {
         if interrupt::interrupted() {
             return Exit::Interrupted;
         }
@@ -111,11 +112,11 @@ pub(super) fn exit(result: Result<Exit, Failure>) -> Exit {
 }
 
 fn told(exit: Exit) -> Failure {
-    (exit, String::new())
+    Failure::new(exit, "")
 }
 
 fn failed(why: impl ToString) -> Failure {
-    (Exit::Harness, why.to_string())
+    Failure::harness(why.to_string())
 }
 
 impl Common {
@@ -123,8 +124,9 @@ impl Common {
     fn lab(&self, suite: &Suite) -> Result<Lab, Failure> {
         super::can_write_runs(&self.out, [suite.title()]).map_err(told)?;
         interrupt::watch().map_err(|error| failed(format!("cannot watch for signals: {error}")))?;
-        let version = runs::probe(suite, &suite.system.system)?;
+        let version = runner().probe(suite, &suite.system.system)?;
         Ok(Lab {
+            runner: runner().clone(),
             out: self.out.clone(),
             jobs: self.jobs.unwrap_or_else(|| Subject::usual_jobs(suite)),
             version,
@@ -257,7 +259,7 @@ fn subject(args: &Args) -> Result<(Subject, String), Failure> {
         let key = found::key(&subject.suite().system.system, None, &args.set);
         return Ok((subject, key));
     }
-    let source = sources::of(std::slice::from_ref(&args.subject)).map_err(|why| (Exit::Usage, why))?;
+    let source = sources::of(std::slice::from_ref(&args.subject)).map_err(|why| Failure::usage(why))?;
     let replaced = Replaced { nodes: args.nodes, ..Replaced::default() };
     let cells = sources::load(&source, &args.set, args.store.as_deref(), replaced).map_err(told)?;
     let Some(one) = cells.iter().find(|one| one.suite.cell == args.cell) else {
@@ -267,7 +269,7 @@ fn subject(args: &Args) -> Result<(Subject, String), Failure> {
         } else {
             format!("has a matrix: give --cell one of {}", names.join(", "))
         };
-        return Err((Exit::Usage, format!("{word} {advice}")));
+        return Err(Failure::usage(format!("{word} {advice}")));
     };
     Ok((
         Subject::of_suite(one.suite.clone(), &one.text),

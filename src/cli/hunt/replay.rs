@@ -4,16 +4,17 @@ use std::path::{Path, PathBuf};
 
 use checker::verdict::counted;
 
-use super::{Common, Format, failed};
+use super::{Common, Format};
 use crate::exit::Exit;
 use crate::hunt::Failure;
 use crate::hunt::lab::{Rate, violations};
 use crate::hunt::replay::Recorded;
+use crate::interrupt::runner;
 use crate::judge::Judged;
 use crate::records::{EndRecord, RunRecord};
 use crate::report::{self, OutputFormat, Reporter, Silent};
 use crate::rundir::{self, RunDir};
-use crate::runs::{RunRequest, in_order};
+use crate::runs::RunRequest;
 
 /// The arguments of `raftcheck replay`.
 #[derive(Clone, Debug, clap::Args)]
@@ -32,7 +33,7 @@ pub(in crate::cli) struct Args {
 
 /// Replays. The exit code is that of `raftcheck run` for the same runs.
 pub(in crate::cli) fn main(args: &Args) -> Result<Exit, Failure> {
-    let recorded = Recorded::read(&args.run).map_err(|error| (Exit::Usage, error.to_string()))?;
+    let recorded = Recorded::read(&args.run).map_err(|error| Failure::usage(error.to_string()))?;
     let mut plan = recorded.replay();
     plan.suite.system.speed = args.speed.unwrap_or(plan.suite.system.speed);
     let lab = args.common.lab(&plan.suite)?;
@@ -43,14 +44,14 @@ pub(in crate::cli) fn main(args: &Args) -> Result<Exit, Failure> {
     let request =
         RunRequest { version: &lab.version, ..RunRequest::new(&plan.suite, &recorded.text, "", plan.seed) };
     let work = |_, (): &(), _: &dyn Fn(String)| {
-        request
-            .execute_plan(&plan, None, &lab.out, reporter.as_ref())
+        runner()
+            .execute_plan(&request, &plan, None, &lab.out, reporter.as_ref())
             .inspect(|judged| reporter.judged(judged))
     };
-    let runs = in_order(lab.jobs, &vec![(); args.runs.into()], work, |_| ())
+    let runs = runner()
+        .in_order(lab.jobs, &vec![(); args.runs.into()], work, |_| ())
         .into_iter()
-        .collect::<Result<Vec<_>, _>>()
-        .map_err(failed)?;
+        .collect::<Result<Vec<_>, _>>()?;
     if let Some(last) = runs.last() {
         move_latest(&last.directory, &args.run);
     }

@@ -69,8 +69,8 @@ struct Task {
 
 impl Task {
     fn read(run: &Path, options: &Options) -> Result<Self, Failure> {
-        let refuse = |why: &str| (Exit::Usage, format!("{}: {why}", run.display()));
-        let recorded = Recorded::read(run).map_err(|error| (Exit::Usage, error.to_string()))?;
+        let refuse = |why: &str| Failure::usage(format!("{}: {why}", run.display()));
+        let recorded = Recorded::read(run).map_err(|error| Failure::usage(error.to_string()))?;
         let violated: Vec<&str> =
             violations(&recorded.judged).iter().map(|check| check.name.as_str()).collect();
         let first = *violated
@@ -98,6 +98,7 @@ impl Task {
         let (Self { suite, store, check, file }, start) = (self, Instant::now());
         eprintln!("shrinking the violation of `{check}`, with --jobs {}", lab.jobs);
         let shrinker = Shrinker {
+            interrupt: lab.runner.interrupt().clone(),
             trials: &RealTrials { lab, store, check },
             runs: options.runs.unwrap_or(RUNS),
             deadline: start + options.limit.unwrap_or(LIMIT),
@@ -110,7 +111,7 @@ impl Task {
         let Some(Shrunk { suite, rate, without, is_complete }) =
             shrinker.shrink(suite.clone(), check).map_err(failed)?
         else {
-            return Err((Exit::Inconclusive, "the violation did not come back, so it cannot be shrunk. The recorded run still proves it. Try more --runs, or hunt for another run".to_owned()));
+            return Err(Failure::new(Exit::Inconclusive, "the violation did not come back, so it cannot be shrunk. The recorded run still proves it. Try more --runs, or hunt for another run".to_owned()));
         };
         let mut comment = vec![match rate.runs {
             0 => format!("This suite has violated `{check}`. Its rate was not measured."),

@@ -13,6 +13,7 @@ use super::{Args, Job};
 use crate::cli::carried;
 use crate::events::{Phase, RunEvent};
 use crate::hunt::lab;
+use crate::interrupt::runner;
 use crate::judge::{Check, Judged};
 use crate::moment::Moment;
 use crate::plan::{Demands, Plan};
@@ -55,15 +56,12 @@ pub(super) fn fit_to_stated(args: &Args, loaded: &mut [LoadedSuite]) {
 
 /// Whether a store may have a failover, and does not tell who leads. An eventually consistent store needs none.
 fn is_unmeasurable(suite: &Suite) -> bool {
-    suite
-        .system
-        .described
-        .as_ref()
-        .is_some_and(|store| store.leader.is_none() && store.converges_ns.is_none())
+    let store = suite.system.facts();
+    store.may_be_slow && store.leader_question.is_none() && store.converges_ns.is_none()
 }
 
 fn stated(suite: &Suite) -> Option<u64> {
-    suite.system.described.as_ref().map(|store| store.failover_ns).filter(|ns| *ns > 0)
+    suite.system.facts().failover_ns
 }
 
 /// Fits the other suites, each with its store's version, to a measured failover. Returns the measuring runs that were violated.
@@ -138,7 +136,15 @@ fn measure(args: &Args, job: &Job<'_>, fault: FaultUse, violated: &mut Vec<Judge
     let watch = LeaderlessWatch::default();
     let supervision =
         Supervision { is_cancelled: &|| watch.is_hopeless.load(Ordering::Relaxed), is_sought: &|_| false };
-    let judged = request.execute_plan(&request.plan()?, Some(supervision), &args.out, &watch)?;
+    let judged = runner()
+        .execute_plan(
+            &request,
+            &request.plan().map_err(|failure| failure.message)?,
+            Some(supervision),
+            &args.out,
+            &watch,
+        )
+        .map_err(|failure| failure.message)?;
     let failover = match (failover_in(&judged), watch.is_hopeless.load(Ordering::Relaxed)) {
         (Some(ns), _) => Ok(ns),
         (None, true) => Err("no node said that it leads".to_owned()),

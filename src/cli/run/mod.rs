@@ -11,18 +11,18 @@ use std::sync::Mutex;
 
 use clap::builder::PossibleValuesParser;
 use cluster::network::NetworkKind;
+use sources::LoadedSuite;
 
 use super::Output;
 use crate::exit::Exit;
 use crate::hunt::found;
-use crate::interrupt;
+use crate::interrupt::runner;
 use crate::judge::{Check, Judged};
 use crate::plan::{Demands, Packets};
 use crate::report::{self, NotRun, Reporter};
-use crate::runs::{self, After, RunRequest, in_order, random_seed};
-use crate::shell;
+use crate::runs::{After, RunRequest, random_seed};
 use crate::suite::Replaced;
-use sources::LoadedSuite;
+use crate::{interrupt, shell};
 
 /// The arguments of `raftcheck run`.
 #[derive(Clone, Debug, clap::Args)]
@@ -242,7 +242,7 @@ fn probe(loaded: Vec<LoadedSuite>) -> (Vec<(LoadedSuite, String)>, Vec<NotRun>) 
     let mut ready = Vec::new();
     let mut not_run = Vec::new();
     for one in loaded {
-        let (exit, why) = match runs::probe(&one.suite, &one.file) {
+        let crate::exit::Failure { exit, message: why, .. } = match runner().probe(&one.suite, &one.file) {
             Ok(version) => {
                 ready.push((one, version));
                 continue;
@@ -265,7 +265,7 @@ fn carry_out(args: &Args, jobs: &[Job<'_>], reporter: &dyn Reporter) -> (Vec<Jud
         let work = |_, number: &usize, _: &dyn Fn(String)| {
             let job = &jobs[*number];
             let run = RunRequest { control: cells::control(jobs, *number, &judged), ..job.run(args) };
-            let done = run.execute(&args.out, reporter).map_err(|error| NotRun {
+            let done = runner().execute(&run, &args.out, reporter).map_err(|error| NotRun {
                 suite: job.loaded.suite.title(),
                 exit: Exit::Harness,
                 why: format!("{} seed {}: {error}", job.loaded.file, job.seed),
@@ -274,7 +274,7 @@ fn carry_out(args: &Args, jobs: &[Job<'_>], reporter: &dyn Reporter) -> (Vec<Jud
             reporter.judged(&done);
             Ok((*number, done))
         };
-        for result in in_order(args.jobs as usize, &numbers, work, |_| ()) {
+        for result in runner().in_order(args.jobs as usize, &numbers, work, |_| ()) {
             match result {
                 Ok(done) => judged.push(done),
                 Err(failure) => failures.push(failure),

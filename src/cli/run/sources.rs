@@ -114,7 +114,7 @@ fn nowhere(path: &Path) -> String {
     if Catalogue::get().is_ok_and(|catalogue| catalogue.entry(&name).is_some()) {
         return format!("{NEITHER}; it is a question: raftcheck ask {name}");
     }
-    match crate::suggest::did_you_mean(&name, &carried) {
+    match basics::suggest::did_you_mean(&name, &carried) {
         Some(near) => format!("{NEITHER}; {near}"),
         None => format!("{NEITHER}; see `raftcheck list suites`, or write one with `raftcheck init --suite`"),
     }

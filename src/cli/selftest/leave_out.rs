@@ -8,9 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use checker::verdict::counted;
 
 use crate::catalogue::{CatalogueEntry, Runs};
-use crate::cli::ask::cells::Runner;
+use crate::cli::ask::cells::CellRunner;
 use crate::exit::Exit;
-use crate::runs::in_order;
+use crate::interrupt::runner;
 use crate::script::model::Verb;
 use crate::stdout::print;
 use crate::suite::{Expect, Suite};
@@ -25,11 +25,16 @@ pub(super) enum Steps {
 }
 
 /// Prints each such cell. The exit code is 1 if there is one.
-pub(super) fn main(entries: &[&CatalogueEntry], steps: Steps, runner: &Runner<'_>, jobs: usize) -> Exit {
+pub(super) fn main(
+    entries: &[&CatalogueEntry],
+    steps: Steps,
+    cell_runner: &CellRunner<'_>,
+    jobs: usize,
+) -> Exit {
     let one = |_, entry: &&CatalogueEntry, say: &dyn Fn(String)| {
-        entry.runs().map_or((0, Exit::AsExpected), |runs| question(entry, runs, steps, runner, say))
+        entry.runs().map_or((0, Exit::AsExpected), |runs| question(entry, runs, steps, cell_runner, say))
     };
-    let results = in_order(jobs, entries, one, print);
+    let results = runner().in_order(jobs, entries, one, print);
     let weak = results.iter().filter(|(_, exit)| *exit == Exit::Differs).count() as u64;
     print(&format!(
         "\n{} without one step; {} with a cell that passes without a decisive step\n",
@@ -47,7 +52,7 @@ fn question(
     entry: &CatalogueEntry,
     runs: &Runs,
     steps: Steps,
-    runner: &Runner<'_>,
+    cell_runner: &CellRunner<'_>,
     say: &dyn Fn(String),
 ) -> (u64, Exit) {
     let source = |line: usize| {
@@ -62,14 +67,14 @@ fn question(
         if lines.is_empty() {
             continue;
         }
-        let (sample, whole) = runner.once(entry, runs, suite);
+        let (sample, whole) = cell_runner.once(entry, runs, suite);
         let Some(whole) = whole.filter(|_| sample.exit == Exit::AsExpected) else {
             say(format!("{}: not as expected with all steps: {}\n", suite.title(), sample.headline));
             exit = Exit::Inconclusive;
             continue;
         };
         for line in lines.into_iter().filter(|line| whole.steps.iter().any(|taken| taken.line == *line)) {
-            let passes = runner.once(entry, runs, &without(suite, line)).0.exit == Exit::AsExpected;
+            let passes = cell_runner.once(entry, runs, &without(suite, line)).0.exit == Exit::AsExpected;
             if crate::interrupt::interrupted() {
                 return (count, exit);
             }

@@ -10,14 +10,14 @@ use std::path::PathBuf;
 
 use checker::verdict::counted;
 
-use super::ask::cells::{EntryOutcome, EntryRun, Runner};
+use super::ask::cells::{CellRunner, EntryOutcome, EntryRun};
 use super::ask::of_group;
 use crate::catalogue::results::CellResult;
 use crate::catalogue::{Catalogue, CatalogueEntry};
 use crate::exit::Exit;
 use crate::interrupt;
+use crate::interrupt::runner;
 use crate::report::Style;
-use crate::runs::in_order;
 use crate::stdout::print;
 
 /// The arguments of `raftcheck selftest`.
@@ -85,7 +85,7 @@ pub(super) fn main(args: &Args) -> Exit {
         .filter(|entry| entry.runs().is_some() && super::ask::is_installed(entry))
         .collect();
     if let Some(steps) = args.leave_out {
-        return leave_out::main(&testable, steps, &Runner::new(&args.out, args.seed, 1), args.jobs);
+        return leave_out::main(&testable, steps, &CellRunner::new(&args.out, args.seed, 1), args.jobs);
     }
     let (exit, table) = run(args, &testable);
     print(&summary(&table));
@@ -97,11 +97,11 @@ pub(super) fn main(args: &Args) -> Exit {
 }
 
 fn run<'c>(args: &Args, entries: &[&'c CatalogueEntry]) -> (Exit, Vec<(&'c str, CellResult)>) {
-    let runner = Runner::new(&args.out, args.seed, args.runs);
+    let cell_runner = CellRunner::new(&args.out, args.seed, args.runs);
     let one = |_: usize, entry: &&'c CatalogueEntry, say: &dyn Fn(String)| {
         let tried = entry
             .runs()
-            .map(|runs| runner.entry(entry, runs, &[], |watched| say(row(&entry.id, watched.result))));
+            .map(|runs| cell_runner.entry(entry, runs, &[], |watched| say(row(&entry.id, watched.result))));
         match tried {
             Some(Ok(EntryRun::Run(EntryOutcome { exit, cells, .. }))) => (entry.id.as_str(), exit, cells),
             _ => (entry.id.as_str(), Exit::AsExpected, Vec::new()),
@@ -109,7 +109,7 @@ fn run<'c>(args: &Args, entries: &[&'c CatalogueEntry]) -> (Exit, Vec<(&'c str, 
     };
     let mut table = Vec::new();
     let mut exit = Exit::AsExpected;
-    for (id, worst, cells) in in_order(args.jobs, entries, one, print) {
+    for (id, worst, cells) in runner().in_order(args.jobs, entries, one, print) {
         exit = exit.worst(worst);
         table.extend(cells.into_iter().map(|cell| (id, cell)));
     }

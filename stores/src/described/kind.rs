@@ -16,11 +16,7 @@ const DEFAULT: &str = "default";
 pub fn kind(description: &'static Description) -> SystemKind {
     let recovery =
         (description.recovery_ns > 0).then(|| intern::text(&format!("{}ns", description.recovery_ns)));
-    let build = move |options: &SystemOptions| -> Result<Arc<dyn System>, String> {
-        let chosen = options.rules.iter().filter(|(name, _)| name != "preset").cloned();
-        let chosen: Vec<(String, String)> = chosen.collect();
-        Ok(Arc::new(Described::new(description.clone(), &chosen)?))
-    };
+    let build = move |options: &SystemOptions| build(description.clone(), options);
     let tells: &[ViewField] = match &description.leader {
         None => &[],
         Some(probe) if probe.term.is_empty() => &[ViewField::Role, ViewField::Leader],
@@ -37,6 +33,11 @@ pub fn kind(description: &'static Description) -> SystemKind {
         tells,
         build: Box::leak(Box::new(build)),
     }
+}
+
+pub(crate) fn build(description: Description, options: &SystemOptions) -> Result<Arc<dyn System>, String> {
+    let chosen: Vec<_> = options.rules.iter().filter(|(name, _)| name != "preset").cloned().collect();
+    Ok(Arc::new(Described::new(description, &chosen)?))
 }
 
 /// The settings of a description, as rules: `--set` and matrices know those.

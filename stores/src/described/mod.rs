@@ -27,6 +27,7 @@ use std::path::PathBuf;
 use serde::{Deserialize, Serialize};
 
 pub use fill::{Placeholder, placeholders};
+pub(crate) use kind::build;
 pub use kind::kind;
 pub use node::Described;
 use outcome::Meanings;

@@ -21,6 +21,7 @@ use super::{Description, MemberScope, WriteTime};
 use crate::client::Client;
 use crate::edit::FileEdit;
 use crate::error::ControlError;
+use crate::facts::{LeaderQuestion, Speaker, StoreFacts};
 use crate::ids::{BoxFuture, NodeId};
 use crate::intern;
 use crate::system::{
@@ -176,6 +177,36 @@ impl System for Described {
             write_modes: false,
             starts: false,
             returns: false,
+        }
+    }
+
+    fn facts(&self) -> StoreFacts {
+        let store = &self.description;
+        let stated = |ns: u64| Some(ns).filter(|ns| *ns > 0);
+        StoreFacts {
+            speaker: match store.maelstrom {
+                Some(_) => Speaker::BuiltIn,
+                None if store.client.program.is_empty() => Speaker::Requests,
+                None => Speaker::Program,
+            },
+            stated_port: Some(store.client.port),
+            leader_question: store.leader.as_ref().map(|probe| LeaderQuestion {
+                is_command: matches!(probe.request.how, super::Transport::Run(_)),
+                term: probe.term.clone(),
+            }),
+            keeps: store.keeps,
+            may_be_slow: true,
+            has_stated_refusals: true,
+            needs_installing: true,
+            crash_is_violation: store.crash_is_violation,
+            converges_ns: store.converges_ns,
+            failover_ns: stated(store.failover_ns),
+            recovery: stated(store.recovery_ns).map(Duration::from_nanos),
+            isolation: store.isolation.clone(),
+            exercise: store.maelstrom,
+            node_names: store.first_node.note().filter(|_| store.maelstrom.is_some()),
+            has_registers: store.has("write") && store.has("read"),
+            ..StoreFacts::of(&self.capabilities())
         }
     }
 

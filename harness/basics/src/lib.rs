@@ -1,0 +1,10 @@
+//! What every part of the harness needs: exit codes, files that are replaced whole, safe output, and the allocator.
+//!
+//! Invariant: nothing here knows a suite, a run or a store.
+
+pub mod allocator;
+pub mod exit;
+pub mod files;
+pub mod shell;
+pub mod stdout;
+pub mod suggest;

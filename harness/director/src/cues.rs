@@ -1,0 +1,158 @@
+//! Faults that wait for moments, or for the steps before them. Pure, in virtual time.
+//!
+//! Invariant: no wait blocks a run. If its moment does not come in time, the next step follows, and the actor stays the same.
+//! All times count from the start of the fault phase.
+
+use std::collections::VecDeque;
+
+use events::moment::Moment;
+use records::Nanos;
+use stores::system::NodeId;
+
+use super::FaultTime;
+
+/// One step on the way to a fault.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Cue {
+    Delay(Nanos),
+    Wait(Moment),
+    Fault(FaultTime),
+}
+
+/// Cues that follow one another.
+#[derive(Debug)]
+struct Chain {
+    cues: VecDeque<Cue>,
+    /// When the first cue began.
+    since: Nanos,
+    actor: Option<NodeId>,
+}
+
+/// The cued faults of a run.
+#[derive(Debug, Default)]
+pub struct Cues {
+    /// The chains that have not begun, the next one first.
+    later: VecDeque<Chain>,
+    open: Vec<Chain>,
+    within: Nanos,
+    has_steps: bool,
+    pub(super) permanent: Option<u64>,
+}
+
+impl Cues {
+    /// No cues yet. A wait takes `within` at most. `permanent` is the fault that stays during recovery.
+    pub fn new(within: Nanos, permanent: Option<u64>) -> Self {
+        Self { within, permanent, ..Self::default() }
+    }
+
+    /// Lets the fault phase consist of these steps.
+    pub fn set_steps(&mut self, cues: VecDeque<Cue>) {
+        self.has_steps = true;
+        self.open = vec![Chain { cues, since: 0, actor: None }];
+    }
+
+    /// Adds a fault that waits for a moment once it is due. Add faults in the order of their times.
+    pub fn add(&mut self, moment: Moment, fault: FaultTime) {
+        self.later.push_back(Chain {
+            cues: [Cue::Wait(moment), Cue::Fault(fault)].into(),
+            since: fault.at,
+            actor: None,
+        });
+    }
+
+    /// Whether any cue is left.
+    pub fn is_pending(&self) -> bool {
+        !self.open.is_empty() || !self.later.is_empty()
+    }
+
+    pub(super) fn steps_are_done(&self) -> bool {
+        self.has_steps && !self.is_pending()
+    }
+
+    pub(super) fn awaited(&self) -> impl Iterator<Item = Moment> {
+        self.open.iter().filter_map(|chain| match chain.cues.front() {
+            Some(Cue::Wait(moment)) => Some(*moment),
+            _ => None,
+        })
+    }
+
+    /// Takes note of a moment. The next cue counts from `at`, because the news may be late.
+    pub(super) fn happened(&mut self, moment: Moment, actor: NodeId, at: Nanos) {
+        for chain in self
+            .open
+            .iter_mut()
+            .filter(|chain| chain.cues.front() == Some(&Cue::Wait(moment)) && at >= chain.since)
+        {
+            chain.cues.pop_front();
+            (chain.since, chain.actor) = (at, Some(actor));
+        }
+    }
+
+    /// The faults that are due, each with the actor that aims it.
+    pub(super) fn due(&mut self, now: Nanos) -> Vec<(FaultTime, Option<NodeId>)> {
+        let begun = self.later.partition_point(|chain| chain.since <= now);
+        self.open.extend(self.later.drain(..begun));
+        let mut due = Vec::new();
+        for chain in &mut self.open {
+            while chain.end(self.within).is_some_and(|end| end <= now) {
+                match chain.cues.pop_front() {
+                    Some(Cue::Fault(fault)) => due.push((fault, chain.actor)),
+                    _ => chain.since = now,
+                }
+            }
+        }
+        self.open.retain(|chain| !chain.cues.is_empty());
+        due
+    }
+
+    pub(super) fn next_due(&self) -> Option<Nanos> {
+        self.open
+            .iter()
+            .filter_map(|chain| chain.end(self.within))
+            .chain(self.later.front().map(|chain| chain.since))
+            .min()
+    }
+}
+
+impl Chain {
+    /// When its first cue is over at the latest.
+    fn end(&self, within: Nanos) -> Option<Nanos> {
+        Some(self.since.saturating_add(match self.cues.front()? {
+            Cue::Delay(ns) => *ns,
+            Cue::Wait(_) => within,
+            Cue::Fault(_) => 0,
+        }))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const FAULT: FaultTime = FaultTime { id: 0, at: 50, lasts: 5 };
+
+    #[test]
+    fn a_fault_waits_for_a_moment_after_its_time() {
+        let mut cues = Cues::new(100, None);
+        cues.add(Moment::Vote, FAULT);
+        assert_eq!((cues.due(60), cues.next_due()), (vec![], Some(150)));
+        cues.happened(Moment::Vote, NodeId(1), 49);
+        cues.happened(Moment::Elected, NodeId(2), 61);
+        assert_eq!(cues.due(62), []);
+        cues.happened(Moment::Vote, NodeId(3), 63);
+        assert_eq!(cues.due(64), [(FAULT, Some(NodeId(3)))]);
+        assert!(!cues.steps_are_done(), "a mix lasts for its whole duration");
+    }
+
+    #[test]
+    fn steps_go_on_with_the_old_actor_if_a_moment_does_not_come() {
+        let mut cues = Cues::new(100, None);
+        cues.set_steps(
+            [Cue::Wait(Moment::Leader), Cue::Wait(Moment::Vote), Cue::Delay(7), Cue::Fault(FAULT)].into(),
+        );
+        cues.happened(Moment::Leader, NodeId(2), 10);
+        assert_eq!((cues.due(110), cues.next_due()), (vec![], Some(117)));
+        assert_eq!(cues.due(117), [(FAULT, Some(NodeId(2)))]);
+        assert!(cues.steps_are_done());
+    }
+}

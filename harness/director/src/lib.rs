@@ -1,0 +1,495 @@
+//! Decides the next action of a run: pure, in virtual time.
+//!
+//! The timeline tells the director what happened and when ([`DirectorEvent`]) and performs what comes back ([`DirectorCommand`]). The
+//! director holds no clock, socket or file, so every phase change and every pacing decision is tested with numbers.
+//! It never looks into a fault: whether and where one is installed is decided between the timeline and `nemesis`.
+
+mod clients;
+mod cues;
+mod phases;
+pub mod player;
+mod settings;
+
+use checker::history::{Op, Outcome, ProcessId};
+use clients::Clients;
+pub use cues::{Cue, Cues};
+use events::moment::Moment;
+use phases::Phases;
+use player::{Player, ScriptCommand, ScriptEvent, ScriptProgress, WatchList};
+use records::{CallCounts, EndRecord, Nanos, Phase, StepFailure};
+use script::model::{Finish, Script};
+use stores::system::NodeId;
+use workloads::Workload;
+
+/// The first process of the client that comes after the steps, far from those of the steps.
+const LAST_CLIENT_FROM: u64 = 1_000_000;
+/// The first process of the operations of steps beside clients.
+const STEPS_BESIDE_CLIENTS_FROM: u64 = 1_000_000_000;
+
+/// The fixed numbers of a run. All durations in nanoseconds.
+#[derive(Clone, Debug)]
+pub struct DirectorSettings {
+    /// How many clients call at once.
+    pub clients: usize,
+    /// Calls per second of all clients together; `None` for as many as come back.
+    pub rate: Option<f64>,
+    /// The shortest warm-up.
+    pub warm_up: Nanos,
+    /// Acknowledged calls before the warm-up is over; 0 for none, as where a step has to make a leader first.
+    pub warm_up_calls: u64,
+    /// The longest warm-up; a cluster that has not acknowledged the calls by then cannot be tested.
+    pub warm_up_limit: Nanos,
+    /// The length of the fault phase.
+    pub duration: Nanos,
+    /// When each planned fault starts, from the start of the fault phase, and how long it lasts once installed.
+    pub faults: Vec<FaultTime>,
+    /// The longest that the cluster may take to acknowledge calls again after everything is healed.
+    pub quiesce: Nanos,
+    /// Acknowledged calls after healing that count as progress.
+    pub recovery_calls: u64,
+    /// The longest that the nodes may take until all have applied the same. A read of the final state before that would
+    /// say more about the lag of the node that it went to than about what became of a write.
+    pub settle_limit: Nanos,
+    /// The longest that the final reads may take.
+    pub final_reads_limit: Nanos,
+    pub final_reads: FinalReadMode,
+    /// The clients that work during faults or steps.
+    pub background: Background,
+}
+
+/// The clients that work during faults or steps.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Background {
+    /// Clients with a workload.
+    Clients,
+    /// Nobody: the operations of the steps are all. A client comes at the end, to see whether writes are acknowledged, and
+    /// for the final reads.
+    Nobody,
+}
+
+/// How the final state is read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FinalReadMode {
+    /// Each read is repeated until some node answers it.
+    Plain,
+    /// The same, and a read without an answer is followed by a write to a register.
+    WithWrites,
+    /// For an eventually consistent store of so many nodes: it gets all of `settle_limit`, and then every node must answer.
+    AtEachNode(usize),
+}
+
+/// When one planned fault is due.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct FaultTime {
+    /// Its number in the plan.
+    pub id: u64,
+    /// From the start of the fault phase.
+    pub at: Nanos,
+    /// From its installation to its end.
+    pub lasts: Nanos,
+}
+
+/// An input of the director.
+#[derive(Clone, Debug)]
+pub enum DirectorEvent {
+    /// All nodes answer.
+    Ready,
+    /// The open call of a client ended.
+    Completed {
+        /// The client, from 0.
+        client: usize,
+        /// Under which process it called.
+        process: ProcessId,
+        /// The call.
+        op: Op,
+        /// How it ended.
+        outcome: Outcome,
+    },
+    /// A fault that was asked for is in force, in full or in part.
+    Installed {
+        /// Its number in the plan.
+        id: u64,
+    },
+    /// A fault that was asked for was skipped.
+    Skipped {
+        /// Its number in the plan.
+        id: u64,
+    },
+    /// A moment has happened at a node, at this time.
+    Moment { moment: Moment, actor: NodeId, at: Nanos },
+    /// Every fault has been undone.
+    Healed,
+    /// No call is open, and all nodes have applied the same, as far as they tell.
+    Converged,
+    /// Something that a choreography waits for, or may.
+    Script(ScriptEvent),
+    /// A time that was asked for has come.
+    Due,
+    /// The user wants it to end.
+    Interrupted,
+}
+
+/// A command for the timeline.
+#[derive(Clone, Debug, PartialEq)]
+pub enum DirectorCommand {
+    /// Record the invocation and send the call.
+    Call {
+        /// The client, from 0.
+        client: usize,
+        /// Under which process to record it.
+        process: ProcessId,
+        /// The call.
+        op: Op,
+    },
+    /// Choose, record and install a planned fault.
+    Inject {
+        /// Its number in the plan.
+        id: u64,
+    },
+    /// The same for a fault that is aimed by the actor of a moment.
+    InjectAround { id: u64, actor: NodeId },
+    /// Undo a fault.
+    Undo {
+        /// Its number in the plan.
+        id: u64,
+    },
+    /// Undo everything that is in force, newest first, then say [`DirectorEvent::Healed`].
+    Heal,
+    /// A step of a choreography wants this.
+    Script(ScriptCommand),
+    /// A phase begins; the next invocation belongs to it.
+    Enter(Phase),
+    /// The run is over.
+    Stop(RunEnd),
+}
+
+/// How a run ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RunEnd {
+    /// Every phase was carried out. Where progress or a final read is missing, the history shows it.
+    Complete,
+    /// The user cut it short.
+    Interrupted,
+    /// The cluster never acknowledged enough calls before any fault.
+    NeverWarm,
+    /// The choreography did not come about.
+    Missed,
+}
+
+impl From<RunEnd> for EndRecord {
+    fn from(end: RunEnd) -> Self {
+        match end {
+            RunEnd::Complete => EndRecord::Complete,
+            RunEnd::Interrupted => EndRecord::Interrupted,
+            RunEnd::NeverWarm => EndRecord::Failed,
+            RunEnd::Missed => EndRecord::Missed,
+        }
+    }
+}
+
+/// The state of one run.
+pub struct Director {
+    settings: DirectorSettings,
+    phases: Phases,
+    clients: Clients,
+    calls: CallCounts,
+    cues: Cues,
+    player: Option<(Player, Finish)>,
+}
+
+impl Director {
+    /// A run of this workload that has not begun.
+    pub fn new(settings: DirectorSettings, workload: Box<dyn Workload>) -> Self {
+        let first = match settings.background {
+            Background::Clients => 0,
+            Background::Nobody => LAST_CLIENT_FROM,
+        };
+        let clients = Clients::new(settings.clients, settings.rate, workload, first);
+        Self {
+            phases: Phases::new(&settings),
+            settings,
+            clients,
+            calls: CallCounts::default(),
+            player: None,
+            cues: Cues::default(),
+        }
+    }
+
+    /// Takes the steps of a choreography in the place of planned faults.
+    #[must_use]
+    pub fn playing(mut self, script: &Script, nodes: u16, spares: u16) -> Self {
+        let first = match self.settings.background {
+            Background::Clients => STEPS_BESIDE_CLIENTS_FROM,
+            Background::Nobody => 1,
+        };
+        self.player = Some((Player::new(script, nodes, spares, first), script.finish));
+        self
+    }
+
+    /// Adds the faults that wait for moments.
+    #[must_use]
+    pub fn with_cues(self, cues: Cues) -> Self {
+        Self { cues, ..self }
+    }
+
+    /// The moments that a fault waits for now.
+    pub fn awaited(&self) -> impl Iterator<Item = Moment> {
+        self.cues.awaited().filter(|_| self.phases.phase() == Phase::Faults)
+    }
+
+    /// The things that the timeline should poll as often as it can.
+    pub fn wants(&self) -> WatchList {
+        match (&self.player, self.phases.phase()) {
+            (Some((player, _)), Phase::Faults) => player.wants(),
+            // Whether the nodes agree.
+            (Some((player, _)), Phase::Settling) => player.everybody(),
+            _ => WatchList::default(),
+        }
+    }
+
+    /// When a decision may next depend on the views of the nodes. `None` if that may be at any time.
+    pub fn next_use_of_views(&self) -> Option<Nanos> {
+        let is_planned = self.player.is_none() && !self.cues.is_pending();
+        (is_planned && self.phases.phase() == Phase::Faults)
+            .then(|| self.phases.next_fault_or_end(&self.settings))
+    }
+
+    /// Why the choreography did not come about, if it did not.
+    pub fn missed(&self) -> Option<&StepFailure> {
+        self.player.as_ref()?.0.missed()
+    }
+
+    /// Takes note of `signal` and says what to do, in order.
+    pub fn handle(&mut self, now: Nanos, signal: DirectorEvent, actions: &mut Vec<DirectorCommand>) {
+        match signal {
+            // Without clients nobody warms anything up.
+            DirectorEvent::Ready if self.settings.background == Background::Nobody => {
+                self.begin_faults(now, actions)
+            }
+            DirectorEvent::Ready => self.enter(now, Phase::WarmUp, actions),
+            DirectorEvent::Script(event) => self.hear(now, event, actions),
+            DirectorEvent::Completed { client, process, op, outcome } => {
+                self.count(&outcome);
+                let acknowledged = matches!(outcome, Outcome::Ok(_));
+                self.clients.completed(now, client, process, &op, &outcome);
+                // A write from before a permanent fault says nothing about the cluster under that fault.
+                let is_old = self.cues.permanent.is_some()
+                    && self.phases.phase() == Phase::Recovery
+                    && self.clients.called_at(client) < self.phases.since();
+                if acknowledged && !is_old {
+                    self.phases.acknowledged(!workloads::is_write(&op));
+                }
+            }
+            DirectorEvent::Moment { moment, actor, at } => {
+                if self.phases.phase() == Phase::Faults && at >= self.phases.since() {
+                    self.cues.happened(moment, actor, self.phases.lasted(at.min(now)));
+                }
+            }
+            DirectorEvent::Installed { id } | DirectorEvent::Skipped { id }
+                if self.cues.permanent == Some(id) =>
+            {
+                self.after_healing(now, actions)
+            }
+            DirectorEvent::Installed { id } => self.phases.installed(now, id),
+            DirectorEvent::Skipped { id } => self.phases.skipped(id),
+            DirectorEvent::Healed => match self.cues.permanent.filter(|_| !self.phases.interrupted()) {
+                Some(id) => actions.push(DirectorCommand::Inject { id }),
+                None => self.after_healing(now, actions),
+            },
+            DirectorEvent::Converged if matches!(self.settings.final_reads, FinalReadMode::AtEachNode(_)) => {
+            }
+            DirectorEvent::Converged if self.phases.phase() == Phase::Settling => {
+                self.enter(now, Phase::FinalReads, actions);
+            }
+            DirectorEvent::Due if self.steps_began() => self.play(now, actions, Player::tick),
+            DirectorEvent::Due => {}
+            DirectorEvent::Converged => {}
+            DirectorEvent::Interrupted => self.interrupt(now, actions),
+        }
+        self.advance(now, actions);
+    }
+
+    /// When to come back with [`DirectorEvent::Due`] if nothing else happens.
+    pub fn next_due(&self, now: Nanos) -> Option<Nanos> {
+        let phase = self.phases.next_due(&self.settings);
+        let call = if self.clients_work() { self.clients.next_due() } else { None };
+        let playing = self.player.as_ref().filter(|_| self.phases.phase() == Phase::Faults);
+        let step = playing.and_then(|(player, _)| player.next_due(now));
+        let cue = self.cues.next_due().filter(|_| self.phases.phase() == Phase::Faults);
+        phase
+            .into_iter()
+            .chain(call)
+            .chain(step)
+            .chain(cue.map(|at| at.saturating_add(self.phases.since())))
+            .min()
+    }
+
+    fn after_healing(&mut self, now: Nanos, actions: &mut Vec<DirectorCommand>) {
+        if self.phases.interrupted() {
+            self.enter(now, Phase::Stopping, actions);
+            actions.push(DirectorCommand::Stop(RunEnd::Interrupted));
+        } else {
+            self.enter(now, Phase::Recovery, actions);
+        }
+    }
+
+    /// Asks for the cued faults that are due. The fault phase ends with the last fault of its steps.
+    fn follow_cues(&mut self, now: Nanos, actions: &mut Vec<DirectorCommand>) {
+        for (fault, actor) in self.cues.due(self.phases.lasted(now)) {
+            if fault.lasts < self.settings.duration {
+                self.phases.ask(fault);
+            }
+            let id = fault.id;
+            actions.push(
+                actor.map_or(DirectorCommand::Inject { id }, |actor| DirectorCommand::InjectAround {
+                    id,
+                    actor,
+                }),
+            );
+        }
+        if self.cues.steps_are_done() && !self.phases.has_timed_faults() {
+            self.enter(now, Phase::Healing, actions);
+            actions.push(DirectorCommand::Heal);
+        }
+    }
+
+    fn clients_work(&self) -> bool {
+        let alone = matches!(self.phases.phase(), Phase::Recovery | Phase::FinalReads);
+        self.phases.clients_work() && (self.settings.background == Background::Clients || alone)
+    }
+
+    /// The faults begin, or the steps.
+    fn begin_faults(&mut self, now: Nanos, actions: &mut Vec<DirectorCommand>) {
+        self.enter(now, Phase::Faults, actions);
+        self.play(now, actions, Player::tick);
+    }
+
+    fn hear(&mut self, now: Nanos, event: ScriptEvent, actions: &mut Vec<DirectorCommand>) {
+        if let ScriptEvent::Ended { outcome, .. } = &event {
+            self.count(outcome);
+        }
+        if self.steps_began() {
+            self.play(now, actions, |player, now, commands| player.hear(now, event, commands));
+        } else if let Some((player, _)) = &mut self.player {
+            // A step that was taken while clients warm the cluster up would be lost.
+            player.note(now, event, &mut Vec::new());
+        }
+    }
+
+    fn steps_began(&self) -> bool {
+        !matches!(self.phases.phase(), Phase::Starting | Phase::WarmUp)
+    }
+
+    /// Lets the choreography go on, and ends its phase when it has ended. What it hears later changes nothing any more.
+    fn play(
+        &mut self,
+        now: Nanos,
+        actions: &mut Vec<DirectorCommand>,
+        go_on: impl FnOnce(&mut Player, Nanos, &mut Vec<ScriptCommand>),
+    ) {
+        let Some((player, finish)) = &mut self.player else { return };
+        let mut commands = Vec::new();
+        let playing = self.phases.phase() == Phase::Faults && player.progress() == ScriptProgress::Going;
+        go_on(player, now, &mut commands);
+        if !playing {
+            return;
+        }
+        let (progress, finish) = (player.progress(), *finish);
+        actions.extend(commands.into_iter().map(DirectorCommand::Script));
+        match (progress, finish) {
+            (ScriptProgress::Going, _) => {}
+            (ScriptProgress::Done, Finish::Heal) => {
+                self.enter(now, Phase::Healing, actions);
+                actions.push(DirectorCommand::Heal);
+            }
+            (ScriptProgress::Done, Finish::AsIs) => {
+                self.enter(now, Phase::Stopping, actions);
+                actions.push(DirectorCommand::Stop(RunEnd::Complete));
+            }
+            (ScriptProgress::Missed, _) => {
+                self.enter(now, Phase::Stopping, actions);
+                actions.push(DirectorCommand::Stop(RunEnd::Missed));
+            }
+        }
+    }
+
+    /// Calls completed so far.
+    pub fn calls(&self) -> CallCounts {
+        self.calls
+    }
+
+    fn count(&mut self, outcome: &Outcome) {
+        match outcome {
+            Outcome::Ok(_) => self.calls.ok += 1,
+            Outcome::Failed(_) => self.calls.failed += 1,
+            Outcome::Unknown(_) => self.calls.unknown += 1,
+        }
+    }
+
+    fn interrupt(&mut self, now: Nanos, actions: &mut Vec<DirectorCommand>) {
+        match self.phases.interrupt() {
+            phases::Interruption::Heal => {
+                self.enter(now, Phase::Healing, actions);
+                actions.push(DirectorCommand::Heal);
+            }
+            phases::Interruption::Stop => {
+                self.enter(now, Phase::Stopping, actions);
+                actions.push(DirectorCommand::Stop(RunEnd::Interrupted));
+            }
+            phases::Interruption::AlreadyEnding => {}
+        }
+    }
+
+    fn enter(&mut self, now: Nanos, phase: Phase, actions: &mut Vec<DirectorCommand>) {
+        self.phases.enter(now, phase);
+        actions.push(DirectorCommand::Enter(phase));
+        if phase == Phase::FinalReads {
+            let touched = self.player.as_ref().map(|(player, _)| player.final_reads()).unwrap_or_default();
+            self.clients.begin_final_reads(now, touched, self.settings.final_reads);
+        }
+    }
+
+    /// Does what is due at `now`: phase changes first, then faults, then calls.
+    fn advance(&mut self, now: Nanos, actions: &mut Vec<DirectorCommand>) {
+        match self.phases.phase() {
+            Phase::WarmUp if self.phases.warm(now, &self.settings) => self.begin_faults(now, actions),
+            Phase::WarmUp if self.phases.lasted(now) >= self.settings.warm_up_limit => {
+                self.enter(now, Phase::Stopping, actions);
+                actions.push(DirectorCommand::Stop(RunEnd::NeverWarm));
+            }
+            Phase::Faults if self.phases.lasted(now) >= self.settings.duration => {
+                self.enter(now, Phase::Healing, actions);
+                actions.push(DirectorCommand::Heal);
+            }
+            Phase::Recovery
+                if self.phases.recovered(&self.settings)
+                    || self.phases.lasted(now) >= self.settings.quiesce =>
+            {
+                self.enter(now, Phase::Settling, actions);
+                // The final reads should see every node.
+                actions.extend(self.cues.permanent.map(|id| DirectorCommand::Undo { id }));
+            }
+            Phase::Settling if self.phases.lasted(now) >= self.settings.settle_limit => {
+                self.enter(now, Phase::FinalReads, actions);
+            }
+            Phase::FinalReads
+                if self.clients.final_reads_done()
+                    || self.phases.lasted(now) >= self.settings.final_reads_limit =>
+            {
+                self.enter(now, Phase::Stopping, actions);
+                actions.push(DirectorCommand::Stop(RunEnd::Complete));
+            }
+            _ => {}
+        }
+        self.phases.due_faults(now, actions);
+        if self.phases.phase() == Phase::Faults {
+            self.follow_cues(now, actions);
+        }
+        if self.clients_work() {
+            self.clients.due_calls(now, actions);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

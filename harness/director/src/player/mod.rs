@@ -1,0 +1,350 @@
+//! Plays a choreography: what happened, and when -> what to do next. Pure, in virtual time.
+//!
+//! The timeline tells it what it sees ([`ScriptEvent`]) and does what comes back ([`ScriptCommand`]). Invariant: a step is taken only after the
+//! one before it is done; a wait is fulfilled only by what was asked for after it began; and whatever does not come about in
+//! time ends the choreography as [`StepFailure`], with the step and what was known then. Deliberately absent: verdicts.
+
+mod action;
+mod calls;
+mod election;
+mod last;
+mod program;
+mod results;
+mod threads;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+pub use action::{Action, ActionResult, ActionStatus, Attempt, Invocation, StorageEdit};
+use checker::history::{Key, Op, Outcome, ProcessId};
+use cluster::control::ProcessState;
+use election::CutLinks;
+pub use last::LastClient;
+use program::Program;
+use records::{Nanos, StepFailure, StoryLine};
+use results::BegunOrder;
+use script::model::Script;
+use script::scene::{ObservedNode, Scene, TraceLine};
+use stores::client::RequestNumber;
+use stores::system::{NodeId, Role, View, WriteMode};
+use stores::view::Vote;
+use threads::Thread;
+
+/// A report of the timeline.
+#[derive(Clone, Debug)]
+pub enum ScriptEvent {
+    /// A node was asked about itself.
+    Seen {
+        node: NodeId,
+        /// When it was asked.
+        asked: Nanos,
+        /// The state that the node reported, if it answered.
+        view: Option<Box<View>>,
+        /// Its process when it was asked.
+        process: ProcessState,
+    },
+    /// The process of a node has changed.
+    Process {
+        node: NodeId,
+        /// Its process now.
+        process: ProcessState,
+    },
+    /// An action has ended.
+    Executed {
+        /// The number of the action.
+        ticket: u64,
+        /// How it ended.
+        taken: ActionResult,
+    },
+    /// An attempt of an operation has ended.
+    Ended {
+        /// The number of the operation.
+        number: u64,
+        outcome: Outcome,
+    },
+    /// The traces were read up to now; these lines are new.
+    Traced { lines: Vec<(NodeId, TraceLine)> },
+}
+
+/// A command for the timeline.
+#[derive(Clone, Debug, PartialEq)]
+pub enum ScriptCommand {
+    /// Do this, and tell [`ScriptEvent::Executed`].
+    Execute {
+        /// Its number.
+        ticket: u64,
+        action: Action,
+    },
+    /// Call this, and tell [`ScriptEvent::Ended`].
+    Invoke(Invocation),
+    /// Write this into the story of the run.
+    Tell(StoryLine),
+}
+
+/// How far a choreography is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ScriptProgress {
+    /// Steps are left.
+    Going,
+    /// All of them are done.
+    Done,
+    /// It did not come about.
+    Missed,
+}
+
+/// The things that the timeline should poll as often as it can.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct WatchList {
+    pub nodes: BTreeSet<NodeId>,
+    /// Whether the traces, too.
+    pub trace: bool,
+}
+
+/// How often an open wait is looked at if nothing happens.
+const TICK: Nanos = 2_000_000;
+/// The first process id of operations of steps.
+const PROCESSES_FROM: u64 = 1;
+/// The first session of operations that can be repeated; those of clients are counted from 1.
+const SESSIONS_FROM: u64 = 1 << 32;
+
+/// A choreography that is being played.
+pub struct Player {
+    program: Program,
+    within_ns: Nanos,
+    op_timeout_ns: Nanos,
+    scene: Scene,
+    threads: Vec<Thread>,
+    tickets: u64,
+    /// Orders in the background, by the numbers of their actions.
+    orders: BTreeMap<u64, BegunOrder>,
+    operations: BTreeMap<u64, Operation>,
+    clients: BTreeMap<String, NamedClient>,
+    cut_links: CutLinks,
+    first_process: u64,
+    missed: Option<StepFailure>,
+}
+
+/// A client that several operations belong to.
+struct NamedClient {
+    /// Under which process it calls; a new one is due where there is none.
+    process: Option<ProcessId>,
+    /// Its open operation.
+    open: Option<u64>,
+    /// The session of its writes.
+    session: u64,
+    /// How many of them there were.
+    written: u64,
+}
+
+/// The facts about an operation other than its outcome.
+struct Operation {
+    name: Option<String>,
+    op: Op,
+    process: ProcessId,
+    client: Option<String>,
+    attempt: Attempt,
+    /// Under which number it is sent.
+    place: Option<RequestNumber>,
+    write_mode: WriteMode,
+    timeout_ns: Nanos,
+    /// How it ended.
+    outcome: Option<Outcome>,
+    /// An attempt got no definite answer.
+    unanswered: bool,
+}
+
+impl Player {
+    /// A choreography on so many nodes and spare hosts. Processes of operations are counted from `first_process`.
+    pub fn new(script: &Script, nodes: u16, spares: u16, first_process: u64) -> Self {
+        let mut scene = Scene { members: (1..=nodes).map(NodeId).collect(), ..Scene::default() };
+        for number in 1..=nodes + spares {
+            let process = if number <= nodes { ProcessState::Running } else { ProcessState::Down };
+            scene.nodes.insert(NodeId(number), ObservedNode { process, ..ObservedNode::default() });
+        }
+        Self {
+            program: Program::of(script),
+            within_ns: script.within_ns,
+            op_timeout_ns: script.op_timeout_ns,
+            scene,
+            threads: vec![Thread::at(0, None)],
+            tickets: 0,
+            orders: BTreeMap::new(),
+            operations: BTreeMap::new(),
+            clients: BTreeMap::new(),
+            cut_links: CutLinks::default(),
+            first_process: first_process.max(PROCESSES_FROM),
+            missed: None,
+        }
+    }
+
+    /// Begins, or goes on because a time has come.
+    pub fn tick(&mut self, now: Nanos, out: &mut Vec<ScriptCommand>) {
+        self.go_on(now, out);
+    }
+
+    /// Takes note of something and goes on.
+    pub fn hear(&mut self, now: Nanos, event: ScriptEvent, out: &mut Vec<ScriptCommand>) {
+        self.note(now, event, out);
+        self.go_on(now, out);
+    }
+
+    /// Takes note of something, and of no step: what is told before the first one begins.
+    pub fn note(&mut self, now: Nanos, event: ScriptEvent, out: &mut Vec<ScriptCommand>) {
+        match event {
+            ScriptEvent::Seen { node, asked, view, process } => {
+                if let Some(seen) = self.scene.nodes.get_mut(&node) {
+                    seen.view = view.map(|view| *view);
+                    seen.asked = Some(asked);
+                    // A change that was told since then is newer.
+                    if seen.process_at <= asked {
+                        seen.process = process;
+                        seen.process_at = asked;
+                    }
+                }
+            }
+            ScriptEvent::Process { node, process } => {
+                if let Some(seen) = self.scene.nodes.get_mut(&node) {
+                    seen.process = process;
+                    seen.process_at = now;
+                }
+            }
+            ScriptEvent::Executed { ticket, taken } => self.taken(now, ticket, taken, out),
+            ScriptEvent::Ended { number, outcome } => self.ended(number, outcome),
+            ScriptEvent::Traced { lines } => {
+                for (node, line) in lines {
+                    self.scene.trace.entry(node).or_default().push(line);
+                }
+                self.scene.trace_read = now;
+            }
+        }
+    }
+
+    /// How far it is.
+    pub fn progress(&self) -> ScriptProgress {
+        match (&self.missed, self.threads.first()) {
+            (Some(_), _) => ScriptProgress::Missed,
+            (None, Some(thread)) if !thread.is_over() => ScriptProgress::Going,
+            _ => ScriptProgress::Done,
+        }
+    }
+
+    /// Why it did not come about, if it did not.
+    pub fn missed(&self) -> Option<&StepFailure> {
+        self.missed.as_ref()
+    }
+
+    /// The things that an open wait depends on.
+    pub fn wants(&self) -> WatchList {
+        let mut wants = WatchList::default();
+        if self.progress() == ScriptProgress::Going {
+            self.threads.iter().for_each(|thread| self.wants_of(thread, &mut wants));
+        }
+        wants
+    }
+
+    /// The first members of the cluster.
+    pub fn everybody(&self) -> WatchList {
+        WatchList { nodes: self.scene.members.clone(), trace: false }
+    }
+
+    /// When to come back if nothing happens.
+    pub fn next_due(&self, now: Nanos) -> Option<Nanos> {
+        let open = self.progress() == ScriptProgress::Going && self.threads.iter().any(Thread::is_looking);
+        open.then_some(now.saturating_add(TICK))
+    }
+
+    /// The reads that show everything that the operations ever touched.
+    pub fn final_reads(&self) -> Vec<Op> {
+        let mut reads: Vec<Op> = Vec::new();
+        let of_lock = self.operations.values().filter(|operation| matches!(operation.op, Op::Other { .. }));
+        let locks: BTreeSet<Key> = of_lock.map(|operation| operation.op.key().clone()).collect();
+        for operation in self.operations.values() {
+            let key = operation.op.key().clone();
+            let read = match &operation.op {
+                Op::Add { .. } | Op::Members { .. } => Op::Members { key },
+                _ => Op::Read { key },
+            };
+            // Locks get no final read: the holder of a lock is not a value that a client wrote.
+            let is_lock = locks.contains(operation.op.key());
+            if !is_lock && !reads.contains(&read) {
+                reads.push(read);
+            }
+        }
+        reads
+    }
+
+    fn ended(&mut self, number: u64, outcome: Outcome) {
+        let Some(operation) = self.operations.get_mut(&number) else { return };
+        let ends = match operation.attempt {
+            Attempt::Only => true,
+            Attempt::First => !matches!(outcome, Outcome::Unknown(_)),
+            Attempt::Later => matches!(outcome, Outcome::Ok(_)),
+        };
+        if ends {
+            operation.outcome = Some(outcome.clone());
+        }
+        operation.unanswered = !ends;
+        let known = script::scene::OperationState { outcome: operation.outcome.clone(), unanswered: !ends };
+        let (name, client) = (operation.name.clone(), operation.client.clone());
+        if let Some(name) = name {
+            self.scene.operations.insert(name, known);
+        }
+        // An operation stays open while its client may still send it again. A session takes its writes one after another.
+        if let Some(client) = client.filter(|_| ends).and_then(|client| self.clients.get_mut(&client)) {
+            client.open = None;
+            if matches!(outcome, Outcome::Unknown(_)) {
+                // The old process may still be at it: its client goes on as a new one.
+                client.process = None;
+            }
+        }
+    }
+
+    /// Describes the state of every node, as far as it is known.
+    fn views(&self) -> Vec<String> {
+        let asked = |seen: &ObservedNode| match seen.asked {
+            // A node that no step has looked at lately may have changed since.
+            Some(asked) => format!(" (asked at {:.1} ms)", asked as f64 / 1e6),
+            None => String::new(),
+        };
+        let nodes = self.scene.nodes.iter();
+        nodes.map(|(node, seen)| format!("{node}: {}{}", in_words(seen), asked(seen))).collect()
+    }
+}
+
+/// Describes the last known state of a node.
+fn in_words(seen: &ObservedNode) -> String {
+    let process = match seen.process {
+        ProcessState::Down => return "down".to_owned(),
+        ProcessState::Paused => "paused; ",
+        ProcessState::Running => "",
+    };
+    let Some(view) = &seen.view else { return format!("{process}no answer") };
+    let number = |value: Option<u64>| value.map_or_else(|| "?".to_owned(), |value| value.to_string());
+    let role = match view.role {
+        Some(Role::Follower) => "follower",
+        Some(Role::PreCandidate) => "pre_candidate",
+        Some(Role::Candidate) => "candidate",
+        Some(Role::Leader) => "leader",
+        None => "?",
+    };
+    let mut text = format!("{process}{role}@{}", number(view.term));
+    match view.voted_for {
+        Some(Vote::For(node)) => text.push_str(&format!(", voted for {node}")),
+        Some(Vote::Nobody) => text.push_str(", voted for none"),
+        None => {}
+    }
+    if let Some(index) = view.last_log_index {
+        text.push_str(&format!(", last log {index}/{}", number(view.last_log_term)));
+    }
+    text.push_str(&format!(", commit {}, applied {}", number(view.commit_index), number(view.last_applied)));
+    for held in view.held.iter().flatten() {
+        text.push_str(&format!(", held at {}", held.point));
+    }
+    if let Some(config) = view.config.as_ref().filter(|config| config.index > 0) {
+        let voters: Vec<String> = config.voters.iter().map(NodeId::to_string).collect();
+        text.push_str(&format!(", voters {} of entry {}", voters.join(" "), config.index));
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests;

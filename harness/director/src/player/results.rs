@@ -1,0 +1,125 @@
+//! Actions that have ended: whose step goes on, or which order in the background is over.
+//!
+//! Invariant: an order in the background has failed only where nothing was done; without an answer its outcome is unknown, as
+//! that of an operation. Deliberately absent: doing anything.
+
+use checker::history::{Outcome, Reply};
+use records::{Nanos, StepStatus, StoryLine};
+use script::model::{OrderExpect, StartExpect, Verb};
+use script::scene;
+
+use super::action::{Action, ActionResult, ActionStatus};
+use super::program::Opcode;
+use super::threads::{InstructionResult, ThreadState, filled_in};
+use super::{Player, ScriptCommand};
+
+/// An order whose step has ended before it did.
+pub(super) struct BegunOrder {
+    name: Option<String>,
+    step: usize,
+    /// The step in short, bindings filled in.
+    text: String,
+    from: Nanos,
+}
+
+impl Player {
+    /// Goes on beside the order that was taken last.
+    pub(super) fn begin_order(
+        &mut self,
+        index: usize,
+        step: usize,
+        name: Option<String>,
+        now: Nanos,
+    ) -> InstructionResult {
+        if let Some(name) = &name {
+            self.scene.operations.insert(name.clone(), scene::OperationState::default());
+        }
+        let text = filled_in(&self.title(step).text, &self.threads[index].bindings);
+        self.orders.insert(self.tickets, BegunOrder { name, step, text, from: now });
+        InstructionResult::Go(self.threads[index].pc + 1, Some((StepStatus::Done, "has begun".to_owned())))
+    }
+
+    /// An order in the background has ended. Without an answer nobody knows what was done.
+    fn order_ended(
+        &mut self,
+        now: Nanos,
+        order: BegunOrder,
+        taken: ActionResult,
+        out: &mut Vec<ScriptCommand>,
+    ) {
+        let (outcome, how) = match taken.outcome {
+            ActionStatus::Done => (Outcome::Ok(Reply::Done), "done"),
+            ActionStatus::Refused => (Outcome::Failed(taken.said.clone()), "refused"),
+            ActionStatus::NotDone => (Outcome::Failed(taken.said.clone()), "not done"),
+            ActionStatus::Failed => (Outcome::Unknown(taken.said.clone()), "unknown"),
+        };
+        if let Some(name) = order.name {
+            let ended = scene::OperationState { outcome: Some(outcome), unanswered: false };
+            self.scene.operations.insert(name, ended);
+        }
+        let line = self.title(order.step).line;
+        let seen = format!("{how}: {}", taken.said);
+        let (step, came) = (order.text, StepStatus::Done);
+        out.push(ScriptCommand::Tell(StoryLine {
+            from: order.from,
+            t: now,
+            line,
+            step,
+            label: None,
+            note: None,
+            seen,
+            came,
+        }));
+    }
+
+    /// An action has ended.
+    pub(super) fn taken(
+        &mut self,
+        now: Nanos,
+        ticket: u64,
+        taken: ActionResult,
+        out: &mut Vec<ScriptCommand>,
+    ) {
+        if let Some(order) = self.orders.remove(&ticket) {
+            return self.order_ended(now, order, taken, out);
+        }
+        let Some(index) = self.threads.iter().position(|thread| thread.state == ThreadState::Doing(ticket))
+        else {
+            return;
+        };
+        let instruction = self.program.instructions[self.threads[index].pc].clone();
+        let Opcode::Do(verb) = &instruction.what else { return };
+        if let Verb::Start { .. } = verb.as_ref() {
+            let nodes = self.maker(index, instruction.step, now).action(verb);
+            if let Some(Action::Start { nodes, .. }) = nodes {
+                for node in nodes {
+                    if let Some(seen) = self.scene.nodes.get_mut(&node) {
+                        seen.refused = taken.refused.contains(&node);
+                    }
+                }
+            }
+        }
+        let wanted = match verb.as_ref() {
+            Verb::Start { expect: StartExpect::Refused, .. } => Some(ActionStatus::Refused),
+            Verb::Start { expect: StartExpect::Any, .. } => None,
+            Verb::Order { expect: OrderExpect::Refused, .. } => Some(ActionStatus::Refused),
+            Verb::Order { expect: OrderExpect::Any, .. } => None,
+            _ => Some(ActionStatus::Done),
+        };
+        match wanted {
+            Some(wanted) if wanted != taken.outcome => {
+                let why = match wanted {
+                    ActionStatus::Refused => format!("it was expected to be refused: {}", taken.said),
+                    _ => taken.said,
+                };
+                self.miss(index, now, why, out);
+            }
+            _ => {
+                self.tell(index, instruction.step, now, StepStatus::Done, taken.said, out);
+                let thread = &mut self.threads[index];
+                thread.pc += 1;
+                thread.state = ThreadState::Fresh;
+            }
+        }
+    }
+}

@@ -1,0 +1,127 @@
+//! From a plan to the numbers and the cues of its director.
+
+use nemesis::schedule::Planned;
+use records::plan::{Plan, moment_of};
+use stores::system::StoreFacts;
+use suite::{FaultStep, SCRIPTED, Suite};
+
+use super::{Background, Cue, Cues, DirectorSettings, FaultTime, FinalReadMode};
+
+/// Acknowledged calls that end the warm-up, and after healing count as progress: those of a second, up to this.
+const CALLS_MAX: u64 = 20;
+/// A cluster that has not acknowledged those by then cannot be tested.
+const WARM_UP_LIMIT_NS: u64 = 20_000_000_000;
+/// The longest that the nodes may take to agree before the final state is read anyway.
+const SETTLE_LIMIT_NS: u64 = 2_000_000_000;
+/// How many writes a second the client tries that comes after the steps.
+const LAST_CLIENT_RATE: f64 = 100.0;
+/// The same after steps, where the nodes have little to catch up with; those that differ for good never agree.
+const STEPS_SETTLE_LIMIT_NS: u64 = 300_000_000;
+/// The longest that the final reads may take.
+const FINAL_READS_LIMIT_NS: u64 = 10_000_000_000;
+
+/// The longest wait for a moment, unless the suite says otherwise.
+const WITHIN_NS: u64 = 1_000_000_000;
+
+impl DirectorSettings {
+    pub fn of(plan: &Plan) -> Self {
+        let (suite, store) = (&plan.suite, plan.suite.system.facts());
+        let faults = plan.faults.iter().filter(|fault| !plan.has_steps() && moment_of(fault).is_none());
+        // A process starts no faster at a higher speed. So patience goes by the true time.
+        let patience = |ns: u64| ns.saturating_mul(suite.system.speed.into());
+        let calls = suite.workload.rate.map_or(CALLS_MAX, |rate| (rate as u64).clamp(1, CALLS_MAX));
+        let alone = suite.workload.kind == SCRIPTED;
+        Self {
+            clients: if alone { 1 } else { suite.workload.clients },
+            rate: if alone { Some(LAST_CLIENT_RATE) } else { suite.workload.rate },
+            warm_up: suite.warm_up_ns,
+            // Where elections begin by steps only, nothing is acknowledged before the first of them.
+            warm_up_calls: if suite.script.is_some() { 0 } else { calls },
+            warm_up_limit: suite.warm_up_ns.saturating_add(patience(WARM_UP_LIMIT_NS)),
+            // Steps end by themselves.
+            duration: if suite.script.is_some() { u64::MAX / 4 } else { suite.duration_ns },
+            faults: faults.map(time_of).collect(),
+            quiesce: patience(suite.quiesce_ns),
+            recovery_calls: if alone { 1 } else { calls },
+            settle_limit: patience(match store.converges_ns {
+                Some(ns) => ns,
+                None if suite.script.is_some() || plan.has_steps() => STEPS_SETTLE_LIMIT_NS,
+                None => SETTLE_LIMIT_NS,
+            }),
+            final_reads: final_reads(suite, &store),
+            final_reads_limit: patience(match store.may_be_slow {
+                // Some stores need long until a node that was killed serves again.
+                true => FINAL_READS_LIMIT_NS.max(suite.quiesce_ns),
+                false => FINAL_READS_LIMIT_NS,
+            }),
+            background: if alone { Background::Nobody } else { Background::Clients },
+        }
+    }
+}
+
+impl Cues {
+    /// The faults that wait for more than the clock.
+    pub fn of(plan: &Plan) -> Self {
+        let Some(faults) = &plan.suite.faults else { return Cues::default() };
+        let mut cues =
+            Cues::new(faults.within_ns.unwrap_or(WITHIN_NS), plan.permanent.as_ref().map(|fault| fault.id.0));
+        if plan.has_steps() {
+            let mut times = plan.faults.iter().map(time_of);
+            cues.set_steps(
+                faults
+                    .all_steps()
+                    .filter_map(|step| match step {
+                        FaultStep::Fault(_) => times.next().map(Cue::Fault),
+                        FaultStep::Delay(ns) => Some(Cue::Delay(*ns)),
+                        FaultStep::Wait(moment) => Some(Cue::Wait(*moment)),
+                    })
+                    .collect(),
+            );
+        }
+        for fault in &plan.faults {
+            if let Some(moment) = moment_of(fault) {
+                cues.add(moment, time_of(fault));
+            }
+        }
+        cues
+    }
+}
+
+fn final_reads(suite: &Suite, store: &StoreFacts) -> FinalReadMode {
+    // The checks of other workloads know no registers.
+    let kind = workloads::find(&suite.workload.kind);
+    let is_key_value = kind.is_none_or(|kind| kind.checks.contains(&"lost-commits"));
+    match store.converges_ns {
+        Some(_) => FinalReadMode::AtEachNode(suite.system.nodes.into()),
+        None if store.has_registers && is_key_value => FinalReadMode::WithWrites,
+        None => FinalReadMode::Plain,
+    }
+}
+
+fn time_of(fault: &Planned) -> FaultTime {
+    FaultTime { id: fault.id.0, at: fault.at_ns, lasts: fault.for_ns }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn settings(source: &str) -> DirectorSettings {
+        let suite = suite::read("x.yaml", source.as_bytes(), &[], &suite::vocabulary());
+        let suite = suite.unwrap_or_else(|problems| panic!("{problems}"));
+        DirectorSettings::of(&Plan::draw(suite, "raftcheck run x.yaml", &[], 1).expect("it can be drawn"))
+    }
+
+    #[test]
+    fn steps_wait_for_no_calls_of_the_clients_beside_them() {
+        let head = "version: 1\nname: x\nsystem: { use: raftkv, nodes: 3 }\nworkload: { kind: register }\n";
+        let steps = settings(&format!("{head}steps:\n  - campaign: n1\n"));
+        assert_eq!((steps.warm_up, steps.warm_up_calls), (0, 0));
+        let stated = settings(&format!("{head}warm-up: 300ms\nsteps:\n  - campaign: n1\n"));
+        assert_eq!((stated.warm_up, stated.warm_up_calls), (300_000_000, 0));
+        let planned = settings(&format!(
+            "{head}duration: 10s\nfaults: {{ every: 2s..4s, mix: [{{ kill: {{ target: leader, for: 500ms }} }}] }}\n"
+        ));
+        assert!(planned.warm_up_calls > 0);
+    }
+}

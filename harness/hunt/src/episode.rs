@@ -1,0 +1,184 @@
+//! Draws one episode: cluster, clients, and two to six faults at moments. The subject and the seed fix it.
+
+use checker::params::Param;
+use events::moment::Moment;
+use rand::seq::{IndexedRandom, SliceRandom};
+use rand::{RngExt, SeedableRng};
+use rand_chacha::ChaCha12Rng;
+use suite::{FaultStep, Suite, WHEN, write};
+
+use super::profile;
+use super::storms::{self, FAMILIES, MEMBERS, round, verb};
+use super::subject::{Faults, Subject};
+
+const FAULTS: std::ops::RangeInclusive<usize> = 2..=6;
+/// The faults of an episode last so many beats at most.
+const BEATS: f64 = 12.0;
+/// The steps are taken again until the time is over, at most so often. A start of the cluster costs more than a turn.
+const TURNS: u32 = 4;
+/// How often a text of the grammar is drawn until the store can take it.
+const TRIES: usize = 60;
+/// The time for each check. A history that needs longer is not worth the wait.
+const CHECK_NS: u64 = 5_000_000_000;
+
+/// A drawn suite.
+pub(super) struct Episode {
+    pub(super) suite: Suite,
+    pub(super) text: String,
+}
+
+/// Draws the episode of a seed, without the `banned` faults. `Err` says why no fault fits.
+pub(super) fn draw(subject: &Subject, seed: u64, banned: &[&str]) -> Result<Episode, String> {
+    if subject.faults == Faults::AsWritten {
+        return Ok(Episode { suite: subject.suite().clone(), text: subject.text.clone() });
+    }
+    let mut random = ChaCha12Rng::seed_from_u64(seed);
+    let suite = subject.bases.choose(&mut random).unwrap_or(subject.suite()).clone();
+    let mut draft = Draft { subject, suite, beat_ns: subject.beat_ns, random, banned: banned.to_vec() };
+    draft.shape();
+    let (steps, permanent) = match subject.faults {
+        Faults::Mix => draft.of_mix(),
+        _ => draft.of_storms(storms::in_turn(seed)).ok_or("no fault of a hunt can be done to this store")?,
+    };
+    let mut suite = draft.read(&steps, permanent.as_deref())?;
+    let text = write::suite(&suite, &subject.store.word);
+    suite.checks.iter_mut().for_each(|check| check.timeout_ns = CHECK_NS);
+    Ok(Episode { suite, text })
+}
+
+struct Draft<'a> {
+    subject: &'a Subject,
+    suite: Suite,
+    beat_ns: u64,
+    random: ChaCha12Rng,
+    banned: Vec<&'a str>,
+}
+
+fn faults_in(steps: &[String]) -> usize {
+    steps.iter().filter(|step| verb(step) != "wait").count()
+}
+
+impl Draft<'_> {
+    fn pick<T: Copy>(&mut self, values: &[T]) -> T {
+        values[self.random.random_range(0..values.len())]
+    }
+
+    fn beats(&self, beats: f64) -> u64 {
+        round(beats * self.beat_ns as f64)
+    }
+
+    /// Draws everything but the faults.
+    fn shape(&mut self) {
+        if self.subject.has_fast_timers && self.random.random_ratio(1, 5) {
+            self.beat_ns = profile::make_calm(&mut self.suite.system).unwrap_or(self.beat_ns);
+        }
+        "hunt".clone_into(&mut self.suite.name);
+        (self.suite.warm_up_ns, self.suite.duration_ns) = (0, self.beats(BEATS));
+        self.suite.system.nodes = self.pick(&self.subject.sizes);
+        self.suite.system.tcp_retry_ns = Some(self.beats(0.1)).filter(|ns| *ns < 200_000_000);
+        let keys = self.pick(&[1, 2, 4]);
+        self.suite
+            .workload
+            .settings
+            .0
+            .entry("keys".to_owned())
+            .and_modify(|count| *count = Param::Count(keys));
+        if self.subject.faults == Faults::Mix {
+            return;
+        }
+        self.suite.workload.clients = usize::from(self.suite.system.nodes) * self.pick(&[2, 3, 4]);
+        // The rate is bounded by the processors, so it is drawn in true time.
+        let pace = self.subject.beat_ns as f64 / self.beat_ns as f64;
+        let rate = pace * self.pick(&[0.4, 0.6, 1.0]) * self.suite.workload.rate.unwrap_or(400.0);
+        self.suite.workload.rate = Some((rate / f64::from(self.suite.system.speed)).ceil());
+        let patience = self.pick(&[0.5, 1.0, 2.0, 3.0]);
+        self.suite.workload.op_timeout_ns = self.beats(patience);
+        profile::vary(&mut self.suite.system, self.suite.workload.op_timeout_ns, &mut self.random);
+    }
+
+    /// The steps and the permanent fault of a storm.
+    fn of_storms(&mut self, first: &str) -> Option<(Vec<String>, Option<String>)> {
+        // Few storms fit a store that does not tell its leader.
+        let mut steps =
+            [first, "$storm", "wait: write; $strike"].into_iter().find_map(|text| self.expand(text))?;
+        // A second storm meets the cluster as the first one has left it.
+        let second = self.expand("wait: 0.5..2T; $storm").unwrap_or_default();
+        if faults_in(&steps) + faults_in(&second) <= *FAULTS.end() {
+            steps.extend(second);
+        }
+        // The families of the storm stay. Of the others, as many go as make half of all.
+        let uses = |steps: &[String], family: &[&str]| steps.iter().any(|step| family.contains(&verb(step)));
+        let mut unused: Vec<&[&str]> = FAMILIES.into_iter().filter(|family| !uses(&steps, family)).collect();
+        unused.shuffle(&mut self.random);
+        self.banned.extend(unused.into_iter().take(FAMILIES.len() / 2).flatten());
+        if faults_in(&steps) < *FAULTS.end() && self.random.random() {
+            steps.splice(..0, self.expand("$weather").unwrap_or_default());
+        }
+        if faults_in(&steps) < *FAULTS.start()
+            || (faults_in(&steps) < *FAULTS.end() && self.random.random_ratio(1, 4))
+        {
+            steps.extend(self.expand("$aimed").unwrap_or_default());
+        }
+        steps.extend(self.expand("wait: 1..3T")?);
+        // After a change of the members, one node may be more than a minority.
+        let can_spare_one = self.subject.fails_over && self.suite.system.nodes >= 3 && !uses(&steps, MEMBERS);
+        let permanent =
+            (can_spare_one && self.random.random_ratio(1, 4)).then(|| self.expand("$permanent")?.pop());
+        Some((steps, permanent.flatten()))
+    }
+
+    /// Steps of the grammar that the store can take.
+    fn expand(&mut self, text: &str) -> Option<Vec<String>> {
+        (0..TRIES).find_map(|_| {
+            let steps = storms::steps(text, self.beat_ns, &mut self.random);
+            let is_allowed = faults_in(&steps) <= *FAULTS.end()
+                && steps.iter().all(|step| !self.banned.contains(&verb(step)));
+            // An earlier step may have named the actor.
+            let tried = [&["wait: write".to_owned()], &steps[..]].concat();
+            (is_allowed && self.read(&tried, None).is_ok()).then_some(steps)
+        })
+    }
+
+    /// Faults from half of the mix. Their limits stay, so an episode does no more harm than its suite allows.
+    fn of_mix(&mut self) -> (Vec<String>, Option<String>) {
+        let Some(mut plan) = self.suite.faults.clone() else { return (Vec::new(), None) };
+        plan.mix.shuffle(&mut self.random);
+        plan.mix.truncate(plan.mix.len().div_ceil(2));
+        let moments: Vec<Moment> = self.subject.moments().collect();
+        let mut steps = vec![FaultStep::Wait(Moment::Write)];
+        for _ in 0..self.random.random_range(FAULTS) {
+            let Ok(mut used) = plan.mix.choose_weighted(&mut self.random, |used| used.weight).cloned() else {
+                break;
+            };
+            let settings = &mut used.settings.0;
+            let (length, delay) = (self.random.random_range(0.1..3.0), self.random.random_range(0.1..2.0));
+            settings
+                .entry("for".to_owned())
+                .and_modify(|lasts| *lasts = Param::Range(self.beats(length), self.beats(length)));
+            if let Some(Param::Text(name)) = settings.remove(WHEN) {
+                steps.extend(Moment::named(&name).map(FaultStep::Wait));
+            }
+            if let Some(Param::Text(target)) = settings.get_mut("target")
+                && target == "any"
+                && self.random.random()
+            {
+                "actor".clone_into(target);
+            }
+            steps.push(FaultStep::Fault(used));
+            steps.push(if self.random.random_ratio(2, 3) {
+                FaultStep::Wait(self.pick(&moments))
+            } else {
+                FaultStep::Delay(self.beats(delay))
+            });
+        }
+        (steps.iter().map(write::step).collect(), plan.permanent.as_ref().map(write::fault))
+    }
+
+    fn read(&self, steps: &[String], permanent: Option<&str>) -> Result<Suite, String> {
+        let steps: String = steps.iter().map(|step| format!("    - {step}\n")).collect();
+        let permanent = permanent.map(|fault| format!("  permanent: {{ {fault} }}\n")).unwrap_or_default();
+        let within = units::duration_text(self.beats(3.0));
+        let faults = format!("faults:\n  repeat: {TURNS}\n  within: {within}\n{permanent}  steps:\n{steps}");
+        self.subject.store.read(&write::with_faults(&self.suite, &self.subject.store.word, &faults))
+    }
+}

@@ -1,0 +1,169 @@
+//! Runs suites quietly, and counts how often they fail. Directories of runs that show nothing are removed.
+
+use std::path::PathBuf;
+use std::sync::{Mutex, PoisonError};
+use std::{fmt, fs};
+
+use checker::verdict::Verdict;
+use judge::{Check, Judged};
+use records::plan::{Demands, Plan};
+use report::{Reporter, Silent};
+use runs::{RunRequest, Runner, Supervision};
+use serde::Serialize;
+use suite::Suite;
+
+/// Draws the plan of a suite that no command line names. Its run is reproduced by `replay`, and does not move `latest`.
+pub(super) fn plan(suite: Suite, seed: u64) -> Result<Plan, String> {
+    Plan::draw(suite, "", &[], seed).map_err(|failure| failure.message)
+}
+
+/// The place and the means for many runs.
+#[derive(Clone, Debug)]
+pub struct Lab {
+    pub runner: Runner,
+    /// The folder for run directories.
+    pub out: PathBuf,
+    /// How many runs go on side by side.
+    pub jobs: usize,
+    /// The version of the store.
+    pub version: String,
+}
+
+/// How often a check was violated.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct Rate {
+    pub failed: u32,
+    /// All counted runs, with or without a verdict.
+    pub runs: u32,
+    /// Runs that violated other checks only.
+    pub failed_otherwise: u32,
+    /// Runs without a verdict on the check.
+    pub undecided: u32,
+}
+
+impl Rate {
+    /// The share of runs that failed, from 0 to 1.
+    pub fn share(&self) -> f64 {
+        f64::from(self.failed) / f64::from(self.runs.max(1))
+    }
+
+    /// The rate of a check in these runs.
+    pub fn of<'j>(check: &str, runs: impl IntoIterator<Item = &'j Judged>) -> Self {
+        let mut rate = Self::default();
+        for judged in runs {
+            rate.runs += 1;
+            match judged.checks.iter().find(|one| one.name == check).map(|one| &one.verdict) {
+                Some(Verdict::Violated(_)) => rate.failed += 1,
+                _ if judged.checks.iter().any(Check::is_unexpected) => rate.failed_otherwise += 1,
+                Some(Verdict::Holds(_))
+                    if judged.harness_failure.is_none()
+                        && judged.unavailable.is_none()
+                        && judged.missed.is_none() => {}
+                _ => rate.undecided += 1,
+            }
+        }
+        rate
+    }
+}
+
+impl fmt::Display for Rate {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} of {}", self.failed, self.runs)?;
+        if self.undecided > 0 {
+            write!(f, " ({} without a verdict)", self.undecided)?;
+        }
+        Ok(())
+    }
+}
+
+impl Lab {
+    pub fn is_interrupted(&self) -> bool {
+        self.runner.interrupt().is_requested()
+    }
+
+    /// Records and judges a plan. `text` is its suite. `Err` is a failure of the harness.
+    pub fn run(&self, plan: &Plan, text: &str, supervision: Supervision<'_>) -> Result<Judged, String> {
+        self.run_with(plan, text, supervision, &Silent)
+    }
+
+    /// The same with a listener.
+    pub(super) fn run_with(
+        &self,
+        plan: &Plan,
+        text: &str,
+        supervision: Supervision<'_>,
+        listener: &dyn Reporter,
+    ) -> Result<Judged, String> {
+        let request =
+            RunRequest { version: &self.version, ..RunRequest::new(&plan.suite, text, "", plan.seed) };
+        self.runner
+            .execute_plan(&request, plan, Some(supervision), &self.out, listener)
+            .map_err(|failure| failure.message)
+    }
+
+    /// Runs the plans side by side until the rate of `check` is `enough`. Their directories are removed.
+    ///
+    /// Runs count in the order of their plans. Failing runs end sooner, so the order of their ends would flatter the rate.
+    pub fn repeat(
+        &self,
+        plans: &[Plan],
+        text: &str,
+        check: &str,
+        enough: &(dyn Fn(&Rate) -> bool + Sync),
+    ) -> Result<Vec<Judged>, String> {
+        self.repeat_until(plans, text, check, enough, &|| false)
+    }
+
+    /// The same until it `is_late`. The runs that were complete by then count.
+    pub fn repeat_until(
+        &self,
+        plans: &[Plan],
+        text: &str,
+        check: &str,
+        enough: &(dyn Fn(&Rate) -> bool + Sync),
+        is_late: &(dyn Fn() -> bool + Sync),
+    ) -> Result<Vec<Judged>, String> {
+        let done: Mutex<Vec<Option<Judged>>> = Mutex::new(vec![None; plans.len()]);
+        let lock = || done.lock().unwrap_or_else(PoisonError::into_inner);
+        let needed = || {
+            let done = lock();
+            let first: Vec<&Judged> = done.iter().map_while(Option::as_ref).collect();
+            (0..=first.len()).find(|count| enough(&Rate::of(check, first[..*count].iter().copied())))
+        };
+        let is_cancelled = || self.is_interrupted() || is_late() || needed().is_some();
+        let is_sought = |one: &Check| one.name == check && one.is_violated();
+        let work = |at: usize, plan: &Plan, _: &dyn Fn(String)| {
+            if is_cancelled() {
+                return Ok(());
+            }
+            // A rate does not depend on what would have ended an outage.
+            let plan = &Plan { demands: Demands { confirmed_outage: false, ..plan.demands }, ..plan.clone() };
+            let judged =
+                self.run(plan, text, Supervision { is_cancelled: &is_cancelled, is_sought: &is_sought })?;
+            discard(&judged);
+            if !is_cancelled() {
+                lock()[at] = Some(judged);
+            }
+            Ok(())
+        };
+        self.runner.in_order(self.jobs, plans, work, |_| ()).into_iter().collect::<Result<(), String>>()?;
+        let count = needed().unwrap_or(plans.len());
+        Ok(lock().drain(..count).map_while(|judged| judged).collect())
+    }
+}
+
+/// Removes the directory of a run that nobody needs. A directory that stays does no harm.
+pub fn discard(judged: &Judged) {
+    let _ = fs::remove_dir_all(&judged.directory);
+    let latest = judged.directory.with_file_name(records::rundir::LATEST);
+    if !latest.exists() {
+        let _ = fs::remove_file(latest);
+    }
+}
+
+/// The violated checks of a run. Unexpected violations come first, and otherwise the order is that of the suite.
+pub fn violations(judged: &Judged) -> Vec<&Check> {
+    let mut violated: Vec<&Check> = judged.checks.iter().filter(|check| check.is_violated()).collect();
+    violated.sort_by_key(|check| !check.is_unexpected());
+    violated
+}

@@ -1,0 +1,310 @@
+//! Tests of drawing, writing and shrinking, without processes.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::time::{Duration, Instant};
+
+use basics::exit::Exit;
+use rand::SeedableRng;
+use suite::{Suite, write};
+
+use super::exercise::{Exercised, Needs, Skipped, calls_needed};
+use super::lab::Rate;
+use super::results::{self, Stored};
+use super::shrink::{Shrinker, Trials, clean_runs_to_refuse};
+use super::subject::Subject;
+use super::summary::{Finding, Summary};
+use super::true_speed::TrueSpeed;
+use super::{episode, simpler, storms};
+
+fn subject(store: &str, sets: &[&str]) -> Subject {
+    let sets: Vec<String> = sets.iter().map(|set| (*set).to_owned()).collect();
+    Subject { beat_ns: 120_000_000, ..Subject::of_store(store, &sets, &suite::vocabulary()).unwrap() }
+}
+
+fn with_steps(subject: &Subject, steps: &str) -> Result<Suite, String> {
+    let mut base = subject.suite().clone();
+    base.system.nodes = 5;
+    subject.store.read(&write::with_faults(
+        &base,
+        &subject.store.word,
+        &format!("faults: {{ steps: [{steps}] }}\n"),
+    ))
+}
+
+/// A wrong step would be drawn again without a word.
+#[test]
+fn the_bundled_node_takes_every_step_of_the_grammar() {
+    let (subject, mut random) = (subject("raftkv", &[]), SeedableRng::seed_from_u64(1));
+    let mut verbs = BTreeSet::new();
+    for _ in 0..1000 {
+        let steps = storms::steps("$weather; $storm; $aimed; $permanent", subject.beat_ns, &mut random);
+        with_steps(&subject, &steps.join(", ")).unwrap_or_else(|why| panic!("{why}"));
+        verbs.extend(steps.iter().map(|step| storms::verb(step).to_owned()));
+    }
+    assert_eq!(verbs, storms::FAMILIES.concat().into_iter().chain(["wait"]).map(str::to_owned).collect());
+}
+
+#[test]
+fn episodes_of_every_store_read_back_from_their_text() {
+    for system in suite::vocabulary().systems {
+        let subject = subject(system.entry.name, &[]);
+        for seed in 0..20 {
+            let drawn = episode::draw(&subject, seed, storms::CLOCKS).unwrap();
+            let read = subject.store.read(&drawn.text).unwrap();
+            assert_eq!(
+                (&read.system, &read.workload, &read.faults),
+                (&drawn.suite.system, &drawn.suite.workload, &drawn.suite.faults),
+                "{}",
+                drawn.text
+            );
+            assert_eq!(drawn.text, episode::draw(&subject, seed, storms::CLOCKS).unwrap().text);
+            assert!(!drawn.text.contains("- clock"), "{}", drawn.text);
+        }
+    }
+}
+
+#[test]
+fn rules_of_the_user_stay_and_a_duration_keeps_the_usual_timers() {
+    let subject = subject("raftkv", &["read_mode=lease", "lease_duration=120ms"]);
+    for seed in 0..20 {
+        let rules = episode::draw(&subject, seed, &[]).unwrap().suite.system.rules.unwrap().set;
+        assert_eq!((rules["read_mode"].as_str(), rules.get("election_timeout")), ("lease", None));
+    }
+}
+
+#[test]
+fn all_mistakes_in_steps_are_told_at_once() {
+    let said =
+        with_steps(&subject("etcd", &[]), "kill: { target: actor }, wait: electd, wait: vote, wait: 5")
+            .unwrap_err();
+    for part in [
+        "no moment comes before it",
+        "did you mean `elected`",
+        "does not show the moment `vote`",
+        "`wait` cannot be `5`",
+    ] {
+        assert!(said.contains(part), "{part}: {said}");
+    }
+}
+
+/// A bug that needs a pause and a kill, and shows in three of four runs.
+struct Bug;
+
+impl Trials for Bug {
+    fn rate(
+        &self,
+        suite: &Suite,
+        runs: u32,
+        enough: &(dyn Fn(&Rate) -> bool + Sync),
+    ) -> Result<Rate, String> {
+        let has = |name| simpler::faults(suite).iter().any(|used| used.fault == name);
+        let mut rate = Rate::default();
+        while rate.runs < runs && !enough(&rate) {
+            rate.failed += u32::from(has("pause") && has("kill") && !rate.runs.is_multiple_of(4));
+            rate.runs += 1;
+        }
+        Ok(rate)
+    }
+}
+
+#[test]
+fn shrinking_leaves_the_faults_that_matter() {
+    let shrinker = Shrinker {
+        interrupt: Default::default(),
+        trials: &Bug,
+        runs: 20,
+        deadline: Instant::now() + Duration::from_secs(3600),
+        tell: &drop,
+    };
+    let shrink =
+        |steps| shrinker.shrink(with_steps(&subject("raftkv", &[]), steps).unwrap(), "linearizable").unwrap();
+    let shrunk = shrink(
+        "flap, wait: 1s, pause: { for: 2s }, partition, wait: vote, stop, kill: { for: 1ms }, campaign, flap",
+    )
+    .unwrap();
+    let table: Vec<String> = shrunk.without.iter().map(|(fault, rate)| format!("{fault} {rate}")).collect();
+    assert_eq!(table, ["pause: { for: 250ms } 0 of 20", "kill: { for: 1ms } 0 of 20"]);
+    assert_eq!((shrunk.rate.failed, shrunk.suite.system.nodes), (15, 3));
+    assert!(shrink("pause, flap").is_none());
+    assert_eq!([0.5, 0.2].map(clean_runs_to_refuse), [11, 29]);
+}
+
+/// Every suite fails in the short trials of the search. In a measurement of 20 runs, only suites with a fault do.
+struct Luck;
+
+impl Trials for Luck {
+    fn rate(&self, suite: &Suite, runs: u32, _: &(dyn Fn(&Rate) -> bool + Sync)) -> Result<Rate, String> {
+        let fails = runs != 20 || !simpler::faults(suite).is_empty();
+        Ok(Rate { runs, failed: if fails { runs } else { 0 }, ..Rate::default() })
+    }
+}
+
+#[test]
+fn shrinking_never_ends_with_a_suite_that_failed_by_luck() {
+    let deadline = Instant::now() + Duration::from_secs(3600);
+    let shrinker = Shrinker { interrupt: Default::default(), trials: &Luck, runs: 20, deadline, tell: &drop };
+    let suite = with_steps(&subject("raftkv", &[]), "pause").unwrap();
+    let shrunk = shrinker.shrink(suite, "linearizable").unwrap().unwrap();
+    assert_eq!((shrunk.rate.failed, shrunk.without.len(), shrunk.is_complete), (20, 1, false));
+}
+
+#[test]
+fn a_moment_is_unreached_only_if_no_part_reached_it() {
+    let part = |part, install| Summary {
+        parts: vec![(part, 3)],
+        episodes: 4,
+        reached: [("install".to_owned(), install), ("truncate".to_owned(), 0)].into(),
+        ..Summary::default()
+    };
+    let mut all = part(1, 0);
+    all.add(part(3, 1));
+    assert!(
+        all.text().starts_with("Never reached in 8 episodes:\n  no log was truncated\n\nPASS"),
+        "{}",
+        all.text()
+    );
+    assert_eq!(all.missing_parts(), ["2/3"]);
+    all.undecided.insert("busy".to_owned(), 3);
+    assert_eq!((all.exit(), Summary::default().exit()), (Exit::Inconclusive, Exit::Vacuous));
+}
+
+/// A hunt that has earned its pass.
+fn clean(seed: u64) -> Summary {
+    let needs = Needs { calls: 400, ..subject("etcd", &[]).needs() };
+    Summary {
+        subject: "etcd".to_owned(),
+        parts: vec![(1, 1)],
+        seed: Some(seed),
+        episodes: 4,
+        faults: [("kill".to_owned(), 9)].into(),
+        exercised: Some(Exercised {
+            counting: 4,
+            calls: 2000,
+            leader_changes: Some(5),
+            needs,
+            ..Exercised::default()
+        }),
+        ..Summary::default()
+    }
+}
+
+fn failed(subject: &str, directory: &str) -> Summary {
+    let finding = Finding {
+        violated: vec![("linearizable".to_owned(), "a read saw an old value".to_owned())],
+        seed: 1,
+        after_seconds: 1.0,
+        directory: directory.to_owned(),
+        suite: String::new(),
+        file: None,
+        true_speed: None,
+        moved_to: None,
+    };
+    Summary { subject: subject.to_owned(), findings: vec![finding], ..clean(1) }
+}
+
+fn merged(folder: &Path) -> Summary {
+    let stored: Vec<Stored> =
+        results::in_folder(folder).iter().map(|file| Stored::read(file).unwrap()).collect();
+    results::merge(&stored).unwrap()
+}
+
+#[test]
+fn a_starved_hunt_says_why_and_does_not_pass() {
+    let starved = |starve: &dyn Fn(&mut Exercised), words: &str| {
+        let mut summary = clean(1);
+        starve(summary.exercised.as_mut().unwrap());
+        assert_eq!(summary.exit(), Exit::Vacuous, "{words}");
+        assert!(summary.text().contains(words), "{}", summary.text());
+    };
+    assert!(clean(1).text().ends_with("exercised: 5 leader changes, 0 restarts, 9 faults struck\n"));
+    assert_eq!(clean(1).exit(), Exit::AsExpected);
+    starved(&|done| done.counting = 2, "2 episodes tested the store, and a pass needs 3");
+    starved(&|done| done.calls = 320, "The store answered 320 calls");
+    starved(&|done| done.leader_changes = Some(0), "The leader never changed");
+    starved(
+        &|done| done.vacuous.extend([("no fault struck".to_owned(), 13)]),
+        "13 of 17 episodes tested nothing",
+    );
+    let never_a_clock = |done: &mut Exercised| {
+        done.needs.faults.insert("clock".to_owned());
+        done.skipped.insert("clock".to_owned(), Skipped { count: 8, why: "no way".to_owned() });
+    };
+    starved(&never_a_clock, "`clock` was skipped all 8 times: no way");
+    assert_eq!(
+        [Some(10.0), Some(400.0), None].map(|rate| calls_needed(rate, 12_000_000_000)),
+        [15, 100, 100]
+    );
+}
+
+#[test]
+fn short_parts_pass_together_and_a_result_without_evidence_is_not_starved() {
+    let short = |part| {
+        let mut summary = Summary { parts: vec![(part, 2)], ..clean(1) };
+        summary.exercised.as_mut().unwrap().counting = 2;
+        summary
+    };
+    for other in [short(2), Summary { exercised: None, ..short(2) }] {
+        let mut all = short(1);
+        all.add(other);
+        assert_eq!((short(1).exit(), all.exit()), (Exit::Vacuous, Exit::AsExpected));
+    }
+}
+
+#[test]
+fn the_moments_that_a_store_does_not_show_are_counted() {
+    let reached = subject("etcd", &[]).moments().map(|moment| (moment.name().to_owned(), 1)).collect();
+    let text = Summary { reached, ..clean(1) }.text();
+    assert!(text.contains("6 of 6 moments reached, and 11 more cannot be seen in this store"), "{text}");
+}
+
+#[test]
+fn a_later_hunt_hides_no_finding_and_tells_how_to_be_rid_of_it() {
+    for subject in ["etcd", "etcd+reads=local"] {
+        let folder = tempfile::tempdir().unwrap();
+        let first = failed(subject, "elsewhere/hunt/run-1");
+        results::save(folder.path(), &first).unwrap();
+        results::save(folder.path(), &clean(1)).unwrap();
+        results::update(folder.path(), &first, &Summary { calls: 7, ..first.clone() }).unwrap();
+        std::fs::create_dir_all(folder.path().join("hunt/run-1")).unwrap();
+
+        let (all, earlier) = (merged(folder.path()), folder.path().join("hunt-1-of-1.earlier-1.json"));
+        assert_eq!(Stored::read(&earlier).unwrap().summary.calls, 7);
+        assert_eq!((all.exit(), all.subject.as_str()), (Exit::Differs, "etcd"));
+        for command in
+            [format!("rm {}", earlier.display()), format!("shrink {}/hunt/run-1", folder.path().display())]
+        {
+            assert!(all.text().contains(&command), "{}", all.text());
+        }
+        std::fs::remove_file(earlier).unwrap();
+        assert_eq!(merged(folder.path()).exit(), Exit::AsExpected);
+    }
+}
+
+#[test]
+fn earlier_hunts_add_their_episodes_and_do_not_spoil_a_pass() {
+    let folder = tempfile::tempdir().unwrap();
+    let undecided = Summary { undecided: [("busy".to_owned(), 4)].into(), ..clean(2) };
+    for summary in [Summary { interrupted: true, ..clean(1) }, undecided, clean(3)] {
+        results::save(folder.path(), &summary).unwrap();
+    }
+    let all = merged(folder.path());
+    assert_eq!((all.exit(), all.episodes, all.parts), (Exit::AsExpected, 8, vec![(1, 1)]));
+}
+
+#[test]
+fn a_part_that_is_there_twice_counts_once_with_all_its_findings() {
+    let stored =
+        |(name, summary): (&str, Summary)| Stored { file: Path::new(name).join("hunt-1-of-1.json"), summary };
+    let copies = [("a", failed("etcd", "x")), ("b", failed("etcd", "x")), ("c", failed("etcd", "y"))];
+    let all = results::merge(&copies.map(stored)).unwrap();
+    assert_eq!((all.episodes, all.findings.len(), all.faults["kill"]), (4, 2, 9));
+}
+
+#[test]
+fn a_finding_that_does_not_come_again_at_the_true_speed_stays_a_finding() {
+    let mut summary = failed("etcd", "x");
+    summary.findings[0].true_speed = Some(TrueSpeed { found_at: 5, runs: 5, failed: 0 });
+    assert!(summary.text().contains("did not come again in 5 runs. It may be an effect of the speed"));
+    assert_eq!(summary.exit(), Exit::Differs);
+}

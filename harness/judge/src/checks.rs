@@ -1,0 +1,120 @@
+//! The properties that a suite names, judged from what a run left behind.
+//!
+//! Invariant: what belongs to every operation is held as briefly as possible. The traces are read, judged and let go before the
+//! history is read; what could be read of either is judged, and proves no more than a violation where it was not all.
+
+use std::time::Instant;
+
+use checker::properties::{self, PackedRun, PropertyInput, PropertyKind};
+use checker::trace::PackedTrace;
+use checker::verdict::{Budget, Cause, Verdict};
+use records::rundir::RunDir;
+use suite::{CheckUse, Suite};
+
+use super::evidence::RecordedRun;
+use super::judged::Check;
+use super::limits::JudgeLimits;
+use super::{expected, undecided};
+
+/// Reads traces and history into `recorded`, and judges the checks of the suite, in its order.
+pub(super) fn judge(
+    suite: &Suite,
+    dir: &RunDir,
+    recorded: &mut RecordedRun,
+    limits: &JudgeLimits,
+) -> Vec<Check> {
+    let begun = Instant::now();
+    let expired = || limits.timeout.is_some_and(|timeout| begun.elapsed() >= timeout);
+    // The rest is for what is made of it.
+    let reading = Budget { expired: &expired, memory_bytes: limits.memory / 3 * 2 };
+    let is_of_trace = |check: &CheckUse| properties::find(&check.check).is_some_and(of_trace);
+    let mut checks: Vec<Option<Check>> = Vec::new();
+
+    let trace = recorded.read_traces(dir, &reading);
+    let cost = Cost { expired: &expired, limits, held: trace.bytes() };
+    for check in &suite.checks {
+        checks.push(is_of_trace(check).then(|| property(check, suite, (recorded, &trace), &cost)));
+    }
+    drop(trace);
+
+    recorded.read_history(dir, &reading);
+    let (trace, cost) = (PackedTrace::default(), Cost { held: recorded.history.bytes(), ..cost });
+    let judged = checks.into_iter().zip(&suite.checks);
+    judged
+        .map(|(done, check)| done.unwrap_or_else(|| property(check, suite, (recorded, &trace), &cost)))
+        .collect()
+}
+
+fn of_trace(kind: &PropertyKind) -> bool {
+    kind.needs == PropertyInput::Trace
+}
+
+/// The budget of a check.
+struct Cost<'c> {
+    /// Whether the time for all checks is over.
+    expired: &'c (dyn Fn() -> bool + Sync),
+    limits: &'c JudgeLimits,
+    /// The memory that the evidence uses, in bytes.
+    held: usize,
+}
+
+fn property(
+    check: &CheckUse,
+    suite: &Suite,
+    (recorded, trace): (&RecordedRun, &PackedTrace),
+    cost: &Cost<'_>,
+) -> Check {
+    let begun = Instant::now();
+    // A time that was asked for is one for all of them.
+    let expired = || match cost.limits.timeout {
+        Some(_) => (cost.expired)(),
+        None => begun.elapsed() > check.timeout(),
+    };
+    let budget = Budget { expired: &expired, memory_bytes: cost.limits.memory.saturating_sub(cost.held) };
+    let verdict = match properties::find(&check.check) {
+        None => undecided(format!("this raftcheck knows no property called {}", check.check)),
+        Some(kind) => {
+            let run = PackedRun {
+                history: &recorded.history,
+                final_reads_from: recorded.final_reads_from(),
+                trace,
+            };
+            match (kind.judge_packed)(&run, &check.settings, &budget) {
+                // Incomplete evidence can still prove a violation. It can never prove that there is none.
+                Verdict::Violated(found) => Verdict::Violated(found),
+                Verdict::Inconclusive(cause) => {
+                    Verdict::Inconclusive(spent(kind.needs, recorded).cloned().unwrap_or(cause))
+                }
+                Verdict::Holds(coverage) => match missing(kind.needs, recorded) {
+                    Some(missing) => Verdict::Inconclusive(missing),
+                    // A user who names a check wants an answer, and a run with nothing to examine did not test it. Checks of
+                    // client operations have a threshold instead.
+                    None if coverage.examined == 0 && check.named && of_trace(kind) => {
+                        undecided(format!("there were no {}", coverage.unit))
+                    }
+                    None => Verdict::Holds(coverage),
+                },
+            }
+        }
+    };
+    Check {
+        name: check.check.clone(),
+        expected: expected(&check.check, suite),
+        took_ms: begun.elapsed().as_millis() as u64,
+        verdict,
+    }
+}
+
+/// Why not all of what a property needs was read, if the budget was over before.
+fn spent(needs: PropertyInput, recorded: &RecordedRun) -> Option<&Cause> {
+    match needs {
+        PropertyInput::Trace => recorded.trace_spent.as_ref(),
+        PropertyInput::History | PropertyInput::HistoryAndFinalReads => recorded.history_spent.as_ref(),
+    }
+}
+
+/// The evidence that a property needs and the run does not have, or that was not read.
+fn missing(needs: PropertyInput, recorded: &RecordedRun) -> Option<Cause> {
+    let damage = recorded.trace_damage.as_ref().filter(|_| needs == PropertyInput::Trace);
+    spent(needs, recorded).cloned().or_else(|| Some(Cause::Evidence { reason: damage?.clone() }))
+}

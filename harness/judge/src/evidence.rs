@@ -1,0 +1,179 @@
+//! Reading what a run left behind, however it ended.
+//!
+//! Invariant: what a long run wrote for every operation is read piece by piece, and held only as far as the budget reaches;
+//! how far that was is said in the result.
+
+mod history;
+mod lines;
+mod traces;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::path::PathBuf;
+
+use checker::history::{Recording, visible};
+use checker::trace::{PackedTrace, Trace};
+use checker::verdict::{Budget, Cause};
+use lines::lines;
+use nemesis::target::Effect;
+use records::rundir::RunDir;
+use records::{EndRecord, FaultEvent, FaultLine, MEMORY, MemorySample, Phase, RunRecord, StoryLine};
+
+use super::{FaultCounts, JudgeLimits};
+
+/// Everything that is judged.
+#[derive(Default)]
+pub struct RecordedRun {
+    /// The calls and answers of the clients.
+    pub history: Recording,
+    /// Why the history was read only as far as it is here, if the budget was over.
+    pub history_spent: Option<Cause>,
+    /// The traced roles, terms, votes and starts. What they wrote of every entry is gone by now.
+    pub trace: Trace,
+    /// How many events the traces have in all.
+    pub trace_events: usize,
+    /// Why the traces were read only up to the last of these events, if the budget was over.
+    pub trace_spent: Option<Cause>,
+    /// The recorded faults.
+    pub faults: FaultsRecord,
+    /// The steps of the choreography, as far as they were taken.
+    pub steps: Vec<StoryLine>,
+    /// The file that tells what the nodes held in memory.
+    pub memory: Option<PathBuf>,
+    /// `None` if the recording process did not live to write it.
+    pub record: Option<RunRecord>,
+    /// Why there is no verdict on anything, if there is none.
+    pub damage: Option<String>,
+    /// Why the traces cannot be judged, if they cannot.
+    pub trace_damage: Option<String>,
+    /// Remarks for the reader.
+    pub remarks: Vec<String>,
+}
+
+/// The recorded faults.
+#[derive(Default)]
+pub struct FaultsRecord {
+    /// How many of each kind of end.
+    pub counts: FaultCounts,
+    /// The kind of each fault that was installed, and had an effect.
+    pub struck: Vec<String>,
+    /// The lines of `faults.jsonl`.
+    pub lines: Vec<FaultLine>,
+    /// The faults that could not be undone, with the reasons: the cluster did not do its part.
+    pub left: Vec<String>,
+}
+
+impl RecordedRun {
+    /// Whether every phase of the run was carried out.
+    pub(super) fn is_whole(&self) -> bool {
+        self.record.as_ref().is_some_and(|record| record.end == EndRecord::Complete)
+    }
+
+    /// The position in the history at which the final reads begin.
+    pub(super) fn final_reads_from(&self) -> Option<usize> {
+        let phases = &self.record.as_ref()?.phases;
+        phases.iter().find(|phase| phase.phase == Phase::FinalReads).map(|phase| phase.events)
+    }
+
+    /// The memory use of the nodes, one sample after the other.
+    pub(super) fn memory_samples(&self) -> impl Iterator<Item = MemorySample> {
+        // A cut last line is a sample less, no more.
+        self.memory.iter().flat_map(|path| lines(path)).filter_map(|line| serde_json::from_slice(&line).ok())
+    }
+
+    /// Reads the traces, and keeps of them what is needed beside the properties.
+    pub(super) fn read_traces(&mut self, dir: &RunDir, budget: &Budget<'_>) -> PackedTrace {
+        let trace = traces::read(dir, self, budget);
+        self.trace = trace.landmarks();
+        self.trace_events = trace.len();
+        trace
+    }
+
+    pub(super) fn read_history(&mut self, dir: &RunDir, budget: &Budget<'_>) {
+        history::read(dir, self, budget);
+    }
+}
+
+/// Reads what a run directory holds beside history and traces. Never fails: what cannot be read is said in the result.
+pub(super) fn read(dir: &RunDir) -> RecordedRun {
+    let mut recorded =
+        RecordedRun { remarks: dir.later_release().into_iter().collect(), ..RecordedRun::default() };
+    match dir.read_json::<RunRecord>("run.json") {
+        Ok(record) => recorded.record = Some(record),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => {
+            recorded.remarks.push("the recording process ended before the run did".to_owned());
+        }
+        Err(error) => recorded.damage = Some(error.to_string()),
+    }
+    for exit in recorded.record.iter().flat_map(|record| &record.excused_exits) {
+        // Skip the `note:` line of a panic. It is advice, not the panic message.
+        let mut lines = exit.last.lines().rev().map(str::trim);
+        let said = lines.find(|line| !line.is_empty() && !line.starts_with("note: ")).unwrap_or_default();
+        let said = visible(said);
+        let why = "of what a fault did to its disk, memory or descriptors";
+        recorded.remarks.push(format!("{} ended ({}) {why}; it said last: {said}", exit.node, exit.status));
+    }
+    read_faults(dir, &mut recorded);
+    read_steps(dir, &mut recorded);
+    recorded.memory = Some(dir.file(MEMORY));
+    recorded
+}
+
+/// Reads all of it, as far as the usual limits reach.
+pub(super) fn read_all(dir: &RunDir) -> RecordedRun {
+    let budget = Budget { expired: &|| false, memory_bytes: JudgeLimits::default().memory };
+    let mut recorded = read(dir);
+    drop(recorded.read_traces(dir, &budget));
+    recorded.read_history(dir, &budget);
+    recorded
+}
+
+fn read_faults(dir: &RunDir, recorded: &mut RecordedRun) {
+    let mut installed: BTreeMap<u64, (String, String)> = BTreeMap::new();
+    let mut indeterminate = BTreeSet::new();
+    let mut idle = BTreeSet::new();
+    let mut stuck: BTreeMap<u64, String> = BTreeMap::new();
+    // A cut last line is a fault that was not recorded, no more.
+    let recorded_lines = lines(&dir.file("faults.jsonl"));
+    for line in recorded_lines.filter_map(|line| serde_json::from_slice::<FaultLine>(&line).ok()) {
+        recorded.faults.lines.push(line.clone());
+        if matches!(line.event, FaultEvent::Undone { .. })
+            && let Some(why) = stuck.remove(&line.id)
+        {
+            recorded.remarks.push(format!("at first it was not undone: {why}"));
+        }
+        match line.event {
+            FaultEvent::Installed { .. } => drop(installed.insert(line.id, (line.fault, line.what))),
+            FaultEvent::Skipped { .. } => recorded.faults.counts.skipped += 1,
+            FaultEvent::Indeterminate { .. } => drop(indeterminate.insert(line.id)),
+            FaultEvent::Undone { effect: Effect::None(why), .. } => {
+                if let Some((fault, what)) = installed.get(&line.id) {
+                    idle.insert(line.id);
+                    recorded.remarks.push(format!("{fault} {what} had no effect: {why}"));
+                }
+            }
+            FaultEvent::Undone { .. } => {}
+            FaultEvent::Stuck { why } => {
+                stuck.insert(line.id, format!("{} {}: {why}", line.fault, line.what));
+            }
+        }
+    }
+    recorded.faults.left = stuck.into_values().collect();
+    let counts = &mut recorded.faults.counts;
+    counts.idle = idle.len() as u64;
+    counts.installed = installed.len() as u64 - counts.idle;
+    counts.indeterminate = indeterminate.len() as u64;
+    installed.retain(|id, _| !idle.contains(id));
+    recorded.faults.struck = installed.into_values().map(|(fault, _)| fault).collect();
+}
+
+fn read_steps(dir: &RunDir, recorded: &mut RecordedRun) {
+    // A cut last line is a step that was not recorded, no more.
+    let steps = lines(&dir.file("steps.jsonl")).filter_map(|line| serde_json::from_slice(&line).ok());
+    recorded.steps = steps.collect();
+}
+
+/// Reads the traces of a run once more, as far as the budget allows.
+pub fn traces_again(dir: &RunDir, budget: &Budget<'_>) -> PackedTrace {
+    traces::read(dir, &mut read(dir), budget)
+}

@@ -1,0 +1,229 @@
+//! Which violations an expected one brings with it.
+//!
+//! One wrong answer is often seen by several checks. A suite that expects the violation of one of them expects what the
+//! others say of the same thing, and nothing else. Invariant: only what was found can imply something, and nothing is
+//! concluded from a conclusion. Deliberately absent: the checks of the traces. What breaks one rule of Raft may break
+//! another one later, and whether it does is what their suites ask.
+
+use checker::params::Param;
+use checker::verdict::Verdict;
+use suite::{CheckUse, Expect, Suite};
+
+use super::judged::{Check, Expected};
+
+/// How certain it is that one violation comes with another.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Bond {
+    /// Every violation of the first also violates the second.
+    Certain,
+    /// The second is how the first shows most of the time.
+    Usual,
+    /// The second is one way in which the first shows. A suite that names it in `checks`, and expects no violation of it,
+    /// asks whether it holds nevertheless.
+    UnlessNamed,
+}
+
+/// An expected violation, and those that come with it.
+type Row = (&'static str, Bond, &'static [&'static str]);
+
+/// The whole order. What is not here is never implied, `lost-commits` above all: an answer can be wrong while nothing is lost.
+const TABLE: &[Row] = &[
+    // No order of the operations explains any of these.
+    ("stale-read", Bond::Certain, &["linearizable"]),
+    ("monotonic-reads", Bond::Certain, &["linearizable"]),
+    ("exactly-once", Bond::Certain, &["linearizable"]),
+    ("lost-commits", Bond::Certain, &["linearizable"]),
+    // The client's own write had replaced what it reads.
+    ("read-your-writes", Bond::Certain, &["linearizable", "stale-read"]),
+    // The ways in which an answer is wrong. The second is one of a client that knew better.
+    ("linearizable", Bond::Usual, &["stale-read"]),
+    ("linearizable", Bond::UnlessNamed, &["monotonic-reads", "read-your-writes", "exactly-once"]),
+    ("stale-read", Bond::UnlessNamed, &["monotonic-reads", "read-your-writes"]),
+    ("monotonic-reads", Bond::UnlessNamed, &["stale-read"]),
+    // After a loss, every read shows an older value.
+    ("lost-commits", Bond::UnlessNamed, &["stale-read", "monotonic-reads", "read-your-writes"]),
+];
+
+/// Marks as expected what the violations that the suite expects, and that were found, bring with them.
+pub(super) fn mark(checks: &mut [Check], suite: &Suite) {
+    let Expect::Violates(expected) = &suite.expect else { return };
+    let is_violated = |check: &&Check| matches!(check.verdict, Verdict::Violated(_));
+    let found: Vec<String> = checks.iter().filter(is_violated).map(|check| check.name.clone()).collect();
+    let implied = |name: &str| {
+        TABLE.iter().any(|(first, bond, with)| {
+            let is_there = found.iter().any(|found| found == first) || proves(name, first);
+            with.contains(&name)
+                && expected.iter().any(|e| e == first)
+                && is_there
+                && holds(*bond, name, suite)
+        })
+    };
+    for check in checks.iter_mut().filter(|check| matches!(check.verdict, Verdict::Violated(_))) {
+        if check.expected == Expected::Holds && implied(&check.name) {
+            check.expected = Expected::Violated;
+        }
+    }
+}
+
+/// Whether a violation of one check is one of another, even where that could not be decided.
+fn proves(one: &str, other: &str) -> bool {
+    TABLE.iter().any(|(first, bond, with)| *first == one && *bond == Bond::Certain && with.contains(&other))
+}
+
+fn holds(bond: Bond, name: &str, suite: &Suite) -> bool {
+    let Some(used) = suite.checks.iter().find(|check| check.check == name) else { return true };
+    // A bound on the age of answers is a promise of its own.
+    let is_bound = |check: &CheckUse| matches!(check.settings.0.get("max-age"), Some(Param::Duration(1..)));
+    !is_bound(used) && (bond != Bond::UnlessNamed || !used.named)
+}
+
+#[cfg(test)]
+mod tests {
+    use checker::history::{Event, EventBody, History, Key, Op, Outcome, ProcessId, Reply, Value};
+    use checker::properties::{self, Run};
+    use checker::trace::TraceBuilder;
+    use checker::verdict::{Budget, Counterexample, Coverage};
+    use rand::{RngExt, SeedableRng};
+    use rand_chacha::ChaCha8Rng;
+
+    use super::*;
+
+    const HEAD: &str = "version: 1\nname: s\nsystem: { use: raftkv, nodes: 3 }\nsteps: [{ elect: n1 }]\n";
+
+    /// Whether a suite with this ending goes as expected when it finds these violations.
+    fn fine(expect_and_checks: &str, found: &[&str]) -> bool {
+        let text = format!("{HEAD}{expect_and_checks}\n");
+        let suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary())
+            .unwrap_or_else(|problems| panic!("{problems}"));
+        let check = |used: &CheckUse| {
+            let (summary, evidence) = (String::new(), Vec::new());
+            let verdict = match found.contains(&used.check.as_str()) {
+                true => Verdict::Violated(Counterexample { summary, evidence }),
+                false => Verdict::Holds(Coverage::default()),
+            };
+            Check {
+                name: used.check.clone(),
+                expected: crate::expected(&used.check, &suite),
+                took_ms: 0,
+                verdict,
+            }
+        };
+        let mut checks: Vec<Check> = suite.checks.iter().map(check).collect();
+        mark(&mut checks, &suite);
+        let (exit, _) = crate::expectation::result(&checks, &[], crate::RunContext::default());
+        exit == basics::exit::Exit::AsExpected
+    }
+
+    #[test]
+    fn what_an_expected_violation_brings_with_it_is_expected() {
+        let linearizable = "expect: { violates: [linearizable] }";
+        assert!(fine(linearizable, &["linearizable", "stale-read"]));
+        assert!(fine(linearizable, &["linearizable", "stale-read", "read-your-writes", "exactly-once"]));
+        assert!(fine("expect: { violates: [stale-read] }", &["linearizable", "stale-read"]));
+        assert!(fine(
+            "expect: { violates: [lost-commits] }",
+            &["linearizable", "lost-commits", "stale-read"]
+        ));
+    }
+
+    #[test]
+    fn nothing_else_is_hidden() {
+        let linearizable = "expect: { violates: [linearizable] }";
+        assert!(
+            !fine(linearizable, &["linearizable", "lost-commits"]),
+            "an answer was wrong, and data is gone"
+        );
+        assert!(!fine(linearizable, &["linearizable", "election-safety"]));
+        let stale = "expect: { violates: [stale-read] }";
+        assert!(!fine(stale, &["linearizable"]), "another wrong answer than the expected one");
+        assert!(
+            !fine(stale, &["stale-read", "linearizable", "exactly-once"]),
+            "nothing follows from what follows"
+        );
+        assert!(!fine("expect: { violates: [vote-once] }", &["vote-once", "election-safety"]));
+        assert!(!fine("expect: safe", &["stale-read"]));
+    }
+
+    #[test]
+    fn who_names_a_check_asks_whether_it_holds_nevertheless() {
+        let named =
+            |more: &str| format!("checks: [linearizable, {more}]\nexpect: {{ violates: [linearizable] }}");
+        assert!(fine(&named("stale-read"), &["linearizable", "stale-read"]));
+        assert!(!fine(&named("monotonic-reads"), &["linearizable", "monotonic-reads"]));
+        assert!(
+            !fine(&named("stale-read: { max-age: 1s }"), &["linearizable", "stale-read"]),
+            "a bound is a promise"
+        );
+        let stale = "checks: [linearizable, stale-read]\nexpect: { violates: [stale-read] }";
+        assert!(fine(stale, &["linearizable", "stale-read"]), "no run could have one without the other");
+    }
+
+    #[test]
+    fn the_page_has_the_table() {
+        let page = include_str!("../../../docs/suites.md");
+        for (first, _, with) in TABLE {
+            let row = page.lines().find(|line| line.starts_with(&format!("| `{first}` |")));
+            let row = row.unwrap_or_else(|| panic!("the page has no row of {first}"));
+            assert!(with.iter().all(|second| row.contains(&format!("`{second}`"))), "{row}");
+        }
+    }
+
+    /// A register and a list that answer anything.
+    fn history(rng: &mut ChaCha8Rng) -> (History, usize) {
+        let mut events = Vec::new();
+        let mut call = |process, op, reply| {
+            for body in [EventBody::Invoke(op), EventBody::Complete(Outcome::Ok(reply))] {
+                events.push(Event {
+                    time: events.len() as u64,
+                    process: ProcessId(process),
+                    node: None,
+                    body,
+                });
+            }
+        };
+        let (register, list) = (Key::new("x"), Key::new("l"));
+        let some = |rng: &mut ChaCha8Rng| Value::Int(rng.random_range(1..5));
+        for value in 1..5 {
+            let value = Value::Int(value);
+            call(
+                rng.random_range(0..3),
+                Op::Write { key: register.clone(), value: value.clone() },
+                Reply::Done,
+            );
+            call(rng.random_range(0..3), Op::Append { key: list.clone(), value }, Reply::Done);
+            call(rng.random_range(0..3), Op::Read { key: register.clone() }, Reply::Value(some(rng)));
+            let items = (0..rng.random_range(0..4)).map(|_| some(rng)).collect();
+            call(rng.random_range(0..3), Op::Read { key: list.clone() }, Reply::Value(Value::List(items)));
+        }
+        call(9, Op::Read { key: register }, Reply::Value(some(rng)));
+        let last = (1..rng.random_range(2..6)).map(Value::Int).collect();
+        call(9, Op::Read { key: list }, Reply::Value(Value::List(last)));
+        let final_reads = events.len() - 4;
+        (History { events }, final_reads)
+    }
+
+    #[test]
+    fn certain_means_in_every_history() {
+        let trace = TraceBuilder::new(0).finish();
+        let mut seen = std::collections::BTreeSet::new();
+        for seed in 0..400 {
+            let (history, from) = history(&mut ChaCha8Rng::seed_from_u64(seed));
+            let run = Run { history: &history, final_reads_from: Some(from), trace: &trace };
+            let judge = |name: &str| {
+                let kind = properties::find(name).expect(name);
+                let budget = Budget { expired: &|| false, memory_bytes: 1 << 26 };
+                (kind.judge)(&run, &suite::defaults(kind.settings), &budget)
+            };
+            for (first, _, with) in TABLE.iter().filter(|(_, bond, _)| *bond == Bond::Certain) {
+                if !matches!(judge(first), Verdict::Violated(_)) {
+                    continue;
+                }
+                for second in *with {
+                    seen.insert((first, second));
+                    assert!(matches!(judge(second), Verdict::Violated(_)), "{seed}: {first}, {second}");
+                }
+            }
+        }
+        assert_eq!(seen.len(), 6, "each of them was seen: {seen:?}");
+    }
+}

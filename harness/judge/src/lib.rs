@@ -1,0 +1,291 @@
+//! From a run directory to its verdicts.
+//!
+//! Invariant: only files of the directory are looked at, so that a recorded run gives the same verdicts whenever it is
+//! judged. What is missing or cut off is said, and whatever can still be decided is.
+
+mod checks;
+mod claims;
+mod evidence;
+mod exercised;
+mod expectation;
+mod implied;
+mod judged;
+mod limits;
+mod measures;
+mod processes;
+mod recovery;
+mod refusals;
+
+use std::collections::BTreeSet;
+use std::io;
+use std::sync::{Mutex, PoisonError};
+
+use basics::exit::Exit;
+use checker::verdict::{Cause, Counterexample, Evidence, Verdict, counted};
+pub use claims::{CONTROL, ControlRun};
+pub use evidence::{FaultsRecord, RecordedRun, traces_again};
+pub use exercised::{Exercised, Skipped};
+use expectation::{Interrupted, RunContext};
+pub use judged::{Check, Expected, FaultCounts, Judged, JudgedThreshold, ThresholdMeaning};
+pub use limits::{JudgeLimits, MemoryCeiling};
+use records::plan::Plan;
+use records::rundir::RunDir;
+use records::{EndRecord, Lack, StepFailure};
+use suite::{Claim, ClaimedEvent, Expect, Suite, When};
+
+/// The check that a healed cluster acknowledges writes again. Part of every run.
+pub const RECOVERS: &str = "recovers";
+/// The check that no node ends by itself. Part of every run.
+pub const NODES_STAY_UP: &str = "nodes-stay-up";
+
+/// A judged run with what it was judged from.
+pub struct Judgement {
+    /// The verdicts.
+    pub judged: Judged,
+    /// The records of the run.
+    pub recorded: RecordedRun,
+    /// The plan of the run.
+    pub plan: Plan,
+    /// Bytes that may be held beside what was recorded, to show it.
+    pub room: usize,
+}
+
+/// How the recording process ended, if not as it should.
+#[derive(Debug, Default)]
+pub struct RecorderExit {
+    /// Why it failed.
+    pub failure: Option<String>,
+    /// Why this host cannot run it.
+    pub unavailable: Option<String>,
+    pub lack: Option<Lack>,
+    /// The user wanted it to end at once, whatever state it was in.
+    pub killed_by_user: bool,
+}
+
+/// Held while a long run is judged: of those that end side by side each may take all the memory that there is for one.
+static LONG: Mutex<()> = Mutex::new(());
+/// The bytes of a history from which on its run is a long one.
+const LONG_HISTORY: u64 = 64 << 20;
+
+/// Judges a run and writes `verdict.json`.
+pub fn judge(dir: &RunDir, ending: RecorderExit, limits: &JudgeLimits) -> io::Result<Judgement> {
+    let is_long = dir.file("history.jsonl").metadata().is_ok_and(|history| history.len() > LONG_HISTORY);
+    let _alone = is_long.then(|| LONG.lock().unwrap_or_else(PoisonError::into_inner));
+    let Judgement { mut judged, recorded, plan, room } = verdicts(dir, ending, limits)?;
+    if let Err(error) = dir.write_json("verdict.json", &judged) {
+        // A full disk must not hide what was found; it only keeps a run from passing.
+        let worst = judged.exit.worst(Exit::Harness);
+        if worst != judged.exit {
+            judged.headline = format!("the verdict could not be written: {error}");
+            judged.exit = worst;
+        }
+        judged.remarks.push(format!("the verdict could not be written: {error}"));
+    }
+    Ok(Judgement { judged, recorded, plan, room })
+}
+
+/// The checks of a run that is still going on. Its files end at different times, so a violation here is only a suspicion.
+pub fn checks_so_far(suite: &Suite, dir: &RunDir) -> Vec<Check> {
+    let limits =
+        JudgeLimits { timeout: Some(std::time::Duration::from_millis(200)), ..JudgeLimits::default() };
+    let mut checks = checks::judge(suite, dir, &mut evidence::read(dir), &limits);
+    implied::mark(&mut checks, suite);
+    checks
+}
+
+/// The check that a run violates once a node has ended by itself.
+pub fn check_of_exit(suite: &Suite) -> Check {
+    let verdict = violated(String::new(), Vec::new());
+    Check { name: NODES_STAY_UP.to_owned(), expected: expected(NODES_STAY_UP, suite), took_ms: 0, verdict }
+}
+
+fn verdicts(dir: &RunDir, ending: RecorderExit, limits: &JudgeLimits) -> io::Result<Judgement> {
+    let RecorderExit { failure, unavailable, lack, killed_by_user } = ending;
+    let plan: Plan = dir.read_json("plan.json")?;
+    let mut recorded = evidence::read(dir);
+    if plan.suite.faults.is_some() && plan.faults.is_empty() && !plan.has_steps() {
+        recorded.remarks.push(
+            "the plan holds no fault: with these `every` and `for`, none fits into `duration`".to_owned(),
+        );
+    }
+    let suite = &plan.suite;
+    let unscaled = recorded.record.as_ref().and_then(|record| record.unscaled_time.clone());
+    let mut checks = checks::judge(suite, dir, &mut recorded, limits);
+    checks.extend(claims::judge(suite, dir, &recorded));
+    checks.extend(recovery::always(suite, &recorded));
+    if unscaled.is_some() {
+        // The harness has set the clocks of a node against its timers. No real machine does that.
+        checks.clear();
+    }
+    let lack = lack.or(unscaled.as_ref().map(|_| Lack::Timers));
+    let unavailable = unavailable.or(unscaled);
+    recorded.remarks.extend(recorded.record.iter().flat_map(|record| processes::remarks(suite, record)));
+    let exercised = Exercised::of(&recorded);
+    let vacuous = exercised::vacuity(&plan, &recorded, &exercised);
+    let untested = recovery::untested_nodes(&plan, &recorded)
+        .into_iter()
+        .chain(exercised::untested_faults(&plan, &recorded));
+    recorded.remarks.extend(untested);
+    if suite.system.facts().has_stated_refusals {
+        recorded.remarks.extend(refusals::remark(&recorded.history));
+    }
+    if suite.system.speed > 1 {
+        let (speed, seconds) = (suite.system.speed, lasted(&recorded) as f64 / 1e9);
+        recorded.remarks.push(format!("time ran at {speed}x. All times are those of the nodes: their {seconds:.1} s took {:.1} s of true time", seconds / f64::from(speed)));
+    }
+    implied::mark(&mut checks, suite);
+    let thresholds = measures::thresholds(suite, &recorded);
+    // A run that the host does not allow leaves nothing to read. That is not a separate failure.
+    let end = recorded.record.as_ref().map(|record| record.end);
+    // A user who kills a run gets what was written until then. One that had left its record was over.
+    let at_once = killed_by_user && end.is_none();
+    let broken = recorded.damage.clone().or(match end {
+        // Without its record nobody knows which part of the run is missing: such a run is never green.
+        None => Some("the recording process ended before the run did".to_owned()),
+        Some(EndRecord::Failed) => Some("the run failed (see harness.log in the run directory)".to_owned()),
+        Some(EndRecord::Complete | EndRecord::Interrupted | EndRecord::Missed) => None,
+    });
+    let harness = failure.or(broken.filter(|_| unavailable.is_none() && !at_once));
+    let missed = recorded.record.as_ref().and_then(|record| record.missed.as_ref());
+    let missed = missed.map(|missed| missed_in_words(&plan, missed));
+    let spent = [&recorded.trace_spent, &recorded.history_spent].into_iter().flatten();
+    let unread: Vec<String> = spent.map(|cause| format!("not all was read: {cause}")).collect();
+    let advice: BTreeSet<String> = checks.iter().filter_map(|check| limits.advice(&check.verdict)).collect();
+    recorded.remarks.extend(unread.iter().cloned().chain(advice));
+    let (exit, headline) = expectation::result(
+        &checks,
+        &thresholds,
+        RunContext {
+            harness: harness.as_deref(),
+            unavailable: unavailable.as_deref(),
+            interrupted: match end {
+                _ if at_once => Some(Interrupted::AtOnce),
+                Some(EndRecord::Interrupted) => Some(Interrupted::InOrder),
+                _ => None,
+            },
+            missed: missed.as_deref(),
+            unread: unread.first().map(String::as_str),
+            vacuous: vacuous.as_deref(),
+        },
+    );
+    let counts = recorded.history.counts().all();
+    let judged = Judged {
+        format: records::rundir::FORMAT,
+        suite: suite.title(),
+        seed: plan.seed,
+        directory: dir.path().to_owned(),
+        cluster: format!("{} of {}", counted(suite.system.nodes.into(), "nodes"), suite.system.system),
+        expect: suite.expect.words(),
+        exit,
+        headline,
+        lasted: lasted(&recorded),
+        calls: records::CallCounts { ok: counts.ok, failed: counts.failed, unknown: counts.unknown },
+        faults: recorded.faults.counts,
+        exercised,
+        first_violation: first_violation(&checks),
+        checks,
+        thresholds,
+        harness_failure: harness,
+        killed_by_user,
+        unavailable,
+        lack,
+        missed,
+        steps: recorded.steps.clone(),
+        remarks: recorded.remarks.clone(),
+        reproduce: if plan.has_command() { plan.reproduce() } else { records::rundir::reproduce(dir.path()) },
+    };
+    let room = limits.memory.saturating_sub(recorded.history.bytes());
+    Ok(Judgement { judged, recorded, plan, room })
+}
+
+/// When the last call ended or the last step, in nanoseconds since the start of the run.
+fn lasted(recorded: &RecordedRun) -> u64 {
+    recorded.steps.iter().map(|step| step.t).fold(recorded.history.end(), u64::max)
+}
+
+/// Which step did not come about, what was awaited, and the last view of every node.
+fn missed_in_words(plan: &Plan, missed: &StepFailure) -> String {
+    // Plans of 0.1.0 name the file in their command only.
+    let named = |word: &&str| word.ends_with(".yaml") || word.ends_with(".yml");
+    let file = plan.file.as_deref().or_else(|| plan.command.split_whitespace().find(named));
+    // A question that was asked by its name lies in the program.
+    let place = file.map_or_else(
+        || format!("line {} of the suite", missed.line),
+        |file| format!("{file}:{}", missed.line),
+    );
+    let views: String = missed.views.iter().map(|view| format!("\n{view}")).collect();
+    format!("{place}: `{}`: {}{views}", missed.step, missed.why)
+}
+
+/// Judges a run that was judged before: what the recording process said is taken from `verdict.json`, which is written
+/// anew where that is possible. A run on a medium that is read only can be judged anyway. A verdict that these limits
+/// were too small for does not take the place of one that was complete.
+pub fn again(dir: &RunDir, limits: &JudgeLimits) -> io::Result<Judgement> {
+    let before: Option<Judged> = dir.read_json("verdict.json").ok();
+    let was_complete = before.as_ref().is_some_and(|judged| !ran_out(judged));
+    let ending = before.map_or_else(RecorderExit::default, |judged| RecorderExit {
+        killed_by_user: judged.killed_by_user,
+        failure: judged.harness_failure,
+        unavailable: judged.unavailable,
+        lack: judged.lack,
+    });
+    let Judgement { mut judged, recorded, plan, room } = verdicts(dir, ending, limits)?;
+    if was_complete && ran_out(&judged) {
+        judged.remarks.push("verdict.json keeps the earlier verdict, which was complete".to_owned());
+    } else if let Err(error) = dir.write_json("verdict.json", &judged) {
+        judged.remarks.push(format!("the verdict could not be written: {error}"));
+    }
+    Ok(Judgement { judged, recorded, plan, room })
+}
+
+/// Whether time or memory were not enough for some check.
+fn ran_out(judged: &Judged) -> bool {
+    let spent = |check: &Check| {
+        matches!(check.verdict, Verdict::Inconclusive(Cause::Time { .. } | Cause::Memory { .. }))
+    };
+    judged.checks.iter().any(spent)
+}
+
+fn violated(summary: String, evidence: Vec<Evidence>) -> Verdict {
+    Verdict::Violated(Counterexample { summary, evidence })
+}
+
+fn undecided(reason: String) -> Verdict {
+    Verdict::Inconclusive(Cause::Evidence { reason })
+}
+
+fn expected(name: &str, suite: &Suite) -> Expected {
+    match &suite.expect {
+        Expect::Violates(names) if names.iter().any(|violated| violated == name) => Expected::Violated,
+        // A weakened cluster may also fall over: that is not what its suite asks about.
+        Expect::Violates(_) if name == RECOVERS || name == NODES_STAY_UP => Expected::Tolerated,
+        // A suite that claims that the cluster stalls does not ask whether it gets going again, and a node that ends by itself
+        // may be what is claimed.
+        Expect::Shows(claims) if tolerates(claims, name) => Expected::Tolerated,
+        _ => Expected::Holds,
+    }
+}
+
+fn tolerates(claims: &[Claim], name: &str) -> bool {
+    claims.iter().any(|claim| match claim {
+        Claim::Stalls(_) => name == RECOVERS,
+        Claim::Behaviour(claim) => {
+            name == NODES_STAY_UP && claim.when == When::Occurs && claim.event == ClaimedEvent::Exits
+        }
+        Claim::Live(_) | Claim::Degrades(_) => false,
+    })
+}
+
+/// When the first violation was complete: the last of its operations had returned.
+pub fn first_violation(checks: &[Check]) -> Option<u64> {
+    let complete = |check: &Check| match &check.verdict {
+        Verdict::Violated(counterexample) => {
+            counterexample.evidence.iter().map(|evidence| evidence.end.unwrap_or(evidence.start)).max()
+        }
+        _ => None,
+    };
+    checks.iter().filter_map(complete).min()
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,85 @@
+//! The processes of the nodes that ended although no fault ended them.
+//!
+//! Invariant: only the end of a node's first process is a violation by itself. A store may replace its other processes, and may end
+//! them by a signal. So their deaths are remarks, unless the store file says `crashes: violation`.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use checker::history::visible;
+use checker::verdict::{Coverage, Evidence, Verdict};
+use records::{DeathRecord, ExitRecord, RunRecord};
+use suite::Suite;
+
+use super::{undecided, violated};
+
+/// How many kinds of death get a remark, and how many deaths are shown as evidence.
+const SHOWN_MAX: usize = 4;
+
+/// The verdict of `nodes-stay-up`.
+pub(super) fn stay_up(suite: &Suite, record: &RunRecord) -> Verdict {
+    if !record.unexpected_exits.is_empty() {
+        let evidence = record.unexpected_exits.iter().map(of_exit).collect();
+        return violated("a node ended although no fault ended it".to_owned(), evidence);
+    }
+    let crashes: Vec<Evidence> =
+        record.deaths.iter().filter(|death| violates(suite, death)).take(SHOWN_MAX).map(of_death).collect();
+    if !crashes.is_empty() {
+        return violated("a process of a node crashed although no fault ended it".to_owned(), crashes);
+    }
+    if counts_crashes(suite) && record.may_lack_deaths {
+        return undecided(
+            "`crashes: violation` needs to trace every process, and one could not be traced".to_owned(),
+        );
+    }
+    Verdict::Holds(Coverage {
+        examined: u64::from(suite.system.nodes),
+        unit: "nodes".to_owned(),
+        power: None,
+    })
+}
+
+/// Remarks on the deaths that are no violation. Crashes come first.
+pub(super) fn remarks(suite: &Suite, record: &RunRecord) -> Vec<String> {
+    let mut kinds: BTreeMap<_, (&DeathRecord, u64)> = BTreeMap::new();
+    // A node that gives up kills its other processes. That is no news.
+    let has_given_up =
+        |death: &DeathRecord| record.unexpected_exits.iter().any(|exit| exit.node == death.node.to_string());
+    let is_news = |death: &&DeathRecord| !violates(suite, death) && (death.is_crash || !has_given_up(death));
+    for death in record.deaths.iter().filter(is_news) {
+        let kind = (Reverse(death.is_crash), death.is_excused, &death.program, &death.signal);
+        kinds.entry(kind).or_insert((death, 0)).1 += 1;
+    }
+    let remark = |(first, count): (&DeathRecord, u64)| {
+        let more = if count > 1 { format!(", and {} more like it", count - 1) } else { String::new() };
+        let meaning = match (first.is_excused, first.is_crash) {
+            (true, _) => "A fault may have caused that",
+            (false, true) => "With `crashes: violation` in the store file, that fails the run",
+            (false, false) => "raftcheck did not send that signal",
+        };
+        let at = first.at as f64 / 1e9;
+        format!("{}: {} at {at:.1} s{more}. {meaning}", first.node, of_death(first).what)
+    };
+    kinds.into_values().take(SHOWN_MAX).map(remark).collect()
+}
+
+fn counts_crashes(suite: &Suite) -> bool {
+    suite.system.facts().crash_is_violation
+}
+
+fn violates(suite: &Suite, death: &DeathRecord) -> bool {
+    counts_crashes(suite) && death.is_crash && !death.is_excused
+}
+
+fn of_exit(exit: &ExitRecord) -> Evidence {
+    // In one line, in which nothing acts on a terminal.
+    let lines: Vec<_> =
+        exit.last.lines().map(str::trim_end).filter(|line| !line.is_empty()).map(visible).collect();
+    let what = format!("ended by itself ({}); it said last: {}", exit.status, lines.join(" | "));
+    Evidence { start: exit.at, end: Some(exit.at), who: exit.node.clone(), what }
+}
+
+fn of_death(death: &DeathRecord) -> Evidence {
+    let what = format!("its process `{}` died by {}", visible(&death.program), visible(&death.signal));
+    Evidence { start: death.at, end: Some(death.at), who: death.node.to_string(), what }
+}

@@ -1,0 +1,89 @@
+//! Questions to the cluster after the history is closed: whether an outage ends, and whether every node serves.
+//!
+//! Invariant: no call of this part is in the history, and `run.json` is written before it begins. So it can add a sentence to a
+//! verdict, and never a wrong answer. Ctrl-C ends it at once.
+
+mod outage;
+mod roll_call;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use checker::history::{Op, ProcessId};
+use cluster::cluster::Cluster;
+use records::plan::Plan;
+use records::{CallCounts, Phase, RunEvent};
+use stores::system::NodeId;
+use tokio::sync::mpsc::UnboundedReceiver;
+
+use super::clock::RunClock;
+use super::leaders::LeaderWatch;
+use super::output;
+use super::timeline::{Incoming, PROGRESS_EVERY};
+
+/// The process of these calls. Stores with sessions must not take them for calls of the history.
+const PROCESS: ProcessId = ProcessId(2_000_000_000);
+/// The pause before a call that has failed is made again.
+const RETRY_AFTER: Duration = Duration::from_millis(100);
+
+/// Calls that the store has acknowledged, and should acknowledge again.
+#[derive(Default)]
+pub(super) struct Examples {
+    write: Option<Op>,
+    read: Option<Op>,
+    /// One call of each node that served before the first fault. A node may hold only some of the keys.
+    before_faults: BTreeMap<NodeId, Op>,
+}
+
+impl Examples {
+    /// Takes note of a call that a node has acknowledged in this phase.
+    pub(super) fn acknowledged(&mut self, op: &Op, node: Option<NodeId>, phase: Option<Phase>) {
+        let is_write = workloads::is_write(op);
+        if let (Some(node), Some(Phase::WarmUp)) = (node, phase)
+            && (!is_write || !self.before_faults.contains_key(&node))
+        {
+            self.before_faults.insert(node, op.clone());
+        }
+        if is_write { &mut self.write } else { &mut self.read }.get_or_insert_with(|| op.clone());
+    }
+}
+
+/// A cluster whose run is over, and what is known of it.
+pub(super) struct Aftermath<'a> {
+    pub(super) plan: &'a Plan,
+    pub(super) cluster: Arc<Cluster>,
+    pub(super) examples: Examples,
+    pub(super) leaders: LeaderWatch,
+    pub(super) patience: Patience,
+}
+
+/// Waits for something, and keeps the user informed and in control meanwhile.
+pub(super) struct Patience {
+    pub(super) clock: RunClock,
+    pub(super) calls: CallCounts,
+    pub(super) incoming: UnboundedReceiver<Incoming>,
+}
+
+impl Patience {
+    /// The result of `work`, or `None` if the user ends the run first. The live line shows `what`.
+    async fn with<T>(&mut self, what: &str, work: impl Future<Output = T>) -> Option<T> {
+        let mut work = std::pin::pin!(work);
+        let mut progress =
+            tokio::time::interval_at(tokio::time::Instant::now() + PROGRESS_EVERY, PROGRESS_EVERY);
+        loop {
+            tokio::select! {
+                done = &mut work => return Some(done),
+                Some(incoming) = self.incoming.recv() => {
+                    if matches!(incoming, Incoming::Interrupted) {
+                        return None;
+                    }
+                }
+                _ = progress.tick() => {
+                    let (at, calls, active) = (self.clock.now(), self.calls, vec![what.to_owned()]);
+                    output::event(&RunEvent::Progress { at, calls, leader: None, active });
+                }
+            }
+        }
+    }
+}

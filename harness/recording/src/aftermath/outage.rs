@@ -1,0 +1,77 @@
+//! Confirms an outage on the cluster that has it: first by waiting longer, then by restarting all nodes from their files.
+//!
+//! A new run may never come into the same state again, so only this cluster can tell a slow recovery from a dead store.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use checker::history::{Op, Outcome};
+use cluster::cluster::Cluster;
+use cluster::control::{ClusterControl, NodeSignal, ProcessState};
+use records::{Outage, OutageEnd};
+use stores::described::Keeps;
+use tokio::task::JoinSet;
+
+use super::{Aftermath, PROCESS, RETRY_AFTER};
+
+/// The shortest further wait. A busy host can stall a healthy cluster for some seconds.
+const WAIT_MIN: Duration = Duration::from_secs(10);
+/// The shortest timeout of a write. The timeout of the workload may be meant for a cluster that is in good shape.
+const TIMEOUT_MIN: Duration = Duration::from_secs(2);
+
+impl Aftermath<'_> {
+    /// What ends the outage. `None` if the store has never acknowledged a write, or if the user ends the first wait.
+    pub(crate) async fn confirm_outage(&mut self) -> Option<Outage> {
+        let (suite, write) = (&self.plan.suite, self.examples.write.as_ref()?);
+        let (limit, timeout) = (suite.quiesce().max(WAIT_MIN), suite.op_timeout().max(TIMEOUT_MIN));
+        let begun = Instant::now();
+        let waiting = is_written(&self.cluster, write, timeout, limit);
+        let has_helped = self.patience.with("no write succeeds: waiting longer", waiting).await?;
+        let waited_ns = self.patience.clock.span(begun.elapsed());
+        let outage = |end| Some(Outage { waited_ns, end });
+        if has_helped {
+            return outage(OutageEnd::Waiting);
+        }
+        if suite.system.facts().keeps == Keeps::Nothing {
+            return outage(OutageEnd::NotWaiting);
+        }
+        let restarting = async {
+            restart(&self.cluster).await?;
+            Some(is_written(&self.cluster, write, timeout, limit).await)
+        };
+        outage(
+            match self.patience.with("no write succeeds: restarting all nodes", restarting).await.flatten() {
+                Some(true) => OutageEnd::Restart,
+                Some(false) => OutageEnd::Nothing,
+                None => OutageEnd::NotWaiting,
+            },
+        )
+    }
+}
+
+/// Whether a client of any node gets this write acknowledged within `limit`.
+async fn is_written(cluster: &Arc<Cluster>, write: &Op, timeout: Duration, limit: Duration) -> bool {
+    let mut writers = JoinSet::new();
+    for node in cluster.nodes() {
+        let (client, write) = (cluster.connect(node, timeout), write.clone());
+        writers.spawn(async move {
+            while !matches!(client.call(PROCESS, &write).await.outcome, Outcome::Ok(_)) {
+                tokio::time::sleep(RETRY_AFTER).await;
+            }
+        });
+    }
+    matches!(tokio::time::timeout(limit, writers.join_next()).await, Ok(Some(Ok(()))))
+}
+
+/// Kills all nodes, and then starts them again. `None` if the harness could not.
+async fn restart(cluster: &Cluster) -> Option<()> {
+    let warn = |error| tracing::warn!("the nodes could not be restarted after the outage: {error}");
+    for node in cluster.nodes().into_iter().filter(|node| cluster.process(*node) != ProcessState::Down) {
+        cluster.signal(node, NodeSignal::Kill).await.map_err(warn).ok()?;
+    }
+    for node in cluster.nodes() {
+        ClusterControl::start(cluster, node).await.map_err(warn).ok()?;
+        tokio::time::sleep(cluster.system().start_interval()).await;
+    }
+    Some(())
+}

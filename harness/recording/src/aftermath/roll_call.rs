@@ -1,0 +1,113 @@
+//! Calls each node of a healed cluster directly, and finds those that serve nothing.
+//!
+//! Invariant: a node that refuses calls is named only if the run shows that such a node should serve. In many stores only the
+//! leader does. A node that is down, or does not say that it is ready, is always named.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use checker::history::{Op, Outcome};
+use cluster::cluster::Cluster;
+use cluster::control::{ClusterControl, ProcessState};
+use records::{Nanos, SilentNode};
+use stores::client::Client;
+use stores::facts::Speaker;
+use stores::system::{Direct, NodeId};
+use tokio::task::JoinSet;
+
+use super::{Aftermath, PROCESS, RETRY_AFTER};
+
+/// The shortest time that a node gets, even if its time for recovery is over.
+const PATIENCE_MIN: Duration = Duration::from_secs(2);
+/// How long a node may take to say that it is ready.
+const READY_LIMIT: Duration = Duration::from_secs(2);
+
+/// Why a node has not served a call.
+enum Absence {
+    Down,
+    NotReady,
+    Refuses(String),
+}
+
+impl Aftermath<'_> {
+    /// The nodes that serve nothing when their time for recovery is over. It began at `healed`.
+    pub(crate) async fn call_roll(&mut self, healed: Nanos) -> Vec<SilentNode> {
+        let recovered = self.patience.clock.instant(healed).map(|healed| healed + self.plan.suite.quiesce());
+        let deadline = recovered.max(Some(Instant::now() + PATIENCE_MIN));
+        let (mut pending, mut serving) = (self.cluster.nodes(), BTreeSet::new());
+        loop {
+            let names: Vec<String> = pending.iter().map(ToString::to_string).collect();
+            let (what, asking) =
+                (format!("waiting until {} can serve", names.join(", ")), self.ask(&pending));
+            let Some(mut absent) = self.patience.with(&what, asking).await else { return Vec::new() };
+            serving.extend(pending.iter().filter(|node| !absent.contains_key(node)));
+            absent.retain(|node, why| {
+                !matches!(why, Absence::Refuses(_)) || self.should_serve(*node, &serving)
+            });
+            let is_final = absent.values().all(|why| matches!(why, Absence::Down));
+            if is_final || Some(Instant::now()) >= deadline {
+                let after_ns = self.patience.clock.now().saturating_sub(healed);
+                let silent = |(node, why): (NodeId, Absence)| SilentNode { node, after_ns, why: why.text() };
+                return absent.into_iter().map(silent).collect();
+            }
+            pending = absent.into_keys().collect();
+            tokio::time::sleep(RETRY_AFTER).await;
+        }
+    }
+
+    /// Whether the run shows that this node should serve: two others do, or it did so beside another one without ever leading.
+    fn should_serve(&self, node: NodeId, serving: &BTreeSet<NodeId>) -> bool {
+        let before = &self.examples.before_faults;
+        let follows = |node: &NodeId| !self.leaders.has_led(*node);
+        (serving.len() > 1 && serving.iter().any(follows))
+            || (before.len() > 1 && before.contains_key(&node) && follows(&node))
+    }
+
+    /// Calls these nodes side by side. Returns those that have not served.
+    fn ask(&self, nodes: &[NodeId]) -> impl Future<Output = BTreeMap<NodeId, Absence>> + use<> {
+        let mut calls = JoinSet::new();
+        let examples = &self.examples;
+        for &node in nodes {
+            let op = examples.before_faults.get(&node).or(examples.read.as_ref()).or(examples.write.as_ref());
+            let (cluster, call) = (Arc::clone(&self.cluster), self.client_of(node).zip(op.cloned()));
+            calls.spawn(async move { Some((node, absence(&cluster, node, call?).await?)) });
+        }
+        async move { calls.join_all().await.into_iter().flatten().collect() }
+    }
+
+    /// A client that asks this node. A client program gets all nodes, because it may need them, and this one as its home.
+    fn client_of(&self, node: NodeId) -> Option<Arc<dyn Client>> {
+        let (suite, op_timeout) = (&self.plan.suite, self.plan.suite.op_timeout().max(PATIENCE_MIN));
+        if suite.system.facts().speaker == Speaker::Program {
+            return Some(self.cluster.connect(node, op_timeout));
+        }
+        let direct = Direct { op_timeout, read_mode: Default::default(), write_mode: Default::default() };
+        self.cluster.connect_to(node, direct).ok()
+    }
+}
+
+/// Calls one node. `None` if it serves.
+async fn absence(cluster: &Cluster, node: NodeId, (client, op): (Arc<dyn Client>, Op)) -> Option<Absence> {
+    if cluster.process(node) == ProcessState::Down {
+        return Some(Absence::Down);
+    }
+    let completion = client.call(PROCESS, &op).await;
+    let why = match (completion.outcome, completion.node) {
+        // A client program may turn to another node by itself.
+        (Outcome::Ok(_), Some(other)) if other != node => format!("its client turns to {other}"),
+        (Outcome::Ok(_), _) => return None,
+        (Outcome::Failed(why) | Outcome::Unknown(why), _) => why,
+    };
+    Some(cluster.observe(node, READY_LIMIT).await.map_or(Absence::NotReady, |_| Absence::Refuses(why)))
+}
+
+impl Absence {
+    fn text(self) -> String {
+        match self {
+            Absence::Down => "it is down".to_owned(),
+            Absence::NotReady => "it does not say that it is ready".to_owned(),
+            Absence::Refuses(why) => why,
+        }
+    }
+}

@@ -1,0 +1,381 @@
+//! The recording process: enters the sandbox, starts the cluster, plays the plan, closes the history.
+//!
+//! Started by [`runs`] for each run, so that its death, however it dies, ends a run and nothing else. It
+//! judges nothing.
+
+mod aftermath;
+mod clock;
+pub mod cold;
+mod descriptors;
+mod error;
+mod executor;
+mod faults;
+mod leaders;
+mod memory;
+mod moments;
+mod observation;
+mod output;
+pub mod recorder;
+mod scripted;
+mod speed;
+mod tail;
+mod timeline;
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+use aftermath::Aftermath;
+use basics::exit::Exit;
+use clock::RunClock;
+pub use clock::raw_now;
+use cluster::clock::NodeClock;
+use cluster::cluster::{ClockSource, Cluster, ClusterOptions, FailingDisk, Medium, Pace};
+use cluster::control::ClusterControl;
+use cluster::network::NetworkKind;
+use cluster::sandbox::{self, Entered};
+use director::player::LastClient;
+use director::{Background, Cues, Director, DirectorSettings, RunEnd};
+use error::{RecordingError, Result, failed};
+use executor::StepExecutor;
+use memory::Memory;
+use nix::sys::resource::{UsageWho, getrusage};
+use nix::sys::time::TimeValLike;
+use recorder::{HistoryFile, LineFile};
+use records::plan::{Packets, Plan};
+use records::rundir::RunDir;
+use records::{EndRecord, Lack, Phase, RunEvent, RunRecord};
+use scripted::ScriptRunner;
+use stores::system::NodeId;
+use suite::{DataPlace, Expect, FaultUse, SCRIPTED, Suite};
+use tail::Tail;
+use timeline::{Incoming, Timeline, TimelineState};
+use tokio::signal::unix::{SignalKind, signal};
+use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
+use workloads::Workload;
+
+/// How long the nodes of a new cluster may take until all of them answer.
+pub const READY_TIMEOUT: Duration = Duration::from_secs(20);
+/// How long a call of the client that comes after the steps may take: it tries again.
+const LAST_CLIENT_TIMEOUT: Duration = Duration::from_millis(250);
+/// How long the nodes may take to end at the end of a run.
+const STOP_GRACE: Duration = Duration::from_millis(500);
+
+/// The arguments of the hidden command.
+#[derive(Clone, Debug, clap::Args)]
+pub struct Args {
+    /// The run directory, with its plan
+    directory: PathBuf,
+    /// The process that started this one
+    #[arg(long)]
+    parent: i32,
+    /// Keep the nodes until Ctrl-C once everything is done
+    #[arg(long)]
+    keep_running: bool,
+}
+
+/// Carries out the plan of a run directory. What goes wrong is told as an event; the exit code is 0 if the run
+/// directory is complete.
+pub fn main(args: &Args) -> Exit {
+    die_with_parent(args.parent);
+    if let Err(error) = enter_and_run(args) {
+        output::event(&error.into());
+    }
+    Exit::AsExpected
+}
+
+fn enter_and_run(args: &Args) -> Result {
+    // The one that waits outside the sandbox, for people who want to look inside.
+    let outside = std::process::id();
+    match sandbox::enter() {
+        Ok(Entered::Inside) => {}
+        // The child has told everything; only a signal that killed it is news.
+        Ok(Entered::Outer(ended)) => std::process::exit(ended.code().into()),
+        Err(error @ sandbox::SandboxError::Forbidden { .. }) => {
+            return Err(RecordingError::Lacks(Lack::Sandbox, error.to_string()));
+        }
+        Err(error) => return Err(failed(error)),
+    }
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    runtime
+        .map_err(|error| failed(format!("cannot start the event loop: {error}")))?
+        .block_on(run(args, outside))
+}
+
+/// Ends this process when the one that started it is gone.
+pub fn die_with_parent(parent: i32) {
+    // SAFETY: prctl with PR_SET_PDEATHSIG only sets an attribute of this process.
+    unsafe { libc::prctl(libc::PR_SET_PDEATHSIG, libc::SIGKILL) };
+    // It may have died before the line above.
+    if nix::unistd::getppid().as_raw() != parent {
+        std::process::exit(Exit::Harness.code().into());
+    }
+}
+
+async fn run(args: &Args, outside: u32) -> Result {
+    let dir = RunDir::open(&args.directory)?;
+    let plan: Plan = dir.read_json("plan.json")?;
+    let (sender, incoming) = unbounded_channel();
+    watch_signals(sender.clone())?;
+    let clock = RunClock::start(plan.suite.system.speed);
+    dir.write_json("started.json", &clock.started())?;
+    output::event(&RunEvent::Phase { at: 0, phase: Phase::Starting });
+
+    let options = cluster_options(&plan, &dir)?;
+    let pace =
+        Pace { speed: clock.speed(), tcp_retry: plan.suite.system.tcp_retry_ns.map(Duration::from_nanos) };
+    let (cluster, exits) = Cluster::start_at(pace, options).await?;
+    if plan.packets == Packets::Captured {
+        let file = dir.path().join("network.pcapng");
+        cluster
+            .capture(&file)
+            .map_err(|error| failed(format!("cannot write {}: {error}", file.display())))?;
+    }
+    forward_exits(exits, sender.clone());
+
+    let mut timeline = timeline(&plan, &dir, cluster.clone(), clock, incoming, sender)?;
+    let result = timeline.run().await;
+    let mut record = timeline.run_record(result.clone().map_or(EndRecord::Failed, EndRecord::from));
+    let mut written = dir.write_json("run.json", &record);
+    // The nodes must still run for this.
+    let cold =
+        (result == Ok(RunEnd::NeverWarm)).then(|| cold::never_warm(timeline.warm_up_errors(), &cluster));
+    let aftermath = timeline.into_aftermath(&plan);
+    match result {
+        Ok(RunEnd::Complete) if args.keep_running => keep(&cluster, outside).await?,
+        Ok(RunEnd::Complete) if examine(aftermath, &mut record).await => {
+            written = dir.write_json("run.json", &record)
+        }
+        _ => {}
+    }
+    cluster.stop_all(STOP_GRACE).await;
+    let saved =
+        cluster.save_disks().map_err(|error| failed(format!("cannot save the nodes' disks: {error}")));
+    let end = result?;
+    cold.map(failed).map_or(Ok(()), Err)?;
+    written?;
+    saved?;
+    let troubles = cluster.troubles();
+    if troubles != cluster::switch::SwitchErrors::default() {
+        tracing::warn!("the packet switch had troubles: {troubles:?}");
+    }
+    output::event(&RunEvent::Finished { at: clock.now(), interrupted: end == RunEnd::Interrupted });
+    Ok(())
+}
+
+/// The cluster that a plan needs, if this host can make it.
+fn cluster_options(plan: &Plan, dir: &RunDir) -> Result<ClusterOptions> {
+    let lacks = |lack| move |why| RecordingError::Lacks(lack, why);
+    let medium = plan.disk().map(FailingDisk::medium).transpose().map_err(lacks(Lack::Disks))?;
+    let clocks = clocks(&plan.suite);
+    if clocks == ClockSource::PerNode {
+        let why = |why| format!("this host does not let nodes have clocks of their own: {why}");
+        NodeClock::trial().map_err(why).map_err(lacks(Lack::Clocks))?;
+    }
+    if plan.suite.system.network == NetworkKind::Kernel {
+        cluster::bridge::trial().map_err(lacks(Lack::Network))?;
+    }
+    let hosts = plan.suite.system.nodes + plan.suite.system.spares;
+    descriptors::reserve(plan.callers(), usize::from(hosts)).map_err(lacks(Lack::Descriptors))?;
+    let system = plan.suite.system.build().map_err(failed)?;
+    let ready_timeout = system.startup().unwrap_or(READY_TIMEOUT);
+    Ok(ClusterOptions {
+        system,
+        nodes: plan.suite.system.nodes,
+        spares: plan.suite.system.spares,
+        network: plan.suite.system.network,
+        rules: Vec::new(),
+        programs: plan.suite.system.find_programs().map_err(failed)?,
+        run_dir: dir.path().to_owned(),
+        medium: match (medium, plan.suite.system.data) {
+            (Some(medium), _) => medium,
+            (None, DataPlace::Disk) => Medium::Disk,
+            (None, DataPlace::Memory) => Medium::Memory,
+        },
+        clocks,
+        seed: plan.streams.nodes,
+        ready_timeout,
+    })
+}
+
+fn timeline(
+    plan: &Plan,
+    dir: &RunDir,
+    cluster: Arc<Cluster>,
+    clock: RunClock,
+    incoming: UnboundedReceiver<Incoming>,
+    sender: UnboundedSender<Incoming>,
+) -> Result<Timeline> {
+    let suite = &plan.suite;
+    let settings = DirectorSettings::of(plan);
+    let workload = workload(plan)?;
+    let control: Arc<dyn ClusterControl> = cluster.clone();
+    let nodes = usize::from(suite.system.nodes);
+    let faults = faults::FaultRunner::new(plan, control, dir.path(), sender.clone())?;
+    // Clients are spread evenly, so that some are at home on every side of any partition.
+    let homes: Vec<NodeId> = (0..plan.callers()).map(|client| NodeId((client % nodes) as u16 + 1)).collect();
+    let op_timeout = match settings.background {
+        Background::Clients => suite.op_timeout(),
+        Background::Nobody => LAST_CLIENT_TIMEOUT,
+    };
+    let clients = homes.iter().map(|home| cluster.connect(*home, op_timeout)).collect();
+    let cues = Cues::of(plan);
+    let moments = cues.is_pending().then(|| {
+        let mut watch = moments::MomentWatch::default();
+        for spec in cluster.nodes().into_iter().filter_map(|node| cluster.spec(node)) {
+            watch.follow(spec.id, &spec.trace_file);
+        }
+        watch
+    });
+    let mut director = Director::new(settings, workload).with_cues(cues);
+    if let Some(script) = &suite.script {
+        director = director.playing(script, suite.system.nodes, suite.system.spares);
+    }
+    let scripted = suite.script.is_some().then(|| self::scripted(plan, dir, &cluster, &clock, &faults));
+    Ok(Timeline {
+        clock,
+        director,
+        moments,
+        scripted: scripted.transpose()?,
+        history: HistoryFile::create(&dir.file("history.jsonl"))?,
+        faults,
+        memory: Memory::create(dir, clock.speed())?,
+        cluster,
+        clients,
+        homes,
+        view_timeout: observation::timeout(suite),
+        incoming,
+        sender,
+        state: TimelineState::default(),
+    })
+}
+
+/// Builds the workload that generates the clients' requests.
+fn workload(plan: &Plan) -> Result<Box<dyn Workload>> {
+    let using = &plan.suite.workload;
+    if using.kind == SCRIPTED {
+        return Ok(Box::new(LastClient::default()));
+    }
+    let kind = workloads::find(&using.kind)
+        .ok_or_else(|| failed(format!("no workload is called {}", using.kind)))?;
+    (kind.build)(&using.settings, using.clients, plan.streams.workload).map_err(failed)
+}
+
+/// Builds the runner that executes the steps.
+fn scripted(
+    plan: &Plan,
+    dir: &RunDir,
+    cluster: &Arc<Cluster>,
+    clock: &RunClock,
+    faults: &faults::FaultRunner,
+) -> Result<ScriptRunner> {
+    let nodes = cluster.nodes().into_iter().chain(cluster.spares());
+    let traces = nodes.filter_map(|node| Some((node, cluster.spec(node)?.trace_file.clone())));
+    Ok(ScriptRunner {
+        executor: StepExecutor::new(cluster.clone(), faults.nemesis(), plan.streams.faults),
+        tail: Tail::new(traces, clock.started().clock_origin),
+        story: LineFile::create(&dir.file("steps.jsonl"))?,
+        clients: BTreeMap::new(),
+        excused: BTreeMap::new(),
+    })
+}
+
+/// Asks the healed cluster what the plan demands. Returns whether the record has changed.
+async fn examine(mut aftermath: Aftermath<'_>, record: &mut RunRecord) -> bool {
+    let Some(healed) = record.phases.iter().find(|phase| phase.phase == Phase::Recovery) else {
+        return false;
+    };
+    let plan = aftermath.plan;
+    match record.recovered_after {
+        Some(_) if plan.demands.every_node => record.silent = aftermath.call_roll(healed.at).await,
+        // A permanent fault has ended by now, so a recovery would say nothing. Other suites ask for an outage.
+        None if plan.demands.confirmed_outage
+            && plan.permanent.is_none()
+            && plan.suite.expect == Expect::Safe =>
+        {
+            record.outage = aftermath.confirm_outage().await;
+        }
+        _ => {}
+    }
+    record.outage.is_some() || !record.silent.is_empty()
+}
+
+/// The processor time of this process so far, without its children.
+pub fn processor_ns() -> u64 {
+    getrusage(UsageWho::RUSAGE_SELF)
+        .map_or(0, |usage| (usage.user_time() + usage.system_time()).num_nanoseconds() as u64)
+}
+
+/// The high-water mark of this process's resident set.
+fn peak_memory_bytes() -> u64 {
+    // The kernel counts in KiB.
+    getrusage(UsageWho::RUSAGE_SELF).map_or(0, |usage| usage.max_rss() as u64 * 1024)
+}
+
+/// Waits for Ctrl-C with the nodes running.
+async fn keep(cluster: &Cluster, outside: u32) -> Result {
+    let members: Vec<String> =
+        cluster.members().iter().map(|(node, address)| format!("{node} {address}")).collect();
+    output::event(&RunEvent::Kept {
+        hint: format!(
+            "the nodes keep running until Ctrl-C: {}\nfor a shell beside their clients: nsenter \
+             --preserve-credentials -U -n -t $(pgrep -P {outside})",
+            members.join(", ")
+        ),
+    });
+    let mut interrupt = signal(SignalKind::interrupt())?;
+    let mut terminate = signal(SignalKind::terminate())?;
+    tokio::select! {
+        _ = interrupt.recv() => {}
+        _ = terminate.recv() => {}
+    }
+    Ok(())
+}
+
+fn watch_signals(sender: UnboundedSender<Incoming>) -> Result {
+    let mut interrupt = signal(SignalKind::interrupt())?;
+    let mut terminate = signal(SignalKind::terminate())?;
+    if sandbox::early_signal().is_some() {
+        let _ = sender.send(Incoming::Interrupted);
+    }
+    tokio::spawn(async move {
+        loop {
+            tokio::select! {
+                _ = interrupt.recv() => {}
+                _ = terminate.recv() => {}
+            }
+            if sender.send(Incoming::Interrupted).is_err() {
+                return;
+            }
+        }
+    });
+    Ok(())
+}
+
+fn forward_exits(
+    mut exits: UnboundedReceiver<cluster::cluster::NodeExited>,
+    sender: UnboundedSender<Incoming>,
+) {
+    tokio::spawn(async move {
+        while let Some(exited) = exits.recv().await {
+            if sender.send(Incoming::Exited(exited)).is_err() {
+                return;
+            }
+        }
+    });
+}
+
+/// Which clocks the nodes of a suite go by: their own only where a fault moves them, because those cost something.
+fn clocks(suite: &Suite) -> ClockSource {
+    let steps = suite.script.as_ref().map(script::model::Script::faults).unwrap_or_default();
+    let mix = suite.faults.iter().flat_map(|faults| faults.uses()).chain(steps);
+    let moves_clocks = |fault: &FaultUse| {
+        nemesis::faults::find(&fault.fault).is_some_and(|kind| (kind.needs)(&fault.settings).clocks)
+    };
+    if suite.system.speed > 1 || mix.into_iter().any(moves_clocks) {
+        ClockSource::PerNode
+    } else {
+        ClockSource::Host
+    }
+}

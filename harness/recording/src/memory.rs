@@ -1,0 +1,55 @@
+//! How much memory the nodes hold, from the outside and while the run goes on: `memory.jsonl`.
+//!
+//! Invariant: what stands here was read from the kernel's account of the nodes' processes, so that it means the same for every
+//! system and no node can be wrong about itself. A node without a process is not in a sample. Peaks between two samples are
+//! not seen.
+
+use cluster::cluster::Cluster;
+use records::rundir::RunDir;
+use records::{MEMORY, MemorySample, Nanos};
+
+use crate::error::{Result, failed};
+use crate::recorder::LineFile;
+
+/// Between two samples.
+const EVERY: Nanos = 100_000_000;
+
+/// Takes samples.
+pub(super) struct Memory {
+    file: LineFile,
+    next: Nanos,
+    every: Nanos,
+}
+
+impl Memory {
+    pub(super) fn create(dir: &RunDir, speed: u32) -> Result<Self> {
+        let file = LineFile::create(&dir.file(MEMORY))?;
+        Ok(Self { file, next: 0, every: EVERY * Nanos::from(speed) })
+    }
+
+    /// When the next sample is due.
+    pub(super) fn next(&self) -> Nanos {
+        self.next
+    }
+
+    /// Takes a sample, if one is due.
+    pub(super) fn sample(&mut self, now: Nanos, cluster: &Cluster) -> Result {
+        if now < self.next {
+            return Ok(());
+        }
+        self.next = now + self.every;
+        let resident = cluster.resident_bytes();
+        let resident = resident.into_iter().map(|(node, bytes)| (node.to_string(), bytes)).collect();
+        let line = serde_json::to_string(&MemorySample { t: now, resident })?;
+        let written = self.file.line(|buffer| {
+            buffer.push_str(&line);
+            buffer.push('\n');
+        });
+        written.map_err(failed)
+    }
+
+    /// Hands the samples to the kernel.
+    pub(super) fn flush(&mut self) -> Result {
+        self.file.flush().map_err(failed)
+    }
+}

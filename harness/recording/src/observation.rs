@@ -1,0 +1,84 @@
+//! Decides when the nodes are asked about themselves. Each round costs the harness and every node some processor time.
+//!
+//! Invariant: before a fault chooses its target, the usual pace has returned for at least [`TIMEOUT`].
+
+use std::time::Duration;
+
+use records::Nanos;
+use suite::Suite;
+
+use super::clock::RunClock;
+
+/// How long a node may usually take over the answer.
+const TIMEOUT: Duration = Duration::from_millis(300);
+/// The usual time between two rounds, by the clock of the nodes.
+const USUAL: Duration = Duration::from_millis(100);
+/// The time between two rounds while the run waits for a change. It is the least at any speed.
+const OFTEN: Duration = Duration::from_millis(20);
+/// The time between two rounds while only the progress line shows the views.
+const SELDOM: Duration = Duration::from_millis(300);
+
+/// The need of a run for the views of its nodes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Need {
+    /// The run waits for a change in them.
+    Waiting,
+    /// A decision may depend on them at any time.
+    Always,
+    /// No decision depends on them before this time.
+    From(Nanos),
+}
+
+/// How long a node of this suite may take over the answer. A store that may be slow gets as long as for a call, or it would never
+/// show its leader. Steps wait for the silence of nodes too, so they keep the short time.
+pub(super) fn timeout(suite: &Suite) -> Duration {
+    let may_be_slow = suite.system.facts().may_be_slow && suite.script.is_none();
+    if may_be_slow { suite.op_timeout().max(TIMEOUT) } else { TIMEOUT }
+}
+
+/// How long a view must count at least. Its age counts from the question, and a slow node takes as long again for the next answer.
+pub(super) fn lifetime(timeout: Duration) -> Duration {
+    if timeout > TIMEOUT { 2 * timeout } else { TIMEOUT }
+}
+
+/// The time of the round after the one at `last`.
+pub(super) fn next(clock: &RunClock, last: Nanos, need: Need) -> Nanos {
+    let after = |pause| last + clock.span(pause);
+    let usual = after(OFTEN.max(USUAL / clock.speed()));
+    match need {
+        Need::Waiting => after(OFTEN),
+        Need::Always => usual,
+        Need::From(time) => time.saturating_sub(clock.span(TIMEOUT)).clamp(usual, after(SELDOM)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const MS: Nanos = 1_000_000;
+
+    /// The first rounds after one at 0, in ms of the run.
+    fn rounds<const N: usize>(speed: u32, need: Need) -> [Nanos; N] {
+        let (clock, mut last) = (RunClock::start(speed), 0);
+        std::array::from_fn(|_| {
+            last = next(&clock, last, need);
+            last / MS
+        })
+    }
+
+    #[test]
+    fn the_usual_pace_returns_in_time_for_a_fault() {
+        assert_eq!(rounds(1, Need::From(1050 * MS)), [300, 600, 750, 850, 950, 1050]);
+        assert_eq!(rounds(1, Need::From(200 * MS)), [100, 200]);
+        // A node answers no sooner because its clock is fast.
+        assert_eq!(rounds(4, Need::From(3000 * MS)), [1200, 1800, 1900, 2000]);
+    }
+
+    #[test]
+    fn a_fast_clock_does_not_flood_the_nodes() {
+        assert_eq!(rounds(1, Need::Waiting), [20, 40]);
+        assert_eq!(rounds(4, Need::Always), [100, 200]);
+        assert_eq!(rounds(10, Need::Always), [200, 400]);
+    }
+}

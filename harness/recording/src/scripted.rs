@@ -1,0 +1,272 @@
+//! The timeline's part in a choreography: actions and calls go out to tasks, and what they come to is recorded and told.
+//!
+//! Invariant: an operation has one invocation in the history, however often it is sent, and one completion at most; the call
+//! is stamped before it is sent, its end after it was received, like any other.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use checker::history::{Event, EventBody, Outcome, ProcessId};
+use cluster::cluster::{Answered, Cluster, NodeExited};
+use cluster::control::ClusterControl;
+use director::player::{Action, ActionResult, ActionStatus, Attempt, Invocation, ScriptCommand, ScriptEvent};
+use director::{DirectorEvent, RunEnd};
+use records::{FaultEvent, Nanos, RunEvent, StoryLine};
+use stores::client::{Client, Completion};
+use stores::order::{MemberChange, Order};
+use stores::system::{AfterRemoval, Direct, NodeId, ReadMode, WriteMode};
+use tokio::sync::mpsc::UnboundedSender;
+
+use super::executor::{StepExecutor, StepFaultEvent};
+use super::faults::FaultReport;
+use super::output;
+use super::tail::Tail;
+use super::timeline::{Incoming, Timeline};
+use crate::error::{Result, failed};
+use crate::recorder::LineFile;
+
+/// Where a client that may turn to any node begins.
+const HOME: NodeId = NodeId(1);
+
+/// The parts of the recording process that a choreography needs.
+pub(super) struct ScriptRunner {
+    pub(super) executor: StepExecutor,
+    pub(super) tail: Tail,
+    pub(super) story: LineFile,
+    /// Connections of clients with a name.
+    pub(super) clients: BTreeMap<Connection, Arc<dyn Client>>,
+    /// Nodes that may end by themselves, because a step wants so.
+    pub(super) excused: BTreeMap<NodeId, ExpectedExit>,
+}
+
+/// When a node may end by itself.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum ExpectedExit {
+    /// As long as it has not answered: the step with this ticket started it, and it may refuse.
+    Started(u64),
+    /// At any time.
+    Always,
+}
+
+/// The client, the node that it is connected to, its read mode, and its write mode.
+type Connection = (String, Option<NodeId>, &'static str, WriteMode);
+
+/// An operation of a step on its way.
+pub(super) struct StepCall {
+    number: u64,
+    process: ProcessId,
+    attempt: Attempt,
+}
+
+impl ScriptRunner {
+    /// Undoes everything; a report follows.
+    pub(super) fn finish(&self, sender: UnboundedSender<Incoming>) {
+        let executor = self.executor.clone();
+        tokio::spawn(async move {
+            let healed = executor.finish().await;
+            let _ = sender.send(Incoming::Fault(FaultReport::Healed { healed, returned: Instant::now() }));
+        });
+    }
+
+    /// Whether a node may end by itself.
+    pub(super) fn excuses(&self, exited: &NodeExited) -> bool {
+        match self.excused.get(&exited.node) {
+            Some(ExpectedExit::Always) => true,
+            Some(ExpectedExit::Started(_)) => exited.answered == Answered::Never,
+            None => false,
+        }
+    }
+
+    /// Hands the story to the kernel.
+    pub(super) fn flush(&mut self) -> Result {
+        self.story.flush().map_err(failed)
+    }
+
+    fn tell(&mut self, line: &StoryLine) -> Result {
+        let text = serde_json::to_string(line)?;
+        let written = self.story.line(|buffer| {
+            buffer.push_str(&text);
+            buffer.push('\n');
+        });
+        written.and_then(|()| self.story.flush()).map_err(failed)
+    }
+
+    /// The connection of a call: one of its own, unless its client has a name.
+    fn connection(&mut self, cluster: &Cluster, call: &Invocation) -> Result<Arc<dyn Client>> {
+        let op_timeout = Duration::from_nanos(call.timeout_ns);
+        let connect = || match call.at {
+            None => Ok(cluster.connect(HOME, op_timeout)),
+            Some(node) => {
+                let (read_mode, write_mode) = (call.mode, call.write_mode.clone());
+                cluster.connect_to(node, Direct { op_timeout, read_mode, write_mode })
+            }
+        };
+        let Some(name) = &call.client else { return connect().map_err(failed) };
+        let key = (name.clone(), call.at, mode(call.mode), call.write_mode.clone());
+        let connection = match self.clients.get(&key) {
+            Some(known) => known.clone(),
+            None => {
+                let made = connect()?;
+                self.clients.insert(key, made.clone());
+                made
+            }
+        };
+        // A client is one to itself, wherever it turns: what one node has shown it, it tells the next.
+        let own = self.clients.iter().filter(|((whose, ..), _)| whose == name);
+        connection.has_seen(own.map(|(_, client)| client.seen()).max().unwrap_or(0));
+        Ok(connection)
+    }
+}
+
+fn mode(mode: ReadMode) -> &'static str {
+    match mode {
+        ReadMode::ByRules => "by-rules",
+        ReadMode::Log => "log",
+        ReadMode::ReadIndex => "read-index",
+        ReadMode::Lease => "lease",
+        ReadMode::Local => "local",
+    }
+}
+
+impl Timeline {
+    /// Does what a step wants.
+    pub(super) fn commands(&mut self, now: Nanos, commands: ScriptCommand) -> Result {
+        match commands {
+            ScriptCommand::Execute { ticket, mut action } => {
+                if let Action::Fault { used, .. } = &mut action {
+                    used.settings =
+                        super::speed::in_true_time(&used.fault, used.settings.clone(), self.clock.speed());
+                }
+                let snapshot = self.picture_with_spares();
+                let Some(scripted) = &mut self.scripted else { return Ok(()) };
+                let (excuse, nodes) = excused(ticket, &action, &self.cluster);
+                for node in nodes {
+                    let known = scripted.excused.entry(node).or_insert(excuse);
+                    *known = excuse.max(*known);
+                }
+                let (executor, sender) = (scripted.executor.clone(), self.sender.clone());
+                tokio::spawn(async move {
+                    let (taken, events) = executor.execute(ticket, action, snapshot).await;
+                    let _ = sender.send(Incoming::Executed { ticket, taken, events });
+                });
+                Ok(())
+            }
+            ScriptCommand::Invoke(call) => self.invoke(now, call),
+            ScriptCommand::Tell(line) => {
+                output::event(&RunEvent::Step { at: line.t, text: line.text() });
+                self.scripted.as_mut().map_or(Ok(()), |scripted| scripted.tell(&line))
+            }
+        }
+    }
+
+    fn invoke(&mut self, _: Nanos, mut call: Invocation) -> Result {
+        call.timeout_ns /= Nanos::from(self.clock.speed());
+        let Some(scripted) = &mut self.scripted else { return Ok(()) };
+        let client = scripted.connection(&self.cluster, &call)?;
+        if call.attempt != Attempt::Later {
+            let node = call.at.map(|node| node.to_string());
+            let body = EventBody::Invoke(call.op.clone());
+            self.record(&Event { time: self.clock.now(), process: call.process, node, body })?;
+        }
+        let sender = self.sender.clone();
+        tokio::spawn(async move {
+            let Invocation { number, process, op, place, attempt, .. } = call;
+            let completion = match place {
+                None => client.call(process, &op).await,
+                Some(place) => client.call_as(process, &op, place).await,
+            };
+            let call = StepCall { number, process, attempt };
+            let _ = sender.send(Incoming::Answered { call, completion });
+        });
+        Ok(())
+    }
+
+    /// An attempt has ended, and with it the operation, unless it can be sent again and this says nothing definite.
+    pub(super) fn answered(
+        &mut self,
+        now: Nanos,
+        call: StepCall,
+        completion: Completion,
+    ) -> Result<Option<RunEnd>> {
+        let outcome = completion.outcome;
+        let ends = match call.attempt {
+            Attempt::Only => true,
+            Attempt::First => !matches!(outcome, Outcome::Unknown(_)),
+            Attempt::Later => matches!(outcome, Outcome::Ok(_)),
+        };
+        if ends {
+            let node = completion.node.map(|node| node.to_string());
+            let body = EventBody::Complete(outcome.clone());
+            self.record(&Event { time: now, process: call.process, node, body })?;
+        }
+        self.handle_at(now, DirectorEvent::Script(ScriptEvent::Ended { number: call.number, outcome }))
+    }
+
+    /// An action is done: what it changed about faults is recorded.
+    pub(super) fn taken(
+        &mut self,
+        now: Nanos,
+        ticket: u64,
+        taken: ActionResult,
+        events: Vec<StepFaultEvent>,
+    ) -> Result<Option<RunEnd>> {
+        for event in events {
+            let StepFaultEvent { id, fault, what, at, event } = event;
+            let at = self.clock.at(at);
+            let event = match event {
+                FaultEvent::Installed { proof, .. } => {
+                    FaultEvent::Installed { requested: at, effective: at, proof }
+                }
+                other => other,
+            };
+            let line = self.faults.of_step(id, &fault, &what, at, event)?;
+            output::fault(&line);
+        }
+        let ended = matches!(taken.outcome, ActionStatus::Done | ActionStatus::Refused);
+        if let Some(scripted) = self.scripted.as_mut().filter(|_| ended) {
+            // This node has started. If a later start fails, report it as a new problem.
+            scripted.excused.retain(|node, excuse| {
+                *excuse != ExpectedExit::Started(ticket) || taken.refused.contains(node)
+            });
+        }
+        self.handle_at(now, DirectorEvent::Script(ScriptEvent::Executed { ticket, taken }))
+    }
+
+    /// Reads the traces, if a step waits for what is in them.
+    pub(super) fn read_traces(&mut self) -> Result<Option<RunEnd>> {
+        if !self.director.wants().trace {
+            return Ok(None);
+        }
+        let Some(scripted) = &mut self.scripted else { return Ok(None) };
+        let mut lines = scripted.tail.read();
+        lines.iter_mut().for_each(|(_, line)| line.at *= i128::from(self.clock.speed()));
+        let now = self.clock.now();
+        self.handle_at(now, DirectorEvent::Script(ScriptEvent::Traced { lines }))
+    }
+}
+
+/// Nodes that may end by themselves after this, and when.
+fn excused(ticket: u64, action: &Action, cluster: &Cluster) -> (ExpectedExit, Vec<NodeId>) {
+    match action {
+        // A twin that ends when it finds itself does right.
+        Action::Start { nodes, how, .. } if how.twin.is_some() => (ExpectedExit::Always, nodes.clone()),
+        Action::Fault { used, .. } if used.fault == "twin" => (ExpectedExit::Always, cluster.spares()),
+        Action::Order { orders } if cluster.system().after_removal() == AfterRemoval::Ends => {
+            (ExpectedExit::Always, orders.iter().filter_map(|(_, order)| removed(order)).collect())
+        }
+        Action::Start { nodes, .. } => (ExpectedExit::Started(ticket), nodes.clone()),
+        // A node may notice damaged or lost data late.
+        Action::Edit { nodes, .. } | Action::PowerLoss { nodes } => (ExpectedExit::Always, nodes.clone()),
+        // A node that is killed, or kills itself because it was told to, needs none.
+        _ => (ExpectedExit::Always, Vec::new()),
+    }
+}
+
+/// The member that this order removes.
+fn removed(order: &Order) -> Option<NodeId> {
+    match order {
+        Order::Members(MemberChange::Remove { node }) => Some(*node),
+        _ => None,
+    }
+}

@@ -1,0 +1,676 @@
+//! The one event loop of a run.
+//!
+//! In come completions, faults, exits, views and the clock; out go calls and faults. Everything that comes in is stamped
+//! here and recorded here, and nowhere else is a clock read or the history written. A call is stamped before it is sent
+//! and its completion after it was received, so a delay anywhere only widens the interval of an operation: that may
+//! blur a violation, and never makes one up.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use checker::history::{Event, EventBody, Op, Outcome, ProcessId};
+use cluster::cluster::{Cluster, NodeExited, ProcessDeath};
+use cluster::control::{ClusterControl, ProcessState};
+use director::player::{ActionResult, ScriptEvent};
+use director::{Director, DirectorCommand, DirectorEvent, RunEnd};
+use events::moment::Moment;
+use nemesis::snapshot::{ClusterSnapshot, NodeSnapshot};
+use nemesis::target::Target;
+use records::plan::Plan;
+use records::{
+    DeathRecord, EndRecord, ExitRecord, FaultEvent, Nanos, Phase, PhaseRecord, RunEvent, RunRecord,
+    is_between_final_reads,
+};
+use stores::client::{Client, Completion};
+use stores::system::{NodeId, Outlook, Role, View};
+use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender};
+
+use super::aftermath::{Aftermath, Examples, Patience};
+use super::clock::RunClock;
+use super::cold::CallErrors;
+use super::executor::StepFaultEvent;
+use super::faults::{FaultReport, FaultRunner};
+use super::leaders::LeaderWatch;
+use super::memory::Memory;
+use super::moments::MomentWatch;
+use super::observation::{self, Need};
+use super::output;
+use super::scripted::{ScriptRunner, StepCall};
+use crate::error::{Result, failed};
+use crate::recorder::HistoryFile;
+
+/// How often the traces are read while a fault waits for a moment.
+const WATCH_EVERY: Duration = Duration::from_millis(1);
+/// The same while no fault waits.
+const WATCH_SELDOM: Duration = Duration::from_millis(20);
+/// A view older than this counts as none. A leader answers within milliseconds; one that does not is paused or gone.
+const VIEW_FRESH: Duration = Duration::from_millis(500);
+/// The time that the last write gets to reach all replicas. A final read before that would take a stale read for a loss.
+const USUAL_LAG: Duration = Duration::from_millis(300);
+/// How often progress is reported.
+pub(super) const PROGRESS_EVERY: Duration = Duration::from_millis(200);
+/// How long the report of an end may take.
+const LAST_EXITS: Duration = Duration::from_secs(2);
+
+/// An event of a run.
+pub(super) enum Incoming {
+    /// A call ended.
+    Completed { client: usize, process: ProcessId, op: Op, completion: Completion },
+    /// A fault was installed or undone.
+    Fault(FaultReport),
+    /// A node told of itself, or did not.
+    Observed { node: NodeId, asked: Instant, view: Option<Box<View>>, process: ProcessState },
+    /// An action of a step is done, or not.
+    Executed { ticket: u64, taken: ActionResult, events: Vec<StepFaultEvent> },
+    /// An attempt of an operation of a step ended.
+    Answered { call: StepCall, completion: Completion },
+    /// A node's process ended.
+    Exited(NodeExited),
+    /// The user wants it to end.
+    Interrupted,
+}
+
+/// The loop and everything that it writes to.
+pub(super) struct Timeline {
+    pub(super) clock: RunClock,
+    pub(super) director: Director,
+    pub(super) history: HistoryFile,
+    pub(super) faults: FaultRunner,
+    pub(super) memory: Memory,
+    pub(super) cluster: Arc<Cluster>,
+    pub(super) clients: Vec<Arc<dyn Client>>,
+    pub(super) homes: Vec<NodeId>,
+    /// How long a node may take to tell of itself.
+    pub(super) view_timeout: Duration,
+    pub(super) incoming: UnboundedReceiver<Incoming>,
+    pub(super) sender: UnboundedSender<Incoming>,
+    pub(super) state: TimelineState,
+    /// The runner that takes the steps of a choreography; `None` without one.
+    pub(super) scripted: Option<ScriptRunner>,
+    /// `None` if no fault waits for a moment.
+    pub(super) moments: Option<MomentWatch>,
+}
+
+/// The loop's knowledge of the cluster and of the run.
+#[derive(Default)]
+pub(super) struct TimelineState {
+    views: BTreeMap<NodeId, (View, Instant)>,
+    asked: BTreeMap<NodeId, Instant>,
+    phases: Vec<PhaseRecord>,
+    unexpected_exits: Vec<ExitRecord>,
+    excused_exits: Vec<ExitRecord>,
+    /// How many ends of processes were reported, for each host.
+    exits: BTreeMap<NodeId, u64>,
+    leaders: LeaderWatch,
+    examples: Examples,
+    recovered_after: Option<Nanos>,
+    open_calls: usize,
+    last_completion: Nanos,
+    /// When the open call of each client began.
+    called: BTreeMap<usize, Nanos>,
+    last_observation: Option<Nanos>,
+    last_watch: Nanos,
+    next_progress: Nanos,
+    warm_up_errors: CallErrors,
+}
+
+impl Timeline {
+    /// Runs until the director stops it. An error is one of the harness; what was recorded until then is on the disk.
+    pub(super) async fn run(&mut self) -> Result<RunEnd> {
+        let result = self.play().await;
+        self.note_last_exits().await;
+        let flushed = self.history.flush().map_err(failed);
+        let faults = self.faults.flush();
+        let memory = self.memory.flush();
+        let story = self.scripted.as_mut().map_or(Ok(()), ScriptRunner::flush);
+        result.and_then(|end| flushed.and(faults).and(memory).and(story).map(|()| end))
+    }
+
+    /// The record of a run that has ended like this.
+    pub(super) fn run_record(&self, end: EndRecord) -> RunRecord {
+        let (state, has_roles) = (&self.state, self.cluster.system().capabilities().roles);
+        let moments = self.moments.iter().flat_map(|watch| &watch.counts);
+        // The last end of a node that is down was followed by no start.
+        let restarts = self.cluster.nodes().into_iter().map(|node| {
+            let is_down = self.cluster.process(node) == ProcessState::Down;
+            state.exits.get(&node).map_or(0, |ends| ends - u64::from(is_down))
+        });
+        let death = |death: ProcessDeath| DeathRecord {
+            node: death.node,
+            at: self.clock.at(death.at),
+            program: death.program,
+            signal: death.signal,
+            is_crash: death.is_crash,
+            is_excused: death.excused,
+        };
+        let no_leader = self.cluster.system().why_no_leader().filter(|_| state.leaders.seen.is_empty());
+        RunRecord {
+            end,
+            calls: self.director.calls(),
+            phases: state.phases.clone(),
+            peak_memory_bytes: super::peak_memory_bytes(),
+            processor_ns: super::processor_ns(),
+            unexpected_exits: state.unexpected_exits.clone(),
+            excused_exits: state.excused_exits.clone(),
+            recovered_after: state.recovered_after,
+            missed: self.director.missed().cloned(),
+            moments: moments.map(|(moment, count)| (moment.name().to_owned(), *count)).collect(),
+            leaders: has_roles.then(|| state.leaders.seen.clone()),
+            leader_answer: no_leader.and_then(|why| why.cause.lines().next().map(str::to_owned)),
+            restarts: Some(restarts.sum()),
+            deaths: self.cluster.process_deaths().into_iter().map(death).collect(),
+            may_lack_deaths: !self.cluster.sees_all_deaths(),
+            unscaled_time: self.cluster.unscaled_time(),
+            ..RunRecord::empty()
+        }
+    }
+
+    /// The errors of the calls before any fault.
+    pub(super) fn warm_up_errors(&self) -> &CallErrors {
+        &self.state.warm_up_errors
+    }
+
+    /// Closes the history, and keeps what later questions to the cluster need.
+    pub(super) fn into_aftermath(self, plan: &Plan) -> Aftermath<'_> {
+        let patience = Patience { clock: self.clock, calls: self.director.calls(), incoming: self.incoming };
+        Aftermath {
+            plan,
+            cluster: self.cluster,
+            examples: self.state.examples,
+            leaders: self.state.leaders,
+            patience,
+        }
+    }
+
+    async fn play(&mut self) -> Result<RunEnd> {
+        // The first steps need the first views of the nodes.
+        self.look_around()?;
+        if let Some(end) = self.handle(DirectorEvent::Ready)? {
+            return Ok(end);
+        }
+        loop {
+            let incoming = self.next().await;
+            let mut end = match incoming {
+                Some(incoming) => self.handle_incoming(incoming)?,
+                None => self.handle(DirectorEvent::Due)?,
+            };
+            // All events that have arrived share one write to the disk.
+            while end.is_none() {
+                match self.incoming.try_recv() {
+                    Ok(incoming) => end = self.handle_incoming(incoming)?,
+                    Err(_) => break,
+                }
+            }
+            if let Some(end) = end {
+                return Ok(end);
+            }
+            self.history.flush_invocations()?;
+            if let Some(end) = self.read_traces()? {
+                return Ok(end);
+            }
+            self.watch_moments()?;
+            self.look_around()?;
+        }
+    }
+
+    /// Waits for the next thing to happen; `None` if a time has come.
+    async fn next(&mut self) -> Option<Incoming> {
+        let due = self.director.next_due(self.clock.now()).unwrap_or(Nanos::MAX);
+        let due = due
+            .min(self.next_observation())
+            .min(self.next_watch())
+            .min(self.state.next_progress)
+            .min(self.memory.next());
+        if due <= self.clock.now() {
+            return self.incoming.try_recv().ok();
+        }
+        let until = self.clock.instant(due).unwrap_or_else(Instant::now);
+        tokio::select! {
+            biased;
+            incoming = self.incoming.recv() => incoming,
+            () = tokio::time::sleep_until(until.into()) => None,
+        }
+    }
+
+    fn handle_incoming(&mut self, incoming: Incoming) -> Result<Option<RunEnd>> {
+        let now = self.clock.now();
+        match incoming {
+            Incoming::Completed { client, process, op, completion } => {
+                if let Some(why) = stores::client::lack() {
+                    return Err(failed(format!(
+                        "a client could not connect because this host ran out of something ({why}): with fewer clients it fits"
+                    )));
+                }
+                self.state.open_calls -= 1;
+                self.state.last_completion = now;
+                let outcome = completion.outcome;
+                let node = completion.node.map(|node| node.to_string());
+                self.note_recovery(now, client, &op, &outcome);
+                if matches!(outcome, Outcome::Ok(_)) {
+                    let phase = self.state.phases.last().map(|last| last.phase);
+                    self.state.examples.acknowledged(&op, completion.node, phase);
+                }
+                let writer =
+                    completion.node.filter(|_| matches!(outcome, Outcome::Ok(_)) && workloads::is_write(&op));
+                let body = EventBody::Complete(outcome.clone());
+                self.record(&Event { time: now, process, node, body })?;
+                if self.state.phases.last().is_some_and(|record| record.phase == Phase::WarmUp) {
+                    self.state.warm_up_errors.note(&op, &outcome);
+                    if self.state.warm_up_errors.are_steadily(Outlook::Lasting) {
+                        return Ok(Some(RunEnd::NeverWarm));
+                    }
+                }
+                let end = self.handle_at(now, DirectorEvent::Completed { client, process, op, outcome })?;
+                writer.map_or(Ok(()), |actor| self.moment(Moment::Write, actor, now))?;
+                Ok(end)
+            }
+            Incoming::Fault(report) => self.take_report(now, report),
+            Incoming::Observed { node, asked, view, process } => {
+                if self.state.asked.get(&node) == Some(&asked) {
+                    self.state.asked.remove(&node);
+                }
+                if let Some(view) = &view {
+                    self.note_view(now, node, view, asked);
+                    if let Some(moment) = self.moments.as_mut().and_then(|watch| watch.viewed(node, view)) {
+                        self.moment(moment, node, now)?;
+                    }
+                }
+                if self.scripted.is_some() {
+                    let event = ScriptEvent::Seen { node, asked: self.clock.at(asked), view, process };
+                    if let Some(end) = self.handle_at(now, DirectorEvent::Script(event))? {
+                        return Ok(Some(end));
+                    }
+                }
+                if self.converged() { self.handle_at(now, DirectorEvent::Converged) } else { Ok(None) }
+            }
+            Incoming::Exited(exited) => {
+                self.note_exit(now, exited);
+                self.bring_back(exited);
+                self.moments.iter_mut().for_each(|watch| watch.ended(exited.node));
+                let process = self.cluster.process(exited.node);
+                let event = ScriptEvent::Process { node: exited.node, process };
+                if self.scripted.is_some() {
+                    self.handle_at(now, DirectorEvent::Script(event))
+                } else {
+                    Ok(None)
+                }
+            }
+            Incoming::Executed { ticket, taken, events } => self.taken(now, ticket, taken, events),
+            Incoming::Answered { call, completion } => self.answered(now, call, completion),
+            Incoming::Interrupted => self.handle_at(now, DirectorEvent::Interrupted),
+        }
+    }
+
+    fn take_report(&mut self, now: Nanos, report: FaultReport) -> Result<Option<RunEnd>> {
+        match report {
+            FaultReport::Injected { id, result, returned } => {
+                let lever = match &result {
+                    Ok(nemesis::fault::Injection::Installed(installed)) => installed.effective,
+                    _ => None,
+                };
+                let effective = self.clock.at(lever.unwrap_or(returned));
+                let line = self.faults.injected(id, now, effective, result)?;
+                output::fault(&line);
+                let signal = match line.event {
+                    FaultEvent::Skipped { .. } => DirectorEvent::Skipped { id },
+                    _ => DirectorEvent::Installed { id },
+                };
+                self.handle_at(now, signal)
+            }
+            FaultReport::Undone { id, result, returned } => {
+                if let Some(line) = self.faults.undone(id, self.clock.at(returned), result)? {
+                    output::fault(&line);
+                    if let Some(actor) = self.faults.let_go().first().filter(|_| self.faults.lasts(id)) {
+                        self.moment(Moment::Healed, *actor, now)?;
+                    }
+                }
+                Ok(None)
+            }
+            FaultReport::Healed { healed, returned } => {
+                for line in self.faults.healed(self.clock.at(returned), healed)? {
+                    output::fault(&line);
+                }
+                self.handle_at(now, DirectorEvent::Healed)
+            }
+        }
+    }
+
+    fn handle(&mut self, signal: DirectorEvent) -> Result<Option<RunEnd>> {
+        self.handle_at(self.clock.now(), signal)
+    }
+
+    pub(super) fn handle_at(&mut self, now: Nanos, signal: DirectorEvent) -> Result<Option<RunEnd>> {
+        let mut actions = Vec::new();
+        self.director.handle(now, signal, &mut actions);
+        let mut end = None;
+        for action in actions {
+            if let Some(stop) = self.perform(now, action)? {
+                end = Some(stop);
+            }
+        }
+        Ok(end)
+    }
+
+    fn perform(&mut self, now: Nanos, action: DirectorCommand) -> Result<Option<RunEnd>> {
+        match action {
+            DirectorCommand::Call { client, process, op } => self.call(client, process, op)?,
+            DirectorCommand::Inject { id } => return self.inject(now, id, None),
+            DirectorCommand::InjectAround { id, actor } => return self.inject(now, id, Some(actor)),
+            DirectorCommand::Undo { id } => self.faults.undo(id),
+            DirectorCommand::Heal => match &self.scripted {
+                Some(scripted) => scripted.finish(self.sender.clone()),
+                None => self.faults.heal(),
+            },
+            DirectorCommand::Script(commands) => self.commands(now, commands)?,
+            DirectorCommand::Enter(phase) => {
+                self.state.phases.push(PhaseRecord { phase, at: now, events: self.history.events() });
+                output::event(&RunEvent::Phase { at: now, phase });
+            }
+            DirectorCommand::Stop(end) => return Ok(Some(end)),
+        }
+        Ok(None)
+    }
+
+    fn inject(&mut self, now: Nanos, id: u64, actor: Option<NodeId>) -> Result<Option<RunEnd>> {
+        let Some(line) = self.faults.inject(id, now, actor, self.snapshot())? else { return Ok(None) };
+        output::fault(&line);
+        self.handle_at(now, DirectorEvent::Skipped { id })
+    }
+
+    /// When a phase began, if the run is in that phase.
+    fn in_phase(&self, phase: Phase) -> Option<Nanos> {
+        self.state.phases.last().filter(|last| last.phase == phase).map(|last| last.at)
+    }
+
+    /// Counts a moment of the fault phase and tells the director. That phase never ends a run.
+    fn moment(&mut self, moment: Moment, actor: NodeId, at: Nanos) -> Result {
+        let counts = self.in_phase(Phase::Faults).is_some_and(|since| at >= since);
+        let Some(watch) = self.moments.as_mut().filter(|_| counts) else { return Ok(()) };
+        *watch.counts.entry(moment).or_default() += 1;
+        self.handle(DirectorEvent::Moment { moment, actor, at }).map(drop)
+    }
+
+    fn next_watch(&self) -> Nanos {
+        if self.moments.is_none() || self.in_phase(Phase::Faults).is_none() {
+            return Nanos::MAX;
+        }
+        self.state.last_watch
+            + self.clock.span(if self.director.awaited().next().is_some() {
+                WATCH_EVERY
+            } else {
+                WATCH_SELDOM
+            })
+    }
+
+    /// Looks for new moments, if that is due.
+    fn watch_moments(&mut self) -> Result {
+        let now = self.clock.now();
+        if now < self.next_watch() {
+            return Ok(());
+        }
+        self.state.last_watch = now;
+        for seen in self.moments.as_mut().map(|watch| watch.read(&self.clock)).unwrap_or_default() {
+            // A fault that strikes now must know the leader of now.
+            if let (Moment::Elected | Moment::Deposed | Moment::Restart, Some((view, _))) =
+                (seen.moment, self.state.views.get_mut(&seen.actor))
+            {
+                view.role = Some(if seen.moment == Moment::Elected { Role::Leader } else { Role::Follower });
+                view.term = Some(seen.term);
+            }
+            self.moment(seen.moment, seen.actor, seen.at)?;
+        }
+        if self.director.awaited().any(|moment| moment == Moment::Leader)
+            && self.leader().is_some()
+            && let Some(leader) = self.snapshot().leader()
+        {
+            self.moment(Moment::Leader, leader, self.clock.now())?;
+        }
+        Ok(())
+    }
+
+    fn next_observation(&self) -> Nanos {
+        let awaits_views = self.moments.as_ref().is_some_and(|watch| !watch.has_traces())
+            && self.director.awaited().next().is_some();
+        let need = if awaits_views || self.in_phase(Phase::Settling).is_some() {
+            Need::Waiting
+        } else if self.moments.is_some() {
+            // Moments are counted to the end of the faults, and views may show them.
+            Need::Always
+        } else {
+            self.director.next_use_of_views().map_or(Need::Always, Need::From)
+        };
+        self.state.last_observation.map_or(0, |last| observation::next(&self.clock, last, need))
+    }
+
+    fn call(&mut self, client: usize, process: ProcessId, op: Op) -> Result {
+        let (Some(connection), Some(home)) = (self.clients.get(client), self.homes.get(client)) else {
+            return Err(failed(format!("the run has no client {client}")));
+        };
+        let (connection, sender) = (connection.clone(), self.sender.clone());
+        let body = EventBody::Invoke(op.clone());
+        let event = Event { time: self.clock.now(), process, node: Some(home.to_string()), body };
+        self.record(&event)?;
+        self.state.open_calls += 1;
+        self.state.called.insert(client, event.time);
+        tokio::spawn(async move {
+            let completion = connection.call(process, &op).await;
+            // The loop is gone once the run is over; the call then stays open in the history.
+            let _ = sender.send(Incoming::Completed { client, process, op, completion });
+        });
+        Ok(())
+    }
+
+    pub(super) fn record(&mut self, event: &Event) -> Result {
+        self.history.event(event).map_err(failed)
+    }
+
+    /// Asks every node about itself, and tells those outside how it goes, each in its own time.
+    fn look_around(&mut self) -> Result {
+        let now = self.clock.now();
+        self.memory.sample(now, &self.cluster)?;
+        let wants = self.director.wants();
+        for node in wants.nodes {
+            self.observe(node);
+        }
+        if now >= self.next_observation() {
+            self.state.last_observation = Some(now);
+            for node in self.nodes_and_newcomers() {
+                self.observe(node);
+            }
+        }
+        if now >= self.state.next_progress {
+            self.state.next_progress = now + self.clock.span(PROGRESS_EVERY);
+            if self.cluster.unscaled_time().is_some() {
+                // The run will have no verdict, so it ends as at Ctrl-C.
+                let _ = self.sender.send(Incoming::Interrupted);
+            }
+            // The reader of this event may judge the history up to now.
+            self.history.flush()?;
+            output::event(&RunEvent::Progress {
+                at: now,
+                calls: self.director.calls(),
+                leader: self.leader(),
+                active: self.faults.active(),
+            });
+        }
+        Ok(())
+    }
+
+    fn observe(&mut self, node: NodeId) {
+        if self.state.asked.contains_key(&node) {
+            return;
+        }
+        let asked = Instant::now();
+        self.state.asked.insert(node, asked);
+        let (cluster, sender, timeout) = (self.cluster.clone(), self.sender.clone(), self.view_timeout);
+        tokio::spawn(async move {
+            let process = cluster.process(node);
+            let view = match process {
+                ProcessState::Down => None,
+                _ => cluster.observe(node, timeout).await,
+            };
+            let view = view.map(Box::new);
+            let _ = sender.send(Incoming::Observed { node, asked, view, process });
+        });
+    }
+
+    /// Whether no call is open and all nodes have applied the same since the clients fell silent, as far as they tell. A
+    /// system that does not tell what it has applied counts as agreed after [`USUAL_LAG`].
+    fn converged(&self) -> bool {
+        let Some(settling) = self.state.phases.last().filter(|last| last.phase == Phase::Settling) else {
+            return false;
+        };
+        if self.state.open_calls > 0 {
+            return false;
+        }
+        let silent_since = settling.at.max(self.state.last_completion);
+        let mut applied = None;
+        self.cluster.nodes().iter().all(|node| {
+            let fresh = self.state.views.get(node).filter(|(view, asked)| {
+                let lag = if view.last_applied.is_some() { 0 } else { self.clock.span(USUAL_LAG) };
+                self.clock.at(*asked) > silent_since + lag
+            });
+            fresh.is_some_and(|(view, _)| {
+                let all_applied = view.last_applied == view.commit_index;
+                all_applied && *applied.get_or_insert(view.last_applied) == view.last_applied
+            })
+        })
+    }
+
+    fn snapshot(&self) -> ClusterSnapshot {
+        self.picture_of(self.nodes_and_newcomers())
+    }
+
+    /// The nodes, and every host that a fault has made a member beside them: it may come to lead, and partitions divide it as well.
+    fn nodes_and_newcomers(&self) -> Vec<NodeId> {
+        let newcomers = self.faults.claims().0.into_iter().filter_map(|(_, target)| match target {
+            Target::Added(added) => Some(added.node),
+            _ => None,
+        });
+        self.cluster.nodes().into_iter().chain(newcomers).collect()
+    }
+
+    /// The cluster with every spare host that runs, or has answered before: a host on which nothing ever ran is no node.
+    pub(super) fn picture_with_spares(&self) -> ClusterSnapshot {
+        let ran = |node: &NodeId| {
+            self.cluster.process(*node) != ProcessState::Down || self.state.views.contains_key(node)
+        };
+        let spares = self.cluster.spares().into_iter().filter(ran);
+        self.picture_of(self.cluster.nodes().into_iter().chain(spares).collect())
+    }
+
+    fn picture_of(&self, nodes: Vec<NodeId>) -> ClusterSnapshot {
+        let nodes = nodes.into_iter().map(|id| NodeSnapshot {
+            id,
+            process: self.cluster.process(id),
+            view: self.state.views.get(&id).map(|(view, asked)| (view.clone(), asked.elapsed())),
+            rules: self.cluster.own_rules(id),
+            program: self.cluster.program(id),
+        });
+        let spares = ClusterSnapshot::free_spares(self.cluster.as_ref());
+        let (active, healed) = (self.faults.claims(), self.faults.let_go());
+        let programs = self.cluster.programs();
+        ClusterSnapshot {
+            nodes: nodes.collect(),
+            spares,
+            programs,
+            healed,
+            active,
+            fresh: self.view_freshness(),
+        }
+    }
+
+    fn note_view(&mut self, now: Nanos, node: NodeId, view: &View, asked: Instant) {
+        self.state.leaders.viewed(node, view, now);
+        // A node that is ready, and was too slow to tell its role this time, keeps the role that it has just told.
+        let says_more = |(known, asked): &(View, Instant)| {
+            view.role.is_none() && known.role.is_some() && asked.elapsed() <= self.view_freshness()
+        };
+        if self.scripted.is_some() || !self.state.views.get(&node).is_some_and(says_more) {
+            self.state.views.insert(node, (view.clone(), asked));
+        }
+    }
+
+    /// The greatest age at which a view still counts.
+    fn view_freshness(&self) -> Duration {
+        (VIEW_FRESH / self.clock.speed()).max(observation::lifetime(self.view_timeout))
+    }
+
+    /// The leader in words, by the last views.
+    fn leader(&self) -> Option<String> {
+        let fresh =
+            self.state.views.iter().filter(|(_, (_, asked))| asked.elapsed() <= self.view_freshness());
+        let node = stores::view::leader(fresh.map(|(node, (view, _))| (*node, view)))?;
+        let term = self.state.views.get(&node)?.0.term;
+        Some(term.map_or_else(|| format!("{node} leads"), |term| format!("{node} leads term {term}")))
+    }
+
+    fn note_recovery(&mut self, now: Nanos, client: usize, op: &Op, outcome: &Outcome) {
+        let Some(last) = self.state.phases.last() else { return };
+        let after_healing = if self.faults.has_permanent() {
+            // Only a write that began and ended under that fault shows that the other nodes suffice.
+            last.phase == Phase::Recovery
+                && self.state.called.get(&client).is_some_and(|called| *called >= last.at)
+        } else {
+            matches!(last.phase, Phase::Recovery | Phase::Settling | Phase::FinalReads)
+        };
+        if after_healing
+            && self.state.recovered_after.is_none()
+            && workloads::is_write(op)
+            && !is_between_final_reads(op)
+            && matches!(outcome, Outcome::Ok(_))
+        {
+            let healed = self.state.phases.iter().find(|record| record.phase == Phase::Recovery);
+            self.state.recovered_after = healed.map(|record| now - record.at);
+        }
+    }
+
+    /// Waits for the reports of all processes that have ended: a step may have seen it a moment before its end was reported.
+    async fn note_last_exits(&mut self) {
+        let limit = Instant::now() + LAST_EXITS;
+        while self.state.exits.values().sum::<u64>() < self.cluster.ended() as u64 {
+            match tokio::time::timeout_at(limit.into(), self.incoming.recv()).await {
+                Ok(Some(Incoming::Exited(exited))) => self.note_exit(self.clock.now(), exited),
+                Ok(Some(_)) => {}
+                Ok(None) | Err(_) => return,
+            }
+        }
+    }
+
+    fn note_exit(&mut self, now: Nanos, exited: NodeExited) {
+        *self.state.exits.entry(exited.node).or_default() += 1;
+        // An exit is expected only if we asked this process to end (`exited.asked`), or if a step expects it.
+        // An active fault on the node is not enough: a node that cannot start again after the fault has ended by itself.
+        let scripted = self.scripted.as_ref().is_some_and(|scripted| scripted.excuses(&exited));
+        // A twin that ends when it finds itself does right. With steps it depends on what they wanted.
+        let twin = self.scripted.is_none() && self.cluster.is_twin(exited.node);
+        if exited.asked.is_some() || scripted || twin {
+            return;
+        }
+        let (node, status) = (exited.node.to_string(), exited.status.to_string());
+        let last = self.cluster.last_output(exited.node);
+        let record = ExitRecord { node: node.clone(), at: now, status: status.clone(), last };
+        if ended_of_a_fault(&exited) {
+            self.state.excused_exits.push(record);
+        } else {
+            output::event(&RunEvent::NodeExited { at: now, node, status });
+            self.state.unexpected_exits.push(record);
+        }
+    }
+
+    /// Has a node started again that has ended of a fault when that was over already: a program takes its time to end. Until all is
+    /// healed, the steps of a choreography start whom they want.
+    fn bring_back(&self, exited: NodeExited) {
+        let healing = self.state.phases.last().is_some_and(|last| last.phase >= Phase::Healing);
+        if ended_of_a_fault(&exited) && (self.scripted.is_none() || healing) {
+            self.faults.bring_back(exited.node);
+        }
+    }
+}
+
+/// Whether a fault may have ended it: it was told to end, or its disk failed, and then it does right to stop, or it was refused
+/// descriptors or memory.
+fn ended_of_a_fault(exited: &NodeExited) -> bool {
+    exited.asked.is_some() || exited.disk_errors > 0 || exited.limits.may_end_it()
+}

@@ -1,0 +1,341 @@
+//! The records of a run directory. The recording process writes them, and the judge and the reports read them.
+//!
+//! Invariant: these types are a stored format (`docs/compatibility.md`). A new field needs a default. Histories and traces have
+//! their types in `checker`, and the ledger has its types in `nemesis`.
+
+pub mod plan;
+mod run_event;
+pub mod rundir;
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use checker::history::Op;
+pub use events::Nanos;
+use nemesis::target::Effect;
+pub use run_event::{CallCounts, Lack, Phase, RunEvent};
+use serde::{Deserialize, Serialize};
+use stores::system::NodeId;
+
+/// The file of [`MemorySample`]s.
+pub const MEMORY: &str = "memory.jsonl";
+
+/// The key of the writes that final reads may need. No workload and no step should use it.
+pub const FINAL_WRITES: &str = "between-final-reads";
+
+/// The harness's record of a run beside the history: `run.json`.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct RunRecord {
+    /// The layout version.
+    pub format: u32,
+    /// How the run ended.
+    pub end: EndRecord,
+    /// Completed calls.
+    pub calls: CallCounts,
+    /// When each phase began, in nanoseconds since the start of the run, and how many events the history held then.
+    pub phases: Vec<PhaseRecord>,
+    /// The most memory that the recording process held, in bytes.
+    pub peak_memory_bytes: u64,
+    /// The processor time of the recording process without the nodes, in nanoseconds. Older runs have 0.
+    #[serde(default)]
+    pub processor_ns: Nanos,
+    /// Nodes that ended although no fault ended them.
+    pub unexpected_exits: Vec<ExitRecord>,
+    /// Nodes that ended of what a fault did to their disk, memory or descriptors.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub excused_exits: Vec<ExitRecord>,
+    /// From healing to the first acknowledged write, in nanoseconds; `None` if there was none.
+    pub recovered_after: Option<u64>,
+    /// Why the choreography did not come about, if it did not.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub missed: Option<StepFailure>,
+    /// How often each moment happened during the faults, by name. Counted only if a fault waits for one.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub moments: BTreeMap<String, u64>,
+    /// The nodes that began to lead, in order. `None` if the store does not tell, and in older runs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub leaders: Option<Vec<LeaderRecord>>,
+    /// If no node ever led: what a node answered when it was asked.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub leader_answer: Option<String>,
+    /// How often a node was started again. Older runs have `None`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub restarts: Option<u64>,
+    /// What became of a cluster that did not recover in time, if that was examined.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub outage: Option<Outage>,
+    /// The nodes that served nothing after the healing, although they should.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub silent: Vec<SilentNode>,
+    /// The processes that died by a signal that the harness did not send, other than the first one of a node.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub deaths: Vec<DeathRecord>,
+    /// Whether a process could not be traced, so that its death would not be among them.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub may_lack_deaths: bool,
+    /// Which node used a timer that did not follow its clocks, and what to do. Such a run has no verdict.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unscaled_time: Option<String>,
+}
+
+impl RunRecord {
+    /// The record of a complete run in which nothing happened.
+    pub fn empty() -> Self {
+        Self {
+            format: crate::rundir::FORMAT,
+            end: EndRecord::Complete,
+            calls: CallCounts::default(),
+            phases: Vec::new(),
+            peak_memory_bytes: 0,
+            processor_ns: 0,
+            unexpected_exits: Vec::new(),
+            excused_exits: Vec::new(),
+            recovered_after: None,
+            missed: None,
+            moments: BTreeMap::new(),
+            leaders: None,
+            leader_answer: None,
+            restarts: None,
+            outage: None,
+            silent: Vec::new(),
+            deaths: Vec::new(),
+            may_lack_deaths: false,
+            unscaled_time: None,
+        }
+    }
+}
+
+/// A process of a node that died by a signal.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DeathRecord {
+    pub node: NodeId,
+    pub at: Nanos,
+    pub program: String,
+    /// Its name: "SIGSEGV".
+    pub signal: String,
+    /// Whether the signal is that of a crash, and none with which a store ends its own processes.
+    pub is_crash: bool,
+    /// Whether a fault of the node's disk or limits may have caused it.
+    pub is_excused: bool,
+}
+
+/// A node that began to say that it leads.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LeaderRecord {
+    pub node: NodeId,
+    /// When that was first seen.
+    pub at: Nanos,
+}
+
+/// An outage that outlasted its run, and was examined on the same cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Outage {
+    /// How long the harness waited after the final reads.
+    pub waited_ns: Nanos,
+    pub end: OutageEnd,
+}
+
+/// What ended an outage.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum OutageEnd {
+    /// Waiting longer did. The store, or the host, may only be slow.
+    Waiting,
+    /// Waiting did not, and no restart was tried.
+    NotWaiting,
+    /// A restart of all nodes from their files did.
+    Restart,
+    /// Neither did.
+    Nothing,
+}
+
+/// A node that served nothing after the healing.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SilentNode {
+    pub node: NodeId,
+    /// When it was last called, from the healing on.
+    pub after_ns: Nanos,
+    /// Its last answer, or its state.
+    pub why: String,
+}
+
+/// The facts at the start of a run: `started.json`.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub struct Started {
+    /// `CLOCK_MONOTONIC_RAW` of the host at time 0 of the run, in nanoseconds: maps trace times to run times.
+    pub clock_origin: u64,
+    /// The same moment in nanoseconds since 1970.
+    pub unix_ns: u64,
+}
+
+/// How a run ended, as recorded.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum EndRecord {
+    /// Every phase was carried out.
+    Complete,
+    /// The user cut it short.
+    Interrupted,
+    /// The harness failed.
+    Failed,
+    /// The choreography did not come about.
+    Missed,
+}
+
+/// The start of a phase.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct PhaseRecord {
+    pub phase: Phase,
+    /// When, in nanoseconds since the start of the run.
+    pub at: u64,
+    /// The number of history events before it.
+    pub events: usize,
+}
+
+/// A node that ended by itself.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct ExitRecord {
+    pub node: String,
+    /// When, in nanoseconds since the start of the run.
+    pub at: u64,
+    pub status: String,
+    /// The last lines that it printed.
+    pub last: String,
+}
+
+/// One line of `faults.jsonl`.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct FaultLine {
+    /// When it was recorded, in nanoseconds since the start of the run.
+    pub t: Nanos,
+    /// The number of the fault in the plan.
+    pub id: u64,
+    /// Its kind.
+    pub fault: String,
+    /// The target of the fault.
+    pub what: String,
+    #[serde(flatten)]
+    pub event: FaultEvent,
+}
+
+impl FaultLine {
+    /// One line for people.
+    pub fn text(&self) -> String {
+        let head = format!("{} {}", self.fault, self.what);
+        match &self.event {
+            FaultEvent::Installed { proof, .. } => format!("{head}: installed, {proof}"),
+            FaultEvent::Skipped { why } => format!("{}: skipped, {why}", self.fault),
+            FaultEvent::Indeterminate { why } => format!("{head}: indeterminate, {why}"),
+            FaultEvent::Undone { how, effect: Effect::Seen(seen) } => {
+                format!("{head}: undone, {how}; {seen}")
+            }
+            FaultEvent::Undone { how, effect: Effect::None(none) } => {
+                format!("{head}: undone, {how}; it had no effect: {none}")
+            }
+            FaultEvent::Stuck { why } => format!("{head}: could not be undone, {why}"),
+        }
+    }
+}
+
+/// An event in the life of a fault.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", tag = "event")]
+pub enum FaultEvent {
+    /// It is in force.
+    Installed {
+        /// When it was asked for.
+        requested: Nanos,
+        /// From when on it had its effect.
+        effective: Nanos,
+        proof: String,
+    },
+    /// Nothing was done.
+    Skipped { why: String },
+    /// It may be in force in part.
+    Indeterminate { why: String },
+    /// It is over.
+    Undone {
+        how: String,
+        /// Whether the fault did anything while it lasted.
+        effect: Effect,
+    },
+    /// It could not be undone.
+    Stuck { why: String },
+}
+
+/// One line of the story of a choreography: `steps.jsonl`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StoryLine {
+    /// When the step began, in nanoseconds since the start of the run.
+    pub from: Nanos,
+    /// When it was done.
+    pub t: Nanos,
+    /// The line of the suite file.
+    pub line: usize,
+    /// The step in short.
+    pub step: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub label: Option<String>,
+    /// Its purpose, in the words of the author.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub note: Option<String>,
+    pub seen: String,
+    /// Whether it came about.
+    pub came: StepStatus,
+}
+
+impl StoryLine {
+    /// One line for people.
+    pub fn text(&self) -> String {
+        let seen = if self.seen.is_empty() { String::new() } else { format!(": {}", self.seen) };
+        match self.came {
+            StepStatus::Done => format!("{}{seen}", self.step),
+            StepStatus::Otherwise => format!("{} did not come about{seen}", self.step),
+            StepStatus::Missed => format!("{} was missed{seen}", self.step),
+        }
+    }
+}
+
+/// Whether a step came about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum StepStatus {
+    /// It did.
+    Done,
+    /// It did not, and the choreography goes on elsewhere.
+    Otherwise,
+    /// It did not, and the choreography ends.
+    Missed,
+}
+
+/// Why a choreography did not come about.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StepFailure {
+    /// The line of the suite file.
+    pub line: usize,
+    /// The step in short.
+    pub step: String,
+    /// The awaited state, and the actual one.
+    pub why: String,
+    /// The last view of every node.
+    pub views: Vec<String>,
+}
+
+/// The memory of the nodes at one moment.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MemorySample {
+    /// When, in nanoseconds since the start of the run.
+    pub t: Nanos,
+    /// The resident set of each node that had a process, in bytes.
+    pub resident: BTreeMap<String, u64>,
+}
+
+/// Whether a call is one of the writes between final reads: these say nothing about how soon a healed cluster takes writes.
+pub fn is_between_final_reads(op: &Op) -> bool {
+    !op.is_read() && &*op.key().0 == FINAL_WRITES
+}
+
+/// Where nodes write their traces in a run directory.
+pub fn trace_file(node_dir: &Path) -> PathBuf {
+    node_dir.join("trace.jsonl")
+}

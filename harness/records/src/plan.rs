@@ -1,0 +1,282 @@
+//! A plan: a suite with everything random drawn.
+//!
+//! Invariant: the plan is a value (`plan.json`), and running it needs nothing else of the suite file, its templates or
+//! the generator of seeds. Each purpose has a random stream of its own, so that a fault added to a suite never shifts
+//! what the clients ask for. The seed fixes the plan, not the scheduling of the kernel.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use basics::exit::Failure;
+use basics::shell;
+use checker::params::Param;
+use cluster::bridge::ONLY_CUTS;
+use cluster::cluster::FailingDisk;
+use cluster::network::NetworkKind;
+use events::moment::Moment;
+use nemesis::claims::FaultId;
+use nemesis::schedule::{self, Mix, MixEntry, Planned};
+use nemesis::target::Target;
+use rand::{Rng, RngExt, SeedableRng};
+use rand_chacha::ChaCha12Rng;
+use script::model::Script;
+use serde::{Deserialize, Serialize};
+use suite::{FaultPlan, FaultStep, FaultUse, SCRIPTED, SEED, Suite, WHEN};
+
+/// Everything about a run that is decided before it begins.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Plan {
+    /// The version of this format.
+    pub format: u32,
+    /// The seed that everything below was drawn from.
+    pub seed: u64,
+    /// The suite, resolved.
+    pub suite: Suite,
+    /// The command that asked for it, without its seed, as a shell reads it: "raftcheck run suites/kill.yaml". It may be empty.
+    pub command: String,
+    /// The suite file as messages name it; none for a suite that was asked for in another way.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub file: Option<String>,
+    /// The overrides of the command line, `name=value`.
+    pub overrides: Vec<String>,
+    /// The faults, in the order in which they are due.
+    pub faults: Vec<Planned>,
+    /// The fault that stays during recovery.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub permanent: Option<Planned>,
+    /// In a replay: the targets that faults had in the recorded run, by the numbers of the faults.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub targets: BTreeMap<u64, Target>,
+    /// Seeds of the random streams.
+    pub streams: Streams,
+    /// Whether the packets on the network are written down.
+    #[serde(default)]
+    pub packets: Packets,
+    /// The evidence that the run must gather, beside the thresholds of its suite.
+    #[serde(default)]
+    pub demands: Demands,
+}
+
+/// The evidence that a run must gather. A search demands less of one episode than a gate does of its only run.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Demands {
+    /// An outage is confirmed on its own cluster: by waiting longer, and by a restart of all nodes.
+    pub confirmed_outage: bool,
+    /// Each node is called at the end, and named if it serves nothing.
+    pub every_node: bool,
+    /// The run is vacuous if a kind of fault could never be installed.
+    pub every_fault: bool,
+    /// The run is vacuous if the leader never changed.
+    pub leader_change: bool,
+}
+
+/// Whether the packets on the network are written down.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Packets {
+    /// No.
+    #[default]
+    Forgotten,
+    /// To `network.pcapng` in the run directory.
+    Captured,
+}
+
+/// One seed per purpose.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Streams {
+    /// The seed of the clients' calls.
+    pub workload: u64,
+    /// The nodes' own randomness (election timeouts).
+    pub nodes: u64,
+    /// When which fault is due, and what it chooses.
+    pub faults: u64,
+}
+
+impl Streams {
+    fn of(seed: u64) -> Self {
+        let stream = |purpose: u64| {
+            let mut generator = ChaCha12Rng::seed_from_u64(seed);
+            generator.set_stream(purpose);
+            generator.next_u64()
+        };
+        Self { workload: stream(1), nodes: stream(2), faults: stream(3) }
+    }
+}
+
+impl Plan {
+    /// Draws the plan of a suite.
+    pub fn draw(suite: Suite, command: &str, overrides: &[String], seed: u64) -> Result<Self, Failure> {
+        let streams = Streams::of(seed);
+        let mut random = ChaCha12Rng::seed_from_u64(streams.faults);
+        let mut in_order = |id: u64, used: &FaultUse| planned(id, used, suite.duration_ns, &mut random);
+        let faults = match &suite.faults {
+            Some(faults) if faults.mix.is_empty() => (0..)
+                .zip(faults.all_steps().filter_map(FaultStep::fault))
+                .map(|(id, used)| in_order(id, used))
+                .collect(),
+            Some(faults) => schedule::draw_in(
+                faults.order,
+                faults.first_ns,
+                &mix(faults),
+                suite.duration_ns,
+                streams.faults,
+            )
+            .map_err(Failure::harness)?,
+            None => Vec::new(),
+        };
+        let permanent = suite.faults.as_ref().and_then(|plan| plan.permanent.as_ref());
+        let permanent = permanent.map(|used| in_order(faults.last().map_or(0, |last| last.id.0 + 1), used));
+        Ok(Self {
+            permanent,
+            targets: BTreeMap::new(),
+            format: crate::rundir::FORMAT,
+            seed,
+            command: command.to_owned(),
+            file: None,
+            overrides: overrides.to_vec(),
+            suite,
+            faults,
+            streams,
+            packets: Packets::default(),
+            demands: Demands { confirmed_outage: true, ..Demands::default() },
+        })
+    }
+
+    /// How many clients ever call. Each node of an eventually consistent store gets one for its final reads.
+    pub fn callers(&self) -> usize {
+        let Suite { system, workload, .. } = &self.suite;
+        let clients = if workload.kind == SCRIPTED { 1 } else { workload.clients };
+        system.facts().converges_ns.map_or(clients, |_| clients.max(system.nodes.into()))
+    }
+
+    /// Whether the faults follow one another as steps.
+    pub fn has_steps(&self) -> bool {
+        self.suite.faults.as_ref().is_some_and(|faults| !faults.steps.is_empty())
+    }
+
+    /// The disks that the faults need; `None` if a plain directory does.
+    pub fn disk(&self) -> Option<FailingDisk> {
+        let script = self.suite.script.as_ref();
+        let steps = script.map(Script::faults).unwrap_or_default();
+        let uses = self.suite.faults.iter().flat_map(|faults| faults.uses()).chain(steps);
+        let lost = script.is_some_and(Script::loses_power).then(FailingDisk::default);
+        let needed = uses.filter_map(|one| (nemesis::faults::find(&one.fault)?.needs)(&one.settings).disk);
+        needed.chain(lost).reduce(FailingDisk::and)
+    }
+
+    /// Whether a command line names this plan. If none does, as in a hunt or a replay, only its run directory can reproduce it.
+    pub fn has_command(&self) -> bool {
+        !self.command.is_empty()
+    }
+
+    /// The command that draws and runs the same plan again. It can be pasted into a shell.
+    pub fn reproduce(&self) -> String {
+        let sets: String = self.overrides.iter().map(|set| format!(" --set {}", shell::quote(set))).collect();
+        format!("REPRODUCE WITH: {} --seed {}{sets}", self.command, self.seed)
+    }
+}
+
+/// Why the network of the suite cannot do what its faults need; `None` if it can.
+pub fn network_lacks(suite: &Suite) -> Option<String> {
+    if suite.system.network == NetworkKind::Switch {
+        return None;
+    }
+    let steps = suite.script.as_ref().map(Script::faults).unwrap_or_default();
+    let uses = suite.faults.iter().flat_map(|faults| faults.uses()).chain(steps);
+    let makes_lines_bad = |one: &&FaultUse| {
+        nemesis::faults::find(&one.fault).is_some_and(|kind| (kind.needs)(&one.settings).bad_lines)
+    };
+    let mut names: BTreeSet<&str> = uses.filter(makes_lines_bad).map(|one| one.fault.as_str()).collect();
+    if suite.script.as_ref().is_some_and(Script::loses_power) {
+        names.insert("power-failure");
+    }
+    let names: Vec<&str> = names.into_iter().collect();
+    (!names.is_empty()).then(|| format!("the suite injects {}, and {ONLY_CUTS}", names.join(", ")))
+}
+
+/// The moment that a fault of a mix waits for.
+pub fn moment_of(fault: &Planned) -> Option<Moment> {
+    match fault.params.0.get(WHEN)? {
+        Param::Text(name) => Moment::named(name),
+        _ => None,
+    }
+}
+
+/// Draws the length and the seed of a fault that has no time of its own.
+fn planned(id: u64, used: &FaultUse, duration_ns: u64, random: &mut ChaCha12Rng) -> Planned {
+    let mut params =
+        nemesis::faults::find(&used.fault).map(|kind| suite::defaults(kind.settings)).unwrap_or_default();
+    let for_ns = match used.settings.0.get("for") {
+        Some(Param::Range(low, high)) => random.random_range(*low..=*high),
+        _ if params.0.contains_key("for") => duration_ns,
+        _ => 0,
+    };
+    let seed = match used.settings.0.get(SEED) {
+        Some(Param::Count(seed)) => *seed,
+        _ => random.next_u64(),
+    };
+    params.0.extend(used.settings.0.clone());
+    Planned { id: FaultId(id), at_ns: 0, for_ns, kind: used.fault.clone(), params, seed }
+}
+
+fn mix(faults: &FaultPlan) -> Mix {
+    let entry = |fault: &FaultUse| MixEntry {
+        kind: fault.fault.clone(),
+        params: fault.settings.clone(),
+        weight: fault.weight,
+    };
+    Mix { every_ns: faults.every_ns, entries: faults.mix.iter().map(entry).collect() }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const SECOND: u64 = 1_000_000_000;
+
+    fn suite(text: &str) -> Suite {
+        suite::read("x.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap()
+    }
+
+    #[test]
+    fn every_fitted_run_takes_the_leader_out_for_longer_than_its_failover() {
+        let suites = [
+            suite(include_str!("../../../suites/partition.yaml")),
+            suite(include_str!("../../../suites/kill.yaml")),
+            suite(include_str!("../../../suites/pause.yaml")),
+            suite(include_str!("../../../suites/disk.yaml")),
+        ];
+        for (original, failover) in
+            suites.iter().flat_map(|one| [SECOND / 2, 2 * SECOND, 22 * SECOND].map(|ns| (one, ns)))
+        {
+            let mut fitted = original.clone();
+            fitted.fit_to_failover(failover);
+            assert!(fitted.duration_ns <= 300 * SECOND);
+            for seed in 0..50 {
+                let faults = Plan::draw(fitted.clone(), "", &[], seed).unwrap().faults;
+                let is_aimed = |fault: &&Planned| {
+                    suite::takes_leader_out(&FaultUse {
+                        fault: fault.kind.clone(),
+                        weight: 1,
+                        settings: fault.params.clone(),
+                    })
+                };
+                assert!(faults[0].at_ns <= 4 * SECOND && is_aimed(&&faults[0]), "{faults:?}");
+                assert!(faults.iter().filter(is_aimed).all(|fault| fault.for_ns > failover), "{faults:?}");
+                assert!(
+                    faults.windows(2).all(|two| two[0].at_ns + two[0].for_ns <= two[1].at_ns),
+                    "{faults:?}"
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn streams_differ_from_each_other_and_between_seeds() {
+        let streams = Streams::of(7);
+        assert_eq!(streams, Streams::of(7));
+        assert_ne!(streams.workload, streams.nodes);
+        assert_ne!(streams.nodes, streams.faults);
+        assert_ne!(streams.workload, Streams::of(8).workload);
+    }
+}

@@ -1,0 +1,300 @@
+//! The directory of one run: which file holds what, and the order in which they come into being.
+//!
+//! Invariant: everything that judgement needs is in here, so that `raftcheck check DIR` comes to the same verdict as
+//! the run did. Files that grow during the run are JSON lines, so that a run cut off at any byte is still readable.
+//!
+//! Between releases: `plan.json` and `run.json` name the format of the whole directory, and `env.json` the release that wrote
+//! it, in every release. A directory of a newer format is not opened, so nothing in it is judged in part or written over.
+
+use std::fs::{self, File, TryLockError};
+use std::io::{self, BufReader};
+use std::os::unix::fs::symlink;
+use std::path::{Path, PathBuf};
+
+pub use basics::files::named;
+use basics::{files, shell};
+use raftkv::versions::{RELEASE, is_later};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize, Serializer};
+
+/// The log of the recording process itself. It is locked as long as that process lives.
+const LOG: &str = "harness.log";
+
+/// The version of the run directory's layout and of all files in it. A newer one is refused.
+pub const FORMAT: u32 = 1;
+
+/// A run directory that exists.
+#[derive(Clone, Debug)]
+pub struct RunDir {
+    path: PathBuf,
+}
+
+impl RunDir {
+    /// Creates `<out>/<suite>/<utc>-s<seed>/` and points `<out>/<suite>/latest` at it.
+    pub fn create(out: &Path, suite: &str, seed: u64) -> io::Result<Self> {
+        Self::create_aside(out, suite, seed).inspect(|dir| make_latest(&dir.path))
+    }
+
+    /// The same for a run that must not move `latest`.
+    pub fn create_aside(out: &Path, suite: &str, seed: u64) -> io::Result<Self> {
+        let parent = out.join(suite);
+        fs::create_dir_all(&parent).map_err(|error| named(&parent, error))?;
+        let stamp = chrono::DateTime::<chrono::Utc>::from(std::time::SystemTime::now())
+            .format("%Y%m%dT%H%M%SZ")
+            .to_string();
+        let base = format!("{stamp}-s{seed}");
+        for attempt in 0..1000 {
+            let name = if attempt == 0 { base.clone() } else { format!("{base}.{attempt}") };
+            let path = parent.join(&name);
+            match fs::create_dir(&path) {
+                Ok(()) => return Ok(Self { path: path.canonicalize()? }),
+                Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
+                Err(error) => return Err(named(&path, error)),
+            }
+        }
+        Err(io::Error::other(format!("no free run directory name beside {}", parent.join(base).display())))
+    }
+
+    /// Opens a run directory that exists.
+    pub fn open(path: &Path) -> io::Result<Self> {
+        let path = path.canonicalize()?;
+        if !path.join("plan.json").is_file() {
+            return Err(io::Error::new(
+                io::ErrorKind::InvalidInput,
+                format!("{} is not a run directory: it has no plan.json", path.display()),
+            ));
+        }
+        let this = Self { path };
+        this.check_format()?;
+        Ok(this)
+    }
+
+    /// Whether this release can read it.
+    fn check_format(&self) -> io::Result<()> {
+        /// The fields that every release finds in these files, even if newer releases add others.
+        #[derive(Deserialize)]
+        struct Head {
+            format: u32,
+        }
+        for name in ["plan.json", "run.json"] {
+            // If the file cannot be read at all, its reader reports that.
+            let Ok(Head { format }) = self.parse(name) else { continue };
+            if format > FORMAT {
+                let release = self.release().unwrap_or_else(|| "a newer release".to_owned());
+                return Err(io::Error::new(
+                    io::ErrorKind::Unsupported,
+                    format!(
+                        "{name} has format {format}, and this release, raftcheck {RELEASE}, reads up to format {FORMAT}. The \
+                         recording was not changed: judge it with the release that wrote it, {release}, or a later one"
+                    ),
+                ));
+            }
+        }
+        Ok(())
+    }
+
+    /// The release that has recorded the run, if that is known: "raftcheck 0.1.0".
+    fn release(&self) -> Option<String> {
+        let environment: serde_json::Value = self.parse("env.json").ok()?;
+        Some(format!("raftcheck {}", environment.get("raftcheck")?.as_str()?))
+    }
+
+    /// A remark if a later release has recorded the run: not all of it may be known here.
+    pub fn later_release(&self) -> Option<String> {
+        let release = self.release()?;
+        is_later(release.strip_prefix("raftcheck ")?, RELEASE).then(|| {
+            format!("{release} has recorded this run, and this is raftcheck {RELEASE}, which may not know all of it")
+        })
+    }
+
+    /// Makes the log of the recording process, and locks it. The lock belongs to the open file: the kernel ends it with the last
+    /// process that has the file open, however that process ends.
+    pub fn start_log(&self) -> io::Result<File> {
+        let path = self.file(LOG);
+        let log = File::create(&path).map_err(|error| named(&path, error))?;
+        // Some file systems know no locks. A run is worth more there than the notice that it goes on.
+        if let Err(error) = log.lock() {
+            tracing::warn!("{}: it cannot be locked: {error}", path.display());
+        }
+        Ok(log)
+    }
+
+    /// Whether the run is still being recorded.
+    pub fn is_going_on(&self) -> bool {
+        let log = File::open(self.file(LOG));
+        log.is_ok_and(|log| matches!(log.try_lock_shared(), Err(TryLockError::WouldBlock)))
+    }
+
+    /// The directory itself.
+    pub fn path(&self) -> &Path {
+        &self.path
+    }
+
+    /// A file of it.
+    pub fn file(&self, name: &str) -> PathBuf {
+        self.path.join(name)
+    }
+
+    /// The directories of the nodes, by node name, sorted.
+    pub fn node_dirs(&self) -> io::Result<Vec<(String, PathBuf)>> {
+        let mut dirs = Vec::new();
+        let nodes = match fs::read_dir(self.path.join("nodes")) {
+            Ok(nodes) => nodes,
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(dirs),
+            Err(error) => return Err(error),
+        };
+        for entry in nodes {
+            let entry = entry?;
+            dirs.push((entry.file_name().to_string_lossy().into_owned(), entry.path()));
+        }
+        dirs.sort();
+        Ok(dirs)
+    }
+
+    /// Writes a JSON file in one piece.
+    pub fn write_json(&self, name: &str, value: &impl Serialize) -> io::Result<()> {
+        let mut text = serde_json::to_vec_pretty(value)?;
+        text.push(b'\n');
+        files::replace(&self.file(name), &text)
+    }
+
+    /// Reads a JSON file; the error names the file.
+    pub fn read_json<T: DeserializeOwned>(&self, name: &str) -> io::Result<T> {
+        self.parse(name).map_err(|error| match self.later_release() {
+            Some(remark) if error.kind() == io::ErrorKind::InvalidData => {
+                io::Error::new(error.kind(), format!("{error}; {remark}"))
+            }
+            _ => error,
+        })
+    }
+
+    fn parse<T: DeserializeOwned>(&self, name: &str) -> io::Result<T> {
+        let path = self.file(name);
+        let file = File::open(&path).map_err(|error| named(&path, error))?;
+        serde_json::from_reader(BufReader::new(file)).map_err(|error| named(&path, error.into()))
+    }
+}
+
+/// Writes a path as text for JSON, which has no other bytes: what is not UTF-8 in it is replaced.
+pub fn path_as_text<S: Serializer>(path: &Path, to: S) -> Result<S::Ok, S::Error> {
+    to.serialize_str(&path.to_string_lossy())
+}
+
+/// The line that tells how to run the plan of a run directory again, from any folder.
+pub fn reproduce(run: &Path) -> String {
+    format!("REPRODUCE WITH: raftcheck replay {}", shell::path(run))
+}
+
+/// The link to the newest run of a suite.
+pub const LATEST: &str = "latest";
+
+/// Points the link `latest` at a run. It is a convenience: a run is none the worse without it, as on file systems that have no
+/// links.
+pub fn make_latest(run: &Path) {
+    let Some((parent, name)) = run.parent().zip(run.file_name().and_then(|name| name.to_str())) else {
+        return;
+    };
+    let latest = parent.join(LATEST);
+    // An archive that follows links holds a copy of the newest run under this name. It is kept, under another one.
+    if !latest.is_symlink() && latest.join("plan.json").is_file() {
+        let _ = fs::rename(&latest, parent.join(format!("{LATEST}-before-{name}")));
+    }
+    // The run's own name: runs of one suite may start side by side.
+    let temporary = parent.join(format!(".latest-{name}"));
+    let linked = symlink(name, &temporary).and_then(|()| fs::rename(&temporary, &latest));
+    if let Err(error) = linked {
+        let _ = fs::remove_file(&temporary);
+        tracing::info!("{} does not lead to the run {name}: {error}", latest.display());
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+    use std::process::{Command, Stdio};
+
+    use super::*;
+    use crate::RunRecord;
+
+    /// A run directory with these files.
+    fn recorded(files: &[(&str, &str)]) -> tempfile::TempDir {
+        let dir = tempfile::tempdir().unwrap();
+        files.iter().for_each(|(name, text)| fs::write(dir.path().join(name), text).unwrap());
+        dir
+    }
+
+    #[test]
+    fn a_newer_format_is_refused_and_says_which_release_reads_it() {
+        let environment = ("env.json", r#"{"format":2,"raftcheck":"77.1.0"}"#);
+        for files in [
+            [("plan.json", r#"{"format":2,"suite":"of tomorrow"}"#), environment],
+            [("plan.json", r#"{"format":1}"#), ("run.json", r#"{"format":2}"#)],
+        ] {
+            let error = RunDir::open(recorded(&files).path()).unwrap_err().to_string();
+            let by = if files.contains(&environment) { "raftcheck 77.1.0" } else { "a newer release" };
+            assert!(error.contains("has format 2") && error.contains(by), "{error}");
+        }
+    }
+
+    #[test]
+    fn what_a_later_release_has_added_is_explained_where_it_matters() {
+        let environment = r#"{"format":1,"raftcheck":"77.1.0"}"#;
+        let dir =
+            recorded(&[("plan.json", r#"{"format":1,"end":"of a new kind"}"#), ("env.json", environment)]);
+        let dir = RunDir::open(dir.path()).unwrap();
+        let error = dir.read_json::<RunRecord>("plan.json").unwrap_err().to_string();
+        assert!(error.contains("raftcheck 77.1.0 has recorded this run"), "{error}");
+        assert!(!dir.read_json::<RunRecord>("run.json").unwrap_err().to_string().contains("77.1.0"), "none");
+    }
+
+    #[test]
+    fn a_run_goes_on_until_its_recording_process_is_gone() {
+        let out = tempfile::tempdir().unwrap();
+        let dir = RunDir::create(out.path(), "s", 1).unwrap();
+        assert!(!dir.is_going_on(), "runs of older versions have no log that is locked");
+        let log = dir.start_log().unwrap();
+        let mut recording = Command::new("cat").stdin(Stdio::piped()).stderr(log).spawn().unwrap();
+        assert!(dir.is_going_on());
+        recording.kill().unwrap();
+        recording.wait().unwrap();
+        assert!(!dir.is_going_on());
+    }
+
+    #[test]
+    fn runs_of_one_suite_that_start_together_do_not_disturb_each_other() {
+        let out = tempfile::tempdir().unwrap();
+        let made: Vec<PathBuf> = std::thread::scope(|scope| {
+            let run =
+                || (0..50).map(|_| RunDir::create(out.path(), "s", 1).unwrap().path).collect::<Vec<_>>();
+            let workers: Vec<_> = (0..4).map(|_| scope.spawn(run)).collect();
+            workers.into_iter().flat_map(|worker| worker.join().unwrap()).collect()
+        });
+        assert_eq!(made.iter().collect::<BTreeSet<_>>().len(), 200, "each has its own directory");
+        let latest = out.path().join("s/latest").canonicalize().unwrap();
+        assert!(made.contains(&latest), "{}", latest.display());
+    }
+    /// A zip file or a CI artifact may turn the link into a copy of the run, a text file, or some other folder.
+    #[test]
+    fn runs_can_be_added_to_a_copy_of_run_directories() {
+        let out = tempfile::tempdir().unwrap();
+        let latest = out.path().join("s/latest");
+        fs::create_dir_all(&latest).unwrap();
+        fs::write(latest.join("plan.json"), "{}").unwrap();
+        let first = RunDir::create(out.path(), "s", 1).unwrap();
+        assert_eq!(latest.canonicalize().unwrap(), first.path);
+        let kept = fs::read_dir(out.path().join("s")).unwrap().flatten();
+        let kept = kept.filter(|entry| entry.path().join("plan.json").is_file());
+        assert_eq!(kept.count(), 1, "the copy is gone");
+
+        fs::remove_file(&latest).unwrap();
+        fs::write(&latest, "20261120T161830Z-s1").unwrap();
+        let second = RunDir::create(out.path(), "s", 2).unwrap();
+        assert_eq!(latest.canonicalize().unwrap(), second.path);
+
+        fs::remove_file(&latest).unwrap();
+        fs::create_dir_all(latest.join("notes")).unwrap();
+        RunDir::create(out.path(), "s", 3).unwrap();
+        assert!(latest.join("notes").is_dir());
+        assert_eq!(fs::read_dir(out.path().join("s")).unwrap().count(), 5, "something else was left");
+    }
+}

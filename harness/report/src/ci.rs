@@ -1,0 +1,71 @@
+//! Results for a CI server: a summary in Markdown, and annotations for GitHub.
+//!
+//! Invariant: recorded texts are untrusted. They stand in code blocks or are escaped, so they never become markup or a command.
+//! Reference: "Workflow commands for GitHub Actions".
+
+use basics::exit::Exit;
+use checker::verdict::{Verdict, counted, render};
+use judge::Judged;
+
+use super::{cut, word};
+
+/// GitHub drops a summary of more than 1 MiB. These bounds keep it below that.
+const RUNS_SHOWN: usize = 20;
+const PROOF_CHARACTERS: usize = 8_000;
+
+/// The count of the runs, and the proof of each unexpected result.
+pub fn markdown(runs: &[Judged]) -> String {
+    let (passed, mut others): (Vec<&Judged>, Vec<&Judged>) =
+        runs.iter().partition(|run| run.exit == Exit::AsExpected);
+    others.sort_by_key(|run| run.exit != Exit::Differs);
+    let mut text =
+        format!("### raftcheck: {} of {} as expected\n\n", passed.len(), counted(runs.len() as u64, "runs"));
+    for run in others.iter().take(RUNS_SHOWN) {
+        text += &format!("**{}**\n\n{}", word(run.exit), code_block(&proof(run)));
+    }
+    if !passed.is_empty() {
+        let lines: String = passed.iter().take(RUNS_SHOWN).map(|run| headline(run)).collect();
+        text += &format!("**PASS**\n\n{}", code_block(&lines));
+    }
+    if others.len().max(passed.len()) > RUNS_SHOWN {
+        text += "The run directories have the other runs.\n";
+    }
+    text
+}
+
+/// A block that shows a text as it is.
+pub fn code_block(text: &str) -> String {
+    text.trim_end().split(['\n', '\r']).map(|line| format!("    {line}\n")).chain(["\n".to_owned()]).collect()
+}
+
+/// The line that makes GitHub show an unexpected result, at a file of the repository if one is given.
+pub fn annotation(run: &Judged, file: Option<&str>) -> Option<String> {
+    annotate(run.exit, &proof(run), file)
+}
+
+/// The same for any result with its text.
+pub fn annotate(exit: Exit, text: &str, file: Option<&str>) -> Option<String> {
+    let level = match exit {
+        Exit::AsExpected => return None,
+        Exit::Differs | Exit::Thresholds => "error",
+        _ => "warning",
+    };
+    let data = |text: &str| text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A");
+    let property = |text: &str| data(text).replace(':', "%3A").replace(',', "%2C");
+    let place = file.map(|file| format!("file={},line=1,", property(file))).unwrap_or_default();
+    Some(format!("::{level} {place}title=raftcheck {}::{}\n", word(exit), data(text)))
+}
+
+fn headline(run: &Judged) -> String {
+    format!("{}, seed {}: {}\n", run.suite, run.seed, cut::lines(&run.headline))
+}
+
+fn proof(run: &Judged) -> String {
+    let checks = run.checks.iter().filter(|check| !matches!(check.verdict, Verdict::Holds(_)));
+    let parts: Vec<String> = checks
+        .map(|check| render(&check.name, &check.verdict).trim_end().to_owned())
+        .chain([&run.missed, &run.unavailable, &run.harness_failure].into_iter().flatten().cloned())
+        .collect();
+    let shown = cut::to(PROOF_CHARACTERS, &cut::lines(&parts.join("\n")));
+    format!("{}{shown}\n{}", headline(run), run.reproduce)
+}

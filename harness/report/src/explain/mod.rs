@@ -1,0 +1,207 @@
+//! A verdict in words: the sentence, who did what, what forces the contradiction, and what would change the answer.
+//!
+//! Invariant: what is said follows from the verdict and the recorded operations alone; a claim such as "without b the
+//! others can be explained" was checked by the checker before it is made. Text and page both show an [`Explanation`], so
+//! they cannot differ. Lacks a search of its own: where the checker knows no reason, none is invented.
+
+mod actors;
+mod operations;
+mod sketch;
+mod text;
+
+pub use actors::{Actor, LineMapping};
+use checker::history::Recording;
+use checker::history::formats::{Clock, Specification};
+use checker::linearizability::FailedCas;
+use checker::properties;
+use checker::transactions::{self, Dependency};
+use checker::verdict::{Cause, Counterexample, Coverage, Verdict, counted, milliseconds};
+pub use sketch::{OperationBar, Sketch};
+pub use text::{text, when};
+
+/// As many operations of a counterexample as a person looks at: the last ones, where the contradiction comes out.
+pub const SHOWN: usize = 40;
+
+/// The context of a verdict.
+#[derive(Clone, Copy)]
+pub struct ExplainContext<'m> {
+    /// The operations of the history; none for transactions.
+    pub recording: &'m Recording,
+    /// The model of the history.
+    pub specification: Specification,
+    /// How a refused CAS was judged.
+    pub failed_cas: FailedCas,
+    pub clock: Clock,
+    /// Where operations stand in their file.
+    pub origin: LineMapping,
+    /// Bytes that may be held beside the operations, about.
+    pub room: usize,
+}
+
+/// One verdict, explained.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Explanation {
+    /// The property's name.
+    pub property: String,
+    /// The answer, in one sentence.
+    pub sentence: String,
+    /// The operations or events that prove a violation, in the order of time.
+    pub actors: Vec<Actor>,
+    /// Earlier ones that are not among them.
+    pub left_out: usize,
+    /// These as bars, a row for each process or node.
+    pub sketch: Sketch,
+    /// The dependencies of transactions that close a circle.
+    pub cycle: Vec<Dependency>,
+    /// The details, by heading.
+    pub points: Vec<Section>,
+    pub clock: Clock,
+}
+
+/// A few statements under a heading.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Section {
+    /// The heading, without a colon.
+    pub heading: &'static str,
+    /// The statements, a sentence each.
+    pub lines: Vec<String>,
+}
+
+impl Section {
+    fn new(heading: &'static str, lines: Vec<String>) -> Option<Self> {
+        (!lines.is_empty()).then_some(Self { heading, lines })
+    }
+}
+
+pub fn explain(property: &str, verdict: &Verdict, material: &ExplainContext<'_>) -> Explanation {
+    let explanation = match verdict {
+        Verdict::Violated(counterexample) => violated(property, counterexample, material),
+        Verdict::Holds(coverage) => holds(property, coverage, material),
+        Verdict::Inconclusive(cause) => inconclusive(cause),
+    };
+    Explanation { clock: material.clock, ..about(property, explanation) }
+}
+
+/// Explains why there is no answer, also where no recording could be read.
+pub fn undecided(property: &str, cause: &Cause) -> Explanation {
+    about(property, inconclusive(cause))
+}
+
+fn about(property: &str, mut explanation: Explanation) -> Explanation {
+    explanation.property = property.to_owned();
+    let lines = explanation.points.iter_mut().flat_map(|point| &mut point.lines);
+    let reasons = explanation.cycle.iter_mut().map(|arrow| &mut arrow.why);
+    for text in lines.chain(reasons).chain([&mut explanation.sentence]) {
+        *text = super::cut::lines(text);
+    }
+    if let Some(kind) = properties::find(property) {
+        explanation
+            .points
+            .insert(0, Section { heading: "What it demands", lines: vec![kind.summary.to_owned()] });
+    }
+    explanation
+}
+
+fn plain(sentence: String, points: Vec<Option<Section>>) -> Explanation {
+    Explanation {
+        property: String::new(),
+        sentence,
+        actors: Vec::new(),
+        left_out: 0,
+        sketch: Sketch::default(),
+        cycle: Vec::new(),
+        points: points.into_iter().flatten().collect(),
+        clock: Clock::Nanoseconds,
+    }
+}
+
+fn violated(property: &str, counterexample: &Counterexample, material: &ExplainContext<'_>) -> Explanation {
+    let left_out = counterexample.evidence.len().saturating_sub(SHOWN);
+    let actors = actors::actors(&counterexample.evidence[left_out..], material);
+    let complete = left_out == 0;
+    let cycle = transactions::dependencies(counterexample);
+    let points = match property {
+        "linearizable" => operations::points(&actors, complete, material),
+        _ => Vec::new(),
+    };
+    Explanation {
+        sketch: Sketch::of(&actors),
+        actors,
+        left_out,
+        cycle,
+        ..plain(counterexample.summary.clone(), points)
+    }
+}
+
+fn holds(property: &str, coverage: &Coverage, material: &ExplainContext<'_>) -> Explanation {
+    let sentence = format!("no violation found in {}", counted(coverage.examined, &coverage.unit));
+    let of_history = |kind: &properties::PropertyKind| kind.needs != properties::PropertyInput::Trace;
+    let mut examined = match properties::find(property).is_some_and(of_history) {
+        true => operations::examined(material),
+        false => Vec::new(),
+    };
+    if let Some((power, percent)) = coverage.power.and_then(|power| Some((power, power.percent()?))) {
+        examined.push(format!(
+            "power: {} old values were tried in the place of real answers. This history refutes {} of them ({percent} %)",
+            power.tried, power.refuted
+        ));
+    }
+    let limits = vec!["This is true for this recording only. Another run may find a violation.".to_owned()];
+    plain(
+        sentence,
+        vec![Section::new("What was examined", examined), Section::new("What it does not say", limits)],
+    )
+}
+
+fn inconclusive(cause: &Cause) -> Explanation {
+    let (sentence, reached, help): (&str, &str, &[&str]) = match cause {
+        Cause::Time { reached } => (
+            "the time ran out before there was an answer",
+            reached,
+            &[
+                "more time (--timeout 10m; for a run, `timeout` of the check in its suite)",
+                "values that are written only once: then an exact rule decides without a search",
+                "more keys with fewer operations each, and fewer operations of unknown outcome",
+            ],
+        ),
+        Cause::Memory { reached } => (
+            "the memory ran out before there was an answer",
+            reached,
+            &[
+                "more memory (--memory 4GiB)",
+                "values that are written only once: then an exact rule decides without a search",
+                "fewer clients at a time, and fewer operations of unknown outcome",
+            ],
+        ),
+        Cause::Evidence { reason } => (
+            "the recording is not enough for a verdict",
+            reason,
+            &["a longer run, or a complete recording. More time or memory would not help"],
+        ),
+        Cause::Model { reason } => (
+            "no model fits",
+            reason,
+            &["the right --model, or a workload that uses one kind of operation on each key"],
+        ),
+    };
+    let help = help.iter().map(|&line| line.to_owned()).collect();
+    plain(
+        format!("inconclusive: {sentence}"),
+        vec![
+            Section::new("How far it came", vec![reached.to_owned()]),
+            Section::new("What would help", help),
+            Section::new(
+                "What it says of the store",
+                vec!["Nothing. It is neither a violation nor a pass.".to_owned()],
+            ),
+        ],
+    )
+}
+
+/// A time in words: milliseconds, or a line of the file.
+pub fn time(at: u64, clock: Clock) -> String {
+    match clock {
+        Clock::Lines => format!("line {at}"),
+        Clock::Nanoseconds | Clock::Since(_) => format!("{} ms", milliseconds(clock.told(at))),
+    }
+}

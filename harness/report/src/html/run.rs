@@ -1,0 +1,332 @@
+//! The page of one run, from what it recorded and how that was judged.
+
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+use basics::exit::Exit;
+use checker::history::formats::Clock;
+use checker::history::{Operation, Outcome, Recording};
+use checker::linearizability::FailedCas;
+use checker::properties::{self, PropertyInput};
+use checker::trace::Trace;
+use checker::verdict::{Budget, Verdict};
+use judge::{Check, Expected, Judged, Judgement, ThresholdMeaning, traces_again};
+use nemesis::target::Effect;
+use records::plan::Plan;
+use records::rundir::RunDir;
+use records::{ExitRecord, FaultEvent, FaultLine, PhaseRecord};
+
+use super::escape::clip;
+use super::page::{Band, Chart, Mark, Page, Table, Tone, VerdictCard};
+use super::{CallEnd, HistoryTimeline, keys, messages, nodes, story};
+use crate::explain::{Actor, ExplainContext, LineMapping, explain};
+
+/// Rows of the table of faults, and bands of the picture.
+const FAULTS: usize = 400;
+/// Traces that take longer to read get no diagram.
+const TRACE_TIME: Duration = Duration::from_secs(5);
+/// Characters of a text.
+const LONG: usize = 240;
+/// The line of the first event in `history.jsonl`: its header comes before.
+const FIRST_LINE: u64 = 2;
+
+/// The data to show for a run.
+struct Ran<'r> {
+    judged: &'r Judged,
+    plan: &'r Plan,
+    recording: &'r Recording,
+    /// Bytes that may be held beside it.
+    room: usize,
+    trace: &'r Trace,
+    faults: &'r [FaultLine],
+    phases: &'r [PhaseRecord],
+    /// The nodes that ended although no fault ended them.
+    exits: &'r [ExitRecord],
+    /// `env.json`.
+    environment: &'r serde_json::Value,
+}
+
+/// The page of a run. What is missing of it is missing on the page.
+pub fn page(dir: &RunDir, judgement: &Judgement) -> Page {
+    let Judgement { judged, recorded, plan, room } = judgement;
+    let environment = dir.read_json("env.json").unwrap_or_default();
+    let mut page = of(&Ran {
+        judged,
+        plan,
+        recording: &recorded.history,
+        room: *room,
+        trace: &recorded.trace,
+        faults: &recorded.faults.lines,
+        phases: recorded.record.as_ref().map_or(&[], |record| &record.phases),
+        exits: recorded.record.as_ref().map_or(&[], |record| &record.unexpected_exits),
+        environment: &environment,
+    });
+    if let Some(first) = page.findings.first().filter(|first| !first.explanation.actors.is_empty()) {
+        let begun = Instant::now();
+        let trace =
+            traces_again(dir, &Budget { expired: &|| begun.elapsed() > TRACE_TIME, memory_bytes: room / 2 });
+        // A part of the traces would show nodes as silent that were not.
+        if trace.len() == recorded.trace_events && recorded.trace_damage.is_none() {
+            page.messages = messages::around(&trace, &recorded.faults.lines, &first.explanation.actors);
+        }
+    }
+    page
+}
+
+/// How the operations of a run are to be understood.
+pub fn material(recording: &Recording, room: usize) -> ExplainContext<'_> {
+    ExplainContext {
+        recording,
+        // The operations on a key of a run determine its model.
+        specification: checker::linearizability::specification_of_run(recording),
+        failed_cas: FailedCas::Observe,
+        clock: Clock::Nanoseconds,
+        origin: LineMapping { added: 0, first_line: Some(FIRST_LINE) },
+        room,
+    }
+}
+
+fn of(ran: &Ran<'_>) -> Page {
+    let judged = ran.judged;
+    let material = material(ran.recording, ran.room);
+    let mut findings: Vec<VerdictCard> =
+        judged.checks.iter().map(|check| finding(check, &material)).collect();
+    findings.sort_by_key(|finding| finding.explanation.actors.is_empty());
+    let picture = picture(ran, &material, &mut findings);
+    let calls = || ran.recording.operations().map(call);
+    Page {
+        title: format!("{} · seed {}", judged.suite, judged.seed),
+        word: crate::word(judged.exit).to_owned(),
+        tone: match judged.exit {
+            Exit::AsExpected => Tone::Good,
+            Exit::Differs | Exit::Harness | Exit::Usage => Tone::Bad,
+            _ => Tone::Unclear,
+        },
+        headline: clip(&judged.headline, LONG),
+        facts: facts(ran),
+        repeat: Some(judged.reproduce.trim_start_matches("REPRODUCE WITH: ").to_owned()),
+        timeline: HistoryTimeline::of(calls),
+        picture,
+        findings,
+        messages: None,
+        tables: [
+            story::table(&judged.steps),
+            thresholds(judged),
+            faults(ran.faults),
+            environment(ran.environment),
+        ]
+        .into_iter()
+        .flatten()
+        .collect(),
+        remarks: remarks(judged),
+    }
+}
+
+/// How an operation ended, for a timeline.
+pub fn call(operation: Operation<'_>) -> (u64, u64, CallEnd) {
+    let ended = operation.completed.map_or(operation.invoked.time, |point| point.time);
+    let how = match operation.outcome {
+        Some(Outcome::Ok(_)) => CallEnd::Ok,
+        Some(Outcome::Failed(_)) => CallEnd::Failed,
+        Some(Outcome::Unknown(_)) | None => CallEnd::Unknown,
+    };
+    (operation.invoked.time, ended, how)
+}
+
+fn finding(check: &Check, material: &ExplainContext<'_>) -> VerdictCard {
+    let (word, tone) = match (&check.verdict, check.expected) {
+        (Verdict::Violated(_), Expected::Holds) => ("VIOLATED", Tone::Bad),
+        (Verdict::Violated(_), Expected::Violated) => ("found, as expected", Tone::Expected),
+        (Verdict::Violated(_), Expected::Tolerated) => ("found", Tone::Expected),
+        (Verdict::Holds(_), Expected::Violated) => ("not found", Tone::Unclear),
+        (Verdict::Holds(_), _) => ("ok", Tone::Good),
+        (Verdict::Inconclusive(_), _) => ("inconclusive", Tone::Unclear),
+    };
+    let note = match check.expected {
+        Expected::Holds => "",
+        Expected::Violated if check.is_violated() => "",
+        Expected::Violated => "the suite allows a violation here",
+        Expected::Tolerated => "for information only",
+    };
+    VerdictCard {
+        word: word.to_owned(),
+        tone,
+        note: note.to_owned(),
+        explanation: explain(&check.name, &check.verdict, material),
+        tab: None,
+    }
+}
+
+/// The picture; findings learn which tab shows them.
+fn picture(ran: &Ran<'_>, material: &ExplainContext<'_>, findings: &mut [VerdictCard]) -> Chart {
+    let of_trace = |finding: &VerdictCard| {
+        properties::find(&finding.explanation.property).is_some_and(|kind| kind.needs == PropertyInput::Trace)
+    };
+    let cores: Vec<&[Actor]> = findings
+        .iter()
+        .map(|finding| if of_trace(finding) { &[][..] } else { &finding.explanation.actors[..] })
+        .collect();
+    let ordered = ran.plan.suite.checks.iter().any(|used| used.check == "linearizable");
+    let (mut picture, shown) = keys::draw(material, &cores, ordered);
+    for (finding, tab) in findings.iter_mut().zip(shown) {
+        finding.tab = tab;
+    }
+    if !ran.trace.events.is_empty() {
+        let violated =
+            |finding: &&mut VerdictCard| of_trace(finding) && !finding.explanation.actors.is_empty();
+        for finding in findings.iter_mut().filter(violated) {
+            let explanation = &finding.explanation;
+            finding.tab = Some(picture.tabs.len());
+            picture.tabs.push(nodes::tab(ran.trace, ran.exits, &explanation.property, &explanation.actors));
+        }
+        if picture.tabs.iter().all(|tab| tab.unit != "events") {
+            picture.tabs.push(nodes::tab(ran.trace, ran.exits, "nodes", &[]));
+        }
+    }
+    picture.give_reasons(findings);
+    picture.bands = bands(ran.faults);
+    let phase =
+        |phase: &PhaseRecord| Mark { at: phase.at, label: phase.phase.label().to_owned(), kind: "phase" };
+    picture.marks = ran.phases.iter().map(phase).chain(nodes::changes(ran.trace)).collect();
+    picture
+}
+
+fn bands(lines: &[FaultLine]) -> Vec<Band> {
+    let mut open: BTreeMap<u64, usize> = BTreeMap::new();
+    let mut bands: Vec<Band> = Vec::new();
+    for line in lines {
+        match &line.event {
+            FaultEvent::Installed { effective, proof, .. } if bands.len() < FAULTS => {
+                open.insert(line.id, bands.len());
+                bands.push(Band {
+                    from: *effective,
+                    to: None,
+                    label: clip(&format!("{} {}", line.fault, line.what), 80),
+                    detail: clip(proof, LONG),
+                });
+            }
+            FaultEvent::Undone { .. } => {
+                if let Some(at) = open.remove(&line.id) {
+                    bands[at].to = Some(line.t);
+                }
+            }
+            _ => {}
+        }
+    }
+    bands
+}
+
+fn facts(ran: &Ran<'_>) -> Vec<(&'static str, String)> {
+    let judged = ran.judged;
+    let calls = judged.calls;
+    let mut facts = vec![
+        ("cluster", judged.cluster.clone()),
+        ("expected", judged.expect.clone()),
+        ("lasted", format!("{:.1} s", judged.lasted as f64 / 1e9)),
+        (
+            "operations",
+            format!(
+                "{}: {} ok, {} failed, {} unknown",
+                calls.ok + calls.failed + calls.unknown,
+                calls.ok,
+                calls.failed,
+                calls.unknown
+            ),
+        ),
+        ("exercised", judged.exercised.line(judged.faults)),
+    ];
+    if let Some(rules) = &ran.plan.suite.system.rules {
+        let set: Vec<String> = rules.set.iter().map(|(name, value)| format!("{name}: {value}")).collect();
+        let rest = if set.is_empty() { String::new() } else { format!("; {}", set.join(", ")) };
+        facts.push(("rules", clip(&format!("preset {}{rest}", rules.preset), LONG)));
+    }
+    if let Some(at) = judged.first_violation {
+        facts.push(("first violation", format!("complete after {:.2} s", at as f64 / 1e9)));
+    }
+    facts
+}
+
+fn thresholds(judged: &Judged) -> Option<Table> {
+    let row = |threshold: &judge::JudgedThreshold| {
+        vec![
+            if threshold.kept { "kept" } else { "missed" }.to_owned(),
+            threshold.measure.clone(),
+            threshold.bound.clone(),
+            threshold.measured.clone(),
+            match threshold.meaning {
+                ThresholdMeaning::Coverage => "coverage",
+                ThresholdMeaning::Performance => "performance",
+            }
+            .to_owned(),
+        ]
+    };
+    let rows: Vec<Vec<String>> = judged.thresholds.iter().map(row).collect();
+    (!rows.is_empty()).then(|| Table {
+        title: "Thresholds",
+        head: vec!["", "measure", "bound", "measured", "about"],
+        rows,
+    })
+}
+
+/// A row for each fault, from all that was recorded of it.
+fn faults(lines: &[FaultLine]) -> Option<Table> {
+    let mut rows: BTreeMap<u64, [String; 6]> = BTreeMap::new();
+    for line in lines {
+        if rows.len() == FAULTS && !rows.contains_key(&line.id) {
+            continue;
+        }
+        let row = rows.entry(line.id).or_default();
+        row[0] = line.id.to_string();
+        row[1] = clip(&format!("{} {}", line.fault, line.what), LONG);
+        let seconds = |at: u64| format!("{:.3} s", at as f64 / 1e9);
+        match &line.event {
+            FaultEvent::Installed { effective, proof, .. } => {
+                row[2] = seconds(*effective);
+                row[4] = clip(proof, LONG);
+            }
+            FaultEvent::Skipped { why } => row[4] = clip(&format!("skipped: {why}"), LONG),
+            FaultEvent::Indeterminate { why } => row[4] = clip(&format!("indeterminate: {why}"), LONG),
+            FaultEvent::Undone { how, effect } => {
+                row[3] = seconds(line.t);
+                let effect = match effect {
+                    Effect::Seen(seen) => seen.clone(),
+                    Effect::None(why) => format!("no effect: {why}"),
+                };
+                row[5] = clip(&format!("{how}; {effect}"), LONG);
+            }
+            FaultEvent::Stuck { why } => row[5] = clip(&format!("could not be undone: {why}"), LONG),
+        }
+    }
+    let rows: Vec<Vec<String>> = rows.into_values().map(Vec::from).collect();
+    (!rows.is_empty()).then(|| Table {
+        title: "Faults",
+        head: vec!["#", "fault", "in force from", "to", "proof", "undone, effect"],
+        rows,
+    })
+}
+
+fn environment(value: &serde_json::Value) -> Option<Table> {
+    let text = |value: &serde_json::Value| match value {
+        serde_json::Value::String(text) => text.clone(),
+        serde_json::Value::Array(items) => items
+            .iter()
+            .map(|item| item.as_str().map_or_else(|| item.to_string(), str::to_owned))
+            .collect::<Vec<_>>()
+            .join(" "),
+        other => other.to_string(),
+    };
+    let fields = value.as_object()?;
+    let rows: Vec<Vec<String>> = fields
+        .iter()
+        .filter(|(name, value)| *name != "format" && !value.is_null())
+        .map(|(name, value)| vec![clip(name, LONG), clip(&text(value), LONG)])
+        .collect();
+    (!rows.is_empty()).then(|| Table { title: "Versions and host", head: vec!["", ""], rows })
+}
+
+fn remarks(judged: &Judged) -> Vec<String> {
+    let harness = judged.harness_failure.iter().map(|failure| format!("harness failure: {failure}"));
+    let unavailable = judged.unavailable.iter().map(|missing| format!("unavailable: {missing}"));
+    let all = harness.chain(unavailable).chain(judged.remarks.iter().cloned());
+    all.collect()
+}

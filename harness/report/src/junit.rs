@@ -1,0 +1,149 @@
+//! JUnit XML for CI servers: one test suite per raftcheck suite, one test case per run.
+//!
+//! Invariant: a test case has the same name in every report of the same command, whatever its seed, so that a server can follow it;
+//! no two in a report have the same. Suites that could not be run are in the report too.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::path::Path;
+use std::time::Duration;
+
+use basics::exit::Exit;
+use basics::files;
+use checker::verdict::Verdict;
+use judge::Judged;
+use quick_junit::{NonSuccessKind, Property, Report, TestCase, TestCaseStatus, TestSuite};
+
+use super::cut;
+
+/// CI servers refuse or hide large reports. The page of the run has the whole proof.
+const PROOF_CHARACTERS: usize = 20_000;
+
+/// A run that left nothing to judge.
+#[derive(Clone, Debug)]
+pub struct NotRun {
+    /// The suite's name, with that of the cell.
+    pub suite: String,
+    /// The resulting exit code.
+    pub exit: Exit,
+    pub why: String,
+}
+
+/// Writes the report.
+pub fn write(path: &Path, all: &[Judged], not_run: &[NotRun]) -> io::Result<()> {
+    files::replace(path, text(all, not_run)?.as_bytes())
+}
+
+fn text(all: &[Judged], not_run: &[NotRun]) -> io::Result<String> {
+    let mut suites: BTreeMap<&str, TestSuite> = BTreeMap::new();
+    let cases = all.iter().map(|judged| (judged.suite.as_str(), judged_case(judged)));
+    let missing = not_run.iter().map(|one| (one.suite.as_str(), missing_case(one)));
+    for (name, mut case) in cases.chain(missing) {
+        let suite = suites.entry(name).or_insert_with(|| TestSuite::new(name));
+        let before = suite.test_cases.len();
+        case.name = if before == 0 { name.into() } else { format!("{name} #{}", before + 1).into() };
+        case.set_classname(name);
+        suite.add_test_case(case);
+    }
+    let mut report = Report::new("raftcheck");
+    report.add_test_suites(suites.into_values());
+    report.to_string().map_err(io::Error::other)
+}
+
+fn judged_case(judged: &Judged) -> TestCase {
+    let mut case = TestCase::new("", status(judged));
+    let (seed, directory) = (judged.seed.to_string(), judged.directory.display().to_string());
+    case.set_time(Duration::from_nanos(judged.lasted));
+    case.set_system_out(format!("seed {seed}\n{}\nrun directory {directory}\n", judged.reproduce));
+    case.add_properties([Property::new("seed", seed), Property::new("run-directory", directory)]);
+    case
+}
+
+fn missing_case(one: &NotRun) -> TestCase {
+    let mut status = match one.exit {
+        Exit::Unavailable => TestCaseStatus::skipped(),
+        _ => TestCaseStatus::non_success(NonSuccessKind::Error),
+    };
+    status.set_message(cut::lines(&one.why));
+    TestCase::new("", status)
+}
+
+fn status(judged: &Judged) -> TestCaseStatus {
+    let kind = match judged.exit {
+        Exit::AsExpected => return TestCaseStatus::success(),
+        Exit::Unavailable => {
+            let mut status = TestCaseStatus::skipped();
+            status.set_message(cut::lines(&judged.headline));
+            return status;
+        }
+        Exit::Differs | Exit::Thresholds => NonSuccessKind::Failure,
+        _ => NonSuccessKind::Error,
+    };
+    let mut status = TestCaseStatus::non_success(kind);
+    status.set_message(cut::lines(&judged.headline));
+    let evidence: Vec<String> = judged
+        .checks
+        .iter()
+        .filter(|check| !matches!(check.verdict, Verdict::Holds(_)))
+        .map(|check| checker::verdict::render(&check.name, &check.verdict))
+        .collect();
+    status.set_description(cut::to(PROOF_CHARACTERS, &cut::lines(&evidence.join("\n"))));
+    status
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn judged(suite: &str, seed: u64, exit: &str) -> Judged {
+        let value = serde_json::json!({
+            "format": 1, "suite": suite, "seed": seed, "directory": "/runs/x", "cluster": "", "expect": "safe",
+            "exit": exit, "headline": "why", "lasted": 1, "calls": { "ok": 1, "failed": 0, "unknown": 0 },
+            "faults": { "installed": 0, "skipped": 0, "indeterminate": 0, "idle": 0 }, "checks": [],
+            "thresholds": [], "first_violation": null, "harness_failure": null, "remarks": [],
+            "reproduce": format!("REPRODUCE WITH: raftcheck run {suite} --seed {seed}"),
+        });
+        serde_json::from_value(value).expect("a judged run")
+    }
+
+    fn names(text: &str) -> Vec<&str> {
+        let cases = text.split("<testcase name=\"").skip(1);
+        cases.filter_map(|case| case.split_once('"').map(|(name, _)| name)).collect()
+    }
+
+    #[test]
+    fn a_test_case_is_called_the_same_whatever_its_seed() {
+        let report = |first: u64| {
+            let all = [judged("kill", first, "as-expected"), judged("kill", first + 1, "differs")];
+            text(&all, &[]).unwrap()
+        };
+        assert_eq!(names(&report(1)), ["kill", "kill #2"]);
+        assert_eq!(names(&report(1)), names(&report(70)));
+        assert!(report(70).contains("<property name=\"seed\" value=\"71\"/>"), "{}", report(70));
+        assert!(report(70).contains("REPRODUCE WITH: raftcheck run kill --seed 71"));
+    }
+
+    #[test]
+    fn a_long_value_is_cut_in_every_report_for_a_ci() {
+        let mut run = judged("pages", 1, "differs");
+        let summary = format!("read k -> {} was never written", "<p>".repeat(1 << 20));
+        let verdict = Verdict::Violated(checker::verdict::Counterexample { summary, evidence: Vec::new() });
+        let expected = judge::Expected::Holds;
+        run.checks.push(judge::Check { name: "linearizable".to_owned(), expected, took_ms: 0, verdict });
+        let annotation = crate::ci::annotation(&run, None).unwrap();
+        for report in [annotation, text(&[run], &[]).unwrap()] {
+            assert!(report.len() < 8_000 && report.contains("was never written"), "{} bytes", report.len());
+            assert!(report.contains("REPRODUCE WITH"));
+        }
+    }
+
+    #[test]
+    fn what_could_not_be_run_is_in_the_report() {
+        let missing = |exit, why: &str| NotRun { suite: "etcd".to_owned(), exit, why: why.to_owned() };
+        let missing = [missing(Exit::Unavailable, "no etcd here"), missing(Exit::Harness, "no disk")];
+        let text = text(&[judged("kill", 1, "as-expected")], &missing).unwrap();
+        assert_eq!(names(&text), ["etcd", "etcd #2", "kill"]);
+        assert!(text.contains("<skipped message=\"no etcd here\"/>"), "{text}");
+        assert!(text.contains("<error message=\"no disk\"/>"), "{text}");
+    }
+}

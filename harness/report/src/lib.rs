@@ -1,0 +1,72 @@
+//! The reports of runs. A reporter sees only the events and verdicts of a run.
+
+pub mod ci;
+pub mod cut;
+pub mod explain;
+pub mod html;
+mod human;
+mod json;
+mod junit;
+mod style;
+
+use basics::exit::Exit;
+use judge::Judged;
+pub use junit::{NotRun, write as write_junit};
+use records::RunEvent;
+use records::plan::Plan;
+pub use style::Style;
+
+/// How results are printed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+pub enum OutputFormat {
+    /// For people.
+    Human,
+    /// One JSON document at the end.
+    Json,
+    /// One JSON object per event, as they happen.
+    Jsonl,
+}
+
+/// Shows runs as they happen and as they were judged. Runs may go on side by side.
+pub trait Reporter: Sync {
+    /// Something happened in a run.
+    fn event(&self, plan: &Plan, event: &RunEvent);
+
+    /// A run was judged.
+    fn judged(&self, judged: &Judged);
+
+    /// All runs were judged.
+    fn finished(&self, all: &[Judged]);
+}
+
+/// The reporter for a format. `runs` is how many there will be.
+pub fn reporter(format: OutputFormat, runs: usize) -> Box<dyn Reporter> {
+    match format {
+        OutputFormat::Human => Box::new(human::Human::new(runs)),
+        OutputFormat::Json => Box::new(json::Document),
+        OutputFormat::Jsonl => Box::new(json::Lines),
+    }
+}
+
+/// A silent reporter.
+pub struct Silent;
+
+impl Reporter for Silent {
+    fn event(&self, _: &Plan, _: &RunEvent) {}
+    fn judged(&self, _: &Judged) {}
+    fn finished(&self, _: &[Judged]) {}
+}
+
+/// The result of a run in a word.
+fn word(exit: Exit) -> &'static str {
+    match exit {
+        Exit::AsExpected => "PASS",
+        Exit::Differs => "FAIL",
+        Exit::Inconclusive => "INCONCLUSIVE",
+        Exit::Vacuous => "VACUOUS",
+        Exit::Thresholds => "THRESHOLD MISSED",
+        Exit::Unavailable => "UNAVAILABLE",
+        Exit::Interrupted => "INTERRUPTED",
+        Exit::Harness | Exit::Usage => "HARNESS FAILURE",
+    }
+}

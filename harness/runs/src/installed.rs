@@ -1,0 +1,173 @@
+//! Makes sure that a store is on this host: builds it, looks for its programs, and asks for its version.
+//!
+//! Invariant: "this host cannot run it" is said only if a program is missing. A build of the user's own that fails is an error,
+//! because CI servers show the former as a test that was skipped.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::process::ExitStatus;
+use std::sync::{Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+use basics::exit::{Exit, Failure};
+use basics::shell;
+use checker::history::visible;
+use stores::system::{HostCommand, Purpose, Unavailable};
+use suite::Suite;
+
+use crate::Runner;
+use crate::guard::{self, Guarded};
+
+/// How long `version` may take before the user is told that it runs.
+const MOMENT: Duration = Duration::from_secs(1);
+/// How long `version` may take.
+const VERSION_LIMIT: Duration = Duration::from_secs(30);
+/// How many of the last lines of a failed command are shown, of each of its outputs.
+const SHOWN: usize = 40;
+
+/// Why a store cannot be started.
+#[derive(Clone, Debug)]
+enum Hindrance {
+    /// A program is not installed.
+    Missing(Unavailable),
+    /// A command of the store file does not work.
+    Mistake(Unavailable),
+    Interrupted,
+}
+
+impl From<Unavailable> for Hindrance {
+    fn from(missing: Unavailable) -> Self {
+        Hindrance::Missing(missing)
+    }
+}
+
+/// The results of the builds so far, by their folders and commands.
+#[derive(Debug, Default)]
+pub(super) struct Builds(Mutex<BTreeMap<BuildKey, Result<(), Hindrance>>>);
+
+type BuildKey = (PathBuf, Vec<String>);
+
+impl Runner {
+    /// The version of the store of a suite. A failure calls the suite `name`.
+    pub(super) fn version(&self, suite: &Suite, name: &str) -> Result<String, Failure> {
+        let system = suite.system.build().map_err(|error| Failure::usage(format!("{name}: {error}")))?;
+        let found = || {
+            suite.system.unpack()?;
+            suite.system.find_programs()?;
+            if let Some(command) = system.host_command(Purpose::Build)? {
+                self.build(suite, &command)?;
+            }
+            let known = system.probe()?;
+            let told = system
+                .host_command(Purpose::Version)?
+                .map(|command| self.ask_version(system.name(), &command));
+            Ok(told.transpose()?.flatten().unwrap_or(known))
+        };
+        found().map_err(|lack| match lack {
+            Hindrance::Missing(lack) => {
+                Failure::new(Exit::Unavailable, format!("{name} cannot run here: {lack}"))
+            }
+            Hindrance::Mistake(mistake) => Failure::new(Exit::Usage, format!("{name}: {mistake}")),
+            Hindrance::Interrupted => {
+                Failure::new(Exit::Interrupted, format!("{name} was interrupted before it began"))
+            }
+        })
+    }
+
+    /// Runs a build, once in the life of this runner.
+    fn build(&self, suite: &Suite, command: &HostCommand) -> Result<(), Hindrance> {
+        let store = &suite.system.system;
+        let run = || {
+            eprintln!("note: building {store}: {}", shown(command));
+            let mut running = self.start(command)?;
+            let Some(status) = self.wait(&mut running, command, Duration::MAX)? else {
+                return Err(Hindrance::Interrupted);
+            };
+            if status.success() {
+                return Ok(());
+            }
+            let what =
+                format!("the build of {store}, `{}`, failed ({status}){}", shown(command), output(&running));
+            // The sources of a store that comes with raftcheck are right, so its build lacks a package.
+            if status.code() == Some(guard::NOT_FOUND) || suite::shipped::is_folder_of(store, &command.folder)
+            {
+                return Err(Hindrance::Missing(Unavailable { what, fix: command.fix.clone() }));
+            }
+            let fix = format!(
+                "mend the build. To run it yourself: cd {} && {}",
+                shell::path(&command.folder),
+                shown(command)
+            );
+            Err(Hindrance::Mistake(Unavailable { what, fix }))
+        };
+        let mut builds = self.builds.0.lock().unwrap_or_else(PoisonError::into_inner);
+        builds.entry((command.folder.clone(), command.words.clone())).or_insert_with(run).clone()
+    }
+
+    /// The first line that the command prints.
+    fn ask_version(&self, store: &str, command: &HostCommand) -> Result<Option<String>, Hindrance> {
+        let mut running = self.start(command)?;
+        let mut status = self.wait(&mut running, command, MOMENT)?;
+        if status.is_none() {
+            eprintln!("note: asking for the version of {store}: {}", shown(command));
+            status = self.wait(&mut running, command, VERSION_LIMIT - MOMENT)?;
+        }
+        let failed = |how: String| format!("`{}` {how}{}", shown(command), output(&running));
+        match status {
+            Some(status) if status.success() => {
+                let line = running.stdout.first_line().or_else(|| running.stderr.first_line());
+                Ok(line.map(|line| visible(line.trim()).into_owned()))
+            }
+            Some(status) => Err(Hindrance::Missing(Unavailable {
+                what: failed(format!("failed ({status})")),
+                fix: command.fix.clone(),
+            })),
+            None => Err(Hindrance::Mistake(Unavailable {
+                what: failed(format!("did not end within {VERSION_LIMIT:?}")),
+                fix: "`version:` must print the version and end. Correct it, or leave it out".to_owned(),
+            })),
+        }
+    }
+
+    fn start(&self, command: &HostCommand) -> Result<Guarded, Hindrance> {
+        let started = self.executable().and_then(|own| Guarded::start(&own, &command.words, &command.folder));
+        started.map_err(|error| cannot_run(command, &error))
+    }
+
+    /// Waits for the end of a command; `None` if it still runs after this time.
+    fn wait(
+        &self,
+        running: &mut Guarded,
+        command: &HostCommand,
+        limit: Duration,
+    ) -> Result<Option<ExitStatus>, Hindrance> {
+        let begun = Instant::now();
+        loop {
+            let status = running.status().map_err(|error| cannot_run(command, &error))?;
+            // Ctrl-C reaches the command too, which then fails.
+            if self.interrupt.is_requested() {
+                return Err(Hindrance::Interrupted);
+            }
+            if status.is_some() || begun.elapsed() >= limit {
+                return Ok(status);
+            }
+            std::thread::sleep(Duration::from_millis(5));
+        }
+    }
+}
+
+fn cannot_run(command: &HostCommand, error: &std::io::Error) -> Hindrance {
+    let what = format!("`{}` cannot be run in {}: {error}", shown(command), command.folder.display());
+    Hindrance::Missing(Unavailable {
+        what,
+        fix: "make sure that the folder of the store file is there".to_owned(),
+    })
+}
+
+fn shown(command: &HostCommand) -> String {
+    command.words.iter().map(shell::quote).collect::<Vec<_>>().join(" ")
+}
+
+fn output(running: &Guarded) -> String {
+    running.stdout.indented(SHOWN) + &running.stderr.indented(SHOWN)
+}

@@ -1,0 +1,89 @@
+//! The wish to end: passed on to the runs in progress, which heal and are still judged.
+//!
+//! Runs live in process groups of their own, so that a terminal's Ctrl-C reaches the caller alone and each run gets it exactly
+//! once. A second wish stops waiting and ends the runs with SIGKILL; nothing survives that either. Children that have nothing to
+//! heal or to judge end at the first.
+
+use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use nix::sys::signal::{SigSet, Signal, kill};
+use nix::unistd::Pid;
+
+/// Ends the runs of a [`crate::Runner`], from any thread. Its clones end the same runs.
+#[derive(Clone, Debug, Default)]
+pub struct Interrupt(Arc<Shared>);
+
+#[derive(Debug, Default)]
+struct Shared {
+    requests: AtomicUsize,
+    /// The children by their process ids, each with what the first request becomes.
+    children: Mutex<BTreeMap<i32, Signal>>,
+}
+
+/// A child that requests are passed on to while this value lives.
+pub struct Registered(Interrupt, i32);
+
+impl Interrupt {
+    /// Asks for the end. The first request lets runs heal, and any later one kills them.
+    pub fn request(&self) {
+        let earlier = self.0.requests.fetch_add(1, Ordering::SeqCst);
+        for (&child, &first) in self.children().iter() {
+            // One that has just ended is no error.
+            let _ = kill(Pid::from_raw(child), if earlier == 0 { first } else { Signal::SIGKILL });
+        }
+    }
+
+    /// Takes SIGINT, SIGTERM and SIGHUP as requests. Call this before any other thread exists: the signals are blocked everywhere
+    /// and taken by one thread.
+    pub fn on_signals(&self) -> nix::Result<()> {
+        let signals: SigSet = [Signal::SIGINT, Signal::SIGTERM, Signal::SIGHUP].into_iter().collect();
+        signals.thread_block()?;
+        let interrupt = self.clone();
+        std::thread::spawn(move || {
+            while signals.wait().is_ok() {
+                interrupt.request();
+            }
+        });
+        Ok(())
+    }
+
+    pub fn is_requested(&self) -> bool {
+        self.0.requests.load(Ordering::SeqCst) > 0
+    }
+
+    /// Whether the end was requested again, so that runs were killed.
+    pub fn is_urgent(&self) -> bool {
+        self.0.requests.load(Ordering::SeqCst) > 1
+    }
+
+    /// Passes requests on to the run `pid` from now on: as Ctrl-C at first, so that it heals.
+    pub fn register(&self, pid: u32) -> Registered {
+        self.add(pid, Signal::SIGINT)
+    }
+
+    /// Kills the process `pid` at the first request from now on.
+    pub fn register_to_kill(&self, pid: u32) -> Registered {
+        self.add(pid, Signal::SIGKILL)
+    }
+
+    fn add(&self, pid: u32, first: Signal) -> Registered {
+        let pid = pid as i32;
+        self.children().insert(pid, first);
+        if self.is_requested() {
+            let _ = kill(Pid::from_raw(pid), first);
+        }
+        Registered(self.clone(), pid)
+    }
+
+    fn children(&self) -> MutexGuard<'_, BTreeMap<i32, Signal>> {
+        self.0.children.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Drop for Registered {
+    fn drop(&mut self) {
+        self.0.children().remove(&self.1);
+    }
+}

@@ -1,0 +1,161 @@
+//! From a suite and a seed to a judged run. Every command that starts runs comes through here.
+//!
+//! A [`Runner`] carries out [`RunRequest`]s, also many side by side. Invariant: it keeps no state outside itself, and the calling
+//! program need not be `raftcheck`. So your own test can start a run:
+//!
+//! ```no_run
+//! # fn main() -> Result<(), Box<dyn std::error::Error>> {
+//! let text = std::fs::read_to_string("suites/partition.yaml")?;
+//! let suite = suite::read("partition.yaml", text.as_bytes(), &[], &suite::vocabulary()).map_err(|problems| problems.to_string())?;
+//! let runner = runs::Runner::new("/usr/local/bin/raftcheck");
+//! let version = runner.probe(&suite, "partition.yaml")?;
+//! let request = runs::RunRequest { version: &version, ..runs::RunRequest::new(&suite, &text, "", 1) };
+//! let judged = runner.execute(&request, "runs".as_ref(), &report::Silent)?;
+//! assert_eq!(judged.exit.code(), 0, "{}", judged.headline);
+//! # Ok(()) }
+//! ```
+
+pub mod guard;
+mod in_order;
+mod installed;
+pub mod interrupt;
+mod session;
+mod supervision;
+
+use std::hash::{BuildHasher, Hasher, RandomState};
+use std::io;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use basics::exit::{Exit, Failure};
+use interrupt::Interrupt;
+use judge::{ControlRun, Judged};
+use records::plan::{self, Demands, Packets, Plan};
+use records::rundir::RunDir;
+use report::Reporter;
+pub use session::After;
+use session::Session;
+use suite::Suite;
+pub use supervision::Supervision;
+
+/// A run that a command asks for.
+pub struct RunRequest<'a> {
+    pub suite: &'a Suite,
+    /// The suite file as the user wrote it.
+    pub text: &'a str,
+    /// The name of that file in messages.
+    pub file: Option<&'a str>,
+    /// The command line that repeats the run, without seed and overrides.
+    pub command: String,
+    /// The `--set` arguments that the suite was read with.
+    pub overrides: &'a [String],
+    pub seed: u64,
+    /// The version of the store, from [`Runner::probe`].
+    pub version: &'a str,
+    pub packets: Packets,
+    pub demands: Demands,
+    pub after: After,
+    /// The run of the cell that this cell is compared with.
+    pub control: Option<&'a Judged>,
+}
+
+impl<'a> RunRequest<'a> {
+    /// A run without options. Its `version` is that of the bundled store.
+    pub fn new(suite: &'a Suite, text: &'a str, command: impl Into<String>, seed: u64) -> Self {
+        Self {
+            suite,
+            text,
+            file: None,
+            command: command.into(),
+            overrides: &[],
+            seed,
+            version: env!("CARGO_PKG_VERSION"),
+            packets: Packets::default(),
+            demands: Demands::default(),
+            after: After::Stop,
+            control: None,
+        }
+    }
+
+    /// Draws the plan.
+    pub fn plan(&self) -> Result<Plan, Failure> {
+        let plan = Plan::draw(self.suite.clone(), &self.command, self.overrides, self.seed)?;
+        Ok(Plan { file: self.file.map(str::to_owned), packets: self.packets, demands: self.demands, ..plan })
+    }
+
+    fn measures_of_control(&self) -> Option<ControlRun> {
+        let dir = RunDir::open(&self.control?.directory).ok()?;
+        Some(ControlRun::read(self.suite, self.suite.control()?, &dir))
+    }
+}
+
+/// Starts runs. Its clones share the interrupt, and the builds of stores that were made.
+#[derive(Clone, Debug, Default)]
+pub struct Runner {
+    /// The program `raftcheck`; `None` if that is the running one.
+    executable: Option<PathBuf>,
+    interrupt: Interrupt,
+    builds: Arc<installed::Builds>,
+}
+
+impl Runner {
+    /// A runner that records its runs with this `raftcheck` program. Use the release that this crate is from.
+    pub fn new(executable: impl Into<PathBuf>) -> Self {
+        Self { executable: Some(executable.into()), ..Self::default() }
+    }
+
+    /// The runner of the program `raftcheck` itself.
+    pub fn of_this_program() -> Self {
+        Self::default()
+    }
+
+    pub fn interrupt(&self) -> &Interrupt {
+        &self.interrupt
+    }
+
+    /// The file of the program `raftcheck`. It is an error if the running one was replaced or removed.
+    pub fn executable(&self) -> io::Result<PathBuf> {
+        if let Some(path) = &self.executable {
+            return path.canonicalize().map_err(|error| basics::files::named(path, error));
+        }
+        let replaced = "the file of raftcheck was replaced or removed while it ran: start the command again";
+        Some(std::env::current_exe()?).filter(|path| path.exists()).ok_or_else(|| io::Error::other(replaced))
+    }
+
+    /// Builds the store of a suite if it needs that, and returns its version. A failure calls the suite `name`.
+    pub fn probe(&self, suite: &Suite, name: &str) -> Result<String, Failure> {
+        match plan::network_lacks(suite) {
+            Some(lack) => {
+                Err(Failure::new(Exit::Unavailable, format!("{name} cannot run like this: {lack}")))
+            }
+            None => self.version(suite, name),
+        }
+    }
+
+    /// Plans, records and judges a run, in a new directory below `out`. The recording process dies with the calling thread.
+    pub fn execute(
+        &self,
+        request: &RunRequest<'_>,
+        out: &Path,
+        reporter: &dyn Reporter,
+    ) -> Result<Judged, Failure> {
+        self.execute_plan(request, &request.plan()?, None, out, reporter)
+    }
+
+    /// Records and judges a plan that exists already, perhaps under supervision.
+    pub fn execute_plan(
+        &self,
+        request: &RunRequest<'_>,
+        plan: &Plan,
+        supervision: Option<Supervision<'_>>,
+        out: &Path,
+        reporter: &dyn Reporter,
+    ) -> Result<Judged, Failure> {
+        Ok(Session { runner: self, request, plan, supervision }.run(out, reporter)?)
+    }
+}
+
+/// A seed for those who do not ask for one. Short, because people type it again.
+pub fn random_seed() -> u64 {
+    RandomState::new().build_hasher().finish() % 1_000_000
+}

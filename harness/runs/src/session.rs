@@ -1,0 +1,175 @@
+//! One run seen from outside: make its directory, start the process that carries it out, listen, judge.
+//!
+//! Invariant: judgement happens here, after the recording process is gone, from files only. So a harness that was
+//! killed in the middle still leaves a verdict on what it had recorded, and a violation found is never lost to a
+//! failure that came after it.
+
+use std::ffi::OsString;
+use std::fs::File;
+use std::io::{self, BufRead, BufReader};
+use std::os::unix::process::{CommandExt, ExitStatusExt};
+use std::path::Path;
+use std::process::{Command, ExitStatus, Stdio};
+
+use basics::files::named;
+use judge::{JudgeLimits, Judged, RecorderExit};
+use nix::sys::signal::Signal;
+use nix::sys::wait::{Id, WaitPidFlag, waitid};
+use nix::unistd::Pid;
+use records::RunEvent;
+use records::plan::Plan;
+use records::rundir::RunDir;
+use report::{Reporter, html};
+use serde_json::json;
+
+use super::supervision::{Supervision, Supervisor};
+use crate::{RunRequest, Runner};
+
+/// One run in progress.
+pub(super) struct Session<'a> {
+    pub(super) runner: &'a Runner,
+    pub(super) request: &'a RunRequest<'a>,
+    pub(super) plan: &'a Plan,
+    pub(super) supervision: Option<Supervision<'a>>,
+}
+
+/// The treatment of the nodes after the final reads.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum After {
+    /// Stop them.
+    Stop,
+    /// Keep them until Ctrl-C.
+    Keep,
+}
+
+impl Session<'_> {
+    /// Carries the run out and judges it.
+    pub(super) fn run(&self, out: &Path, reporter: &dyn Reporter) -> io::Result<Judged> {
+        let create = if self.plan.has_command() { RunDir::create } else { RunDir::create_aside };
+        let dir = create(out, &self.plan.suite.title(), self.plan.seed)?;
+        // From here on the directory tells that its run goes on.
+        let log = dir.start_log()?;
+        self.write_inputs(&dir)?;
+        let mut ending = RecorderExit::default();
+        let status = self.record(&dir, log, reporter, &mut ending)?;
+        ending.killed_by_user =
+            status.signal() == Some(Signal::SIGKILL as i32) && self.runner.interrupt.is_urgent();
+        ending.failure = ending.failure.or_else(|| lost(status).filter(|_| !ending.killed_by_user));
+        let mut judgement = judge::judge(&dir, ending, &JudgeLimits::default())?;
+        if self.supervision.is_some() && judgement.judged.first_violation.is_none() {
+            return Ok(judgement.judged);
+        }
+        let page = html::page_of_run(&dir, &judgement);
+        if let Err(error) = html::write(&dir.file(html::FILE), &page) {
+            judgement.judged.remarks.push(format!("the page could not be written: {error}"));
+        }
+        Ok(judgement.judged)
+    }
+
+    fn write_inputs(&self, dir: &RunDir) -> io::Result<()> {
+        let suite = dir.file("suite.yaml");
+        std::fs::write(&suite, self.request.text).map_err(|error| named(&suite, error))?;
+        // For people: what the suite came to mean, with every default filled in.
+        let resolved = dir.file("resolved.yaml");
+        let text = serde_yaml::to_string(&self.plan.suite).map_err(io::Error::other)?;
+        std::fs::write(&resolved, text).map_err(|error| named(&resolved, error))?;
+        if let Some(control) = self.request.measures_of_control() {
+            dir.write_json(judge::CONTROL, &control)?;
+        }
+        dir.write_json("plan.json", self.plan)?;
+        dir.write_json("env.json", &environment(self.request.version))
+    }
+
+    /// Starts the recording process and passes its events on until it is gone.
+    fn record(
+        &self,
+        dir: &RunDir,
+        log: File,
+        reporter: &dyn Reporter,
+        ending: &mut RecorderExit,
+    ) -> io::Result<ExitStatus> {
+        let mut command = Command::new(self.runner.executable()?);
+        command
+            .arg("record")
+            .arg(dir.path())
+            .args(["--parent".to_owned(), std::process::id().to_string()])
+            .args((self.request.after == After::Keep).then_some("--keep-running"))
+            .stdin(Stdio::null())
+            .stdout(Stdio::piped())
+            .stderr(log)
+            .process_group(0);
+        let mut child = command.spawn()?;
+        let registered = self.runner.interrupt.register(child.id());
+        if let Some(events) = child.stdout.take() {
+            self.listen(BufReader::new(events), (dir, Pid::from_raw(child.id() as i32)), reporter, ending);
+        }
+        // Signals are passed on until the process is known to be gone, and never to a process id that is free again.
+        waitid(Id::Pid(Pid::from_raw(child.id() as i32)), WaitPidFlag::WEXITED | WaitPidFlag::WNOWAIT)?;
+        drop(registered);
+        child.wait()
+    }
+
+    fn listen(
+        &self,
+        events: impl BufRead,
+        (dir, recorder): (&RunDir, Pid),
+        reporter: &dyn Reporter,
+        ending: &mut RecorderExit,
+    ) {
+        let mut supervisor = self.supervision.map(Supervisor::new);
+        for line in events.lines() {
+            let Ok(line) = line else { break };
+            let Ok(event) = serde_json::from_str::<RunEvent>(&line) else {
+                tracing::warn!("the recording process wrote a line that is no event: {line}");
+                continue;
+            };
+            match &event {
+                RunEvent::HarnessFailure { message } => ending.failure = Some(message.clone()),
+                RunEvent::Unavailable { message, lack } => {
+                    (ending.unavailable, ending.lack) = (Some(message.clone()), Some(*lack));
+                }
+                RunEvent::NodeExited { .. } => supervisor.iter_mut().for_each(Supervisor::node_exited),
+                RunEvent::Progress { at, .. } => {
+                    if let Some(signal) =
+                        supervisor.as_mut().and_then(|one| one.signal(&self.plan.suite, dir, *at))
+                    {
+                        // It may have ended just now.
+                        let _ = nix::sys::signal::kill(recorder, signal);
+                    }
+                }
+                _ => {}
+            }
+            reporter.event(self.plan, &event);
+        }
+    }
+}
+
+fn lost(status: ExitStatus) -> Option<String> {
+    if let Some(signal) = status.signal() {
+        return Some(format!("the recording process was ended by signal {signal}"));
+    }
+    match status.code() {
+        Some(0) => None,
+        code => Some(format!(
+            "the recording process ended with code {} (see harness.log in the run directory)",
+            code.map_or_else(|| "unknown".to_owned(), |code| code.to_string())
+        )),
+    }
+}
+
+/// The facts about the host that a reader of the run needs.
+fn environment(system_version: &str) -> serde_json::Value {
+    let kernel = nix::sys::utsname::uname().ok();
+    let text = |value: Option<OsString>| value.map(|value| value.to_string_lossy().into_owned());
+    json!({
+        "format": records::rundir::FORMAT,
+        "raftcheck": env!("CARGO_PKG_VERSION"),
+        "system": system_version,
+        "started": chrono::DateTime::<chrono::Utc>::from(std::time::SystemTime::now()).to_rfc3339_opts(chrono::SecondsFormat::AutoSi, true),
+        "kernel": text(kernel.as_ref().map(|kernel| kernel.release().to_owned())),
+        "machine": text(kernel.as_ref().map(|kernel| kernel.machine().to_owned())),
+        "cpus": std::thread::available_parallelism().map(std::num::NonZero::get).ok(),
+        "uid": nix::unistd::getuid().as_raw(),
+        "arguments": std::env::args_os().map(|one| one.to_string_lossy().into_owned()).collect::<Vec<_>>(),
+    })
+}

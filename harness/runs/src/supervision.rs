@@ -1,0 +1,58 @@
+//! Ends a run early: when its result is not needed any more, or when its records prove a violation already.
+//!
+//! Invariant: a look at an unfinished run only decides when the run ends. The verdict comes from the closed files, as always.
+
+use std::time::{Duration, Instant};
+
+use judge::Check;
+use nix::sys::signal::Signal;
+use records::rundir::RunDir;
+use suite::Suite;
+
+/// The least time between two looks. It grows with the run, because each look reads all records.
+const LOOK_EVERY: Duration = Duration::from_secs(1);
+
+/// The wishes of a command that searches for violations. Its runs get a page only if they are violated.
+#[derive(Clone, Copy)]
+pub struct Supervision<'a> {
+    /// Whether the run is not needed any more. It is killed then, and its verdict means nothing.
+    pub is_cancelled: &'a dyn Fn() -> bool,
+    /// Whether a check shows the violation that the command looks for.
+    pub is_sought: &'a dyn Fn(&Check) -> bool,
+}
+
+/// Supervises one run.
+pub(super) struct Supervisor<'a> {
+    wishes: Supervision<'a>,
+    begun: Instant,
+    next_look: Option<Instant>,
+    /// Whether a node has ended by itself.
+    has_lost_a_node: bool,
+}
+
+impl<'a> Supervisor<'a> {
+    pub(super) fn new(wishes: Supervision<'a>) -> Self {
+        let begun = Instant::now();
+        Self { wishes, begun, next_look: Some(begun + LOOK_EVERY), has_lost_a_node: false }
+    }
+
+    /// Takes note that a node has ended by itself. The records tell that only when the run is over.
+    pub(super) fn node_exited(&mut self) {
+        self.has_lost_a_node = true;
+    }
+
+    /// The signal for a run that has come to the time `at`, if it should end.
+    pub(super) fn signal(&mut self, suite: &Suite, dir: &RunDir, at: u64) -> Option<Signal> {
+        if (self.wishes.is_cancelled)() {
+            return Some(Signal::SIGKILL);
+        }
+        self.next_look.filter(|next| *next <= Instant::now())?;
+        let mut checks = judge::checks_so_far(suite, dir);
+        checks.retain(self.wishes.is_sought);
+        // Up to `at`, all files are complete.
+        let is_proved = judge::first_violation(&checks).is_some_and(|complete| complete < at)
+            || (self.has_lost_a_node && (self.wishes.is_sought)(&judge::check_of_exit(suite)));
+        self.next_look = (!is_proved).then(|| Instant::now() + LOOK_EVERY.max(self.begun.elapsed() / 3));
+        is_proved.then_some(Signal::SIGINT)
+    }
+}

@@ -1,0 +1,556 @@
+//! The steps of a choreography, as they were read.
+//!
+//! Invariant: every name is known and every type fits, so that a step that cannot be taken is one that the cluster refuses.
+//! Nodes are still expressions: who leads is known only when it is needed. A step keeps the line that it stands on, because a
+//! run that stops there has to say so.
+
+use checker::params::Params;
+use cluster::start::TwinData;
+use serde::{Deserialize, Serialize};
+use stores::edit::{DataEdit, FileEdit};
+use stores::messages::{MessageAction, MessageKind};
+use stores::order::{FailpointAction, MemberRole, Order};
+use stores::system::Bootstrap;
+
+use super::expr::Text;
+pub use super::operation::{OpExpect, OpFunction, Retries, ScriptCall, StepOperation, WriteUse};
+
+/// A choreography.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct Script {
+    /// The steps, procedures put in their places.
+    pub steps: Vec<ScriptStep>,
+    /// How it ends.
+    pub finish: Finish,
+    /// How long a wait may take that says nothing else, in nanoseconds.
+    pub within_ns: u64,
+    /// How long an operation of a step may take until its outcome is unknown, in nanoseconds.
+    pub op_timeout_ns: u64,
+}
+
+/// The action after the last step.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Finish {
+    /// Everything is healed, and the final state is read.
+    #[default]
+    Heal,
+    /// Nothing.
+    AsIs,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct ScriptStep {
+    /// The line of the suite file.
+    pub line: usize,
+    /// The step in short: `campaign: n1`.
+    pub text: String,
+    /// The name of the moment at which it was done.
+    pub label: Option<String>,
+    /// Its purpose, in the words of the author.
+    pub note: Option<String>,
+    /// The longest that it may take, in nanoseconds, where it says so.
+    pub within_ns: Option<u64>,
+    pub verb: Verb,
+}
+
+/// Nodes: one expression or several.
+pub type Nodes = Vec<Text>;
+
+/// The action of a step.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[allow(clippy::large_enum_variant, reason = "a choreography has few steps, and they are read once")]
+pub enum Verb {
+    /// Sends a signal to processes.
+    Signal {
+        nodes: Nodes,
+        signal: Signal,
+    },
+    /// Starts nodes.
+    Start {
+        nodes: Nodes,
+        /// Kills them first where they run.
+        first: BeforeStart,
+        /// The options of this start.
+        how: StartUse,
+        /// The expected outcome.
+        expect: StartExpect,
+    },
+    /// Kills nodes, and everything that they had not synced is gone.
+    PowerLoss {
+        nodes: Nodes,
+    },
+    /// Arms a failpoint.
+    Failpoint {
+        node: Text,
+        point: String,
+        action: FailpointAction,
+        /// So many hits pass.
+        skip: u64,
+        /// Only this index.
+        index: Option<Text>,
+        /// Only this key.
+        key: Option<String>,
+        /// Only this peer.
+        to: Option<Text>,
+    },
+    /// Disarms failpoints, and lets go on who stands there.
+    Release {
+        node: Text,
+        /// Which; all of them if absent.
+        point: Option<String>,
+    },
+    /// Cuts links.
+    Cut(Vec<Ends>),
+    /// Cuts nodes from all others.
+    Isolate(Nodes),
+    /// Cuts nodes that stand in no common group.
+    Partition(Vec<Nodes>),
+    Heal(Heal),
+    /// A fault of the registry.
+    Fault {
+        /// Which, with its settings.
+        used: FaultUse,
+        /// Settings that are nodes which only the run knows, by name.
+        bound: Vec<(String, Text)>,
+    },
+    /// Does something to messages that arrive.
+    Messages {
+        action: MessageAction,
+        /// Of which types; of any if empty.
+        kinds: Vec<MessageKind>,
+        /// From whom; from anybody if absent.
+        from: Option<Text>,
+        to: Text,
+        /// Only of this term.
+        term: Option<Text>,
+        /// Only with the entry of this index.
+        index: Option<Text>,
+        /// So many pass first.
+        skip: u64,
+        /// Then it is done to so many.
+        count: Option<u64>,
+    },
+    /// Does something with what is held or recorded under a label.
+    Held {
+        /// The label.
+        held: String,
+        action: HeldAction,
+        /// The first so many; all if absent.
+        count: Option<u64>,
+    },
+    /// Asks nodes for something.
+    Order {
+        nodes: Nodes,
+        order: OrderUse,
+        /// The expected outcome.
+        expect: OrderExpect,
+        /// Whether the step ends when the order does.
+        ground: RunMode,
+        /// Its name in conditions, where it goes on in the background.
+        name: Option<String>,
+    },
+    /// Edits what nodes that are down have stored.
+    Edit {
+        nodes: Nodes,
+        edit: EditUse,
+    },
+    Operation(StepOperation),
+    /// An operation that has begun before is sent again.
+    Retry {
+        op: String,
+        /// To whom; to any node if absent.
+        at: Option<Text>,
+        /// The expected outcome.
+        expect: Vec<OpExpect>,
+    },
+    /// Waits for something.
+    Wait {
+        until: Text,
+        /// For how long it has to hold, in nanoseconds.
+        hold_ns: u64,
+        /// The steps to take if the condition comes true.
+        then: Vec<ScriptStep>,
+        /// The steps to take if it does not. If they are absent, the run ends.
+        otherwise: Option<Vec<ScriptStep>>,
+    },
+    /// Demands something.
+    Assert(Text),
+    /// Does one or the other.
+    If {
+        /// If this holds.
+        condition: Text,
+        then: Vec<ScriptStep>,
+        /// Else this.
+        otherwise: Vec<ScriptStep>,
+    },
+    /// Binds names, one after another; several of one set in the order of their numbers.
+    Let(Vec<(Vec<String>, Text)>),
+    /// Does something again.
+    Repeat {
+        /// At most so often.
+        times: u64,
+        /// Until this holds.
+        until: Option<Text>,
+        steps: Vec<ScriptStep>,
+    },
+    /// Does something for each node.
+    ForEach {
+        /// The name that it is bound to.
+        name: String,
+        nodes: Nodes,
+        steps: Vec<ScriptStep>,
+    },
+    /// Does lists of steps side by side.
+    Parallel(Vec<Vec<ScriptStep>>),
+    /// The steps of a procedure, with its arguments.
+    Call {
+        /// Its parameters and what they are bound to.
+        with: Vec<(String, Text)>,
+        steps: Vec<ScriptStep>,
+    },
+}
+
+/// A fault with its settings, in a step or in a mix of faults.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct FaultUse {
+    /// The fault's name in the registry.
+    pub fault: String,
+    /// How often it is chosen, relative to the others; at least 1.
+    pub weight: u64,
+    /// The fault's own settings.
+    pub settings: Params,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Signal {
+    /// SIGKILL.
+    Kill,
+    /// SIGTERM.
+    Stop,
+    /// SIGSTOP.
+    Pause,
+    /// SIGCONT.
+    Resume,
+}
+
+/// The action before a start.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum BeforeStart {
+    /// Nothing: the node is down.
+    Nothing,
+    /// It is killed.
+    Kill,
+}
+
+/// The options of one start. What is absent stays as it is.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct StartUse {
+    /// Rules of these nodes alone.
+    pub rules: Option<Vec<(String, String)>>,
+    /// Whether they are told that an empty data directory is no loss.
+    pub bootstrap: Bootstrap,
+    /// The name of their cluster.
+    pub cluster: Option<String>,
+    /// The first members of their cluster, as they are told.
+    pub members: Option<Nodes>,
+    /// For whom they take themselves.
+    pub twin: Option<TwinUse>,
+    /// The program that they run.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub program: Option<String>,
+}
+
+/// A second process that takes itself for a node.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct TwinUse {
+    pub of: Text,
+    pub data: TwinData,
+}
+
+/// The expected outcome of a start.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum StartExpect {
+    /// It answers.
+    #[default]
+    Up,
+    /// It ends by itself.
+    Refused,
+    /// Either.
+    Any,
+}
+
+/// One end of a link.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum LinkEnd {
+    /// The host of the clients.
+    Clients,
+    Nodes(Text),
+}
+
+/// Links between these and those.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct Ends {
+    pub from: Vec<LinkEnd>,
+    pub to: Vec<LinkEnd>,
+    pub way: LinkDirection,
+}
+
+/// The directions of links.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum LinkDirection {
+    /// `->`
+    There,
+    /// `<->`
+    Both,
+}
+
+/// The faults to heal.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Heal {
+    /// All links.
+    All,
+    Links(Vec<Ends>),
+    /// All links of these nodes.
+    Nodes(Nodes),
+    /// The fault of this label.
+    Fault(String),
+}
+
+/// The treatment of messages that are held or recorded.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum HeldAction {
+    /// They go on, and later ones pass.
+    Release,
+    /// They vanish.
+    Discard,
+    /// They come once more.
+    Replay,
+}
+
+/// An order with nodes that are still expressions.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[allow(clippy::large_enum_variant, reason = "as in `Verb`")]
+pub enum OrderUse {
+    /// Hand leadership over.
+    Transfer(Option<Text>),
+    /// Believe something of a follower.
+    Poke {
+        of: Text,
+        /// The next index, if that.
+        next: Option<Text>,
+        /// The index that matches, if that.
+        matched: Option<Text>,
+    },
+    Add(Text, MemberRole),
+    /// Make a learner a voter.
+    Promote(Text),
+    /// Remove a member.
+    Remove(Text),
+    /// Make these the voters.
+    Replace(Nodes),
+    /// An order without expressions. It goes from the reader to the node as it is.
+    #[serde(untagged)]
+    Ready(Order),
+}
+
+/// The expected outcome of an order.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum OrderExpect {
+    /// It is carried out, or begun.
+    #[default]
+    Done,
+    /// The node refuses it.
+    Refused,
+    /// Anything.
+    Any,
+}
+
+/// An edit with values that are still expressions.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum EditUse {
+    /// Set term and vote.
+    HardState {
+        term: Option<Text>,
+        /// The vote: a node, or `none`.
+        voted_for: Option<Text>,
+    },
+    /// Remove the last entries.
+    TruncateLog(u64),
+    /// Replace the log by entries of these terms.
+    SeedLog(Vec<u64>),
+    /// Flip a bit in the record of an entry.
+    CorruptRecord(Text),
+    /// Leave so many bytes of the last write.
+    TornWrite(u64),
+    /// Keep a copy.
+    Save(String),
+    /// Put a copy in its place.
+    Restore {
+        from: String,
+        /// Of whom; its own if absent.
+        of: Option<Text>,
+    },
+    /// Exchange data with another node.
+    Swap(Text),
+    /// Flip bits of a file.
+    FlipBits { file: String, bits: u32 },
+    /// Remove a file.
+    DeleteFile(String),
+    /// An edit without expressions, in the terms of the store. It goes from the reader to the cluster as it is.
+    #[serde(untagged)]
+    File(FileEdit),
+    /// The same for an edit of plain files.
+    #[serde(untagged)]
+    Data(DataEdit),
+}
+
+/// Whether steps go on beside an operation or an order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum RunMode {
+    /// The step ends when it does.
+    Foreground,
+    /// The step ends when it has begun.
+    Background,
+}
+
+impl ScriptStep {
+    /// The steps inside of it.
+    pub fn inner(&self) -> Vec<&[ScriptStep]> {
+        match &self.verb {
+            Verb::Wait { then, otherwise, .. } => {
+                vec![then.as_slice(), otherwise.as_deref().unwrap_or_default()]
+            }
+            Verb::If { then, otherwise, .. } => vec![then, otherwise],
+            Verb::Repeat { steps, .. } | Verb::ForEach { steps, .. } | Verb::Call { steps, .. } => {
+                vec![steps]
+            }
+            Verb::Parallel(branches) => branches.iter().map(Vec::as_slice).collect(),
+            _ => Vec::new(),
+        }
+    }
+
+    /// Whether it only acts: neither it nor a step inside of it waits for a condition or asserts one.
+    fn only_acts(&self) -> bool {
+        !matches!(self.verb, Verb::Wait { .. } | Verb::Assert(_))
+            && self.inner().into_iter().flatten().all(Self::only_acts)
+    }
+
+    fn inner_mut(&mut self) -> Vec<&mut [ScriptStep]> {
+        match &mut self.verb {
+            Verb::Wait { then, otherwise, .. } => {
+                vec![then.as_mut_slice(), otherwise.as_deref_mut().unwrap_or_default()]
+            }
+            Verb::If { then, otherwise, .. } => vec![then, otherwise],
+            Verb::Repeat { steps, .. } | Verb::ForEach { steps, .. } | Verb::Call { steps, .. } => {
+                vec![steps]
+            }
+            Verb::Parallel(branches) => branches.iter_mut().map(Vec::as_mut_slice).collect(),
+            _ => Vec::new(),
+        }
+    }
+
+    /// The expressions that stand in it alone.
+    fn conditions(&self) -> Vec<&Text> {
+        match &self.verb {
+            Verb::Wait { until, .. } => vec![until],
+            Verb::Assert(condition) | Verb::If { condition, .. } => vec![condition],
+            Verb::Repeat { until, .. } => until.iter().collect(),
+            Verb::Let(bindings) => bindings.iter().map(|(_, text)| text).collect(),
+            _ => Vec::new(),
+        }
+    }
+}
+
+impl Script {
+    /// Calls `visit` with every step, outer ones first.
+    pub fn walk<'s>(&'s self, visit: &mut dyn FnMut(&'s ScriptStep)) {
+        fn all<'s>(steps: &'s [ScriptStep], visit: &mut dyn FnMut(&'s ScriptStep)) {
+            for step in steps {
+                visit(step);
+                step.inner().into_iter().for_each(|steps| all(steps, visit));
+            }
+        }
+        all(&self.steps, visit);
+    }
+
+    /// Whether the step with this label only acts. A node may react to such a step before its end is recorded.
+    pub fn acts_at(&self, label: &str) -> bool {
+        let mut acts = false;
+        self.walk(&mut |step| acts |= step.label.as_deref() == Some(label) && step.only_acts());
+        acts
+    }
+
+    /// The same as [`Script::walk`], to change the steps.
+    pub fn walk_mut(&mut self, visit: &mut dyn FnMut(&mut ScriptStep)) {
+        fn all(steps: &mut [ScriptStep], visit: &mut dyn FnMut(&mut ScriptStep)) {
+            for step in steps {
+                visit(step);
+                step.inner_mut().into_iter().for_each(|steps| all(steps, visit));
+            }
+        }
+        all(&mut self.steps, visit);
+    }
+
+    /// Whether any condition asks for the traces of the nodes.
+    pub fn reads_trace(&self) -> bool {
+        let mut reads = false;
+        self.walk(&mut |step| reads |= step.conditions().iter().any(|text| text.expr.reads_trace()));
+        reads
+    }
+
+    /// Whether a step takes what only a disk that fails can do.
+    pub fn loses_power(&self) -> bool {
+        let mut loses = false;
+        self.walk(&mut |step| loses |= matches!(step.verb, Verb::PowerLoss { .. }));
+        loses
+    }
+
+    /// Whether what an operation has written ends by itself.
+    pub fn expires(&self) -> bool {
+        self.calls(|one| {
+            one.call.function == OpFunction::Put && matches!(one.write_mode, WriteUse::Expiring(_))
+        })
+    }
+
+    /// Whether an operation is one of a lock.
+    pub fn locks(&self) -> bool {
+        self.calls(|one| matches!(one.call.function, OpFunction::Lock | OpFunction::Unlock))
+    }
+
+    /// Whether there is such an operation.
+    fn calls(&self, such: impl Fn(&StepOperation) -> bool) -> bool {
+        let mut found = false;
+        self.walk(&mut |step| found |= matches!(&step.verb, Verb::Operation(one) if such(one)));
+        found
+    }
+
+    /// The faults of the registry that it uses.
+    pub fn faults(&self) -> Vec<&FaultUse> {
+        let mut faults = Vec::new();
+        self.walk(&mut |step| {
+            if let Verb::Fault { used, .. } = &step.verb {
+                faults.push(used);
+            }
+        });
+        faults
+    }
+}

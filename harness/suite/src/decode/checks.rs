@@ -1,0 +1,248 @@
+//! `checks:` what is judged.
+
+use checker::params::Param;
+use script::model::{Finish, Script};
+use stores::system::StoreFacts;
+
+use super::steps::HasSteps;
+use super::system::SystemSection;
+use super::{named, unknown};
+use crate::diagnostics::{Diagnostic, Diagnostics};
+use crate::entries::{CheckEntry, EvidenceSource, Vocabulary, WorkloadEntry};
+use crate::fields::{Fields, items};
+use crate::model::{CheckUse, Expect};
+use crate::settings::{self, LocatedSettings, Scope};
+use crate::tree::{YamlNode, YamlValue};
+
+/// The most time of a check where the suite says nothing. Every check has this setting.
+pub(crate) const TIMEOUT: &str = "60s";
+
+/// Checks that are made only if a suite names them. They fail before any harm is done, so they would change the verdicts of suites
+/// that expect one certain violation.
+pub const STRICT_CHECKS: [&str; 3] = ["election-has-quorum", "keeps-promises", "config-in-log"];
+const CONVERGES: &str = "converges";
+/// The checks of functions that no step calls.
+const NOT_FOR_STEPS: [&str; 6] = [CONVERGES, "delivery", "log-order", "isolation", "echoes", "unique-ids"];
+
+pub(super) fn read(
+    suite: &mut Fields<'_>,
+    (scripted, finish): (HasSteps, Finish),
+    system: &SystemSection<'_>,
+    workload: Option<&WorkloadEntry>,
+    vocabulary: &Vocabulary,
+    out: &mut Diagnostics,
+) -> Option<Vec<CheckUse>> {
+    let is_eventual = system.entry.and_then(|system| system.facts.converges_ns).is_some();
+    // Steps may call any function of a store. Their operations determine the model.
+    let fits = |check: &str| match workload {
+        Some(workload) if is_eventual && workload.optional_checks.contains(&CONVERGES) => check == CONVERGES,
+        Some(workload) if workload.checks.contains(&check) => true,
+        Some(workload) if !workload.checks.contains(&"lost-commits") => false,
+        _ => scripted == HasSteps::Yes && !NOT_FOR_STEPS.contains(&check),
+    };
+    let workload = workload.filter(|_| scripted == HasSteps::No);
+    let Some(entry) = suite.take("checks") else {
+        if is_eventual && fits("linearizable") {
+            let message = "this store is eventually consistent (`converges`), and the checks of this workload ask for more";
+            out.push(
+                Diagnostic::new(suite.place().clone(), message)
+                    .help("use the workload `set`, `counter` or `log`, or name the `checks`"),
+            );
+        }
+        return all_that_fit(system, finish, &fits, vocabulary, out)
+            .filter(|_| workload.is_some() || scripted == HasSteps::Yes);
+    };
+    let before = out.len();
+    let list = items(&entry.value);
+    if list.is_empty() {
+        let message = "a suite without a check finds nothing";
+        out.push(
+            Diagnostic::new(entry.key_place.clone(), message).help("leave `checks` out for all that fit"),
+        );
+    }
+    let mut checks: Vec<CheckUse> = Vec::new();
+    for item in list {
+        let Some(check) = check(item, system, workload, vocabulary, out) else { continue };
+        if checks.iter().any(|known| known.check == check.check) {
+            let message = format!("the check `{}` stands here twice", check.check);
+            out.push(Diagnostic::new(item.place.clone(), message).label("again here"));
+        }
+        checks.push(check);
+    }
+    (out.len() == before).then_some(checks)
+}
+
+/// A feature of the steps that some checks of the history do not support.
+struct Misfit<'w> {
+    /// The action of the steps, worded as a reason.
+    does: &'w str,
+    /// The feature that the checks do not know.
+    unknown: &'w str,
+    /// The way in which the checks would misread it.
+    label: &'w str,
+    help: &'w str,
+}
+
+/// Refuses checks of the history that would misjudge what the steps do: where a key ends by itself that looks like a lost
+/// write, and a lock among keys is not linearizable as any of them.
+pub(super) fn refuse_misfits(
+    root: &YamlNode,
+    script: &Script,
+    vocabulary: &Vocabulary,
+    out: &mut Diagnostics,
+) {
+    if script.expires() {
+        let misfit = Misfit {
+            does: "a step writes with a `ttl`",
+            unknown: "that keys with a `ttl` end by themselves",
+            label: "it would take that for a lost write",
+            help: "judge it by checks of the traces, such as `state-machine-safety`",
+        };
+        let of_history = |name: &str| vocabulary.check(name).is_some_and(CheckEntry::is_of_history);
+        refuse(root, &misfit, &of_history, out);
+    }
+    if script.locks() {
+        let misfit = Misfit {
+            does: "a step takes a lock",
+            unknown: "locks that end by themselves beside other keys",
+            label: "it has no model of them",
+            help: "judge locks by `mutual-exclusion`, and the protected data by `lost-commits` and the session guarantees",
+        };
+        refuse(root, &misfit, &|name| name == "linearizable", out);
+    }
+}
+
+fn refuse(root: &YamlNode, misfit: &Misfit<'_>, judges: &dyn Fn(&str) -> bool, out: &mut Diagnostics) {
+    let help = misfit.help;
+    let Some(entry) = super::matrix::entry(root, "checks") else {
+        let message = format!("{}, so that not every check fits", misfit.does);
+        out.push(Diagnostic::new(root.place.clone(), message).label("name the `checks`").help(help));
+        return;
+    };
+    for item in items(&entry.value) {
+        let Some(name) = name_of(item) else { continue };
+        if judges(name) {
+            let message = format!("`{name}` does not know {}", misfit.unknown);
+            out.push(Diagnostic::new(item.place.clone(), message).label(misfit.label).help(help));
+        }
+    }
+}
+
+/// Warns of a check that a run which ends as it is can never decide, unless an expected violation decides the run.
+pub(super) fn warn_of_undecided(
+    root: &YamlNode,
+    script: &Script,
+    expect: &Expect,
+    vocabulary: &Vocabulary,
+    out: &mut Diagnostics,
+) {
+    let (Some(entry), Finish::AsIs) = (super::matrix::entry(root, "checks"), script.finish) else { return };
+    for item in items(&entry.value) {
+        let Some(name) = name_of(item) else { continue };
+        let needs_reads =
+            vocabulary.check(name).is_some_and(|check| check.evidence == EvidenceSource::FinalReads);
+        let decides =
+            matches!(expect, Expect::Violates(names) if names.iter().all(|violated| violated != name));
+        if needs_reads && !decides {
+            let message =
+                format!("`{name}` stays undecided: `finish: as-is` leaves out the reads that it needs");
+            let diagnostic =
+                Diagnostic::new(item.place.clone(), message).label("this run ends with exit code 2");
+            out.warn(diagnostic.help(format!("remove `{name}`, or write `finish: heal`")));
+        }
+    }
+}
+
+/// The name of an entry of `checks`.
+fn name_of(item: &YamlNode) -> Option<&str> {
+    match &item.value {
+        YamlValue::Scalar(scalar) => Some(&scalar.text),
+        YamlValue::Map(entries) => entries.first().map(|entry| entry.key.as_str()),
+        _ => None,
+    }
+}
+
+/// The checks that apply if the suite names none.
+fn all_that_fit(
+    system: &SystemSection<'_>,
+    finish: Finish,
+    fits_model: &dyn Fn(&str) -> bool,
+    vocabulary: &Vocabulary,
+    out: &mut Diagnostics,
+) -> Option<Vec<CheckUse>> {
+    let system = system.entry?;
+    let fits = |check: &&CheckEntry| match check.evidence {
+        EvidenceSource::Any => true,
+        EvidenceSource::Model => fits_model(check.entry.name),
+        EvidenceSource::FinalReads => finish == Finish::Heal && fits_model(check.entry.name),
+        EvidenceSource::Trace => system.capabilities.trace && !STRICT_CHECKS.contains(&check.entry.name),
+    };
+    let mut checks = Vec::new();
+    for check in vocabulary.checks.iter().filter(fits) {
+        let place = super::SourceSpan::file(0..0);
+        let mut fields = Fields::none(format!("`{}`", check.entry.name), place);
+        let mut settings = settings::read(check.entry.settings, &mut fields, &Scope::default(), out)?.params;
+        settings.0.extend(promised(&system.facts, check.entry.name));
+        let timeout_ns = super::known(TIMEOUT);
+        checks.push(CheckUse { check: check.entry.name.to_owned(), named: false, timeout_ns, settings });
+    }
+    Some(checks)
+}
+
+/// The setting of a check that asks no more than the store promises.
+fn promised(store: &StoreFacts, check: &str) -> Option<(String, Param)> {
+    let (setting, word) = match check {
+        "isolation" => ("level", store.isolation.as_deref()?),
+        // Maelstrom is content if any node delivers a message.
+        "log-order" if store.exercise.is_some() => ("tail", "at-some-node"),
+        "log-order" => ("tail", store.converges_ns.map(|_| "at-each-node")?),
+        _ => return None,
+    };
+    Some((setting.to_owned(), Param::Text(word.to_owned())))
+}
+
+fn check(
+    node: &YamlNode,
+    system: &SystemSection<'_>,
+    workload: Option<&WorkloadEntry>,
+    vocabulary: &Vocabulary,
+    out: &mut Diagnostics,
+) -> Option<CheckUse> {
+    let named = named(node, "check", "- linearizable: { timeout: 60s }", out)?;
+    let Some(found) = vocabulary.check(named.name) else {
+        out.push(unknown(named.place, "check", named.name, &names(vocabulary)));
+        return None;
+    };
+    let misfit = match found.evidence {
+        EvidenceSource::Trace => system.entry.filter(|system| !system.capabilities.trace).map(|system| {
+            let name = system.entry.name;
+            format!("`{}` is judged from the traces of the nodes, and `{name}` writes none", named.name)
+        }),
+        EvidenceSource::Model | EvidenceSource::FinalReads => workload
+            .filter(|workload| {
+                !workload.checks.contains(&named.name) && !workload.optional_checks.contains(&named.name)
+            })
+            .map(|workload| {
+                let name = workload.entry.name;
+                format!("`{}` cannot judge the workload `{name}`", named.name)
+            }),
+        EvidenceSource::Any => None,
+    };
+    if let Some(message) = misfit {
+        out.push(Diagnostic::new(named.place.clone(), message).label("remove this check"));
+    }
+    let owner = format!("`{}`", named.name);
+    let mut fields = match named.settings {
+        Some(settings) => Fields::of(settings, owner, out)?.at(named.place.clone()),
+        None => Fields::none(owner, named.place.clone()),
+    };
+    let timeout = super::time(&mut fields, "timeout", Some(TIMEOUT), out);
+    let read = settings::read(found.entry.settings, &mut fields, &system.scope(), out);
+    fields.finish(out);
+    let LocatedSettings { params, .. } = read?;
+    Some(CheckUse { check: named.name.to_owned(), named: true, timeout_ns: timeout?.ns, settings: params })
+}
+
+pub(super) fn names(vocabulary: &Vocabulary) -> Vec<&'static str> {
+    vocabulary.checks.iter().map(|check| check.entry.name).collect()
+}

@@ -1,0 +1,291 @@
+//! `faults:` what breaks, and how often.
+
+use std::collections::BTreeSet;
+
+use checker::params::Param;
+use events::moment::aim;
+use nemesis::fault::Spare;
+use nemesis::schedule::EVERY_NS_MIN;
+use stores::system::NodeId;
+
+use super::system::SystemSection;
+use super::{misfit, moments, named, unknown};
+use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
+use crate::entries::Vocabulary;
+use crate::fields::{Fields, scalar};
+use crate::model::{FaultOrder, FaultPlan, FaultStep, FaultUse, SEED, WHEN};
+use crate::scalars;
+use crate::settings::{self, malformed};
+use crate::tree::{YamlNode, YamlValue};
+
+/// The highest weight of a fault.
+pub(crate) const WEIGHT_MAX: u64 = 1000;
+
+/// Whether the suite has a section of faults.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum SectionPresence {
+    Yes,
+    No,
+}
+
+/// The readable part of the faults. An inner `None` in `value` means a suite without faults.
+pub(crate) struct FaultsSection {
+    pub(crate) value: Option<Option<FaultPlan>>,
+    pub(crate) given: SectionPresence,
+    /// The time between two injections, with its place.
+    pub(crate) every: Option<((u64, u64), SourceSpan)>,
+}
+
+impl FaultsSection {
+    /// Those of a suite that cannot have any.
+    pub(super) fn none() -> Self {
+        Self { value: Some(None), given: SectionPresence::No, every: None }
+    }
+}
+
+pub(super) fn read(
+    suite: &mut Fields<'_>,
+    system: &SystemSection<'_>,
+    vocabulary: &Vocabulary,
+    out: &mut Diagnostics,
+) -> FaultsSection {
+    let Some(entry) = suite.take("faults") else {
+        return FaultsSection { value: Some(None), given: SectionPresence::No, every: None };
+    };
+    let mut faults = FaultsSection { value: None, given: SectionPresence::Yes, every: None };
+    let Some(fields) = Fields::of(&entry.value, "`faults`", out) else { return faults };
+    let mut fields = fields.at(entry.key_place.clone());
+    let plan = match fields.take("steps") {
+        Some(entry) => {
+            let repeat =
+                moments::number(&mut fields, "repeat", (1, moments::REPEAT_MAX), out).unwrap_or(1) as u32;
+            steps(&entry.value, system, vocabulary, out)
+                .map(|steps| FaultPlan { repeat, ..FaultPlan::of_steps(steps) })
+        }
+        None => {
+            faults.every =
+                fields.require("every", "every: 2s..5s", out).and_then(|entry| every(&entry.value, out));
+            let mix = fields.require("mix", "mix: [{ kill: { target: leader } }]", out);
+            let mix = mix.and_then(|entry| mix_of(&entry.value, system, vocabulary, out));
+            let order =
+                fields.take("order").map_or(Some(FaultOrder::Random), |entry| order(&entry.value, out));
+            faults.every.as_ref().zip(mix).zip(order).map(|(((every_ns, _), mix), order)| FaultPlan {
+                every_ns: *every_ns,
+                mix,
+                order,
+                ..FaultPlan::of_steps(Vec::new())
+            })
+        }
+    };
+    let within_ns =
+        super::time(&mut fields, "within", Some("0s"), out).map(|time| time.ns).filter(|ns| *ns > 0);
+    let permanent = fields
+        .take("permanent")
+        .and_then(|entry| fault_in(Place::Steps { has_actor: false }, &entry.value, system, vocabulary, out));
+    fields.finish(out);
+    faults.value = plan.map(|plan| Some(FaultPlan { within_ns, permanent, ..plan }));
+    faults
+}
+
+/// The list that a fault stands in.
+#[derive(Clone, Copy)]
+enum Place {
+    Mix,
+    Steps { has_actor: bool },
+}
+
+fn steps(
+    node: &YamlNode,
+    system: &SystemSection<'_>,
+    vocabulary: &Vocabulary,
+    out: &mut Diagnostics,
+) -> Option<Vec<FaultStep>> {
+    let items = match &node.value {
+        YamlValue::List(items) if !items.is_empty() => items,
+        _ => {
+            out.push(
+                Diagnostic::new(node.place.clone(), "`steps` is a list of faults and waits")
+                    .help("write `- wait: leader`, and below it `- kill: { target: actor, for: 1s }`"),
+            );
+            return None;
+        }
+    };
+    let mut has_actor = false;
+    let read: Vec<Option<FaultStep>> = items
+        .iter()
+        .map(|item| match &item.value {
+            YamlValue::Map(entries) if entries.len() == 1 && entries[0].key == "wait" => {
+                let step = moments::wait(&entries[0].value, system, out);
+                has_actor |= !matches!(step, Some(FaultStep::Delay(_)));
+                step
+            }
+            _ => fault_in(Place::Steps { has_actor }, item, system, vocabulary, out).map(FaultStep::Fault),
+        })
+        .collect();
+    read.into_iter().collect()
+}
+
+fn every(node: &YamlNode, out: &mut Diagnostics) -> Option<((u64, u64), SourceSpan)> {
+    let text = &scalar(node, "a duration or a range such as `2s..5s`", out)?.text;
+    match scalars::duration_range(text) {
+        Ok((shortest_ns, _)) if shortest_ns < EVERY_NS_MIN => {
+            let least = units::duration_text(EVERY_NS_MIN);
+            let message = format!("faults cannot follow each other faster than every {least}");
+            out.push(Diagnostic::new(node.place.clone(), message).label("too short"));
+            None
+        }
+        Ok(range) => Some((range, node.place.clone())),
+        Err(error) => {
+            out.push(malformed(node.place.clone(), "every", text, error));
+            None
+        }
+    }
+}
+
+fn order(node: &YamlNode, out: &mut Diagnostics) -> Option<FaultOrder> {
+    match scalar(node, "`random` or `in-turn`", out)?.text.as_str() {
+        "random" => Some(FaultOrder::Random),
+        "in-turn" => Some(FaultOrder::InTurn),
+        other => {
+            out.push(unknown(&node.place, "order", other, &["random", "in-turn"]));
+            None
+        }
+    }
+}
+
+fn mix_of(
+    node: &YamlNode,
+    system: &SystemSection<'_>,
+    vocabulary: &Vocabulary,
+    out: &mut Diagnostics,
+) -> Option<Vec<FaultUse>> {
+    let YamlValue::List(items) = &node.value else {
+        let message = format!("`mix` is a list of faults, not {}", node.kind());
+        out.push(
+            Diagnostic::new(node.place.clone(), message)
+                .help("begin each fault with a `-`: `- kill: { target: leader }`"),
+        );
+        return None;
+    };
+    if items.is_empty() {
+        let message = "the mix is empty";
+        out.push(
+            Diagnostic::new(node.place.clone(), message).help("leave `faults` out for a run without any"),
+        );
+        return None;
+    }
+    let read: Vec<Option<FaultUse>> = items.iter().map(|item| fault(item, system, vocabulary, out)).collect();
+    let read = read.into_iter().collect::<Option<Vec<FaultUse>>>()?;
+    let spare = |used: &FaultUse| (vocabulary.fault(&used.fault)?.needs)(&used.settings).spare;
+    let uses: BTreeSet<Spare> = read.iter().filter_map(spare).collect();
+    if uses.len() > 1 {
+        let message = "a spare host is either for twins or for new members, and this mix has both";
+        out.push(Diagnostic::new(node.place.clone(), message).help("make two suites of it"));
+        return None;
+    }
+    Some(read)
+}
+
+/// One fault of a mix.
+pub(crate) fn fault(
+    node: &YamlNode,
+    system: &SystemSection<'_>,
+    vocabulary: &Vocabulary,
+    out: &mut Diagnostics,
+) -> Option<FaultUse> {
+    fault_in(Place::Mix, node, system, vocabulary, out)
+}
+
+fn fault_in(
+    place: Place,
+    node: &YamlNode,
+    system: &SystemSection<'_>,
+    vocabulary: &Vocabulary,
+    out: &mut Diagnostics,
+) -> Option<FaultUse> {
+    let named = named(node, "fault", "- kill: { target: leader }", out)?;
+    let Some(found) = vocabulary.fault(named.name) else {
+        let names: Vec<&str> = vocabulary.faults.iter().map(|fault| fault.entry.name).collect();
+        out.push(unknown(named.place, "fault", named.name, &names));
+        return None;
+    };
+    let before = out.len();
+    let owner = format!("`{}`", named.name);
+    let mut given = named.settings.cloned();
+    let mut cues = given.as_mut().map(moments::take_actor_targets).unwrap_or_default();
+    let needs_actor = !cues.0.is_empty();
+    let mut fields = match &given {
+        Some(settings) => Fields::of(settings, owner, out)?.at(named.place.clone()),
+        None => Fields::none(owner, named.place.clone()),
+    };
+    let (weight, has_actor) = match place {
+        Place::Mix => {
+            let weight = fields.take("weight").map_or(Some(1), |entry| weight(&entry.value, out));
+            let when = fields.take(WHEN);
+            let moment = when.and_then(|entry| moments::moment(&entry.value, system, out));
+            cues.0.extend(moment.map(|moment| (WHEN.to_owned(), Param::Text(moment.name().to_owned()))));
+            (weight, when.is_some())
+        }
+        Place::Steps { has_actor } => {
+            cues.0.extend(
+                moments::number(&mut fields, SEED, (0, u64::MAX), out)
+                    .map(|seed| (SEED.to_owned(), Param::Count(seed))),
+            );
+            (Some(1), has_actor)
+        }
+    };
+    if needs_actor && !has_actor {
+        let message =
+            format!("`{}` is aimed by the actor of a moment, and no moment comes before it", named.name);
+        out.push(
+            Diagnostic::new(named.place.clone(), message)
+                .help("in a mix, add `when: elected`. In steps, put `- wait: leader` before it"),
+        );
+    }
+    let read = settings::read(found.entry.settings, &mut fields, &system.scope(), out);
+    fields.finish(out);
+    let (weight, mut read) = (weight?, read?);
+    read.params.0.extend(cues.0);
+    if let Some(system) = system.entry {
+        if let Some(why) = system.loses_state(named.name) {
+            let message = format!("a violation after `{}` may be no bug of the store", named.name);
+            out.warn(Diagnostic::new(named.place.clone(), message).label(why));
+        }
+        for lack in (found.needs)(&read.params).missing(&system.capabilities) {
+            let message =
+                format!("`{}` as it stands here cannot be done to `{}`", named.name, system.entry.name);
+            out.push(Diagnostic::new(named.place.clone(), message).label(lack));
+        }
+    }
+    if (found.needs)(&read.params).spare.is_some()
+        && system.value.as_ref().is_some_and(|value| value.spares == 0)
+    {
+        let message = format!("`{}` needs a host that no node lives on", named.name);
+        out.push(Diagnostic::new(named.place.clone(), message).label("say `spares: 1` in `system`"));
+    }
+    if (found.needs)(&read.params).programs
+        && system.value.as_ref().is_some_and(|value| value.programs.is_empty())
+    {
+        let message = format!("`{}` needs another build of the store", named.name);
+        out.push(
+            Diagnostic::new(named.place.clone(), message).label("say `programs: { old: PATH }` in `system`"),
+        );
+    }
+    if let Some(Err(why)) = system
+        .nodes
+        .map(|nodes| (found.build)(&aim(&read.params, Some(NodeId(1)), nodes)?, usize::from(nodes)))
+    {
+        out.push(misfit(&why, &read, named.place));
+    }
+    if matches!(place, Place::Steps { .. }) && !read.places.contains_key("for") {
+        read.params.0.remove("for");
+    }
+    (out.len() == before).then(|| FaultUse { fault: named.name.to_owned(), weight, settings: read.params })
+}
+
+fn weight(node: &YamlNode, out: &mut Diagnostics) -> Option<u64> {
+    let text = &scalar(node, "a weight", out)?.text;
+    scalars::count(text, 1, WEIGHT_MAX)
+        .map_err(|error| out.push(malformed(node.place.clone(), "weight", text, error)))
+        .ok()
+}

@@ -1,0 +1,81 @@
+//! The parts of `faults:` that tie faults to moments: `when`, `wait`, `repeat`, and the targets around an actor.
+
+use checker::params::{Param, Params};
+use events::moment::{ACTOR_TARGETS, Moment};
+
+use super::system::SystemSection;
+use super::unknown;
+use crate::diagnostics::{Diagnostic, Diagnostics};
+use crate::fields::{Fields, scalar};
+use crate::model::FaultStep;
+use crate::scalars;
+use crate::settings::malformed;
+use crate::tree::{YamlNode, YamlValue};
+
+/// The most turns of steps.
+pub(crate) const REPEAT_MAX: u64 = 1000;
+
+/// Reads the name of a moment that the store shows.
+pub(super) fn moment(node: &YamlNode, system: &SystemSection<'_>, out: &mut Diagnostics) -> Option<Moment> {
+    let name = &scalar(node, "a moment such as `elected`", out)?.text;
+    let Some(moment) = Moment::named(name) else {
+        out.push(unknown(&node.place, "moment", name, Moment::NAMES));
+        return None;
+    };
+    let Some(store) = system.entry.filter(|store| !moment.is_visible(&store.capabilities)) else {
+        return Some(moment);
+    };
+    let visible: Vec<&str> = Moment::ALL
+        .iter()
+        .filter(|other| other.is_visible(&store.capabilities))
+        .map(|other| other.name())
+        .collect();
+    let message = format!("`{}` does not show the moment `{name}`", store.entry.name);
+    out.push(
+        Diagnostic::new(node.place.clone(), message)
+            .help(format!("wait for {}", basics::suggest::one_of(&visible))),
+    );
+    None
+}
+
+/// Reads the value of `wait`: a duration or a moment.
+pub(super) fn wait(node: &YamlNode, system: &SystemSection<'_>, out: &mut Diagnostics) -> Option<FaultStep> {
+    let text = &scalar(node, "a duration or a moment", out)?.text;
+    if text.starts_with(char::is_alphabetic) {
+        return moment(node, system, out).map(FaultStep::Wait);
+    }
+    scalars::duration(text)
+        .map(FaultStep::Delay)
+        .map_err(|error| out.push(malformed(node.place.clone(), "wait", text, error)))
+        .ok()
+}
+
+/// Reads a number within these bounds. `None` if it is absent or wrong.
+pub(super) fn number(
+    fields: &mut Fields<'_>,
+    name: &'static str,
+    (min, max): (u64, u64),
+    out: &mut Diagnostics,
+) -> Option<u64> {
+    let node = &fields.take(name)?.value;
+    let text = &scalar(node, "a number", out)?.text;
+    scalars::count(text, min, max)
+        .map_err(|error| out.push(malformed(node.place.clone(), name, text, error)))
+        .ok()
+}
+
+/// Takes the targets around an actor out of the settings of a fault, and returns them. `any` stands in their places.
+pub(super) fn take_actor_targets(settings: &mut YamlNode) -> Params {
+    let mut taken = Params::default();
+    let YamlValue::Map(entries) = &mut settings.value else { return taken };
+    for entry in entries.iter_mut().filter(|entry| matches!(entry.key.as_str(), "target" | "peer")) {
+        if let YamlValue::Scalar(word) = &mut entry.value.value
+            && ACTOR_TARGETS.contains(&word.text.as_str())
+        {
+            taken
+                .0
+                .insert(entry.key.clone(), Param::Text(std::mem::replace(&mut word.text, "any".to_owned())));
+        }
+    }
+    taken
+}

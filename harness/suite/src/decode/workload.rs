@@ -1,0 +1,188 @@
+//! `workload:` what the clients do, how many they are, and how fast.
+
+use basics::suggest;
+use checker::params::Params;
+use script::model::Script;
+
+use super::steps::HasSteps;
+use super::system::SystemSection;
+use super::{Timed, known, misfit, unknown};
+use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
+use crate::entries::{Vocabulary, WorkloadEntry};
+use crate::fields::{Fields, scalar};
+use crate::model::{SCRIPTED, WorkloadUse};
+use crate::scalars;
+use crate::settings::{self, malformed};
+
+/// The most clients.
+pub(crate) const CLIENTS_MAX: u64 = workloads::CLIENTS_MAX as u64;
+/// The default if the suite sets no value.
+pub(crate) const CLIENTS: usize = 10;
+/// See [`CLIENTS`].
+pub(crate) const RATE: f64 = 400.0;
+/// See [`CLIENTS`].
+pub(crate) const OP_TIMEOUT: &str = "1s";
+/// The functions that change nothing.
+const READS: [&str; 2] = ["read", "members"];
+/// The word for no limit on the rate.
+pub(crate) const RATE_MAX: &str = "max";
+
+/// How fast the clients are.
+pub(crate) struct Rate {
+    /// Operations per second; `None` for no limit.
+    pub(crate) per_second: Option<f64>,
+}
+
+/// The readable part of the workload.
+#[derive(Default)]
+pub(super) struct WorkloadSection<'v> {
+    pub(super) value: Option<WorkloadUse>,
+    pub(super) entry: Option<&'v WorkloadEntry>,
+    pub(super) clients: Option<usize>,
+    pub(super) rate: Option<Rate>,
+    pub(super) op_timeout: Option<Timed>,
+}
+
+impl WorkloadSection<'_> {
+    /// Gives a choreography without clients what a run has to have.
+    pub(super) fn come_after(&mut self, script: &Script) {
+        if self.value.is_none() && self.entry.is_none() {
+            self.value = Some(WorkloadUse {
+                kind: SCRIPTED.to_owned(),
+                clients: 0,
+                rate: None,
+                op_timeout_ns: script.op_timeout_ns,
+                settings: Params::default(),
+            });
+        }
+    }
+}
+
+pub(super) fn read<'v>(
+    suite: &mut Fields<'_>,
+    scripted: HasSteps,
+    system: &SystemSection<'_>,
+    vocabulary: &'v Vocabulary,
+    out: &mut Diagnostics,
+) -> WorkloadSection<'v> {
+    let mut workload = WorkloadSection::default();
+    let given = match scripted {
+        HasSteps::Yes => suite.take("workload"),
+        HasSteps::No => suite.require("workload", "workload: { kind: register }", out),
+    };
+    let Some(entry) = given else { return workload };
+    let Some(fields) = Fields::of(&entry.value, "`workload`", out) else { return workload };
+    let mut fields = fields.at(entry.key_place.clone());
+    let kind = fields.require("kind", "kind: register", out);
+    workload.clients = clients(&mut fields, out);
+    workload.rate = rate(&mut fields, out);
+    workload.op_timeout = op_timeout(&mut fields, out);
+    let Some(kind) = kind else { return workload };
+    let Some(name) = scalar(&kind.value, "the name of a workload", out).map(|scalar| &scalar.text) else {
+        return workload;
+    };
+    let Some(found) = vocabulary.workload(name) else {
+        let names: Vec<&str> = vocabulary.workloads.iter().map(|workload| workload.entry.name).collect();
+        out.push(unknown(&kind.value.place, "workload", name, &names));
+        return workload;
+    };
+    workload.entry = Some(found);
+    let read = settings::read(found.entry.settings, &mut fields, &system.scope(), out);
+    fields.finish(out);
+    let (Some(read), Some(clients)) = (read, workload.clients) else { return workload };
+    if let Err(why) = (found.build)(&read.params, clients, 0) {
+        out.push(misfit(&why, &read, &kind.value.place));
+    }
+    functions(found, &read, system, &kind.value.place, out);
+    let called = (found.functions)(&read.params);
+    if scripted == HasSteps::No && called.iter().all(|function| READS.contains(function)) {
+        let message = "these clients only read, and without writes no answer can be wrong";
+        out.push(
+            Diagnostic::new(kind.value.place.clone(), message)
+                .help("give a function that writes a weight in `mix`"),
+        );
+    }
+    if let (Some(rate), Some(op_timeout)) = (&workload.rate, &workload.op_timeout) {
+        workload.value = Some(WorkloadUse {
+            kind: name.clone(),
+            clients,
+            rate: rate.per_second,
+            op_timeout_ns: op_timeout.ns,
+            settings: read.params,
+        });
+    }
+    workload
+}
+
+fn clients(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<usize> {
+    let Some(entry) = fields.take("clients") else { return Some(CLIENTS) };
+    let text = &scalar(&entry.value, "a number of clients", out)?.text;
+    match scalars::count(text, 1, CLIENTS_MAX) {
+        Ok(clients) => usize::try_from(clients).ok(),
+        Err(error) => {
+            out.push(malformed(entry.value.place.clone(), "clients", text, error));
+            None
+        }
+    }
+}
+
+fn rate(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<Rate> {
+    let Some(entry) = fields.take("rate") else {
+        return Some(Rate { per_second: Some(RATE) });
+    };
+    let place = entry.value.place.clone();
+    let text = &scalar(&entry.value, "a rate such as `400/s`, or `max`", out)?.text;
+    if text == RATE_MAX {
+        return Some(Rate { per_second: None });
+    }
+    match scalars::rate(text) {
+        Ok(rate) => Some(Rate { per_second: Some(rate) }),
+        Err(error) => {
+            out.push(
+                malformed(place, "rate", text, error).help("`max` stands for as many as the clients can"),
+            );
+            None
+        }
+    }
+}
+
+fn op_timeout(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<Timed> {
+    let Some(entry) = fields.take("op-timeout") else {
+        return Some(Timed { ns: known(OP_TIMEOUT), place: fields.place().clone() });
+    };
+    let place = entry.value.place.clone();
+    let text = &scalar(&entry.value, "a duration such as `1s`", out)?.text;
+    match scalars::duration(text) {
+        Ok(0) => {
+            out.push(Diagnostic::new(place, "`op-timeout` cannot be 0").label("every call would time out"));
+            None
+        }
+        Ok(ns) => Some(Timed { ns, place }),
+        Err(error) => {
+            out.push(malformed(place, "op-timeout", text, error));
+            None
+        }
+    }
+}
+
+/// Whether the system can perform what the workload calls.
+fn functions(
+    workload: &WorkloadEntry,
+    read: &settings::LocatedSettings,
+    system: &SystemSection<'_>,
+    place: &SourceSpan,
+    out: &mut Diagnostics,
+) {
+    let Some(system) = system.entry else { return };
+    let ops = system.capabilities.ops;
+    let called = (workload.functions)(&read.params);
+    let missing: Vec<&str> = called.into_iter().filter(|function| !ops.contains(function)).collect();
+    if missing.is_empty() {
+        return;
+    }
+    let (name, on) = (workload.entry.name, system.entry.name);
+    let message =
+        format!("the workload `{name}` calls {}, which `{on}` cannot perform", suggest::one_of(&missing));
+    let help = format!("`{on}` performs {}", suggest::one_of(ops));
+    out.push(Diagnostic::new(place.clone(), message).help(help));
+}

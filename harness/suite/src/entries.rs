@@ -1,0 +1,209 @@
+//! The words of a suite file: what systems, workloads, faults, checks and measures there are.
+//!
+//! Invariant: whatever a suite may say about an entry (its settings, what it needs) stands here as data; the reader has
+//! no branch for any single entry. An entry checks its own settings by being built on trial; an error that begins with
+//! the name of a setting is shown at that setting. Deliberately absent: the real entries; see `registries.rs`.
+
+use std::borrow::Cow;
+
+use checker::params::{Params, Setting};
+use nemesis::fault::{Fault, Requirements};
+use script::expr::Function;
+use stores::described::{Description, Keeps};
+use stores::registry::SystemBuilder;
+pub use stores::rules::{RuleBook, RuleEntry};
+use stores::system::{Capabilities, StoreFacts};
+use workloads::Workload;
+
+/// All the words.
+#[derive(Clone)]
+pub struct Vocabulary {
+    /// Systems, by the name after `use:`.
+    pub systems: Vec<SystemEntry>,
+    /// Kinds of workload.
+    pub workloads: Vec<WorkloadEntry>,
+    pub faults: Vec<FaultEntry>,
+    /// Checks: properties of the history and of the traces.
+    pub checks: Vec<CheckEntry>,
+    /// Measures that thresholds bound.
+    pub measures: Vec<MeasureEntry>,
+}
+
+/// The description of a registry entry.
+#[derive(Clone, Debug)]
+pub struct RegistryEntry {
+    /// The name in suite files.
+    pub name: &'static str,
+    /// One sentence.
+    pub summary: &'static str,
+    /// A piece of a suite file that uses it.
+    pub example: Cow<'static, str>,
+    pub settings: &'static [Setting],
+}
+
+/// Makes a workload for so many clients and a seed.
+pub type BuildWorkload = fn(&Params, usize, u64) -> Result<Box<dyn Workload>, String>;
+/// Makes a fault for a cluster of so many nodes.
+pub type BuildFault = fn(&Params, usize) -> Result<Box<dyn Fault>, String>;
+
+#[derive(Clone)]
+pub struct SystemEntry {
+    /// Name, summary, example and settings.
+    pub entry: RegistryEntry,
+    pub capabilities: Capabilities,
+    pub facts: StoreFacts,
+    /// The failpoints of its nodes; empty where they have none.
+    pub failpoints: &'static [&'static str],
+    /// The functions that a condition can use on it.
+    pub tells: Vec<Function>,
+    /// Its protocol rules, where it has any.
+    pub rules: Option<RuleBook>,
+    /// Its own default for `quiesce`, if it has one.
+    pub quiesce: Option<&'static str>,
+    /// Makes it from its settings and rules.
+    pub build: SystemBuilder,
+    /// The store file that describes it, and its name as suites write it; `None` for a built-in one.
+    pub description: Option<&'static Description>,
+    /// The name of that file, as suites write it.
+    pub file: Option<String>,
+}
+
+/// A kind of workload.
+#[derive(Clone)]
+pub struct WorkloadEntry {
+    /// Name, summary, example and settings.
+    pub entry: RegistryEntry,
+    /// The functions, by name, that it calls with these settings.
+    pub functions: fn(&Params) -> Vec<&'static str>,
+    /// The checks of evidence [`EvidenceSource::Model`] that fit it.
+    pub checks: &'static [&'static str],
+    /// Checks that fit it too, but are made only if the suite or the store asks for them.
+    pub optional_checks: &'static [&'static str],
+    /// Makes it for so many clients and a seed.
+    pub build: BuildWorkload,
+}
+
+#[derive(Clone)]
+pub struct FaultEntry {
+    /// Name, summary, example and settings.
+    pub entry: RegistryEntry,
+    /// The capabilities that a system needs for a fault with these settings.
+    pub needs: fn(&Params) -> Requirements,
+    /// Makes it for a cluster of so many nodes.
+    pub build: BuildFault,
+}
+
+/// The input of a check.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum EvidenceSource {
+    /// The client history, with a model that the workload has to have.
+    Model,
+    /// The same, and what clients read of the healed cluster in the end.
+    FinalReads,
+    /// Evidence that every run has.
+    Any,
+    /// The traces of the nodes.
+    Trace,
+}
+
+#[derive(Clone, Debug)]
+pub struct CheckEntry {
+    /// Name, summary, example and settings.
+    pub entry: RegistryEntry,
+    /// The input of a check.
+    pub evidence: EvidenceSource,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub struct MeasureEntry {
+    /// The name in suite files.
+    pub name: &'static str,
+    /// One sentence.
+    pub summary: &'static str,
+    /// The numbers that can be had of it, each with its unit.
+    pub aggregates: &'static [(&'static str, Unit)],
+    /// Which way a number of it is worse.
+    pub direction: WorseDirection,
+    /// Whether it is had of single nodes.
+    pub of_nodes: bool,
+    /// The upper bound of its `count` in any run of a suite.
+    pub ceiling: CountCeiling,
+    /// The threshold of a suite that sets none for this measure.
+    pub default: Option<&'static str>,
+}
+
+/// The unit of a measured number.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Unit {
+    /// A plain number.
+    Number,
+    Time,
+    /// A part of the whole, from 0 to 1.
+    Ratio,
+    /// A number of bytes.
+    Bytes,
+}
+
+/// Which way a measure is worse.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WorseDirection {
+    /// A higher number is worse: times, elections.
+    MoreIsWorse,
+    /// A lower number is worse: acknowledged calls.
+    LessIsWorse,
+}
+
+/// The upper bound of a count.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CountCeiling {
+    /// Nothing that the suite says.
+    Open,
+    /// The calls that the clients can make at their rate.
+    Calls,
+    /// The faults that fit into the duration.
+    Faults,
+}
+
+impl Vocabulary {
+    pub fn system(&self, name: &str) -> Option<&SystemEntry> {
+        let by_file = self.systems.iter().find(|system| system.file.as_deref() == Some(name));
+        by_file.or_else(|| self.systems.iter().find(|system| system.entry.name == name))
+    }
+
+    pub fn workload(&self, name: &str) -> Option<&WorkloadEntry> {
+        self.workloads.iter().find(|workload| workload.entry.name == name)
+    }
+
+    pub fn fault(&self, name: &str) -> Option<&FaultEntry> {
+        self.faults.iter().find(|fault| fault.entry.name == name)
+    }
+
+    pub fn check(&self, name: &str) -> Option<&CheckEntry> {
+        self.checks.iter().find(|check| check.entry.name == name)
+    }
+
+    pub(super) fn measure(&self, name: &str) -> Option<&MeasureEntry> {
+        self.measures.iter().find(|measure| measure.name == name)
+    }
+}
+
+impl CheckEntry {
+    /// Whether it is judged from what clients saw.
+    pub(super) fn is_of_history(&self) -> bool {
+        matches!(self.evidence, EvidenceSource::Model | EvidenceSource::FinalReads)
+    }
+}
+
+/// The faults that end no process.
+const KEEP_PROCESSES: [&str; 8] =
+    ["partition", "network", "flap", "connections", "pause", "starve", "clock", "disk-slow"];
+
+impl SystemEntry {
+    /// Why the store cannot survive this fault, if its nodes keep nothing on disk and the fault may end them.
+    pub(super) fn loses_state(&self, fault: &str) -> Option<String> {
+        let name = self.entry.name;
+        (self.facts.keeps == Keeps::Nothing && !KEEP_PROCESSES.contains(&fault)).then(|| {
+            format!("it can end a node, and a node of {name} forgets everything then (`keeps: nothing`)")
+        })
+    }
+}

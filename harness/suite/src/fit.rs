@@ -1,0 +1,152 @@
+//! Fits the faults of a built-in suite to the failover of another store.
+//!
+//! The suites are written for a store that replaces its leader within half a second. On a slower store, their faults would end
+//! before anything happens. Invariant: a fault that takes the leader out lasts longer than the failover, and faults that did not
+//! overlap still do not. Deliberately absent: suites of users, which mean what they say.
+
+use checker::params::Param;
+
+use super::model::{FaultOrder, FaultPlan, FaultUse, Suite};
+
+/// A fault that takes the leader out lasts at least so many failovers. One measurement is all there is, and timeouts are random.
+const MARGIN: f64 = 1.5;
+/// A run that is stretched lasts for so many of those faults. Stretching all of it would take a quarter of an hour on a slow store.
+const LENGTH: f64 = 8.0;
+/// The rate of calls is lowered for a longer run, but not below this.
+const RATE_MIN: f64 = 40.0;
+/// A call may take this share of a failover, up to [`TIMEOUT_NS_MAX`]. A store that fails over slowly is slow at other things too.
+const TIMEOUT_SHARE: u64 = 8;
+const TIMEOUT_NS_MAX: u64 = 5_000_000_000;
+/// The share of the writes that nobody overwrites. A slow store may acknowledge only a few writes that a failover then loses.
+const WRITE_ONCE: f64 = 0.4;
+/// The faults that leave the others without a word from their target.
+const OUTAGES: [&str; 4] = ["pause", "kill", "stop", "power-failure"];
+
+/// Whether it may cut the leader off, or end or pause it. Another node should take over then.
+pub fn takes_leader_out(used: &FaultUse) -> bool {
+    let has = |setting: &str, word: &str| match used.settings.0.get(setting) {
+        Some(Param::Text(text)) => text == word,
+        Some(Param::List(items)) => items.contains(&Param::Text(word.to_owned())),
+        _ => false,
+    };
+    has("shape", "isolate-leader") || (OUTAGES.contains(&used.fault.as_str()) && has("target", "leader"))
+}
+
+fn lasts(used: &FaultUse) -> Option<(u64, u64)> {
+    match used.settings.0.get("for")? {
+        Param::Range(low, high) => Some((*low, *high)),
+        _ => None,
+    }
+}
+
+impl Suite {
+    /// The faults of its mix that take the leader out.
+    pub fn faults_against_leader(&self) -> impl Iterator<Item = &FaultUse> {
+        self.faults.iter().flat_map(|faults| &faults.mix).filter(|used| takes_leader_out(used))
+    }
+
+    /// Gives a register workload under faults keys that nobody overwrites. The store may have got it in the place of another one.
+    /// The clients of a Maelstrom program wait as long as those of Maelstrom.
+    pub fn fit_workload(&mut self) {
+        if let Some(exercise) = self.system.facts().exercise {
+            let usual_ns = self.quiesce_ns.min(exercise.op_timeout().as_nanos() as u64);
+            self.workload.op_timeout_ns = self.workload.op_timeout_ns.max(usual_ns);
+        }
+        if let Some(share) = self.workload.settings.0.get_mut("write-once").filter(|_| self.faults.is_some())
+        {
+            *share = Param::Number(WRITE_ONCE);
+        }
+    }
+
+    /// Makes its faults long enough for a store with this failover. Returns the factor, which is 1 if they are long enough.
+    pub fn fit_to_failover(&mut self, failover_ns: u64) -> f64 {
+        let needed = failover_ns as f64 * MARGIN;
+        // If no fault knows the leader, any of them may strike it.
+        let usual_of = |uses: &mut dyn Iterator<Item = &FaultUse>| {
+            uses.filter_map(lasts).map(|(low, high)| low.midpoint(high)).max()
+        };
+        let usual = usual_of(&mut self.faults_against_leader())
+            .or_else(|| usual_of(&mut self.faults.iter().flat_map(|faults| &faults.mix)))
+            .unwrap_or(u64::MAX);
+        let factor = (needed / usual as f64).max(1.0);
+        let Some(faults) = &mut self.faults else { return factor };
+        let before_ns = self.duration_ns;
+        self.duration_ns = round((needed * LENGTH).min(before_ns as f64 * factor)).max(before_ns);
+        stretch(faults, factor, round(needed));
+        // In a long mix, the last entries would never have their turn. Such a mix has enough faults to leave the leader to chance.
+        let (shortest, longest) = faults.every_ns;
+        if 2 * self.duration_ns / shortest.midpoint(longest) >= faults.mix.len() as u64 {
+            take_turns(faults);
+        }
+        let workload = &mut self.workload;
+        let slower =
+            |rate: f64| (rate * before_ns as f64 / self.duration_ns as f64).round().max(RATE_MIN.min(rate));
+        workload.rate = workload.rate.map(slower);
+        let patience = round((failover_ns / TIMEOUT_SHARE).min(TIMEOUT_NS_MAX) as f64);
+        workload.op_timeout_ns = workload.op_timeout_ns.max(patience);
+        factor
+    }
+}
+
+/// Lets the faults of a mix take turns, and one that takes the leader out begin.
+fn take_turns(faults: &mut FaultPlan) {
+    faults.order = FaultOrder::InTurn;
+    let heaviest = faults.mix.iter().map(|used| used.weight).max().unwrap_or(1);
+    if let Some(at) = faults.mix.iter().position(takes_leader_out) {
+        faults.mix[..=at].rotate_right(1);
+        faults.mix[0].weight = heaviest;
+    }
+}
+
+/// Multiplies the times of a mix. A fault that takes the leader out then lasts at least `needed_ns`.
+fn stretch(faults: &mut FaultPlan, factor: f64, needed_ns: u64) {
+    let longer = |ns: u64| if factor > 1.0 { round(ns as f64 * factor) } else { ns };
+    for used in &mut faults.mix {
+        let Some((low, high)) = lasts(used) else { continue };
+        let least = if takes_leader_out(used) { needed_ns } else { 0 };
+        used.settings
+            .0
+            .insert("for".to_owned(), Param::Range(longer(low).max(least), longer(high).max(least)));
+    }
+    if factor > 1.0 {
+        faults.first_ns = Some(faults.every_ns.0);
+        faults.every_ns = (longer(faults.every_ns.0), longer(faults.every_ns.1));
+    }
+}
+
+/// A time with two significant digits.
+fn round(ns: f64) -> u64 {
+    let unit = 10_f64.powi((ns.max(10.0).log10().floor() as i32) - 1);
+    ((ns / unit).round() * unit) as u64
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const SECOND: u64 = 1_000_000_000;
+
+    fn suite(text: &str) -> Suite {
+        crate::read("x.yaml", text.as_bytes(), &[], &crate::vocabulary()).unwrap()
+    }
+
+    fn partition() -> Suite {
+        suite(include_str!("../../../suites/partition.yaml"))
+    }
+
+    #[test]
+    fn a_fast_store_gets_the_suite_as_it_is() {
+        let mut fitted = partition();
+        assert_eq!(fitted.fit_to_failover(SECOND / 2), 1.0);
+        assert_eq!(fitted, partition());
+    }
+
+    #[test]
+    fn only_a_fault_that_silences_the_leader_needs_a_new_one() {
+        assert_eq!(
+            suite(include_str!("../../../suites/connections.yaml")).faults_against_leader().count(),
+            0
+        );
+        assert_eq!(suite(include_str!("../../../suites/disk.yaml")).faults_against_leader().count(), 1);
+    }
+}

@@ -1,0 +1,199 @@
+//! From the bytes of a suite file to a [`Suite`], or to everything that is wrong with it at once.
+//!
+//! Order: bytes -> text (`encoding`) -> spanned tree (`tree`) -> sections (`decode`) against a [`Vocabulary`] -> what no run could fulfil
+//! (`feasible`). Each step reports into one list and goes on as far as it can. Invariant: [`read`] returns a complete
+//! suite or at least one problem with a position, and never panics, whatever the bytes. Deliberately absent: serde on
+//! the way in (it stops at the first problem and forgets positions), and files.
+
+mod bundled;
+mod characters;
+mod claim;
+mod decode;
+mod diagnostics;
+mod encoding;
+mod entries;
+mod fields;
+mod fit;
+mod model;
+mod programs;
+mod question;
+mod registries;
+mod scalars;
+mod schema;
+mod settings;
+mod store;
+mod tree;
+pub mod write;
+
+#[cfg(test)]
+mod tests;
+
+use std::path::Path;
+
+pub use bundled::built_in_systems;
+use checker::params::{Params, Setting};
+pub use claim::{Behaviour, Claim, ClaimedEvent, Degrades, Factor, Liveness, ProgressKind, RunSection, When};
+pub use decode::{STRICT_CHECKS, speed};
+use diagnostics::Diagnostics;
+pub use diagnostics::{Colour, Diagnostic, Located, Problems, Severity, SourceSpan, SourceText};
+pub use entries::{
+    BuildFault, BuildWorkload, CheckEntry, CountCeiling, EvidenceSource, FaultEntry, MeasureEntry,
+    RegistryEntry, RuleBook, RuleEntry, SystemEntry, Unit, Vocabulary, WorkloadEntry, WorseDirection,
+};
+pub use fit::takes_leader_out;
+pub use model::{
+    BoundComparison, CheckUse, DataPlace, Expect, FaultOrder, FaultPlan, FaultStep, FaultUse, RuleUse,
+    SCRIPTED, SEED, Suite, SuiteFile, SystemUse, Threshold, WHEN, WorkloadUse,
+};
+pub use programs::ProgramUse;
+pub use question::{Bilingual, Language, Question};
+pub use registries::{measures, vocabulary};
+pub use schema::schema;
+pub use store::{read_store, shipped, store_schema};
+pub use units::duration_text;
+
+/// Whether a YAML file that was found in a folder of suites is one. What lies beside the suites of `suites/questions` is data
+/// of the catalogue: the answers in words, and its indices (`index-*`).
+pub fn is_suite(path: &Path) -> bool {
+    let of_catalogue = path.file_name().is_some_and(|name| name.to_string_lossy().starts_with("index-"))
+        || path.parent().is_some_and(|folder| folder.ends_with("questions/texts"));
+    !of_catalogue && path.extension().is_some_and(|extension| extension == "yaml" || extension == "yml")
+}
+
+/// Reads a suite without a matrix, or the first cell of one. See [`read_file`].
+pub fn read(file: &str, bytes: &[u8], sets: &[String], vocabulary: &Vocabulary) -> Result<Suite, Problems> {
+    read_file(file, bytes, sets, vocabulary).map(|mut file| file.suites.swap_remove(0))
+}
+
+/// Reads a suite file. `file` is its name for messages, `sets` are the `name=value` arguments that replace protocol
+/// rules.
+pub fn read_file(
+    file: &str,
+    bytes: &[u8],
+    sets: &[String],
+    vocabulary: &Vocabulary,
+) -> Result<SuiteFile, Problems> {
+    read_tree(file, bytes, sets, vocabulary, |_| {})
+}
+
+/// The parts of a suite that the command line replaces.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Replaced<'a> {
+    /// The name of another store in the vocabulary.
+    pub store: Option<&'a str>,
+    /// Another kind of workload for that store.
+    pub workload: Option<&'a str>,
+    pub nodes: Option<u16>,
+}
+
+impl<'a> Replaced<'a> {
+    /// Only the store is replaced.
+    pub fn store(name: &'a str) -> Self {
+        Self { store: Some(name), ..Self::default() }
+    }
+}
+
+/// Reads a suite file with some parts replaced. Also returns a sentence for each part that had to be left out.
+pub fn read_file_for(
+    replaced: Replaced<'_>,
+    file: &str,
+    bytes: &[u8],
+    sets: &[String],
+    vocabulary: &Vocabulary,
+) -> Result<(SuiteFile, Vec<String>), Problems> {
+    let mut notes = Vec::new();
+    let adapt = |root: &mut tree::YamlNode| {
+        if let Some(nodes) = replaced.nodes {
+            store::resize(root, nodes, &mut notes);
+        }
+        if let Some(store) = replaced.store.and_then(|name| vocabulary.system(name)) {
+            notes.extend(store::adapt(root, store, replaced.workload, vocabulary));
+        }
+    };
+    let read = read_tree(file, bytes, sets, vocabulary, adapt)?;
+    Ok((read, notes))
+}
+
+/// The store file that a suite names, as it stands there: `system: { use: ./my-kv.yaml }`.
+pub fn store_file_of(bytes: &[u8]) -> Option<String> {
+    let mut out = Diagnostics::default();
+    let source = encoding::text(bytes, &mut out);
+    let root = tree::parse(&source, &mut out)?;
+    let entry = |node: &tree::YamlNode, name: &str| match &node.value {
+        tree::YamlValue::Map(entries) => Some(entries.iter().find(|entry| entry.key == name)?.value.clone()),
+        _ => None,
+    };
+    match entry(&entry(&root, "system")?, "use")?.value {
+        tree::YamlValue::Scalar(scalar) if is_store_file(&scalar.text) => Some(scalar.text),
+        _ => None,
+    }
+}
+
+/// Whether a file is a suite and no store file.
+pub fn has_system(bytes: &[u8]) -> bool {
+    let mut out = Diagnostics::default();
+    let root = tree::parse(&encoding::text(bytes, &mut out), &mut out);
+    matches!(root.map(|root| root.value), Some(tree::YamlValue::Map(entries)) if entries.iter().any(|entry| entry.key == "system"))
+}
+
+/// Whether the name of a system is that of a file.
+fn is_store_file(name: &str) -> bool {
+    name.contains('/') || name.ends_with(".yaml") || name.ends_with(".yml")
+}
+
+/// The words of this vocabulary and the store of a description, under the name of its file.
+pub fn with_store(
+    vocabulary: Vocabulary,
+    file: &str,
+    description: stores::described::Description,
+) -> Vocabulary {
+    registries::with_store(vocabulary, file, description)
+}
+
+fn read_tree(
+    file: &str,
+    bytes: &[u8],
+    sets: &[String],
+    vocabulary: &Vocabulary,
+    change: impl FnOnce(&mut tree::YamlNode),
+) -> Result<SuiteFile, Problems> {
+    let mut out = Diagnostics::default();
+    let source = encoding::text(bytes, &mut out);
+    let root = if out.is_empty() { tree::parse(&source, &mut out) } else { None };
+    let read = root.and_then(|mut root| {
+        characters::clean(&mut root, &source, &mut out);
+        change(&mut root);
+        decode::file(&root, sets, vocabulary, &mut out)
+    });
+    match read {
+        Some((question, mut suites)) if out.is_empty() => {
+            suites.iter_mut().for_each(|suite| number_lines(suite, &source));
+            let warnings = out.into_warnings(file, &source, sets);
+            Ok(SuiteFile { question, suites, warnings, source })
+        }
+        _ => {
+            if out.is_empty() {
+                out.push(Diagnostic::new(SourceSpan::file(0..0), "the suite cannot be read"));
+            }
+            Err(out.into_problems(file, source, sets))
+        }
+    }
+}
+
+/// Steps know where they stand as bytes while they are read; a run tells lines.
+fn number_lines(suite: &mut Suite, source: &str) {
+    let starts: Vec<usize> = source.match_indices('\n').map(|(at, _)| at).collect();
+    if let Some(script) = &mut suite.script {
+        script.walk_mut(&mut |step| step.line = starts.partition_point(|start| *start < step.line) + 1);
+    }
+}
+
+/// The defaults of those settings that have one.
+pub fn defaults(settings: &[Setting]) -> Params {
+    settings::defaults(settings)
+}
+
+/// The verbs of steps, each with a sentence.
+pub fn verbs() -> &'static [(&'static str, &'static str)] {
+    decode::VERBS
+}

@@ -1,0 +1,410 @@
+//! A suite as it was read: typed, complete, serialisable.
+//!
+//! Invariant: every default is filled in and every name is known to the vocabulary that the suite was read with, so that
+//! nothing after this point asks what was meant. Durations are nanoseconds. Deliberately absent: positions (they end
+//! with the reading) and anything random (the plan draws it).
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use checker::params::Params;
+use cluster::network::NetworkKind;
+use events::moment::Moment;
+pub use nemesis::schedule::FaultOrder;
+pub use script::model::FaultUse;
+use script::model::Script;
+use serde::{Deserialize, Serialize};
+use stores::described::Description;
+use stores::registry::{self, SystemOptions};
+pub use stores::rules::RuleUse;
+use stores::system::{NodeId, StoreFacts, System, Unavailable};
+
+use super::claim::Claim;
+use super::diagnostics::Problems;
+use super::programs::ProgramUse;
+use super::question::Question;
+
+/// The kind of workload of a choreography without clients: the operations of its steps are all.
+pub const SCRIPTED: &str = "scripted";
+
+/// The content of a suite file.
+#[derive(Clone, Debug, PartialEq)]
+pub struct SuiteFile {
+    /// The question that it answers, if it says so.
+    pub question: Option<Question>,
+    /// The suite, or one for each cell of its matrix, in the order of the file; never none.
+    pub suites: Vec<Suite>,
+    /// Warnings about parts that can run and are probably not meant.
+    pub warnings: Option<Problems>,
+    /// The text of the file, whatever its encoding was.
+    pub source: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct Suite {
+    /// The version of the suite format.
+    pub version: u64,
+    /// The name; also that of its directory of runs.
+    pub name: String,
+    /// The cell of the matrix that this is; `None` for a suite without a matrix.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cell: Option<String>,
+    pub system: SystemUse,
+    /// The workload of the clients.
+    pub workload: WorkloadUse,
+    /// How long the clients work before the first fault can come.
+    pub warm_up_ns: u64,
+    /// How long faults are injected.
+    pub duration_ns: u64,
+    /// The faults; `None` for a run without any.
+    pub faults: Option<FaultPlan>,
+    /// The choreography that takes their place; `None` for a run without one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub script: Option<Script>,
+    /// The longest that the cluster may take to acknowledge writes again after everything is healed.
+    pub quiesce_ns: u64,
+    /// The checks, in the order of the file.
+    pub checks: Vec<CheckUse>,
+    /// Below or above what a run says too little or is too slow, in the order of the file.
+    pub thresholds: Vec<Threshold>,
+    /// The expected outcome.
+    pub expect: Expect,
+}
+
+/// The system under test.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct SystemUse {
+    /// Its name in the registry.
+    #[serde(rename = "use")]
+    pub system: String,
+    pub nodes: u16,
+    /// How many hosts beside them, for nodes that come later.
+    #[serde(default)]
+    pub spares: u16,
+    /// Where the nodes keep their data.
+    pub data: DataPlace,
+    /// The network between the nodes and the clients.
+    #[serde(default)]
+    pub network: NetworkKind,
+    /// The clocks of the nodes and of the run go so many times as fast as the true one.
+    #[serde(default = "one", skip_serializing_if = "is_one")]
+    pub speed: u32,
+    /// The shortest time until TCP sends a lost segment again; `None` for that of Linux.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tcp_retry_ns: Option<u64>,
+    /// Protocol rules; `None` for a system without any.
+    pub rules: Option<RuleUse>,
+    /// The system's own settings.
+    pub settings: Params,
+    /// The store file as it was read, so that a run can be repeated after the file has changed; `None` for a built-in store.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub described: Option<Box<Description>>,
+    /// Other builds of the store, by name.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub programs: BTreeMap<String, ProgramUse>,
+    /// Which nodes run one of them from the beginning.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub program: BTreeMap<NodeId, String>,
+}
+
+/// Where data directories lie.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum DataPlace {
+    /// On the disk that the run directory lies on.
+    Disk,
+    /// In memory (tmpfs).
+    Memory,
+}
+
+/// The workload of the clients.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct WorkloadUse {
+    /// The kind's name in the registry.
+    pub kind: String,
+    pub clients: usize,
+    /// Operations per second over all clients; `None` for as many as they can.
+    pub rate: Option<f64>,
+    /// The longest that one call may take until its outcome is unknown.
+    pub op_timeout_ns: u64,
+    /// The kind's own settings.
+    pub settings: Params,
+}
+
+/// Faults that are drawn at random, or that follow one another.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct FaultPlan {
+    /// The time between the beginnings of two faults, and before the first, lowest then highest.
+    pub every_ns: (u64, u64),
+    /// The faults to draw from.
+    pub mix: Vec<FaultUse>,
+    /// How each fault is chosen from the mix.
+    #[serde(default, skip_serializing_if = "is_random")]
+    pub order: FaultOrder,
+    /// The time before the first fault of the mix, in a suite that was fitted to a slow store. `None`: a draw of `every_ns`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub first_ns: Option<u64>,
+    /// Faults and waits in order, in the place of a mix.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub steps: Vec<FaultStep>,
+    /// How often the steps are taken.
+    #[serde(default = "one", skip_serializing_if = "is_one")]
+    pub repeat: u32,
+    /// The longest wait for a moment; `None` for one second.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub within_ns: Option<u64>,
+    /// A fault that stays while the rest of the cluster must recover.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub permanent: Option<FaultUse>,
+}
+
+/// One entry of `faults: steps`.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum FaultStep {
+    /// Begins a fault and goes on at once. Without the setting `for`, the fault lasts until the final healing.
+    Fault(FaultUse),
+    /// Waits so many nanoseconds.
+    Delay(u64),
+    /// Waits for a moment, or until its time is over.
+    Wait(Moment),
+}
+
+impl FaultStep {
+    /// Its fault, unless it only waits.
+    pub fn fault(&self) -> Option<&FaultUse> {
+        match self {
+            FaultStep::Fault(used) => Some(used),
+            _ => None,
+        }
+    }
+}
+
+impl FaultPlan {
+    /// These steps, taken once.
+    pub fn of_steps(steps: Vec<FaultStep>) -> Self {
+        Self {
+            every_ns: (0, 0),
+            mix: Vec::new(),
+            order: FaultOrder::Random,
+            first_ns: None,
+            steps,
+            repeat: 1,
+            within_ns: None,
+            permanent: None,
+        }
+    }
+
+    /// Every fault that it names.
+    pub fn uses(&self) -> impl Iterator<Item = &FaultUse> {
+        self.mix.iter().chain(self.steps.iter().filter_map(FaultStep::fault)).chain(&self.permanent)
+    }
+
+    /// The steps of all turns. A fault that lasts until the final healing begins in the first turn only.
+    pub fn all_steps(&self) -> impl Iterator<Item = &FaultStep> {
+        let stays = |used: &FaultUse| {
+            !used.settings.0.contains_key("for")
+                && nemesis::faults::find(&used.fault)
+                    .is_some_and(|kind| kind.settings.iter().any(|setting| setting.name == "for"))
+        };
+        (0..self.repeat).flat_map(move |turn| {
+            self.steps.iter().filter(move |step| turn == 0 || !step.fault().is_some_and(stays))
+        })
+    }
+}
+
+/// The setting of a fault in a mix that names the moment to wait for.
+pub const WHEN: &str = "when";
+/// The setting of a fault in steps that fixes its random choices.
+pub const SEED: &str = "seed";
+
+fn is_random(order: &FaultOrder) -> bool {
+    *order == FaultOrder::Random
+}
+
+fn one() -> u32 {
+    1
+}
+
+fn is_one(number: &u32) -> bool {
+    *number == 1
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct CheckUse {
+    /// The property's name in the registry.
+    pub check: String,
+    /// Whether the suite names it. Then it matters that there was something to judge.
+    #[serde(default)]
+    pub named: bool,
+    /// The most time that its judgement may take.
+    pub timeout_ns: u64,
+    pub settings: Params,
+}
+
+/// A bound on a measure of the run.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct Threshold {
+    pub measure: String,
+    /// Which number of it: `count`, `max`...
+    pub aggregate: String,
+    /// How it compares.
+    pub comparison: BoundComparison,
+    /// With what: nanoseconds for a time.
+    pub value: f64,
+    /// As it was written, for reports: `max<8s`.
+    pub text: String,
+}
+
+/// How a measured number compares with a bound.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum BoundComparison {
+    /// `>=`
+    #[serde(rename = ">=")]
+    AtLeast,
+    /// `>`
+    #[serde(rename = ">")]
+    Above,
+    /// `<=`
+    #[serde(rename = "<=")]
+    AtMost,
+    /// `<`
+    #[serde(rename = "<")]
+    Below,
+    /// `==`
+    #[serde(rename = "==")]
+    Exactly,
+}
+
+/// The expected outcome.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Expect {
+    /// No check is violated.
+    Safe,
+    /// At least one of these is violated, and no other check.
+    Violates(Vec<String>),
+    /// No check is violated, and all of these come out.
+    Shows(Vec<Claim>),
+}
+
+impl Expect {
+    /// The expectation in words: "safe", "violates linearizable or lost-commits".
+    pub fn words(&self) -> String {
+        match self {
+            Expect::Safe => "safe".to_owned(),
+            Expect::Violates(names) => format!("violates {}", names.join(" or ")),
+            Expect::Shows(claims) => {
+                let claims: Vec<String> = claims.iter().map(Claim::words).collect();
+                format!("safe, {}", claims.join(", "))
+            }
+        }
+    }
+
+    /// The claims beside safety.
+    pub fn claims(&self) -> &[Claim] {
+        match self {
+            Expect::Shows(claims) => claims,
+            Expect::Safe | Expect::Violates(_) => &[],
+        }
+    }
+}
+
+impl Suite {
+    /// The name, and that of the cell after a `/`; also the directory of its runs.
+    pub fn title(&self) -> String {
+        match &self.cell {
+            Some(cell) => format!("{}/{cell}", self.name),
+            None => self.name.clone(),
+        }
+    }
+
+    /// The cell that this one is compared with, if it claims to be worse or no worse than another.
+    pub fn control(&self) -> Option<&str> {
+        self.expect.claims().iter().find_map(|claim| match claim {
+            Claim::Degrades(degrades) => Some(degrades.control.as_str()),
+            _ => None,
+        })
+    }
+
+    /// How long faults are injected.
+    pub fn duration(&self) -> Duration {
+        Duration::from_nanos(self.duration_ns)
+    }
+
+    /// How long the clients work before the first fault can come.
+    pub fn warm_up(&self) -> Duration {
+        Duration::from_nanos(self.warm_up_ns)
+    }
+
+    /// The longest that the cluster may take to acknowledge writes again after everything is healed.
+    pub fn quiesce(&self) -> Duration {
+        Duration::from_nanos(self.quiesce_ns)
+    }
+
+    /// The longest that one call may take, in true time.
+    pub fn op_timeout(&self) -> Duration {
+        Duration::from_nanos(self.workload.op_timeout_ns) / self.system.speed
+    }
+}
+
+impl SystemUse {
+    /// The store, ready to be started. Inside a sandbox, its folder gets a path that no script can split.
+    pub fn build(&self) -> Result<Arc<dyn System>, String> {
+        let mut description = self.described.as_deref().cloned();
+        if let Some(Description { folder, .. }) = &mut description {
+            *folder =
+                cluster::plain::folder(folder).map_err(|error| format!("{}: {error}", folder.display()))?;
+        }
+        registry::build(super::built_in_systems(), &self.system, description, &self.options())
+    }
+
+    /// The facts about the store. One that this release does not know has the usual ones.
+    pub fn facts(&self) -> StoreFacts {
+        let (description, usual) = (self.described.as_deref().cloned(), SystemOptions::default());
+        let built = registry::build(super::built_in_systems(), &self.system, description, &usual);
+        built.map(|system| system.facts()).unwrap_or_default()
+    }
+
+    /// Writes the files of a store that comes with raftcheck to its folder.
+    pub fn unpack(&self) -> Result<(), Unavailable> {
+        self.described.as_deref().map_or(Ok(()), super::shipped::unpack)
+    }
+
+    /// The options for building the system.
+    pub fn options(&self) -> SystemOptions {
+        let mut rules = Vec::new();
+        if let Some(using) = &self.rules {
+            rules.push(("preset".to_owned(), using.preset.clone()));
+            rules.extend(using.set.iter().map(|(name, value)| (name.clone(), value.clone())));
+        }
+        SystemOptions { params: self.settings.clone(), rules }
+    }
+}
+
+impl CheckUse {
+    /// The most time that its judgement may take.
+    pub fn timeout(&self) -> Duration {
+        Duration::from_nanos(self.timeout_ns)
+    }
+}
+
+impl BoundComparison {
+    /// Whether a measured number passes.
+    pub fn holds(self, measured: f64, bound: f64) -> bool {
+        match self {
+            BoundComparison::AtLeast => measured >= bound,
+            BoundComparison::Above => measured > bound,
+            BoundComparison::AtMost => measured <= bound,
+            BoundComparison::Below => measured < bound,
+            BoundComparison::Exactly => measured == bound,
+        }
+    }
+}

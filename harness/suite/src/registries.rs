@@ -1,0 +1,217 @@
+//! The vocabulary of this raftcheck, from the registries of the layers below.
+//!
+//! The only file of the reader that knows real systems, workloads, faults, checks and rules; a registry entry that is
+//! added below shows up here by itself. Deliberately absent: words of its own, apart from the measures.
+
+use std::borrow::Cow;
+use std::sync::LazyLock;
+
+use checker::properties::{self, PropertyKind};
+use nemesis::fault::FaultKind;
+use script::expr::Function;
+use stores::described::Description;
+use stores::registry::{SystemKind, SystemOptions};
+use workloads::WorkloadKind;
+
+use super::bundled;
+use super::entries::{
+    CheckEntry, CountCeiling, EvidenceSource, FaultEntry, MeasureEntry, RegistryEntry, SystemEntry, Unit,
+    Vocabulary, WorkloadEntry, WorseDirection,
+};
+use super::store::shipped;
+
+/// All the words that a suite can use.
+pub fn vocabulary() -> Vocabulary {
+    static SHIPPED: LazyLock<Vec<SystemEntry>> =
+        LazyLock::new(|| shipped::descriptions().filter_map(described).collect());
+    let mut vocabulary = vocabulary_of(bundled::built_in_systems());
+    vocabulary.systems.extend_from_slice(&SHIPPED);
+    vocabulary
+}
+
+/// The same with these systems.
+pub(super) fn vocabulary_of(systems: &[SystemKind]) -> Vocabulary {
+    Vocabulary {
+        systems: systems.iter().filter_map(system).collect(),
+        workloads: workloads::registry().iter().map(workload).collect(),
+        faults: nemesis::faults::registry().iter().map(fault).collect(),
+        checks: properties::registry().iter().map(check).collect(),
+        measures: measures(),
+    }
+}
+
+/// A system as it is with its defaults; one that does not even build from those can be in no suite.
+fn system(kind: &SystemKind) -> Option<SystemEntry> {
+    let built = (kind.build)(&SystemOptions::default()).ok()?;
+    let capabilities = built.capabilities();
+    let entry = RegistryEntry {
+        name: kind.name,
+        summary: kind.summary,
+        example: Cow::Borrowed(kind.example),
+        settings: kind.settings,
+    };
+    let told = |function: &Function| {
+        (!function.reads_trace() || capabilities.trace)
+            && function.reads_view().iter().all(|field| kind.tells.contains(field))
+    };
+    Some(SystemEntry {
+        entry,
+        capabilities,
+        facts: built.facts(),
+        failpoints: kind.failpoints,
+        tells: Function::ALL.iter().copied().filter(told).collect(),
+        rules: kind.rules.cloned(),
+        quiesce: kind.recovery,
+        build: kind.build,
+        description: None,
+        file: None,
+    })
+}
+
+/// These words, and the store of this description under the name of its file.
+pub(super) fn with_store(mut vocabulary: Vocabulary, file: &str, description: Description) -> Vocabulary {
+    vocabulary
+        .systems
+        .extend(described(description).map(|entry| SystemEntry { file: Some(file.to_owned()), ..entry }));
+    vocabulary
+}
+
+fn described(description: Description) -> Option<SystemEntry> {
+    let description: &'static Description = Box::leak(Box::new(description));
+    Some(SystemEntry { description: Some(description), ..system(&stores::described::kind(description))? })
+}
+
+fn workload(kind: &WorkloadKind) -> WorkloadEntry {
+    let entry = RegistryEntry {
+        name: kind.name,
+        summary: kind.summary,
+        example: Cow::Borrowed(kind.example),
+        settings: kind.settings,
+    };
+    WorkloadEntry {
+        entry,
+        functions: kind.functions,
+        checks: kind.checks,
+        optional_checks: kind.optional_checks(),
+        build: kind.build,
+    }
+}
+
+fn fault(kind: &FaultKind) -> FaultEntry {
+    let entry = RegistryEntry {
+        name: kind.name,
+        summary: kind.summary,
+        example: Cow::Owned(kind.example()),
+        settings: kind.settings,
+    };
+    FaultEntry { entry, needs: kind.needs, build: kind.build }
+}
+
+fn check(kind: &PropertyKind) -> CheckEntry {
+    let evidence = match kind.needs {
+        properties::PropertyInput::History => EvidenceSource::Model,
+        properties::PropertyInput::HistoryAndFinalReads => EvidenceSource::FinalReads,
+        properties::PropertyInput::Trace => EvidenceSource::Trace,
+    };
+    let entry = RegistryEntry {
+        name: kind.name,
+        summary: kind.summary,
+        example: Cow::Borrowed(kind.example),
+        settings: kind.settings,
+    };
+    CheckEntry { entry, evidence }
+}
+
+/// The measures for thresholds, and for comparing the cells of a matrix.
+pub fn measures() -> Vec<MeasureEntry> {
+    use Unit::{Bytes, Number, Time};
+    use WorseDirection::{LessIsWorse, MoreIsWorse};
+    let measure = |name, summary, aggregates, direction| MeasureEntry {
+        name,
+        summary,
+        aggregates,
+        direction,
+        of_nodes: false,
+        ceiling: CountCeiling::Open,
+        default: None,
+    };
+    vec![
+        MeasureEntry {
+            ceiling: CountCeiling::Calls,
+            default: Some("count>=1"),
+            ..measure(
+                "ops_ok",
+                "The acknowledged calls, without the final reads.",
+                &[("count", Number)],
+                LessIsWorse,
+            )
+        },
+        MeasureEntry {
+            ceiling: CountCeiling::Faults,
+            default: Some("count>=1"),
+            ..measure(
+                "faults_installed",
+                "The faults that were seen to take effect.",
+                &[("count", Number)],
+                MoreIsWorse,
+            )
+        },
+        measure(
+            "unavailability",
+            "The times without an acknowledged call during the faults: the longest one, and all of 100 ms or more.",
+            &[("max", Time), ("total", Time), ("windows", Number)],
+            MoreIsWorse,
+        ),
+        measure(
+            "recovery",
+            "The time from the end of healing until calls were acknowledged again.",
+            &[("max", Time)],
+            MoreIsWorse,
+        ),
+        measure(
+            "latency",
+            "The duration of acknowledged calls during the faults.",
+            &[("p50", Time), ("p99", Time), ("max", Time)],
+            MoreIsWorse,
+        ),
+        measure(
+            "throughput",
+            "The acknowledged calls per second during the faults.",
+            &[("mean", Number)],
+            LessIsWorse,
+        ),
+        measure(
+            "elections",
+            "The elections that were won during the faults.",
+            &[("count", Number), ("per-minute", Number)],
+            MoreIsWorse,
+        ),
+        measure(
+            "terms",
+            "The terms that began during the faults.",
+            &[("count", Number), ("per-minute", Number)],
+            MoreIsWorse,
+        ),
+        measure(
+            "leader_changes",
+            "How often another node became the leader during the faults.",
+            &[("count", Number)],
+            MoreIsWorse,
+        ),
+        measure(
+            "leaderless",
+            "The times without a leader during the faults. A killed leader counts until the last line of its trace.",
+            &[("max", Time), ("total", Time)],
+            MoreIsWorse,
+        ),
+        MeasureEntry {
+            of_nodes: true,
+            ..measure(
+                "memory",
+                "The most resident memory of a node's processes during the faults. It is measured every 100 ms.",
+                &[("max", Bytes)],
+                MoreIsWorse,
+            )
+        },
+    ]
+}

@@ -1,0 +1,391 @@
+//! The JSON schema of the suite format, for editors, made from the same vocabulary that the reader uses.
+//!
+//! Invariant: every suite that the reader accepts is valid against it (scalars may stand with or without quotes). The
+//! reverse does not hold: what hangs together across sections (nodes that exist, checks that fit) is the reader's
+//! business. Reference: JSON Schema draft 2020-12.
+
+mod expectation;
+mod matrix;
+mod question;
+
+use checker::params::{Setting, SettingType};
+use events::moment::{ACTOR_TARGETS, Moment};
+use serde_json::{Map, Value, json};
+
+use super::decode;
+use super::entries::{MeasureEntry, RegistryEntry, RuleBook, SystemEntry, Unit, Vocabulary};
+use super::settings::{SELECTORS, describe};
+
+const DURATION: &str = r"^ *(([0-9]+\.?[0-9]*|\.[0-9]+) *(ns|us|ms|s|m|h) *)+$";
+const DURATION_RANGE: &str = r"^ *(([0-9]+\.?[0-9]*|\.[0-9]+) *(ns|us|ms|s|m|h) *)+(\.\. *(([0-9]+\.?[0-9]*|\.[0-9]+) *(ns|us|ms|s|m|h) *)+)?$";
+const SIZE: &str = r"^ *(([0-9]+\.?[0-9]*|\.[0-9]+) *(B|kB|MB|GB|KiB|MiB|GiB) *)+$";
+const RATE: &str = r"^[0-9]+(\.[0-9]+)?/(s|m|h)$";
+const PERCENTAGE: &str = r"^[0-9]+(\.[0-9]+)? *%$";
+
+/// The schema of a whole suite file: without a matrix, or with one whose cells fill in templates.
+pub fn schema(vocabulary: &Vocabulary) -> Value {
+    let alone = suite(vocabulary);
+    json!({
+        "$schema": "https://json-schema.org/draft/2020-12/schema",
+        "title": "raftcheck suite",
+        "description": "A suite of raftcheck: the store, its clients, the faults and the expected verdict.",
+        "anyOf": [alone, matrix::suite(&alone, vocabulary)],
+    })
+}
+
+/// The schema of a suite without a matrix.
+fn suite(vocabulary: &Vocabulary) -> Value {
+    let properties = json!({
+        "version": { "description": "The version of this format.", "enum": [decode::VERSION, decode::VERSION.to_string()] },
+        "name": {
+            "description": "The name of the suite; its runs go to a directory of that name.",
+            "type": ["string", "number"],
+            "pattern": "^[a-z0-9][a-z0-9._-]{0,63}$",
+        },
+        "system": any_of("What is tested.", vocabulary.systems.iter().map(system).chain(of_file(vocabulary))),
+        "workload": any_of("What the clients do.", vocabulary.workloads.iter().map(|workload| self::workload(&workload.entry))),
+        "warm-up": duration("How long the clients work before the first fault can come.", Some(decode::WARM_UP)),
+        "duration": duration("How long faults are injected.", None),
+        "faults": faults(vocabulary),
+        "quiesce": duration("The longest that the cluster may take to acknowledge writes again after everything is healed; etcd has 30s.", Some(decode::QUIESCE)),
+        "checks": checks(vocabulary),
+        "thresholds": thresholds(&vocabulary.measures),
+        "expect": expectation::expect(vocabulary),
+        "question": question::question(),
+        "steps": steps("The choreography, in the place of `faults` and `duration`."),
+        "procedures": procedures(),
+        "within": duration("How long a wait of a step may take that says nothing else.", Some(decode::WITHIN)),
+        "op-timeout": duration("How long an operation of a step may take.", Some(decode::STEP_TIMEOUT)),
+        "finish": {
+            "description": "The action after the last step.", "enum": ["heal", "as-is"], "default": "heal",
+        },
+    });
+    json!({
+        "description": "One suite.",
+        "type": "object",
+        "properties": properties,
+        "required": ["version", "name", "system"],
+        "anyOf": [{ "required": ["workload", "duration"] }, { "required": ["steps"] }],
+        "additionalProperties": false,
+    })
+}
+
+/// Steps; what stands after a verb is the reader's business.
+fn steps(description: &str) -> Value {
+    let verbs = decode::VERBS.iter().map(|(verb, what)| ((*verb).to_owned(), json!({ "description": what })));
+    let beside = decode::BESIDE.into_iter();
+    let beside = beside.map(|key| (key.to_owned(), json!({ "description": "Stands beside a verb." })));
+    let properties: Map<String, Value> = verbs.chain(beside).collect();
+    json!({
+        "description": description,
+        "type": ["array", "null"],
+        "items": object("A verb with its arguments; see docs/steps.md.", properties, &[]),
+    })
+}
+
+fn procedures() -> Value {
+    let takes = json!({ "description": "Its arguments.", "type": "array", "items": { "type": "string" } });
+    let properties =
+        Map::from_iter([("takes".to_owned(), takes), ("steps".to_owned(), steps("What it does."))]);
+    json!({
+        "description": "Steps with a name, for `call`.",
+        "type": "object",
+        "additionalProperties": object("A procedure.", properties, &["steps"]),
+    })
+}
+
+fn any_of(description: &str, variants: impl Iterator<Item = Value>) -> Value {
+    json!({ "description": description, "anyOf": variants.collect::<Vec<_>>() })
+}
+
+fn duration(description: &str, default: Option<&str>) -> Value {
+    with_default(json!({ "description": description, "type": "string", "pattern": DURATION }), default)
+}
+
+fn with_default(mut schema: Value, default: Option<&str>) -> Value {
+    if let Some(default) = default {
+        schema["default"] = Value::from(default);
+    }
+    schema
+}
+
+/// An object of these properties and no others.
+fn object(description: &str, properties: Map<String, Value>, required: &[&str]) -> Value {
+    json!({
+        "description": description,
+        "type": "object",
+        "properties": properties,
+        "required": required,
+        "additionalProperties": false,
+    })
+}
+
+fn settings_of(settings: &[Setting]) -> (Map<String, Value>, Vec<&'static str>) {
+    let properties =
+        settings.iter().map(|setting| (setting.name.to_owned(), self::setting(setting))).collect();
+    let required =
+        settings.iter().filter(|setting| setting.default.is_none()).map(|setting| setting.name).collect();
+    (properties, required)
+}
+
+fn setting(setting: &Setting) -> Value {
+    let mut schema = kind(setting.kind);
+    schema["description"] = Value::from(format!("{} It is {}.", setting.doc, describe(setting.kind)));
+    with_default(schema, setting.default)
+}
+
+fn kind(kind: SettingType) -> Value {
+    match kind {
+        SettingType::Duration => json!({ "type": "string", "pattern": DURATION }),
+        SettingType::DurationRange => json!({ "type": "string", "pattern": DURATION_RANGE }),
+        SettingType::Count { min, max } => count(min, max),
+        SettingType::Bytes { min, max } => {
+            json!({ "anyOf": [count(min, max), { "type": "string", "pattern": SIZE }] })
+        }
+        SettingType::Rate => json!({ "type": "string", "pattern": RATE }),
+        SettingType::Ratio => json!({ "anyOf": [
+            { "type": "number", "minimum": 0, "maximum": 1 },
+            { "type": "string", "pattern": PERCENTAGE },
+        ] }),
+        SettingType::Flag => words(["true", "false"].into_iter()),
+        SettingType::Text => text(),
+        SettingType::Word(allowed) => words(allowed.iter().copied()),
+        SettingType::List(inner) => {
+            let inner = self::kind(*inner);
+            json!({ "anyOf": [inner, { "type": "array", "items": inner, "minItems": 1 }] })
+        }
+        SettingType::Weights(allowed) => {
+            let properties = allowed.iter().map(|word| ((*word).to_owned(), count(0, 1_000_000))).collect();
+            object("Relative weights.", properties, &[])
+        }
+        SettingType::Target => {
+            json!({ "anyOf": [words(SELECTORS.into_iter().chain(ACTOR_TARGETS)), node()] })
+        }
+        SettingType::Groups => json!({
+            "type": "array", "items": { "type": "array", "minItems": 1, "items": node() },
+        }),
+    }
+}
+
+fn count(min: u64, max: u64) -> Value {
+    match max {
+        u64::MAX => json!({ "type": "integer", "minimum": min }),
+        _ => json!({ "type": "integer", "minimum": min, "maximum": max }),
+    }
+}
+
+fn node() -> Value {
+    json!({ "type": "string", "pattern": format!("^n[1-{}]$", decode::NODES_MAX) })
+}
+
+/// Any scalar, since the reader takes it as text.
+fn text() -> Value {
+    json!({ "type": ["string", "number", "boolean"] })
+}
+
+/// These words; without quotes an editor takes some of them for a boolean or a number.
+fn words<'w>(allowed: impl Iterator<Item = &'w str>) -> Value {
+    let mut values = Vec::new();
+    for word in allowed {
+        values.push(Value::from(word));
+        if let Ok(value @ (Value::Bool(_) | Value::Number(_))) = serde_json::from_str(word) {
+            values.push(value);
+        }
+    }
+    json!({ "enum": values })
+}
+
+fn system(system: &SystemEntry) -> Value {
+    let (mut properties, mut required) = settings_of(system.entry.settings);
+    properties.insert("use".to_owned(), json!({ "const": system.entry.name }));
+    required.push("use");
+    let mut nodes = count(1, decode::NODES_MAX);
+    nodes["description"] = Value::from("How many nodes.");
+    nodes["default"] = Value::from(decode::NODES);
+    properties.insert("nodes".to_owned(), nodes);
+    let mut spares = count(0, decode::NODES_MAX - 1);
+    spares["description"] =
+        Value::from("How many hosts beside them, for nodes that steps add and for twins.");
+    spares["default"] = Value::from(0);
+    properties.insert("spares".to_owned(), spares);
+    let mut data = words(["disk", "memory"].into_iter());
+    data["description"] = Value::from("Where the nodes keep their data.");
+    data["default"] = Value::from("disk");
+    properties.insert("data".to_owned(), data);
+    let mut network = words(["switch", "kernel"].into_iter());
+    network["description"] =
+        Value::from("The network between nodes and clients. `kernel` can only cut links.");
+    network["default"] = Value::from("switch");
+    properties.insert("network".to_owned(), network);
+    let speed = "The speed of the clocks of the nodes and of the run, such as `10x`.";
+    properties.insert("speed".to_owned(), json!({ "description": speed, "type": ["string", "integer"] }));
+    properties.insert(
+        "tcp-retry".to_owned(),
+        duration("The shortest time until TCP sends a lost segment again.", Some("200ms")),
+    );
+    let program = json!({
+        "description": "An executable, with the command that gets it.", "type": "object",
+        "properties": { "path": text(), "get": text() }, "required": ["path"], "additionalProperties": false,
+    });
+    let programs = json!({
+        "description": "Other builds of the store, by name, each the path of an executable.",
+        "type": "object", "additionalProperties": { "anyOf": [text(), program] },
+    });
+    properties.insert("programs".to_owned(), programs);
+    let first = json!({
+        "description": "The program that nodes run from the beginning: one for all, or a map from nodes to programs.",
+        "anyOf": [text(), { "type": "object", "additionalProperties": text() }], "default": "own",
+    });
+    properties.insert("program".to_owned(), first);
+    if let Some(book) = &system.rules {
+        properties.insert("rules".to_owned(), rules(book));
+    }
+    object(system.entry.summary, properties, &required)
+}
+
+/// A store that a file of the user describes. Its settings are not known here.
+fn of_file(vocabulary: &Vocabulary) -> Option<Value> {
+    let mut schema = system(vocabulary.systems.iter().find(|system| system.description.is_some())?);
+    schema["description"] = "A store that a file describes.".into();
+    schema["properties"]["use"] =
+        json!({ "description": "The path of the store file.", "type": "string", "pattern": r"/|\.ya?ml$" });
+    schema["properties"]["rules"] =
+        json!({ "description": "Values for the `settings` of the store file.", "type": "object" });
+    Some(schema)
+}
+
+fn rules(book: &RuleBook) -> Value {
+    let mut properties = Map::new();
+    for rule in &book.rules {
+        let mut schema =
+            if rule.values.is_empty() { text() } else { words(rule.values.iter().map(String::as_str)) };
+        schema["description"] = Value::from(rule.summary.as_str());
+        schema["default"] = Value::from(rule.default.as_str());
+        properties.insert(rule.name.clone(), schema);
+    }
+    let mut preset = words(book.presets.iter().map(|(name, _)| name.as_str()));
+    preset["description"] = Value::from("The starting set of rules. Your other rules change it.");
+    preset["default"] = Value::from(book.default_preset.as_str());
+    properties.insert("preset".to_owned(), preset);
+    json!({ "description": "Protocol rules.", "type": ["object", "null"], "properties": properties, "additionalProperties": false })
+}
+
+fn workload(entry: &RegistryEntry) -> Value {
+    let (mut properties, mut required) = settings_of(entry.settings);
+    properties.insert("kind".to_owned(), json!({ "const": entry.name }));
+    required.push("kind");
+    let mut clients = count(1, decode::CLIENTS_MAX);
+    clients["description"] = Value::from("How many clients.");
+    clients["default"] = Value::from(decode::CLIENTS);
+    properties.insert("clients".to_owned(), clients);
+    let rate = json!({
+        "description": "Operations per second over all clients, or `max` for as many as they can.",
+        "anyOf": [{ "const": decode::RATE_MAX }, { "type": "string", "pattern": RATE }],
+        "default": format!("{}/s", decode::RATE),
+    });
+    properties.insert("rate".to_owned(), rate);
+    let timeout = duration(
+        "The longest that one call may take until its outcome is unknown.",
+        Some(decode::OP_TIMEOUT),
+    );
+    properties.insert("op-timeout".to_owned(), timeout);
+    object(entry.summary, properties, &required)
+}
+
+/// The name alone, or a map from the name to settings.
+fn named(entry: &RegistryEntry, more: impl IntoIterator<Item = (&'static str, Value)>) -> Vec<Value> {
+    let (mut properties, required) = settings_of(entry.settings);
+    for (name, schema) in more {
+        properties.insert(name.to_owned(), schema);
+    }
+    let mut settings = object(entry.summary, properties, &required);
+    let mut variants = Vec::new();
+    if required.is_empty() {
+        settings["type"] = json!(["object", "null"]);
+        variants.push(json!({ "const": entry.name, "description": entry.summary }));
+    }
+    variants.push(json!({
+        "type": "object", "properties": { entry.name: settings }, "required": [entry.name], "additionalProperties": false,
+    }));
+    variants
+}
+
+fn faults(vocabulary: &Vocabulary) -> Value {
+    let mut weight = count(1, decode::WEIGHT_MAX);
+    weight["description"] = Value::from("How often it is chosen, relative to the others.");
+    weight["default"] = Value::from(1);
+    let when =
+        json!({ "description": "When the fault is due, it waits for this moment.", "enum": Moment::NAMES });
+    let variants = vocabulary
+        .faults
+        .iter()
+        .flat_map(|fault| named(&fault.entry, [("weight", weight.clone()), ("when", when.clone())]));
+    let mix = json!({ "description": "The faults to draw from.", "type": "array", "minItems": 1, "items": any_of("A fault.", variants) });
+    let every = json!({
+        "description": "The time between two injections, and before the first.", "type": "string", "pattern": DURATION_RANGE,
+    });
+    let described = |mut schema: Value, description: &str| {
+        schema["description"] = Value::from(description);
+        schema
+    };
+    let seed = described(count(0, u64::MAX), "Fixes its random choices.");
+    let single = || vocabulary.faults.iter().flat_map(|fault| named(&fault.entry, [("seed", seed.clone())]));
+    let wait = any_of("A moment or a duration.", [when.clone(), duration("A time.", None)].into_iter());
+    let wait = object("A wait.", Map::from_iter([("wait".to_owned(), wait)]), &["wait"]);
+    let step = any_of("A fault or a wait.", single().chain([wait]));
+    let properties = [
+        ("every", every),
+        ("mix", mix),
+        (
+            "order",
+            described(
+                words(["random", "in-turn"].into_iter()),
+                "Whether the faults of the mix are drawn, or take turns.",
+            ),
+        ),
+        (
+            "steps",
+            json!({ "description": "Faults and waits in order.", "type": "array", "minItems": 1, "items": step }),
+        ),
+        ("repeat", described(count(1, decode::REPEAT_MAX), "How often the steps are taken.")),
+        ("within", duration("The longest wait for a moment.", Some("1s"))),
+        ("permanent", any_of("A fault that stays while the rest of the cluster must recover.", single())),
+    ];
+    let mut faults = object(
+        "Faults drawn at random, or in order.",
+        properties.into_iter().map(|(name, schema)| (name.to_owned(), schema)).collect(),
+        &[],
+    );
+    faults["anyOf"] = json!([{ "required": ["every", "mix"] }, { "required": ["steps"] }]);
+    faults
+}
+
+fn one_or_more(description: &str, item: Value) -> Value {
+    json!({ "description": description, "anyOf": [item, { "type": "array", "minItems": 1, "items": item }] })
+}
+
+fn checks(vocabulary: &Vocabulary) -> Value {
+    let timeout = duration("The most time that its judgement may take.", Some(decode::TIMEOUT));
+    let variants =
+        vocabulary.checks.iter().flat_map(|check| named(&check.entry, Some(("timeout", timeout.clone()))));
+    one_or_more("The checks. By default, you get all checks that fit.", any_of("A check.", variants))
+}
+
+fn thresholds(measures: &[MeasureEntry]) -> Value {
+    let properties =
+        measures.iter().map(|measure| (measure.name.to_owned(), self::measure(measure))).collect();
+    object("Bounds on what was measured.", properties, &[])
+}
+
+fn measure(measure: &MeasureEntry) -> Value {
+    let value = |unit: &Unit| match unit {
+        Unit::Number => "[0-9]+",
+        Unit::Time => r"(([0-9]+\.?[0-9]*|\.[0-9]+) *(ns|us|ms|s|m|h) *)+",
+        Unit::Ratio => r"[0-9.]+%?",
+        Unit::Bytes => r"(([0-9]+\.?[0-9]*|\.[0-9]+) *(B|kB|MB|GB|KiB|MiB|GiB) *)+",
+    };
+    let bound = |(name, unit): &(&str, Unit)| format!("{name} *(>=|<=|==|>|<) *{}", value(unit));
+    let forms: Vec<String> = measure.aggregates.iter().map(bound).collect();
+    let bound = json!({ "type": "string", "pattern": format!("^({})$", forms.join("|")) });
+    with_default(one_or_more(measure.summary, bound), measure.default)
+}

@@ -1,0 +1,208 @@
+//! `client:` of a store file: how a client speaks to the store, and what the answers mean.
+
+use basics::suggest;
+use stores::described::steps::{deciding, is_queued};
+use stores::described::{
+    CallStep, CallTemplate, ClientDescription, FUNCTIONS, RequestTemplate, Transport, placeholders,
+};
+
+use super::known::can_be_a_name;
+use super::requests::{self, pointer, port, request};
+use super::rows::{self, Row};
+use super::{Known, choice, command};
+use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
+use crate::fields::{Fields, items, scalar};
+use crate::tree::{YamlNode, YamlValue};
+
+/// The client, and the headers for all HTTP requests of the file.
+pub(super) fn read(
+    store: &mut Fields<'_>,
+    known: &Known,
+    out: &mut Diagnostics,
+) -> Option<(ClientDescription, Vec<(String, String)>)> {
+    let example = "client: { port: 8000, read: { get: \"/kv/{key}\" }, write: { put: \"/kv/{key}\", body: \"{value}\" } }";
+    let entry = store.require("client", example, out)?;
+    let mut fields = Fields::of(&entry.value, "`client`", out)?.at(entry.key_place.clone());
+    let port = fields.require("port", "port: 8000", out).and_then(|entry| port(&entry.value, out));
+    let program = command(&mut fields, "program", &known.and(["folder"]), out);
+    let headers = requests::headers(&mut fields, known, out);
+    let shared = rows::read(&mut fields, &known.and(["key"]), out);
+    let mut calls = Vec::new();
+    let names = FUNCTIONS.map(|(name, _)| name);
+    for (op, placeholders) in FUNCTIONS {
+        let Some(entry) = fields.take(op) else { continue };
+        if !program.is_empty() {
+            let message = format!("`{op}` has a request, and a program speaks for the client");
+            out.push(Diagnostic::new(entry.key_place.clone(), message).help("name it under `calls` instead"));
+            continue;
+        }
+        if let Some(steps) = steps(&entry.value, op, &known.and(placeholders.iter().copied()), &shared, out) {
+            calls.push(CallTemplate { op: op.to_owned(), steps });
+        }
+    }
+    if let Some(entry) = fields.take("calls") {
+        for item in items(&entry.value) {
+            let Some(name) = scalar(item, "the name of a call", out) else { continue };
+            if names.contains(&name.text.as_str()) {
+                calls.push(CallTemplate { op: name.text.clone(), steps: Vec::new() });
+            } else {
+                let message = format!("there is no call `{}`", name.text);
+                let label = suggest::did_you_mean(&name.text, &names).unwrap_or_default();
+                let help = format!("a client can {}", suggest::one_of(&names));
+                out.push(Diagnostic::new(item.place.clone(), message).label(label).help(help));
+            }
+        }
+        if program.is_empty() {
+            let help = "add `program:`, or give each call its request";
+            out.push(
+                Diagnostic::new(
+                    entry.key_place.clone(),
+                    "`calls` lists the functions of a `program`, and this client has no program",
+                )
+                .help(help),
+            );
+        }
+    } else if !program.is_empty() {
+        calls.extend(["read", "write"].map(|op| CallTemplate { op: op.to_owned(), steps: Vec::new() }));
+    }
+    fields.finish(out);
+    refuse_idle_rows(&shared, &program, &calls, out);
+    let has = |op: &str| calls.iter().any(|call| call.op == op);
+    if !["read", "members", "dequeue", "poll", "txn", "acquire", "echo", "generate"].into_iter().any(has) {
+        let message = "the client reads nothing, so that no run could show anything";
+        out.push(
+            Diagnostic::new(entry.key_place.clone(), message).help("add `read: { get: \"/kv/{key}\" }`"),
+        );
+    }
+    Some((ClientDescription { port: port?, program, calls }, headers))
+}
+
+/// Reports the rows under `client` that no answer can fit.
+fn refuse_idle_rows(shared: &[Row], program: &[String], calls: &[CallTemplate], out: &mut Diagnostics) {
+    let requests: Vec<_> = calls.iter().flat_map(|call| &call.steps).map(|step| &step.request.how).collect();
+    rows::refuse_unfit(shared, &requests, out);
+    // For a `cas`, the most rows differ in their meaning.
+    rows::refuse_hidden(shared, shared, "cas", out);
+    for row in shared.iter().filter(|_| !program.is_empty()) {
+        let message = format!("`{}` can never fit, because a program speaks for the client", row.name);
+        let help = format!("leave it out, and let the program answer `{{\"{}\": ...}}`", row.name);
+        out.push(Diagnostic::new(row.place.clone(), message).help(help));
+    }
+}
+
+/// One request, or several.
+fn steps(
+    node: &YamlNode,
+    op: &str,
+    known: &Known,
+    shared: &[Row],
+    out: &mut Diagnostics,
+) -> Option<Vec<CallStep>> {
+    let mut known = known.clone();
+    let mut steps = Vec::new();
+    for item in items(node) {
+        let step = step(item, op, &known, shared, out)?;
+        known = known.and(step.take.iter().map(|(name, _)| name.as_str()));
+        steps.push(step);
+    }
+    if steps.is_empty() {
+        out.push(Diagnostic::new(node.place.clone(), format!("`{op}` has no request")));
+        return None;
+    }
+    for (index, item) in items(node).iter().enumerate() {
+        refuse_idle_keys(item, &steps, index, op, out);
+    }
+    Some(steps)
+}
+
+/// Reports what a request cannot do at its place in the call.
+fn refuse_idle_keys(node: &YamlNode, steps: &[CallStep], index: usize, op: &str, out: &mut Diagnostics) {
+    let entries = if let YamlValue::Map(entries) = &node.value { &entries[..] } else { &[] };
+    let place = |key: &str| entries.iter().find(|entry| entry.key == key).map(|entry| &entry.key_place);
+    let mut refuse = |place: Option<&SourceSpan>, message: String, help: &str| {
+        place.into_iter().for_each(|place| out.push(Diagnostic::new(place.clone(), &message).help(help)));
+    };
+    let (step, deciding) = (&steps[index], deciding(steps));
+    if is_queued(steps, index) {
+        if index + 1 == steps.len() {
+            refuse(
+                Some(&node.place),
+                format!("`{op}` ends after `MULTI`, so nothing is ever done"),
+                "add `EXEC` as its last request",
+            );
+        }
+        for key in ["value", "take", "equals", "at-least", "missing", "mismatch"] {
+            let help =
+                "move it to `EXEC`, whose reply is the list of all replies: `{ resp: EXEC, value: /0 }`";
+            refuse(place(key), format!("`{key}` gets only `QUEUED` after `MULTI`"), help);
+        }
+    } else if ["read", "members", "dequeue", "poll"].contains(&op) {
+        let is_used = step.equals.is_some() || step.at_least.is_some();
+        if index == deciding {
+            refuse(
+                place("equals"),
+                format!("`equals` would hide each other value that `{op}` finds"),
+                "leave it out",
+            );
+        } else if !is_used && steps[deciding].value.is_empty() {
+            let message = format!("`{op}` takes its value from request {}, not from this one", deciding + 1);
+            refuse(place("value"), message, "move `value` there, or mark this request with `changes: true`");
+        }
+    }
+}
+
+fn step(node: &YamlNode, op: &str, known: &Known, shared: &[Row], out: &mut Diagnostics) -> Option<CallStep> {
+    // In a list of commands of Redis, each may stand alone.
+    if let YamlValue::Scalar(_) = node.value {
+        let request = RequestTemplate { how: requests::resp(node, known, out), port: 0 };
+        return Some(CallStep { request, meanings: rows::meanings(shared), ..CallStep::default() });
+    }
+    let mut fields = Fields::of(node, format!("`{op}`"), out)?;
+    let request = request(&mut fields, known, out);
+    let own = rows::read(&mut fields, known, out);
+    let value = fields.take("value").and_then(|entry| pointer(&entry.value, known, out));
+    let take = fields.take("take").map(|entry| take(&entry.value, known, out)).unwrap_or_default();
+    let mut template = |key, out: &mut Diagnostics| {
+        let entry = fields.take(key)?;
+        let text = scalar(&entry.value, "a text such as `\"{expected}\"`", out)?.text.clone();
+        known.check_sent(&text, &entry.value.place, out);
+        if key == "at-least" && text.parse::<i64>().is_err() && placeholders(&text).next().is_none() {
+            out.push(Diagnostic::new(
+                entry.value.place.clone(),
+                format!("`at-least` is a whole number, not `{text}`"),
+            ));
+        }
+        Some(text)
+    };
+    let (equals, at_least) = (template("equals", out), template("at-least", out));
+    let base64 = choice(&mut fields, "decode", &[("base64", ())], out).is_some();
+    let changes = choice(&mut fields, "changes", &[("true", true), ("false", false)], out).unwrap_or(false);
+    fields.finish(out);
+    let request = request?;
+    if matches!(request.how, Transport::Run(_)) {
+        let help = "write a client program: `raftcheck init --from program`";
+        out.push(Diagnostic::new(node.place.clone(), "a call cannot `run` a command").help(help));
+    }
+    let all = rows::combined(&own, shared);
+    rows::refuse_unfit(&own, &[&request.how], out);
+    rows::refuse_hidden(&own, &all, op, out);
+    let (meanings, value) = (rows::meanings(&all), value.unwrap_or_default());
+    Some(CallStep { request, meanings, value, take, equals, base64, changes, at_least })
+}
+
+/// `take: { version: /index }`.
+fn take(node: &YamlNode, known: &Known, out: &mut Diagnostics) -> Vec<(String, String)> {
+    let YamlValue::Map(entries) = &node.value else {
+        let message = "`take` is a map from names to pointers into the answer's JSON";
+        out.push(Diagnostic::new(node.place.clone(), message).help("write `take: { version: /index }`"));
+        return Vec::new();
+    };
+    for entry in entries.iter().filter(|entry| !can_be_a_name(&entry.key)) {
+        let message = format!("`{{{}}}` would not be filled", entry.key);
+        out.push(
+            Diagnostic::new(entry.key_place.clone(), message)
+                .help("use lower-case letters, digits, `-` and `_`"),
+        );
+    }
+    entries.iter().filter_map(|entry| Some((entry.key.clone(), pointer(&entry.value, known, out)?))).collect()
+}

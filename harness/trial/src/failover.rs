@@ -1,0 +1,105 @@
+//! The one fault of a trial: the leader is killed and started again.
+//!
+//! Invariant: the store gets the times that its file asks for, in `recovery` and `startup`.
+
+use std::time::{Duration, Instant};
+
+use checker::history::{Op, Outcome, Reply};
+use cluster::control::{ClusterControl, NodeSignal};
+use stores::described::Keeps;
+use stores::obstacle::excerpt;
+use stores::system::NodeId;
+
+use super::pace::back_off;
+use super::report::{self, say, took};
+use super::store::{ANSWER_LIMIT, ELECTION_LIMIT, Trial};
+
+/// How long writes may take to succeed again, unless the file says it. A node may always take as long to start again.
+const RECOVERY: Duration = Duration::from_secs(60);
+
+impl Trial {
+    /// Kills a node, waits until writes succeed again, and starts it again. `Err` says what did not happen.
+    pub(super) async fn failover(&self, killed: NodeId) -> Result<(), String> {
+        let others: Vec<NodeId> = self.nodes().filter(|node| *node != killed).collect();
+        if others.is_empty() {
+            return Ok(());
+        }
+        self.cluster.signal(killed, NodeSignal::Kill).await.map_err(|error| error.to_string())?;
+        let (begun, limit) = (Instant::now(), self.facts.recovery.unwrap_or(RECOVERY));
+        let update = self.first_update(&others, 10_000, limit).await.map_err(|errors| {
+            self.ended(&others).unwrap_or_else(|| {
+                let cure = if others.len() == 1 {
+                    "one node of two is no majority, so try it with `--nodes 3`"
+                } else {
+                    "if the store needs longer, raise `recovery:`. If it has no failover, you can still run suites on it"
+                };
+                format!(
+                    "{killed} was killed, and no write succeeded within {}. The usual error was: {}\n  to fix it: {cure}",
+                    took(begun),
+                    excerpt(errors.most_frequent().unwrap_or("none"))
+                )
+            })
+        })?;
+        say("kill", &format!("{killed} was killed; the next write succeeded after {}", took(begun)));
+        if self.facts.keeps == Keeps::Nothing {
+            say("restart", "left out: a node forgets everything when it is killed (`keeps: nothing`)");
+            return Ok(());
+        }
+        self.restart(killed).await?;
+        self.reads_back(update).await
+    }
+
+    async fn restart(&self, node: NodeId) -> Result<(), String> {
+        let begun = Instant::now();
+        let limit =
+            [self.system.startup(), self.facts.recovery].into_iter().flatten().fold(RECOVERY, Duration::max);
+        self.cluster.start(node).await.map_err(|error| error.to_string())?;
+        while self.cluster.observe(node, ANSWER_LIMIT).await.is_none() {
+            if let Some(ended) = self.cluster.how_ended(node) {
+                return Err(format!(
+                    "{node} was killed and started again on its files, but then {ended}\n  If a later start needs another \
+                     command than the first, write `start: {{ first: ..., again: ... }}`."
+                ));
+            }
+            if begun.elapsed() > limit {
+                let why =
+                    self.cluster.why_unready(node).await.map(|why| format!("  {why}\n")).unwrap_or_default();
+                let said = self.cluster.last_output(node);
+                return Err(format!(
+                    "{node} was started again, and did not answer within {limit:?}\n{why}{said}"
+                ));
+            }
+            back_off(begun).await;
+        }
+        say("restart", &format!("{node} answers again after {}", took(begun)));
+        Ok(())
+    }
+
+    /// Whether some node has the last acknowledged write. The node that came back may lag, or cause another election.
+    async fn reads_back(&self, update: Op) -> Result<(), String> {
+        let (Op::Write { key, value }, true) = (update, self.clients.functions.contains(&"read")) else {
+            return Ok(());
+        };
+        let limit = self.facts.recovery.unwrap_or_default().max(ELECTION_LIMIT).max(self.clients.lag);
+        let (begun, read, mut best) = (Instant::now(), Op::Read { key }, None);
+        while begun.elapsed() < limit {
+            for client in &self.clients.all {
+                let outcome = self.clients.call(client, &read).await.outcome;
+                if outcome == Outcome::Ok(Reply::Value(value.clone())) {
+                    say("read", &format!("the last acknowledged write is there: {value}"));
+                    return Ok(());
+                }
+                if !matches!(best, Some(Outcome::Ok(_))) {
+                    best = Some(outcome);
+                }
+            }
+            back_off(begun).await;
+        }
+        Err(format!(
+            "the last acknowledged write was {value}, but after the restart no node returned it within {limit:?}: {} {}\n  to fix \
+             it: check that each node keeps its files in `{{data}}`. If it does, the store has lost a write",
+            report::call(&read),
+            best.as_ref().map(report::meant).unwrap_or_default()
+        ))
+    }
+}

@@ -1,0 +1,119 @@
+//! What the calls of a trial say about the store file: its mistakes, and what would make it better.
+//!
+//! Invariant: an error is a mistake only if no node ever gave the right answer. One cause is told once.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use stores::facts::Speaker;
+use stores::obstacle::{self, Outlook, excerpt, is_redirect};
+
+use super::calls::{Evidence, Fit};
+
+/// The mistakes, each with its cure. `lag` is how long an earlier state was waited out.
+pub(super) fn mistakes(all: &[Evidence], speaker: Speaker, lag: Duration) -> Vec<String> {
+    let mut told = BTreeSet::new();
+    let mistake = |evidence: &Evidence| {
+        let rule = &evidence.aim.rule;
+        if let Some((line, fit)) = &evidence.wrong {
+            let late = match fit {
+                Fit::Behind if evidence.function != "cas" && speaker != Speaker::BuiltIn => format!(
+                    "\n  No node answered better within {lag:?}. If your store may lag for longer, say so with `converges:`."
+                ),
+                _ => String::new(),
+            };
+            return Some(format!(
+                "{rule}, but: {line}\n  to fix it: {}{late}",
+                cure_for_answer(evidence, speaker)
+            ));
+        }
+        let words = evidence.errors.most_frequent().filter(|_| !evidence.was_right)?;
+        let cure = cure_for_error(evidence, words, speaker);
+        // A second call that needs the same cure has the same cause.
+        let is_new = told.insert((evidence.function.clone(), obstacle::code_of(words).to_owned()));
+        is_new.then(|| {
+            format!(
+                "{rule}, but no node did that. The usual error was: {}\n  to fix it: {cure}",
+                excerpt(words)
+            )
+        })
+    };
+    all.iter().filter_map(mistake).collect()
+}
+
+fn cure_for_answer(evidence: &Evidence, speaker: Speaker) -> String {
+    match speaker {
+        Speaker::Requests => evidence.aim.cure.to_owned(),
+        Speaker::Program => {
+            format!(
+                "check how the client program carries out `{}` and the calls before it, and what it answers",
+                evidence.function
+            )
+        }
+        _ => "this is the store's own answer, without any fault: look at the logs of the nodes".to_owned(),
+    }
+}
+
+fn cure_for_error(evidence: &Evidence, words: &str, speaker: Speaker) -> String {
+    let (function, advice) = (&evidence.function, speaker.advice(words));
+    let is_other_mistake =
+        is_redirect(words) || advice.as_ref().is_some_and(|(outlook, _)| *outlook == Outlook::Lasting);
+    match (speaker, evidence.aim.row, advice) {
+        (Speaker::Requests, Some(row), _) if !is_other_mistake => {
+            let meaning = if row == "missing" { "there is nothing" } else { "the key holds another value" };
+            let pattern = row_for(words).unwrap_or("{ has: TEXT }` or `{ lacks: TEXT }");
+            format!("if this answer means that {meaning}, write `{row}: {pattern}` in `{function}`")
+        }
+        (Speaker::Program, _, Some((_, cure))) => {
+            format!("{cure}. Its standard error is in harness.log{}", stores::printed::last_words_of_client())
+        }
+        (_, _, Some((_, cure))) => cure,
+        (Speaker::Program, Some(row), None) => {
+            format!("make the client program answer {{\"{row}\": true}} in this case")
+        }
+        (Speaker::Program, None, None) => {
+            format!("check how the client program carries out `{function}`, and look at harness.log")
+        }
+        (Speaker::Requests, _, None) => {
+            format!("check the request of `{function}`, and look at the logs of the nodes")
+        }
+        (_, _, None) => "look at the logs of the nodes".to_owned(),
+    }
+}
+
+/// The status or the error word of an answer, if a row may name it alone.
+fn row_for(words: &str) -> Option<&str> {
+    let code = obstacle::code_of(words);
+    let is_code =
+        code.len() > 2 && code.bytes().all(|byte| byte.is_ascii_digit() || byte.is_ascii_uppercase());
+    (is_code && code != "ERR" && !code.starts_with(['2', '5'])).then_some(code)
+}
+
+/// Advice about unknown outcomes of calls that other nodes carried out.
+pub(super) fn advice(all: &[Evidence], speaker: Speaker) -> Vec<String> {
+    let mut told = BTreeSet::new();
+    let working = all.iter().filter(|evidence| evidence.was_right);
+    let unknown = working
+        .flat_map(|evidence| evidence.unknown.iter().map(move |(node, words)| (evidence, node, words)));
+    let advise = |(evidence, node, words): (&Evidence, _, &String)| {
+        let cure = match (speaker, speaker.advice(words).filter(|_| speaker == Speaker::Program || is_redirect(words))) {
+            (_, Some((_, cure))) => cure,
+            _ if words.contains(" in time") => "a store that is this slow without a fault needs a longer `op-timeout`".to_owned(),
+            (Speaker::Requests, None) => {
+                "if this answer proves that nothing was done, and never will be, name it under `failed:`".to_owned()
+            }
+            (Speaker::Program, None) => {
+                "if this proves that nothing was done, and never will be, make the client program answer `failed`".to_owned()
+            }
+            (_, None) => return None,
+        };
+        told.insert((obstacle::code_of(words).to_owned(), cure.clone())).then(|| {
+            format!(
+                "{node} answered a `{}` with: {}\n  That outcome is unknown, which is safe and shows little.\n  to do better: {cure}",
+                evidence.function,
+                excerpt(words)
+            )
+        })
+    };
+    unknown.filter_map(advise).collect()
+}

@@ -1,0 +1,165 @@
+//! `raftcheck try`: a look at a store before any suite. It starts the nodes, makes each call at each node, kills the leader, and
+//! says what came of it in the store's own words.
+//!
+//! This is the part inside the sandbox. It prints as it goes.
+//! Invariant: it passes only a store that does what its file says, and it fails none for refusing, lagging or starting slowly.
+
+mod calls;
+mod failover;
+mod findings;
+mod leader;
+mod pace;
+mod report;
+mod script;
+mod store;
+#[cfg(test)]
+mod tests;
+
+use std::fs::File;
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+use basics::exit::Exit;
+use basics::files::named;
+use cluster::cluster::{ClockSource, Cluster, ClusterOptions, Medium, Pace};
+use cluster::network::NetworkKind;
+use cluster::sandbox::{self, Entered};
+use store::{ELECTION_LIMIT, Trial};
+use stores::system::{NodeId, Obstacle, Outlook};
+use suite::SystemUse;
+use tokio::signal::unix::{SignalKind, signal};
+
+use crate::report::{say, took};
+
+/// The file in the directory of a trial that says what is tried.
+pub const SYSTEM: &str = "system.json";
+/// The file in it for the standard error of client programs.
+pub const LOG: &str = "harness.log";
+
+/// The arguments of the hidden command.
+#[derive(Clone, Debug, clap::Args)]
+pub struct Args {
+    /// The directory of the trial
+    directory: PathBuf,
+    /// The process that started this one
+    #[arg(long)]
+    parent: i32,
+}
+
+/// Carries a trial out.
+pub fn main(args: &Args) -> Exit {
+    recording::die_with_parent(args.parent);
+    match sandbox::enter() {
+        Ok(Entered::Inside) => {}
+        Ok(Entered::Outer(ended)) => std::process::exit(ended.code().into()),
+        Err(error) => {
+            eprintln!("error: {error}");
+            return Exit::Unavailable;
+        }
+    }
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    let tried = runtime.map_err(|error| error.to_string()).and_then(|runtime| {
+        let tried = runtime.block_on(run_until_interrupted(&args.directory));
+        // The command of `prepare` may still run. It ends with the sandbox.
+        runtime.shutdown_background();
+        tried
+    });
+    match tried {
+        Ok(exit) => exit,
+        Err(why) => {
+            eprintln!("error: {}", why.trim_end());
+            Exit::Differs
+        }
+    }
+}
+
+/// This process is pid 1 of the sandbox, so a signal reaches it only if it listens.
+async fn run_until_interrupted(directory: &Path) -> Result<Exit, String> {
+    let mut interrupt = signal(SignalKind::interrupt()).map_err(|error| error.to_string())?;
+    let mut terminate = signal(SignalKind::terminate()).map_err(|error| error.to_string())?;
+    if sandbox::early_signal().is_some() {
+        return Ok(Exit::Interrupted);
+    }
+    tokio::select! {
+        tried = run(directory) => tried,
+        _ = interrupt.recv() => Ok(Exit::Interrupted),
+        _ = terminate.recv() => Ok(Exit::Interrupted),
+    }
+}
+
+async fn run(directory: &Path) -> Result<Exit, String> {
+    let (file, log) = (directory.join(SYSTEM), directory.join(LOG));
+    let text = std::fs::read(&file).map_err(|error| named(&file, error).to_string())?;
+    let using: SystemUse =
+        serde_json::from_slice(&text).map_err(|error| format!("{}: {error}", file.display()))?;
+    stores::printed::log_clients_to(File::create(&log).map_err(|error| named(&log, error).to_string())?);
+    let system = using.build()?;
+    let begun = Instant::now();
+    let options = ClusterOptions {
+        ready_timeout: system.startup().unwrap_or(recording::READY_TIMEOUT),
+        system,
+        nodes: using.nodes,
+        spares: 0,
+        network: NetworkKind::Switch,
+        rules: Vec::new(),
+        programs: Default::default(),
+        run_dir: directory.to_owned(),
+        medium: Medium::Disk,
+        clocks: ClockSource::Host,
+        seed: 1,
+    };
+    let waiting = |why: &Obstacle| match why.outlook {
+        Outlook::MayPass => say("waiting", &why.cause),
+        _ => say("waiting", &format!("{}\nif this stays so: {}", why.cause, why.cure)),
+    };
+    let started = Cluster::start_watched(Pace::default(), options, Some(&waiting)).await;
+    let (cluster, _exits) = started.map_err(|error| error.to_string())?;
+    let who = if using.nodes == 1 {
+        "the node answers".to_owned()
+    } else {
+        format!("{} nodes answer", using.nodes)
+    };
+    say("start", &format!("{who} after {}", took(begun)));
+    let mut trial = Trial::new(cluster);
+    let mistakes = examine(&mut trial, begun).await;
+    trial.cluster.stop_all(Duration::from_millis(500)).await;
+    mistakes.iter().for_each(|mistake| report::conclude("error", mistake));
+    Ok(if mistakes.is_empty() { Exit::AsExpected } else { Exit::Differs })
+}
+
+/// Tries a cluster that was started at this time, and returns the mistakes that it finds.
+async fn examine(trial: &mut Trial, begun: Instant) -> Vec<String> {
+    if trial.groups.is_empty() {
+        return vec!["the store has no update to try\n  to fix it: describe `write`, or another update, under `client`".to_owned()];
+    }
+    let nodes: Vec<NodeId> = trial.nodes().collect();
+    let rest_of_startup = trial.system.startup().map(|time| time.saturating_sub(begun.elapsed()));
+    let limit =
+        [rest_of_startup, trial.facts.recovery].into_iter().flatten().fold(ELECTION_LIMIT, Duration::max);
+    if let Err(errors) = trial.first_update(&nodes, 100, Duration::from_secs(limit.as_secs())).await {
+        return vec![format!("no update succeeded: {}", errors.explain(&trial.cluster))];
+    }
+    say("serves", &format!("the first update succeeded after {}", took(begun)));
+    let leader = trial.leader().await;
+    trial.places();
+    trial.choose_transactions().await;
+    let evidence = trial.calls().await;
+    // The errors of the calls are only a consequence of that.
+    if let Some(ended) = trial.ended(&nodes) {
+        return vec![format!("without any fault, {ended}")];
+    }
+    let mut mistakes = findings::mistakes(&evidence, trial.facts.speaker, trial.clients.lag);
+    match leader {
+        Err(mistake) => mistakes.insert(0, mistake),
+        Ok(leader) if mistakes.is_empty() => {
+            let killed = leader.unwrap_or(NodeId(1));
+            let others: Vec<NodeId> = nodes.into_iter().filter(|node| *node != killed).collect();
+            mistakes.extend(trial.failover(killed).await.err().or_else(|| trial.ended(&others)));
+        }
+        Ok(_) => {}
+    }
+    findings::advice(&evidence, trial.facts.speaker)
+        .iter()
+        .for_each(|advice| report::conclude("note", advice));
+    mistakes
+}

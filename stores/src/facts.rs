@@ -1,0 +1,115 @@
+//! What the harness needs to know about a store, beside how to start it and speak to it.
+//!
+//! Invariant: every store supplies these facts, whether it is written in Rust or described by a file. Outside this crate, nobody
+//! asks which of the two it is, or what it is called. A new need becomes a field here, with a default.
+
+use std::time::Duration;
+
+use vocabulary::event::{EventKind, EventKinds};
+
+use crate::described::Keeps;
+use crate::described::maelstrom::Exercise;
+use crate::obstacle::{self, Outlook};
+use crate::system::Capabilities;
+
+/// The facts about a store. Begin with [`StoreFacts::of`], and set what differs.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct StoreFacts {
+    pub events: ToldEvents,
+    pub speaker: Speaker,
+    /// The port for clients, if the user has named it and may be wrong.
+    pub stated_port: Option<u16>,
+    /// How the user has said that a leader is recognised. If no node ever answers so, a run proves nothing.
+    pub leader_question: Option<LeaderQuestion>,
+    /// The state that survives a kill.
+    pub keeps: Keeps,
+    /// Whether nobody knows how fast it answers and recovers. The harness is more patient then.
+    pub may_be_slow: bool,
+    /// Whether the user has said which answers prove that a call had no effect.
+    pub has_stated_refusals: bool,
+    /// Whether its programs must be installed or built apart from raftcheck before a question can use it.
+    pub needs_installing: bool,
+    /// Whether the crash of any process of a node violates `nodes-stay-up`.
+    pub crash_is_violation: bool,
+    /// For an eventually consistent store: the time after healing in which all nodes agree.
+    pub converges_ns: Option<u64>,
+    /// How long it needs to replace a leader that is cut off, if that is stated.
+    pub failover_ns: Option<u64>,
+    /// How long it may take to acknowledge writes again, if that is stated.
+    pub recovery: Option<Duration>,
+    /// The isolation level that its transactions promise. `None`: the strictest.
+    pub isolation: Option<String>,
+    /// The workload of Maelstrom that it solves, if it is such a program.
+    pub exercise: Option<Exercise>,
+    /// A sentence for the user, if the store has other names for its nodes than raftcheck.
+    pub node_names: Option<String>,
+    /// Whether clients can read and write single values.
+    pub has_registers: bool,
+}
+
+impl StoreFacts {
+    /// The facts of a store that says no more than these capabilities.
+    pub fn of(capabilities: &Capabilities) -> Self {
+        let kinds_if = |has: bool, kinds| if has { kinds } else { EventKinds::NONE };
+        let events = ToldEvents {
+            traced: kinds_if(capabilities.trace, EventKinds::TRACED),
+            sampled: kinds_if(capabilities.roles, EventKinds::of(&[EventKind::Role])),
+        };
+        Self { events, has_registers: true, ..Self::default() }
+    }
+}
+
+/// The kinds of events that a store tells.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ToldEvents {
+    /// Its nodes write every such event into their traces. Only these are evidence for a verdict.
+    pub traced: EventKinds,
+    /// The harness sees them as changes between two views of a node, so it may miss some.
+    pub sampled: EventKinds,
+}
+
+impl ToldEvents {
+    /// The harness sees these of every store.
+    const OF_ANY: EventKinds = EventKinds::of(&[EventKind::Boot, EventKind::Exit, EventKind::Log]);
+
+    /// The kinds that a fault or a step can wait for.
+    pub fn visible(self) -> EventKinds {
+        self.traced.and(self.sampled).and(Self::OF_ANY)
+    }
+}
+
+/// The question that tells whether a node leads.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct LeaderQuestion {
+    /// Whether each asking starts a process.
+    pub is_command: bool,
+    /// Where the answer should tell the term; empty if it does not.
+    pub term: String,
+}
+
+/// Who turns a call into requests, and the answers into its outcome.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Speaker {
+    /// A client that is written in Rust.
+    #[default]
+    BuiltIn,
+    /// The requests of a store file.
+    Requests,
+    /// A client program.
+    Program,
+}
+
+impl Speaker {
+    /// The advice for an error that the store file or the client program is to blame for.
+    pub fn advice(self, words: &str) -> Option<(Outlook, String)> {
+        match self {
+            Speaker::Requests => obstacle::of_answer(words),
+            Speaker::Program => obstacle::of_program(words),
+            Speaker::BuiltIn => None,
+        }
+    }
+}
