@@ -50,7 +50,7 @@ impl Checks {
 
 /// Prints the table as Markdown, a row at a time.
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
-    let values: Vec<&str> = raftkv::sim::UNSAFE_RULES
+    let values: Vec<&str> = raftkv::raft::rules::UNSAFE_RULES
         .iter()
         .copied()
         .filter(|value| args.only.is_empty() || args.only.iter().any(|text| value.contains(text)))

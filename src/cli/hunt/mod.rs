@@ -259,7 +259,7 @@ fn subject(args: &Args) -> Result<(Subject, String), Failure> {
         let key = found::key(&subject.suite().system.system, None, &args.set);
         return Ok((subject, key));
     }
-    let source = sources::of(std::slice::from_ref(&args.subject)).map_err(|why| Failure::usage(why))?;
+    let source = sources::of(std::slice::from_ref(&args.subject)).map_err(Failure::usage)?;
     let replaced = Replaced { nodes: args.nodes, ..Replaced::default() };
     let cells = sources::load(&source, &args.set, args.store.as_deref(), replaced).map_err(told)?;
     let Some(one) = cells.iter().find(|one| one.suite.cell == args.cell) else {
