@@ -5,14 +5,12 @@
 
 use std::time::Duration;
 
+use serde::{Deserialize, Serialize};
 use vocabulary::event::{EventKind, EventKinds};
 
-use crate::described::Keeps;
-use crate::described::maelstrom::Exercise;
 use crate::obstacle::{self, Outlook};
-use crate::system::Capabilities;
 
-/// The facts about a store. Begin with [`StoreFacts::of`], and set what differs.
+/// The facts about a store. Begin with [`crate::system::Capabilities::facts`], and set what differs.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct StoreFacts {
@@ -48,18 +46,6 @@ pub struct StoreFacts {
     pub has_registers: bool,
 }
 
-impl StoreFacts {
-    /// The facts of a store that says no more than these capabilities.
-    pub fn of(capabilities: &Capabilities) -> Self {
-        let kinds_if = |has: bool, kinds| if has { kinds } else { EventKinds::NONE };
-        let events = ToldEvents {
-            traced: kinds_if(capabilities.trace, EventKinds::TRACED),
-            sampled: kinds_if(capabilities.roles, EventKinds::of(&[EventKind::Role])),
-        };
-        Self { events, has_registers: true, ..Self::default() }
-    }
-}
-
 /// The kinds of events that a store tells.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
@@ -78,6 +64,33 @@ impl ToldEvents {
     pub fn visible(self) -> EventKinds {
         self.traced.and(self.sampled).and(Self::OF_ANY)
     }
+}
+
+/// The state that survives a kill.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Keeps {
+    /// All that it has acknowledged.
+    #[default]
+    Everything,
+    /// Nothing: it is started as a new node.
+    Nothing,
+}
+
+/// A workload of Maelstrom.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Exercise {
+    Echo,
+    Broadcast,
+    GSet,
+    GCounter,
+    PnCounter,
+    LinKv,
+    Kafka,
+    TxnListAppend,
+    TxnRwRegister,
+    UniqueIds,
 }
 
 /// The question that tells whether a node leads.

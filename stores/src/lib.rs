@@ -22,5 +22,25 @@ pub mod rules;
 pub mod system;
 pub mod view;
 
+use std::sync::Arc;
+
+use described::Description;
+use registry::{SystemKind, SystemOptions};
+use system::System;
+
+/// Makes the store that a plan names: by its description if it has one, and else by its entry among `kinds`.
+pub fn build(
+    kinds: &[SystemKind],
+    name: &str,
+    description: Option<Description>,
+    options: &SystemOptions,
+) -> Result<Arc<dyn System>, String> {
+    match (description, kinds.iter().find(|kind| kind.name == name)) {
+        (Some(description), _) => described::build(description, options),
+        (None, Some(kind)) => (kind.build)(options),
+        (None, None) => Err(format!("no system is called {name}")),
+    }
+}
+
 /// The store files that come with raftcheck, and their programs: names and texts, sorted by name.
 pub static FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/files.rs"));

@@ -10,7 +10,6 @@ use std::sync::Arc;
 
 use vocabulary::params::{Params, Setting};
 
-use crate::described::{self, Description};
 use crate::rules::RuleBook;
 use crate::system::System;
 use crate::view::ViewField;
@@ -65,20 +64,6 @@ pub fn registry_with(more: &[SystemKind]) -> Vec<SystemKind> {
         }
     }
     kinds
-}
-
-/// Makes the store that a plan names: by its description if it has one, and else by its entry among `kinds`.
-pub fn build(
-    kinds: &[SystemKind],
-    name: &str,
-    description: Option<Description>,
-    options: &SystemOptions,
-) -> Result<Arc<dyn System>, String> {
-    match (description, kinds.iter().find(|kind| kind.name == name)) {
-        (Some(description), _) => described::build(description, options),
-        (None, Some(kind)) => (kind.build)(options),
-        (None, None) => Err(format!("no system is called {name}")),
-    }
 }
 
 impl fmt::Debug for SystemKind {

@@ -7,9 +7,11 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
+use vocabulary::event::{EventKind, EventKinds};
 
 use crate::client::Client;
 use crate::error::ControlError;
+use crate::facts::ToldEvents;
 use crate::order::{Failpoint, Order, OrderKind};
 
 pub use crate::edit::FileEdit;
@@ -118,6 +120,18 @@ pub struct Capabilities {
     pub returns: bool,
 }
 
+impl Capabilities {
+    /// The facts of a store that says no more than this.
+    pub fn facts(&self) -> StoreFacts {
+        let kinds_if = |has: bool, kinds| if has { kinds } else { EventKinds::NONE };
+        let events = ToldEvents {
+            traced: kinds_if(self.trace, EventKinds::TRACED),
+            sampled: kinds_if(self.roles, EventKinds::of(&[EventKind::Role])),
+        };
+        StoreFacts { events, has_registers: true, ..StoreFacts::default() }
+    }
+}
+
 /// How a client of one node turns to it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Direct {
@@ -221,7 +235,7 @@ pub trait System: Send + Sync {
 
     /// What else the harness needs to know about it.
     fn facts(&self) -> StoreFacts {
-        StoreFacts::of(&self.capabilities())
+        self.capabilities().facts()
     }
 
     /// Looks for its programs; called before the sandbox is entered. Returns the version, for `env.json`.

@@ -16,7 +16,7 @@ pub use script::model::FaultUse;
 use script::model::Script;
 use serde::{Deserialize, Serialize};
 use stores::described::Description;
-use stores::registry::{self, SystemOptions};
+use stores::registry::SystemOptions;
 pub use stores::rules::RuleUse;
 use stores::system::{NodeId, StoreFacts, System, Unavailable};
 
@@ -363,13 +363,13 @@ impl SystemUse {
             *folder =
                 cluster::plain::folder(folder).map_err(|error| format!("{}: {error}", folder.display()))?;
         }
-        registry::build(super::built_in_systems(), &self.system, description, &self.options())
+        stores::build(super::built_in_systems(), &self.system, description, &self.options())
     }
 
     /// The facts about the store. One that this release does not know has the usual ones.
     pub fn facts(&self) -> StoreFacts {
         let (description, usual) = (self.described.as_deref().cloned(), SystemOptions::default());
-        let built = registry::build(super::built_in_systems(), &self.system, description, &usual);
+        let built = stores::build(super::built_in_systems(), &self.system, description, &usual);
         built.map(|system| system.facts()).unwrap_or_default()
     }
 

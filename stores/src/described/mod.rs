@@ -26,6 +26,7 @@ use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
+pub use crate::facts::Keeps;
 pub use fill::{Placeholder, placeholders};
 pub(crate) use kind::build;
 pub use kind::kind;
@@ -152,17 +153,6 @@ pub enum WriteTime {
     AtEachStart,
     /// If it is not there: the store rewrites it.
     Once,
-}
-
-/// The state that survives a kill.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Keeps {
-    /// All that it has acknowledged.
-    #[default]
-    Everything,
-    /// Nothing: it is started as a new node.
-    Nothing,
 }
 
 /// A question to one node.

@@ -206,7 +206,7 @@ impl System for Described {
             exercise: store.maelstrom,
             node_names: store.first_node.note().filter(|_| store.maelstrom.is_some()),
             has_registers: store.has("write") && store.has("read"),
-            ..StoreFacts::of(&self.capabilities())
+            ..self.capabilities().facts()
         }
     }
 

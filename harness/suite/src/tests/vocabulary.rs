@@ -150,7 +150,7 @@ fn raftkv() -> SystemEntry {
     SystemEntry {
         entry: entry("raftkv", &[]),
         capabilities,
-        facts: stores::system::StoreFacts::of(&capabilities),
+        facts: capabilities.facts(),
         failpoints: &["before_fsync", "mid_apply"],
         tells: Function::ALL.to_vec(),
         rules: Some(rules()),
@@ -181,7 +181,7 @@ fn etcd() -> SystemEntry {
     SystemEntry {
         entry: entry("etcd", &[SNAPSHOTS]),
         capabilities,
-        facts: stores::system::StoreFacts::of(&capabilities),
+        facts: capabilities.facts(),
         failpoints: &[],
         tells: vec![Function::Role],
         rules: None,

@@ -22,6 +22,7 @@ use vocabulary::{Key, Value};
 
 use super::{CallTemplate, ClientDescription};
 use crate::client::Client;
+pub use crate::facts::Exercise;
 use crate::ids::{CONTROL, NodeId};
 use crate::system::NodeSpec;
 
@@ -66,22 +67,6 @@ impl FirstNode {
 /// The name of a client of this node. Number 0 is the one that sends `init`.
 fn client_name(number: u64, node: NodeId) -> String {
     format!("c{}", number * STRIDE + u64::from(node.0))
-}
-
-/// A workload of Maelstrom.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Exercise {
-    Echo,
-    Broadcast,
-    GSet,
-    GCounter,
-    PnCounter,
-    LinKv,
-    Kafka,
-    TxnListAppend,
-    TxnRwRegister,
-    UniqueIds,
 }
 
 impl Exercise {
