@@ -49,6 +49,9 @@ pub struct SystemOptions {
     pub rules: Vec<(String, String)>,
 }
 
+/// The store that comes with raftcheck, and that needs no installing.
+pub const BUNDLED: SystemKind = raftkv::KIND;
+
 /// The built-in ones, in the order in which they are listed.
 pub fn registry() -> &'static [SystemKind] {
     &[raftkv::KIND, etcd::KIND]

@@ -30,6 +30,7 @@ mod log_order;
 mod lost_commits;
 mod monotonic_reads;
 mod mutual_exclusion;
+mod needs;
 mod quorum_overlap;
 mod read_your_writes;
 mod role_transitions;

@@ -10,10 +10,12 @@ pub mod logs;
 mod packed;
 mod parse;
 mod read;
+mod stream;
 
 pub use packed::{Events, PackedTrace};
 pub use parse::{TraceBuilder, TraceError};
 pub use read::{ReadTraces, TraceReadError, TraceSource, read, read_at_speed};
+pub use stream::TraceStream;
 
 /// One log entry as a node names it: two entries are the same if and only if all three fields are equal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -141,13 +141,8 @@ pub enum DirectorCommand {
         /// The call.
         op: Op,
     },
-    /// Choose, record and install a planned fault.
-    Inject {
-        /// Its number in the plan.
-        id: u64,
-    },
-    /// The same for a fault that is aimed by the actor of a moment.
-    InjectAround { id: u64, actor: NodeId },
+    /// Choose, record and install a planned fault. The actor of a moment may aim it.
+    Inject { id: u64, actor: Option<NodeId> },
     /// Undo a fault.
     Undo {
         /// Its number in the plan.
@@ -232,9 +227,10 @@ impl Director {
         Self { cues, ..self }
     }
 
-    /// The moments that a fault waits for now.
+    /// The moments that a fault or a step waits for now.
     pub fn awaited(&self) -> impl Iterator<Item = Moment> {
-        self.cues.awaited().filter(|_| self.phases.phase() == Phase::Faults)
+        let of_steps = self.player.iter().flat_map(|(player, _)| player.awaited());
+        self.cues.awaited().chain(of_steps).filter(|_| self.phases.phase() == Phase::Faults)
     }
 
     /// The things that the timeline should poll as often as it can.
@@ -259,9 +255,9 @@ impl Director {
         self.player.as_ref()?.0.missed()
     }
 
-    /// Takes note of `signal` and says what to do, in order.
-    pub fn handle(&mut self, now: Nanos, signal: DirectorEvent, actions: &mut Vec<DirectorCommand>) {
-        match signal {
+    /// Takes note of an event and says what to do, in order.
+    pub fn handle(&mut self, now: Nanos, event: DirectorEvent, actions: &mut Vec<DirectorCommand>) {
+        match event {
             // Without clients nobody warms anything up.
             DirectorEvent::Ready if self.settings.background == Background::Nobody => {
                 self.begin_faults(now, actions)
@@ -283,6 +279,7 @@ impl Director {
             DirectorEvent::Moment { moment, actor, at } => {
                 if self.phases.phase() == Phase::Faults && at >= self.phases.since() {
                     self.cues.happened(moment, actor, self.phases.lasted(at.min(now)));
+                    self.hear(now, ScriptEvent::Moment { moment, actor, at }, actions);
                 }
             }
             DirectorEvent::Installed { id } | DirectorEvent::Skipped { id }
@@ -293,7 +290,7 @@ impl Director {
             DirectorEvent::Installed { id } => self.phases.installed(now, id),
             DirectorEvent::Skipped { id } => self.phases.skipped(id),
             DirectorEvent::Healed => match self.cues.permanent.filter(|_| !self.phases.interrupted()) {
-                Some(id) => actions.push(DirectorCommand::Inject { id }),
+                Some(id) => actions.push(DirectorCommand::Inject { id, actor: None }),
                 None => self.after_healing(now, actions),
             },
             DirectorEvent::Converged if matches!(self.settings.final_reads, FinalReadMode::AtEachNode(_)) => {
@@ -339,13 +336,7 @@ impl Director {
             if fault.lasts < self.settings.duration {
                 self.phases.ask(fault);
             }
-            let id = fault.id;
-            actions.push(
-                actor.map_or(DirectorCommand::Inject { id }, |actor| DirectorCommand::InjectAround {
-                    id,
-                    actor,
-                }),
-            );
+            actions.push(DirectorCommand::Inject { id: fault.id, actor });
         }
         if self.cues.steps_are_done() && !self.phases.has_timed_faults() {
             self.enter(now, Phase::Healing, actions);

@@ -155,7 +155,7 @@ impl Phases {
             }
             self.pending.pop();
             self.asked.insert(fault.id, fault.lasts);
-            actions.push(DirectorCommand::Inject { id: fault.id });
+            actions.push(DirectorCommand::Inject { id: fault.id, actor: None });
         }
     }
 

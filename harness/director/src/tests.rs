@@ -69,12 +69,12 @@ fn drive(
         let incoming = open.iter().map(|(at, _)| *at).min();
         let due = director.next_due(now);
         now = incoming.into_iter().chain(due).min().expect("something happens next").max(now);
-        let signal = match open.iter().position(|(at, _)| *at <= now) {
+        let event = match open.iter().position(|(at, _)| *at <= now) {
             Some(position) => open.remove(position).1,
             None => DirectorEvent::Due,
         };
         let mut actions = Vec::new();
-        director.handle(now, signal, &mut actions);
+        director.handle(now, event, &mut actions);
         for action in actions {
             log.push(Entry { at: now, action: action.clone() });
             match action {
@@ -82,9 +82,7 @@ fn drive(
                     let outcome = answer(now, &op);
                     open.push((now + MS, DirectorEvent::Completed { client, process, op, outcome }));
                 }
-                DirectorCommand::Inject { id } | DirectorCommand::InjectAround { id, .. } => {
-                    open.push((now, DirectorEvent::Installed { id }))
-                }
+                DirectorCommand::Inject { id, .. } => open.push((now, DirectorEvent::Installed { id })),
                 DirectorCommand::Heal => open.push((now + 5 * MS, DirectorEvent::Healed)),
                 DirectorCommand::Enter(Phase::Settling) => {
                     open.push((now + 7 * MS, DirectorEvent::Converged))
@@ -155,9 +153,9 @@ fn faults_begin_and_end_as_planned_and_healing_ends_the_rest() {
     let relative: Vec<(Nanos, DirectorCommand)> =
         faults(&log).into_iter().map(|(at, action)| (at - start, action)).collect();
     let expected = [
-        (100, DirectorCommand::Inject { id: 1 }),
+        (100, DirectorCommand::Inject { id: 1, actor: None }),
         (150, DirectorCommand::Undo { id: 1 }),
-        (400, DirectorCommand::Inject { id: 2 }),
+        (400, DirectorCommand::Inject { id: 2, actor: None }),
         (500, DirectorCommand::Heal),
     ];
     assert_eq!(relative, expected);

@@ -1,6 +1,21 @@
-//! The events of the nodes.
+//! The one model of what happens at the nodes of a cluster.
+//!
+//! Every source becomes a [`NodeEvent`]: a line of a trace, a change between two views, the end of a process, a line of a log. The
+//! [`Follower`] tells what an event means after those before it. Moments, conditions of steps, claims, measures and the page all
+//! go by it.
+//!
+//! Invariant: only a trace is evidence for a verdict. The other sources may miss events, so they serve for waiting and aiming.
+//! Deliberately absent: files and clocks, and a second parser: `checker::trace` reads the lines, and keeps them packed for its checks.
 
+mod event;
+mod follower;
 pub mod moment;
+mod sources;
+
+pub use event::{Group, Happening, NodeEvent, Source};
+pub use follower::{Followed, Follower, Stretch, StretchEnd, follow_trace, stretches};
+pub use sources::{Details, TraceLines, ViewChanges};
+pub use vocabulary::event::{EventKind, EventKinds};
 
 /// Nanoseconds since the start of the run.
 pub type Nanos = u64;

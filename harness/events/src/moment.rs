@@ -4,18 +4,12 @@
 
 use checker::params::{Param, Params};
 use serde::{Deserialize, Serialize};
-use stores::system::{Capabilities, NodeId};
+use stores::system::{NodeId, StoreFacts};
 
-/// The place where the harness sees a moment.
-#[derive(Clone, Copy)]
-enum Source {
-    Harness,
-    Roles,
-    Trace,
-}
+use crate::{EventKind, EventKinds};
 
 macro_rules! moments {
-    ($($variant:ident $name:literal $source:ident $about:literal $never:literal,)*) => {
+    ($($variant:ident $name:literal [$($kind:ident)*] $about:literal $never:literal,)*) => {
         /// An event at one node. That node is the *actor*.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
         pub enum Moment { $(#[doc = $about] #[serde(rename = $name)] $variant,)* }
@@ -25,30 +19,30 @@ macro_rules! moments {
             pub const ALL: &[Moment] = &[$(Moment::$variant),*];
             /// Their names in suite files, in the same order.
             pub const NAMES: &[&str] = &[$($name),*];
-            const SOURCES: &[Source] = &[$(Source::$source),*];
+            const NEEDS: &[EventKinds] = &[$(EventKinds::of(&[$(EventKind::$kind),*])),*];
             const ABSENCES: &[&str] = &[$($never),*];
         }
     };
 }
 
 moments! {
-    Leader "leader" Roles "A node is known to lead. This may be so at once." "no node was known to lead",
-    Campaign "campaign" Trace "A node stands for election." "no node stood for election",
-    Vote "vote" Trace "A node votes for another one." "no node voted for another one",
-    Elected "elected" Roles "A node becomes the leader." "no new leader was elected",
-    Deposed "deposed" Roles "A leader steps down." "no leader stepped down",
-    Transfer "transfer" Trace "A leader tells its successor to stand for election." "no leader handed over",
-    Append "append" Trace "A leader appends entries, which no follower has answered yet." "no leader appended an entry",
-    Ack "ack" Trace "A follower acknowledges entries." "no follower acknowledged an entry",
-    Commit "commit" Trace "A leader commits entries." "no leader committed an entry",
-    Truncate "truncate" Trace "A node removes entries from the end of its log." "no log was truncated",
-    Config "config" Trace "A leader appends a new configuration." "no change of the members began",
-    Rollback "rollback" Trace "A node goes back to an earlier configuration." "no configuration was rolled back",
-    Snapshot "snapshot" Trace "A node has taken a snapshot." "no snapshot was taken",
-    Install "install" Trace "A node has installed the snapshot of its leader." "no snapshot was installed",
-    Restart "restart" Harness "A node is back after its process had ended." "no node came back from a crash",
-    Healed "healed" Harness "A fault of a node has ended." "no fault ended before the final healing",
-    Write "write" Harness "A node acknowledges a client's write." "no write was acknowledged during the faults",
+    Leader "leader" [Role] "A node is known to lead. This may be so at once." "no node was known to lead",
+    Campaign "campaign" [Vote] "A node stands for election." "no node stood for election",
+    Vote "vote" [Vote] "A node votes for another one." "no node voted for another one",
+    Elected "elected" [Role] "A node becomes the leader." "no new leader was elected",
+    Deposed "deposed" [Role] "A leader steps down." "no leader stepped down",
+    Transfer "transfer" [Transfer] "A leader tells its successor to stand for election." "no leader handed over",
+    Append "append" [Role Append] "A leader appends entries, which no follower has answered yet." "no leader appended an entry",
+    Ack "ack" [Ack] "A follower acknowledges entries." "no follower acknowledged an entry",
+    Commit "commit" [Role Commit] "A leader commits entries." "no leader committed an entry",
+    Truncate "truncate" [Truncate] "A node removes entries from the end of its log." "no log was truncated",
+    Config "config" [Role Config] "A leader appends a new configuration." "no change of the members began",
+    Rollback "rollback" [Config] "A node goes back to an earlier configuration." "no configuration was rolled back",
+    Snapshot "snapshot" [Snapshot] "A node has taken a snapshot." "no snapshot was taken",
+    Install "install" [Snapshot] "A node has installed the snapshot of its leader." "no snapshot was installed",
+    Restart "restart" [Boot] "A node is back after its process had ended." "no node came back from a crash",
+    Healed "healed" [] "A fault of a node has ended." "no fault ended before the final healing",
+    Write "write" [] "A node acknowledges a client's write." "no write was acknowledged during the faults",
 }
 
 impl Moment {
@@ -68,17 +62,15 @@ impl Moment {
     }
 
     /// Whether the harness can see it in such a store.
-    pub fn is_visible(self, store: &Capabilities) -> bool {
-        match Self::SOURCES[self as usize] {
-            Source::Harness => true,
-            Source::Roles => store.roles,
-            Source::Trace => store.trace,
-        }
+    pub fn is_visible(self, store: &StoreFacts) -> bool {
+        store.events.visible().has_all(Self::NEEDS[self as usize])
     }
 }
 
-/// The targets that depend on the actor of the last moment.
-pub const ACTOR_TARGETS: [&str; 5] = ["actor", "neighbour", "pair", "others", "rest"];
+/// The word for the node of the last moment.
+pub const ACTOR: &str = "actor";
+/// The targets that depend on that node.
+pub const ACTOR_TARGETS: [&str; 5] = [ACTOR, "neighbour", "pair", "others", "rest"];
 
 /// The nodes that one of [`ACTOR_TARGETS`] means among so many nodes, as a target of the nemesis: `n1+n3`.
 fn nodes_of(target: &str, actor: NodeId, nodes: u16) -> Option<String> {

@@ -157,7 +157,7 @@ impl Subject {
                 self.store
                     .vocabulary
                     .check(&used.check)
-                    .is_some_and(|check| check.evidence != EvidenceSource::Trace)
+                    .is_some_and(|check| !matches!(check.evidence, EvidenceSource::Trace(_)))
             });
         }
     }
@@ -169,7 +169,7 @@ impl Subject {
         Moment::ALL
             .iter()
             .copied()
-            .filter(move |moment| store.is_some_and(|store| moment.is_visible(&store.capabilities)))
+            .filter(move |moment| store.is_some_and(|store| moment.is_visible(&store.facts)))
     }
 
     /// How many episodes fit side by side on this machine.

@@ -23,7 +23,7 @@ impl RunClock {
         self.at(Instant::now())
     }
 
-    /// The same for an instant that somebody else took.
+    /// The time of an instant that somebody else took.
     pub(super) fn at(&self, instant: Instant) -> Nanos {
         self.span(instant.saturating_duration_since(self.origin))
     }
@@ -36,11 +36,6 @@ impl RunClock {
     /// How many times as fast as the true clock it goes.
     pub(super) fn speed(&self) -> u32 {
         self.speed
-    }
-
-    /// A time of the traces by this clock. It may lie before the start.
-    pub(super) fn of_trace(&self, raw: u64) -> i128 {
-        (i128::from(raw) - i128::from(self.started.clock_origin)) * i128::from(self.speed)
     }
 
     /// The instant of a time of this clock.

@@ -1,7 +1,7 @@
 //! Executes the actions of steps on the cluster, and undoes all of them at the end.
 //!
-//! Invariant: each change is written to the ledger before it is made. Healing reads only the ledger. A node that a step takes down,
-//! or may take down, has one entry until a step has it running again. Each cut of links has an entry of its own.
+//! Invariant: every fault begins and ends in the [`FaultExecutor`], so healing needs only its ledger. A node that a step takes down,
+//! or may take down, has one entry there until a step has it running again. Each cut of links has an entry of its own.
 //! Actions on one node run one at a time. All others run in parallel. Nodes and links were chosen before.
 
 use std::collections::BTreeMap;
@@ -15,11 +15,10 @@ use cluster::disk::{DiskEdit, Survival};
 use cluster::start::{StartAs, StartOutcome};
 use director::player::{Action, ActionResult, ActionStatus, StorageEdit};
 use nemesis::claims::FaultId;
-use nemesis::fault::{Fault, Injection, Installed, TargetChoice};
-use nemesis::nemesis::{Healed, Nemesis, NemesisError};
+use nemesis::fault::Injection;
 use nemesis::snapshot::ClusterSnapshot;
-use nemesis::target::{Cut, Effect, Target};
-use rand::{Rng, SeedableRng};
+use nemesis::target::{Cut, Target};
+use rand::SeedableRng;
 use rand_chacha::ChaCha12Rng;
 use records::FaultEvent;
 use script::model::{BeforeStart, Signal};
@@ -27,9 +26,11 @@ use stores::ids::list;
 use stores::messages::MessageOrder;
 use stores::order::{Elections, Fsync, Order, OrderKind};
 use stores::system::NodeId;
-use suite::FaultUse;
 use tokio::sync::{Mutex, MutexGuard};
 use tokio::task::JoinSet;
+
+use super::error::{RecordingError, Result};
+use super::faults::{AimedFault, FaultExecutor, FaultRequest};
 
 /// How long a node that is started may take until it answers or ends.
 const START_TIMEOUT: Duration = Duration::from_secs(5);
@@ -41,23 +42,13 @@ const ARM_TIMEOUT: Duration = Duration::from_secs(3);
 const ARM_INTERVAL: Duration = Duration::from_millis(2);
 const ANSWER_LIMIT: Duration = Duration::from_millis(250);
 
-/// An event of a fault that a step began or ended, for the record.
-pub(super) struct StepFaultEvent {
-    pub(super) id: u64,
-    pub(super) fault: String,
-    pub(super) what: String,
-    /// When it was in force or over.
-    pub(super) at: Instant,
-    pub(super) event: FaultEvent,
-}
-
 /// Executes the actions of steps.
 #[derive(Clone)]
 pub(super) struct StepExecutor {
     cluster: Arc<Cluster>,
-    nemesis: Arc<Nemesis>,
+    faults: Arc<FaultExecutor>,
     active: Arc<Mutex<ActiveFaults>>,
-    /// Held by the action that changes the process of a node, before the book.
+    /// Held by the action that changes the process of a node, and taken before `active`.
     processes: Arc<BTreeMap<NodeId, Mutex<()>>>,
     /// For what is random in an action.
     seed: u64,
@@ -66,14 +57,12 @@ pub(super) struct StepExecutor {
 /// The faults that are in force.
 #[derive(Default)]
 struct ActiveFaults {
-    last: u64,
     /// The entry of each node that is not left to itself.
-    nodes: BTreeMap<NodeId, (FaultId, String)>,
+    nodes: BTreeMap<NodeId, FaultId>,
     /// Cuts, oldest first.
     cuts: Vec<ActiveCut>,
     /// Faults of the registry, by label. Held while one is installed.
     faults: BTreeMap<String, Arc<Mutex<Option<Ongoing>>>>,
-    events: Vec<StepFaultEvent>,
 }
 
 /// A cut that is in force.
@@ -88,8 +77,6 @@ struct ActiveCut {
 /// A fault of the registry that is in force.
 struct Ongoing {
     id: FaultId,
-    fault: String,
-    what: String,
     /// The nodes whose processes it changes.
     nodes: Vec<NodeId>,
 }
@@ -107,12 +94,14 @@ enum ActionError {
     /// Nothing was done, and nobody refused it.
     NotDone(String),
     Failed(String),
+    /// The harness cannot go on.
+    Recording(RecordingError),
 }
 
-type Done<T = String> = Result<T, ActionError>;
+type Done<T = String> = std::result::Result<T, ActionError>;
 
 impl ActionError {
-    /// The same, where this much had been done before.
+    /// A refusal is a failure if a part of the action was done before it.
     fn after(self, done: &[String]) -> ActionError {
         match self {
             ActionError::Refused(why) | ActionError::NotDone(why) if !done.is_empty() => {
@@ -133,26 +122,25 @@ impl From<ControlError> for ActionError {
     }
 }
 
-impl From<NemesisError> for ActionError {
-    fn from(error: NemesisError) -> Self {
-        ActionError::Failed(error.to_string())
+impl From<RecordingError> for ActionError {
+    fn from(error: RecordingError) -> Self {
+        ActionError::Recording(error)
     }
 }
 
 impl StepExecutor {
-    pub(super) fn new(cluster: Arc<Cluster>, nemesis: Arc<Nemesis>, seed: u64) -> Self {
+    pub(super) fn new(cluster: Arc<Cluster>, faults: Arc<FaultExecutor>, seed: u64) -> Self {
         let hosts = cluster.nodes().into_iter().chain(cluster.spares());
         let processes = Arc::new(hosts.map(|node| (node, Mutex::default())).collect());
-        Self { cluster, nemesis, active: Arc::default(), processes, seed }
+        Self { cluster, faults, active: Arc::default(), processes, seed }
     }
 
-    /// Executes an action. Returns its result, and the faults that it began or ended.
     pub(super) async fn execute(
         &self,
         ticket: u64,
         action: Action,
         snapshot: ClusterSnapshot,
-    ) -> (ActionResult, Vec<StepFaultEvent>) {
+    ) -> Result<ActionResult> {
         let mut refused = Vec::new();
         let done = self.carry_out(ticket, action, snapshot, &mut refused).await;
         let (outcome, said) = match done {
@@ -160,9 +148,9 @@ impl StepExecutor {
             Err(ActionError::Refused(why)) => (ActionStatus::Refused, why),
             Err(ActionError::NotDone(why)) => (ActionStatus::NotDone, why),
             Err(ActionError::Failed(why)) => (ActionStatus::Failed, why),
+            Err(ActionError::Recording(error)) => return Err(error),
         };
-        let events = std::mem::take(&mut self.active.lock().await.events);
-        (ActionResult { outcome, said, refused }, events)
+        Ok(ActionResult { outcome, said, refused })
     }
 
     async fn carry_out(
@@ -192,7 +180,18 @@ impl StepExecutor {
                 Ok(said)
             }
             Action::Heal { links } => self.heal_links(links).await,
-            Action::Fault { label, used } => self.begin_fault(label, &used, ticket, &snapshot).await,
+            Action::Fault { label, used, actor } => {
+                let random = &mut ChaCha12Rng::seed_from_u64(self.seed ^ ticket);
+                let request = FaultRequest {
+                    kind: &used.fault,
+                    settings: &used.settings,
+                    actor,
+                    recorded: None,
+                    random,
+                };
+                let aimed = self.faults.aim(request, snapshot).map_err(ActionError::NotDone)?;
+                self.begin_fault(label, aimed).await
+            }
             Action::EndFault { label } => self.end_fault(&label).await,
             Action::Order { orders } => self.order(orders).await,
             Action::Edit { nodes, edit } => self.edit(&nodes, edit).await,
@@ -212,32 +211,17 @@ impl StepExecutor {
     /// Gives a node an entry in the ledger, unless it has one.
     async fn claim_node(&self, node: NodeId, fault: &str) -> Done<()> {
         let mut active = self.active.lock().await;
-        if active.nodes.contains_key(&node) || self.nemesis.claims().holder(node).is_some() {
-            return Ok(());
+        if !active.nodes.contains_key(&node) && self.faults.nemesis.claims().holder(node).is_none() {
+            active.nodes.insert(node, self.faults.take_over(node, fault)?);
         }
-        let id = active.next();
-        // Undoing this also lets go who is paused; a later step may still kill it.
-        self.nemesis.begin(id, fault, Target::Down(vec![node]))?;
-        active.nodes.insert(node, (id, fault.to_owned()));
-        let proof = "as the step wants".to_owned();
-        active.event(
-            id,
-            fault,
-            &node.to_string(),
-            FaultEvent::Installed { requested: 0, effective: 0, proof },
-        );
         Ok(())
     }
 
     /// Takes the entry of a node from the ledger: it is as it should be.
     async fn release_node(&self, node: NodeId) -> Done<()> {
         let mut active = self.active.lock().await;
-        let Some((id, fault)) = active.nodes.remove(&node) else { return Ok(()) };
-        let ended = self.nemesis.undo(id).await?;
-        // The state that undoing finds was caused by the step that ended the fault.
-        let effect = Effect::Seen("until a step had it running again".to_owned());
-        active.event(id, &fault, &node.to_string(), FaultEvent::Undone { how: ended.undone.done, effect });
-        Ok(())
+        let Some(id) = active.nodes.remove(&node) else { return Ok(()) };
+        undone(id, self.faults.hand_back(id).await?).map(drop)
     }
 
     async fn signal(&self, nodes: &[NodeId], signal: Signal) -> Done {
@@ -250,7 +234,7 @@ impl StepExecutor {
         let _alone = self.lock_nodes(nodes).await;
         let mut done = Vec::new();
         for node in nodes {
-            self.signal_one(*node, signal).await.map_err(|trouble| trouble.after(&done))?;
+            self.signal_one(*node, signal).await.map_err(|error| error.after(&done))?;
             done.push(format!("{node} {word}"));
         }
         Ok(format!("{} {word}", list(nodes)))
@@ -352,28 +336,16 @@ impl StepExecutor {
         if links.is_empty() {
             return Err(ActionError::NotDone("this cuts no link".to_owned()));
         }
-        let id = active.next();
         let rules = links.iter().map(|link| (*link, LinkRule::Drop)).collect();
-        let fault = Links { target: Target::Links(Cut { rules, what: what.clone() }) };
-        self.nemesis.begin(id, "partition", fault.target.clone())?;
-        match self.nemesis.inject(id, &fault).await? {
-            Injection::Installed(installed) => {
-                let (requested, effective) = (0, 0);
-                let proof = installed.proof.clone();
-                active.event(id, "partition", &what, FaultEvent::Installed { requested, effective, proof });
-                active.cuts.push(ActiveCut { id, links, what, kind });
-                Ok(installed.proof)
-            }
-            Injection::Skipped(why) => Err(ActionError::NotDone(why)),
-            Injection::Indeterminate(why) => Err(ActionError::Failed(why)),
-        }
+        let target = Target::Links(Cut { rules, what: what.clone() });
+        let (id, proof) = self.begin(AimedFault::at(target, "partition", what.clone())).await?;
+        active.cuts.push(ActiveCut { id, links, what, kind });
+        Ok(proof)
     }
 
     async fn end_cut(&self, active: &mut ActiveFaults, cut: &ActiveCut) -> Done<()> {
-        let ended = self.nemesis.undo(cut.id).await?;
+        undone(cut.id, self.faults.end(cut.id).await?)?;
         active.cuts.retain(|other| other.id != cut.id);
-        let event = FaultEvent::Undone { how: ended.undone.done, effect: ended.effect };
-        active.event(cut.id, "partition", &cut.what, event);
         Ok(())
     }
 
@@ -396,47 +368,24 @@ impl StepExecutor {
         Ok(format!("{healed} links released"))
     }
 
-    async fn begin_fault(
-        &self,
-        label: String,
-        used: &FaultUse,
-        ticket: u64,
-        snapshot: &ClusterSnapshot,
-    ) -> Done {
-        let kind = nemesis::faults::find(&used.fault)
-            .ok_or_else(|| ActionError::Failed(format!("no fault is called {}", used.fault)))?;
-        let fault = (kind.build)(&used.settings, self.everybody().len()).map_err(ActionError::Failed)?;
-        let mut rng = ChaCha12Rng::seed_from_u64(self.seed ^ ticket);
-        let target = match fault.choose(snapshot, &mut rng) {
-            TargetChoice::Target(target) => target,
-            TargetChoice::Skipped(why) => return Err(ActionError::NotDone(why)),
-        };
-        let nodes = target.processes().to_vec();
-        let _alone = self.lock_nodes(&nodes).await;
-        let (id, slot) = {
-            let mut active = self.active.lock().await;
-            (active.next(), Arc::clone(active.faults.entry(label).or_default()))
-        };
-        let mut slot = slot.lock().await;
-        let what = target.describe();
-        self.nemesis.begin(id, &used.fault, target)?;
-        let injection = self.nemesis.inject(id, fault.as_ref()).await?;
-        let (event, done) = match injection {
-            Injection::Installed(Installed { proof, .. }) => {
-                (FaultEvent::Installed { requested: 0, effective: 0, proof: proof.clone() }, Ok(proof))
-            }
-            Injection::Skipped(why) => {
-                (FaultEvent::Skipped { why: why.clone() }, Err(ActionError::NotDone(why)))
-            }
-            Injection::Indeterminate(why) => {
-                (FaultEvent::Indeterminate { why: why.clone() }, Err(ActionError::Failed(why)))
-            }
-        };
-        self.active.lock().await.event(id, &used.fault, &what, event);
-        if done.is_ok() {
-            *slot = Some(Ongoing { id, fault: used.fault.clone(), what, nodes });
+    /// Returns the number of the fault, and the proof that it is in force.
+    async fn begin(&self, aimed: AimedFault) -> Done<(FaultId, String)> {
+        let id = self.faults.next_id();
+        match self.faults.begin(id, aimed).await? {
+            Injection::Installed(installed) => Ok((id, installed.proof)),
+            Injection::Skipped(why) => Err(ActionError::NotDone(why)),
+            Injection::Indeterminate(why) => Err(ActionError::Failed(why)),
         }
-        done
+    }
+
+    async fn begin_fault(&self, label: String, aimed: AimedFault) -> Done {
+        let nodes = aimed.target.processes().to_vec();
+        let _alone = self.lock_nodes(&nodes).await;
+        let slot = Arc::clone(self.active.lock().await.faults.entry(label).or_default());
+        let mut slot = slot.lock().await;
+        let (id, proof) = self.begin(aimed).await?;
+        *slot = Some(Ongoing { id, nodes });
+        Ok(proof)
     }
 
     async fn end_fault(&self, label: &str) -> Done {
@@ -445,15 +394,11 @@ impl StepExecutor {
             Some(slot) => slot.lock().await.take(),
             None => None,
         };
-        let Some(Ongoing { id, fault, what, nodes }) = ongoing else {
+        let Some(Ongoing { id, nodes }) = ongoing else {
             return Err(ActionError::NotDone(format!("the fault {label} is not in force")));
         };
         let _alone = self.lock_nodes(&nodes).await;
-        let ended = self.nemesis.undo(id).await?;
-        let how = ended.undone.done.clone();
-        let undone = FaultEvent::Undone { how: how.clone(), effect: ended.effect };
-        self.active.lock().await.event(id, &fault, &what, undone);
-        Ok(how)
+        undone(id, self.faults.end(id).await?)
     }
 
     async fn order(&self, orders: Vec<(NodeId, Order)>) -> Done {
@@ -486,7 +431,7 @@ impl StepExecutor {
     }
 
     /// Undoes everything: what nodes were told, then what the ledger holds. Then elections begin by themselves again.
-    pub(super) async fn finish(&self) -> Healed {
+    pub(super) async fn finish(&self) -> Result {
         let nodes = self.everybody();
         let told = [
             (OrderKind::Messages, Order::Messages(MessageOrder::Clear)),
@@ -498,7 +443,7 @@ impl StepExecutor {
             self.tell_all(&nodes, &order).await;
         }
         self.abandon_twins().await;
-        let healed = self.nemesis.heal().await;
+        let healed = self.faults.heal().await;
         if knows(&OrderKind::Elections) {
             self.arm(&nodes).await;
         }
@@ -511,7 +456,7 @@ impl StepExecutor {
         let mut active = self.active.lock().await;
         for node in self.everybody() {
             if self.cluster.is_twin(node) && self.cluster.process(node) == ProcessState::Down {
-                self.nemesis.abandon(node);
+                self.faults.nemesis.abandon(node);
                 active.nodes.remove(&node);
             }
         }
@@ -558,25 +503,13 @@ impl StepExecutor {
     }
 }
 
-impl ActiveFaults {
-    fn next(&mut self) -> FaultId {
-        self.last += 1;
-        FaultId(self.last)
-    }
-
-    fn event(&mut self, id: FaultId, fault: &str, what: &str, event: FaultEvent) {
-        let (fault, what) = (fault.to_owned(), what.to_owned());
-        self.events.push(StepFaultEvent { id: id.0, fault, what, at: Instant::now(), event });
-    }
-}
-
-/// Cuts links that were chosen before.
-struct Links {
-    target: Target,
-}
-
-impl Fault for Links {
-    fn choose(&self, _: &ClusterSnapshot, _: &mut dyn Rng) -> TargetChoice {
-        TargetChoice::Target(self.target.clone())
+/// How a fault was undone, in words.
+fn undone(id: FaultId, event: Option<FaultEvent>) -> Done {
+    match event {
+        Some(FaultEvent::Undone { how, .. }) => Ok(how),
+        Some(FaultEvent::Stuck { why }) => {
+            Err(ActionError::Failed(format!("{id} could not be undone: {why}")))
+        }
+        _ => Err(ActionError::Failed(format!("{id} is not active"))),
     }
 }

@@ -1,106 +1,244 @@
-//! Carries planned faults out: chooses when they are due, installs and undoes them beside the clients' work, and keeps
-//! the record of what became of each.
+//! The one executor of faults. Mixes, `faults: steps` and choreographies all begin and end their faults here.
+//!
+//! Invariant: a fault is in the ledger before anything is changed for it, and all that becomes of it is a line of `faults.jsonl`.
+//! Deliberately absent: when a fault is due, which is the director's decision.
 
 use std::collections::BTreeMap;
-use std::path::Path;
-use std::sync::Arc;
-use std::time::Instant;
+use std::fs::File;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use checker::params::Params;
 use cluster::control::ClusterControl;
 use events::moment::aim;
 use nemesis::baseline::Difference;
-use nemesis::claims::{Claims, FaultId};
+use nemesis::claims::FaultId;
 use nemesis::fault::{Fault, Injection, TargetChoice};
-use nemesis::nemesis::{EndedFault, Healed, Nemesis, NemesisError};
-use nemesis::schedule::Planned;
+use nemesis::nemesis::{Nemesis, NemesisError};
 use nemesis::snapshot::ClusterSnapshot;
-use nemesis::target::Target;
+use nemesis::target::{Effect, Target};
+use rand::Rng;
 use records::plan::Plan;
-use records::{FaultEvent, FaultLine, Nanos};
+use records::rundir::RunDir;
+use records::{FaultEvent, FaultLine, RunEvent};
 use stores::system::NodeId;
-use tokio::sync::mpsc::UnboundedSender;
 
+use super::clock::RunClock;
+use super::error::{Result, failed};
+use super::output;
+use super::recorder::LineFile;
 use super::speed::in_true_time;
-use super::timeline::Incoming;
-use crate::error::{Result, failed};
-use crate::recorder::LineFile;
 
-/// The result of a fault, as reported by the task that carried it out.
-pub(super) enum FaultReport {
-    /// An injection came back.
-    Injected { id: u64, result: std::result::Result<Injection, NemesisError>, returned: Instant },
-    /// An undoing came back.
-    Undone { id: u64, result: std::result::Result<EndedFault, NemesisError>, returned: Instant },
-    /// Everything is undone, or not.
-    Healed { healed: Healed, returned: Instant },
+/// A fault of the registry that is due, and has no target yet.
+pub(super) struct FaultRequest<'a> {
+    pub(super) kind: &'a str,
+    pub(super) settings: &'a Params,
+    /// The node of the last moment, for targets such as `actor`.
+    pub(super) actor: Option<NodeId>,
+    /// The target that it had in the run that is replayed.
+    pub(super) recorded: Option<&'a Target>,
+    pub(super) random: &'a mut dyn Rng,
+}
+
+/// A fault with its target.
+pub(super) struct AimedFault {
+    kind: String,
+    /// The target in words.
+    what: String,
+    pub(super) target: Target,
+    fault: Box<dyn Fault>,
+}
+
+impl AimedFault {
+    /// A fault whose target a step has named.
+    pub(super) fn at(target: Target, kind: &str, what: String) -> Self {
+        Self { kind: kind.to_owned(), what, fault: Box::new(Given(target.clone())), target }
+    }
+}
+
+struct Given(Target);
+
+impl Fault for Given {
+    fn choose(&self, _: &ClusterSnapshot, _: &mut dyn Rng) -> TargetChoice {
+        TargetChoice::Target(self.0.clone())
+    }
 }
 
 /// The faults of one run.
-pub(super) struct FaultRunner {
-    nemesis: Arc<Nemesis>,
-    planned: BTreeMap<u64, Planned>,
-    plan: Plan,
-    /// For each fault that was tried: its target, and the time when it was requested.
-    tried: BTreeMap<u64, (String, Nanos)>,
-    /// The kinds of faults that steps have begun.
-    of_steps: BTreeMap<u64, String>,
-    record: LineFile,
-    incoming: UnboundedSender<Incoming>,
+pub(super) struct FaultExecutor {
+    pub(super) nemesis: Nemesis,
+    clock: RunClock,
+    nodes: u16,
+    /// How many hosts a fault may name. A choreography can name the spare ones too.
+    hosts: u16,
+    /// Whether an author has put the faults in order. One of them may then crash a node whose disk an earlier one has made slow.
+    is_ordered: bool,
+    record: Mutex<Record>,
 }
 
-impl FaultRunner {
-    /// The faults of a plan, with an empty ledger and record in the run directory.
+struct Record {
+    file: LineFile,
+    /// The kind of each fault so far, and its target in words.
+    known: BTreeMap<FaultId, (String, String)>,
+}
+
+impl FaultExecutor {
+    /// Makes an empty ledger and record in the run directory.
     pub(super) fn new(
         plan: &Plan,
         control: Arc<dyn ClusterControl>,
-        directory: &Path,
-        incoming: UnboundedSender<Incoming>,
+        dir: &RunDir,
+        clock: RunClock,
     ) -> Result<Self> {
-        let ledger = directory.join("ledger.jsonl");
-        let out = std::fs::File::create(&ledger)
-            .map_err(|error| failed(format!("{}: {error}", ledger.display())))?;
-        let nemesis = Nemesis::new(control, Box::new(out))?;
-        let faults = plan.faults.iter().chain(&plan.permanent).map(|one| (one.id.0, one.clone())).collect();
-        let record = LineFile::create(&directory.join("faults.jsonl"))?;
-        let (nemesis, of_steps) = (Arc::new(nemesis), BTreeMap::new());
+        let ledger = dir.file("ledger.jsonl");
+        let ledger = File::create(&ledger).map_err(|error| basics::files::named(&ledger, error))?;
+        let record = Record { file: LineFile::create(&dir.file("faults.jsonl"))?, known: BTreeMap::new() };
+        let (system, is_scripted) = (&plan.suite.system, plan.suite.script.is_some());
         Ok(Self {
-            nemesis,
-            planned: faults,
-            plan: plan.clone(),
-            tried: BTreeMap::new(),
-            of_steps,
-            record,
-            incoming,
+            nemesis: Nemesis::new(control, Box::new(ledger))?,
+            clock,
+            nodes: system.nodes,
+            hosts: system.nodes + if is_scripted { system.spares } else { 0 },
+            is_ordered: is_scripted || plan.has_steps(),
+            record: Mutex::new(record),
         })
     }
 
-    /// The nemesis itself, for who takes the steps of a choreography.
-    pub(super) fn nemesis(&self) -> Arc<Nemesis> {
-        self.nemesis.clone()
+    /// Makes a fault and chooses its target. `Err` says why it has none now.
+    pub(super) fn aim(
+        &self,
+        request: FaultRequest<'_>,
+        mut snapshot: ClusterSnapshot,
+    ) -> std::result::Result<AimedFault, String> {
+        let FaultRequest { kind, settings, actor, recorded, random } = request;
+        let entry = nemesis::faults::find(kind).ok_or_else(|| format!("no fault is called {kind}"))?;
+        let settings = in_true_time(entry, aim(settings, actor, self.nodes)?, self.clock.speed());
+        let fault = (entry.build)(&settings, self.hosts.into())?;
+        if self.is_ordered {
+            snapshot.active.0.retain(|(_, target)| !target.is_ambient());
+        }
+        let chosen = match fault.choose(&snapshot, random) {
+            TargetChoice::Target(chosen) => chosen,
+            TargetChoice::Skipped(why) => return Err(why),
+        };
+        let is_free =
+            |target: &&Target| target.processes().iter().all(|node| snapshot.obstacle(*node).is_none());
+        let target = recorded.filter(is_free).cloned().unwrap_or(chosen);
+        Ok(AimedFault { kind: kind.to_owned(), what: target.describe(), target, fault })
     }
 
-    /// Records what became of a fault of a step.
-    pub(super) fn of_step(
-        &mut self,
-        id: u64,
-        fault: &str,
-        what: &str,
-        t: Nanos,
-        event: FaultEvent,
-    ) -> Result<FaultLine> {
-        self.of_steps.insert(id, fault.to_owned());
-        self.tried.insert(id, (what.to_owned(), t));
-        self.line(t, id, event)
+    /// A number for a fault that is in no plan. Begin the fault before the next `await`.
+    pub(super) fn next_id(&self) -> FaultId {
+        FaultId(self.record().known.last_key_value().map_or(1, |(last, _)| last.0 + 1))
     }
 
-    /// The claims of the active faults.
-    pub(super) fn claims(&self) -> Claims {
-        self.nemesis.claims()
+    /// Records a fault that has found no target.
+    pub(super) fn skip(&self, id: FaultId, kind: &str, why: String) -> Result {
+        self.record().known.insert(id, (kind.to_owned(), String::new()));
+        self.write(id, FaultEvent::Skipped { why })
     }
 
-    /// The nodes that the fault was done to that ended last.
-    pub(super) fn let_go(&self) -> Vec<NodeId> {
-        self.nemesis.healed()
+    /// Writes a fault to the ledger at once, so that the next fault sees its claims. The future installs it.
+    pub(super) fn begin(
+        self: &Arc<Self>,
+        id: FaultId,
+        aimed: AimedFault,
+    ) -> impl Future<Output = Result<Injection>> + use<> {
+        let AimedFault { kind, what, target, fault } = aimed;
+        let (requested, this) = (self.clock.now(), Arc::clone(self));
+        let begun = self.nemesis.begin(id, &kind, target);
+        self.record().known.insert(id, (kind, what));
+        async move {
+            let injection = match async {
+                begun?;
+                this.nemesis.inject(id, fault.as_ref()).await
+            }
+            .await
+            {
+                Ok(injection) => injection,
+                Err(NemesisError::Conflict(why)) => Injection::Skipped(why),
+                // Healing undid it before its injection was begun.
+                Err(NemesisError::NotActive(_)) => Injection::Skipped("the faults had ended".to_owned()),
+                Err(error) => return Err(error.into()),
+            };
+            let event = match injection.clone() {
+                Injection::Installed(installed) => {
+                    let effective =
+                        installed.effective.map_or_else(|| this.clock.now(), |at| this.clock.at(at));
+                    FaultEvent::Installed { requested, effective, proof: installed.proof }
+                }
+                Injection::Skipped(why) => FaultEvent::Skipped { why },
+                Injection::Indeterminate(why) => FaultEvent::Indeterminate { why },
+            };
+            this.write(id, event).map(|()| injection)
+        }
+    }
+
+    /// Undoes a fault. Returns `Undone` or `Stuck`, or `None` if it is not in force.
+    pub(super) async fn end(&self, id: FaultId) -> Result<Option<FaultEvent>> {
+        self.undo(id, None).await
+    }
+
+    /// Begins a fault of one node that steps carry out themselves, signal by signal. Healing has the node running again.
+    pub(super) fn take_over(&self, node: NodeId, kind: &str) -> Result<FaultId> {
+        let (id, now) = (self.next_id(), self.clock.now());
+        self.nemesis.begin(id, kind, Target::Down(vec![node]))?;
+        self.record().known.insert(id, (kind.to_owned(), node.to_string()));
+        let proof = "as the step wants".to_owned();
+        self.write(id, FaultEvent::Installed { requested: now, effective: now, proof }).map(|()| id)
+    }
+
+    /// Ends a fault of [`Self::take_over`]. That its node runs is the work of a step, and no sign that the fault had no effect.
+    pub(super) async fn hand_back(&self, id: FaultId) -> Result<Option<FaultEvent>> {
+        self.undo(id, Some(Effect::Seen("until a step had it running again".to_owned()))).await
+    }
+
+    async fn undo(&self, id: FaultId, effect: Option<Effect>) -> Result<Option<FaultEvent>> {
+        let event = match self.nemesis.undo(id).await {
+            Ok(ended) => {
+                FaultEvent::Undone { how: ended.undone.done, effect: effect.unwrap_or(ended.effect) }
+            }
+            Err(NemesisError::NotActive(_)) => return Ok(None),
+            Err(NemesisError::Stuck(_, why) | NemesisError::Outstanding(_, why)) => FaultEvent::Stuck { why },
+            Err(error) => return Err(error.into()),
+        };
+        self.write(id, event.clone()).map(|()| Some(event))
+    }
+
+    /// Undoes everything. What stays broken, or different from an unharmed cluster, is an error of the harness. What the cluster
+    /// itself has left undone is not: then it has not recovered for certain.
+    pub(super) async fn heal(&self) -> Result {
+        let healed = self.nemesis.heal().await;
+        for (id, ended) in healed.ended {
+            self.write(id, FaultEvent::Undone { how: ended.undone.done, effect: ended.effect })?;
+        }
+        for (entry, why) in healed.outstanding {
+            self.write(entry.id, FaultEvent::Stuck { why })?;
+        }
+        let broken = healed
+            .broken
+            .iter()
+            .map(|(entry, why)| format!("{} {}: {why}", entry.fault, entry.target.describe()));
+        if !healed.broken.is_empty() {
+            return Err(failed(format!("could not undo {}", broken.collect::<Vec<_>>().join("; "))));
+        }
+        let mut links = Vec::new();
+        for difference in healed.differences {
+            match difference {
+                // A node that ended by itself is a finding, and is reported as one.
+                Difference::Process(..) => tracing::warn!("after healing, {difference}"),
+                _ => links.push(difference.to_string()),
+            }
+        }
+        if links.is_empty() { Ok(()) } else { Err(failed(format!("after healing, {}", links.join("; ")))) }
+    }
+
+    /// Starts a node again that a fault has ended, if that fault is over by now.
+    pub(super) async fn bring_back(&self, node: NodeId) {
+        match self.nemesis.bring_back(node).await {
+            Ok(true) => tracing::info!("{node} ended late of a fault that was over, and was started again"),
+            Ok(false) => {}
+            Err(error) => tracing::warn!("{node} ended late of a fault that was over: {error}"),
+        }
     }
 
     /// The faults in force as short texts.
@@ -112,206 +250,16 @@ impl FaultRunner {
             .collect()
     }
 
-    /// Chooses the target of a planned fault and begins to install it. Returns the line if it is skipped at once; a
-    /// [`FaultReport`] follows otherwise.
-    pub(super) fn inject(
-        &mut self,
-        id: u64,
-        now: Nanos,
-        actor: Option<NodeId>,
-        snapshot: ClusterSnapshot,
-    ) -> Result<Option<FaultLine>> {
-        let Some(planned) = self.planned.get(&id) else {
-            return Err(failed(format!("the plan has no fault {id}")));
-        };
-        let (fault, target) = match self.choose(planned, actor, snapshot) {
-            Ok(chosen) => chosen,
-            Err(why) => {
-                self.tried.insert(id, (String::new(), now));
-                return self.line(now, id, FaultEvent::Skipped { why }).map(Some);
-            }
-        };
-        self.tried.insert(id, (target.describe(), now));
-        match self.nemesis.begin(FaultId(id), &planned.kind, target) {
-            Ok(()) => {}
-            Err(NemesisError::Conflict(why)) => {
-                return self.line(now, id, FaultEvent::Skipped { why }).map(Some);
-            }
-            Err(error) => return Err(error.into()),
-        }
-        let (nemesis, incoming) = (self.nemesis.clone(), self.incoming.clone());
-        tokio::spawn(async move {
-            let result = nemesis.inject(FaultId(id), fault.as_ref()).await;
-            let _ = incoming.send(Incoming::Fault(FaultReport::Injected {
-                id,
-                result,
-                returned: Instant::now(),
-            }));
-        });
-        Ok(None)
+    fn write(&self, id: FaultId, event: FaultEvent) -> Result {
+        let mut record = self.record();
+        let (fault, what) = record.known.get(&id).cloned().unwrap_or_default();
+        let line = FaultLine { t: self.clock.now(), id: id.0, fault, what, event };
+        record.file.json(&line)?;
+        output::event(&RunEvent::Fault { at: line.t, text: line.text() });
+        Ok(())
     }
 
-    /// Makes a fault and chooses its target. `Err` says why it is skipped.
-    fn choose(
-        &self,
-        planned: &Planned,
-        actor: Option<NodeId>,
-        mut snapshot: ClusterSnapshot,
-    ) -> std::result::Result<(Box<dyn Fault>, Target), String> {
-        let system = &self.plan.suite.system;
-        let kind = nemesis::faults::find(&planned.kind)
-            .ok_or_else(|| format!("no fault is called {}", planned.kind))?;
-        let settings = in_true_time(&planned.kind, aim(&planned.params, actor, system.nodes)?, system.speed);
-        let fault = (kind.build)(&settings, system.nodes.into())?;
-        if self.plan.has_steps() {
-            // A step may crash a node whose disk an earlier step has made slow.
-            snapshot.active.0.retain(|(_, target)| !target.is_ambient());
-        }
-        match fault.choose(&snapshot, &mut planned.rng()) {
-            TargetChoice::Skipped(why) => Err(why),
-            TargetChoice::Target(chosen) => {
-                let is_free = |target: &&Target| {
-                    target.processes().iter().all(|node| snapshot.obstacle(*node).is_none())
-                };
-                Ok((fault, self.plan.targets.get(&planned.id.0).filter(is_free).cloned().unwrap_or(chosen)))
-            }
-        }
-    }
-
-    /// Whether a fault stays during recovery.
-    pub(super) fn has_permanent(&self) -> bool {
-        self.plan.permanent.is_some()
-    }
-
-    /// Whether a fault lasts for a time, and is no order that is over at once.
-    pub(super) fn lasts(&self, id: u64) -> bool {
-        self.planned.get(&id).is_some_and(|planned| planned.for_ns > 0)
-    }
-
-    /// Begins to undo one fault. A [`FaultReport`] follows.
-    pub(super) fn undo(&self, id: u64) {
-        let (nemesis, incoming) = (self.nemesis.clone(), self.incoming.clone());
-        tokio::spawn(async move {
-            let result = nemesis.undo(FaultId(id)).await;
-            let _ =
-                incoming.send(Incoming::Fault(FaultReport::Undone { id, result, returned: Instant::now() }));
-        });
-    }
-
-    /// Begins to undo everything. A [`FaultReport`] follows.
-    pub(super) fn heal(&self) {
-        let (nemesis, incoming) = (self.nemesis.clone(), self.incoming.clone());
-        tokio::spawn(async move {
-            let healed = nemesis.heal().await;
-            let _ = incoming.send(Incoming::Fault(FaultReport::Healed { healed, returned: Instant::now() }));
-        });
-    }
-
-    /// Has a node started again that a fault has ended, if that fault is over by now.
-    pub(super) fn bring_back(&self, node: NodeId) {
-        let nemesis = self.nemesis.clone();
-        tokio::spawn(async move {
-            match nemesis.bring_back(node).await {
-                Ok(true) => {
-                    tracing::info!("{node} ended late of a fault that was over, and was started again")
-                }
-                Ok(false) => {}
-                Err(error) => tracing::warn!("{node} ended late of a fault that was over: {error}"),
-            }
-        });
-    }
-
-    /// Records how an injection ended. `effective` is when, where the cluster told, and else when it returned.
-    pub(super) fn injected(
-        &mut self,
-        id: u64,
-        now: Nanos,
-        effective: Nanos,
-        result: std::result::Result<Injection, NemesisError>,
-    ) -> Result<FaultLine> {
-        let requested = self.tried.get(&id).map_or(now, |(_, requested)| *requested);
-        let event = match result {
-            Ok(Injection::Installed(installed)) => {
-                FaultEvent::Installed { requested, effective, proof: installed.proof }
-            }
-            Ok(Injection::Skipped(why)) => FaultEvent::Skipped { why },
-            Ok(Injection::Indeterminate(why)) => FaultEvent::Indeterminate { why },
-            // Healing undid it before its injection was begun.
-            Err(NemesisError::NotActive(_)) => FaultEvent::Skipped { why: "the faults had ended".to_owned() },
-            Err(error) => return Err(error.into()),
-        };
-        self.line(now, id, event)
-    }
-
-    /// Records how an undoing ended; `None` if healing had undone it already.
-    pub(super) fn undone(
-        &mut self,
-        id: u64,
-        now: Nanos,
-        result: std::result::Result<EndedFault, NemesisError>,
-    ) -> Result<Option<FaultLine>> {
-        match result {
-            Ok(ended) => {
-                let event = FaultEvent::Undone { how: ended.undone.done, effect: ended.effect };
-                self.line(now, id, event).map(Some)
-            }
-            Err(NemesisError::NotActive(_)) => Ok(None),
-            Err(NemesisError::Stuck(_, why) | NemesisError::Outstanding(_, why)) => {
-                self.line(now, id, FaultEvent::Stuck { why }).map(Some)
-            }
-            Err(error) => Err(error.into()),
-        }
-    }
-
-    /// Records what healing did. What stays broken, or different from an unharmed cluster, is an error of the harness; what the
-    /// cluster itself left undone is not: then it has not recovered for certain.
-    pub(super) fn healed(&mut self, now: Nanos, healed: Healed) -> Result<Vec<FaultLine>> {
-        let mut lines = Vec::new();
-        for (id, ended) in healed.ended {
-            let event = FaultEvent::Undone { how: ended.undone.done, effect: ended.effect };
-            lines.push(self.line(now, id.0, event)?);
-        }
-        for (entry, why) in healed.outstanding {
-            lines.push(self.line(now, entry.id.0, FaultEvent::Stuck { why })?);
-        }
-        let broken: Vec<String> = healed
-            .broken
-            .iter()
-            .map(|(entry, why)| format!("{} {}: {why}", entry.fault, entry.target.describe()))
-            .collect();
-        if !broken.is_empty() {
-            return Err(failed(format!("could not undo {}", broken.join("; "))));
-        }
-        let (processes, links): (Vec<_>, Vec<_>) =
-            healed.differences.iter().partition(|difference| matches!(difference, Difference::Process(..)));
-        // A node that ended by itself is a finding, and is reported as one.
-        for difference in processes {
-            tracing::warn!("after healing, {difference}");
-        }
-        if !links.is_empty() {
-            let links: Vec<String> = links.iter().map(ToString::to_string).collect();
-            return Err(failed(format!("after healing, {}", links.join("; "))));
-        }
-        Ok(lines)
-    }
-
-    /// Hands the record to the kernel.
-    pub(super) fn flush(&mut self) -> Result {
-        self.record.flush().map_err(failed)
-    }
-
-    fn line(&mut self, t: Nanos, id: u64, event: FaultEvent) -> Result<FaultLine> {
-        let planned = self.planned.get(&id).map(|planned| &planned.kind);
-        let fault = planned.or(self.of_steps.get(&id)).cloned().unwrap_or_default();
-        let what = self.tried.get(&id).map_or_else(String::new, |(what, _)| what.clone());
-        let line = FaultLine { t, id, fault, what, event };
-        let text = serde_json::to_string(&line)?;
-        self.record
-            .line(|buffer| {
-                buffer.push_str(&text);
-                buffer.push('\n');
-            })
-            .and_then(|()| self.record.flush())?;
-        Ok(line)
+    fn record(&self) -> MutexGuard<'_, Record> {
+        self.record.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -1,6 +1,6 @@
 //! The recording process: enters the sandbox, starts the cluster, plays the plan, closes the history.
 //!
-//! Started by [`runs`] for each run, so that its death, however it dies, ends a run and nothing else. It
+//! Started by the crate `runs` for each run, so that its death, however it dies, ends a run and nothing else. It
 //! judges nothing.
 
 mod aftermath;
@@ -15,11 +15,12 @@ mod memory;
 mod moments;
 mod observation;
 mod output;
+mod planned;
 pub mod recorder;
 mod scripted;
 mod speed;
-mod tail;
 mod timeline;
+mod watch;
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -32,24 +33,25 @@ use clock::RunClock;
 pub use clock::raw_now;
 use cluster::clock::NodeClock;
 use cluster::cluster::{ClockSource, Cluster, ClusterOptions, FailingDisk, Medium, Pace};
-use cluster::control::ClusterControl;
 use cluster::network::NetworkKind;
 use cluster::sandbox::{self, Entered};
 use director::player::LastClient;
 use director::{Background, Cues, Director, DirectorSettings, RunEnd};
 use error::{RecordingError, Result, failed};
+use events::EventKinds;
 use executor::StepExecutor;
+use faults::FaultExecutor;
 use memory::Memory;
 use nix::sys::resource::{UsageWho, getrusage};
 use nix::sys::time::TimeValLike;
-use recorder::{HistoryFile, LineFile};
+use recorder::HistoryFile;
 use records::plan::{Packets, Plan};
 use records::rundir::RunDir;
 use records::{EndRecord, Lack, Phase, RunEvent, RunRecord};
+use script::model::Script;
 use scripted::ScriptRunner;
 use stores::system::NodeId;
 use suite::{DataPlace, Expect, FaultUse, SCRIPTED, Suite};
-use tail::Tail;
 use timeline::{Incoming, Timeline, TimelineState};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
@@ -210,9 +212,8 @@ fn timeline(
     let suite = &plan.suite;
     let settings = DirectorSettings::of(plan);
     let workload = workload(plan)?;
-    let control: Arc<dyn ClusterControl> = cluster.clone();
     let nodes = usize::from(suite.system.nodes);
-    let faults = faults::FaultRunner::new(plan, control, dir.path(), sender.clone())?;
+    let faults = Arc::new(FaultExecutor::new(plan, cluster.clone(), dir, clock)?);
     // Clients are spread evenly, so that some are at home on every side of any partition.
     let homes: Vec<NodeId> = (0..plan.callers()).map(|client| NodeId((client % nodes) as u16 + 1)).collect();
     let op_timeout = match settings.background {
@@ -221,22 +222,24 @@ fn timeline(
     };
     let clients = homes.iter().map(|home| cluster.connect(*home, op_timeout)).collect();
     let cues = Cues::of(plan);
-    let moments = cues.is_pending().then(|| {
-        let mut watch = moments::MomentWatch::default();
-        for spec in cluster.nodes().into_iter().filter_map(|node| cluster.spec(node)) {
-            watch.follow(spec.id, &spec.trace_file);
-        }
-        watch
-    });
+    let has_moments =
+        cues.is_pending() || suite.script.as_ref().is_some_and(|script| !script.moments().is_empty());
+    let asked_for = suite.script.as_ref().map_or(EventKinds::NONE, Script::events);
+    let watch = (has_moments || asked_for != EventKinds::NONE)
+        .then(|| watch::NodeWatch::new(&cluster, &clock, asked_for));
     let mut director = Director::new(settings, workload).with_cues(cues);
     if let Some(script) = &suite.script {
         director = director.playing(script, suite.system.nodes, suite.system.spares);
     }
-    let scripted = suite.script.is_some().then(|| self::scripted(plan, dir, &cluster, &clock, &faults));
+    let scripted = suite.script.is_some().then(|| {
+        ScriptRunner::new(StepExecutor::new(cluster.clone(), faults.clone(), plan.streams.faults), dir)
+    });
     Ok(Timeline {
         clock,
         director,
-        moments,
+        plan: plan.clone(),
+        watch,
+        moments: has_moments.then(BTreeMap::new),
         scripted: scripted.transpose()?,
         history: HistoryFile::create(&dir.file("history.jsonl"))?,
         faults,
@@ -260,25 +263,6 @@ fn workload(plan: &Plan) -> Result<Box<dyn Workload>> {
     let kind = workloads::find(&using.kind)
         .ok_or_else(|| failed(format!("no workload is called {}", using.kind)))?;
     (kind.build)(&using.settings, using.clients, plan.streams.workload).map_err(failed)
-}
-
-/// Builds the runner that executes the steps.
-fn scripted(
-    plan: &Plan,
-    dir: &RunDir,
-    cluster: &Arc<Cluster>,
-    clock: &RunClock,
-    faults: &faults::FaultRunner,
-) -> Result<ScriptRunner> {
-    let nodes = cluster.nodes().into_iter().chain(cluster.spares());
-    let traces = nodes.filter_map(|node| Some((node, cluster.spec(node)?.trace_file.clone())));
-    Ok(ScriptRunner {
-        executor: StepExecutor::new(cluster.clone(), faults.nemesis(), plan.streams.faults),
-        tail: Tail::new(traces, clock.started().clock_origin),
-        story: LineFile::create(&dir.file("steps.jsonl"))?,
-        clients: BTreeMap::new(),
-        excused: BTreeMap::new(),
-    })
 }
 
 /// Asks the healed cluster what the plan demands. Returns whether the record has changed.
@@ -368,7 +352,7 @@ fn forward_exits(
 
 /// Which clocks the nodes of a suite go by: their own only where a fault moves them, because those cost something.
 fn clocks(suite: &Suite) -> ClockSource {
-    let steps = suite.script.as_ref().map(script::model::Script::faults).unwrap_or_default();
+    let steps = suite.script.as_ref().map(Script::faults).unwrap_or_default();
     let mix = suite.faults.iter().flat_map(|faults| faults.uses()).chain(steps);
     let moves_clocks = |fault: &FaultUse| {
         nemesis::faults::find(&fault.fault).is_some_and(|kind| (kind.needs)(&fault.settings).clocks)

@@ -8,7 +8,7 @@ use cluster::cluster::Cluster;
 use records::rundir::RunDir;
 use records::{MEMORY, MemorySample, Nanos};
 
-use crate::error::{Result, failed};
+use crate::error::Result;
 use crate::recorder::LineFile;
 
 /// Between two samples.
@@ -40,16 +40,6 @@ impl Memory {
         self.next = now + self.every;
         let resident = cluster.resident_bytes();
         let resident = resident.into_iter().map(|(node, bytes)| (node.to_string(), bytes)).collect();
-        let line = serde_json::to_string(&MemorySample { t: now, resident })?;
-        let written = self.file.line(|buffer| {
-            buffer.push_str(&line);
-            buffer.push('\n');
-        });
-        written.map_err(failed)
-    }
-
-    /// Hands the samples to the kernel.
-    pub(super) fn flush(&mut self) -> Result {
-        self.file.flush().map_err(failed)
+        Ok(self.file.json(&MemorySample { t: now, resident })?)
     }
 }

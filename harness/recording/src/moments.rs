@@ -1,121 +1,77 @@
-//! Sees the moments of a run while it goes on: in the traces of the nodes, or else in their views.
+//! The timeline's part in events: it reads them when somebody may wait, and tells the director of them and of their moments.
+//!
+//! Invariant: only moments of the fault phase count.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::fs::File;
-use std::io::{BufRead, BufReader};
-use std::path::Path;
+use std::time::Duration;
 
+use director::player::ScriptEvent;
+use director::{DirectorEvent, RunEnd};
 use events::moment::Moment;
-use records::Nanos;
-use serde::Deserialize;
-use stores::system::{NodeId, Role, View};
+use events::{Followed, NodeEvent, Source};
+use records::{Nanos, Phase};
+use stores::system::{NodeId, Role};
 
-use super::clock::RunClock;
+use super::error::Result;
+use super::timeline::Timeline;
 
-/// A moment that has happened.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Sighting {
-    pub(super) moment: Moment,
-    pub(super) actor: NodeId,
-    pub(super) at: Nanos,
-    pub(super) term: u64,
-}
+/// How often the events are read while a fault or a step waits for a moment.
+const WATCH_OFTEN: Duration = Duration::from_millis(1);
+/// How often they are read at other times.
+const WATCH_SELDOM: Duration = Duration::from_millis(20);
 
-/// The fields of a trace line that tell its moment.
-#[derive(Deserialize)]
-struct Line<'a> {
-    t: u64,
-    n: &'a str,
-    term: u64,
-    ev: &'a str,
-    #[serde(default, alias = "role")]
-    state: &'a str,
-    to: Option<&'a str>,
-}
-
-/// The state from which changes are told.
-#[derive(Default)]
-pub(super) struct MomentWatch {
-    /// Each trace, with the start of a line that is not whole yet.
-    traces: Vec<(NodeId, BufReader<File>, Vec<u8>)>,
-    leaders: BTreeSet<NodeId>,
-    /// The nodes that have ended and have not answered since.
-    ended: BTreeSet<NodeId>,
-    /// How often each moment happened during the faults.
-    pub(super) counts: BTreeMap<Moment, u64>,
-}
-
-impl MomentWatch {
-    /// Follows the trace of a node, if it has one.
-    pub(super) fn follow(&mut self, node: NodeId, trace: &Path) {
-        self.traces.extend(File::open(trace).ok().map(|file| (node, BufReader::new(file), Vec::new())));
+impl Timeline {
+    /// Counts a moment and tells the director, if anything in this run waits for moments.
+    pub(super) fn moment(&mut self, moment: Moment, actor: NodeId, at: Nanos) -> Result<Option<RunEnd>> {
+        let is_in_time = self.in_phase(Phase::Faults).is_some_and(|since| at >= since);
+        // The faults of a plan cannot name a spare host.
+        let is_target = self.scripted.is_some() || actor.0 <= self.plan.suite.system.nodes;
+        let Some(counts) = self.moments.as_mut().filter(|_| is_in_time && is_target) else { return Ok(None) };
+        *counts.entry(moment).or_default() += 1;
+        self.handle_at(self.clock.now(), DirectorEvent::Moment { moment, actor, at })
     }
 
-    pub(super) fn has_traces(&self) -> bool {
-        !self.traces.is_empty()
-    }
-
-    /// The moments in the new lines of the traces, oldest first.
-    pub(super) fn read(&mut self, clock: &RunClock) -> Vec<Sighting> {
-        let mut seen = Vec::new();
-        for (actor, trace, text) in &mut self.traces {
-            while trace.read_until(b'\n', text).is_ok() && text.ends_with(b"\n") {
-                if let Ok(line) = serde_json::from_slice::<Line<'_>>(text)
-                    && let Some(moment) = moment_of(&line, *actor, &mut self.leaders)
-                {
-                    seen.push(Sighting {
-                        moment,
-                        actor: *actor,
-                        at: clock.of_trace(line.t).max(0) as Nanos,
-                        term: line.term,
-                    });
-                }
-                text.clear();
-            }
+    pub(super) fn next_watch(&self) -> Nanos {
+        if self.watch.is_none() || self.in_phase(Phase::Faults).is_none() {
+            return Nanos::MAX;
         }
-        seen.sort_by_key(|sighting| sighting.at);
-        seen
+        let pause = if self.director.awaited().next().is_some() { WATCH_OFTEN } else { WATCH_SELDOM };
+        self.state.last_watch + self.clock.span(pause)
     }
 
-    /// Takes note of the end of a process.
-    pub(super) fn ended(&mut self, node: NodeId) {
-        self.ended.insert(node);
-        self.leaders.remove(&node);
+    /// Reads the new events, if that is due or a condition asks for them.
+    pub(super) fn watch_events(&mut self) -> Result<Option<RunEnd>> {
+        let now = self.clock.now();
+        let is_due = self.watch.is_some() && (now >= self.next_watch() || self.director.wants().events);
+        let Some(watch) = self.watch.as_mut().filter(|_| is_due) else { return Ok(None) };
+        self.state.last_watch = now;
+        let new = watch.read(now);
+        let is_asked_for = |one: &&Followed| one.event.kind().is_some_and(|kind| watch.is_asked_for(kind));
+        let events = new.iter().filter(is_asked_for).map(|one| one.event.clone()).collect();
+        let mut end = self.tell_steps(now, ScriptEvent::Happened { events })?;
+        for (moment, event) in new.iter().filter_map(|one| Some((one.moment()?, &one.event))) {
+            self.update_view(moment, event);
+            end = end.or(self.moment(moment, event.node, event.at)?);
+        }
+        if self.director.awaited().any(|moment| moment == Moment::Leader)
+            && self.leader().is_some()
+            && let Some(leader) = self.snapshot().leader()
+        {
+            end = end.or(self.moment(Moment::Leader, leader, self.clock.now())?);
+        }
+        Ok(end)
     }
 
-    /// The moment that a view shows. Traces tell it sooner, if there are any.
-    pub(super) fn viewed(&mut self, node: NodeId, view: &View) -> Option<Moment> {
-        match view.role {
-            _ if self.has_traces() => None,
-            _ if self.ended.remove(&node) => Some(Moment::Restart),
-            Some(Role::Leader) => self.leaders.insert(node).then_some(Moment::Elected),
-            Some(_) => self.leaders.remove(&node).then_some(Moment::Deposed),
-            None => None,
+    /// A fault that strikes at a moment must know the leader of that moment, and a trace tells it sooner than a view.
+    fn update_view(&mut self, moment: Moment, event: &NodeEvent) {
+        let role = match moment {
+            Moment::Elected => Role::Leader,
+            Moment::Deposed | Moment::Restart => Role::Follower,
+            _ => return,
+        };
+        if let Some((view, _)) =
+            self.state.views.get_mut(&event.node).filter(|_| event.source == Source::Trace)
+        {
+            (view.role, view.term) = (Some(role), event.term);
         }
     }
-}
-
-fn moment_of(line: &Line<'_>, node: NodeId, leaders: &mut BTreeSet<NodeId>) -> Option<Moment> {
-    let leads =
-        if matches!(line.ev, "role" | "boot") { leaders.remove(&node) } else { leaders.contains(&node) };
-    Some(match (line.ev, line.state) {
-        ("role", "leader") => {
-            leaders.insert(node);
-            Moment::Elected
-        }
-        ("role", _) if leads => Moment::Deposed,
-        ("vote", _) if line.to == Some(line.n) => Moment::Campaign,
-        ("vote", _) => Moment::Vote,
-        ("transfer", "told") => Moment::Transfer,
-        ("append", _) if leads => Moment::Append,
-        ("ack", _) => Moment::Ack,
-        ("commit", _) if leads => Moment::Commit,
-        ("truncate", _) => Moment::Truncate,
-        ("config", "append") if leads => Moment::Config,
-        ("config", "rollback") => Moment::Rollback,
-        ("snapshot", "taken") => Moment::Snapshot,
-        ("snapshot", "installed") => Moment::Install,
-        ("boot", _) => Moment::Restart,
-        _ => return None,
-    })
 }

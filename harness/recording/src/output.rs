@@ -2,7 +2,7 @@
 
 use std::io::Write;
 
-use records::{FaultLine, RunEvent};
+use records::RunEvent;
 
 /// Tells of an event. If nobody listens any more, this process is about to be killed with its parent.
 pub(super) fn event(event: &RunEvent) {
@@ -12,9 +12,4 @@ pub(super) fn event(event: &RunEvent) {
         let _ = out.write_all(line.as_bytes());
         let _ = out.flush();
     }
-}
-
-/// Tells of a fault.
-pub(super) fn fault(line: &FaultLine) {
-    event(&RunEvent::Fault { at: line.t, text: line.text() });
 }

@@ -36,6 +36,12 @@ impl LineFile {
         if self.buffer.len() >= BUFFER { self.flush() } else { Ok(()) }
     }
 
+    /// Appends a value as a line of JSON, and hands it to the kernel.
+    pub fn json(&mut self, value: &impl serde::Serialize) -> io::Result<()> {
+        self.buffer.push_str(&(serde_json::to_string(value)? + "\n"));
+        self.flush()
+    }
+
     /// Hands everything to the kernel. After an error the file ends at a whole line.
     pub fn flush(&mut self) -> io::Result<()> {
         if self.buffer.is_empty() {

@@ -5,23 +5,25 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use checker::history::{Event, EventBody, Outcome, ProcessId};
 use cluster::cluster::{Answered, Cluster, NodeExited};
 use cluster::control::ClusterControl;
 use director::player::{Action, ActionResult, ActionStatus, Attempt, Invocation, ScriptCommand, ScriptEvent};
 use director::{DirectorEvent, RunEnd};
-use records::{FaultEvent, Nanos, RunEvent, StoryLine};
+use events::moment::Moment;
+use nemesis::fault::Spare;
+use records::rundir::RunDir;
+use records::{Nanos, RunEvent};
 use stores::client::{Client, Completion};
 use stores::order::{MemberChange, Order};
 use stores::system::{AfterRemoval, Direct, NodeId, ReadMode, WriteMode};
-use tokio::sync::mpsc::UnboundedSender;
+use suite::FaultUse;
 
-use super::executor::{StepExecutor, StepFaultEvent};
-use super::faults::FaultReport;
+use super::executor::StepExecutor;
 use super::output;
-use super::tail::Tail;
+use super::planned::FaultReport;
 use super::timeline::{Incoming, Timeline};
 use crate::error::{Result, failed};
 use crate::recorder::LineFile;
@@ -32,12 +34,11 @@ const HOME: NodeId = NodeId(1);
 /// The parts of the recording process that a choreography needs.
 pub(super) struct ScriptRunner {
     pub(super) executor: StepExecutor,
-    pub(super) tail: Tail,
-    pub(super) story: LineFile,
+    story: LineFile,
     /// Connections of clients with a name.
-    pub(super) clients: BTreeMap<Connection, Arc<dyn Client>>,
+    clients: BTreeMap<Connection, Arc<dyn Client>>,
     /// Nodes that may end by themselves, because a step wants so.
-    pub(super) excused: BTreeMap<NodeId, ExpectedExit>,
+    excused: BTreeMap<NodeId, ExpectedExit>,
 }
 
 /// When a node may end by itself.
@@ -57,16 +58,13 @@ pub(super) struct StepCall {
     number: u64,
     process: ProcessId,
     attempt: Attempt,
+    is_write: bool,
 }
 
 impl ScriptRunner {
-    /// Undoes everything; a report follows.
-    pub(super) fn finish(&self, sender: UnboundedSender<Incoming>) {
-        let executor = self.executor.clone();
-        tokio::spawn(async move {
-            let healed = executor.finish().await;
-            let _ = sender.send(Incoming::Fault(FaultReport::Healed { healed, returned: Instant::now() }));
-        });
+    pub(super) fn new(executor: StepExecutor, dir: &RunDir) -> Result<Self> {
+        let story = LineFile::create(&dir.file("steps.jsonl"))?;
+        Ok(Self { executor, story, clients: BTreeMap::new(), excused: BTreeMap::new() })
     }
 
     /// Whether a node may end by itself.
@@ -76,20 +74,6 @@ impl ScriptRunner {
             Some(ExpectedExit::Started(_)) => exited.answered == Answered::Never,
             None => false,
         }
-    }
-
-    /// Hands the story to the kernel.
-    pub(super) fn flush(&mut self) -> Result {
-        self.story.flush().map_err(failed)
-    }
-
-    fn tell(&mut self, line: &StoryLine) -> Result {
-        let text = serde_json::to_string(line)?;
-        let written = self.story.line(|buffer| {
-            buffer.push_str(&text);
-            buffer.push('\n');
-        });
-        written.and_then(|()| self.story.flush()).map_err(failed)
     }
 
     /// The connection of a call: one of its own, unless its client has a name.
@@ -131,14 +115,10 @@ fn mode(mode: ReadMode) -> &'static str {
 
 impl Timeline {
     /// Does what a step wants.
-    pub(super) fn commands(&mut self, now: Nanos, commands: ScriptCommand) -> Result {
-        match commands {
-            ScriptCommand::Execute { ticket, mut action } => {
-                if let Action::Fault { used, .. } = &mut action {
-                    used.settings =
-                        super::speed::in_true_time(&used.fault, used.settings.clone(), self.clock.speed());
-                }
-                let snapshot = self.picture_with_spares();
+    pub(super) fn step_command(&mut self, command: ScriptCommand) -> Result {
+        match command {
+            ScriptCommand::Execute { ticket, action } => {
+                let snapshot = self.snapshot_with_spares();
                 let Some(scripted) = &mut self.scripted else { return Ok(()) };
                 let (excuse, nodes) = excused(ticket, &action, &self.cluster);
                 for node in nodes {
@@ -146,21 +126,29 @@ impl Timeline {
                     *known = excuse.max(*known);
                 }
                 let (executor, sender) = (scripted.executor.clone(), self.sender.clone());
-                tokio::spawn(async move {
-                    let (taken, events) = executor.execute(ticket, action, snapshot).await;
-                    let _ = sender.send(Incoming::Executed { ticket, taken, events });
+                self.spawn(async move {
+                    let ends_a_fault = matches!(action, Action::EndFault { .. });
+                    match executor.execute(ticket, action, snapshot).await {
+                        Ok(result) => {
+                            if ends_a_fault && result.outcome == ActionStatus::Done {
+                                let _ = sender.send(Incoming::Fault(Ok(FaultReport::Ended)));
+                            }
+                            Incoming::Executed { ticket, result }
+                        }
+                        Err(error) => Incoming::Fault(Err(error)),
+                    }
                 });
                 Ok(())
             }
-            ScriptCommand::Invoke(call) => self.invoke(now, call),
+            ScriptCommand::Invoke(call) => self.invoke(call),
             ScriptCommand::Tell(line) => {
                 output::event(&RunEvent::Step { at: line.t, text: line.text() });
-                self.scripted.as_mut().map_or(Ok(()), |scripted| scripted.tell(&line))
+                self.scripted.as_mut().map_or(Ok(()), |scripted| Ok(scripted.story.json(&line)?))
             }
         }
     }
 
-    fn invoke(&mut self, _: Nanos, mut call: Invocation) -> Result {
+    fn invoke(&mut self, mut call: Invocation) -> Result {
         call.timeout_ns /= Nanos::from(self.clock.speed());
         let Some(scripted) = &mut self.scripted else { return Ok(()) };
         let client = scripted.connection(&self.cluster, &call)?;
@@ -169,15 +157,14 @@ impl Timeline {
             let body = EventBody::Invoke(call.op.clone());
             self.record(&Event { time: self.clock.now(), process: call.process, node, body })?;
         }
-        let sender = self.sender.clone();
-        tokio::spawn(async move {
+        self.spawn(async move {
             let Invocation { number, process, op, place, attempt, .. } = call;
             let completion = match place {
                 None => client.call(process, &op).await,
                 Some(place) => client.call_as(process, &op, place).await,
             };
-            let call = StepCall { number, process, attempt };
-            let _ = sender.send(Incoming::Answered { call, completion });
+            let call = StepCall { number, process, attempt, is_write: workloads::is_write(&op) };
+            Incoming::Answered { call, completion }
         });
         Ok(())
     }
@@ -200,49 +187,30 @@ impl Timeline {
             let body = EventBody::Complete(outcome.clone());
             self.record(&Event { time: now, process: call.process, node, body })?;
         }
-        self.handle_at(now, DirectorEvent::Script(ScriptEvent::Ended { number: call.number, outcome }))
+        let writer = completion.node.filter(|_| call.is_write && matches!(outcome, Outcome::Ok(_)));
+        let end = writer.map_or(Ok(None), |actor| self.moment(Moment::Write, actor, now))?;
+        Ok(end.or(self.tell_steps(now, ScriptEvent::Ended { number: call.number, outcome })?))
     }
 
-    /// An action is done: what it changed about faults is recorded.
-    pub(super) fn taken(
+    pub(super) fn executed(
         &mut self,
         now: Nanos,
         ticket: u64,
-        taken: ActionResult,
-        events: Vec<StepFaultEvent>,
+        result: ActionResult,
     ) -> Result<Option<RunEnd>> {
-        for event in events {
-            let StepFaultEvent { id, fault, what, at, event } = event;
-            let at = self.clock.at(at);
-            let event = match event {
-                FaultEvent::Installed { proof, .. } => {
-                    FaultEvent::Installed { requested: at, effective: at, proof }
-                }
-                other => other,
-            };
-            let line = self.faults.of_step(id, &fault, &what, at, event)?;
-            output::fault(&line);
-        }
-        let ended = matches!(taken.outcome, ActionStatus::Done | ActionStatus::Refused);
+        let ended = matches!(result.outcome, ActionStatus::Done | ActionStatus::Refused);
         if let Some(scripted) = self.scripted.as_mut().filter(|_| ended) {
             // This node has started. If a later start fails, report it as a new problem.
             scripted.excused.retain(|node, excuse| {
-                *excuse != ExpectedExit::Started(ticket) || taken.refused.contains(node)
+                *excuse != ExpectedExit::Started(ticket) || result.refused.contains(node)
             });
         }
-        self.handle_at(now, DirectorEvent::Script(ScriptEvent::Executed { ticket, taken }))
+        self.tell_steps(now, ScriptEvent::Executed { ticket, result })
     }
 
-    /// Reads the traces, if a step waits for what is in them.
-    pub(super) fn read_traces(&mut self) -> Result<Option<RunEnd>> {
-        if !self.director.wants().trace {
-            return Ok(None);
-        }
-        let Some(scripted) = &mut self.scripted else { return Ok(None) };
-        let mut lines = scripted.tail.read();
-        lines.iter_mut().for_each(|(_, line)| line.at *= i128::from(self.clock.speed()));
-        let now = self.clock.now();
-        self.handle_at(now, DirectorEvent::Script(ScriptEvent::Traced { lines }))
+    /// Tells the choreography, if the run has one.
+    pub(super) fn tell_steps(&mut self, now: Nanos, event: ScriptEvent) -> Result<Option<RunEnd>> {
+        if self.scripted.is_some() { self.handle_at(now, DirectorEvent::Script(event)) } else { Ok(None) }
     }
 }
 
@@ -251,7 +219,7 @@ fn excused(ticket: u64, action: &Action, cluster: &Cluster) -> (ExpectedExit, Ve
     match action {
         // A twin that ends when it finds itself does right.
         Action::Start { nodes, how, .. } if how.twin.is_some() => (ExpectedExit::Always, nodes.clone()),
-        Action::Fault { used, .. } if used.fault == "twin" => (ExpectedExit::Always, cluster.spares()),
+        Action::Fault { used, .. } if starts_twin(used) => (ExpectedExit::Always, cluster.spares()),
         Action::Order { orders } if cluster.system().after_removal() == AfterRemoval::Ends => {
             (ExpectedExit::Always, orders.iter().filter_map(|(_, order)| removed(order)).collect())
         }
@@ -261,6 +229,11 @@ fn excused(ticket: u64, action: &Action, cluster: &Cluster) -> (ExpectedExit, Ve
         // A node that is killed, or kills itself because it was told to, needs none.
         _ => (ExpectedExit::Always, Vec::new()),
     }
+}
+
+fn starts_twin(used: &FaultUse) -> bool {
+    nemesis::faults::find(&used.fault)
+        .is_some_and(|kind| (kind.needs)(&used.settings).spare == Some(Spare::Twin))
 }
 
 /// The member that this order removes.

@@ -1,18 +1,22 @@
 //! The settings of faults in a run whose time goes faster.
 
 use checker::params::{Param, Params};
+use nemesis::fault::FaultKind;
+use stores::order::OrderKind;
 
-/// The durations of these faults are measured by the clocks of the nodes, which go faster already.
-const BY_NODE_CLOCKS: [&str; 2] = ["clock", "messages"];
 /// Most faults take no shorter duration, in nanoseconds.
 const SHORTEST_NS: u64 = 1_000_000;
 
 /// The settings of a fault in true time, in which the switch, the disks and the nemesis work. `grace` is patience, and stays.
-pub(super) fn in_true_time(fault: &str, mut settings: Params, speed: u32) -> Params {
+pub(super) fn in_true_time(fault: &FaultKind, mut settings: Params, speed: u32) -> Params {
+    let needs = (fault.needs)(&settings);
+    if needs.clocks || needs.order == Some(OrderKind::Messages) {
+        // The nodes measure these durations by their own clocks, which go faster already.
+        return settings;
+    }
     for (name, value) in &mut settings.0 {
         if let Param::Duration(ns) = value
             && name != "grace"
-            && !BY_NODE_CLOCKS.contains(&fault)
         {
             *ns = (*ns / u64::from(speed)).max(SHORTEST_NS.min(*ns));
         }

@@ -19,31 +19,27 @@ use nemesis::snapshot::{ClusterSnapshot, NodeSnapshot};
 use nemesis::target::Target;
 use records::plan::Plan;
 use records::{
-    DeathRecord, EndRecord, ExitRecord, FaultEvent, Nanos, Phase, PhaseRecord, RunEvent, RunRecord,
+    DeathRecord, EndRecord, ExitRecord, Nanos, Phase, PhaseRecord, RunEvent, RunRecord,
     is_between_final_reads,
 };
 use stores::client::{Client, Completion};
-use stores::system::{NodeId, Outlook, Role, View};
+use stores::system::{NodeId, Outlook, View};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender};
 
 use super::aftermath::{Aftermath, Examples, Patience};
 use super::clock::RunClock;
 use super::cold::CallErrors;
-use super::executor::StepFaultEvent;
-use super::faults::{FaultReport, FaultRunner};
+use super::faults::FaultExecutor;
 use super::leaders::LeaderWatch;
 use super::memory::Memory;
-use super::moments::MomentWatch;
 use super::observation::{self, Need};
 use super::output;
+use super::planned::FaultReport;
 use super::scripted::{ScriptRunner, StepCall};
+use super::watch::NodeWatch;
 use crate::error::{Result, failed};
 use crate::recorder::HistoryFile;
 
-/// How often the traces are read while a fault waits for a moment.
-const WATCH_EVERY: Duration = Duration::from_millis(1);
-/// The same while no fault waits.
-const WATCH_SELDOM: Duration = Duration::from_millis(20);
 /// A view older than this counts as none. A leader answers within milliseconds; one that does not is paused or gone.
 const VIEW_FRESH: Duration = Duration::from_millis(500);
 /// The time that the last write gets to reach all replicas. A final read before that would take a stale read for a loss.
@@ -57,12 +53,12 @@ const LAST_EXITS: Duration = Duration::from_secs(2);
 pub(super) enum Incoming {
     /// A call ended.
     Completed { client: usize, process: ProcessId, op: Op, completion: Completion },
-    /// A fault was installed or undone.
-    Fault(FaultReport),
+    /// A fault was installed or undone, or the harness failed at that.
+    Fault(Result<FaultReport>),
     /// A node told of itself, or did not.
     Observed { node: NodeId, asked: Instant, view: Option<Box<View>>, process: ProcessState },
     /// An action of a step is done, or not.
-    Executed { ticket: u64, taken: ActionResult, events: Vec<StepFaultEvent> },
+    Executed { ticket: u64, result: ActionResult },
     /// An attempt of an operation of a step ended.
     Answered { call: StepCall, completion: Completion },
     /// A node's process ended.
@@ -76,7 +72,8 @@ pub(super) struct Timeline {
     pub(super) clock: RunClock,
     pub(super) director: Director,
     pub(super) history: HistoryFile,
-    pub(super) faults: FaultRunner,
+    pub(super) plan: Plan,
+    pub(super) faults: Arc<FaultExecutor>,
     pub(super) memory: Memory,
     pub(super) cluster: Arc<Cluster>,
     pub(super) clients: Vec<Arc<dyn Client>>,
@@ -88,14 +85,16 @@ pub(super) struct Timeline {
     pub(super) state: TimelineState,
     /// The runner that takes the steps of a choreography; `None` without one.
     pub(super) scripted: Option<ScriptRunner>,
-    /// `None` if no fault waits for a moment.
-    pub(super) moments: Option<MomentWatch>,
+    /// `None` if nothing waits for events.
+    pub(super) watch: Option<NodeWatch>,
+    /// How often each moment happened during the faults; `None` if nothing waits for one.
+    pub(super) moments: Option<BTreeMap<Moment, u64>>,
 }
 
 /// The loop's knowledge of the cluster and of the run.
 #[derive(Default)]
 pub(super) struct TimelineState {
-    views: BTreeMap<NodeId, (View, Instant)>,
+    pub(super) views: BTreeMap<NodeId, (View, Instant)>,
     asked: BTreeMap<NodeId, Instant>,
     phases: Vec<PhaseRecord>,
     unexpected_exits: Vec<ExitRecord>,
@@ -110,7 +109,7 @@ pub(super) struct TimelineState {
     /// When the open call of each client began.
     called: BTreeMap<usize, Nanos>,
     last_observation: Option<Nanos>,
-    last_watch: Nanos,
+    pub(super) last_watch: Nanos,
     next_progress: Nanos,
     warm_up_errors: CallErrors,
 }
@@ -120,17 +119,14 @@ impl Timeline {
     pub(super) async fn run(&mut self) -> Result<RunEnd> {
         let result = self.play().await;
         self.note_last_exits().await;
-        let flushed = self.history.flush().map_err(failed);
-        let faults = self.faults.flush();
-        let memory = self.memory.flush();
-        let story = self.scripted.as_mut().map_or(Ok(()), ScriptRunner::flush);
-        result.and_then(|end| flushed.and(faults).and(memory).and(story).map(|()| end))
+        let flushed = self.history.flush();
+        result.and_then(|end| Ok(flushed.map(|()| end)?))
     }
 
     /// The record of a run that has ended like this.
     pub(super) fn run_record(&self, end: EndRecord) -> RunRecord {
         let (state, has_roles) = (&self.state, self.cluster.system().capabilities().roles);
-        let moments = self.moments.iter().flat_map(|watch| &watch.counts);
+        let moments = self.moments.iter().flatten();
         // The last end of a node that is down was followed by no start.
         let restarts = self.cluster.nodes().into_iter().map(|node| {
             let is_down = self.cluster.process(node) == ProcessState::Down;
@@ -206,10 +202,9 @@ impl Timeline {
                 return Ok(end);
             }
             self.history.flush_invocations()?;
-            if let Some(end) = self.read_traces()? {
+            if let Some(end) = self.watch_events()? {
                 return Ok(end);
             }
-            self.watch_moments()?;
             self.look_around()?;
         }
     }
@@ -234,6 +229,7 @@ impl Timeline {
     }
 
     fn handle_incoming(&mut self, incoming: Incoming) -> Result<Option<RunEnd>> {
+        self.watch.iter_mut().for_each(|watch| watch.read_logs(self.clock.now()));
         let now = self.clock.now();
         match incoming {
             Incoming::Completed { client, process, op, completion } => {
@@ -262,87 +258,49 @@ impl Timeline {
                     }
                 }
                 let end = self.handle_at(now, DirectorEvent::Completed { client, process, op, outcome })?;
-                writer.map_or(Ok(()), |actor| self.moment(Moment::Write, actor, now))?;
-                Ok(end)
+                Ok(end.or(writer.map_or(Ok(None), |actor| self.moment(Moment::Write, actor, now))?))
             }
-            Incoming::Fault(report) => self.take_report(now, report),
+            Incoming::Fault(report) => self.take_report(now, report?),
             Incoming::Observed { node, asked, view, process } => {
                 if self.state.asked.get(&node) == Some(&asked) {
                     self.state.asked.remove(&node);
                 }
                 if let Some(view) = &view {
                     self.note_view(now, node, view, asked);
-                    if let Some(moment) = self.moments.as_mut().and_then(|watch| watch.viewed(node, view)) {
-                        self.moment(moment, node, now)?;
-                    }
+                    self.watch.iter_mut().for_each(|watch| watch.viewed(node, view, now));
                 }
-                if self.scripted.is_some() {
-                    let event = ScriptEvent::Seen { node, asked: self.clock.at(asked), view, process };
-                    if let Some(end) = self.handle_at(now, DirectorEvent::Script(event))? {
-                        return Ok(Some(end));
-                    }
+                let event = ScriptEvent::Seen { node, asked: self.clock.at(asked), view, process };
+                if let Some(end) = self.tell_steps(now, event)? {
+                    return Ok(Some(end));
                 }
                 if self.converged() { self.handle_at(now, DirectorEvent::Converged) } else { Ok(None) }
             }
             Incoming::Exited(exited) => {
                 self.note_exit(now, exited);
                 self.bring_back(exited);
-                self.moments.iter_mut().for_each(|watch| watch.ended(exited.node));
+                self.watch.iter_mut().for_each(|watch| watch.exited(&exited, now));
                 let process = self.cluster.process(exited.node);
-                let event = ScriptEvent::Process { node: exited.node, process };
-                if self.scripted.is_some() {
-                    self.handle_at(now, DirectorEvent::Script(event))
-                } else {
-                    Ok(None)
-                }
+                self.tell_steps(now, ScriptEvent::Process { node: exited.node, process })
             }
-            Incoming::Executed { ticket, taken, events } => self.taken(now, ticket, taken, events),
+            Incoming::Executed { ticket, result } => self.executed(now, ticket, result),
             Incoming::Answered { call, completion } => self.answered(now, call, completion),
             Incoming::Interrupted => self.handle_at(now, DirectorEvent::Interrupted),
         }
     }
 
-    fn take_report(&mut self, now: Nanos, report: FaultReport) -> Result<Option<RunEnd>> {
-        match report {
-            FaultReport::Injected { id, result, returned } => {
-                let lever = match &result {
-                    Ok(nemesis::fault::Injection::Installed(installed)) => installed.effective,
-                    _ => None,
-                };
-                let effective = self.clock.at(lever.unwrap_or(returned));
-                let line = self.faults.injected(id, now, effective, result)?;
-                output::fault(&line);
-                let signal = match line.event {
-                    FaultEvent::Skipped { .. } => DirectorEvent::Skipped { id },
-                    _ => DirectorEvent::Installed { id },
-                };
-                self.handle_at(now, signal)
-            }
-            FaultReport::Undone { id, result, returned } => {
-                if let Some(line) = self.faults.undone(id, self.clock.at(returned), result)? {
-                    output::fault(&line);
-                    if let Some(actor) = self.faults.let_go().first().filter(|_| self.faults.lasts(id)) {
-                        self.moment(Moment::Healed, *actor, now)?;
-                    }
-                }
-                Ok(None)
-            }
-            FaultReport::Healed { healed, returned } => {
-                for line in self.faults.healed(self.clock.at(returned), healed)? {
-                    output::fault(&line);
-                }
-                self.handle_at(now, DirectorEvent::Healed)
-            }
-        }
+    /// Does something beside the loop, and tells the loop what came of it. Once the run is over, nobody listens.
+    pub(super) fn spawn(&self, work: impl Future<Output = Incoming> + Send + 'static) {
+        let sender = self.sender.clone();
+        tokio::spawn(async move { drop(sender.send(work.await)) });
     }
 
-    fn handle(&mut self, signal: DirectorEvent) -> Result<Option<RunEnd>> {
-        self.handle_at(self.clock.now(), signal)
+    fn handle(&mut self, event: DirectorEvent) -> Result<Option<RunEnd>> {
+        self.handle_at(self.clock.now(), event)
     }
 
-    pub(super) fn handle_at(&mut self, now: Nanos, signal: DirectorEvent) -> Result<Option<RunEnd>> {
+    pub(super) fn handle_at(&mut self, now: Nanos, event: DirectorEvent) -> Result<Option<RunEnd>> {
         let mut actions = Vec::new();
-        self.director.handle(now, signal, &mut actions);
+        self.director.handle(now, event, &mut actions);
         let mut end = None;
         for action in actions {
             if let Some(stop) = self.perform(now, action)? {
@@ -355,14 +313,10 @@ impl Timeline {
     fn perform(&mut self, now: Nanos, action: DirectorCommand) -> Result<Option<RunEnd>> {
         match action {
             DirectorCommand::Call { client, process, op } => self.call(client, process, op)?,
-            DirectorCommand::Inject { id } => return self.inject(now, id, None),
-            DirectorCommand::InjectAround { id, actor } => return self.inject(now, id, Some(actor)),
-            DirectorCommand::Undo { id } => self.faults.undo(id),
-            DirectorCommand::Heal => match &self.scripted {
-                Some(scripted) => scripted.finish(self.sender.clone()),
-                None => self.faults.heal(),
-            },
-            DirectorCommand::Script(commands) => self.commands(now, commands)?,
+            DirectorCommand::Inject { id, actor } => return self.inject(now, id, actor),
+            DirectorCommand::Undo { id } => self.undo(id),
+            DirectorCommand::Heal => self.heal(),
+            DirectorCommand::Script(command) => self.step_command(command)?,
             DirectorCommand::Enter(phase) => {
                 self.state.phases.push(PhaseRecord { phase, at: now, events: self.history.events() });
                 output::event(&RunEvent::Phase { at: now, phase });
@@ -372,66 +326,14 @@ impl Timeline {
         Ok(None)
     }
 
-    fn inject(&mut self, now: Nanos, id: u64, actor: Option<NodeId>) -> Result<Option<RunEnd>> {
-        let Some(line) = self.faults.inject(id, now, actor, self.snapshot())? else { return Ok(None) };
-        output::fault(&line);
-        self.handle_at(now, DirectorEvent::Skipped { id })
-    }
-
     /// When a phase began, if the run is in that phase.
-    fn in_phase(&self, phase: Phase) -> Option<Nanos> {
+    pub(super) fn in_phase(&self, phase: Phase) -> Option<Nanos> {
         self.state.phases.last().filter(|last| last.phase == phase).map(|last| last.at)
     }
 
-    /// Counts a moment of the fault phase and tells the director. That phase never ends a run.
-    fn moment(&mut self, moment: Moment, actor: NodeId, at: Nanos) -> Result {
-        let counts = self.in_phase(Phase::Faults).is_some_and(|since| at >= since);
-        let Some(watch) = self.moments.as_mut().filter(|_| counts) else { return Ok(()) };
-        *watch.counts.entry(moment).or_default() += 1;
-        self.handle(DirectorEvent::Moment { moment, actor, at }).map(drop)
-    }
-
-    fn next_watch(&self) -> Nanos {
-        if self.moments.is_none() || self.in_phase(Phase::Faults).is_none() {
-            return Nanos::MAX;
-        }
-        self.state.last_watch
-            + self.clock.span(if self.director.awaited().next().is_some() {
-                WATCH_EVERY
-            } else {
-                WATCH_SELDOM
-            })
-    }
-
-    /// Looks for new moments, if that is due.
-    fn watch_moments(&mut self) -> Result {
-        let now = self.clock.now();
-        if now < self.next_watch() {
-            return Ok(());
-        }
-        self.state.last_watch = now;
-        for seen in self.moments.as_mut().map(|watch| watch.read(&self.clock)).unwrap_or_default() {
-            // A fault that strikes now must know the leader of now.
-            if let (Moment::Elected | Moment::Deposed | Moment::Restart, Some((view, _))) =
-                (seen.moment, self.state.views.get_mut(&seen.actor))
-            {
-                view.role = Some(if seen.moment == Moment::Elected { Role::Leader } else { Role::Follower });
-                view.term = Some(seen.term);
-            }
-            self.moment(seen.moment, seen.actor, seen.at)?;
-        }
-        if self.director.awaited().any(|moment| moment == Moment::Leader)
-            && self.leader().is_some()
-            && let Some(leader) = self.snapshot().leader()
-        {
-            self.moment(Moment::Leader, leader, self.clock.now())?;
-        }
-        Ok(())
-    }
-
     fn next_observation(&self) -> Nanos {
-        let awaits_views = self.moments.as_ref().is_some_and(|watch| !watch.has_traces())
-            && self.director.awaited().next().is_some();
+        let awaits_views = self.watch.as_ref().is_some_and(NodeWatch::needs_views)
+            && (self.director.awaited().next().is_some() || self.director.wants().events);
         let need = if awaits_views || self.in_phase(Phase::Settling).is_some() {
             Need::Waiting
         } else if self.moments.is_some() {
@@ -447,16 +349,15 @@ impl Timeline {
         let (Some(connection), Some(home)) = (self.clients.get(client), self.homes.get(client)) else {
             return Err(failed(format!("the run has no client {client}")));
         };
-        let (connection, sender) = (connection.clone(), self.sender.clone());
+        let connection = connection.clone();
         let body = EventBody::Invoke(op.clone());
         let event = Event { time: self.clock.now(), process, node: Some(home.to_string()), body };
         self.record(&event)?;
         self.state.open_calls += 1;
         self.state.called.insert(client, event.time);
-        tokio::spawn(async move {
+        self.spawn(async move {
             let completion = connection.call(process, &op).await;
-            // The loop is gone once the run is over; the call then stays open in the history.
-            let _ = sender.send(Incoming::Completed { client, process, op, completion });
+            Incoming::Completed { client, process, op, completion }
         });
         Ok(())
     }
@@ -503,15 +404,15 @@ impl Timeline {
         }
         let asked = Instant::now();
         self.state.asked.insert(node, asked);
-        let (cluster, sender, timeout) = (self.cluster.clone(), self.sender.clone(), self.view_timeout);
-        tokio::spawn(async move {
+        let (cluster, timeout) = (self.cluster.clone(), self.view_timeout);
+        self.spawn(async move {
             let process = cluster.process(node);
             let view = match process {
                 ProcessState::Down => None,
                 _ => cluster.observe(node, timeout).await,
             };
             let view = view.map(Box::new);
-            let _ = sender.send(Incoming::Observed { node, asked, view, process });
+            Incoming::Observed { node, asked, view, process }
         });
     }
 
@@ -538,13 +439,13 @@ impl Timeline {
         })
     }
 
-    fn snapshot(&self) -> ClusterSnapshot {
-        self.picture_of(self.nodes_and_newcomers())
+    pub(super) fn snapshot(&self) -> ClusterSnapshot {
+        self.snapshot_of(self.nodes_and_newcomers())
     }
 
     /// The nodes, and every host that a fault has made a member beside them: it may come to lead, and partitions divide it as well.
     fn nodes_and_newcomers(&self) -> Vec<NodeId> {
-        let newcomers = self.faults.claims().0.into_iter().filter_map(|(_, target)| match target {
+        let newcomers = self.faults.nemesis.claims().0.into_iter().filter_map(|(_, target)| match target {
             Target::Added(added) => Some(added.node),
             _ => None,
         });
@@ -552,15 +453,15 @@ impl Timeline {
     }
 
     /// The cluster with every spare host that runs, or has answered before: a host on which nothing ever ran is no node.
-    pub(super) fn picture_with_spares(&self) -> ClusterSnapshot {
+    pub(super) fn snapshot_with_spares(&self) -> ClusterSnapshot {
         let ran = |node: &NodeId| {
             self.cluster.process(*node) != ProcessState::Down || self.state.views.contains_key(node)
         };
         let spares = self.cluster.spares().into_iter().filter(ran);
-        self.picture_of(self.cluster.nodes().into_iter().chain(spares).collect())
+        self.snapshot_of(self.cluster.nodes().into_iter().chain(spares).collect())
     }
 
-    fn picture_of(&self, nodes: Vec<NodeId>) -> ClusterSnapshot {
+    fn snapshot_of(&self, nodes: Vec<NodeId>) -> ClusterSnapshot {
         let nodes = nodes.into_iter().map(|id| NodeSnapshot {
             id,
             process: self.cluster.process(id),
@@ -569,7 +470,7 @@ impl Timeline {
             program: self.cluster.program(id),
         });
         let spares = ClusterSnapshot::free_spares(self.cluster.as_ref());
-        let (active, healed) = (self.faults.claims(), self.faults.let_go());
+        let (active, healed) = (self.faults.nemesis.claims(), self.faults.nemesis.healed());
         let programs = self.cluster.programs();
         ClusterSnapshot {
             nodes: nodes.collect(),
@@ -598,7 +499,7 @@ impl Timeline {
     }
 
     /// The leader in words, by the last views.
-    fn leader(&self) -> Option<String> {
+    pub(super) fn leader(&self) -> Option<String> {
         let fresh =
             self.state.views.iter().filter(|(_, (_, asked))| asked.elapsed() <= self.view_freshness());
         let node = stores::view::leader(fresh.map(|(node, (view, _))| (*node, view)))?;
@@ -608,7 +509,7 @@ impl Timeline {
 
     fn note_recovery(&mut self, now: Nanos, client: usize, op: &Op, outcome: &Outcome) {
         let Some(last) = self.state.phases.last() else { return };
-        let after_healing = if self.faults.has_permanent() {
+        let after_healing = if self.plan.permanent.is_some() {
             // Only a write that began and ended under that fault shows that the other nodes suffice.
             last.phase == Phase::Recovery
                 && self.state.called.get(&client).is_some_and(|called| *called >= last.at)
@@ -664,7 +565,8 @@ impl Timeline {
     fn bring_back(&self, exited: NodeExited) {
         let healing = self.state.phases.last().is_some_and(|last| last.phase >= Phase::Healing);
         if ended_of_a_fault(&exited) && (self.scripted.is_none() || healing) {
-            self.faults.bring_back(exited.node);
+            let faults = self.faults.clone();
+            tokio::spawn(async move { faults.bring_back(exited.node).await });
         }
     }
 }

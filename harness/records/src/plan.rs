@@ -149,6 +149,11 @@ impl Plan {
         system.facts().converges_ns.map_or(clients, |_| clients.max(system.nodes.into()))
     }
 
+    /// The fault of this number.
+    pub fn fault(&self, id: u64) -> Option<&Planned> {
+        self.faults.iter().chain(&self.permanent).find(|fault| fault.id.0 == id)
+    }
+
     /// Whether the faults follow one another as steps.
     pub fn has_steps(&self) -> bool {
         self.suite.faults.as_ref().is_some_and(|faults| !faults.steps.is_empty())

@@ -5,6 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use events::{EventKind, EventKinds};
+
 use super::expr::{Comparison, Expr, ExprKind, Function, Parameter, Type, WORDS, role_word};
 use super::parse::ParseError;
 
@@ -35,15 +37,11 @@ pub struct CheckContext<'w> {
     pub points: &'w [&'static str],
     /// The functions whose answers the system tells.
     pub tells: &'w [Function],
+    /// The events that can be seen of it.
+    pub events: EventKinds,
     /// The name of the system.
     pub system: &'w str,
 }
-
-/// The events of a trace.
-pub const EVENTS: [&str; 15] = [
-    "boot", "role", "term", "vote", "append", "truncate", "fsync", "ack", "commit", "apply", "state", "read",
-    "transfer", "config", "snapshot",
-];
 
 /// The type of an expression, with what is wrong in it added to `out`.
 pub fn check(expr: &Expr, world: &CheckContext<'_>, out: &mut Vec<ParseError>) -> Type {
@@ -55,8 +53,8 @@ pub fn check(expr: &Expr, world: &CheckContext<'_>, out: &mut Vec<ParseError>) -
             if let Some(last) = world.nodes.filter(|last| node.0 == 0 || node.0 > *last) {
                 let label = format!("the nodes are `n1` to `n{last}`");
                 let help = "`spares: 1` in `system` prepares a host for a node that comes later";
-                let trouble = ParseError::new(expr.range.clone(), format!("there is no node `{node}`"));
-                out.push(trouble.label(label).help(help));
+                let problem = ParseError::new(expr.range.clone(), format!("there is no node `{node}`"));
+                out.push(problem.label(label).help(help));
             }
             Type::Node
         }
@@ -144,9 +142,9 @@ fn name(expr: &Expr, name: &str, world: &CheckContext<'_>, out: &mut Vec<ParseEr
     known.extend(&WORDS[..6]);
     let label =
         basics::suggest::did_you_mean(name, &known).unwrap_or_else(|| "nothing has this name".to_owned());
-    let trouble =
+    let problem =
         ParseError::new(expr.range.clone(), format!("`{name}` is used before it is bound")).label(label);
-    out.push(trouble.help(format!("bind it in a step before: `let: {{ {name}: leader() }}`")));
+    out.push(problem.help(format!("bind it in a step before: `let: {{ {name}: leader() }}`")));
     Type::Anything
 }
 
@@ -170,7 +168,7 @@ fn call(expr: &Expr, world: &CheckContext<'_>, out: &mut Vec<ParseError>) -> Typ
         argument(arg, *takes, world, out);
     }
     for filter in filters {
-        if !function.reads_trace() {
+        if !function.reads_events() {
             let message = format!("`{name}` takes no conditions on fields");
             out.push(ParseError::new(filter.range.clone(), message));
         } else if filter.field == "since" {
@@ -224,7 +222,7 @@ fn argument(arg: &Expr, takes: Parameter, world: &CheckContext<'_>, out: &mut Ve
         Parameter::Label => (own(&names.labels), "label"),
         Parameter::Messages => (own(&names.messages), "label of held messages"),
         Parameter::Point => (world.points.to_vec(), "failpoint"),
-        Parameter::Event => (EVENTS.to_vec(), "event"),
+        Parameter::Event => (world.events.names(), "event"),
     };
     let given = match &arg.kind {
         ExprKind::Name(name) | ExprKind::Quoted(name) => name,
@@ -236,23 +234,28 @@ fn argument(arg: &Expr, takes: Parameter, world: &CheckContext<'_>, out: &mut Ve
     if known.contains(&given.as_str()) {
         return;
     }
+    if takes == Parameter::Event && EventKind::named(given).is_some() {
+        let message = format!("`{}` does not tell the event `{given}`", world.system);
+        let help = format!("it tells {}", basics::suggest::one_of(&known));
+        return out.push(ParseError::new(arg.range.clone(), message).label("this can never hold").help(help));
+    }
     let label = basics::suggest::did_you_mean(given, &known).unwrap_or_else(|| match takes {
         Parameter::Operation if names.orders.contains(given) => "this is an order".to_owned(),
         Parameter::Operation | Parameter::Begun => "no step before begins it".to_owned(),
         Parameter::Label | Parameter::Messages => "no step before has this label".to_owned(),
         _ => format!("unknown {what}"),
     });
-    let trouble = ParseError::new(arg.range.clone(), format!("there is no {what} `{given}`")).label(label);
+    let problem = ParseError::new(arg.range.clone(), format!("there is no {what} `{given}`")).label(label);
     out.push(match takes {
         Parameter::Operation if names.orders.contains(given) => {
-            trouble.help("orders are acked, failed, unknown or pending, and tell no more")
+            problem.help("orders are acked, failed, unknown or pending, and tell no more")
         }
         Parameter::Operation | Parameter::Begun => {
-            trouble.help(format!("name it where it begins: `put: {{ ..., as: {given} }}`"))
+            problem.help(format!("name it where it begins: `put: {{ ..., as: {given} }}`"))
         }
-        Parameter::Label => trouble.help(format!("name the step: `label: {given}` beside its verb")),
-        _ if known.is_empty() => trouble,
-        _ => trouble.help(format!("there is {}", basics::suggest::one_of(&known))),
+        Parameter::Label => problem.help(format!("name the step: `label: {given}` beside its verb")),
+        _ if known.is_empty() => problem,
+        _ => problem.help(format!("there is {}", basics::suggest::one_of(&known))),
     });
 }
 
@@ -266,21 +269,21 @@ fn compare(
     let (a, b) = (check(left, world, out), check(right, world, out));
     if out.len() > before {
         if a == Type::Role
-            && let Some(trouble) = out.last_mut().filter(|trouble| trouble.range == right.range)
+            && let Some(problem) = out.last_mut().filter(|problem| problem.range == right.range)
         {
-            trouble.help =
+            problem.help =
                 "a role is `follower`, `pre_candidate`, `candidate`, `leader` or `down`".to_owned();
         }
         return Type::Truth;
     }
     if !comparable(a, b) {
         let message = format!("{} cannot be compared with {}", a.noun(), b.noun());
-        let trouble = ParseError::new(whole.range.clone(), message);
+        let problem = ParseError::new(whole.range.clone(), message);
         out.push(match (&left.kind, &right.kind) {
             (ExprKind::Quoted(word), _) | (_, ExprKind::Quoted(word)) => {
-                trouble.help(format!("only values of operations have quotes: write `{word}`"))
+                problem.help(format!("only values of operations have quotes: write `{word}`"))
             }
-            _ => trouble,
+            _ => problem,
         });
     } else if comparison.is_order() && !has_order(a) {
         let message = format!("{} is not more or less than another: use `=` or `!=`", a.noun());
@@ -322,11 +325,12 @@ mod tests {
             nodes: Some(3),
             points: &["mid_apply", "before_fsync"],
             tells: &told,
+            events: EventKinds::TRACED,
             system: "raftkv",
         };
         let mut out = Vec::new();
         demand(&parse(text).unwrap(), &[Type::Truth], &world, &mut out);
-        out.into_iter().map(|trouble| format!("{} {}", trouble.message, trouble.label)).collect()
+        out.into_iter().map(|problem| format!("{} {}", problem.message, problem.label)).collect()
     }
 
     #[test]
@@ -364,12 +368,13 @@ mod tests {
             ("held(n1, mid_aply)", "did you mean `mid_apply`"),
             ("lease(n1)", "does not tell"),
             ("match(n1) = 2", "2 values"),
+            ("event(n1, exit)", "does not tell the event `exit`"),
             ("event(n1, votes)", "did you mean `vote`"),
             ("event(n1, vote, since = healed)", "no step before has this label"),
             ("term(n1, to = n2) = 1", "takes no conditions"),
         ] {
             let found = troubles(text);
-            assert!(found.iter().any(|trouble| trouble.contains(part)), "{text}: {found:?}");
+            assert!(found.iter().any(|problem| problem.contains(part)), "{text}: {found:?}");
         }
     }
 }

@@ -9,13 +9,12 @@ use std::fmt;
 
 use checker::history::{Outcome, Reply, Value as Datum};
 use cluster::control::ProcessState;
-use events::Nanos;
-use serde_json::Value as Json;
+use events::{EventKind, Nanos, NodeEvent};
 use stores::system::{NodeId, Role as Played, View};
 use stores::view::{Lease, Vote};
 
 use super::expr::{Comparison, EventFilter, Expr, ExprKind, Function, Sign, role_word};
-use super::scene::{ObservedNode, Scene, TraceLine};
+use super::scene::{ObservedNode, Scene};
 
 /// A role in a condition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -327,30 +326,34 @@ impl EvalContext<'_> {
     }
 
     fn events(&self, args: &[Expr], filters: &[EventFilter]) -> Option<usize> {
-        if self.scene.trace_read < self.since {
+        if self.scene.events_read < self.since {
             return None;
         }
-        let event = word(args.get(1)?)?;
-        let nodes: Vec<NodeId> = match word(args.first()?) {
-            Some("any") => self.scene.trace.keys().copied().collect(),
-            _ => vec![self.node(args.first()?)?],
+        let kind = EventKind::named(word(args.get(1)?)?);
+        let node = match word(args.first()?) {
+            Some("any") => None,
+            _ => Some(self.node(args.first()?)?),
         };
-        let lines = nodes.iter().filter_map(|node| self.scene.trace.get(node)).flatten();
+        let is_meant =
+            |event: &&NodeEvent| event.kind() == kind && node.is_none_or(|node| node == event.node);
         let mut count = 0;
-        for line in lines.filter(|line| line.event == event) {
+        for event in self.scene.events.iter().filter(is_meant) {
             let matches: Option<Vec<bool>> =
-                filters.iter().map(|filter| self.event_matches(line, filter)).collect();
+                filters.iter().map(|filter| self.event_matches(event, filter)).collect();
             count += usize::from(matches?.into_iter().all(|matches| matches));
         }
         Some(count)
     }
 
-    fn event_matches(&self, line: &TraceLine, filter: &EventFilter) -> Option<bool> {
+    fn event_matches(&self, event: &NodeEvent, filter: &EventFilter) -> Option<bool> {
         if filter.field == "since" {
             let label = self.scene.labels.get(word(&filter.value)?)?;
-            return Some(line.at >= i128::from(*label));
+            return Some(event.at >= *label);
         }
-        let Some(found) = line.fields.get(&filter.field) else { return Some(false) };
+        let is_part = filter.field == "has";
+        let Some(found) = event.field(if is_part { "text" } else { &filter.field }) else {
+            return Some(false);
+        };
         // A word of the trace, such as `leader` or `taken`, unless it is bound to something.
         let wanted = match (&filter.value.kind, word(&filter.value)) {
             (ExprKind::Name(name), Some(text)) if !self.bindings.contains_key(name) => {
@@ -364,11 +367,9 @@ impl EvalContext<'_> {
                 _ => return None,
             },
         };
-        let found = match found {
-            Json::String(text) => text.clone(),
-            Json::Null => "none".to_owned(),
-            other => other.to_string(),
-        };
+        if is_part {
+            return Some(found.contains(&wanted) != (filter.comparison == Comparison::Unequal));
+        }
         Some(match (found.parse::<i128>(), wanted.parse::<i128>()) {
             (Ok(found), Ok(wanted)) => ordered(found, filter.comparison, wanted),
             _ => match filter.comparison {
@@ -503,6 +504,8 @@ impl fmt::Display for ExprValue {
 
 #[cfg(test)]
 mod tests {
+    use events::{Details, Happening, Source, TraceLines};
+
     use super::*;
     use crate::parse::parse;
     use crate::scene::OperationState;
@@ -529,16 +532,19 @@ mod tests {
         scene.operations.insert("r".to_owned(), acked);
         scene.operations.insert("w".to_owned(), OperationState::default());
         scene.labels.insert("cut".to_owned(), 4);
-        let fields = |text: &str| serde_json::from_str(text).unwrap();
-        let line = |at, event: &str, text| TraceLine { at, event: event.to_owned(), fields: fields(text) };
-        scene.trace.insert(
-            NodeId(1),
-            vec![
-                line(3, "vote", r#"{"to":"n1","term":1}"#),
-                line(5, "role", r#"{"role":"leader","term":2}"#),
-            ],
-        );
-        scene.trace_read = 10;
+        let mut trace = TraceLines::new(NodeId(1), 0, 1, Details::Kept);
+        let lines = [
+            r#"{"t":3,"n":"n1","term":1,"ev":"vote","to":"n1"}"#,
+            r#"{"t":5,"n":"n1","term":2,"ev":"role","role":"leader"}"#,
+        ];
+        scene.events.extend(lines.iter().filter_map(|line| trace.event(line.as_bytes())));
+        scene.events.push(NodeEvent::new(
+            6,
+            NodeId(2),
+            Source::Log,
+            Happening::Line("n2 is ready".to_owned()),
+        ));
+        scene.events_read = 10;
         scene
     }
 
@@ -561,6 +567,7 @@ mod tests {
             "elapsed(cut) = 16ns",
             "event(n1, vote, to = L) and event(any, role, role = leader, term >= 2)",
             "events(n1, vote, since = cut) = 0",
+            "event(n2, log, has = \"is ready\") and not event(any, log, has = panic) and not event(n1, log)",
         ] {
             assert_eq!(holds(text, 0), Some(true), "{text}");
         }

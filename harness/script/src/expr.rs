@@ -7,6 +7,7 @@
 use std::fmt;
 use std::ops::Range;
 
+use events::{EventKind, EventKinds};
 use serde::{Deserialize, Serialize};
 use stores::system::NodeId;
 use stores::view::ViewField;
@@ -169,7 +170,7 @@ pub enum Parameter {
     Messages,
     /// A failpoint; may be left out.
     Point,
-    /// The kind of an event in a trace.
+    /// The kind of an event.
     Event,
 }
 
@@ -295,7 +296,7 @@ functions! {
     Pending = "pending"(Begun) -> Truth, "The operation has not ended.";
     Unanswered = "unanswered"(Operation) -> Truth, "The operation has not ended, and its last attempt got no definite answer.";
     Reply = "reply"(Operation) -> Reply, "The answer of the operation.";
-    Event = "event"(NodeOrAny, Event) -> Truth, "Whether the trace of a node has such an event.";
+    Event = "event"(NodeOrAny, Event) -> Truth, "Whether a node has had such an event.";
     Events = "events"(NodeOrAny, Event) -> Number, "How many such events it has.";
     Elapsed = "elapsed"(Label) -> Duration, "The time since a label.";
 }
@@ -306,8 +307,7 @@ impl Function {
         Function::ALL.iter().copied().find(|function| function.name() == name)
     }
 
-    /// Whether it asks for the trace.
-    pub fn reads_trace(self) -> bool {
+    pub fn reads_events(self) -> bool {
         matches!(self, Function::Event | Function::Events)
     }
 
@@ -429,12 +429,17 @@ impl Expr {
         numbers && matches!(self.kind, ExprKind::Sum(..))
     }
 
-    /// Whether it asks for the trace of a node.
-    pub fn reads_trace(&self) -> bool {
-        let mut reads = false;
-        self.walk(&mut |e| {
-            reads |= matches!(&e.kind, ExprKind::Call { function, .. } if function.reads_trace())
+    /// The kinds of events that it asks for.
+    pub fn events(&self) -> EventKinds {
+        let mut kinds = EventKinds::NONE;
+        self.walk(&mut |expr| {
+            if let ExprKind::Call { function, args, .. } = &expr.kind
+                && let Some(ExprKind::Name(name) | ExprKind::Quoted(name)) = args.get(1).map(|arg| &arg.kind)
+                && let Some(kind) = EventKind::named(name).filter(|_| function.reads_events())
+            {
+                kinds = kinds.and(EventKinds::of(&[kind]));
+            }
         });
-        reads
+        kinds
     }
 }

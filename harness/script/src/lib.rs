@@ -2,7 +2,7 @@
 //!
 //! Pure: from text to tree (`parse`), whether a tree makes sense (`check`), what it is worth (`eval`) in what is known
 //! (`scene`), and the steps themselves (`model`, `operation`). The page for authors is docs/steps.md. Deliberately absent: reading of
-//! suite files (`suite/decode/steps`), the order of steps in time (`director/script`), and doing anything (`recording/executor`).
+//! suite files (the crate `suite`), the order of steps in time (`director`), and doing anything (`recording`).
 
 pub mod check;
 pub mod eval;

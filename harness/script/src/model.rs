@@ -6,6 +6,8 @@
 
 use checker::params::Params;
 use cluster::start::TwinData;
+use events::EventKinds;
+use events::moment::Moment;
 use serde::{Deserialize, Serialize};
 use stores::edit::{DataEdit, FileEdit};
 use stores::messages::{MessageAction, MessageKind};
@@ -170,6 +172,9 @@ pub enum Verb {
     /// Waits for something.
     Wait {
         until: Text,
+        /// The moment that `until` names, if it is no condition.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        moment: Option<Moment>,
         /// For how long it has to hold, in nanoseconds.
         hold_ns: u64,
         /// The steps to take if the condition comes true.
@@ -417,7 +422,7 @@ pub enum EditUse {
     /// An edit without expressions, in the terms of the store. It goes from the reader to the cluster as it is.
     #[serde(untagged)]
     File(FileEdit),
-    /// The same for an edit of plain files.
+    /// An edit of plain files, without expressions.
     #[serde(untagged)]
     Data(DataEdit),
 }
@@ -475,6 +480,7 @@ impl ScriptStep {
             Verb::Assert(condition) | Verb::If { condition, .. } => vec![condition],
             Verb::Repeat { until, .. } => until.iter().collect(),
             Verb::Let(bindings) => bindings.iter().map(|(_, text)| text).collect(),
+            Verb::Call { with, .. } => with.iter().map(|(_, text)| text).collect(),
             _ => Vec::new(),
         }
     }
@@ -499,7 +505,7 @@ impl Script {
         acts
     }
 
-    /// The same as [`Script::walk`], to change the steps.
+    /// Lets `visit` change every step, outer ones first.
     pub fn walk_mut(&mut self, visit: &mut dyn FnMut(&mut ScriptStep)) {
         fn all(steps: &mut [ScriptStep], visit: &mut dyn FnMut(&mut ScriptStep)) {
             for step in steps {
@@ -510,11 +516,24 @@ impl Script {
         all(&mut self.steps, visit);
     }
 
-    /// Whether any condition asks for the traces of the nodes.
-    pub fn reads_trace(&self) -> bool {
-        let mut reads = false;
-        self.walk(&mut |step| reads |= step.conditions().iter().any(|text| text.expr.reads_trace()));
-        reads
+    /// The kinds of events that its conditions ask for.
+    pub fn events(&self) -> EventKinds {
+        let mut kinds = EventKinds::NONE;
+        self.walk(&mut |step| {
+            step.conditions().iter().for_each(|text| kinds = kinds.and(text.expr.events()))
+        });
+        kinds
+    }
+
+    /// The moments that its steps wait for.
+    pub fn moments(&self) -> Vec<Moment> {
+        let mut moments = Vec::new();
+        self.walk(&mut |step| {
+            if let Verb::Wait { moment, .. } = step.verb {
+                moments.extend(moment);
+            }
+        });
+        moments
     }
 
     /// Whether a step takes what only a disk that fails can do.

@@ -7,8 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use checker::history::{Outcome, Reply};
 use cluster::control::ProcessState;
-use events::Nanos;
-use serde_json::{Map, Value as Json};
+use events::moment::Moment;
+use events::{Nanos, NodeEvent};
 use stores::messages::MessageFilter;
 use stores::system::{NodeId, View};
 
@@ -25,10 +25,12 @@ pub struct Scene {
     pub labels: BTreeMap<String, Nanos>,
     /// Messages that are held back by name: where, and which.
     pub messages: BTreeMap<String, (NodeId, MessageFilter)>,
-    /// The traces, as far as they were read.
-    pub trace: BTreeMap<NodeId, Vec<TraceLine>>,
+    /// The events of the kinds that conditions ask for, as far as they were read.
+    pub events: Vec<NodeEvent>,
     /// Up to when they were read.
-    pub trace_read: Nanos,
+    pub events_read: Nanos,
+    /// The moments that steps wait for, each with its actor and its time.
+    pub moments: Vec<(Moment, NodeId, Nanos)>,
 }
 
 /// The known state of one node.
@@ -59,17 +61,6 @@ pub struct OperationState {
     pub outcome: Option<Outcome>,
     /// Its last attempt ended without a definite answer, and it can be repeated.
     pub unanswered: bool,
-}
-
-/// An event that a node wrote down.
-#[derive(Clone, Debug, PartialEq)]
-pub struct TraceLine {
-    /// When, in nanoseconds since the start of the run; it may lie before.
-    pub at: i128,
-    /// Its kind.
-    pub event: String,
-    /// Everything that it says.
-    pub fields: Map<String, Json>,
 }
 
 impl OperationState {

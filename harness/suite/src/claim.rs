@@ -2,8 +2,9 @@
 //!
 //! Invariant: a claim of progress states its bound, a claim of cost names the cell that it is compared with, and a claim
 //! of an event names one that the traces of nodes hold; nothing here is judged from what steps or faults were meant to
-//! do. Deliberately absent: the judging, see `judge/claims`.
+//! do. Deliberately absent: the judging, see the crate `judge`.
 
+use events::{EventKind, EventKinds};
 use serde::{Deserialize, Serialize};
 
 /// One claim. All of them presuppose that no check is violated.
@@ -155,6 +156,20 @@ impl ClaimedEvent {
         ("commits-old-term", ClaimedEvent::CommitsOldTerm),
         ("exits", ClaimedEvent::Exits),
     ];
+
+    /// The events that a trace must hold to decide it.
+    pub fn needs(self) -> EventKinds {
+        EventKinds::of(match self {
+            Self::Elected | Self::Campaigns | Self::AsksPreVote => &[EventKind::Role],
+            Self::Follows => &[EventKind::Boot, EventKind::Role],
+            Self::Votes => &[EventKind::Vote],
+            Self::Truncates => &[EventKind::Truncate],
+            Self::TakesSnapshot | Self::InstallsSnapshot => &[EventKind::Snapshot],
+            Self::Restarts => &[EventKind::Boot],
+            Self::CommitsOldTerm => &[EventKind::Commit],
+            Self::Exits => &[],
+        })
+    }
 
     /// Its name in suite files.
     pub fn name(self) -> &'static str {

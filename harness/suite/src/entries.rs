@@ -7,6 +7,7 @@
 use std::borrow::Cow;
 
 use checker::params::{Params, Setting};
+use events::EventKinds;
 use nemesis::fault::{Fault, Requirements};
 use script::expr::Function;
 use stores::described::{Description, Keeps};
@@ -102,8 +103,8 @@ pub enum EvidenceSource {
     FinalReads,
     /// Evidence that every run has.
     Any,
-    /// The traces of the nodes.
-    Trace,
+    /// These events, in the traces of the nodes.
+    Trace(EventKinds),
 }
 
 #[derive(Clone, Debug)]
@@ -175,7 +176,7 @@ impl Vocabulary {
     }
 
     pub fn fault(&self, name: &str) -> Option<&FaultEntry> {
-        self.faults.iter().find(|fault| fault.entry.name == name)
+        self.faults.iter().find(|fault| fault.entry.name == nemesis::faults::registry_name(name))
     }
 
     pub fn check(&self, name: &str) -> Option<&CheckEntry> {
@@ -199,6 +200,15 @@ const KEEP_PROCESSES: [&str; 8] =
     ["partition", "network", "flap", "connections", "pause", "starve", "clock", "disk-slow"];
 
 impl SystemEntry {
+    /// Why something that is judged from these events cannot be judged on this store, if it cannot.
+    pub(super) fn untraced(&self, needed: EventKinds) -> Option<String> {
+        let (name, traced) = (self.entry.name, self.facts.events.traced);
+        (!traced.has_all(needed)).then(|| match traced {
+            EventKinds::NONE => format!("`{name}` writes none"),
+            _ => format!("those of `{name}` lack the events {}", needed.without(traced).names().join(", ")),
+        })
+    }
+
     /// Why the store cannot survive this fault, if its nodes keep nothing on disk and the fault may end them.
     pub(super) fn loses_state(&self, fault: &str) -> Option<String> {
         let name = self.entry.name;

@@ -50,10 +50,7 @@ fn system(kind: &SystemKind) -> Option<SystemEntry> {
         example: Cow::Borrowed(kind.example),
         settings: kind.settings,
     };
-    let told = |function: &Function| {
-        (!function.reads_trace() || capabilities.trace)
-            && function.reads_view().iter().all(|field| kind.tells.contains(field))
-    };
+    let told = |function: &Function| function.reads_view().iter().all(|field| kind.tells.contains(field));
     Some(SystemEntry {
         entry,
         capabilities,
@@ -111,7 +108,7 @@ fn check(kind: &PropertyKind) -> CheckEntry {
     let evidence = match kind.needs {
         properties::PropertyInput::History => EvidenceSource::Model,
         properties::PropertyInput::HistoryAndFinalReads => EvidenceSource::FinalReads,
-        properties::PropertyInput::Trace => EvidenceSource::Trace,
+        properties::PropertyInput::Trace => EvidenceSource::Trace(kind.events()),
     };
     let entry = RegistryEntry {
         name: kind.name,

@@ -72,7 +72,10 @@ fn suite(vocabulary: &Vocabulary) -> Value {
 
 /// Steps; what stands after a verb is the reader's business.
 fn steps(description: &str) -> Value {
-    let verbs = decode::VERBS.iter().map(|(verb, what)| ((*verb).to_owned(), json!({ "description": what })));
+    let verbs = decode::VERBS.iter().flat_map(|(verb, what)| {
+        [verb, nemesis::faults::registry_name(verb)]
+            .map(|name| (name.to_owned(), json!({ "description": what })))
+    });
     let beside = decode::BESIDE.into_iter();
     let beside = beside.map(|key| (key.to_owned(), json!({ "description": "Stands beside a verb." })));
     let properties: Map<String, Value> = verbs.chain(beside).collect();
@@ -316,10 +319,13 @@ fn faults(vocabulary: &Vocabulary) -> Value {
     weight["default"] = Value::from(1);
     let when =
         json!({ "description": "When the fault is due, it waits for this moment.", "enum": Moment::NAMES });
-    let variants = vocabulary
-        .faults
+    let second_names = nemesis::faults::TWO_NAMES
         .iter()
-        .flat_map(|fault| named(&fault.entry, [("weight", weight.clone()), ("when", when.clone())]));
+        .filter_map(|(fault, name)| Some(RegistryEntry { name, ..vocabulary.fault(fault)?.entry.clone() }));
+    let entries: Vec<_> =
+        vocabulary.faults.iter().map(|fault| fault.entry.clone()).chain(second_names).collect();
+    let variants =
+        entries.iter().flat_map(|entry| named(entry, [("weight", weight.clone()), ("when", when.clone())]));
     let mix = json!({ "description": "The faults to draw from.", "type": "array", "minItems": 1, "items": any_of("A fault.", variants) });
     let every = json!({
         "description": "The time between two injections, and before the first.", "type": "string", "pattern": DURATION_RANGE,
@@ -329,7 +335,7 @@ fn faults(vocabulary: &Vocabulary) -> Value {
         schema
     };
     let seed = described(count(0, u64::MAX), "Fixes its random choices.");
-    let single = || vocabulary.faults.iter().flat_map(|fault| named(&fault.entry, [("seed", seed.clone())]));
+    let single = || entries.iter().flat_map(|entry| named(entry, [("seed", seed.clone())]));
     let wait = any_of("A moment or a duration.", [when.clone(), duration("A time.", None)].into_iter());
     let wait = object("A wait.", Map::from_iter([("wait".to_owned(), wait)]), &["wait"]);
     let step = any_of("A fault or a wait.", single().chain([wait]));

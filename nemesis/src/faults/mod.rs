@@ -83,7 +83,16 @@ pub fn registry() -> &'static [FaultKind] {
     ]
 }
 
+/// The faults that have two names: that of the registry, and that of the verb of choreographies. Both work in both places.
+pub const TWO_NAMES: [(&str, &str); 3] =
+    [("power-failure", "power-loss"), ("transfer-leader", "transfer"), ("take-snapshot", "snapshot")];
+
+/// The name in the registry for either name of a fault.
+pub fn registry_name(name: &str) -> &str {
+    TWO_NAMES.iter().find(|(_, verb)| *verb == name).map_or(name, |(fault, _)| fault)
+}
+
 /// The kind of this name.
 pub fn find(name: &str) -> Option<&'static FaultKind> {
-    registry().iter().find(|kind| kind.name == name)
+    registry().iter().find(|kind| kind.name == registry_name(name))
 }

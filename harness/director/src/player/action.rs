@@ -8,6 +8,7 @@ use checker::history::{Key, Op, ProcessId, Reply, Value as Datum};
 use checker::params::Param;
 use cluster::control::{Endpoint, Link};
 use cluster::start::{StartAs, Twin};
+use events::moment::ACTOR;
 use script::eval::{EvalContext, ExprValue, stored};
 use script::expr::Text;
 use script::model::{
@@ -60,6 +61,8 @@ pub enum Action {
         label: String,
         /// The fault and its settings.
         used: FaultUse,
+        /// The node of the last moment.
+        actor: Option<NodeId>,
     },
     /// Ask nodes for things, one after another.
     Order {
@@ -227,7 +230,11 @@ impl ActionResolver<'_> {
                     let node = Param::Text(self.node(text)?.to_string());
                     used.settings.0.insert(setting.clone(), node);
                 }
-                Action::Fault { label: self.label.unwrap_or_default().to_owned(), used }
+                let actor = match self.context.bindings.get(ACTOR) {
+                    Some(ExprValue::Node(node)) => Some(*node),
+                    _ => None,
+                };
+                Action::Fault { label: self.label.unwrap_or_default().to_owned(), used, actor }
             }
             Verb::Messages { action, skip, count, to, .. } => {
                 let rule = MessageRule {

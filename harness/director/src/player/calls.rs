@@ -25,10 +25,10 @@ impl Player {
         out: &mut Vec<ScriptCommand>,
         not_known: impl Fn(&Self, &str) -> InstructionResult,
     ) -> InstructionResult {
-        let maker = self.maker(index, step, now);
-        let at = called.at.as_ref().map(|at| maker.context.node(&at.expr));
+        let resolver = self.resolver(index, step, now);
+        let at = called.at.as_ref().map(|at| resolver.context.node(&at.expr));
         let (op, write_mode) =
-            (maker.call(&called.call, called.client.as_deref()), maker.write_mode(&called.write_mode));
+            (resolver.call(&called.call, called.client.as_deref()), resolver.write_mode(&called.write_mode));
         let (Some(op), Some(write_mode), false) = (op, write_mode, at == Some(None)) else {
             return not_known(self, "what to call, or where");
         };

@@ -18,12 +18,14 @@ pub use action::{Action, ActionResult, ActionStatus, Attempt, Invocation, Storag
 use checker::history::{Key, Op, Outcome, ProcessId};
 use cluster::control::ProcessState;
 use election::CutLinks;
+use events::NodeEvent;
+use events::moment::Moment;
 pub use last::LastClient;
-use program::Program;
+use program::{Opcode, Program};
 use records::{Nanos, StepFailure, StoryLine};
 use results::BegunOrder;
 use script::model::Script;
-use script::scene::{ObservedNode, Scene, TraceLine};
+use script::scene::{ObservedNode, Scene};
 use stores::client::RequestNumber;
 use stores::system::{NodeId, Role, View, WriteMode};
 use stores::view::Vote;
@@ -53,7 +55,7 @@ pub enum ScriptEvent {
         /// The number of the action.
         ticket: u64,
         /// How it ended.
-        taken: ActionResult,
+        result: ActionResult,
     },
     /// An attempt of an operation has ended.
     Ended {
@@ -61,8 +63,15 @@ pub enum ScriptEvent {
         number: u64,
         outcome: Outcome,
     },
-    /// The traces were read up to now; these lines are new.
-    Traced { lines: Vec<(NodeId, TraceLine)> },
+    /// The events were read up to now. These are new, and of kinds that conditions ask for.
+    Happened {
+        events: Vec<NodeEvent>,
+    },
+    Moment {
+        moment: Moment,
+        actor: NodeId,
+        at: Nanos,
+    },
 }
 
 /// A command for the timeline.
@@ -95,8 +104,7 @@ pub enum ScriptProgress {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct WatchList {
     pub nodes: BTreeSet<NodeId>,
-    /// Whether the traces, too.
-    pub trace: bool,
+    pub events: bool,
 }
 
 /// How often an open wait is looked at if nothing happens.
@@ -112,6 +120,8 @@ pub struct Player {
     within_ns: Nanos,
     op_timeout_ns: Nanos,
     scene: Scene,
+    /// The moments that any step waits for.
+    moments: Vec<Moment>,
     threads: Vec<Thread>,
     tickets: u64,
     /// Orders in the background, by the numbers of their actions.
@@ -165,6 +175,7 @@ impl Player {
             within_ns: script.within_ns,
             op_timeout_ns: script.op_timeout_ns,
             scene,
+            moments: script.moments(),
             threads: vec![Thread::at(0, None)],
             tickets: 0,
             orders: BTreeMap::new(),
@@ -207,13 +218,14 @@ impl Player {
                     seen.process_at = now;
                 }
             }
-            ScriptEvent::Executed { ticket, taken } => self.taken(now, ticket, taken, out),
+            ScriptEvent::Executed { ticket, result } => self.executed(now, ticket, result, out),
             ScriptEvent::Ended { number, outcome } => self.ended(number, outcome),
-            ScriptEvent::Traced { lines } => {
-                for (node, line) in lines {
-                    self.scene.trace.entry(node).or_default().push(line);
-                }
-                self.scene.trace_read = now;
+            ScriptEvent::Happened { events } => {
+                self.scene.events.extend(events);
+                self.scene.events_read = now;
+            }
+            ScriptEvent::Moment { moment, actor, at } => {
+                self.scene.moments.extend(self.moments.contains(&moment).then_some((moment, actor, at)));
             }
         }
     }
@@ -241,9 +253,19 @@ impl Player {
         wants
     }
 
+    /// The moments that open waits are for.
+    pub fn awaited(&self) -> impl Iterator<Item = Moment> {
+        self.threads.iter().filter(|thread| thread.is_looking()).filter_map(|thread| {
+            match self.program.instructions[thread.pc].what {
+                Opcode::Wait { moment, .. } => moment,
+                _ => None,
+            }
+        })
+    }
+
     /// The first members of the cluster.
     pub fn everybody(&self) -> WatchList {
-        WatchList { nodes: self.scene.members.clone(), trace: false }
+        WatchList { nodes: self.scene.members.clone(), events: false }
     }
 
     /// When to come back if nothing happens.

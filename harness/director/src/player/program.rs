@@ -2,6 +2,7 @@
 //!
 //! Invariant: every jump leads to an instruction or just after the last one, which is the end.
 
+use events::moment::Moment;
 use script::expr::Text;
 use script::model::{Nodes, Script, ScriptStep, Verb};
 
@@ -30,8 +31,8 @@ pub(super) struct Instruction {
 pub(super) enum Opcode {
     /// A verb that holds no steps.
     Do(Box<Verb>),
-    /// Goes to `then` when the condition has held for so long, and to `otherwise` when the time is over.
-    Wait { until: Text, hold_ns: u64, then: Pc, otherwise: Option<Pc> },
+    /// Goes to `then` at the moment or when the condition has held for so long, and to `otherwise` when the time is over.
+    Wait { until: Text, moment: Option<Moment>, hold_ns: u64, then: Pc, otherwise: Option<Pc> },
     /// Goes on if the condition holds, and ends the run if not.
     Demand(Text),
     /// Goes to one or the other.
@@ -99,9 +100,10 @@ impl Program {
             within_ns: step.within_ns,
         });
         match &step.verb {
-            Verb::Wait { until, hold_ns, then, otherwise } => {
+            Verb::Wait { until, moment, hold_ns, then, otherwise } => {
                 let wait = |then, otherwise| Opcode::Wait {
                     until: until.clone(),
+                    moment: *moment,
                     hold_ns: *hold_ns,
                     then,
                     otherwise,

@@ -44,21 +44,21 @@ impl Player {
         &mut self,
         now: Nanos,
         order: BegunOrder,
-        taken: ActionResult,
+        result: ActionResult,
         out: &mut Vec<ScriptCommand>,
     ) {
-        let (outcome, how) = match taken.outcome {
+        let (outcome, how) = match result.outcome {
             ActionStatus::Done => (Outcome::Ok(Reply::Done), "done"),
-            ActionStatus::Refused => (Outcome::Failed(taken.said.clone()), "refused"),
-            ActionStatus::NotDone => (Outcome::Failed(taken.said.clone()), "not done"),
-            ActionStatus::Failed => (Outcome::Unknown(taken.said.clone()), "unknown"),
+            ActionStatus::Refused => (Outcome::Failed(result.said.clone()), "refused"),
+            ActionStatus::NotDone => (Outcome::Failed(result.said.clone()), "not done"),
+            ActionStatus::Failed => (Outcome::Unknown(result.said.clone()), "unknown"),
         };
         if let Some(name) = order.name {
             let ended = scene::OperationState { outcome: Some(outcome), unanswered: false };
             self.scene.operations.insert(name, ended);
         }
         let line = self.title(order.step).line;
-        let seen = format!("{how}: {}", taken.said);
+        let seen = format!("{how}: {}", result.said);
         let (step, came) = (order.text, StepStatus::Done);
         out.push(ScriptCommand::Tell(StoryLine {
             from: order.from,
@@ -73,15 +73,15 @@ impl Player {
     }
 
     /// An action has ended.
-    pub(super) fn taken(
+    pub(super) fn executed(
         &mut self,
         now: Nanos,
         ticket: u64,
-        taken: ActionResult,
+        result: ActionResult,
         out: &mut Vec<ScriptCommand>,
     ) {
         if let Some(order) = self.orders.remove(&ticket) {
-            return self.order_ended(now, order, taken, out);
+            return self.order_ended(now, order, result, out);
         }
         let Some(index) = self.threads.iter().position(|thread| thread.state == ThreadState::Doing(ticket))
         else {
@@ -90,11 +90,11 @@ impl Player {
         let instruction = self.program.instructions[self.threads[index].pc].clone();
         let Opcode::Do(verb) = &instruction.what else { return };
         if let Verb::Start { .. } = verb.as_ref() {
-            let nodes = self.maker(index, instruction.step, now).action(verb);
+            let nodes = self.resolver(index, instruction.step, now).action(verb);
             if let Some(Action::Start { nodes, .. }) = nodes {
                 for node in nodes {
                     if let Some(seen) = self.scene.nodes.get_mut(&node) {
-                        seen.refused = taken.refused.contains(&node);
+                        seen.refused = result.refused.contains(&node);
                     }
                 }
             }
@@ -107,15 +107,15 @@ impl Player {
             _ => Some(ActionStatus::Done),
         };
         match wanted {
-            Some(wanted) if wanted != taken.outcome => {
+            Some(wanted) if wanted != result.outcome => {
                 let why = match wanted {
-                    ActionStatus::Refused => format!("it was expected to be refused: {}", taken.said),
-                    _ => taken.said,
+                    ActionStatus::Refused => format!("it was expected to be refused: {}", result.said),
+                    _ => result.said,
                 };
                 self.miss(index, now, why, out);
             }
             _ => {
-                self.tell(index, instruction.step, now, StepStatus::Done, taken.said, out);
+                self.tell(index, instruction.step, now, StepStatus::Done, result.said, out);
                 let thread = &mut self.threads[index];
                 thread.pc += 1;
                 thread.state = ThreadState::Fresh;

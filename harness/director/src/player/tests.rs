@@ -2,6 +2,7 @@
 
 use checker::history::{Key, Op, Outcome, Reply, Value};
 use cluster::control::ProcessState;
+use events::moment::Moment;
 use records::{Nanos, StepStatus, StoryLine};
 use stores::order::Order;
 use stores::system::{NodeId, Role, View, WriteMode};
@@ -58,16 +59,22 @@ impl Play {
         self
     }
 
+    fn sees(&mut self, moment: Moment, node: u16, at: Nanos) {
+        self.step(|player, now, out| {
+            player.hear(now, ScriptEvent::Moment { moment, actor: NodeId(node), at }, out)
+        });
+    }
+
     /// The next action, which is done at once.
     fn action(&mut self) -> Action {
-        let ScriptCommand::Execute { ticket, action } = self.commands.remove(0) else { panic!("no deed") };
-        self.taken(ticket, ActionStatus::Done);
+        let ScriptCommand::Execute { ticket, action } = self.commands.remove(0) else { panic!("no action") };
+        self.executed(ticket, ActionStatus::Done);
         action
     }
 
-    fn taken(&mut self, ticket: u64, outcome: ActionStatus) {
-        let taken = ActionResult { outcome, said: "so it is".to_owned(), refused: Vec::new() };
-        self.step(|player, now, out| player.hear(now, ScriptEvent::Executed { ticket, taken }, out));
+    fn executed(&mut self, ticket: u64, outcome: ActionStatus) {
+        let result = ActionResult { outcome, said: "so it is".to_owned(), refused: Vec::new() };
+        self.step(|player, now, out| player.hear(now, ScriptEvent::Executed { ticket, result }, out));
     }
 
     /// The node of the next action, which has to be a campaign.
@@ -121,6 +128,30 @@ fn what_does_not_come_about_in_time_ends_it_with_everything_that_is_known() {
     assert!(missed.why.contains("within 50ms: role(n1) is candidate@3"), "{}", missed.why);
     assert!(missed.views[0].starts_with("n1: candidate@3"), "{:?}", missed.views);
     assert_eq!(play.story.last().map(|line| line.came), Some(StepStatus::Missed));
+}
+
+#[test]
+fn a_moment_counts_once_from_the_start_of_the_last_action_and_names_its_actor() {
+    let mut play = Play::new(
+        "steps:\n  - campaign: n1\n  - campaign: n2\n  - wait: elected\n  - wait: elected\n    within: 50ms\n  - \
+         campaign: actor\n  - { fault: { pause: { target: others } }, label: p }\n",
+    );
+    assert_eq!(play.at(10 * MS).campaigns(), NodeId(1));
+    play.at(20 * MS).sees(Moment::Elected, 1, 9 * MS);
+    play.sees(Moment::Elected, 2, 11 * MS);
+    assert_eq!(play.campaigns(), NodeId(2), "the election is over before this order has returned");
+    assert_eq!(play.story.last().map(|line| line.seen.as_str()), Some("at n2"));
+    assert_eq!(play.player.awaited().collect::<Vec<_>>(), [Moment::Elected]);
+    play.sees(Moment::Vote, 1, 20 * MS);
+    play.sees(Moment::Elected, 3, 20 * MS);
+    assert_eq!(play.campaigns(), NodeId(3));
+    assert!(matches!(play.action(), Action::Fault { actor: Some(NodeId(3)), .. }));
+
+    let mut play = Play::new("steps:\n  - wait: snapshot\n    within: 50ms\n");
+    assert_eq!(
+        play.at(50 * MS).player.missed().map(|missed| missed.why.as_str()),
+        Some("`snapshot` did not come within 50ms")
+    );
 }
 
 #[test]
@@ -261,8 +292,8 @@ fn a_step_that_is_refused_is_missed_unless_that_is_expected() {
         ("steps:\n  - campaign: { node: n1, expect: refused }\n", not_done, ScriptProgress::Missed),
     ] {
         let mut play = Play::new(steps);
-        let ScriptCommand::Execute { ticket, .. } = play.commands.remove(0) else { panic!("no deed") };
-        play.taken(ticket, outcome);
+        let ScriptCommand::Execute { ticket, .. } = play.commands.remove(0) else { panic!("no action") };
+        play.executed(ticket, outcome);
         assert_eq!(play.player.progress(), progress, "{steps} {outcome:?}");
     }
 }
@@ -297,10 +328,10 @@ fn an_order_in_the_background_lets_its_step_go_on_and_is_known_when_it_has_ended
              wait: {condition}(x)\n"
         );
         let mut play = Play::new(&steps);
-        let ScriptCommand::Execute { ticket, .. } = play.commands.remove(0) else { panic!("no deed") };
+        let ScriptCommand::Execute { ticket, .. } = play.commands.remove(0) else { panic!("no action") };
         assert!(matches!(play.action(), Action::Signal { .. }), "the step has not waited for the order");
         assert_eq!(play.player.progress(), ScriptProgress::Going);
-        play.taken(ticket, outcome);
+        play.executed(ticket, outcome);
         assert_eq!(play.player.progress(), ScriptProgress::Done, "{condition}");
         let told = play.story.iter().filter(|line| line.step.starts_with("begin:")).count();
         assert_eq!(told, 2, "when it began and when it ended: {:?}", play.story);

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
+use events::moment::{ACTOR, Moment};
 use records::{Nanos, StepFailure, StepStatus, StoryLine};
 use script::eval::{Bindings, EvalContext, ExprValue};
 use script::expr::{Expr, ExprKind, Function, Text};
@@ -30,6 +31,8 @@ pub(super) struct Thread {
     pub(super) began: Nanos,
     /// Since when the condition of the present wait has held.
     holds_since: Option<Nanos>,
+    /// From when on a moment counts: the start of the last action, which may cause it before it ends, or the end of the last wait.
+    moments_from: Nanos,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -85,6 +88,7 @@ impl Thread {
             parent,
             began: 0,
             holds_since: None,
+            moments_from: 0,
         }
     }
 
@@ -236,8 +240,15 @@ impl Player {
             if late { InstructionResult::Miss(why) } else { InstructionResult::Stay }
         };
         match &instruction.what {
-            Opcode::Do(verb) => self.request_action(index, number, verb, now, out, &not_known),
-            Opcode::Wait { until, hold_ns, then, otherwise } => {
+            Opcode::Do(verb) => {
+                self.threads[index].moments_from = now;
+                self.request_action(index, number, verb, now, out, &not_known)
+            }
+            Opcode::Wait { moment: Some(moment), then, otherwise, .. } => {
+                self.wait_for(index, number, *moment, (*then, *otherwise), now)
+            }
+            Opcode::Wait { until, hold_ns, then, otherwise, .. } => {
+                self.threads[index].moments_from = now;
                 self.wait(index, instruction, (until, *hold_ns), (*then, *otherwise), now)
             }
             Opcode::Demand(condition) => match self.context(index, now).holds(&condition.expr) {
@@ -276,7 +287,7 @@ impl Player {
                 InstructionResult::Go(next, None)
             }
             Opcode::Again { until, body } => self.again(index, until.as_ref(), *body, late, now),
-            Opcode::Each { nodes } => match self.maker(index, number, now).nodes(nodes) {
+            Opcode::Each { nodes } => match self.resolver(index, number, now).nodes(nodes) {
                 Some(nodes) => {
                     self.threads[index].open();
                     self.threads[index].loops.push(Loop::Nodes(nodes.into()));
@@ -290,6 +301,7 @@ impl Player {
                 for branch in branches {
                     let mut thread = Thread::at(*branch, Some(index));
                     thread.bindings = self.threads[index].bindings.clone();
+                    thread.moments_from = self.threads[index].moments_from;
                     self.threads.push(thread);
                 }
                 InstructionResult::Enter(ThreadState::Joining(branches.len()))
@@ -334,8 +346,8 @@ impl Player {
             }
             _ => {}
         }
-        let maker = self.maker(index, number, now);
-        let (action, filter) = (maker.action(verb), maker.filter(verb));
+        let resolver = self.resolver(index, number, now);
+        let (action, filter) = (resolver.action(verb), resolver.filter(verb));
         let (Some(action), label) = (action, self.title(number).label.clone()) else {
             return not_known(self, "which nodes this step is about");
         };
@@ -355,7 +367,7 @@ impl Player {
         }
     }
 
-    pub(super) fn maker(&self, index: usize, step: usize, now: Nanos) -> ActionResolver<'_> {
+    pub(super) fn resolver(&self, index: usize, step: usize, now: Nanos) -> ActionResolver<'_> {
         let all = self.scene.nodes.keys().copied().collect();
         let label = self.title(step).label.as_deref();
         ActionResolver { context: self.context(index, now), all, step, label }
@@ -391,6 +403,35 @@ impl Player {
                     "it did not come about within {}: {seen}",
                     self.within(instruction.step)
                 ))
+            }
+        }
+    }
+
+    /// Waits for a moment, and binds its actor.
+    fn wait_for(
+        &mut self,
+        index: usize,
+        step: usize,
+        wanted: Moment,
+        (then, otherwise): (Pc, Option<Pc>),
+        now: Nanos,
+    ) -> InstructionResult {
+        let (is_late, within) = (self.is_late(index, step, now), self.within(step));
+        let thread = &mut self.threads[index];
+        let seen =
+            self.scene.moments.iter().find(|(moment, _, at)| *moment == wanted && *at >= thread.moments_from);
+        match (seen, otherwise) {
+            (Some((_, actor, at)), _) => {
+                thread.moments_from = at + 1;
+                thread.bindings.insert(ACTOR.to_owned(), ExprValue::Node(*actor));
+                InstructionResult::Go(then, Some((StepStatus::Done, format!("at {actor}"))))
+            }
+            (None, _) if !is_late => InstructionResult::Stay,
+            (None, Some(otherwise)) => {
+                InstructionResult::Go(otherwise, Some((StepStatus::Otherwise, String::new())))
+            }
+            (None, None) => {
+                InstructionResult::Miss(format!("`{}` did not come within {within}", wanted.name()))
             }
         }
     }
@@ -537,7 +578,7 @@ impl Player {
         let mut look = |text: &Text| {
             text.expr.walk(&mut |expr| {
                 let ExprKind::Call { function, args, .. } = &expr.kind else { return };
-                wants.trace |= function.reads_trace();
+                wants.events |= function.reads_events();
                 if function.asks_nodes() {
                     match about(*function, args, &context) {
                         Some(node) => drop(wants.nodes.insert(node)),

@@ -3,9 +3,11 @@
 //! Invariant: an event that did happen is shown, and one that did not is only said to be absent where the run and every
 //! node's trace are whole.
 
-use checker::trace::{SnapshotState, Trace, TraceEventKind, TracedRole};
+use checker::trace::{SnapshotState, Trace, TracedNode};
 use checker::verdict::{Evidence, Verdict};
+use events::{Followed, Happening};
 use script::model::Script;
+use stores::system::Role;
 use suite::{Behaviour, ClaimedEvent, When};
 
 use super::{CUT_OFF, holds, seconds, violated};
@@ -104,82 +106,55 @@ fn exits(recorded: &RecordedRun) -> Result<Vec<Seen>, String> {
 }
 
 fn traced(wanted: ClaimedEvent, trace: &Trace) -> Vec<Seen> {
-    let mut stood = vec![false; trace.nodes.len()];
-    let mut seen = Vec::new();
-    for event in &trace.events {
-        let node = event.node.0 as usize;
-        let what = words(wanted, event.what, event.term, stood[node], trace);
-        match event.what {
-            TraceEventKind::Role(role, _) => {
-                stood[node] = matches!(role, TracedRole::Leader | TracedRole::Candidate)
-            }
-            TraceEventKind::Boot(_) => stood[node] = false,
-            _ => {}
-        }
-        let name = trace.name(event.node);
-        // A vote for oneself says nothing about the others.
-        let own = matches!(event.what, TraceEventKind::Vote(to) if to == event.node);
-        seen.extend(what.filter(|_| !own).map(|what| Seen {
-            at: event.time,
-            node: name.to_owned(),
-            term: Some(event.term),
-            what,
-        }));
-    }
-    seen
+    let seen = events::follow_trace(trace).filter_map(|followed| {
+        let (what, event) = (words(wanted, &followed, trace)?, followed.event);
+        Some(Seen { at: event.at, node: trace.name(event.node).to_owned(), term: event.term, what })
+    });
+    seen.collect()
 }
 
-/// The event in words, if it is the wanted one. `stood` says whether the node led or stood for election before.
-fn words(
-    wanted: ClaimedEvent,
-    what: TraceEventKind,
-    term: u64,
-    stood: bool,
-    trace: &Trace,
-) -> Option<String> {
-    let list = |span| {
-        let names: Vec<&str> = trace.list(span).iter().map(|node| trace.name(*node)).collect();
-        names.join(", ")
-    };
-    match (wanted, what) {
-        (ClaimedEvent::Elected, TraceEventKind::Role(TracedRole::Leader, votes)) => {
-            Some(format!("leads term {term}, voted for by {}", list(votes)))
+/// The event in words, if it is the wanted one.
+fn words(wanted: ClaimedEvent, followed: &Followed<TracedNode>, trace: &Trace) -> Option<String> {
+    let list =
+        |nodes: &[TracedNode]| nodes.iter().map(|node| trace.name(*node)).collect::<Vec<_>>().join(", ");
+    let (event, term) = (&followed.event, followed.event.term?);
+    let stood = matches!(followed.role_before, Some(Role::Leader | Role::Candidate));
+    Some(match (wanted, &event.what) {
+        (ClaimedEvent::Elected, Happening::Role { role: Role::Leader, votes }) => {
+            format!("leads term {term}, voted for by {}", list(votes))
         }
-        (ClaimedEvent::Campaigns, TraceEventKind::Role(TracedRole::Candidate, _)) => {
-            Some(format!("asks for votes in term {term}"))
+        (ClaimedEvent::Campaigns, Happening::Role { role: Role::Candidate, .. }) => {
+            format!("asks for votes in term {term}")
         }
-        (ClaimedEvent::AsksPreVote, TraceEventKind::Role(TracedRole::PreCandidate, _)) => {
-            Some(format!("asks for pre-votes in term {term}"))
+        (ClaimedEvent::AsksPreVote, Happening::Role { role: Role::PreCandidate, .. }) => {
+            format!("asks for pre-votes in term {term}")
         }
-        (ClaimedEvent::Follows, TraceEventKind::Role(TracedRole::Follower, _)) if stood => {
-            Some(format!("follows in term {term}"))
+        (ClaimedEvent::Follows, Happening::Role { role: Role::Follower, .. }) if stood => {
+            format!("follows in term {term}")
         }
-        (ClaimedEvent::Votes, TraceEventKind::Vote(to)) => {
-            Some(format!("votes for {} in term {term}", trace.name(to)))
+        // A vote for oneself says nothing about the others.
+        (ClaimedEvent::Votes, Happening::Vote { to }) if *to != event.node => {
+            format!("votes for {} in term {term}", trace.name(*to))
         }
-        (ClaimedEvent::Truncates, TraceEventKind::Truncate(from)) => {
-            Some(format!("removes its log from index {from} on"))
+        (ClaimedEvent::Truncates, Happening::Truncate { from }) => {
+            format!("removes its log from index {from} on")
         }
-        (ClaimedEvent::TakesSnapshot, TraceEventKind::Snapshot(SnapshotState::Taken, index, _)) => {
-            Some(format!("takes a snapshot up to entry {index}"))
+        (ClaimedEvent::TakesSnapshot, Happening::Snapshot { state: SnapshotState::Taken, index }) => {
+            format!("takes a snapshot up to entry {index}")
         }
-        (ClaimedEvent::InstallsSnapshot, TraceEventKind::Snapshot(SnapshotState::Installed, index, _)) => {
-            Some(format!("installs a snapshot up to entry {index}"))
+        (ClaimedEvent::InstallsSnapshot, Happening::Snapshot { state: SnapshotState::Installed, index }) => {
+            format!("installs a snapshot up to entry {index}")
         }
-        (ClaimedEvent::Restarts, TraceEventKind::Boot(boot)) if boot.count > 1 => {
-            Some(format!("starts again (start {})", boot.count))
+        (ClaimedEvent::Restarts, Happening::Boot { count: Some(count @ 2..) }) => {
+            format!("starts again (start {count})")
         }
-        (ClaimedEvent::CommitsOldTerm, TraceEventKind::Commit(commit))
-            if !trace.list(commit.acks).is_empty() && commit.entry_term < term =>
+        (ClaimedEvent::CommitsOldTerm, Happening::Commit { index, entry_term, acks })
+            if !acks.is_empty() && *entry_term < term =>
         {
-            let acks = list(commit.acks);
-            Some(format!(
-                "commits entry {} of term {} in term {term}, counting {acks}",
-                commit.index, commit.entry_term
-            ))
+            format!("commits entry {index} of term {entry_term} in term {term}, counting {}", list(acks))
         }
-        _ => None,
-    }
+        _ => return None,
+    })
 }
 
 #[cfg(test)]

@@ -7,8 +7,8 @@
 //! Left out on purpose: rates. A single answer ends a stretch.
 
 use checker::history::Operation;
-use checker::trace::{TraceEventKind, TracedRole};
 use checker::verdict::{Evidence, Verdict};
+use events::moment::Moment;
 use suite::{Liveness, ProgressKind, duration_text};
 
 use super::{Window, holds, seconds, violated};
@@ -213,10 +213,11 @@ fn first_election(window: Window, recorded: &RecordedRun) -> Result<Option<(u64,
     if trace.events.is_empty() {
         return Err("there is no trace of any node".to_owned());
     }
-    let elected = trace.events.iter().find(|event| {
-        window.holds(event.time) && matches!(event.what, TraceEventKind::Role(TracedRole::Leader, _))
-    });
-    Ok(elected.map(|event| (event.time, format!("{} leads term {}", trace.name(event.node), event.term))))
+    let elections = events::follow_trace(trace).filter(|followed| followed.moment() == Some(Moment::Elected));
+    let first = elections.map(|followed| followed.event).find(|event| window.holds(event.at));
+    Ok(first.map(|event| {
+        (event.at, format!("{} leads term {}", trace.name(event.node), event.term.unwrap_or(0)))
+    }))
 }
 
 fn elected_within(claim: &Liveness, window: Window, recorded: &RecordedRun) -> Result<Verdict, String> {

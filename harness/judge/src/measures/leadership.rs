@@ -4,7 +4,9 @@
 //! killed, until the last line that it wrote before, so that an idle leader's last time may count as leaderless.
 //! Several leaders of different terms at once are possible, and then somebody leads.
 
-use checker::trace::{Trace, TraceEventKind, TracedNode, TracedRole};
+use checker::trace::Trace;
+use events::{Stretch, StretchEnd};
+use stores::system::Role;
 
 use super::Window;
 
@@ -27,64 +29,46 @@ impl Leadership {
         if trace.events.is_empty() {
             return None;
         }
-        let mut found = Self { leaderless: leaderless(trace, window), ..Self::default() };
-        let mut last: Option<TracedNode> = None;
-        let (mut before, mut highest) = (0, 0);
-        for event in &trace.events {
-            let within = (window.from..=window.to).contains(&event.time);
-            if event.time <= window.to {
-                highest = highest.max(event.term);
-            }
-            if event.time < window.from {
-                before = highest;
-            }
-            if !matches!(event.what, TraceEventKind::Role(TracedRole::Leader, _)) {
-                continue;
-            }
-            found.elections += u64::from(within);
-            found.changes += u64::from(within && last.is_some_and(|last| last != event.node));
-            last = Some(event.node);
-        }
-        found.terms = highest - before;
-        Some(found)
+        let mut reigns = events::stretches(trace);
+        reigns.retain(|stretch| stretch.role == Role::Leader);
+        let highest_term = |is_meant: &dyn Fn(u64) -> bool| {
+            trace
+                .events
+                .iter()
+                .filter(|event| is_meant(event.time))
+                .map(|event| event.term)
+                .max()
+                .unwrap_or(0)
+        };
+        let is_within = |reign: &Stretch| (window.from..=window.to).contains(&reign.first.at);
+        let is_change = |two: &&[Stretch]| is_within(&two[1]) && two[0].first.node != two[1].first.node;
+        Some(Self {
+            elections: reigns.iter().filter(|reign| is_within(reign)).count() as u64,
+            changes: reigns.windows(2).filter(is_change).count() as u64,
+            terms: highest_term(&|at| at <= window.to).saturating_sub(highest_term(&|at| at < window.from)),
+            leaderless: leaderless(&reigns, window),
+        })
     }
 }
 
-fn leaderless(trace: &Trace, window: Window) -> Vec<u64> {
-    let mut reigns: Vec<(u64, u64)> = trace.all_nodes().flat_map(|node| reigns(trace, node)).collect();
-    reigns.sort_unstable();
+/// The gaps between reigns that are sorted by their starts.
+fn leaderless(reigns: &[Stretch], window: Window) -> Vec<u64> {
     let mut since = window.from;
     let mut gaps = Vec::new();
-    for (from, to) in reigns {
-        if from > since && since < window.to {
-            gaps.push(from.min(window.to) - since);
+    for reign in reigns {
+        if reign.first.at > since && since < window.to {
+            gaps.push(reign.first.at.min(window.to) - since);
         }
-        since = since.max(to);
+        since = since.max(match reign.end {
+            StretchEnd::Changed(at) => at,
+            StretchEnd::Restarted(_) => reign.last_at,
+            StretchEnd::Open => u64::MAX,
+        });
     }
     if since < window.to {
         gaps.push(window.to - since);
     }
     gaps
-}
-
-/// When this node led.
-fn reigns(trace: &Trace, node: TracedNode) -> Vec<(u64, u64)> {
-    let mut reigns = Vec::new();
-    let mut since = None;
-    let mut last = 0;
-    for position in trace.of(node) {
-        let event = &trace.events[position];
-        match event.what {
-            TraceEventKind::Boot(_) => reigns.extend(since.take().map(|since| (since, last))),
-            TraceEventKind::Role(TracedRole::Leader, _) => since = since.or(Some(event.time)),
-            TraceEventKind::Role(..) => reigns.extend(since.take().map(|since| (since, event.time))),
-            _ => {}
-        }
-        last = event.time;
-    }
-    // The process may live on without anything to write down.
-    reigns.extend(since.map(|since| (since, u64::MAX)));
-    reigns
 }
 
 #[cfg(test)]

@@ -3,8 +3,11 @@
 //!
 //! A node is down from the last thing that it told until it starts again: its trace knows no more, and no less.
 
-use checker::trace::{Trace, TraceEvent, TraceEventKind, TracedNode, TracedRole};
+use checker::trace::{Trace, TracedNode};
+use events::moment::Moment;
+use events::{Followed, Happening, NodeEvent, Stretch, StretchEnd};
 use records::ExitRecord;
+use stores::system::Role;
 
 use super::escape::clip;
 use super::items;
@@ -21,7 +24,7 @@ const LONG: usize = 240;
 /// A tab with the nodes, and the events of a counterexample if one is given. `exits` are the nodes that ended by themselves.
 pub(super) fn tab(trace: &Trace, exits: &[ExitRecord], label: &str, core: &[Actor]) -> Tab {
     let mut all = roles(trace, exits);
-    all.extend(trace.events.iter().filter_map(|event| instant(trace, event)));
+    all.extend(events::follow_trace(trace).filter_map(|followed| instant(trace, &followed.event)));
     // The events that are told in the counterexample's words need not be told twice.
     let told = |item: &Item| {
         item.shape == BarShape::Instant
@@ -67,11 +70,10 @@ pub(super) fn tab(trace: &Trace, exits: &[ExitRecord], label: &str, core: &[Acto
 
 /// When leadership changed hands.
 pub(super) fn changes(trace: &Trace) -> Vec<Mark> {
-    let leads =
-        trace.events.iter().filter(|event| matches!(event.what, TraceEventKind::Role(TracedRole::Leader, _)));
-    let mark = |event: &TraceEvent| Mark {
-        at: event.time,
-        label: format!("{} leads term {}", trace.name(event.node), event.term),
+    let leads = events::follow_trace(trace).filter(|followed| followed.moment() == Some(Moment::Elected));
+    let mark = |Followed { event, .. }: Followed<TracedNode>| Mark {
+        at: event.at,
+        label: format!("{} leads term {}", trace.name(event.node), event.term.unwrap_or(0)),
         kind: "leader",
     };
     let mut marks: Vec<Mark> = leads.map(mark).collect();
@@ -85,47 +87,21 @@ pub(super) fn changes(trace: &Trace) -> Vec<Mark> {
 /// From each change of a node's role to its next, and between two starts of it the time in which it was down.
 fn roles(trace: &Trace, exits: &[ExitRecord]) -> Vec<Item> {
     let end = trace.events.last().map_or(0, |event| event.time);
-    let mut current: Vec<Option<Item>> = vec![None; trace.nodes.len()];
-    // The last that each node told of itself.
-    let mut told: Vec<u64> = vec![0; trace.nodes.len()];
     let mut items = Vec::new();
-    for event in &trace.events {
-        let lane = event.node.0 as usize;
-        let last_sign = std::mem::replace(&mut told[lane], event.time);
-        let next = match event.what {
-            TraceEventKind::Role(role, votes) => Some(segment(trace, event, role, votes)),
-            // It begins as a follower of its term, and says so by starting.
-            TraceEventKind::Boot(_) => Some(Item {
-                lane,
-                start: event.time,
-                shape: BarShape::Follower,
-                label: String::new(),
-                words: format!("follows in term {}", event.term),
-                who: trace.name(event.node).to_owned(),
-                ..Item::default()
-            }),
-            _ => None,
-        };
-        let Some(next) = next else { continue };
-        let starts = matches!(event.what, TraceEventKind::Boot(_));
-        if let Some(last) = current[lane].replace(next) {
-            let until = if starts { last_sign } else { event.time };
-            items.push(Item { end: Some(until), ..last });
-            if starts {
-                items.push(down(trace, event.node, (last_sign, event.time)));
+    for stretch in events::stretches(trace) {
+        let (node, last_at) = (stretch.first.node, stretch.last_at);
+        let (until, up_again) = match stretch.end {
+            StretchEnd::Changed(at) => (at, None),
+            StretchEnd::Restarted(at) => (last_at, Some(at)),
+            StretchEnd::Open => {
+                // It may have ended by itself, with nothing after that.
+                let gone = exits.iter().filter(|exit| exit.node == trace.name(node) && exit.at >= last_at);
+                let until = gone.map(|exit| exit.at).max().unwrap_or(end);
+                (until, (until < end).then_some(end))
             }
-        }
-    }
-    for last in current.into_iter().flatten() {
-        let lane = last.lane;
-        let name = &trace.nodes[lane];
-        // It ended by itself, and nothing came after that.
-        let gone = exits.iter().filter(|exit| exit.node == *name && exit.at >= told[lane]);
-        let ended = gone.map(|exit| exit.at).max();
-        items.push(Item { end: Some(ended.unwrap_or(end)), ..last });
-        if let Some(ended) = ended.filter(|ended| *ended < end) {
-            items.push(down(trace, TracedNode(lane as u16), (ended, end)));
-        }
+        };
+        items.push(Item { end: Some(until), ..segment(trace, &stretch) });
+        items.extend(up_again.map(|at| down(trace, node, (until, at))));
     }
     items
 }
@@ -143,30 +119,28 @@ fn down(trace: &Trace, node: TracedNode, (from, to): (u64, u64)) -> Item {
     }
 }
 
-fn segment(trace: &Trace, event: &TraceEvent, role: TracedRole, votes: checker::trace::Span) -> Item {
-    let (shape, label, mut words) = match role {
-        TracedRole::Leader => {
-            (BarShape::Leader, format!("leads {}", event.term), format!("leads term {}", event.term))
+fn segment(trace: &Trace, stretch: &Stretch) -> Item {
+    let (event, term) = (&stretch.first, stretch.first.term.unwrap_or(0));
+    let (shape, label, mut words) = match stretch.role {
+        Role::Leader => (BarShape::Leader, format!("leads {term}"), format!("leads term {term}")),
+        Role::Candidate => {
+            (BarShape::Candidate, term.to_string(), format!("stands for election in term {term}"))
         }
-        TracedRole::Candidate => (
-            BarShape::Candidate,
-            format!("{}", event.term),
-            format!("stands for election in term {}", event.term),
-        ),
-        TracedRole::PreCandidate => {
-            (BarShape::Candidate, String::new(), format!("asks whether it could win term {}", event.term + 1))
+        Role::PreCandidate => {
+            (BarShape::Candidate, String::new(), format!("asks whether it could win term {}", term + 1))
         }
-        TracedRole::Follower => {
-            (BarShape::Follower, String::new(), format!("follows in term {}", event.term))
-        }
+        Role::Follower => (BarShape::Follower, String::new(), format!("follows in term {term}")),
     };
-    let voters: Vec<&str> = trace.list(votes).iter().map(|&node| trace.name(node)).collect();
+    let voters: Vec<&str> = match &event.what {
+        Happening::Role { votes, .. } => votes.iter().map(|node| trace.name(*node)).collect(),
+        _ => Vec::new(),
+    };
     if !voters.is_empty() {
         words.push_str(&format!(", voted for by {}", voters.join(", ")));
     }
     Item {
         lane: event.node.0 as usize,
-        start: event.time,
+        start: event.at,
         shape,
         label,
         words: clip(&words, LONG),
@@ -176,17 +150,17 @@ fn segment(trace: &Trace, event: &TraceEvent, role: TracedRole, votes: checker::
 }
 
 /// An event that helps to read the others.
-fn instant(trace: &Trace, event: &TraceEvent) -> Option<Item> {
+fn instant(trace: &Trace, event: &NodeEvent<TracedNode>) -> Option<Item> {
     let words = match event.what {
-        TraceEventKind::Boot(boot) => format!("starts (start {}) in term {}", boot.count, event.term),
-        TraceEventKind::Vote(to) => format!("votes for {} in term {}", trace.name(to), event.term),
-        TraceEventKind::Truncate(from) => format!("removes its log from index {from} on"),
+        Happening::Boot { count } => format!("starts (start {}) in term {}", count?, event.term?),
+        Happening::Vote { to } => format!("votes for {} in term {}", trace.name(to), event.term?),
+        Happening::Truncate { from } => format!("removes its log from index {from} on"),
         _ => return None,
     };
     Some(Item {
         lane: event.node.0 as usize,
-        start: event.time,
-        end: Some(event.time),
+        start: event.at,
+        end: Some(event.at),
         shape: BarShape::Instant,
         words: clip(&words, LONG),
         who: clip(trace.name(event.node), LONG),

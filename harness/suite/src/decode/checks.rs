@@ -175,7 +175,9 @@ fn all_that_fit(
         EvidenceSource::Any => true,
         EvidenceSource::Model => fits_model(check.entry.name),
         EvidenceSource::FinalReads => finish == Finish::Heal && fits_model(check.entry.name),
-        EvidenceSource::Trace => system.capabilities.trace && !STRICT_CHECKS.contains(&check.entry.name),
+        EvidenceSource::Trace(needed) => {
+            system.untraced(needed).is_none() && !STRICT_CHECKS.contains(&check.entry.name)
+        }
     };
     let mut checks = Vec::new();
     for check in vocabulary.checks.iter().filter(fits) {
@@ -214,10 +216,8 @@ fn check(
         return None;
     };
     let misfit = match found.evidence {
-        EvidenceSource::Trace => system.entry.filter(|system| !system.capabilities.trace).map(|system| {
-            let name = system.entry.name;
-            format!("`{}` is judged from the traces of the nodes, and `{name}` writes none", named.name)
-        }),
+        EvidenceSource::Trace(needed) => (system.entry.and_then(|system| system.untraced(needed)))
+            .map(|why| format!("`{}` is judged from the traces of the nodes, and {why}", named.name)),
         EvidenceSource::Model | EvidenceSource::FinalReads => workload
             .filter(|workload| {
                 !workload.checks.contains(&named.name) && !workload.optional_checks.contains(&named.name)

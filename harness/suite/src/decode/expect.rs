@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use basics::suggest;
+use events::EventKinds;
 
 use super::system::SystemSection;
 use super::{checks, unknown};
@@ -129,7 +130,7 @@ fn liveness(
         Some(entry) => {
             let found = choose(entry, &ProgressKind::ALL, out);
             if found == Some(ProgressKind::Elections) {
-                needs_trace(&entry.value, "elections are", context, out);
+                needs_trace(&entry.value, "elections are", ClaimedEvent::Elected.needs(), context, out);
             }
             found
         }
@@ -170,11 +171,18 @@ fn choose<T: Copy, const N: usize>(
     named.iter().find(|(name, _)| *name == word).map(|(_, value)| *value)
 }
 
-fn needs_trace(node: &YamlNode, what: &str, context: &ExpectContext<'_>, out: &mut Diagnostics) {
-    if let Some(system) = context.system.entry.filter(|system| !system.capabilities.trace) {
-        let name = system.entry.name;
-        let message = format!("{what} read from the traces of the nodes, and `{name}` writes none");
-        out.push(Diagnostic::new(node.place.clone(), message));
+fn needs_trace(
+    node: &YamlNode,
+    what: &str,
+    needed: EventKinds,
+    context: &ExpectContext<'_>,
+    out: &mut Diagnostics,
+) {
+    if let Some(why) = context.system.entry.and_then(|system| system.untraced(needed)) {
+        out.push(Diagnostic::new(
+            node.place.clone(),
+            format!("{what} read from the traces of the nodes, and {why}"),
+        ));
     }
 }
 
@@ -333,8 +341,8 @@ fn behaviour(node: &YamlNode, context: &ExpectContext<'_>, out: &mut Diagnostics
     });
     let part = part(&mut fields, context, out);
     fields.finish(out);
-    if event.is_some_and(|(_, event)| event != ClaimedEvent::Exits) {
-        needs_trace(node, "events are", context, out);
+    if let Some((_, event)) = event {
+        needs_trace(node, "events are", event.needs(), context, out);
     }
     let (when, event) = event?;
     (out.len() == before).then_some(Behaviour {

@@ -9,7 +9,7 @@ use nemesis::schedule::EVERY_NS_MIN;
 use stores::system::NodeId;
 
 use super::system::SystemSection;
-use super::{misfit, moments, named, unknown};
+use super::{Named, misfit, moments, named, unknown};
 use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use crate::entries::Vocabulary;
 use crate::fields::{Fields, scalar};
@@ -89,9 +89,15 @@ pub(super) fn read(
 
 /// The list that a fault stands in.
 #[derive(Clone, Copy)]
-enum Place {
+pub(super) enum Place {
     Mix,
-    Steps { has_actor: bool },
+    Steps {
+        has_actor: bool,
+    },
+    /// The verb `fault` of a choreography, which can name spare hosts too.
+    Choreography {
+        has_actor: bool,
+    },
 }
 
 fn steps(
@@ -204,6 +210,17 @@ fn fault_in(
     out: &mut Diagnostics,
 ) -> Option<FaultUse> {
     let named = named(node, "fault", "- kill: { target: leader }", out)?;
+    named_fault(place, &named, system, vocabulary, out)
+}
+
+/// Reads a fault of the registry, in any of the three notations.
+pub(super) fn named_fault(
+    place: Place,
+    named: &Named<'_>,
+    system: &SystemSection<'_>,
+    vocabulary: &Vocabulary,
+    out: &mut Diagnostics,
+) -> Option<FaultUse> {
     let Some(found) = vocabulary.fault(named.name) else {
         let names: Vec<&str> = vocabulary.faults.iter().map(|fault| fault.entry.name).collect();
         out.push(unknown(named.place, "fault", named.name, &names));
@@ -233,6 +250,7 @@ fn fault_in(
             );
             (Some(1), has_actor)
         }
+        Place::Choreography { has_actor } => (Some(1), has_actor),
     };
     if needs_actor && !has_actor {
         let message =
@@ -242,12 +260,16 @@ fn fault_in(
                 .help("in a mix, add `when: elected`. In steps, put `- wait: leader` before it"),
         );
     }
-    let read = settings::read(found.entry.settings, &mut fields, &system.scope(), out);
+    let (scope, hosts) = match place {
+        Place::Choreography { .. } => (system.scope_of_hosts(), system.hosts()),
+        Place::Mix | Place::Steps { .. } => (system.scope(), system.nodes),
+    };
+    let read = settings::read(found.entry.settings, &mut fields, &scope, out);
     fields.finish(out);
     let (weight, mut read) = (weight?, read?);
     read.params.0.extend(cues.0);
     if let Some(system) = system.entry {
-        if let Some(why) = system.loses_state(named.name) {
+        if let Some(why) = system.loses_state(found.entry.name) {
             let message = format!("a violation after `{}` may be no bug of the store", named.name);
             out.warn(Diagnostic::new(named.place.clone(), message).label(why));
         }
@@ -271,16 +293,19 @@ fn fault_in(
             Diagnostic::new(named.place.clone(), message).label("say `programs: { old: PATH }` in `system`"),
         );
     }
-    if let Some(Err(why)) = system
-        .nodes
-        .map(|nodes| (found.build)(&aim(&read.params, Some(NodeId(1)), nodes)?, usize::from(nodes)))
+    if let Some(Err(why)) =
+        hosts.map(|nodes| (found.build)(&aim(&read.params, Some(NodeId(1)), nodes)?, usize::from(nodes)))
     {
         out.push(misfit(&why, &read, named.place));
     }
     if matches!(place, Place::Steps { .. }) && !read.places.contains_key("for") {
         read.params.0.remove("for");
     }
-    (out.len() == before).then(|| FaultUse { fault: named.name.to_owned(), weight, settings: read.params })
+    (out.len() == before).then(|| FaultUse {
+        fault: found.entry.name.to_owned(),
+        weight,
+        settings: read.params,
+    })
 }
 
 fn weight(node: &YamlNode, out: &mut Diagnostics) -> Option<u64> {

@@ -22,14 +22,11 @@ pub(super) fn moment(node: &YamlNode, system: &SystemSection<'_>, out: &mut Diag
         out.push(unknown(&node.place, "moment", name, Moment::NAMES));
         return None;
     };
-    let Some(store) = system.entry.filter(|store| !moment.is_visible(&store.capabilities)) else {
+    let Some(store) = system.entry.filter(|store| !moment.is_visible(&store.facts)) else {
         return Some(moment);
     };
-    let visible: Vec<&str> = Moment::ALL
-        .iter()
-        .filter(|other| other.is_visible(&store.capabilities))
-        .map(|other| other.name())
-        .collect();
+    let visible: Vec<&str> =
+        Moment::ALL.iter().filter(|other| other.is_visible(&store.facts)).map(|other| other.name()).collect();
     let message = format!("`{}` does not show the moment `{name}`", store.entry.name);
     out.push(
         Diagnostic::new(node.place.clone(), message)

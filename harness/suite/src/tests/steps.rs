@@ -186,3 +186,21 @@ fn a_fault_of_a_step_may_be_done_to_a_spare_host() {
     let problems = read("suite.yaml", suite("n5").as_bytes(), &[], &vocabulary()).expect_err("no such host");
     assert!(problems.to_string().contains("`n1` to `n4`"), "{problems}");
 }
+
+#[test]
+fn both_names_of_a_fault_mean_the_same_in_every_notation() {
+    let head = "version: 1\nname: x\nsystem: { use: raftkv, nodes: 3 }\nworkload: { kind: register }\n";
+    for ((fault, verb), nodes) in
+        nemesis::faults::TWO_NAMES.into_iter().zip(["n1", "{ from: n1, to: n2 }", "n1"])
+    {
+        let read = |name: &str| {
+            let planned = [format!("{{ every: 1s, mix: [{name}] }}"), format!("{{ steps: [{name}] }}")]
+                .map(|faults| accept(&format!("{head}duration: 9s\nfaults: {faults}\n")).faults);
+            let steps = format!("{head}steps: [{{ fault: {name}, label: f }}, {name}: {nodes}]\n");
+            let verbs: Vec<_> =
+                accept(&steps).script.unwrap().steps.into_iter().map(|step| step.verb).collect();
+            (planned, verbs)
+        };
+        assert_eq!(read(fault), read(verb));
+    }
+}

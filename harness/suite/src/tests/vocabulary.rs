@@ -64,8 +64,8 @@ pub(super) fn vocabulary() -> Vocabulary {
             check("linearizable", EvidenceSource::Model, &[]),
             check("lost-commits", EvidenceSource::Model, &[]),
             check("progress", EvidenceSource::Any, &[]),
-            check("election-safety", EvidenceSource::Trace, &[]),
-            check("vote-once", EvidenceSource::Trace, &[]),
+            check("election-safety", EvidenceSource::Trace(events::EventKinds::TRACED), &[]),
+            check("vote-once", EvidenceSource::Trace(events::EventKinds::TRACED), &[]),
         ],
         measures: measures(),
     }

@@ -51,8 +51,13 @@ impl<'r, 'n> Reader<'r, 'n> {
                 ground: RunMode::Foreground,
                 name: None,
             };
-            let wait =
-                Verb::Wait { until: leads.clone(), hold_ns: 0, then: Vec::new(), otherwise: Some(rest) };
+            let wait = Verb::Wait {
+                until: leads.clone(),
+                moment: None,
+                hold_ns: 0,
+                then: Vec::new(),
+                otherwise: Some(rest),
+            };
             vec![
                 step(format!("campaign: {}", node.text), None, campaign),
                 step(format!("wait: {}", leads.text), Some(TURN), wait),

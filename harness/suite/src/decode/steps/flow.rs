@@ -1,10 +1,11 @@
 //! Verbs that wait, decide, bind and repeat, and the calls of procedures.
 
+use events::moment::{ACTOR, Moment};
 use script::check::NameScope;
 use script::expr::{Text, Type};
 use script::model::{ScriptStep, Verb};
 
-use super::super::unknown;
+use super::super::{moments, unknown};
 use super::args::{count, duration, is_name};
 use super::{CALLS_MAX, Given, Reader};
 use crate::diagnostics::{Diagnostic, Diagnostics};
@@ -33,18 +34,31 @@ impl<'r, 'n> Reader<'r, 'n> {
         self.text(node, &[Type::Truth], out)
     }
 
+    /// The name of a moment, unless the author has bound that name.
+    fn moment_named(&self, node: &YamlNode) -> Option<String> {
+        let YamlValue::Scalar(word) = &node.value else { return None };
+        Moment::named(&word.text)
+            .filter(|_| !self.names.bindings.contains_key(&word.text))
+            .map(|_| word.text.clone())
+    }
+
     pub(super) fn wait(
         &mut self,
         given: &Given<'n>,
         beside: &mut Fields<'n>,
         out: &mut Diagnostics,
     ) -> Option<Verb> {
-        let until = self.condition(given.value, out);
-        let hold_ns = match beside.take("for") {
+        let (until, moment) = match self.moment_named(given.value) {
+            Some(name) => (Text::try_from(name).ok(), Some(moments::moment(given.value, self.system, out))),
+            None => (self.condition(given.value, out), None),
+        };
+        // A moment does not last, so `for` is no key beside it.
+        let hold_ns = match moment.is_none().then(|| beside.take("for")).flatten() {
             None => Some(0),
             Some(entry) => duration(&entry.value, "for", out),
         };
         let before = self.names.clone();
+        self.names.bindings.extend(moment.map(|_| (ACTOR.to_owned(), Type::Node)));
         let then = match beside.take("then") {
             None => Some(Vec::new()),
             Some(entry) => self.steps(&entry.value, out),
@@ -66,7 +80,8 @@ impl<'r, 'n> Reader<'r, 'n> {
                 steps.map(Some)
             }
         };
-        Some(Verb::Wait { until: until?, hold_ns: hold_ns?, then: then?, otherwise: otherwise? })
+        let moment = moment.map_or(Some(None), |moment| moment.map(Some))?;
+        Some(Verb::Wait { until: until?, moment, hold_ns: hold_ns?, then: then?, otherwise: otherwise? })
     }
 
     pub(super) fn assert(

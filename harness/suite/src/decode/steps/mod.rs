@@ -17,6 +17,8 @@ mod values;
 use std::collections::{BTreeMap, BTreeSet};
 
 use basics::suggest;
+use events::{EventKind, EventKinds};
+use nemesis::faults::TWO_NAMES;
 use script::check::{CheckContext, NameScope};
 use script::expr::Function;
 use script::model::{Finish, Script, ScriptStep, Verb};
@@ -271,7 +273,10 @@ pub(crate) const VERBS: &[(&str, &str)] = &[
         "Begins an operation or an order, and does not wait for it: `begin: { put: { key: k, value: 1 }, as: w }`.",
     ),
     ("retry", "Sends an operation again, with the same session and number: `retry: { op: w, at: n2 }`."),
-    ("wait", "Waits for a condition: `wait: role(n1) = leader@1` with `within`, `for`, `then`, `else`."),
+    (
+        "wait",
+        "Waits for a moment or a condition: `wait: elected`, `wait: role(n1) = leader@1` with `within`, `for`, `then`, `else`.",
+    ),
     ("assert", "Demands a condition: `assert: term(n1) = 1`."),
     ("if", "Takes one of two branches: `if: role(n1) = leader` with `then`, `else`."),
     ("let", "Binds names: `let: { L: leader(), \"F1, F2\": others(L) }`."),
@@ -312,6 +317,7 @@ impl<'r, 'n> Reader<'r, 'n> {
             nodes: self.system.hosts(),
             points: entry.map_or(&[], |entry| entry.failpoints),
             tells: entry.map_or(Function::ALL, |entry| &entry.tells),
+            events: entry.map_or(EventKinds::of(EventKind::ALL), |entry| entry.facts.events.visible()),
             system: entry.map_or("the system", |entry| entry.entry.name),
         }
     }
@@ -349,7 +355,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         let given = self.verb(node, entries, out)?;
         let before = out.len();
         let mut fields = Fields::of(node, "this step", out)?.at(given.place.clone());
-        fields.take(given.verb);
+        fields.take(given.verb).or_else(|| fields.take(nemesis::faults::registry_name(given.verb)));
         let label = fields.take("label").and_then(|entry| self.fresh(&entry.value, "a label", out));
         let note =
             fields.take("note").and_then(|entry| Some(scalar(&entry.value, "a sentence", out)?.text.clone()));
@@ -369,11 +375,11 @@ impl<'r, 'n> Reader<'r, 'n> {
     /// The one key of a step that is its verb.
     fn verb(&self, node: &'n YamlNode, entries: &'n [MapEntry], out: &mut Diagnostics) -> Option<Given<'n>> {
         let all = verbs();
-        let is_verb = |entry: &&MapEntry| all.contains(&entry.key.as_str());
+        let is_verb = |entry: &&MapEntry| all.contains(&verb_name(&entry.key));
         let mut found = entries.iter().filter(is_verb);
         match (found.next(), found.next()) {
             (Some(entry), None) => {
-                let verb = all.into_iter().find(|verb| *verb == entry.key)?;
+                let verb = all.into_iter().find(|verb| *verb == verb_name(&entry.key))?;
                 Some(Given { verb, place: &entry.key_place, value: &entry.value })
             }
             (Some(first), Some(second)) => {
@@ -463,6 +469,11 @@ impl<'r, 'n> Reader<'r, 'n> {
             out.push(Diagnostic::new(procedure.place.clone(), message).label("remove it, or call it"));
         }
     }
+}
+
+/// The verb for either name of a fault that has two.
+fn verb_name(name: &str) -> &str {
+    TWO_NAMES.iter().find(|(fault, _)| *fault == name).map_or(name, |(_, verb)| verb)
 }
 
 /// The function that reads the argument of this verb.

@@ -1,17 +1,17 @@
 //! Verbs about the network: `cut`, `isolate`, `partition`, `heal`, faults of the registry, and messages.
 
+use events::moment::ACTOR;
 use script::expr::{Text, Type};
 use script::model::{Ends, Heal, HeldAction, LinkDirection, LinkEnd, Verb};
 use stores::messages::{MessageAction, MessageKind};
 use stores::order::OrderKind;
 
-use super::super::{misfit, named, unknown};
+use super::super::faults::{Place, named_fault};
+use super::super::{Named, named, unknown};
 use super::args::{NODES, count, duration, part, possible, required, split};
 use super::{Given, Reader};
 use crate::diagnostics::{Diagnostic, Diagnostics};
 use crate::fields::{Fields, items, scalar};
-use crate::model::FaultUse;
-use crate::settings;
 use crate::tree::{YamlNode, YamlValue};
 
 impl<'r, 'n> Reader<'r, 'n> {
@@ -130,13 +130,6 @@ impl<'r, 'n> Reader<'r, 'n> {
         out: &mut Diagnostics,
     ) -> Option<Verb> {
         let named = named(given.value, "fault", "fault: { kill: { target: n1 } }", out)?;
-        let Some(found) = self.vocabulary.fault(named.name) else {
-            let names: Vec<&str> = self.vocabulary.faults.iter().map(|fault| fault.entry.name).collect();
-            out.push(unknown(named.place, "fault", named.name, &names));
-            return None;
-        };
-        let before = out.len();
-        let owner = format!("`{}`", named.name);
         if let Some(YamlValue::Map(entries)) = named.settings.map(|settings| &settings.value)
             && let Some(entry) = entries.iter().find(|entry| entry.key == "for")
         {
@@ -146,26 +139,9 @@ impl<'r, 'n> Reader<'r, 'n> {
             return None;
         }
         let (settings, bound) = self.bound_settings(named.settings);
-        let mut fields = match &settings {
-            Some(settings) => Fields::of(settings, owner, out)?.at(named.place.clone()),
-            None => Fields::none(owner, named.place.clone()),
-        };
-        let read = settings::read(found.entry.settings, &mut fields, &self.system.scope_of_hosts(), out);
-        fields.finish(out);
-        let read = read?;
-        if let Some(system) = self.system.entry {
-            for lack in (found.needs)(&read.params).missing(&system.capabilities) {
-                let message =
-                    format!("`{}` as it stands here cannot be done to `{}`", named.name, system.entry.name);
-                out.push(Diagnostic::new(named.place.clone(), message).label(lack));
-            }
-        }
-        let hosts = self.system.hosts();
-        if let Some(Err(why)) = hosts.map(|hosts| (found.build)(&read.params, usize::from(hosts))) {
-            out.push(misfit(&why, &read, named.place));
-        }
-        let used = FaultUse { fault: named.name.to_owned(), weight: 1, settings: read.params };
-        (out.len() == before).then_some(Verb::Fault { used, bound })
+        let place = Place::Choreography { has_actor: self.names.bindings.get(ACTOR) == Some(&Type::Node) };
+        let named = Named { settings: settings.as_ref(), ..named };
+        Some(Verb::Fault { used: named_fault(place, &named, self.system, self.vocabulary, out)?, bound })
     }
 
     /// The settings of a fault with a node in the place of each name that is bound to one, and these names.
