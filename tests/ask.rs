@@ -2,13 +2,12 @@
 
 use std::fs::File;
 use std::io::{Read, Write};
-use std::os::fd::{AsFd, FromRawFd};
-use std::ptr::{null, null_mut};
+use std::os::fd::{AsFd, AsRawFd, FromRawFd};
+use std::os::unix::fs::OpenOptionsExt;
 
 use nix::poll::{PollFd, PollFlags, poll};
-use support::{finish, raftcheck};
 
-mod support;
+use crate::support::{finish, raftcheck};
 
 #[test]
 fn groups_and_their_questions_are_listed_in_either_language() {
@@ -67,11 +66,15 @@ fn words_that_are_not_clear_get_candidates_and_no_answer() {
 
 /// The two ends of a new terminal: that of the user, and that of the program.
 fn terminal() -> (File, File) {
-    let (mut user, mut program) = (0, 0);
-    // SAFETY: `openpty` only fills the two numbers, and nobody else owns these descriptors.
+    // Both close on exec, unlike those of `openpty`. Otherwise a child of another test could keep the terminal open.
+    let user = File::options().read(true).write(true).custom_flags(libc::O_NOCTTY).open("/dev/ptmx").unwrap();
+    let flags = libc::O_RDWR | libc::O_NOCTTY | libc::O_CLOEXEC;
+    // SAFETY: both calls take only numbers, and nobody else owns the new descriptor.
     unsafe {
-        assert_eq!(libc::openpty(&mut user, &mut program, null_mut(), null(), null()), 0);
-        (File::from_raw_fd(user), File::from_raw_fd(program))
+        assert_eq!(libc::unlockpt(user.as_raw_fd()), 0);
+        let program = libc::ioctl(user.as_raw_fd(), libc::TIOCGPTPEER, flags);
+        assert!(program >= 0, "{}", std::io::Error::last_os_error());
+        (user, File::from_raw_fd(program))
     }
 }
 

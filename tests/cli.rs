@@ -1,8 +1,6 @@
 //! The command line: help, lists, the schema, and every kind of mistake. Nothing here starts a node.
 
-mod support;
-
-use support::{Done, Place, finish, raftcheck};
+use crate::support::{Done, Place, finish, raftcheck};
 
 fn typed(arguments: &[&str]) -> Done {
     finish(&mut raftcheck(arguments))
@@ -68,7 +66,7 @@ fn the_reference_of_the_faults_is_what_the_program_says() {
         std::fs::write(path, said).unwrap();
     } else {
         let page = std::fs::read_to_string(path).unwrap();
-        let advice = "docs/faults-reference.md is out of date: run `UPDATE=1 cargo test --workspace --test cli reference_of_the_faults`";
+        let advice = "docs/faults-reference.md is out of date: run `UPDATE=1 cargo test --workspace --test command reference_of_the_faults`";
         assert!(page == said, "{advice}");
     }
     typed(&["list", "rules", "--markdown"]).exits(USAGE).complains("--markdown is for the faults");

@@ -1,8 +1,6 @@
 //! The bundled designs on real processes. The catalogue has the runs of their unsafe switches.
 
-mod support;
-
-use support::{Place, finish, raftcheck};
+use crate::support::{Place, finish, raftcheck};
 
 #[test]
 fn the_default_of_each_design_survives_cuts_pauses_and_kills() {

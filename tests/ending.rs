@@ -4,8 +4,6 @@
 //! The two rules under test: what was recorded is judged, and a run of a correct cluster that was cut off anywhere never
 //! looks like a violation.
 
-mod support;
-
 use std::collections::{BTreeMap, BTreeSet};
 use std::os::unix::process::ExitStatusExt;
 use std::path::{Path, PathBuf};
@@ -18,7 +16,10 @@ use nix::unistd::Pid;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha12Rng;
 use serde_json::Value;
-use support::{Done, Live, Place, check, copy_run, finish, json, json_lines, raftcheck, slot, until};
+
+use crate::support::{
+    self, Done, Live, Place, check, copy_run, finish, json, json_lines, raftcheck, slot, until,
+};
 
 /// A suite that goes on for much longer than the tests that cut it short.
 fn long(rules: &str, expect: &str) -> String {

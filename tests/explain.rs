@@ -1,10 +1,8 @@
 //! `raftcheck check --explain` and `--html`: what is said of a verdict, and the page of a history.
 
-mod support;
-
 use std::path::Path;
 
-use support::{Done, Place, finish, raftcheck};
+use crate::support::{Done, Place, finish, raftcheck};
 
 const HOLDS: i32 = 0;
 const VIOLATED: i32 = 1;

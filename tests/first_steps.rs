@@ -1,12 +1,11 @@
 //! The mistakes in a first store file: each gets its cause and its cure, and a slow but correct file gets none.
 
-mod support;
-
 use std::process::Stdio;
 
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
-use support::{DEADLINE, Done, Place, ended, finish, processes, raftcheck, until};
+
+use crate::support::{DEADLINE, Done, Place, ended, finish, processes, raftcheck, slot, until};
 
 /// All nodes keep their keys in one folder. The living node with the lowest number is the chief, and the others redirect.
 const SERVER: &str = r#"
@@ -62,6 +61,7 @@ fn place_with(changes: &[(&str, &str)]) -> Place {
 }
 
 fn typed(place: &Place, line: &str) -> Done {
+    let _slot = slot();
     finish(raftcheck(&line.split(' ').collect::<Vec<_>>()).current_dir(place.path()))
 }
 

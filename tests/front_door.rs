@@ -1,8 +1,6 @@
 //! The first commands of a new user: a first suite, another size, the summary for CI, and the manual pages.
 
-mod support;
-
-use support::{Done, Place, finish, raftcheck, slot};
+use crate::support::{Done, Place, finish, raftcheck, slot};
 
 fn typed(place: &Place, line: &str) -> Done {
     finish(raftcheck(&line.split(' ').collect::<Vec<_>>()).current_dir(place.path()))

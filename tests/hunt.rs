@@ -1,7 +1,5 @@
 //! `hunt`, `replay` and `shrink` on real processes, and the suite keys that they rest on.
 
-mod support;
-
 use std::fs;
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -10,7 +8,8 @@ use std::time::Duration;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use serde_json::Value;
-use support::{Done, finish, raftcheck, until};
+
+use crate::support::{self, Done, finish, raftcheck, slot, until};
 
 /// Runs a command in a folder, and returns its JSON.
 fn json(folder: &Path, command: &str, exit: i32) -> Value {
@@ -28,7 +27,7 @@ fn suite(folder: &Path, system: &str, faults: &str) {
 
 #[test]
 fn a_violation_is_found_kept_replayed_and_shrunk() {
-    let folder = tempfile::tempdir().unwrap();
+    let (folder, _slot) = (tempfile::tempdir().unwrap(), slot());
     let run = |command: &str, exit| json(folder.path(), command, exit);
     let hunt = "hunt --set persist_log=false --jobs 2 --seed 1 --for 40s";
     let finding = run(hunt, 1)["findings"][0].take();
@@ -47,7 +46,7 @@ fn a_violation_is_found_kept_replayed_and_shrunk() {
 
 #[test]
 fn a_majority_must_go_on_under_a_permanent_fault() {
-    let folder = tempfile::tempdir().unwrap();
+    let (folder, _slot) = (tempfile::tempdir().unwrap(), slot());
     suite(folder.path(), "", "{ steps: [wait: write], permanent: { kill: { target: any } } }");
     json(folder.path(), "run s.yaml", 0);
     let stalled = json(folder.path(), "run s.yaml --set quorum=replication=all", 1);
@@ -56,7 +55,7 @@ fn a_majority_must_go_on_under_a_permanent_fault() {
 
 #[test]
 fn the_nodes_and_the_run_go_by_one_faster_clock() {
-    let folder = tempfile::tempdir().unwrap();
+    let (folder, _slot) = (tempfile::tempdir().unwrap(), slot());
     // At the true speed, no election would begin within these 20 s of the run.
     let system = "speed: 10x, rules: { election_timeout: 3s..5s, heartbeat_interval: 500ms }";
     suite(
@@ -73,7 +72,7 @@ fn the_nodes_and_the_run_go_by_one_faster_clock() {
 
 #[test]
 fn an_episode_ends_when_a_node_ends_by_itself() {
-    let folder = tempfile::tempdir().unwrap();
+    let (folder, _slot) = (tempfile::tempdir().unwrap(), slot());
     let long = include_str!("../suites/found/nodes-stay-up-260277.yaml")
         .replace("duration: 1s400ms", "duration: 50s")
         .replace("repeat: 4", "repeat: 100");
@@ -97,7 +96,7 @@ fn paste(folder: &Path, text: &str, label: &str) -> Done {
 
 #[test]
 fn a_finding_is_tried_at_the_true_speed_and_its_commands_can_be_pasted() {
-    let folder = tempfile::tempdir().unwrap();
+    let (folder, _slot) = (tempfile::tempdir().unwrap(), slot());
     let (here, out) = (folder.path(), "Anna's runs & more");
     let typed = |words: &[&str]| finish(raftcheck(words).current_dir(here));
     let stale = "version: 1\nname: s\nsystem: { use: raftkv, nodes: 3, data: memory, rules: { election_timer: manual } }\nsteps:\n  - elect: n1\n  - isolate: n2\n  - put: { at: n1, key: k, value: 1, expect: ok }\n  - get: { at: n2, key: k }\nchecks: [linearizable]\n";
@@ -124,7 +123,7 @@ fn a_finding_is_tried_at_the_true_speed_and_its_commands_can_be_pasted() {
 
 #[test]
 fn an_interrupted_replay_does_not_count_the_run_that_it_cut_short() {
-    let folder = tempfile::tempdir().unwrap();
+    let (folder, _slot) = (tempfile::tempdir().unwrap(), slot());
     suite(
         folder.path(),
         "rules: { persist_log: false }",
@@ -149,7 +148,7 @@ fn an_interrupted_replay_does_not_count_the_run_that_it_cut_short() {
 
 #[test]
 fn a_hunt_with_fewer_nodes_leaves_out_the_shapes_that_need_more() {
-    let folder = tempfile::tempdir().unwrap();
+    let (folder, _slot) = (tempfile::tempdir().unwrap(), slot());
     let ring = "{ every: 1s, mix: [partition: { shape: [ring, isolate], for: 500ms }] }";
     suite(folder.path(), "", ring);
     let file = folder.path().join("s.yaml");
@@ -182,7 +181,7 @@ socketserver.TCPServer((address, 8000), Handler).serve_forever()
 
 #[test]
 fn an_outage_that_waiting_does_not_end_is_a_finding_although_it_never_comes_back() {
-    let folder = tempfile::tempdir().unwrap();
+    let (folder, _slot) = (tempfile::tempdir().unwrap(), slot());
     let store = format!(
         "name: once\nstart: [python3, once.py, '{{address}}', '{{data}}', '{}']\nready: {{ get: / }}\nrecovery: 2s\nclient:\n  port: 8000\n  read: {{ get: '/{{key}}', missing: 404 }}\n  write: {{ put: '/{{key}}', body: '{{value}}' }}\n  failed: 421\n",
         folder.path().display()

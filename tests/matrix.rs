@@ -1,8 +1,6 @@
 //! A matrix with real processes: each cell is a run with a verdict of its own, and cells are compared.
 
-use support::{Place, finish, raftcheck};
-
-mod support;
+use crate::support::{Place, finish, raftcheck};
 
 /// Two of three nodes are killed, or none: the same clients either wait or do not.
 const MATRIX: &str = "\

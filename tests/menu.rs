@@ -2,12 +2,11 @@
 //!
 //! Every suite is short and written here. No test asserts how fast something is.
 
-mod support;
-
 use std::path::Path;
 
 use serde_json::{Value, json as value};
-use support::{Place, finish, json, json_lines, raftcheck, verdict};
+
+use crate::support::{Place, finish, json, json_lines, raftcheck, verdict};
 
 /// A suite of three nodes with these faults.
 fn suite(system: &str, every: &str, mix: &[&str], rest: &str) -> String {

@@ -1,11 +1,10 @@
 //! Runs over the kernel's bridge instead of the packet switch: the same verdicts, and what it cannot do is said.
 
-mod support;
-
 use std::sync::OnceLock;
 
 use serde_json::Value;
-use support::{Place, finish, json, json_lines, raftcheck, verdict};
+
+use crate::support::{Place, finish, json, json_lines, raftcheck, verdict};
 
 /// A suite of three nodes with these settings of the system and this mix of faults.
 fn suite(system: &str, mix: &str, rest: &str) -> String {

@@ -4,8 +4,6 @@
 //! The kills are real and their moments random; the seed is printed. Which processes belong to a run is taken from the
 //! kernel just before the kill, so that other runs on the same machine are neither blamed nor disturbed.
 
-mod support;
-
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::os::unix::fs::PermissionsExt;
@@ -18,8 +16,9 @@ use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha12Rng;
-use support::processes::{self, Process};
-use support::{Place, check, slot, until};
+
+use crate::support::processes::{self, Process};
+use crate::support::{self, Place, check, slot, until};
 
 /// How often, unless `RAFTCHECK_KILLS` says otherwise.
 const KILLS: usize = 30;

@@ -1,7 +1,5 @@
 //! No work is lost on the way out: where results go, what they are called, and how a run is repeated.
 
-mod support;
-
 use std::collections::BTreeSet;
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
@@ -11,8 +9,9 @@ use std::process::Command;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use serde_json::Value;
-use support::processes::{self, Process};
-use support::{DEADLINE, Place, finish, raftcheck, run_dirs, slot, until};
+
+use crate::support::processes::{self, Process};
+use crate::support::{self, DEADLINE, Place, finish, raftcheck, run_dirs, slot, until};
 
 /// Fails in a second, as nothing is violated, and in each cell.
 const FAILS: &str = "version: 1\nname: fails\n\

@@ -2,9 +2,7 @@
 //!
 //! Every suite is short and written here. No test asserts how fast something is.
 
-mod support;
-
-use support::{Place, finish, json, json_lines, raftcheck, verdict};
+use crate::support::{self, Place, finish, json, json_lines, raftcheck, verdict};
 
 /// A suite with these faults, checks and last lines.
 fn suite(system: &str, workload: &str, faults: &str, rest: &str) -> String {

@@ -1,8 +1,6 @@
 //! Runs do not disturb each other: each has a network, a process table and files of its own.
 
-mod support;
-
-use support::{Live, Place, json};
+use crate::support::{self, Live, Place, json, slot};
 
 const SUITE: &str = "version: 1\nname: side\nsystem: { use: raftkv, nodes: 3, data: memory }\n\
                      workload: { kind: register, clients: 6, rate: 200/s, keys: 3, op-timeout: 500ms, \
@@ -13,7 +11,7 @@ const SUITE: &str = "version: 1\nname: side\nsystem: { use: raftkv, nodes: 3, da
 
 #[test]
 fn two_programs_at_once_both_pass() {
-    let (one, other) = (Place::new(), Place::new());
+    let (one, other, _slot) = (Place::new(), Place::new(), slot());
     let first = Live::start(&mut one.command(SUITE, &["--seed", "1"]));
     let mut second = Live::start(&mut other.command(SUITE, &["--seed", "1"]));
     // The same seed and the same addresses: only the namespaces keep them apart.
@@ -27,7 +25,7 @@ fn two_programs_at_once_both_pass() {
 
 #[test]
 fn runs_of_one_program_side_by_side_do_not_share_a_directory() {
-    let place = Place::new();
+    let (place, _slot) = (Place::new(), slot());
     let done =
         support::finish(&mut place.command(SUITE, &["--runs", "2", "--jobs", "2", "--seed", "5"])).exits(0);
     done.prints("2 of 2 runs as expected");

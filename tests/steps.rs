@@ -2,9 +2,7 @@
 //!
 //! Each suite asserts what it relies on, so that a verb without effect ends its run inconclusive and fails the test.
 
-mod support;
-
-use support::{Place, json, json_lines};
+use crate::support::{self, Place, json, json_lines};
 
 /// A suite of three nodes under manual timers with these steps, and more rules in `rules`.
 fn suite(system: &str, rules: &str, steps: &str) -> String {

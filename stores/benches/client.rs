@@ -6,7 +6,6 @@ use std::net::{IpAddr, Ipv4Addr};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use criterion::{Criterion, Throughput, criterion_group, criterion_main};
 use stores::client::Client;
 use stores::raftkv::RaftKv;
 use stores::system::{NodeId, System};
@@ -14,7 +13,9 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpListener;
 use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
-const CLIENTS: u64 = 32;
+const CLIENTS: u32 = 32;
+const CALLS_EACH: u32 = 1000;
+const TURNS: usize = 10;
 /// An address that nothing else on the host listens on.
 const ADDRESS: Ipv4Addr = Ipv4Addr::new(127, 0, 77, 99);
 
@@ -44,14 +45,14 @@ fn serve() {
     is_ready.recv().expect("the server starts");
 }
 
-async fn calls(clients: &[Arc<dyn Client>], each: u64) {
+async fn calls(clients: &[Arc<dyn Client>]) {
     let tasks: Vec<_> = clients
         .iter()
         .map(|client| {
             let client = Arc::clone(client);
             tokio::spawn(async move {
                 let op = Op::Write { key: Key::new("r1"), value: Value::Int(17) };
-                for _ in 0..each {
+                for _ in 0..CALLS_EACH {
                     let end = client.call(ProcessId(1), &op).await;
                     assert_eq!(end.outcome, Outcome::Ok(Reply::Done));
                 }
@@ -63,24 +64,18 @@ async fn calls(clients: &[Arc<dyn Client>], each: u64) {
     }
 }
 
-fn client(criterion: &mut Criterion) {
+fn main() {
     serve();
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
     let system = RaftKv::new("/bin/true".into(), Vec::new());
     let members = [(NodeId(1), IpAddr::V4(ADDRESS))];
     let clients: Vec<_> =
         (0..CLIENTS).map(|_| system.connect(&members, NodeId(1), Duration::from_secs(5))).collect();
-    let mut group = criterion.benchmark_group("client");
-    group.throughput(Throughput::Elements(CLIENTS));
-    group.bench_function("32 raftkv writes", |bencher| {
-        bencher.iter_custom(|rounds| {
-            let started = Instant::now();
-            runtime.block_on(calls(&clients, rounds));
-            started.elapsed()
-        });
-    });
-    group.finish();
+    let turn = |_| {
+        let begun = Instant::now();
+        runtime.block_on(calls(&clients));
+        begun.elapsed() / (CLIENTS * CALLS_EACH)
+    };
+    let best = (0..TURNS).map(turn).min().expect("a turn");
+    println!("one write of {CLIENTS} raftkv clients: {best:.1?} in the best of {TURNS} turns");
 }
-
-criterion_group!(benches, client);
-criterion_main!(benches);

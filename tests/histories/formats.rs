@@ -1,7 +1,7 @@
 //! Histories as people have them, from the file to the exit code and the words.
 
-use super::support::{Place, finish, raftcheck};
 use super::{HOLDS, USAGE, VACUOUS, VIOLATED, check, judge};
+use crate::support::{Place, finish, raftcheck};
 
 /// Calls, each followed by its answer: process, function, argument, answer.
 fn calls(calls: &[(&str, &str, &str, &str)]) -> String {

@@ -3,8 +3,8 @@
 use std::io::Write;
 use std::process::Stdio;
 
-use super::support::{Place, ended, raftcheck};
 use super::{HOLDS, INCONCLUSIVE, USAGE, VIOLATED, check, judge};
+use crate::support::{Place, ended, raftcheck};
 
 /// Committed transactions of these processes, one after the other.
 fn serial(transactions: &[(u32, &str)]) -> String {

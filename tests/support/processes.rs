@@ -10,15 +10,15 @@ use std::path::Path;
 
 /// A process that cannot be confused with a later one of the same number.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Process {
-    pub pid: i32,
+pub(crate) struct Process {
+    pub(crate) pid: i32,
     /// Clock ticks since boot.
-    pub started: u64,
-    pub arguments: String,
+    pub(crate) started: u64,
+    pub(crate) arguments: String,
 }
 
 /// Everything that is running and not a zombie.
-pub fn all() -> Vec<(Process, i32)> {
+pub(crate) fn all() -> Vec<(Process, i32)> {
     let entries = fs::read_dir("/proc").expect("/proc");
     entries.filter_map(|entry| read(entry.ok()?.file_name().to_str()?.parse().ok()?)).collect()
 }
@@ -38,7 +38,7 @@ fn read(pid: i32) -> Option<(Process, i32)> {
 }
 
 /// The descendants of a process, without itself.
-pub fn descendants(of: i32) -> BTreeSet<Process> {
+pub(crate) fn descendants(of: i32) -> BTreeSet<Process> {
     let all = all();
     let mut found = BTreeSet::new();
     let mut parents = vec![of];
@@ -53,7 +53,7 @@ pub fn descendants(of: i32) -> BTreeSet<Process> {
 }
 
 /// The processes that run the program at this path, or bear the marker in arguments or environment.
-pub fn marked(program: &Path, marker: &str) -> BTreeSet<Process> {
+pub(crate) fn marked(program: &Path, marker: &str) -> BTreeSet<Process> {
     let bears = |process: &Process| {
         let pid = process.pid;
         let runs = fs::read_link(format!("/proc/{pid}/exe")).is_ok_and(|exe| exe == program);
@@ -74,24 +74,24 @@ fn holds(text: &[u8], part: &[u8]) -> bool {
 
 /// The number of the network namespace of a process, and that namespace as an open file.
 /// While the file is open, the kernel gives the number to no other namespace.
-pub fn network_namespace(pid: i32) -> Option<(u64, fs::File)> {
+pub(crate) fn network_namespace(pid: i32) -> Option<(u64, fs::File)> {
     let file = fs::File::open(format!("/proc/{pid}/ns/net")).ok()?;
     Some((file.metadata().ok()?.ino(), file))
 }
 
 /// The network namespaces that some process is in.
-pub fn network_namespaces() -> BTreeSet<u64> {
+pub(crate) fn network_namespaces() -> BTreeSet<u64> {
     all().into_iter().filter_map(|(process, _)| Some(network_namespace(process.pid)?.0)).collect()
 }
 
 /// The mount points of this process, as the kernel lists them.
-pub fn mounts() -> BTreeSet<String> {
+pub(crate) fn mounts() -> BTreeSet<String> {
     let text = fs::read_to_string("/proc/self/mountinfo").expect("mountinfo");
     text.lines().map(str::to_owned).collect()
 }
 
 /// The network interfaces of this host.
-pub fn interfaces() -> BTreeSet<String> {
+pub(crate) fn interfaces() -> BTreeSet<String> {
     let entries = fs::read_dir("/sys/class/net").expect("/sys/class/net");
     entries.filter_map(|entry| Some(entry.ok()?.file_name().to_string_lossy().into_owned())).collect()
 }

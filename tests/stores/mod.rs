@@ -2,12 +2,10 @@
 
 mod maelstrom;
 mod paths;
-#[path = "../support/mod.rs"]
-mod support;
 
 use std::path::Path;
 
-use support::{finish, raftcheck, slot};
+use crate::support::{finish, raftcheck, slot};
 
 /// Reads are `log` or `local`. Without pre-vote and leases nothing else of the node shows.
 fn describe(folder: &Path) {

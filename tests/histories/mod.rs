@@ -3,17 +3,14 @@
 //! Recorded histories with known verdicts are judged if `RAFTCHECK_HISTORIES` names a directory that holds them and a
 //! `verdicts.tsv` (file, tab, `ok` or `violated`).
 
-#[path = "histories/formats.rs"]
 mod formats;
-#[path = "histories/promises.rs"]
 mod promises;
-mod support;
 
 use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
-use support::{Done, Place, ended, finish, raftcheck};
+use crate::support::{Done, Place, ended, finish, raftcheck};
 
 const HOLDS: i32 = 0;
 const VIOLATED: i32 = 1;

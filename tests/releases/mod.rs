@@ -2,15 +2,14 @@
 //! stored and say is tested in `raftkv/tests/processes/releases.rs`.
 
 mod names_0_1_0;
-#[path = "../support/mod.rs"]
-mod support;
 
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use serde_json::Value;
-use support::{Place, finish, json, raftcheck};
+
+use crate::support::{Place, finish, json, raftcheck};
 
 /// Unpacks what each release has left, with the name of its archive.
 fn left_behind() -> Vec<(String, Place)> {

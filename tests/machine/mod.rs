@@ -3,14 +3,11 @@
 //! Each process says in the node's log what it has felt (`witness.py`), so nothing here believes what raftcheck reports. The faults
 //! of one run strike different nodes at the same time.
 
-#[path = "../support/mod.rs"]
-mod support;
-
 use std::collections::BTreeSet;
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 
-use support::{Done, Place, lacks_fuse};
+use crate::support::{Done, Place, lacks_fuse};
 
 /// A fault, its settings, and what each process of the node must have felt.
 type Case = (&'static str, &'static str, &'static [&'static str]);

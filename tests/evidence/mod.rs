@@ -1,10 +1,8 @@
 //! A pass needs evidence: runs on a small store with planted weaknesses that a careless run would not meet.
 
-#[path = "../support/mod.rs"]
-mod support;
-
 use serde_json::Value;
-use support::{Done, Place, finish, json, raftcheck, slot, verdict};
+
+use crate::support::{self, Done, Place, finish, json, raftcheck, slot, verdict};
 
 const STORE: &str = r#"name: pair
 settings: { mode: [fixed, async, stuck, slow, wedged, dead, sluggish] }

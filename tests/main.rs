@@ -1,0 +1,42 @@
+//! The tests of the built program, one module for each topic.
+//!
+//! Invariant: they share a process and a machine. So a test changes nothing of its process, such as its environment or its
+//! signals. It takes a `support::slot` while it runs nodes, and knows its processes by descent or by a marker.
+
+mod ask;
+mod cli;
+mod designs;
+mod ending;
+mod evidence;
+mod explain;
+mod first_steps;
+mod front_door;
+mod histories;
+mod hunt;
+mod machine;
+mod matrix;
+mod menu;
+mod networks;
+mod nothing_left;
+mod outputs;
+mod releases;
+mod runs;
+mod side_by_side;
+mod steps;
+mod stores;
+mod support;
+
+/// Cargo does not find the files of this folder by itself.
+#[test]
+fn every_file_of_tests_is_a_module() {
+    for entry in std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/tests")).unwrap() {
+        let path = entry.unwrap().path();
+        let name = path.file_stem().unwrap().to_string_lossy();
+        let is_rust = path.is_dir() || path.extension().is_some_and(|extension| extension == "rs");
+        let is_listed = include_str!("main.rs").contains(&format!("\nmod {name};"));
+        assert!(
+            !is_rust || is_listed || name == "main" || name == "layers",
+            "add `mod {name};` to tests/main.rs"
+        );
+    }
+}
