@@ -98,7 +98,7 @@ impl RecordedRun {
 pub(super) fn read(dir: &RunDir) -> RecordedRun {
     let mut recorded =
         RecordedRun { remarks: dir.later_release().into_iter().collect(), ..RecordedRun::default() };
-    match dir.read_json::<RunRecord>("run.json") {
+    match dir.record() {
         Ok(record) => recorded.record = Some(record),
         Err(error) if error.kind() == io::ErrorKind::NotFound => {
             recorded.remarks.push("the recording process ended before the run did".to_owned());
@@ -114,7 +114,7 @@ pub(super) fn read(dir: &RunDir) -> RecordedRun {
         recorded.remarks.push(format!("{} ended ({}) {why}; it said last: {said}", exit.node, exit.status));
     }
     read_faults(dir, &mut recorded);
-    read_steps(dir, &mut recorded);
+    recorded.steps = dir.story_lines();
     recorded.memory = Some(dir.file(MEMORY));
     recorded
 }
@@ -133,9 +133,7 @@ fn read_faults(dir: &RunDir, recorded: &mut RecordedRun) {
     let mut indeterminate = BTreeSet::new();
     let mut idle = BTreeSet::new();
     let mut stuck: BTreeMap<u64, String> = BTreeMap::new();
-    // A cut last line is a fault that was not recorded, no more.
-    let recorded_lines = lines(&dir.file("faults.jsonl"));
-    for line in recorded_lines.filter_map(|line| serde_json::from_slice::<FaultLine>(&line).ok()) {
+    for line in dir.fault_lines() {
         recorded.faults.lines.push(line.clone());
         if matches!(line.event, FaultEvent::Undone { .. })
             && let Some(why) = stuck.remove(&line.id)
@@ -165,12 +163,6 @@ fn read_faults(dir: &RunDir, recorded: &mut RecordedRun) {
     counts.indeterminate = indeterminate.len() as u64;
     installed.retain(|id, _| !idle.contains(id));
     recorded.faults.struck = installed.into_values().map(|(fault, _)| fault).collect();
-}
-
-fn read_steps(dir: &RunDir, recorded: &mut RecordedRun) {
-    // A cut last line is a step that was not recorded, no more.
-    let steps = lines(&dir.file("steps.jsonl")).filter_map(|line| serde_json::from_slice(&line).ok());
-    recorded.steps = steps.collect();
 }
 
 /// Reads the traces of a run once more, as far as the budget allows.

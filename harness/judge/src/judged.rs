@@ -1,13 +1,17 @@
 //! The result of one run: what `verdict.json` holds and every reporter shows.
 
+use std::io;
 use std::path::PathBuf;
 
 use basics::exit::Exit;
 use checker::verdict::Verdict;
+use records::rundir::RunDir;
 use records::{CallCounts, StoryLine};
 use serde::{Deserialize, Serialize};
 
 use super::exercised::Exercised;
+
+const FILE: &str = "verdict.json";
 
 /// One judged run.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -65,6 +69,22 @@ pub struct Judged {
     pub remarks: Vec<String>,
     /// The command that runs the same plan again.
     pub reproduce: String,
+}
+
+impl Judged {
+    /// Reads `verdict.json`. The error names the file.
+    pub fn read(dir: &RunDir) -> io::Result<Self> {
+        dir.read_json(FILE)
+    }
+
+    /// Reads the bytes of a `verdict.json`. Other crates call this, so that the reader is compiled once.
+    pub fn from_json(bytes: &[u8]) -> serde_json::Result<Self> {
+        serde_json::from_slice(bytes)
+    }
+
+    pub(crate) fn write(&self, dir: &RunDir) -> io::Result<()> {
+        dir.write_json(FILE, self)
+    }
 }
 
 /// The outcomes of the planned faults.

@@ -72,7 +72,7 @@ pub fn judge(dir: &RunDir, ending: RecorderExit, limits: &JudgeLimits) -> io::Re
     let is_long = dir.file("history.jsonl").metadata().is_ok_and(|history| history.len() > LONG_HISTORY);
     let _alone = is_long.then(|| LONG.lock().unwrap_or_else(PoisonError::into_inner));
     let Judgement { mut judged, recorded, plan, room } = verdicts(dir, ending, limits)?;
-    if let Err(error) = dir.write_json("verdict.json", &judged) {
+    if let Err(error) = judged.write(dir) {
         // A full disk must not hide what was found; it only keeps a run from passing.
         let worst = judged.exit.worst(Exit::Harness);
         if worst != judged.exit {
@@ -101,7 +101,7 @@ pub fn check_of_exit(suite: &Suite) -> Check {
 
 fn verdicts(dir: &RunDir, ending: RecorderExit, limits: &JudgeLimits) -> io::Result<Judgement> {
     let RecorderExit { failure, unavailable, lack, killed_by_user } = ending;
-    let plan: Plan = dir.read_json("plan.json")?;
+    let plan = dir.plan()?;
     let mut recorded = evidence::read(dir);
     if plan.suite.faults.is_some() && plan.faults.is_empty() && !plan.has_steps() {
         recorded.remarks.push(
@@ -221,7 +221,7 @@ fn missed_in_words(plan: &Plan, missed: &StepFailure) -> String {
 /// anew where that is possible. A run on a medium that is read only can be judged anyway. A verdict that these limits
 /// were too small for does not take the place of one that was complete.
 pub fn again(dir: &RunDir, limits: &JudgeLimits) -> io::Result<Judgement> {
-    let before: Option<Judged> = dir.read_json("verdict.json").ok();
+    let before = Judged::read(dir).ok();
     let was_complete = before.as_ref().is_some_and(|judged| !ran_out(judged));
     let ending = before.map_or_else(RecorderExit::default, |judged| RecorderExit {
         killed_by_user: judged.killed_by_user,
@@ -232,7 +232,7 @@ pub fn again(dir: &RunDir, limits: &JudgeLimits) -> io::Result<Judgement> {
     let Judgement { mut judged, recorded, plan, room } = verdicts(dir, ending, limits)?;
     if was_complete && ran_out(&judged) {
         judged.remarks.push("verdict.json keeps the earlier verdict, which was complete".to_owned());
-    } else if let Err(error) = dir.write_json("verdict.json", &judged) {
+    } else if let Err(error) = judged.write(dir) {
         judged.remarks.push(format!("the verdict could not be written: {error}"));
     }
     Ok(Judgement { judged, recorded, plan, room })

@@ -5,9 +5,11 @@
 //! what the clients ask for. The seed fixes the plan, not the scheduling of the kernel.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::path::Path;
 
 use basics::exit::Failure;
-use basics::shell;
+use basics::{files, shell};
 use checker::params::Param;
 use cluster::bridge::ONLY_CUTS;
 use cluster::cluster::FailingDisk;
@@ -20,7 +22,7 @@ use rand::{Rng, RngExt, SeedableRng};
 use rand_chacha::ChaCha12Rng;
 use script::model::Script;
 use serde::{Deserialize, Serialize};
-use suite::{FaultPlan, FaultStep, FaultUse, SCRIPTED, SEED, Suite, WHEN};
+use suite::{FaultPlan, FaultStep, FaultUse, SCRIPTED, SEED, Suite, SystemUse, WHEN};
 
 /// Everything about a run that is decided before it begins.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -179,6 +181,16 @@ impl Plan {
         let sets: String = self.overrides.iter().map(|set| format!(" --set {}", shell::quote(set))).collect();
         format!("REPRODUCE WITH: {} --seed {}{sets}", self.command, self.seed)
     }
+}
+
+/// Writes the system of a suite to a file of its own. The code for that is a part of the code for plans, and is compiled once.
+pub fn write_system(path: &Path, system: &SystemUse) -> io::Result<()> {
+    files::replace(path, &serde_json::to_vec_pretty(system)?)
+}
+
+/// Reads a file of [`write_system`]. The error names the file.
+pub fn read_system(path: &Path) -> io::Result<SystemUse> {
+    crate::rundir::parse_file(path)
 }
 
 /// Why the network of the suite cannot do what its faults need; `None` if it can.

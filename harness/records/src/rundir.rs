@@ -7,7 +7,7 @@
 //! it, in every release. A directory of a newer format is not opened, so nothing in it is judged in part or written over.
 
 use std::fs::{self, File, TryLockError};
-use std::io::{self, BufReader};
+use std::io;
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 
@@ -16,6 +16,14 @@ use basics::{files, shell};
 use raftkv::versions::{RELEASE, is_later};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize, Serializer};
+
+use crate::plan::Plan;
+use crate::{FaultLine, RunRecord, Started, StoryLine};
+
+/// The file of the [`Plan`]. A directory that has it is a run directory.
+pub const PLAN: &str = "plan.json";
+const RECORD: &str = "run.json";
+const STARTED: &str = "started.json";
 
 /// The log of the recording process itself. It is locked as long as that process lives.
 const LOG: &str = "harness.log";
@@ -58,10 +66,10 @@ impl RunDir {
     /// Opens a run directory that exists.
     pub fn open(path: &Path) -> io::Result<Self> {
         let path = path.canonicalize()?;
-        if !path.join("plan.json").is_file() {
+        if !path.join(PLAN).is_file() {
             return Err(io::Error::new(
                 io::ErrorKind::InvalidInput,
-                format!("{} is not a run directory: it has no plan.json", path.display()),
+                format!("{} is not a run directory: it has no {PLAN}", path.display()),
             ));
         }
         let this = Self { path };
@@ -76,9 +84,9 @@ impl RunDir {
         struct Head {
             format: u32,
         }
-        for name in ["plan.json", "run.json"] {
+        for name in [PLAN, RECORD] {
             // If the file cannot be read at all, its reader reports that.
-            let Ok(Head { format }) = self.parse(name) else { continue };
+            let Ok(Head { format }) = parse_file(&self.file(name)) else { continue };
             if format > FORMAT {
                 let release = self.release().unwrap_or_else(|| "a newer release".to_owned());
                 return Err(io::Error::new(
@@ -95,7 +103,7 @@ impl RunDir {
 
     /// The release that has recorded the run, if that is known: "raftcheck 0.1.0".
     fn release(&self) -> Option<String> {
-        let environment: serde_json::Value = self.parse("env.json").ok()?;
+        let environment: serde_json::Value = parse_file(&self.file("env.json")).ok()?;
         Some(format!("raftcheck {}", environment.get("raftcheck")?.as_str()?))
     }
 
@@ -151,6 +159,47 @@ impl RunDir {
         Ok(dirs)
     }
 
+    pub fn plan(&self) -> io::Result<Plan> {
+        self.read_json(PLAN)
+    }
+
+    pub fn write_plan(&self, plan: &Plan) -> io::Result<()> {
+        self.write_json(PLAN, plan)
+    }
+
+    /// Fails with `NotFound` if the recording process has not reached the end of the run.
+    pub fn record(&self) -> io::Result<RunRecord> {
+        self.read_json(RECORD)
+    }
+
+    pub fn write_record(&self, record: &RunRecord) -> io::Result<()> {
+        self.write_json(RECORD, record)
+    }
+
+    pub fn started(&self) -> io::Result<Started> {
+        self.read_json(STARTED)
+    }
+
+    pub fn write_started(&self, started: &Started) -> io::Result<()> {
+        self.write_json(STARTED, started)
+    }
+
+    /// The lines of `faults.jsonl`, as far as they can be read.
+    pub fn fault_lines(&self) -> Vec<FaultLine> {
+        self.lines("faults.jsonl")
+    }
+
+    /// The lines of `steps.jsonl`, as far as they can be read.
+    pub fn story_lines(&self) -> Vec<StoryLine> {
+        self.lines("steps.jsonl")
+    }
+
+    /// A cut last line is an event that was not recorded, and no damage.
+    fn lines<T: DeserializeOwned>(&self, name: &str) -> Vec<T> {
+        let bytes = fs::read(self.file(name)).unwrap_or_default();
+        bytes.split(|byte| *byte == b'\n').filter_map(|line| serde_json::from_slice(line).ok()).collect()
+    }
+
     /// Writes a JSON file in one piece.
     pub fn write_json(&self, name: &str, value: &impl Serialize) -> io::Result<()> {
         let mut text = serde_json::to_vec_pretty(value)?;
@@ -158,21 +207,23 @@ impl RunDir {
         files::replace(&self.file(name), &text)
     }
 
-    /// Reads a JSON file; the error names the file.
+    /// Reads a JSON file. The error names the file.
+    ///
+    /// Each crate that calls this compiles the reader of `T` again. So give a large type one function, such as [`Self::plan`].
     pub fn read_json<T: DeserializeOwned>(&self, name: &str) -> io::Result<T> {
-        self.parse(name).map_err(|error| match self.later_release() {
+        parse_file(&self.file(name)).map_err(|error| match self.later_release() {
             Some(remark) if error.kind() == io::ErrorKind::InvalidData => {
                 io::Error::new(error.kind(), format!("{error}; {remark}"))
             }
             _ => error,
         })
     }
+}
 
-    fn parse<T: DeserializeOwned>(&self, name: &str) -> io::Result<T> {
-        let path = self.file(name);
-        let file = File::open(&path).map_err(|error| named(&path, error))?;
-        serde_json::from_reader(BufReader::new(file)).map_err(|error| named(&path, error.into()))
-    }
+/// The error names the file.
+pub(crate) fn parse_file<T: DeserializeOwned>(path: &Path) -> io::Result<T> {
+    let bytes = fs::read(path).map_err(|error| named(path, error))?;
+    serde_json::from_slice(&bytes).map_err(|error| named(path, error.into()))
 }
 
 /// Writes a path as text for JSON, which has no other bytes: what is not UTF-8 in it is replaced.
@@ -196,7 +247,7 @@ pub fn make_latest(run: &Path) {
     };
     let latest = parent.join(LATEST);
     // An archive that follows links holds a copy of the newest run under this name. It is kept, under another one.
-    if !latest.is_symlink() && latest.join("plan.json").is_file() {
+    if !latest.is_symlink() && latest.join(PLAN).is_file() {
         let _ = fs::rename(&latest, parent.join(format!("{LATEST}-before-{name}")));
     }
     // The run's own name: runs of one suite may start side by side.
@@ -214,7 +265,6 @@ mod tests {
     use std::process::{Command, Stdio};
 
     use super::*;
-    use crate::RunRecord;
 
     /// A run directory with these files.
     fn recorded(files: &[(&str, &str)]) -> tempfile::TempDir {
@@ -242,9 +292,9 @@ mod tests {
         let dir =
             recorded(&[("plan.json", r#"{"format":1,"end":"of a new kind"}"#), ("env.json", environment)]);
         let dir = RunDir::open(dir.path()).unwrap();
-        let error = dir.read_json::<RunRecord>("plan.json").unwrap_err().to_string();
+        let error = dir.plan().unwrap_err().to_string();
         assert!(error.contains("raftcheck 77.1.0 has recorded this run"), "{error}");
-        assert!(!dir.read_json::<RunRecord>("run.json").unwrap_err().to_string().contains("77.1.0"), "none");
+        assert!(!dir.record().unwrap_err().to_string().contains("77.1.0"), "none");
     }
 
     #[test]

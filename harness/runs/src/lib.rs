@@ -19,6 +19,7 @@ pub mod guard;
 mod in_order;
 mod installed;
 pub mod interrupt;
+mod resolved;
 mod session;
 mod supervision;
 

@@ -23,7 +23,7 @@ use report::{Reporter, html};
 use serde_json::json;
 
 use super::supervision::{Supervision, Supervisor};
-use crate::{RunRequest, Runner};
+use crate::{RunRequest, Runner, resolved};
 
 /// One run in progress.
 pub(super) struct Session<'a> {
@@ -69,14 +69,11 @@ impl Session<'_> {
     fn write_inputs(&self, dir: &RunDir) -> io::Result<()> {
         let suite = dir.file("suite.yaml");
         std::fs::write(&suite, self.request.text).map_err(|error| named(&suite, error))?;
-        // For people: what the suite came to mean, with every default filled in.
-        let resolved = dir.file("resolved.yaml");
-        let text = serde_yaml::to_string(&self.plan.suite).map_err(io::Error::other)?;
-        std::fs::write(&resolved, text).map_err(|error| named(&resolved, error))?;
         if let Some(control) = self.request.measures_of_control() {
             dir.write_json(judge::CONTROL, &control)?;
         }
-        dir.write_json("plan.json", self.plan)?;
+        dir.write_plan(self.plan)?;
+        resolved::write(dir)?;
         dir.write_json("env.json", &environment(self.request.version))
     }
 
@@ -119,7 +116,7 @@ impl Session<'_> {
         let mut supervisor = self.supervision.map(Supervisor::new);
         for line in events.lines() {
             let Ok(line) = line else { break };
-            let Ok(event) = serde_json::from_str::<RunEvent>(&line) else {
+            let Ok(event) = serde_json::from_slice::<RunEvent>(line.as_bytes()) else {
                 tracing::warn!("the recording process wrote a line that is no event: {line}");
                 continue;
             };

@@ -26,7 +26,6 @@ use cluster::network::NetworkKind;
 use cluster::sandbox::{self, Entered};
 use store::{ELECTION_LIMIT, Trial};
 use stores::system::{NodeId, Obstacle, Outlook};
-use suite::SystemUse;
 use tokio::signal::unix::{SignalKind, signal};
 
 use crate::report::{say, took};
@@ -89,9 +88,7 @@ async fn run_until_interrupted(directory: &Path) -> Result<Exit, String> {
 
 async fn run(directory: &Path) -> Result<Exit, String> {
     let (file, log) = (directory.join(SYSTEM), directory.join(LOG));
-    let text = std::fs::read(&file).map_err(|error| named(&file, error).to_string())?;
-    let using: SystemUse =
-        serde_json::from_slice(&text).map_err(|error| format!("{}: {error}", file.display()))?;
+    let using = records::plan::read_system(&file).map_err(|error| error.to_string())?;
     stores::printed::log_clients_to(File::create(&log).map_err(|error| named(&log, error).to_string())?);
     let system = using.build()?;
     let begun = Instant::now();

@@ -1,26 +1,24 @@
 //! The traces of the nodes, and those that are missing.
 
-use std::collections::BTreeSet;
 use std::fs::File;
 use std::io::{self, BufReader};
 
 use basics::files::named;
 use checker::trace::{self, PackedTrace, TraceSource};
 use checker::verdict::Budget;
-use records::plan::Plan;
+use nemesis::fault::Spare;
 use records::rundir::RunDir;
 use records::{Started, trace_file};
 use stores::system::NodeId;
+use suite::SystemUse;
 
 use super::RecordedRun;
 
 /// Bytes that are read at once.
 const BUFFER: usize = 256 << 10;
-/// The fault that starts nodes a second time, on spare hosts.
-const TWIN: &str = "twin";
 
 pub(super) fn read(dir: &RunDir, recorded: &mut RecordedRun, budget: &Budget<'_>) -> PackedTrace {
-    let Ok(Started { clock_origin, .. }) = dir.read_json("started.json") else {
+    let Ok(Started { clock_origin, .. }) = dir.started() else {
         return PackedTrace::default();
     };
     let nodes = match dir.node_dirs() {
@@ -30,8 +28,8 @@ pub(super) fn read(dir: &RunDir, recorded: &mut RecordedRun, budget: &Budget<'_>
             return PackedTrace::default();
         }
     };
-    let hosts = spares(dir);
-    let twins = recorded.faults.lines.iter().any(|line| line.fault == TWIN);
+    let system = dir.plan().ok().map(|plan| plan.suite.system);
+    let twins = recorded.faults.lines.iter().any(|line| starts_twin(&line.fault));
     let (mut sources, mut without) = (Vec::new(), Vec::new());
     let count = nodes.len();
     for (node, directory) in nodes {
@@ -46,14 +44,15 @@ pub(super) fn read(dir: &RunDir, recorded: &mut RecordedRun, budget: &Budget<'_>
             // A spare host that nobody started had no process that could have told anything. One that refused to start has
             // told nothing in a trace that is there.
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
-                if !hosts.contains(&node) || directory.join("stderr.log").exists() {
+                let is_spare = system.as_ref().is_some_and(|system| is_spare(system, &node));
+                if !is_spare || directory.join("stderr.log").exists() {
                     without.push(node);
                 }
             }
             Err(error) => recorded.trace_damage = Some(named(&path, error).to_string()),
         }
     }
-    let speed = dir.read_json::<Plan>("plan.json").map_or(1, |plan| plan.suite.system.speed);
+    let speed = system.map_or(1, |system| system.speed);
     let read = trace::read_at_speed(clock_origin, speed.into(), sources, budget);
     if let Some(error) = read.failed.last() {
         recorded.trace_damage = Some(error.to_string());
@@ -69,19 +68,32 @@ pub(super) fn read(dir: &RunDir, recorded: &mut RecordedRun, budget: &Budget<'_>
     read.trace
 }
 
-/// The hosts of the run that were no members at first.
-fn spares(dir: &RunDir) -> BTreeSet<String> {
-    let Ok(plan) = dir.read_json::<Plan>("plan.json") else { return BTreeSet::new() };
-    let (nodes, spares) = (plan.suite.system.nodes, plan.suite.system.spares);
-    (1..=spares).map(|number| NodeId(nodes + number).to_string()).collect()
+/// Whether a fault of this name starts a node a second time, on a spare host.
+fn starts_twin(fault: &str) -> bool {
+    let kind = nemesis::faults::find(fault);
+    kind.is_some_and(|kind| (kind.needs)(&suite::defaults(kind.settings)).spare == Some(Spare::Twin))
+}
+
+/// Whether the host was no member at first.
+fn is_spare(system: &SystemUse, host: &str) -> bool {
+    (1..=system.spares).any(|number| NodeId(system.nodes + number).to_string() == host)
 }
 
 #[cfg(test)]
 mod tests {
+    use records::plan::Plan;
+
     use super::*;
 
     fn budget() -> Budget<'static> {
         Budget { expired: &|| false, memory_bytes: 1 << 20 }
+    }
+
+    #[test]
+    fn only_the_fault_twin_starts_a_twin() {
+        let names = nemesis::faults::registry().iter().map(|kind| kind.name);
+        assert_eq!(names.filter(|name| starts_twin(name)).collect::<Vec<_>>(), ["twin"]);
+        assert!(!starts_twin("of-a-later-release"));
     }
 
     #[test]
@@ -90,7 +102,7 @@ mod tests {
         let damage = |traces: &[&str]| {
             let out = tempfile::tempdir().unwrap();
             let dir = RunDir::create(out.path(), "s", 1).unwrap();
-            dir.write_json("started.json", &serde_json::json!({ "clock_origin": 0, "unix_ns": 0 })).unwrap();
+            dir.write_started(&Started { clock_origin: 0, unix_ns: 0 }).unwrap();
             for node in ["n1", "n2", "n3"] {
                 let directory = dir.file("nodes").join(node);
                 std::fs::create_dir_all(&directory).unwrap();
@@ -115,8 +127,8 @@ mod tests {
         let suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap();
         let out = tempfile::tempdir().unwrap();
         let dir = RunDir::create(out.path(), "s", 1).unwrap();
-        dir.write_json("started.json", &serde_json::json!({ "clock_origin": 0, "unix_ns": 0 })).unwrap();
-        dir.write_json("plan.json", &Plan::draw(suite, "raftcheck run s.yaml", &[], 1).unwrap()).unwrap();
+        dir.write_started(&Started { clock_origin: 0, unix_ns: 0 }).unwrap();
+        dir.write_plan(&Plan::draw(suite, "raftcheck run s.yaml", &[], 1).unwrap()).unwrap();
         for node in ["n1", "n2", "n3"] {
             std::fs::create_dir_all(dir.file("nodes").join(node)).unwrap();
         }
