@@ -18,7 +18,7 @@ pub enum Difference {
     Link(Link, LinkRule),
     /// This node's process does not run.
     Process(NodeId, ProcessState),
-    /// This node's disk is in trouble.
+    /// This node's disk has a fault.
     Disk(NodeId, DiskFault),
     /// This node is under limits.
     Limits(NodeId, Limits),
@@ -32,7 +32,7 @@ impl fmt::Display for Difference {
             Difference::Link(link, rule) => {
                 write!(f, "the link from {} to {} has the rule {rule:?}", name(link.from), name(link.to))
             }
-            Difference::Disk(node, trouble) => write!(f, "the disk of {node} is in trouble: {trouble:?}"),
+            Difference::Disk(node, fault) => write!(f, "the disk of {node} is in trouble: {fault:?}"),
             Difference::Limits(node, limits) => write!(f, "{node} is under limits: {limits:?}"),
             Difference::Process(node, ProcessState::Down) => write!(f, "{node} is down"),
             Difference::Clock(node, family, state) => {
@@ -53,8 +53,8 @@ pub fn verify_baseline(control: &dyn ClusterControl) -> Vec<Difference> {
     let processes = processes.filter(|(_, state)| *state != ProcessState::Running);
     let processes = processes.map(|(node, state)| Difference::Process(node, state));
     let disks = nodes.iter().filter_map(|node| Some((*node, control.disk(*node)?.trouble)));
-    let disks = disks.filter(|(_, trouble)| *trouble != DiskFault::default());
-    let disks = disks.map(|(node, trouble)| Difference::Disk(node, trouble));
+    let disks = disks.filter(|(_, fault)| *fault != DiskFault::default());
+    let disks = disks.map(|(node, fault)| Difference::Disk(node, fault));
     let limits = nodes.iter().map(|node| (*node, control.limits(*node).limits));
     let limits = limits.filter(|(_, limits)| *limits != Limits::default());
     let limits = limits.map(|(node, limits)| Difference::Limits(node, limits));

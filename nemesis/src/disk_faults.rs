@@ -1,6 +1,6 @@
-//! The common part of the faults of running disks: the choice of nodes and of the trouble.
+//! The common part of the faults of running disks: the choice of nodes and of the disk fault.
 //!
-//! A disk in trouble may end its node, so these count as process faults: no other one touches the node meanwhile, and the
+//! A faulty disk may end its node, so these count as process faults: no other one touches the node meanwhile, and the
 //! limit of how many nodes may be out holds for those that can write nothing any more.
 
 use cluster::cluster::FailingDisk;
@@ -14,49 +14,48 @@ use crate::select::{Limit, Selector, choose_within};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::{FaultyDisks, Target};
 
-/// A fault that puts disks in one of these troubles.
+/// A fault that gives disks one of these disk faults.
 pub(crate) struct DiskFaultChooser {
     selector: Selector,
     limit: Limit,
-    troubles: Vec<DiskFault>,
+    faults: Vec<DiskFault>,
 }
 
-/// The requirements of such a fault, for any kind of disk trouble.
+/// The requirements of a fault of running disks, whatever it does to them.
 pub(crate) fn needs(params: &Params) -> Requirements {
     Requirements { disk: Some(FailingDisk::default()), ..Selector::needs(params) }
 }
 
-/// The requirements of such a fault with this trouble, if its settings describe a valid one.
-pub(crate) fn needs_for(trouble: Result<DiskFault, String>, params: &Params) -> Requirements {
-    let disk = trouble.map(|trouble| FailingDisk::for_trouble(&trouble)).unwrap_or_default();
+/// The requirements of this disk fault, if the settings describe a valid one.
+pub(crate) fn needs_for(fault: Result<DiskFault, String>, params: &Params) -> Requirements {
+    let disk = fault.map(|fault| FailingDisk::for_trouble(&fault)).unwrap_or_default();
     Requirements { disk: Some(disk), ..Selector::needs(params) }
 }
 
 impl DiskFaultChooser {
-    /// The fault with one trouble.
-    pub(crate) fn build(params: &Params, nodes: usize, trouble: DiskFault) -> Result<Box<dyn Fault>, String> {
-        Self::build_any(params, nodes, vec![trouble])
+    pub(crate) fn build(params: &Params, nodes: usize, fault: DiskFault) -> Result<Box<dyn Fault>, String> {
+        Self::build_any(params, nodes, vec![fault])
     }
 
-    /// The fault that draws one of these for each injection.
+    /// The fault that draws one of `faults` for each injection.
     pub(crate) fn build_any(
         params: &Params,
         nodes: usize,
-        troubles: Vec<DiskFault>,
+        faults: Vec<DiskFault>,
     ) -> Result<Box<dyn Fault>, String> {
-        if troubles.is_empty() {
+        if faults.is_empty() {
             return Err("the list of disk faults is empty".to_owned());
         }
         let selector = Selector::read(params, nodes)?;
-        Ok(Box::new(Self { selector, limit: Limit::read(params)?, troubles }))
+        Ok(Box::new(Self { selector, limit: Limit::read(params)?, faults }))
     }
 }
 
 impl Fault for DiskFaultChooser {
     fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
-        let trouble = self.troubles.choose(rng).copied().unwrap_or_default();
+        let fault = self.faults.choose(rng).copied().unwrap_or_default();
         choose_within((self.selector, self.limit), snapshot, rng, |nodes| {
-            Target::DiskTroubled(FaultyDisks { nodes, trouble })
+            Target::DiskTroubled(FaultyDisks { nodes, trouble: fault })
         })
     }
 }

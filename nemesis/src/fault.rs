@@ -24,7 +24,6 @@ pub struct FaultKind {
     pub summary: &'static str,
     /// The text of the file that implements it. Its head is the reference page, see [`FaultKind::page`].
     pub source: &'static str,
-    /// The settings that it takes.
     pub settings: &'static [Setting],
     /// The capabilities that a system needs for a fault with these settings.
     pub needs: fn(&Params) -> Requirements,
@@ -38,25 +37,25 @@ pub type FaultBuilder = fn(&Params, usize) -> Result<Box<dyn Fault>, String>;
 /// The capabilities that a system needs for a fault.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Requirements {
-    /// It must know how to edit the files of a stopped node.
+    /// The system must know how to edit the files of a stopped node.
     pub edits: bool,
-    /// It must tell the roles of its nodes.
+    /// The system must tell the roles of its nodes.
     pub roles: bool,
-    /// Its nodes' data must lie on disks that can fail, made like this.
+    /// The data of the nodes must lie on disks that can fail, made like this.
     pub disk: Option<FailingDisk>,
-    /// Its nodes must know how to be told to do this.
+    /// The nodes must take this kind of order.
     pub order: Option<OrderKind>,
-    /// Its nodes must know how to be started under other rules than the rest.
+    /// The nodes must be able to start under other rules than the rest.
     pub starts: bool,
-    /// Its nodes must tell who the members are, and one that was removed must be free to come back with what it knows.
+    /// The nodes must tell who the members are, and one that was removed must be free to come back with what it knows.
     pub returns: bool,
-    /// Its network must make lines bad, not only cut them: a bridge of the kernel does not.
+    /// The network must make lines bad, not only cut them: a bridge of the kernel does not.
     pub bad_lines: bool,
     /// The cluster must have a spare host for this.
     pub spare: Option<Spare>,
     /// The suite must name another program of the system.
     pub programs: bool,
-    /// Its nodes must go by clocks of their own. Any system can; its nodes are then started so.
+    /// The nodes must go by clocks of their own. Any system can; its nodes are then started so.
     pub clocks: bool,
 }
 
@@ -85,12 +84,18 @@ pub trait Fault: Send + Sync {
     }
 }
 
-/// The choice of a fault.
 #[derive(Clone, Debug, PartialEq)]
 pub enum TargetChoice {
     Target(Target),
-    /// Nothing, for this reason.
+    /// The fault has no target, for this reason.
     Skipped(String),
+}
+
+impl TargetChoice {
+    /// The target, or the reason why there is none.
+    pub(crate) fn of(chosen: Result<Target, String>) -> Self {
+        chosen.map_or_else(TargetChoice::Skipped, TargetChoice::Target)
+    }
 }
 
 impl Requirements {

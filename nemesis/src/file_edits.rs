@@ -16,13 +16,11 @@ pub(crate) struct Editing {
     edit: FileEdit,
 }
 
-/// The requirements of such a fault.
 pub(crate) fn needs(params: &Params) -> Requirements {
     Requirements { edits: true, ..Selector::needs(params) }
 }
 
 impl Editing {
-    /// The fault with this edit.
     pub(crate) fn build(params: &Params, nodes: usize, edit: FileEdit) -> Result<Box<dyn Fault>, String> {
         let selector = Selector::read(params, nodes)?;
         Ok(Box::new(Self { selector, limit: Limit::read(params)?, edit }))
@@ -31,9 +29,7 @@ impl Editing {
 
 impl Fault for Editing {
     fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
-        match take_out(self.selector, self.limit, snapshot, rng) {
-            Ok(nodes) => TargetChoice::Target(Target::Edited(Edited { nodes, edit: self.edit.clone() })),
-            Err(why) => TargetChoice::Skipped(why),
-        }
+        let nodes = take_out(self.selector, self.limit, snapshot, rng);
+        TargetChoice::of(nodes.map(|nodes| Target::Edited(Edited { nodes, edit: self.edit.clone() })))
     }
 }

@@ -17,11 +17,9 @@ pub const FORMAT: u32 = 1;
 /// One fault that is not undone.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LedgerEntry {
-    /// Its number.
     pub id: FaultId,
-    /// The name of its kind.
+    /// The name of the fault's kind.
     pub fault: String,
-    /// The target of the fault.
     pub target: Target,
 }
 
@@ -52,9 +50,11 @@ pub struct RecoveredLedger {
 }
 
 /// Every fault that a ledger file has ever held, in order. Lines that cannot be read are left out.
+// Only a caller compiles this. The reader of targets is large, and `records` needs it for plans anyway.
+#[inline]
 pub fn all_entries(text: &str) -> Vec<LedgerEntry> {
     text.lines()
-        .filter_map(|line| match serde_json::from_str(line) {
+        .filter_map(|line| match serde_json::from_slice(line.as_bytes()) {
             Ok(Record::Begin(entry)) => Some(entry),
             _ => None,
         })

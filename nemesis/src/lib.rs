@@ -1,7 +1,7 @@
 //! Faults: planning, choosing, installing and undoing them.
 //!
 //! A suite's `faults:` become a list of [`schedule::Planned`] faults, drawn up front. When one is due, its
-//! [`fault::Fault`] chooses a [`target::Target`] from a [`snapshot::Picture`] of the cluster, the [`nemesis::Nemesis`]
+//! [`fault::Fault`] chooses a [`target::Target`] from a [`snapshot::ClusterSnapshot`], the [`nemesis::Nemesis`]
 //! writes it to the ledger and only then installs it, and later undoes it from the ledger's line alone.
 //!
 //! Invariants: nothing is done to a cluster that the ledger does not already hold; whatever was done can be undone from
@@ -27,7 +27,7 @@ pub mod target;
 mod disk_faults;
 mod file_edits;
 mod limit_faults;
-mod lines;
+mod link_scope;
 mod moves;
 mod outage;
 mod outcome;

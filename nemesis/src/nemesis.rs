@@ -28,7 +28,6 @@ pub enum NemesisError {
     /// The ledger could not be written. Nothing was done for a fault that was about to begin.
     #[error("the fault ledger could not be written: {0}")]
     Ledger(#[from] io::Error),
-    /// The fault is not active.
     #[error("{0} is not active")]
     NotActive(FaultId),
     /// The number is in use, or a node is already under another process fault.
@@ -50,7 +49,6 @@ pub struct EndedFault {
     pub undone: Undone,
 }
 
-/// The result of healing.
 #[derive(Debug, Default)]
 pub struct Healed {
     /// The faults that were undone, in this order.
@@ -65,7 +63,6 @@ pub struct Healed {
     pub differences: Vec<Difference>,
 }
 
-/// The nemesis of one run.
 pub struct Nemesis {
     control: Arc<dyn ClusterControl>,
     faults: Mutex<ActiveFaults>,

@@ -32,7 +32,6 @@ pub struct Installed {
     pub effective: Option<Instant>,
 }
 
-/// The result of undoing a fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Undone {
     /// The actions, in words.
@@ -71,8 +70,8 @@ impl From<String> for NotUndone {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Effect {
-    /// It did; this shows it.
+    /// The fault did something, and this shows it.
     Seen(String),
-    /// It did not, or nobody could have noticed; why.
+    /// The fault did nothing, or nobody could have noticed. The text says why.
     None(String),
 }

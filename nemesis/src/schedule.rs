@@ -34,15 +34,14 @@ pub const WEIGHT_MAX: u64 = 1_000_000;
 /// One fault that will be injected.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Planned {
-    /// Its number: they count from 0 in the order of time, and leave out those that did not fit.
+    /// Faults are counted from 0 in the order of time. The numbers of those that did not fit are left out.
     pub id: FaultId,
     /// When it begins, in nanoseconds since the beginning of the phase of faults.
     pub at_ns: u64,
     /// How long it lasts, in nanoseconds.
     pub for_ns: u64,
-    /// The name of its kind.
+    /// The name of the fault's kind.
     pub kind: String,
-    /// Its settings.
     pub params: Params,
     /// The seed of its own choices: [`Planned::rng`].
     pub seed: u64,
@@ -53,16 +52,14 @@ pub struct Planned {
 pub struct Mix {
     /// The bounds of the time between two beginnings, both inclusive, in nanoseconds.
     pub every_ns: (u64, u64),
-    /// The kinds that are drawn from.
     pub entries: Vec<MixEntry>,
 }
 
-/// One entry of a mix.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct MixEntry {
     /// The name of the kind.
     pub kind: String,
-    /// Its settings, with all defaults filled in.
+    /// The settings, with all defaults filled in.
     pub params: Params,
     /// How often it is drawn, relative to the others. Zero: never.
     pub weight: u64,

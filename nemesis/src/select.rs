@@ -27,7 +27,6 @@ pub enum Selector {
     Majority,
     /// As many nodes as a majority can spare.
     Minority,
-    /// Every node.
     All,
     /// The node that another fault has let go last.
     Healed,

@@ -7,7 +7,6 @@ use std::time::Duration;
 
 use vocabulary::params::{Param, Params, Setting, SettingType};
 
-/// How long the fault lasts.
 pub const FOR: Setting = Setting {
     name: "for",
     kind: SettingType::DurationRange,
@@ -15,7 +14,6 @@ pub const FOR: Setting = Setting {
     doc: "How long the fault lasts. A range gives a random time.",
 };
 
-/// Which node or nodes.
 pub const TARGET: Setting =
     Setting { name: "target", kind: SettingType::Target, default: Some("any"), doc: "The node or nodes." };
 
@@ -67,7 +65,6 @@ pub fn ppm(params: &Params, name: &str) -> Result<u32, String> {
     ratio(params, name).map(|share| (share * 1e6).round() as u32)
 }
 
-/// A whole number.
 pub fn count(params: &Params, name: &str) -> Result<u64, String> {
     match get(params, name)? {
         Param::Count(n) => Ok(*n),

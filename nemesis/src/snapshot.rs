@@ -22,7 +22,6 @@ pub struct ClusterSnapshot {
     pub programs: Vec<String>,
     /// The nodes that the fault was done to that ended last.
     pub healed: Vec<NodeId>,
-    /// The claims of the active faults.
     pub active: Claims,
     /// The greatest age at which a view still counts.
     pub fresh: Duration,
@@ -32,7 +31,6 @@ pub struct ClusterSnapshot {
 #[derive(Clone, Debug)]
 pub struct NodeSnapshot {
     pub id: NodeId,
-    /// The state of its process.
     pub process: ProcessState,
     /// The last view that it gave of itself, and how long ago it was asked for.
     pub view: Option<(View, Duration)>,
@@ -68,7 +66,6 @@ impl ClusterSnapshot {
         spares.filter(|host| control.process(*host) == ProcessState::Down).collect()
     }
 
-    /// The names of all nodes.
     pub fn ids(&self) -> Vec<NodeId> {
         self.nodes.iter().map(|node| node.id).collect()
     }

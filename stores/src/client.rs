@@ -11,10 +11,14 @@ pub use crate::drivers::http::lack;
 /// How a call ended, and at whom.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Completion {
-    /// Its outcome.
     pub outcome: Outcome,
     /// The node that the last request went to.
     pub node: Option<NodeId>,
+}
+
+/// The outcome of a call that may have taken effect. A read has no effect in any case.
+pub(crate) fn unclear(op: &Op, why: String) -> Outcome {
+    if op.is_read() { Outcome::Failed(why) } else { Outcome::Unknown(why) }
 }
 
 /// Under which number a write is sent, so that a store can tell a repetition from a new write.
@@ -38,15 +42,15 @@ pub trait Client: Send + Sync {
     /// milliseconds.
     fn call<'a>(&'a self, process: ProcessId, op: &'a Op) -> BoxFuture<'a, Completion>;
 
-    /// The same under this place, which is how a call is repeated, here or through another client. A store that has no
+    /// Like [`Client::call`], under this number. That is how a call is repeated, here or through another client. A store that has no
     /// sessions cannot tell the difference.
     fn call_as<'a>(
         &'a self,
         process: ProcessId,
         op: &'a Op,
-        place: RequestNumber,
+        number: RequestNumber,
     ) -> BoxFuture<'a, Completion> {
-        let _ = place;
+        let _ = number;
         self.call(process, op)
     }
 

@@ -41,10 +41,7 @@ pub enum FileEdit {
         entries: Vec<SeedEntry>,
     },
     /// Flip one bit in the record of this entry.
-    CorruptRecord {
-        /// The index of the entry.
-        index: u64,
-    },
+    CorruptRecord { index: u64 },
     /// Leave only the first bytes of the last write to the log, as a power failure in its middle does.
     TornWrite {
         /// How many bytes of it are left.
@@ -87,16 +84,13 @@ pub enum DataEdit {
         file: String,
     },
     /// Exchange everything with another node that is down.
-    Swap {
-        /// The other one.
-        with: NodeId,
-    },
+    Swap { with: NodeId },
     /// Flip bits, each of another byte, among the bytes of one file that are written and not all zero at its end.
     FlipBits {
         /// The file, relative to the data directory; `*` stands for any characters. The first of several by name.
         file: String,
         bits: u32,
-        /// Which are drawn from this.
+        /// The seed from which the bits are drawn.
         seed: u64,
     },
     /// Cut bytes off the end of one file.

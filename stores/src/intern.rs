@@ -9,7 +9,7 @@ use std::sync::{Mutex, PoisonError};
 
 static TEXTS: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
 
-/// The same text, for the rest of the process.
+/// A copy of the text that lives for the rest of the process.
 pub fn text(text: &str) -> &'static str {
     let mut texts = TEXTS.lock().unwrap_or_else(PoisonError::into_inner);
     if let Some(kept) = texts.get(text) {
@@ -20,7 +20,7 @@ pub fn text(text: &str) -> &'static str {
     kept
 }
 
-/// The same list, for the rest of the process.
+/// A copy of the list that lives for the rest of the process.
 pub fn texts<'t>(items: impl IntoIterator<Item = &'t str>) -> &'static [&'static str] {
     items.into_iter().map(text).collect::<Vec<_>>().leak()
 }

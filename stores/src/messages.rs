@@ -35,9 +35,7 @@ pub enum MessageOrder {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct MessageRule {
-    /// The treatment of these messages.
     pub action: MessageAction,
-    /// To which.
     pub filter: MessageFilter,
     /// So many matching messages pass first.
     #[serde(default)]
@@ -65,10 +63,7 @@ pub enum MessageAction {
     /// It arrives twice.
     Duplicate,
     /// It arrives so many milliseconds later; others overtake it.
-    Delay {
-        /// How many.
-        ms: u32,
-    },
+    Delay { ms: u32 },
     /// It passes, and a copy is kept for [`MessageOrder::Replay`].
     Record,
 }
@@ -91,9 +86,8 @@ pub struct MessageFilter {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
 pub struct MessagePick {
-    /// Which.
     pub filter: MessageFilter,
-    /// The first so many of them; all if absent.
+    /// The first so many that match; all if absent.
     pub count: Option<u64>,
 }
 
@@ -107,10 +101,8 @@ macro_rules! kinds {
         }
 
         impl MessageKind {
-            /// All of them.
             pub const ALL: &[MessageKind] = &[$(MessageKind::$variant),+];
 
-            /// Its name.
             pub fn name(self) -> &'static str {
                 match self {
                     $(MessageKind::$variant => $name,)+
@@ -165,9 +157,7 @@ kinds! {
 /// A message that a node holds or has recorded.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MessageSeen {
-    /// Its type.
     pub kind: MessageKind,
-    /// The sender.
     pub from: NodeId,
     /// The term in it.
     pub term: u64,
@@ -222,7 +212,7 @@ impl MessageFilter {
 }
 
 impl MessageRule {
-    /// This to all messages that match.
+    /// A rule that applies the action to all messages that match.
     pub fn new(action: MessageAction, filter: MessageFilter) -> Self {
         Self { action, filter, skip: 0, count: None, share_ppm: all_of_them() }
     }

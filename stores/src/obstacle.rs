@@ -13,6 +13,17 @@ use crate::ids::NodeId;
 
 /// How every error of a client program begins that is no answer of the store.
 pub const CLIENT_PROGRAM: &str = "the client program";
+// An `Outcome` holds only a text. So the errors that get an advice are written with these words, and are known by them.
+pub(crate) const NO_ANSWER_IN_TIME: &str = "no answer in time";
+pub(crate) const NO_CONNECTION_IN_TIME: &str = "no connection in time";
+pub(crate) const NOT_STARTED: &str = "cannot be started";
+pub(crate) const NOT_ANSWERED: &str = "did not answer";
+pub(crate) const ENDED: &str = "ended";
+pub(crate) const BEFORE_FIRST_ANSWER: &str = "before its first answer";
+pub(crate) const SAY_WHERE_THE_VALUE_IS: &str = "say with `value";
+pub(crate) const ANSWER_HAS_NO: &str = "the answer has no";
+pub(crate) const ANSWER_TO: &str = "the answer to `";
+pub(crate) const IS_NO_REPLY: &str = "is no reply";
 /// The most characters of an answer in a message.
 const EXCERPT: usize = 300;
 
@@ -50,7 +61,6 @@ pub struct Obstacle {
 }
 
 impl Obstacle {
-    /// An obstacle with this cause, and this advice.
     pub fn new(cause: impl Into<String>, (outlook, cure): (Outlook, impl Into<String>)) -> Self {
         Self { cause: cause.into(), cure: cure.into(), outlook }
     }
@@ -120,6 +130,11 @@ fn is_about_state(words: &str) -> bool {
     SIGNS.split(',').any(|sign| words.contains(sign))
 }
 
+/// Whether an error says that the time of a call was over. A client program may say that in its own words.
+pub fn is_timeout(words: &str) -> bool {
+    words.contains(" in time")
+}
+
 /// Whether a node has only said that another one is in charge.
 pub fn is_redirect(words: &str) -> bool {
     let says = |words: String| {
@@ -179,11 +194,11 @@ pub fn of_answer(words: &str) -> Option<(Outlook, String)> {
         _ if begins(&["ERR unknown", "ERR wrong number", "ERR syntax"]) => {
             (Outlook::Lasting, "the server does not understand the command: correct its words")
         }
-        _ if begins(&["say with `value", "the answer has no", "the answer to `"]) => (
+        _ if begins(&[SAY_WHERE_THE_VALUE_IS, ANSWER_HAS_NO, ANSWER_TO]) => (
             Outlook::Doubtful,
             "make the pointers of the request (`value:`, `take:`) name the right parts of the answer",
         ),
-        _ if begins(&["invalid HTTP"]) || words.ends_with("is no reply") => (
+        _ if begins(&["invalid HTTP"]) || words.ends_with(IS_NO_REPLY) => (
             Outlook::Doubtful,
             "the server speaks another protocol at this port: correct `port:` or the form of the request",
         ),
@@ -198,15 +213,15 @@ pub fn of_program(words: &str) -> Option<(Outlook, String)> {
     let lower = what.to_lowercase();
     let missed_the_store = is_about_state(what)
         || ["connection", "refused", "timeout", "timed out"].iter().any(|sign| lower.contains(sign));
-    let (outlook, cure) = if what.starts_with("cannot be started") {
+    let (outlook, cure) = if what.starts_with(NOT_STARTED) {
         (Outlook::Lasting, "correct `program:`. A script needs `chmod +x` and a first line with `#!`")
-    } else if what.starts_with("did not answer") {
+    } else if what.starts_with(NOT_ANSWERED) {
         (
             Outlook::MayPass,
             "make the program flush its output after each line, and give up a call after `timeout_ms`",
         )
-    } else if what.starts_with("ended") {
-        let is_broken = what.contains("before its first answer") && !missed_the_store;
+    } else if what.starts_with(ENDED) {
+        let is_broken = what.contains(BEFORE_FIRST_ANSWER) && !missed_the_store;
         (
             if is_broken { Outlook::Lasting } else { Outlook::MayPass },
             "mend the program of `client`. It must keep running, and answer an error of the store with `failed` or `unknown`",
@@ -223,6 +238,12 @@ pub fn of_program(words: &str) -> Option<(Outlook, String)> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn our_own_timeouts_are_known_as_such() {
+        assert!(is_timeout(NO_ANSWER_IN_TIME) && is_timeout(NO_CONNECTION_IN_TIME));
+        assert!(!is_timeout("503: no leader"));
+    }
 
     #[test]
     fn the_sockets_of_a_node_tell_a_wrong_address_from_a_wrong_port() {

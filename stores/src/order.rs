@@ -41,7 +41,7 @@ pub enum Order {
     Failpoint(Failpoint),
     /// Disarm failpoints, and release the threads that are held there.
     ReleaseFailpoint {
-        /// Its name; all of them if absent.
+        /// The name of the point; all points if absent.
         point: Option<String>,
     },
     /// Hold, drop, delay, repeat or let through messages that arrive from other nodes.
@@ -62,9 +62,9 @@ pub enum Elections {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Fsync {
-    /// They wait.
+    /// The syncs wait.
     Hold,
-    /// They go on.
+    /// The syncs go on.
     Release,
 }
 
@@ -74,9 +74,8 @@ pub enum Fsync {
 pub enum MemberChange {
     /// Add a node.
     Add {
-        /// Which. The cluster knows its address.
+        /// The cluster knows the address of this node.
         node: NodeId,
-        /// The role of the new member.
         part: MemberRole,
     },
     /// Make a learner a voter.
@@ -185,7 +184,7 @@ impl Order {
 }
 
 impl Failpoint {
-    /// This at every hit of the point.
+    /// A failpoint that acts at every hit.
     pub fn new(point: impl Into<String>, action: FailpointAction) -> Self {
         Self { point: point.into(), action, skip: 0, index: None, key: None, to: None }
     }

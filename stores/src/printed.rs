@@ -77,7 +77,7 @@ impl Printed {
         Self::passed_to(output, |_| ())
     }
 
-    /// The same for a client program, whose lines also go to the log.
+    /// Like [`Self::read`], for a client program, whose lines also go to the log.
     pub(crate) fn logged(output: impl Read + Send + 'static) -> io::Result<Self> {
         Self::passed_to(output, |line| log().write(line))
     }
@@ -119,7 +119,6 @@ impl Printed {
         drop(self.0.1.wait_timeout_while(self.lines(), limit, |lines| !lines.is_complete));
     }
 
-    /// Whether the output has ended.
     pub(crate) fn is_complete(&self) -> bool {
         self.lines().is_complete
     }
@@ -140,7 +139,7 @@ impl Printed {
         lines.last.iter().skip(lines.last.len().saturating_sub(count)).cloned().collect()
     }
 
-    /// The same for a message: each after a line feed, and indented.
+    /// The last lines for a message: each after a line feed, and indented.
     pub fn indented(&self, count: usize) -> String {
         let shown = |line: &String| format!("\n    {}", visible(&line.replace('\t', "    ")));
         self.last_lines(count).iter().map(shown).collect()

@@ -30,13 +30,13 @@ pub struct SystemKind {
     pub example: &'static str,
     /// How long it may take to acknowledge writes again once nothing is wrong any more, by chance too, if that is longer than usual.
     pub recovery: Option<&'static str>,
-    /// Its protocol rules, if any can be switched.
+    /// The protocol rules, if any can be switched.
     pub rules: Option<&'static RuleBook>,
     /// The failpoints of its nodes.
     pub failpoints: &'static [&'static str],
     /// The fields that its nodes report, for use in conditions.
     pub tells: &'static [ViewField],
-    /// Makes it. Called before the sandbox is entered.
+    /// Makes the system. Called before the sandbox is entered.
     pub build: SystemBuilder,
 }
 
@@ -52,12 +52,12 @@ pub struct SystemOptions {
 /// The store that comes with raftcheck, and that needs no installing.
 pub const BUNDLED: SystemKind = raftkv::KIND;
 
-/// The built-in ones, in the order in which they are listed.
+/// The built-in stores, in the order in which they are listed.
 pub fn registry() -> &'static [SystemKind] {
     &[raftkv::KIND, etcd::KIND]
 }
 
-/// The built-in ones and these. One of these takes the place of a built-in one of the same name.
+/// The built-in stores and `more`. A store of `more` takes the place of a built-in one of the same name.
 pub fn registry_with(more: &[SystemKind]) -> Vec<SystemKind> {
     let mut kinds = registry().to_vec();
     for kind in more {

@@ -37,7 +37,6 @@ pub struct NodeSpec {
     pub trace_file: PathBuf,
     /// A number that differs between runs and nodes, for the node's own randomness.
     pub seed: u64,
-    /// The options of one start.
     pub start: StartOptions,
 }
 
@@ -91,9 +90,8 @@ pub enum JoinMode {
 /// A program to start, before any sandbox detail.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeCommand {
-    /// The executable.
     pub program: PathBuf,
-    /// Its arguments, without the program itself.
+    /// The arguments, without the program itself.
     pub args: Vec<OsString>,
     /// Variables added to a minimal environment.
     pub env: Vec<(OsString, OsString)>,
@@ -137,9 +135,7 @@ impl Capabilities {
 pub struct Direct {
     /// The longest that one call may take until its outcome is unknown.
     pub op_timeout: Duration,
-    /// How its reads are answered.
     pub read_mode: ReadMode,
-    /// The mode of its writes.
     pub write_mode: WriteMode,
 }
 
@@ -160,11 +156,10 @@ pub enum ReadMode {
     Local,
 }
 
-/// The mode of a write.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum WriteMode {
-    /// Nothing else.
+    /// An ordinary write.
     #[default]
     Plain,
     /// The written value, or the lock that was taken, expires by itself.
@@ -219,7 +214,7 @@ pub enum Purpose {
 pub struct HostCommand {
     /// The program and its arguments.
     pub words: Vec<String>,
-    /// Its working directory.
+    /// The working directory.
     pub folder: PathBuf,
     /// What supplies its program, if that is missing.
     pub fix: String,
@@ -230,7 +225,6 @@ pub trait System: Send + Sync {
     /// The name in suite files.
     fn name(&self) -> &'static str;
 
-    /// The features that the system supports.
     fn capabilities(&self) -> Capabilities;
 
     /// What else the harness needs to know about it.

@@ -26,11 +26,10 @@ pub enum Role {
 #[serde(default)]
 pub struct View {
     pub role: Option<Role>,
-    /// Its current term.
     pub term: Option<u64>,
     /// Whom it takes for the leader.
     pub leader: Option<NodeId>,
-    /// Its vote in its term.
+    /// The vote in the current term.
     pub voted_for: Option<Vote>,
     /// The highest index that it knows to be committed.
     pub commit_index: Option<u64>,
@@ -56,7 +55,7 @@ pub struct View {
     pub lease: Option<Lease>,
     /// The threads that stand at a failpoint.
     pub held: Option<Vec<HeldThread>>,
-    /// Its treatment of arriving messages.
+    /// How the node treats arriving messages.
     pub messages: Option<MessageState>,
     /// How often it was started on its data directory.
     pub boot: Option<u64>,
@@ -86,7 +85,6 @@ pub enum ViewField {
 }
 
 impl ViewField {
-    /// All of them.
     pub const ALL: &[ViewField] = &[
         ViewField::Role,
         ViewField::Term,
@@ -112,7 +110,6 @@ impl ViewField {
 /// The most entries that a view has of a log.
 pub const LOG_TAIL_MAX: usize = 64;
 
-/// A node's vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Vote {
@@ -130,7 +127,6 @@ pub struct LogEntry {
     pub kind: EntryKind,
 }
 
-/// The kind of an entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum EntryKind {
@@ -147,7 +143,6 @@ pub enum EntryKind {
 /// How far a leader knows a member to be.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PeerProgress {
-    /// The member.
     pub node: NodeId,
     /// The last entry that it is known to have.
     pub match_index: u64,

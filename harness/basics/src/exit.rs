@@ -48,7 +48,6 @@ impl Exit {
         }
     }
 
-    /// The number.
     pub fn code(self) -> u8 {
         self as u8
     }

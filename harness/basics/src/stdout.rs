@@ -6,23 +6,8 @@
 use std::io::{self, ErrorKind, Write};
 use std::sync::{Mutex, PoisonError};
 
-/// The first failure.
+/// The first write that failed.
 static LOST: Mutex<Option<io::Error>> = Mutex::new(None);
-
-/// Standard output for those who need a writer.
-#[derive(Clone, Copy, Debug)]
-pub struct Stdout;
-
-impl Write for Stdout {
-    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        let written = io::stdout().lock().write(bytes);
-        written.map_err(remembered)
-    }
-
-    fn flush(&mut self) -> io::Result<()> {
-        io::stdout().lock().flush().map_err(remembered)
-    }
-}
 
 /// Prints in one piece.
 pub fn print(text: &str) {
@@ -31,8 +16,10 @@ pub fn print(text: &str) {
 
 /// Remembers a failure of somebody who has written to standard output.
 pub fn note(written: io::Result<()>) {
-    if let Err(error) = written {
-        remembered(error);
+    if let Err(error) = written
+        && !matches!(error.kind(), ErrorKind::BrokenPipe | ErrorKind::Interrupted)
+    {
+        lost().get_or_insert(error);
     }
 }
 
@@ -44,12 +31,4 @@ pub fn finish() -> io::Result<()> {
 
 fn lost() -> std::sync::MutexGuard<'static, Option<io::Error>> {
     LOST.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
-fn remembered(error: io::Error) -> io::Error {
-    let (kind, text) = (error.kind(), error.to_string());
-    if kind != ErrorKind::BrokenPipe && kind != ErrorKind::Interrupted {
-        lost().get_or_insert(error);
-    }
-    io::Error::new(kind, text)
 }

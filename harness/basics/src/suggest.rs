@@ -7,7 +7,7 @@
 const LISTED_MAX: usize = 16;
 
 /// Words of other places and other tools that mean the same.
-const TWINS: [(&str, &str); 12] = [
+const SYNONYMS: [(&str, &str); 12] = [
     ("steps", "do"),
     ("value", "sees"),
     ("node", "at"),
@@ -24,13 +24,16 @@ const TWINS: [(&str, &str); 12] = [
 
 /// The allowed word that `found` is probably meant to be.
 pub fn nearest<'a>(found: &str, allowed: &[&'a str]) -> Option<&'a str> {
-    let twin = |word: &&&str| TWINS.iter().any(|(twin, meant)| *twin == found && *meant == **word);
-    allowed.iter().find(twin).copied().or_else(|| alike(found, allowed))
+    let is_meant =
+        |word: &&&str| SYNONYMS.iter().any(|(synonym, meant)| *synonym == found && *meant == **word);
+    allowed.iter().find(is_meant).copied().or_else(|| alike(found, allowed))
 }
 
 /// The allowed word that looks like `found`.
 pub fn alike<'a>(found: &str, allowed: &[&'a str]) -> Option<&'a str> {
-    if let Some(word) = boolean_twin(found).into_iter().flatten().find(|twin| allowed.contains(twin)) {
+    if let Some(word) =
+        boolean_synonyms(found).into_iter().flatten().find(|synonym| allowed.contains(synonym))
+    {
         return allowed.iter().copied().find(|allowed| *allowed == word);
     }
     let found = plain(found);
@@ -71,7 +74,7 @@ pub fn one_of(allowed: &[&str]) -> String {
 }
 
 /// Other spellings of yes and no, which the words of a place may use.
-fn boolean_twin(found: &str) -> Option<[&'static str; 3]> {
+fn boolean_synonyms(found: &str) -> Option<[&'static str; 3]> {
     match found.to_ascii_lowercase().as_str() {
         "true" | "yes" | "on" => Some(["true", "on", "yes"]),
         "false" | "no" | "off" => Some(["false", "off", "no"]),

@@ -31,17 +31,18 @@ pub(super) fn judge(
     let mut checks: Vec<Option<Check>> = Vec::new();
 
     let trace = recorded.read_traces(dir, &reading);
-    let cost = Cost { expired: &expired, limits, held: trace.bytes() };
+    let allowance = Allowance { expired: &expired, limits, held: trace.bytes() };
     for check in &suite.checks {
-        checks.push(is_of_trace(check).then(|| property(check, suite, (recorded, &trace), &cost)));
+        checks.push(is_of_trace(check).then(|| property(check, suite, (recorded, &trace), &allowance)));
     }
     drop(trace);
 
     recorded.read_history(dir, &reading);
-    let (trace, cost) = (PackedTrace::default(), Cost { held: recorded.history.bytes(), ..cost });
+    let (trace, allowance) =
+        (PackedTrace::default(), Allowance { held: recorded.history.bytes(), ..allowance });
     let judged = checks.into_iter().zip(&suite.checks);
     judged
-        .map(|(done, check)| done.unwrap_or_else(|| property(check, suite, (recorded, &trace), &cost)))
+        .map(|(done, check)| done.unwrap_or_else(|| property(check, suite, (recorded, &trace), &allowance)))
         .collect()
 }
 
@@ -49,8 +50,8 @@ fn of_trace(kind: &PropertyKind) -> bool {
     kind.needs == PropertyInput::Trace
 }
 
-/// The budget of a check.
-struct Cost<'c> {
+/// What a check may spend.
+struct Allowance<'c> {
     /// Whether the time for all checks is over.
     expired: &'c (dyn Fn() -> bool + Sync),
     limits: &'c JudgeLimits,
@@ -62,15 +63,16 @@ fn property(
     check: &CheckUse,
     suite: &Suite,
     (recorded, trace): (&RecordedRun, &PackedTrace),
-    cost: &Cost<'_>,
+    allowance: &Allowance<'_>,
 ) -> Check {
     let begun = Instant::now();
     // A time that was asked for is one for all of them.
-    let expired = || match cost.limits.timeout {
-        Some(_) => (cost.expired)(),
+    let expired = || match allowance.limits.timeout {
+        Some(_) => (allowance.expired)(),
         None => begun.elapsed() > check.timeout(),
     };
-    let budget = Budget { expired: &expired, memory_bytes: cost.limits.memory.saturating_sub(cost.held) };
+    let budget =
+        Budget { expired: &expired, memory_bytes: allowance.limits.memory.saturating_sub(allowance.held) };
     let verdict = match properties::find(&check.check) {
         None => undecided(format!("this raftcheck knows no property called {}", check.check)),
         Some(kind) => {

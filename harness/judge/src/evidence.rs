@@ -34,7 +34,6 @@ pub struct RecordedRun {
     pub trace_events: usize,
     /// Why the traces were read only up to the last of these events, if the budget was over.
     pub trace_spent: Option<Cause>,
-    /// The recorded faults.
     pub faults: FaultsRecord,
     /// The steps of the choreography, as far as they were taken.
     pub steps: Vec<StoryLine>,
@@ -46,18 +45,14 @@ pub struct RecordedRun {
     pub damage: Option<String>,
     /// Why the traces cannot be judged, if they cannot.
     pub trace_damage: Option<String>,
-    /// Remarks for the reader.
     pub remarks: Vec<String>,
 }
 
-/// The recorded faults.
 #[derive(Default)]
 pub struct FaultsRecord {
-    /// How many of each kind of end.
     pub counts: FaultCounts,
     /// The kind of each fault that was installed, and had an effect.
     pub struck: Vec<String>,
-    /// The lines of `faults.jsonl`.
     pub lines: Vec<FaultLine>,
     /// The faults that could not be undone, with the reasons: the cluster did not do its part.
     pub left: Vec<String>,
@@ -119,7 +114,7 @@ pub(super) fn read(dir: &RunDir) -> RecordedRun {
     recorded
 }
 
-/// Reads all of it, as far as the usual limits reach.
+/// Reads a whole run directory, as far as the usual limits reach.
 pub(super) fn read_all(dir: &RunDir) -> RecordedRun {
     let budget = Budget { expired: &|| false, memory_bytes: JudgeLimits::default().memory };
     let mut recorded = read(dir);

@@ -45,7 +45,7 @@ pub struct Exercised {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Skipped {
     pub fault: String,
-    /// The reason of the first one. Those of the others may name other nodes.
+    /// The reason of the first such fault. The others may name other nodes.
     pub why: String,
     pub count: u64,
 }

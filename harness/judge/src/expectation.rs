@@ -12,7 +12,7 @@ use super::judged::{Check, Expected, JudgedThreshold, ThresholdMeaning};
 /// How a run was cut short.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Interrupted {
-    /// Its faults were healed, and everything that was recorded is there.
+    /// The faults were healed, and everything that was recorded is there.
     InOrder,
     /// By a second signal, in the middle of everything.
     AtOnce,
@@ -39,9 +39,9 @@ pub(super) struct RunContext<'a> {
 pub(super) fn result(
     checks: &[Check],
     thresholds: &[JudgedThreshold],
-    circumstances: RunContext<'_>,
+    context: RunContext<'_>,
 ) -> (Exit, String) {
-    let violated = |expected| names(checks, |check| is_violated(check) && check.expected == expected);
+    let violated = |expected| names(checks, |check| check.is_violated() && check.expected == expected);
     let unexpected = violated(Expected::Holds);
     if !unexpected.is_empty() {
         return (Exit::Differs, format!("violated: {}", unexpected.join(", ")));
@@ -51,13 +51,13 @@ pub(super) fn result(
     if !found.is_empty() {
         return (Exit::AsExpected, format!("found the expected violation of {}", found.join(" and ")));
     }
-    if let Some(reason) = circumstances.unavailable {
+    if let Some(reason) = context.unavailable {
         return (Exit::Unavailable, first_line(reason));
     }
-    if let Some(reason) = circumstances.harness {
+    if let Some(reason) = context.harness {
         return (Exit::Harness, format!("no verdict: {}", first_line(reason)));
     }
-    if let Some(interrupted) = circumstances.interrupted {
+    if let Some(interrupted) = context.interrupted {
         let how = match interrupted {
             Interrupted::InOrder => "",
             Interrupted::AtOnce => "ended at once, without healing; ",
@@ -65,7 +65,7 @@ pub(super) fn result(
         return (Exit::Interrupted, format!("{how}no violation in what was recorded"));
     }
     // The scenario did not happen, so "no violation found" proves nothing.
-    if let Some(reason) = circumstances.missed {
+    if let Some(reason) = context.missed {
         return (Exit::Inconclusive, format!("the scenario did not come about: {}", first_line(reason)));
     }
     let undecided = |expected| {
@@ -84,8 +84,7 @@ pub(super) fn result(
         return (Exit::Inconclusive, format!("could not be decided: {}", open.join(", ")));
     }
     // Nobody knows what was measured in the part that was not read.
-    if let Some(reason) = circumstances.unread.filter(|_| thresholds.iter().any(|threshold| !threshold.kept))
-    {
+    if let Some(reason) = context.unread.filter(|_| thresholds.iter().any(|threshold| !threshold.kept)) {
         return (Exit::Inconclusive, first_line(reason));
     }
     let missed = |meaning| {
@@ -95,7 +94,7 @@ pub(super) fn result(
             .collect::<Vec<_>>()
             .join(", ")
     };
-    let coverage = circumstances.vacuous.map_or_else(|| missed(ThresholdMeaning::Coverage), first_line);
+    let coverage = context.vacuous.map_or_else(|| missed(ThresholdMeaning::Coverage), first_line);
     if !coverage.is_empty() {
         return (Exit::Vacuous, format!("too little happened to say anything: {coverage}"));
     }
@@ -104,10 +103,6 @@ pub(super) fn result(
         return (Exit::Thresholds, format!("no violation found, but {performance}"));
     }
     (Exit::AsExpected, "no violation found".to_owned())
-}
-
-fn is_violated(check: &Check) -> bool {
-    matches!(check.verdict, Verdict::Violated(_))
 }
 
 fn names(checks: &[Check], keep: impl Fn(&Check) -> bool) -> Vec<&str> {
@@ -145,14 +140,14 @@ mod tests {
         JudgedThreshold { measure: text(), bound: text(), measured: text(), kept, meaning }
     }
 
-    fn exit(checks: &[Check], thresholds: &[JudgedThreshold], circumstances: RunContext<'_>) -> Exit {
-        result(checks, thresholds, circumstances).0
+    fn exit(checks: &[Check], thresholds: &[JudgedThreshold], context: RunContext<'_>) -> Exit {
+        result(checks, thresholds, context).0
     }
 
     #[test]
     fn a_violation_is_never_hidden_by_a_failure_of_the_harness() {
         let checks = [check("a", Expected::Holds, violated()), check("b", Expected::Holds, undecided())];
-        let circumstances = RunContext {
+        let context = RunContext {
             harness: Some("disk full"),
             interrupted: Some(Interrupted::AtOnce),
             missed: None,
@@ -160,10 +155,7 @@ mod tests {
             unread: None,
             vacuous: Some("no leader changed"),
         };
-        assert_eq!(
-            exit(&checks, &[threshold(false, ThresholdMeaning::Coverage)], circumstances),
-            Exit::Differs
-        );
+        assert_eq!(exit(&checks, &[threshold(false, ThresholdMeaning::Coverage)], context), Exit::Differs);
     }
 
     #[test]

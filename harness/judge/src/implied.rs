@@ -6,14 +6,13 @@
 //! another one later, and whether it does is what their suites ask.
 
 use checker::params::Param;
-use checker::verdict::Verdict;
 use suite::{CheckUse, Expect, Suite};
 
 use super::judged::{Check, Expected};
 
 /// How certain it is that one violation comes with another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Bond {
+enum Implication {
     /// Every violation of the first also violates the second.
     Certain,
     /// The second is how the first shows most of the time.
@@ -24,41 +23,42 @@ enum Bond {
 }
 
 /// An expected violation, and those that come with it.
-type Row = (&'static str, Bond, &'static [&'static str]);
+type Row = (&'static str, Implication, &'static [&'static str]);
 
 /// The whole order. What is not here is never implied, `lost-commits` above all: an answer can be wrong while nothing is lost.
 const TABLE: &[Row] = &[
     // No order of the operations explains any of these.
-    ("stale-read", Bond::Certain, &["linearizable"]),
-    ("monotonic-reads", Bond::Certain, &["linearizable"]),
-    ("exactly-once", Bond::Certain, &["linearizable"]),
-    ("lost-commits", Bond::Certain, &["linearizable"]),
+    ("stale-read", Implication::Certain, &["linearizable"]),
+    ("monotonic-reads", Implication::Certain, &["linearizable"]),
+    ("exactly-once", Implication::Certain, &["linearizable"]),
+    ("lost-commits", Implication::Certain, &["linearizable"]),
     // The client's own write had replaced what it reads.
-    ("read-your-writes", Bond::Certain, &["linearizable", "stale-read"]),
+    ("read-your-writes", Implication::Certain, &["linearizable", "stale-read"]),
     // The ways in which an answer is wrong. The second is one of a client that knew better.
-    ("linearizable", Bond::Usual, &["stale-read"]),
-    ("linearizable", Bond::UnlessNamed, &["monotonic-reads", "read-your-writes", "exactly-once"]),
-    ("stale-read", Bond::UnlessNamed, &["monotonic-reads", "read-your-writes"]),
-    ("monotonic-reads", Bond::UnlessNamed, &["stale-read"]),
+    ("linearizable", Implication::Usual, &["stale-read"]),
+    ("linearizable", Implication::UnlessNamed, &["monotonic-reads", "read-your-writes", "exactly-once"]),
+    ("stale-read", Implication::UnlessNamed, &["monotonic-reads", "read-your-writes"]),
+    ("monotonic-reads", Implication::UnlessNamed, &["stale-read"]),
     // After a loss, every read shows an older value.
-    ("lost-commits", Bond::UnlessNamed, &["stale-read", "monotonic-reads", "read-your-writes"]),
+    ("lost-commits", Implication::UnlessNamed, &["stale-read", "monotonic-reads", "read-your-writes"]),
 ];
 
 /// Marks as expected what the violations that the suite expects, and that were found, bring with them.
 pub(super) fn mark(checks: &mut [Check], suite: &Suite) {
     let Expect::Violates(expected) = &suite.expect else { return };
-    let is_violated = |check: &&Check| matches!(check.verdict, Verdict::Violated(_));
-    let found: Vec<String> = checks.iter().filter(is_violated).map(|check| check.name.clone()).collect();
+
+    let found: Vec<String> =
+        checks.iter().filter(|check| check.is_violated()).map(|check| check.name.clone()).collect();
     let implied = |name: &str| {
-        TABLE.iter().any(|(first, bond, with)| {
+        TABLE.iter().any(|(first, implication, with)| {
             let is_there = found.iter().any(|found| found == first) || proves(name, first);
             with.contains(&name)
                 && expected.iter().any(|e| e == first)
                 && is_there
-                && holds(*bond, name, suite)
+                && holds(*implication, name, suite)
         })
     };
-    for check in checks.iter_mut().filter(|check| matches!(check.verdict, Verdict::Violated(_))) {
+    for check in checks.iter_mut().filter(|check| check.is_violated()) {
         if check.expected == Expected::Holds && implied(&check.name) {
             check.expected = Expected::Violated;
         }
@@ -67,14 +67,16 @@ pub(super) fn mark(checks: &mut [Check], suite: &Suite) {
 
 /// Whether a violation of one check is one of another, even where that could not be decided.
 fn proves(one: &str, other: &str) -> bool {
-    TABLE.iter().any(|(first, bond, with)| *first == one && *bond == Bond::Certain && with.contains(&other))
+    TABLE.iter().any(|(first, implication, with)| {
+        *first == one && *implication == Implication::Certain && with.contains(&other)
+    })
 }
 
-fn holds(bond: Bond, name: &str, suite: &Suite) -> bool {
+fn holds(implication: Implication, name: &str, suite: &Suite) -> bool {
     let Some(used) = suite.checks.iter().find(|check| check.check == name) else { return true };
     // A bound on the age of answers is a promise of its own.
     let is_bound = |check: &CheckUse| matches!(check.settings.0.get("max-age"), Some(Param::Duration(1..)));
-    !is_bound(used) && (bond != Bond::UnlessNamed || !used.named)
+    !is_bound(used) && (implication != Implication::UnlessNamed || !used.named)
 }
 
 #[cfg(test)]
@@ -82,7 +84,7 @@ mod tests {
     use checker::history::{Event, EventBody, History, Key, Op, Outcome, ProcessId, Reply, Value};
     use checker::properties::{self, Run};
     use checker::trace::TraceBuilder;
-    use checker::verdict::{Budget, Counterexample, Coverage};
+    use checker::verdict::{Budget, Counterexample, Coverage, Verdict};
     use rand::{RngExt, SeedableRng};
     use rand_chacha::ChaCha8Rng;
 
@@ -214,7 +216,9 @@ mod tests {
                 let budget = Budget { expired: &|| false, memory_bytes: 1 << 26 };
                 (kind.judge)(&run, &suite::defaults(kind.settings), &budget)
             };
-            for (first, _, with) in TABLE.iter().filter(|(_, bond, _)| *bond == Bond::Certain) {
+            for (first, _, with) in
+                TABLE.iter().filter(|(_, implication, _)| *implication == Implication::Certain)
+            {
                 if !matches!(judge(first), Verdict::Violated(_)) {
                     continue;
                 }

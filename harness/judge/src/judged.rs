@@ -13,16 +13,13 @@ use super::exercised::Exercised;
 
 const FILE: &str = "verdict.json";
 
-/// One judged run.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Judged {
     /// The version of this file's format.
     pub format: u32,
     /// The suite's name.
     pub suite: String,
-    /// The seed of the run.
     pub seed: u64,
-    /// The run directory.
     #[serde(serialize_with = "records::rundir::path_as_text")]
     pub directory: PathBuf,
     /// "5 nodes of raftkv".
@@ -37,7 +34,6 @@ pub struct Judged {
     pub lasted: u64,
     /// Completed calls.
     pub calls: CallCounts,
-    /// The outcomes of the planned faults.
     pub faults: FaultCounts,
     /// What the run has put the store through.
     #[serde(default)]
@@ -100,7 +96,6 @@ pub struct FaultCounts {
     pub idle: u64,
 }
 
-/// One property and its verdict.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Check {
     /// The property's name in suite files.
@@ -113,7 +108,6 @@ pub struct Check {
 }
 
 impl Check {
-    /// Whether it is violated.
     pub fn is_violated(&self) -> bool {
         matches!(self.verdict, Verdict::Violated(_))
     }
@@ -136,18 +130,14 @@ pub enum Expected {
     Tolerated,
 }
 
-/// A threshold on a measure.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct JudgedThreshold {
-    /// The measure's name.
     pub measure: String,
     /// The bound as the suite writes it: "count>=5000".
     pub bound: String,
     /// The measured value, with its unit.
     pub measured: String,
-    /// Whether the bound was kept.
     pub kept: bool,
-    /// The meaning of a missed threshold.
     pub meaning: ThresholdMeaning,
 }
 

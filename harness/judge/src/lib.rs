@@ -36,15 +36,12 @@ use suite::{Claim, ClaimedEvent, Expect, Suite, When};
 /// The check that a healed cluster acknowledges writes again. Part of every run.
 pub const RECOVERS: &str = "recovers";
 /// The check that no node ends by itself. Part of every run.
-pub const NODES_STAY_UP: &str = "nodes-stay-up";
+const NODES_STAY_UP: &str = "nodes-stay-up";
 
 /// A judged run with what it was judged from.
 pub struct Judgement {
-    /// The verdicts.
     pub judged: Judged,
-    /// The records of the run.
     pub recorded: RecordedRun,
-    /// The plan of the run.
     pub plan: Plan,
     /// Bytes that may be held beside what was recorded, to show it.
     pub room: usize,
@@ -68,10 +65,10 @@ static LONG: Mutex<()> = Mutex::new(());
 const LONG_HISTORY: u64 = 64 << 20;
 
 /// Judges a run and writes `verdict.json`.
-pub fn judge(dir: &RunDir, ending: RecorderExit, limits: &JudgeLimits) -> io::Result<Judgement> {
+pub fn judge(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::Result<Judgement> {
     let is_long = dir.file("history.jsonl").metadata().is_ok_and(|history| history.len() > LONG_HISTORY);
     let _alone = is_long.then(|| LONG.lock().unwrap_or_else(PoisonError::into_inner));
-    let Judgement { mut judged, recorded, plan, room } = verdicts(dir, ending, limits)?;
+    let Judgement { mut judged, recorded, plan, room } = verdicts(dir, recorder, limits)?;
     if let Err(error) = judged.write(dir) {
         // A full disk must not hide what was found; it only keeps a run from passing.
         let worst = judged.exit.worst(Exit::Harness);
@@ -99,8 +96,8 @@ pub fn check_of_exit(suite: &Suite) -> Check {
     Check { name: NODES_STAY_UP.to_owned(), expected: expected(NODES_STAY_UP, suite), took_ms: 0, verdict }
 }
 
-fn verdicts(dir: &RunDir, ending: RecorderExit, limits: &JudgeLimits) -> io::Result<Judgement> {
-    let RecorderExit { failure, unavailable, lack, killed_by_user } = ending;
+fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::Result<Judgement> {
+    let RecorderExit { failure, unavailable, lack, killed_by_user } = recorder;
     let plan = dir.plan()?;
     let mut recorded = evidence::read(dir);
     if plan.suite.faults.is_some() && plan.faults.is_empty() && !plan.has_steps() {
@@ -223,13 +220,13 @@ fn missed_in_words(plan: &Plan, missed: &StepFailure) -> String {
 pub fn again(dir: &RunDir, limits: &JudgeLimits) -> io::Result<Judgement> {
     let before = Judged::read(dir).ok();
     let was_complete = before.as_ref().is_some_and(|judged| !ran_out(judged));
-    let ending = before.map_or_else(RecorderExit::default, |judged| RecorderExit {
+    let recorder = before.map_or_else(RecorderExit::default, |judged| RecorderExit {
         killed_by_user: judged.killed_by_user,
         failure: judged.harness_failure,
         unavailable: judged.unavailable,
         lack: judged.lack,
     });
-    let Judgement { mut judged, recorded, plan, room } = verdicts(dir, ending, limits)?;
+    let Judgement { mut judged, recorded, plan, room } = verdicts(dir, recorder, limits)?;
     if was_complete && ran_out(&judged) {
         judged.remarks.push("verdict.json keeps the earlier verdict, which was complete".to_owned());
     } else if let Err(error) = judged.write(dir) {

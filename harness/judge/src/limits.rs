@@ -31,7 +31,7 @@ pub struct JudgeLimits {
 pub struct MemoryCeiling {
     /// The memory that it leaves, in bytes.
     pub bytes: u64,
-    /// Its name: "`ulimit -v`".
+    /// The name for messages: "`ulimit -v`".
     pub name: String,
 }
 
@@ -94,7 +94,7 @@ fn mib(bytes: u64) -> String {
     format!("{:.1} MiB", bytes as f64 / f64::from(1 << 20))
 }
 
-/// All limits that there are.
+/// The limits of this process, of its control groups, and of the host.
 fn ceilings() -> Vec<MemoryCeiling> {
     let read = |path: &Path| std::fs::read_to_string(path).ok();
     let pages = read(Path::new("/proc/self/statm")).unwrap_or_default();

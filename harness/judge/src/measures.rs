@@ -160,9 +160,7 @@ pub(super) fn text(value: f64, unit: Unit) -> String {
 /// The part of the run in which faults came and went, in nanoseconds since its start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Window {
-    /// Its start.
     from: u64,
-    /// Its end.
     to: u64,
 }
 
@@ -183,9 +181,9 @@ fn start(phases: &[PhaseRecord], wanted: Phase) -> Option<u64> {
 #[derive(Debug, Default, PartialEq, Eq)]
 struct Gaps {
     longest: u64,
-    /// How many are outages.
+    /// How many gaps last [`GAP`] or longer.
     count: u64,
-    /// The sum of those.
+    /// The total length of the gaps that last [`GAP`] or longer.
     outages: u64,
 }
 

@@ -28,7 +28,6 @@ pub const FINAL_WRITES: &str = "between-final-reads";
 pub struct RunRecord {
     /// The layout version.
     pub format: u32,
-    /// How the run ended.
     pub end: EndRecord,
     /// Completed calls.
     pub calls: CallCounts,
@@ -111,7 +110,7 @@ pub struct DeathRecord {
     pub node: NodeId,
     pub at: Nanos,
     pub program: String,
-    /// Its name: "SIGSEGV".
+    /// The name of the signal: "SIGSEGV".
     pub signal: String,
     /// Whether the signal is that of a crash, and none with which a store ends its own processes.
     pub is_crash: bool,
@@ -139,13 +138,13 @@ pub struct Outage {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum OutageEnd {
-    /// Waiting longer did. The store, or the host, may only be slow.
+    /// Waiting longer ended it. The store, or the host, may only be slow.
     Waiting,
-    /// Waiting did not, and no restart was tried.
+    /// Waiting did not end it, and no restart was tried.
     NotWaiting,
-    /// A restart of all nodes from their files did.
+    /// A restart of all nodes from their files ended it.
     Restart,
-    /// Neither did.
+    /// Neither waiting nor a restart ended it.
     Nothing,
 }
 
@@ -155,7 +154,7 @@ pub struct SilentNode {
     pub node: NodeId,
     /// When it was last called, from the healing on.
     pub after_ns: Nanos,
-    /// Its last answer, or its state.
+    /// The node's last answer, or its state.
     pub why: String,
 }
 
@@ -164,7 +163,7 @@ pub struct SilentNode {
 pub struct Started {
     /// `CLOCK_MONOTONIC_RAW` of the host at time 0 of the run, in nanoseconds: maps trace times to run times.
     pub clock_origin: u64,
-    /// The same moment in nanoseconds since 1970.
+    /// Time 0 of the run, in nanoseconds since 1970.
     pub unix_ns: u64,
 }
 
@@ -210,7 +209,7 @@ pub struct FaultLine {
     pub t: Nanos,
     /// The number of the fault in the plan.
     pub id: u64,
-    /// Its kind.
+    /// The name of the fault's kind.
     pub fault: String,
     /// The target of the fault.
     pub what: String,
@@ -276,11 +275,10 @@ pub struct StoryLine {
     pub step: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub label: Option<String>,
-    /// Its purpose, in the words of the author.
+    /// The purpose of the step, in the words of the author.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
     pub seen: String,
-    /// Whether it came about.
     pub came: StepStatus,
 }
 
@@ -300,11 +298,11 @@ impl StoryLine {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum StepStatus {
-    /// It did.
+    /// The step came about.
     Done,
-    /// It did not, and the choreography goes on elsewhere.
+    /// The step did not come about, and the choreography goes on elsewhere.
     Otherwise,
-    /// It did not, and the choreography ends.
+    /// The step did not come about, and the choreography ends.
     Missed,
 }
 

@@ -48,9 +48,7 @@ pub struct Plan {
     /// In a replay: the targets that faults had in the recorded run, by the numbers of the faults.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub targets: BTreeMap<u64, Target>,
-    /// Seeds of the random streams.
     pub streams: Streams,
-    /// Whether the packets on the network are written down.
     #[serde(default)]
     pub packets: Packets,
     /// The evidence that the run must gather, beside the thresholds of its suite.
@@ -76,10 +74,10 @@ pub struct Demands {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Packets {
-    /// No.
+    /// The packets are not written down.
     #[default]
     Forgotten,
-    /// To `network.pcapng` in the run directory.
+    /// The packets go to `network.pcapng` in the run directory.
     Captured,
 }
 
@@ -106,7 +104,6 @@ impl Streams {
 }
 
 impl Plan {
-    /// Draws the plan of a suite.
     pub fn draw(suite: Suite, command: &str, overrides: &[String], seed: u64) -> Result<Self, Failure> {
         let streams = Streams::of(seed);
         let mut random = ChaCha12Rng::seed_from_u64(streams.faults);

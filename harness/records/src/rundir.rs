@@ -13,6 +13,7 @@ use std::path::{Path, PathBuf};
 
 pub use basics::files::named;
 use basics::{files, shell};
+use nemesis::ledger::{self, LedgerEntry};
 use raftkv::versions::{RELEASE, is_later};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize, Serializer};
@@ -43,7 +44,7 @@ impl RunDir {
         Self::create_aside(out, suite, seed).inspect(|dir| make_latest(&dir.path))
     }
 
-    /// The same for a run that must not move `latest`.
+    /// Like [`Self::create`], for a run that must not move `latest`.
     pub fn create_aside(out: &Path, suite: &str, seed: u64) -> io::Result<Self> {
         let parent = out.join(suite);
         fs::create_dir_all(&parent).map_err(|error| named(&parent, error))?;
@@ -133,12 +134,10 @@ impl RunDir {
         log.is_ok_and(|log| matches!(log.try_lock_shared(), Err(TryLockError::WouldBlock)))
     }
 
-    /// The directory itself.
     pub fn path(&self) -> &Path {
         &self.path
     }
 
-    /// A file of it.
     pub fn file(&self, name: &str) -> PathBuf {
         self.path.join(name)
     }
@@ -192,6 +191,12 @@ impl RunDir {
     /// The lines of `steps.jsonl`, as far as they can be read.
     pub fn story_lines(&self) -> Vec<StoryLine> {
         self.lines("steps.jsonl")
+    }
+
+    /// Every fault that the ledger has ever held, in order. The reader of plans has the code for targets already.
+    pub fn ledger_entries(&self) -> io::Result<Vec<LedgerEntry>> {
+        let path = self.file("ledger.jsonl");
+        Ok(ledger::all_entries(&fs::read_to_string(&path).map_err(|error| named(&path, error))?))
     }
 
     /// A cut last line is an event that was not recorded, and no damage.

@@ -43,7 +43,7 @@ pub fn annotation(run: &Judged, file: Option<&str>) -> Option<String> {
     annotate(run.exit, &proof(run), file)
 }
 
-/// The same for any result with its text.
+/// Like [`annotation`], for any result with its text.
 pub fn annotate(exit: Exit, text: &str, file: Option<&str>) -> Option<String> {
     let level = match exit {
         Exit::AsExpected => return None,

@@ -6,7 +6,7 @@
 const LINE_MAX: usize = 1_000;
 
 /// A text with about `most` characters at most.
-pub fn to(most: usize, text: &str) -> String {
+pub(crate) fn to(most: usize, text: &str) -> String {
     let left_out = text.chars().count().saturating_sub(most);
     if left_out == 0 {
         return text.to_owned();

@@ -13,7 +13,6 @@ use records::{RunEvent, StepStatus, StoryLine};
 
 use super::{Reporter, Style};
 
-/// The reporter for people.
 pub(super) struct Human {
     style: Style,
     /// How many runs there will be: one is shown in full, several get a line each.
@@ -33,7 +32,6 @@ struct Live {
 }
 
 impl Human {
-    /// A reporter for so many runs.
     pub(super) fn new(runs: usize) -> Self {
         let on = std::io::stderr().is_terminal() && std::env::var_os("CI").is_none();
         Self {
@@ -98,7 +96,7 @@ impl Reporter for Human {
     }
 
     fn judged(&self, judged: &Judged) {
-        let luck = {
+        let may_be_luck = {
             let mut live = self.live();
             live.done += 1;
             let ran =
@@ -106,7 +104,7 @@ impl Reporter for Human {
             live.heard && ran && !judged.steps.is_empty()
         };
         let text = match self.runs {
-            1 => full(judged, if luck { LUCK } else { "" }, self.style),
+            1 => full(judged, if may_be_luck { LUCK } else { "" }, self.style),
             _ => brief(judged, self.style),
         };
         self.print(&text);

@@ -24,12 +24,10 @@ const PROOF_CHARACTERS: usize = 20_000;
 pub struct NotRun {
     /// The suite's name, with that of the cell.
     pub suite: String,
-    /// The resulting exit code.
     pub exit: Exit,
     pub why: String,
 }
 
-/// Writes the report.
 pub fn write(path: &Path, all: &[Judged], not_run: &[NotRun]) -> io::Result<()> {
     files::replace(path, text(all, not_run)?.as_bytes())
 }

@@ -48,7 +48,6 @@ pub fn reporter(format: OutputFormat, runs: usize) -> Box<dyn Reporter> {
     }
 }
 
-/// A silent reporter.
 pub struct Silent;
 
 impl Reporter for Silent {

@@ -20,7 +20,7 @@ use nix::unistd::{Pid, setpgid};
 use stores::printed::Printed;
 
 /// The exit code of a shell for a program that is not there.
-pub const NOT_FOUND: i32 = 127;
+pub(crate) const NOT_FOUND: i32 = 127;
 /// How long processes may take to end after SIGTERM. A build removes its half-written files in that time.
 const GRACE: Duration = Duration::from_millis(500);
 /// How long the guard tries to end what is left. It may not signal a process of another user.
@@ -28,25 +28,25 @@ const END_LIMIT: Duration = Duration::from_secs(5);
 const LOOK_EVERY_MS: u8 = 5;
 
 /// A command below its guard. Dropping this ends both.
-pub struct Guarded {
+pub(crate) struct Guarded {
     guard: Child,
-    pub stdout: Printed,
-    pub stderr: Printed,
+    pub(crate) stdout: Printed,
+    pub(crate) stderr: Printed,
 }
 
 impl Guarded {
     /// Starts a command in a folder.
-    pub fn start(executable: &Path, words: &[String], folder: &Path) -> io::Result<Self> {
-        let ((output, stdout), (complaints, stderr)) = (io::pipe()?, io::pipe()?);
-        let (output, complaints) = (Printed::read(output)?, Printed::read(complaints)?);
+    pub(crate) fn start(executable: &Path, words: &[String], folder: &Path) -> io::Result<Self> {
+        let ((output, stdout), (errors, stderr)) = (io::pipe()?, io::pipe()?);
+        let (output, errors) = (Printed::read(output)?, Printed::read(errors)?);
         let mut command = Command::new(executable);
         command.args(["guard", "--"]).args(words).current_dir(folder);
         let guard = command.stdin(Stdio::piped()).stdout(stdout).stderr(stderr).spawn()?;
-        Ok(Self { guard, stdout: output, stderr: complaints })
+        Ok(Self { guard, stdout: output, stderr: errors })
     }
 
     /// How the command ended, once it has. A signal is told as a shell tells it.
-    pub fn status(&mut self) -> io::Result<Option<ExitStatus>> {
+    pub(crate) fn status(&mut self) -> io::Result<Option<ExitStatus>> {
         let status = self.guard.try_wait()?;
         if status.is_some() {
             [&self.stdout, &self.stderr].iter().for_each(|output| output.wait(END_LIMIT));

@@ -5,14 +5,17 @@
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::mpsc;
+use std::sync::{Mutex, PoisonError, mpsc};
 
 use crate::Runner;
 
-enum WorkerEvent<T> {
+enum WorkerEvent {
     Said(String),
-    Done(T),
+    Done,
 }
+
+/// Works on the item at this position, and prints through the function.
+type Work<'w> = &'w (dyn Fn(usize, &dyn Fn(String)) + Sync);
 
 impl Runner {
     /// Does `work` for each of `items`, `jobs` of them at a time, and returns what came out, in their order. After an interruption
@@ -24,41 +27,64 @@ impl Runner {
         work: impl Fn(usize, &I, &dyn Fn(String)) -> T + Sync,
         mut hear: impl FnMut(&str),
     ) -> Vec<T> {
+        let results: Mutex<Vec<Option<T>>> = Mutex::default();
+        let work_and_keep = |at: usize, say: &dyn Fn(String)| {
+            let result = work(at, &items[at], say);
+            let mut results = results.lock().unwrap_or_else(PoisonError::into_inner);
+            if results.len() <= at {
+                results.resize_with(at + 1, || None);
+            }
+            results[at] = Some(result);
+        };
+        self.side_by_side(jobs, items.len(), &work_and_keep, &mut hear);
+        results
+            .into_inner()
+            .unwrap_or_else(PoisonError::into_inner)
+            .into_iter()
+            .map_while(|result| result)
+            .collect()
+    }
+
+    /// This is not generic, so that the threads and the channel are compiled once for all callers.
+    fn side_by_side(&self, jobs: usize, count: usize, work: Work<'_>, hear: &mut dyn FnMut(&str)) {
         let next = AtomicUsize::new(0);
-        let (sender, news) = mpsc::channel();
-        let worker = |sender: mpsc::Sender<(usize, WorkerEvent<T>)>| {
+        let (sender, events) = mpsc::channel();
+        let worker = |sender: mpsc::Sender<(usize, WorkerEvent)>| {
             while !self.interrupt.is_requested() {
                 let at = next.fetch_add(1, Ordering::SeqCst);
-                let Some(item) = items.get(at) else { return };
+                if at >= count {
+                    return;
+                }
                 // Somebody listens until the last sender is gone.
-                let tell = |news| drop(sender.send((at, news)));
-                let done = work(at, item, &|said| tell(WorkerEvent::Said(said)));
-                tell(WorkerEvent::Done(done));
+                let tell = |event| drop(sender.send((at, event)));
+                work(at, &|said| tell(WorkerEvent::Said(said)));
+                tell(WorkerEvent::Done);
             }
         };
         std::thread::scope(|scope| {
-            for _ in 0..jobs.clamp(1, items.len().max(1)) {
+            for _ in 0..jobs.clamp(1, count.max(1)) {
                 let sender = sender.clone();
                 scope.spawn(|| worker(sender));
             }
             drop(sender);
-            let mut waiting: BTreeMap<usize, (String, Option<T>)> = BTreeMap::new();
-            let mut results = Vec::new();
-            for (at, news) in news {
-                let (said, done) = waiting.entry(at).or_default();
-                match news {
+            let mut waiting: BTreeMap<usize, (String, bool)> = BTreeMap::new();
+            let mut first_unfinished = 0;
+            for (at, event) in events {
+                let (said, is_done) = waiting.entry(at).or_default();
+                match event {
                     WorkerEvent::Said(more) => said.push_str(&more),
-                    WorkerEvent::Done(result) => *done = Some(result),
+                    WorkerEvent::Done => *is_done = true,
                 }
-                while let Some((said, done)) = waiting.get_mut(&results.len()) {
+                while let Some((said, is_done)) = waiting.get_mut(&first_unfinished) {
                     hear(&std::mem::take(said));
-                    let Some(result) = done.take() else { break };
-                    waiting.remove(&results.len());
-                    results.push(result);
+                    if !*is_done {
+                        break;
+                    }
+                    waiting.remove(&first_unfinished);
+                    first_unfinished += 1;
                 }
             }
-            results
-        })
+        });
     }
 }
 

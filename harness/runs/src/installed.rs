@@ -27,7 +27,7 @@ const SHOWN: usize = 40;
 
 /// Why a store cannot be started.
 #[derive(Clone, Debug)]
-enum Hindrance {
+enum ProbeError {
     /// A program is not installed.
     Missing(Unavailable),
     /// A command of the store file does not work.
@@ -35,15 +35,15 @@ enum Hindrance {
     Interrupted,
 }
 
-impl From<Unavailable> for Hindrance {
+impl From<Unavailable> for ProbeError {
     fn from(missing: Unavailable) -> Self {
-        Hindrance::Missing(missing)
+        ProbeError::Missing(missing)
     }
 }
 
 /// The results of the builds so far, by their folders and commands.
 #[derive(Debug, Default)]
-pub(super) struct Builds(Mutex<BTreeMap<BuildKey, Result<(), Hindrance>>>);
+pub(super) struct Builds(Mutex<BTreeMap<BuildKey, Result<(), ProbeError>>>);
 
 type BuildKey = (PathBuf, Vec<String>);
 
@@ -64,24 +64,24 @@ impl Runner {
             Ok(told.transpose()?.flatten().unwrap_or(known))
         };
         found().map_err(|lack| match lack {
-            Hindrance::Missing(lack) => {
+            ProbeError::Missing(lack) => {
                 Failure::new(Exit::Unavailable, format!("{name} cannot run here: {lack}"))
             }
-            Hindrance::Mistake(mistake) => Failure::new(Exit::Usage, format!("{name}: {mistake}")),
-            Hindrance::Interrupted => {
+            ProbeError::Mistake(mistake) => Failure::new(Exit::Usage, format!("{name}: {mistake}")),
+            ProbeError::Interrupted => {
                 Failure::new(Exit::Interrupted, format!("{name} was interrupted before it began"))
             }
         })
     }
 
     /// Runs a build, once in the life of this runner.
-    fn build(&self, suite: &Suite, command: &HostCommand) -> Result<(), Hindrance> {
+    fn build(&self, suite: &Suite, command: &HostCommand) -> Result<(), ProbeError> {
         let store = &suite.system.system;
         let run = || {
             eprintln!("note: building {store}: {}", shown(command));
             let mut running = self.start(command)?;
             let Some(status) = self.wait(&mut running, command, Duration::MAX)? else {
-                return Err(Hindrance::Interrupted);
+                return Err(ProbeError::Interrupted);
             };
             if status.success() {
                 return Ok(());
@@ -91,21 +91,21 @@ impl Runner {
             // The sources of a store that comes with raftcheck are right, so its build lacks a package.
             if status.code() == Some(guard::NOT_FOUND) || suite::shipped::is_folder_of(store, &command.folder)
             {
-                return Err(Hindrance::Missing(Unavailable { what, fix: command.fix.clone() }));
+                return Err(ProbeError::Missing(Unavailable { what, fix: command.fix.clone() }));
             }
             let fix = format!(
                 "mend the build. To run it yourself: cd {} && {}",
                 shell::path(&command.folder),
                 shown(command)
             );
-            Err(Hindrance::Mistake(Unavailable { what, fix }))
+            Err(ProbeError::Mistake(Unavailable { what, fix }))
         };
         let mut builds = self.builds.0.lock().unwrap_or_else(PoisonError::into_inner);
         builds.entry((command.folder.clone(), command.words.clone())).or_insert_with(run).clone()
     }
 
     /// The first line that the command prints.
-    fn ask_version(&self, store: &str, command: &HostCommand) -> Result<Option<String>, Hindrance> {
+    fn ask_version(&self, store: &str, command: &HostCommand) -> Result<Option<String>, ProbeError> {
         let mut running = self.start(command)?;
         let mut status = self.wait(&mut running, command, MOMENT)?;
         if status.is_none() {
@@ -118,18 +118,18 @@ impl Runner {
                 let line = running.stdout.first_line().or_else(|| running.stderr.first_line());
                 Ok(line.map(|line| visible(line.trim()).into_owned()))
             }
-            Some(status) => Err(Hindrance::Missing(Unavailable {
+            Some(status) => Err(ProbeError::Missing(Unavailable {
                 what: failed(format!("failed ({status})")),
                 fix: command.fix.clone(),
             })),
-            None => Err(Hindrance::Mistake(Unavailable {
+            None => Err(ProbeError::Mistake(Unavailable {
                 what: failed(format!("did not end within {VERSION_LIMIT:?}")),
                 fix: "`version:` must print the version and end. Correct it, or leave it out".to_owned(),
             })),
         }
     }
 
-    fn start(&self, command: &HostCommand) -> Result<Guarded, Hindrance> {
+    fn start(&self, command: &HostCommand) -> Result<Guarded, ProbeError> {
         let started = self.executable().and_then(|own| Guarded::start(&own, &command.words, &command.folder));
         started.map_err(|error| cannot_run(command, &error))
     }
@@ -140,13 +140,13 @@ impl Runner {
         running: &mut Guarded,
         command: &HostCommand,
         limit: Duration,
-    ) -> Result<Option<ExitStatus>, Hindrance> {
+    ) -> Result<Option<ExitStatus>, ProbeError> {
         let begun = Instant::now();
         loop {
             let status = running.status().map_err(|error| cannot_run(command, &error))?;
             // Ctrl-C reaches the command too, which then fails.
             if self.interrupt.is_requested() {
-                return Err(Hindrance::Interrupted);
+                return Err(ProbeError::Interrupted);
             }
             if status.is_some() || begun.elapsed() >= limit {
                 return Ok(status);
@@ -156,9 +156,9 @@ impl Runner {
     }
 }
 
-fn cannot_run(command: &HostCommand, error: &std::io::Error) -> Hindrance {
+fn cannot_run(command: &HostCommand, error: &std::io::Error) -> ProbeError {
     let what = format!("`{}` cannot be run in {}: {error}", shown(command), command.folder.display());
-    Hindrance::Missing(Unavailable {
+    ProbeError::Missing(Unavailable {
         what,
         fix: "make sure that the folder of the store file is there".to_owned(),
     })

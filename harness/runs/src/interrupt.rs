@@ -54,7 +54,7 @@ impl Interrupt {
     }
 
     /// Whether the end was requested again, so that runs were killed.
-    pub fn is_urgent(&self) -> bool {
+    pub(crate) fn is_urgent(&self) -> bool {
         self.0.requests.load(Ordering::SeqCst) > 1
     }
 

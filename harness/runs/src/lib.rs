@@ -78,7 +78,6 @@ impl<'a> RunRequest<'a> {
         }
     }
 
-    /// Draws the plan.
     pub fn plan(&self) -> Result<Plan, Failure> {
         let plan = Plan::draw(self.suite.clone(), &self.command, self.overrides, self.seed)?;
         Ok(Plan { file: self.file.map(str::to_owned), packets: self.packets, demands: self.demands, ..plan })

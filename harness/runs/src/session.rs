@@ -36,9 +36,8 @@ pub(super) struct Session<'a> {
 /// The treatment of the nodes after the final reads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum After {
-    /// Stop them.
     Stop,
-    /// Keep them until Ctrl-C.
+    /// Keep the nodes running until Ctrl-C.
     Keep,
 }
 
@@ -50,12 +49,12 @@ impl Session<'_> {
         // From here on the directory tells that its run goes on.
         let log = dir.start_log()?;
         self.write_inputs(&dir)?;
-        let mut ending = RecorderExit::default();
-        let status = self.record(&dir, log, reporter, &mut ending)?;
-        ending.killed_by_user =
+        let mut exit = RecorderExit::default();
+        let status = self.record(&dir, log, reporter, &mut exit)?;
+        exit.killed_by_user =
             status.signal() == Some(Signal::SIGKILL as i32) && self.runner.interrupt.is_urgent();
-        ending.failure = ending.failure.or_else(|| lost(status).filter(|_| !ending.killed_by_user));
-        let mut judgement = judge::judge(&dir, ending, &JudgeLimits::default())?;
+        exit.failure = exit.failure.or_else(|| lost(status).filter(|_| !exit.killed_by_user));
+        let mut judgement = judge::judge(&dir, exit, &JudgeLimits::default())?;
         if self.supervision.is_some() && judgement.judged.first_violation.is_none() {
             return Ok(judgement.judged);
         }
@@ -83,7 +82,7 @@ impl Session<'_> {
         dir: &RunDir,
         log: File,
         reporter: &dyn Reporter,
-        ending: &mut RecorderExit,
+        exit: &mut RecorderExit,
     ) -> io::Result<ExitStatus> {
         let mut command = Command::new(self.runner.executable()?);
         command
@@ -98,7 +97,7 @@ impl Session<'_> {
         let mut child = command.spawn()?;
         let registered = self.runner.interrupt.register(child.id());
         if let Some(events) = child.stdout.take() {
-            self.listen(BufReader::new(events), (dir, Pid::from_raw(child.id() as i32)), reporter, ending);
+            self.listen(BufReader::new(events), (dir, Pid::from_raw(child.id() as i32)), reporter, exit);
         }
         // Signals are passed on until the process is known to be gone, and never to a process id that is free again.
         waitid(Id::Pid(Pid::from_raw(child.id() as i32)), WaitPidFlag::WEXITED | WaitPidFlag::WNOWAIT)?;
@@ -111,7 +110,7 @@ impl Session<'_> {
         events: impl BufRead,
         (dir, recorder): (&RunDir, Pid),
         reporter: &dyn Reporter,
-        ending: &mut RecorderExit,
+        exit: &mut RecorderExit,
     ) {
         let mut supervisor = self.supervision.map(Supervisor::new);
         for line in events.lines() {
@@ -121,9 +120,9 @@ impl Session<'_> {
                 continue;
             };
             match &event {
-                RunEvent::HarnessFailure { message } => ending.failure = Some(message.clone()),
+                RunEvent::HarnessFailure { message } => exit.failure = Some(message.clone()),
                 RunEvent::Unavailable { message, lack } => {
-                    (ending.unavailable, ending.lack) = (Some(message.clone()), Some(*lack));
+                    (exit.unavailable, exit.lack) = (Some(message.clone()), Some(*lack));
                 }
                 RunEvent::NodeExited { .. } => supervisor.iter_mut().for_each(Supervisor::node_exited),
                 RunEvent::Progress { at, .. } => {

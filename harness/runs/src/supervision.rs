@@ -23,7 +23,7 @@ pub struct Supervision<'a> {
 
 /// Supervises one run.
 pub(super) struct Supervisor<'a> {
-    wishes: Supervision<'a>,
+    supervision: Supervision<'a>,
     begun: Instant,
     next_look: Option<Instant>,
     /// Whether a node has ended by itself.
@@ -31,9 +31,9 @@ pub(super) struct Supervisor<'a> {
 }
 
 impl<'a> Supervisor<'a> {
-    pub(super) fn new(wishes: Supervision<'a>) -> Self {
+    pub(super) fn new(supervision: Supervision<'a>) -> Self {
         let begun = Instant::now();
-        Self { wishes, begun, next_look: Some(begun + LOOK_EVERY), has_lost_a_node: false }
+        Self { supervision, begun, next_look: Some(begun + LOOK_EVERY), has_lost_a_node: false }
     }
 
     /// Takes note that a node has ended by itself. The records tell that only when the run is over.
@@ -43,15 +43,15 @@ impl<'a> Supervisor<'a> {
 
     /// The signal for a run that has come to the time `at`, if it should end.
     pub(super) fn signal(&mut self, suite: &Suite, dir: &RunDir, at: u64) -> Option<Signal> {
-        if (self.wishes.is_cancelled)() {
+        if (self.supervision.is_cancelled)() {
             return Some(Signal::SIGKILL);
         }
         self.next_look.filter(|next| *next <= Instant::now())?;
         let mut checks = judge::checks_so_far(suite, dir);
-        checks.retain(self.wishes.is_sought);
+        checks.retain(self.supervision.is_sought);
         // Up to `at`, all files are complete.
         let is_proved = judge::first_violation(&checks).is_some_and(|complete| complete < at)
-            || (self.has_lost_a_node && (self.wishes.is_sought)(&judge::check_of_exit(suite)));
+            || (self.has_lost_a_node && (self.supervision.is_sought)(&judge::check_of_exit(suite)));
         self.next_look = (!is_proved).then(|| Instant::now() + LOOK_EVERY.max(self.begun.elapsed() / 3));
         is_proved.then_some(Signal::SIGINT)
     }

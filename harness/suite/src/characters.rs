@@ -13,7 +13,7 @@ const FREE_TEXT: [&str; 2] = ["note", "question"];
 
 /// The character that people mistake another character for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Twin {
+enum Lookalike {
     /// A plain space.
     Space,
     /// Nothing at all.
@@ -23,40 +23,40 @@ enum Twin {
 }
 
 /// The character that people mistake `c` for, and the name of `c`.
-fn twin(c: char) -> Option<(Twin, &'static str)> {
+fn lookalike(c: char) -> Option<(Lookalike, &'static str)> {
     Some(match c {
-        '\u{a0}' | '\u{202f}' => (Twin::Space, "a no-break space"),
-        '\u{1680}' | '\u{2000}'..='\u{200a}' | '\u{205f}' | '\u{3000}' => (Twin::Space, "a wide space"),
-        '\u{200b}' => (Twin::Nothing, "a zero-width space"),
+        '\u{a0}' | '\u{202f}' => (Lookalike::Space, "a no-break space"),
+        '\u{1680}' | '\u{2000}'..='\u{200a}' | '\u{205f}' | '\u{3000}' => (Lookalike::Space, "a wide space"),
+        '\u{200b}' => (Lookalike::Nothing, "a zero-width space"),
         '\u{ad}'
         | '\u{200c}'..='\u{200f}'
         | '\u{202a}'..='\u{202e}'
         | '\u{2060}'..='\u{2069}'
-        | '\u{feff}' => (Twin::Nothing, "an invisible character"),
-        '“' | '”' | '„' | '‟' | '«' | '»' | '″' => (Twin::Sign('"'), "a typographic quote"),
-        '‘' | '’' | '‚' | '‛' | '′' => (Twin::Sign('\''), "a typographic quote"),
-        '‐' | '‑' | '‒' | '–' | '—' | '−' => (Twin::Sign('-'), "a typographic dash"),
+        | '\u{feff}' => (Lookalike::Nothing, "an invisible character"),
+        '“' | '”' | '„' | '‟' | '«' | '»' | '″' => (Lookalike::Sign('"'), "a typographic quote"),
+        '‘' | '’' | '‚' | '‛' | '′' => (Lookalike::Sign('\''), "a typographic quote"),
+        '‐' | '‑' | '‒' | '–' | '—' | '−' => (Lookalike::Sign('-'), "a typographic dash"),
         // The full-width forms of ASCII.
-        '！'..='～' => (Twin::Sign(char::from_u32(c as u32 - 0xfee0)?), "a full-width character"),
+        '！'..='～' => (Lookalike::Sign(char::from_u32(c as u32 - 0xfee0)?), "a full-width character"),
         _ => return None,
     })
 }
 
 /// The character with its code, and what to write instead.
 fn described(c: char) -> Option<(String, String)> {
-    let (twin, name) = twin(c)?;
+    let (lookalike, name) = lookalike(c)?;
     let code = format!("U+{:04X}", c as u32);
-    Some(match twin {
-        Twin::Space => (format!("{name} ({code})"), "write a plain space".to_owned()),
-        Twin::Nothing => (format!("{name} ({code})"), "delete it".to_owned()),
-        Twin::Sign(sign) => (format!("{name}, `{c}` ({code})"), format!("write `{sign}`")),
+    Some(match lookalike {
+        Lookalike::Space => (format!("{name} ({code})"), "write a plain space".to_owned()),
+        Lookalike::Nothing => (format!("{name} ({code})"), "delete it".to_owned()),
+        Lookalike::Sign(sign) => (format!("{name}, `{c}` ({code})"), format!("write `{sign}`")),
     })
 }
 
 /// The first such character of a range of the source.
 fn first(source: &str, range: std::ops::Range<usize>) -> Option<(usize, char)> {
     let text = source.get(range.clone())?;
-    text.char_indices().find(|(_, c)| twin(*c).is_some()).map(|(at, c)| (range.start + at, c))
+    text.char_indices().find(|(_, c)| lookalike(*c).is_some()).map(|(at, c)| (range.start + at, c))
 }
 
 /// Reads scalars without quotes as they look, and warns of each that had to be changed.
@@ -92,9 +92,9 @@ fn clean_scalar(scalar: &mut YamlScalar, place: &SourceSpan, source: &str, out: 
 
 /// The text without invisible characters and with plain spaces; `None` if it has none of them.
 fn as_it_looks(text: &str) -> Option<String> {
-    let seen = |c: char| match twin(c) {
-        Some((Twin::Space, _)) => Some(' '),
-        Some((Twin::Nothing, _)) => None,
+    let seen = |c: char| match lookalike(c) {
+        Some((Lookalike::Space, _)) => Some(' '),
+        Some((Lookalike::Nothing, _)) => None,
         _ => Some(c),
     };
     let clean: String = text.chars().filter_map(seen).collect();
@@ -103,7 +103,7 @@ fn as_it_looks(text: &str) -> Option<String> {
 
 /// The text between two typographic quotes.
 fn in_curly_quotes(text: &str) -> Option<&str> {
-    let is_quote = |c: char| matches!(twin(c), Some((Twin::Sign('"' | '\''), _)));
+    let is_quote = |c: char| matches!(lookalike(c), Some((Lookalike::Sign('"' | '\''), _)));
     let inner = text.strip_prefix(is_quote)?.strip_suffix(is_quote)?;
     (!inner.contains(is_quote)).then_some(inner)
 }
@@ -161,10 +161,10 @@ fn tab(source: &str, line: std::ops::Range<usize>) -> Option<Diagnostic> {
 
 /// The text with what people take these characters for.
 fn straightened(text: &str) -> String {
-    let plain = |c: char| match twin(c) {
-        Some((Twin::Space, _)) => Some(' '),
-        Some((Twin::Nothing, _)) => None,
-        Some((Twin::Sign(sign), _)) => Some(sign),
+    let plain = |c: char| match lookalike(c) {
+        Some((Lookalike::Space, _)) => Some(' '),
+        Some((Lookalike::Nothing, _)) => None,
+        Some((Lookalike::Sign(sign), _)) => Some(sign),
         None => Some(c),
     };
     // A full-width comma or colon is as wide as one with the space after it.

@@ -26,17 +26,14 @@ pub enum SourceText {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SourceSpan {
     pub origin: SourceText,
-    /// Which bytes of it.
     pub range: Range<usize>,
 }
 
 impl SourceSpan {
-    /// A range of the suite file.
     pub(super) fn file(range: Range<usize>) -> Self {
         Self { origin: SourceText::File, range }
     }
 
-    /// A range of a `--set` argument.
     pub(super) fn set(argument: usize, range: Range<usize>) -> Self {
         Self { origin: SourceText::Set(argument), range }
     }
@@ -57,7 +54,6 @@ pub struct Diagnostic {
 }
 
 impl Diagnostic {
-    /// A problem at a place.
     pub(super) fn new(place: SourceSpan, message: impl Into<String>) -> Self {
         Self { place, message: message.into(), label: String::new(), also: Vec::new(), help: Vec::new() }
     }
@@ -148,13 +144,13 @@ impl Diagnostics {
     }
 }
 
-/// Whether a suite can be run with it.
+/// Whether a suite with such a diagnostic can be run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Severity {
-    /// It cannot.
+    /// The suite cannot be run.
     Error,
-    /// It can.
+    /// The suite can be run.
     Warning,
 }
 
@@ -177,7 +173,7 @@ pub enum Colour {
     Ansi,
 }
 
-/// A problem for machines: the same text, and the position in lines and columns, both counted from 1.
+/// A problem for machines. Its line and column are counted from 1.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Located {
     /// The file, or `--set`.

@@ -66,7 +66,7 @@ impl<'n> Fields<'n> {
         self.entries.iter().find(|entry| entry.key == name)
     }
 
-    /// The same for a name that the file itself gives.
+    /// Like [`Self::take`], for a name that the file itself gives.
     pub(super) fn take_any(&mut self, name: &'n str) -> Option<&'n MapEntry> {
         self.allowed.push(name);
         self.entries.iter().find(|entry| entry.key == name)

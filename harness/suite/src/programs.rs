@@ -17,7 +17,6 @@ use super::model::SystemUse;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct ProgramUse {
-    /// Its executable.
     pub path: PathBuf,
     /// The command that gets it.
     #[serde(default, skip_serializing_if = "Option::is_none")]

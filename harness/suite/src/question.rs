@@ -7,9 +7,7 @@ use serde::{Deserialize, Serialize};
 /// A text in both languages.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Bilingual {
-    /// Chinese.
     pub zh: String,
-    /// English.
     pub en: String,
 }
 
@@ -30,7 +28,6 @@ pub struct Question {
     pub group: char,
     /// Where it was asked: numbers such as `S1-023`.
     pub asked: Vec<String>,
-    /// The question.
     pub question: Bilingual,
     /// The answer in one or two sentences.
     pub answer: Bilingual,
@@ -41,7 +38,6 @@ pub struct Question {
 }
 
 impl Bilingual {
-    /// The text in a language.
     pub fn text(&self, language: Language) -> &str {
         match language {
             Language::Zh => &self.zh,

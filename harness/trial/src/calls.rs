@@ -146,19 +146,24 @@ impl Round<'_> {
 
     /// Makes a call, if the store has its function, and judges the answer. Returns the answer if it is right.
     pub(super) async fn expect(&mut self, aim: Aim, op: Op, judge: impl Fn(&Reply) -> Fit) -> Option<Reply> {
+        self.call_and_judge(aim, op, &judge).await
+    }
+
+    /// This is not generic, so that it is compiled once for all judges.
+    async fn call_and_judge(&mut self, aim: Aim, op: Op, judge: &dyn Fn(&Reply) -> Fit) -> Option<Reply> {
         if !self.can(op.name()) {
             return None;
         }
         let begun = Instant::now();
-        let first = self.attempt(self.first, &op, &judge).await;
+        let first = self.attempt(self.first, &op, judge).await;
         let line = format!("{} {}, {}", report::call(&op), report::meant(&first.outcome), took(begun));
         if !self.is_sure {
             (self.show)(&line);
             return None;
         }
-        let at = self.place_of(aim, &op);
+        let at = self.position_of(aim, &op);
         self.note_error(at, &op, &first);
-        let (last, repeated) = self.persist(at, &op, &judge, first).await;
+        let (last, repeated) = self.persist(at, &op, judge, first).await;
         let later = (repeated > 0 && last.fit.is_some())
             .then(|| format!("; then at {} {}", last.node, report::meant(&last.outcome)));
         (self.show)(&(line + &later.unwrap_or_default()));
@@ -169,7 +174,7 @@ impl Round<'_> {
         &self,
         client: &(NodeId, Arc<dyn Client>),
         op: &Op,
-        judge: &impl Fn(&Reply) -> Fit,
+        judge: &dyn Fn(&Reply) -> Fit,
     ) -> Attempt {
         let Completion { outcome, node } = self.clients.call(client, op).await;
         let fit = if let Outcome::Ok(reply) = &outcome { Some(judge(reply)) } else { None };
@@ -182,7 +187,7 @@ impl Round<'_> {
         &mut self,
         at: usize,
         op: &Op,
-        judge: &impl Fn(&Reply) -> Fit,
+        judge: &dyn Fn(&Reply) -> Fit,
         mut best: Attempt,
     ) -> (Attempt, usize) {
         let (begun, all) = (Instant::now(), &self.clients.all);
@@ -210,7 +215,7 @@ impl Round<'_> {
         }
     }
 
-    fn place_of(&mut self, aim: Aim, op: &Op) -> usize {
+    fn position_of(&mut self, aim: Aim, op: &Op) -> usize {
         self.evidence.iter().position(|known| known.aim == aim).unwrap_or_else(|| {
             let (function, errors) = (op.name().to_owned(), CallErrors::default());
             self.evidence.push(Evidence {

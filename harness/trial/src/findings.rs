@@ -98,7 +98,7 @@ pub(super) fn advice(all: &[Evidence], speaker: Speaker) -> Vec<String> {
     let advise = |(evidence, node, words): (&Evidence, _, &String)| {
         let cure = match (speaker, speaker.advice(words).filter(|_| speaker == Speaker::Program || is_redirect(words))) {
             (_, Some((_, cure))) => cure,
-            _ if words.contains(" in time") => "a store that is this slow without a fault needs a longer `op-timeout`".to_owned(),
+            _ if obstacle::is_timeout(words) => "a store that is this slow without a fault needs a longer `op-timeout`".to_owned(),
             (Speaker::Requests, None) => {
                 "if this answer proves that nothing was done, and never will be, name it under `failed:`".to_owned()
             }

@@ -15,7 +15,7 @@ use super::store::{ANSWER_LIMIT, ELECTION_LIMIT, Trial};
 
 /// How long a node that acknowledges updates may take until it says that it leads, or until the others stop saying so.
 const LAG: Duration = Duration::from_secs(8);
-/// The same if its answer has the text of `has:` in another spelling.
+/// Takes the place of [`LAG`] if the answer has the text of `has:` in another spelling.
 const SHORT_LAG: Duration = Duration::from_secs(1);
 /// How many keys are written to find shards.
 const KEYS: i64 = 16;

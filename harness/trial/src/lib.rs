@@ -88,14 +88,14 @@ async fn run_until_interrupted(directory: &Path) -> Result<Exit, String> {
 
 async fn run(directory: &Path) -> Result<Exit, String> {
     let (file, log) = (directory.join(SYSTEM), directory.join(LOG));
-    let using = records::plan::read_system(&file).map_err(|error| error.to_string())?;
+    let system_use = records::plan::read_system(&file).map_err(|error| error.to_string())?;
     stores::printed::log_clients_to(File::create(&log).map_err(|error| named(&log, error).to_string())?);
-    let system = using.build()?;
+    let system = system_use.build()?;
     let begun = Instant::now();
     let options = ClusterOptions {
         ready_timeout: system.startup().unwrap_or(recording::READY_TIMEOUT),
         system,
-        nodes: using.nodes,
+        nodes: system_use.nodes,
         spares: 0,
         network: NetworkKind::Switch,
         rules: Vec::new(),
@@ -111,10 +111,10 @@ async fn run(directory: &Path) -> Result<Exit, String> {
     };
     let started = Cluster::start_watched(Pace::default(), options, Some(&waiting)).await;
     let (cluster, _exits) = started.map_err(|error| error.to_string())?;
-    let who = if using.nodes == 1 {
+    let who = if system_use.nodes == 1 {
         "the node answers".to_owned()
     } else {
-        format!("{} nodes answer", using.nodes)
+        format!("{} nodes answer", system_use.nodes)
     };
     say("start", &format!("{who} after {}", took(begun)));
     let mut trial = Trial::new(cluster);

@@ -80,7 +80,7 @@ impl Group {
         all.into_iter().filter(|group| functions.contains(&group.first(0).name())).collect()
     }
 
-    /// Its first call, which every store must acknowledge.
+    /// The first call of the group, which every store must acknowledge.
     pub(super) fn first(self, round: i64) -> Op {
         let value = number(round, 0);
         match self {
@@ -98,7 +98,7 @@ impl Group {
         }
     }
 
-    /// Makes all its calls.
+    /// Makes all calls of the group.
     pub(super) async fn play(self, round: &mut Round<'_>) {
         let first = self.first(round.number);
         match self {

@@ -40,38 +40,34 @@ pub(crate) const KIND: FaultKind = FaultKind {
 };
 
 struct AddMember {
-    parts: Vec<MemberRole>,
+    roles: Vec<MemberRole>,
 }
 
-fn needs(params: &Params) -> Requirements {
-    let _ = params;
+fn needs(_: &Params) -> Requirements {
     let (order, spare) = (Some(OrderKind::Members), Some(Spare::Member));
     Requirements { order, spare, roles: true, returns: true, ..Requirements::default() }
 }
 
 fn build(params: &Params, _nodes: usize) -> Result<Box<dyn Fault>, String> {
-    let part = |word: &str| if word == "learner" { MemberRole::Learner } else { MemberRole::Voter };
-    let parts: Vec<MemberRole> = settings::words(params, "part")?.into_iter().map(part).collect();
-    if parts.is_empty() {
+    let role = |word: &str| if word == "learner" { MemberRole::Learner } else { MemberRole::Voter };
+    let roles: Vec<MemberRole> = settings::words(params, "part")?.into_iter().map(role).collect();
+    if roles.is_empty() {
         return Err("`part` is an empty list".to_owned());
     }
-    Ok(Box::new(AddMember { parts }))
+    Ok(Box::new(AddMember { roles }))
 }
 
 impl AddMember {
     fn newcomer(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> Result<Added, String> {
-        let part = self.parts.choose(rng).copied().ok_or("there is no part to be played")?;
+        let role = self.roles.choose(rng).copied().ok_or("there is no part to be played")?;
         snapshot.leader().ok_or("no leader is known")?;
         let free = snapshot.spares.iter().find(|host| snapshot.active.holder(**host).is_none());
-        Ok(Added { node: *free.ok_or("no spare host is free")?, part })
+        Ok(Added { node: *free.ok_or("no spare host is free")?, part: role })
     }
 }
 
 impl Fault for AddMember {
     fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
-        match self.newcomer(snapshot, rng) {
-            Ok(added) => TargetChoice::Target(Target::Added(added)),
-            Err(why) => TargetChoice::Skipped(why),
-        }
+        TargetChoice::of(self.newcomer(snapshot, rng).map(Target::Added))
     }
 }

@@ -53,12 +53,12 @@ pub(crate) const KIND: FaultKind = FaultKind {
 struct Cascade {
     selector: Selector,
     limit: Limit,
-    way: StopMethod,
+    method: StopMethod,
     every: Duration,
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
-    let way = match settings::text(params, "how")? {
+    let method = match settings::text(params, "how")? {
         "kill" => StopMethod::Kill,
         "pause" => StopMethod::Pause,
         other => return Err(format!("`how` is `kill` or `pause`, not `{other}`")),
@@ -70,7 +70,7 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
     Ok(Box::new(Cascade {
         selector: Selector::read(params, nodes)?,
         limit: Limit::read(params)?,
-        way,
+        method,
         every,
     }))
 }
@@ -80,7 +80,7 @@ impl Fault for Cascade {
         match take_out(self.selector, self.limit, snapshot, rng) {
             Ok(mut nodes) => {
                 nodes.shuffle(rng);
-                TargetChoice::Target(if self.way == StopMethod::Pause {
+                TargetChoice::Target(if self.method == StopMethod::Pause {
                     Target::Paused(nodes)
                 } else {
                     Target::Down(nodes)
@@ -101,10 +101,10 @@ impl Cascade {
             if position > 0 {
                 tokio::time::sleep(self.every).await;
             }
-            if let Err(injection) = restarts::take_out(*node, self.way, control).await {
+            if let Err(injection) = restarts::take_out(*node, self.method, control).await {
                 return if position == 0 { injection } else { begun(injection) };
             }
         }
-        Injection::installed(format!("{} {}, in this order", list(nodes), self.way.word()))
+        Injection::installed(format!("{} {}, in this order", list(nodes), self.method.word()))
     }
 }

@@ -94,7 +94,6 @@ impl ChangeMembers {
 
 impl Fault for ChangeMembers {
     fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
-        self.order(snapshot, rng)
-            .map_or_else(TargetChoice::Skipped, |order| TargetChoice::Target(Target::Ordered(order)))
+        TargetChoice::of(self.order(snapshot, rng).map(Target::Ordered))
     }
 }

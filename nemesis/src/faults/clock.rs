@@ -115,7 +115,7 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
             .filter(|ns| (1..=limit).contains(ns))
             .ok_or_else(|| format!("`{name}` must be longer than nothing and at most 10000h"))
     };
-    let drift_ppm = (settings::ratio(params, "drift")? * 1e6).round() as u32;
+    let drift_ppm = settings::ppm(params, "drift")?;
     let fault = Clock {
         selector: Selector::read(params, nodes)?,
         changes,
@@ -200,14 +200,14 @@ impl Fault for Clock {
         let Some(change) = self.changes.choose(rng).copied() else {
             return TargetChoice::Skipped("no change to draw from".to_owned());
         };
-        match self.selector.select(snapshot, rng) {
-            Ok(nodes) => TargetChoice::Target(Target::Clocks(Moved {
+        let nodes = self.selector.select(snapshot, rng);
+        TargetChoice::of(nodes.map(|nodes| {
+            Target::Clocks(Moved {
                 nodes,
                 families: self.families.clone(),
                 setting: self.setting(change),
                 what: self.in_words(change),
-            })),
-            Err(why) => TargetChoice::Skipped(why),
-        }
+            })
+        }))
     }
 }

@@ -12,14 +12,14 @@
 //!
 //! You see the number of dropped frames and of resets.
 
-use cluster::control::{Connections as Old, LinkRule, Shaping};
+use cluster::control::{Connections as OldConnections, LinkRule, Shaping};
 use cluster::ids::list;
 use rand::Rng;
 use rand::seq::IndexedRandom;
 use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
-use crate::lines::{LinkScope, lines};
+use crate::link_scope::{LinkScope, links_of};
 use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
 use crate::snapshot::ClusterSnapshot;
@@ -46,8 +46,8 @@ pub(crate) const KIND: FaultKind = FaultKind {
 
 struct Connections {
     selector: Selector,
-    among: LinkScope,
-    how: Vec<Old>,
+    scope: LinkScope,
+    how: Vec<OldConnections>,
 }
 
 fn needs(params: &Params) -> Requirements {
@@ -56,16 +56,16 @@ fn needs(params: &Params) -> Requirements {
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
     let how = settings::words(params, "how")?.into_iter().map(|word| match word {
-        "reset" => Ok(Old::Reset),
-        "stall" => Ok(Old::Stall),
+        "reset" => Ok(OldConnections::Reset),
+        "stall" => Ok(OldConnections::Stall),
         other => Err(format!("`how` is `reset` or `stall`, not `{other}`")),
     });
-    let how = how.collect::<Result<Vec<Old>, String>>()?;
+    let how = how.collect::<Result<Vec<OldConnections>, String>>()?;
     if how.is_empty() {
         return Err("`how` is an empty list".to_owned());
     }
-    let among = LinkScope::read(params, nodes)?;
-    Ok(Box::new(Connections { selector: Selector::read(params, nodes)?, among, how }))
+    let scope = LinkScope::read(params, nodes)?;
+    Ok(Box::new(Connections { selector: Selector::read(params, nodes)?, scope, how }))
 }
 
 impl Fault for Connections {
@@ -75,9 +75,9 @@ impl Fault for Connections {
             Err(why) => return TargetChoice::Skipped(why),
         };
         let connections = self.how.choose(rng).copied().unwrap_or_default();
-        let word = if connections == Old::Reset { "reset" } else { "stalled" };
+        let word = if connections == OldConnections::Reset { "reset" } else { "stalled" };
         let rule = LinkRule::Shape(Shaping { connections, ..Shaping::default() });
-        let links = lines(&chosen, &snapshot.ids(), self.among);
+        let links = links_of(&chosen, &snapshot.ids(), self.scope);
         let what = format!("old connections of {} {word}", list(&chosen));
         TargetChoice::Target(Target::Links(Cut {
             what,

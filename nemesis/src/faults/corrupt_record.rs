@@ -69,9 +69,6 @@ impl CorruptRecord {
 
 impl Fault for CorruptRecord {
     fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
-        match self.victims(snapshot, rng) {
-            Ok(edited) => TargetChoice::Target(Target::Edited(edited)),
-            Err(why) => TargetChoice::Skipped(why),
-        }
+        TargetChoice::of(self.victims(snapshot, rng).map(Target::Edited))
     }
 }

@@ -96,9 +96,7 @@ impl Fault for CrashAt {
     fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
         let point = self.points.choose(rng).cloned().unwrap_or_default();
         let failpoint = Failpoint { skip: self.skip, ..Failpoint::new(point, FailpointAction::Crash) };
-        match take_out(self.selector, self.limit, snapshot, rng) {
-            Ok(nodes) => TargetChoice::Target(Target::Armed(Armed { nodes, failpoint })),
-            Err(why) => TargetChoice::Skipped(why),
-        }
+        let nodes = take_out(self.selector, self.limit, snapshot, rng);
+        TargetChoice::of(nodes.map(|nodes| Target::Armed(Armed { nodes, failpoint })))
     }
 }

@@ -30,7 +30,7 @@ use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::damage::{Damage, Damaged};
 
-/// As long as a suite may want to wait for it.
+/// The oldest copy. The injection waits that long for it.
 const AGE_MAX: Duration = Duration::from_secs(60);
 
 pub(crate) const KIND: FaultKind = FaultKind {
@@ -82,7 +82,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
 struct DataDamage {
     selector: Selector,
     limit: Limit,
-    ways: Vec<Damage>,
+    damages: Vec<Damage>,
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
@@ -97,7 +97,7 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
     if age > AGE_MAX {
         return Err("`age` is at most 1m".to_owned());
     }
-    let way = |word: &str| match word {
+    let damage = |word: &str| match word {
         "flip-bits" => Ok(Damage::FlipBits { file: file.clone(), bits }),
         "truncate" => Ok(Damage::Truncate { file: file.clone(), bytes }),
         "delete-file" => Ok(Damage::DeleteFile { file: file.clone() }),
@@ -108,16 +108,21 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
         "swap" => Ok(Damage::Swap),
         other => Err(format!("`how` knows no `{other}`")),
     };
-    let ways: Vec<Damage> = settings::words(params, "how")?.into_iter().map(way).collect::<Result<_, _>>()?;
-    if ways.is_empty() {
+    let damages: Vec<Damage> =
+        settings::words(params, "how")?.into_iter().map(damage).collect::<Result<_, _>>()?;
+    if damages.is_empty() {
         return Err("`how` is an empty list".to_owned());
     }
-    Ok(Box::new(DataDamage { selector: Selector::read(params, nodes)?, limit: Limit::read(params)?, ways }))
+    Ok(Box::new(DataDamage {
+        selector: Selector::read(params, nodes)?,
+        limit: Limit::read(params)?,
+        damages,
+    }))
 }
 
 impl DataDamage {
     fn victims(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> Result<Damaged, String> {
-        let damage = self.ways.choose(rng).cloned().ok_or("there is nothing to do")?;
+        let damage = self.damages.choose(rng).cloned().ok_or("there is nothing to do")?;
         let mut nodes = take_out(self.selector, self.limit, snapshot, rng)?;
         if damage == Damage::Swap {
             // With one node of the target, another one; with several, the first two of them.
@@ -135,9 +140,6 @@ impl DataDamage {
 
 impl Fault for DataDamage {
     fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
-        match self.victims(snapshot, rng) {
-            Ok(damaged) => TargetChoice::Target(Target::Damaged(damaged)),
-            Err(why) => TargetChoice::Skipped(why),
-        }
+        TargetChoice::of(self.victims(snapshot, rng).map(Target::Damaged))
     }
 }

@@ -44,11 +44,11 @@ pub(crate) const KIND: FaultKind = FaultKind {
             doc: "The most errors on each node. 0 means no limit.",
         },
     ],
-    needs: |params| needs_for(trouble(params), params),
-    build: |params, nodes| DiskFaultChooser::build(params, nodes, trouble(params)?),
+    needs: |params| needs_for(disk_fault(params), params),
+    build: |params, nodes| DiskFaultChooser::build(params, nodes, disk_fault(params)?),
 };
 
-fn trouble(params: &Params) -> Result<DiskFault, String> {
+fn disk_fault(params: &Params) -> Result<DiskFault, String> {
     let ppm = settings::ppm(params, "share")?;
     let on = settings::words(params, "on")?;
     if on.is_empty() || ppm == 0 {

@@ -36,13 +36,13 @@ pub(crate) const KIND: FaultKind = FaultKind {
 };
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
-    let trouble = |word: &str| match word {
+    let disk_fault = |word: &str| match word {
         "full" => DiskFault { full: true, ..DiskFault::default() },
         _ => DiskFault { read_only: true, ..DiskFault::default() },
     };
     DiskFaultChooser::build_any(
         params,
         nodes,
-        settings::words(params, "as")?.into_iter().map(trouble).collect(),
+        settings::words(params, "as")?.into_iter().map(disk_fault).collect(),
     )
 }

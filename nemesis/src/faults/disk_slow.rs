@@ -43,11 +43,11 @@ pub(crate) const KIND: FaultKind = FaultKind {
             doc: "With `syncs`, each sync waits until the fault ends, and `sync` is ignored.",
         },
     ],
-    needs: |params| needs_for(trouble(params), params),
-    build: |params, nodes| DiskFaultChooser::build(params, nodes, trouble(params)?),
+    needs: |params| needs_for(disk_fault(params), params),
+    build: |params, nodes| DiskFaultChooser::build(params, nodes, disk_fault(params)?),
 };
 
-fn trouble(params: &Params) -> Result<DiskFault, String> {
+fn disk_fault(params: &Params) -> Result<DiskFault, String> {
     let wait = |name: &str| -> Result<Wait, String> {
         let us = settings::duration(params, name)?.as_micros();
         match us {
@@ -59,10 +59,10 @@ fn trouble(params: &Params) -> Result<DiskFault, String> {
     let holds = settings::text(params, "hold")? == "syncs";
     let late = wait("sync")?;
     let sync_wait = if holds { Wait::Held } else { late };
-    let trouble = DiskFault { sync_wait, read_wait: wait("read")?, ..DiskFault::default() };
-    if trouble == DiskFault::default() {
+    let disk_fault = DiskFault { sync_wait, read_wait: wait("read")?, ..DiskFault::default() };
+    if disk_fault == DiskFault::default() {
         return Err("neither `sync` nor `read` is longer than 0, and nothing is held: nothing would be slow"
             .to_owned());
     }
-    Ok(trouble)
+    Ok(disk_fault)
 }

@@ -50,12 +50,12 @@ struct EditHardState {
     selector: Selector,
     limit: Limit,
     by: u64,
-    votes: Vec<Given>,
+    votes: Vec<NewVote>,
 }
 
 /// Whether the nodes have voted in their new term.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Given {
+enum NewVote {
     Nobody,
     Anybody,
 }
@@ -65,8 +65,8 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
     if by == 0 {
         return Err("`raise` is 0, so the term would stay".to_owned());
     }
-    let given = |word: &str| if word == "anybody" { Given::Anybody } else { Given::Nobody };
-    let votes: Vec<Given> = settings::words(params, "vote")?.into_iter().map(given).collect();
+    let new_vote = |word: &str| if word == "anybody" { NewVote::Anybody } else { NewVote::Nobody };
+    let votes: Vec<NewVote> = settings::words(params, "vote")?.into_iter().map(new_vote).collect();
     if votes.is_empty() {
         return Err("`vote` is an empty list".to_owned());
     }
@@ -76,15 +76,14 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
 
 impl Fault for EditHardState {
     fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
-        let given = self.votes.choose(rng).copied().unwrap_or(Given::Nobody);
+        let new_vote = self.votes.choose(rng).copied().unwrap_or(NewVote::Nobody);
         let drawn = snapshot.ids().choose(rng).copied();
-        let vote = drawn.filter(|_| given == Given::Anybody);
-        match take_out(self.selector, self.limit, snapshot, rng) {
-            Ok(nodes) => TargetChoice::Target(Target::Edited(Edited {
-                nodes,
-                edit: FileEdit::RaiseTerm { by: self.by, vote },
-            })),
-            Err(why) => TargetChoice::Skipped(why),
-        }
+        let vote = drawn.filter(|_| new_vote == NewVote::Anybody);
+        let nodes = take_out(self.selector, self.limit, snapshot, rng);
+        TargetChoice::of(
+            nodes.map(|nodes| {
+                Target::Edited(Edited { nodes, edit: FileEdit::RaiseTerm { by: self.by, vote } })
+            }),
+        )
     }
 }

@@ -15,7 +15,7 @@ use rand::Rng;
 use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
-use crate::lines::{LinkScope, lines};
+use crate::link_scope::{LinkScope, links_of};
 use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
 use crate::snapshot::ClusterSnapshot;
@@ -48,7 +48,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
 
 struct Flap {
     selector: Selector,
-    among: LinkScope,
+    scope: LinkScope,
     shape: Shaping,
 }
 
@@ -63,8 +63,8 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
         ms.ok_or_else(|| format!("`{name}` is from 1ms to 1m"))
     };
     let shape = Shaping { down_ms: ms("down")?, up_ms: ms("up")?, ..Shaping::default() };
-    let among = LinkScope::read(params, nodes)?;
-    Ok(Box::new(Flap { selector: Selector::read(params, nodes)?, among, shape }))
+    let scope = LinkScope::read(params, nodes)?;
+    Ok(Box::new(Flap { selector: Selector::read(params, nodes)?, scope, shape }))
 }
 
 impl Fault for Flap {
@@ -73,7 +73,7 @@ impl Fault for Flap {
             Ok(chosen) => chosen,
             Err(why) => return TargetChoice::Skipped(why),
         };
-        let rules = lines(&chosen, &snapshot.ids(), self.among).into_iter();
+        let rules = links_of(&chosen, &snapshot.ids(), self.scope).into_iter();
         let rules = rules.map(|link| (link, LinkRule::Shape(self.shape))).collect();
         let Shaping { down_ms, up_ms, .. } = self.shape;
         let what =

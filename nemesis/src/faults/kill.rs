@@ -38,9 +38,6 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
 
 impl Fault for Kill {
     fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
-        match take_out(self.selector, self.limit, snapshot, rng) {
-            Ok(nodes) => TargetChoice::Target(Target::Down(nodes)),
-            Err(why) => TargetChoice::Skipped(why),
-        }
+        TargetChoice::of(take_out(self.selector, self.limit, snapshot, rng).map(Target::Down))
     }
 }

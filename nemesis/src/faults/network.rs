@@ -25,7 +25,7 @@ use rand::seq::IndexedRandom;
 use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
-use crate::lines::LinkScope;
+use crate::link_scope::LinkScope;
 use crate::select::Selector;
 use crate::settings::{self, FOR, TARGET};
 use crate::snapshot::ClusterSnapshot;
@@ -115,7 +115,7 @@ enum Direction {
 struct Network {
     selector: Selector,
     peer: Selector,
-    among: LinkScope,
+    scope: LinkScope,
     directions: Vec<Direction>,
     shape: Shaping,
 }
@@ -133,7 +133,7 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
     if shape.burst_frames > 1 && shape.loss_ppm == 0 {
         return Err("`burst` is about lost frames, and `loss` is 0%".to_owned());
     }
-    let among = LinkScope::read(params, nodes)?;
+    let scope = LinkScope::read(params, nodes)?;
     let directions: Vec<Direction> =
         settings::words(params, "direction")?.into_iter().map(read_direction).collect::<Result<_, _>>()?;
     if directions.is_empty() {
@@ -142,7 +142,7 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
     // The settings of a program that was written for 0.1.0 have no `peer`.
     let peer = if params.0.contains_key("peer") { settings::text(params, "peer")? } else { "all" };
     let peer = Selector::named(peer, nodes)?;
-    Ok(Box::new(Network { selector: Selector::read(params, nodes)?, peer, among, directions, shape }))
+    Ok(Box::new(Network { selector: Selector::read(params, nodes)?, peer, scope, directions, shape }))
 }
 
 fn read_direction(word: &str) -> Result<Direction, String> {
@@ -162,7 +162,7 @@ fn read_shape(params: &Params) -> Result<Shaping, String> {
             .filter(|micros| *micros <= 60_000_000)
             .ok_or_else(|| format!("`{name}` is at most 1m"))
     };
-    let ppm = |name: &str| settings::ratio(params, name).map(|share| (share * 1e6).round() as u32);
+    let ppm = |name: &str| settings::ppm(params, name);
     let count = |name: &str| {
         u32::try_from(settings::count(params, name)?).map_err(|_| format!("`{name}` is too large"))
     };
@@ -181,12 +181,7 @@ fn read_shape(params: &Params) -> Result<Shaping, String> {
 
 impl Network {
     fn links(&self, chosen: &[NodeId], all: &[NodeId], direction: Direction) -> Vec<Link> {
-        let nodes = all.iter().map(|node| Endpoint::Node(*node));
-        let others: Vec<Endpoint> = match self.among {
-            LinkScope::Nodes => nodes.collect(),
-            LinkScope::Clients => vec![Endpoint::Clients],
-            LinkScope::All => nodes.chain([Endpoint::Clients]).collect(),
-        };
+        let others = self.scope.endpoints(all);
         let mut links = std::collections::BTreeSet::new();
         for node in chosen.iter().map(|node| Endpoint::Node(*node)) {
             for &other in others.iter().filter(|other| **other != node) {
@@ -257,9 +252,6 @@ fn in_words(shape: &Shaping) -> String {
 
 impl Fault for Network {
     fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
-        match self.choose_cut(snapshot, rng) {
-            Ok(cut) => TargetChoice::Target(Target::Links(cut)),
-            Err(why) => TargetChoice::Skipped(why),
-        }
+        TargetChoice::of(self.choose_cut(snapshot, rng).map(Target::Links))
     }
 }

@@ -38,9 +38,6 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
 
 impl Fault for Pause {
     fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
-        match take_out(self.selector, self.limit, snapshot, rng) {
-            Ok(nodes) => TargetChoice::Target(Target::Paused(nodes)),
-            Err(why) => TargetChoice::Skipped(why),
-        }
+        TargetChoice::of(take_out(self.selector, self.limit, snapshot, rng).map(Target::Paused))
     }
 }

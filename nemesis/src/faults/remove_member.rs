@@ -34,8 +34,7 @@ struct RemoveMember {
     selector: Selector,
 }
 
-fn needs(params: &Params) -> Requirements {
-    let _ = params;
+fn needs(_: &Params) -> Requirements {
     Requirements { order: Some(OrderKind::Members), roles: true, returns: true, ..Requirements::default() }
 }
 
@@ -67,9 +66,6 @@ impl RemoveMember {
 
 impl Fault for RemoveMember {
     fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
-        match self.parties(snapshot, rng) {
-            Ok(removed) => TargetChoice::Target(Target::Removed(removed)),
-            Err(why) => TargetChoice::Skipped(why),
-        }
+        TargetChoice::of(self.parties(snapshot, rng).map(Target::Removed))
     }
 }

@@ -51,13 +51,13 @@ pub(crate) const KIND: FaultKind = FaultKind {
 
 struct RollingRestart {
     selector: Selector,
-    way: StopMethod,
+    method: StopMethod,
     out_ms: u64,
     between_ms: u64,
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
-    let way = match settings::text(params, "how")? {
+    let method = match settings::text(params, "how")? {
         "kill" => StopMethod::Kill,
         "stop" => StopMethod::Stop,
         "pause" => StopMethod::Pause,
@@ -71,7 +71,7 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
             .ok_or_else(|| format!("`{name}` is longer than 10s"))
     };
     let selector = Selector::read(params, nodes)?;
-    Ok(Box::new(RollingRestart { selector, way, out_ms: ms("out")?, between_ms: ms("between")? }))
+    Ok(Box::new(RollingRestart { selector, method, out_ms: ms("out")?, between_ms: ms("between")? }))
 }
 
 impl Fault for RollingRestart {
@@ -79,8 +79,8 @@ impl Fault for RollingRestart {
         match self.selector.select(snapshot, rng) {
             Ok(mut nodes) => {
                 nodes.shuffle(rng);
-                let Self { way, out_ms, between_ms, .. } = *self;
-                TargetChoice::Target(Target::Rolled(Rolled { nodes, way, out_ms, between_ms }))
+                let Self { method, out_ms, between_ms, .. } = *self;
+                TargetChoice::Target(Target::Rolled(Rolled { nodes, way: method, out_ms, between_ms }))
             }
             Err(why) => TargetChoice::Skipped(why),
         }

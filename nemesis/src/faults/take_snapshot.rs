@@ -42,9 +42,7 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
 
 impl Fault for TakeSnapshot {
     fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
-        match self.selector.select(snapshot, rng) {
-            Ok(nodes) => TargetChoice::Target(Target::Ordered(Ordered { nodes, order: Order::Snapshot })),
-            Err(why) => TargetChoice::Skipped(why),
-        }
+        let nodes = self.selector.select(snapshot, rng);
+        TargetChoice::of(nodes.map(|nodes| Target::Ordered(Ordered { nodes, order: Order::Snapshot })))
     }
 }

@@ -36,8 +36,7 @@ struct TransferLeader {
     selector: Selector,
 }
 
-fn needs(params: &Params) -> Requirements {
-    let _ = params;
+fn needs(_: &Params) -> Requirements {
     Requirements { order: Some(OrderKind::Transfer), roles: true, ..Requirements::default() }
 }
 
@@ -71,9 +70,6 @@ impl TransferLeader {
 
 impl Fault for TransferLeader {
     fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
-        match self.parties(snapshot, rng) {
-            Ok(ordered) => TargetChoice::Target(Target::Ordered(ordered)),
-            Err(why) => TargetChoice::Skipped(why),
-        }
+        TargetChoice::of(self.parties(snapshot, rng).map(Target::Ordered))
     }
 }

@@ -49,7 +49,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
 
 struct TwinOf {
     selector: Selector,
-    stores: Vec<TwinStorage>,
+    storages: Vec<TwinStorage>,
 }
 
 fn needs(params: &Params) -> Requirements {
@@ -57,15 +57,15 @@ fn needs(params: &Params) -> Requirements {
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
-    let store = |word: &str| match word {
+    let storage = |word: &str| match word {
         "shared" => Ok(TwinStorage::Shared),
         "copy" => Ok(TwinStorage::Copy),
         "empty" => Ok(TwinStorage::Empty),
         other => Err(format!("`data` is `shared`, `copy` or `empty`, not `{other}`")),
     };
-    let stores: Vec<TwinStorage> =
-        settings::words(params, "data")?.into_iter().map(store).collect::<Result<_, _>>()?;
-    if stores.is_empty() {
+    let storages: Vec<TwinStorage> =
+        settings::words(params, "data")?.into_iter().map(storage).collect::<Result<_, _>>()?;
+    if storages.is_empty() {
         return Err("`data` is an empty list".to_owned());
     }
     let selector = Selector::read(params, nodes)?;
@@ -73,7 +73,7 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
         Selector::Majority | Selector::Minority | Selector::All | Selector::Several(_) => {
             Err("`target` is one node: `leader`, `follower`, `any`, or a name such as `n2`".to_owned())
         }
-        _ => Ok(Box::new(TwinOf { selector, stores })),
+        _ => Ok(Box::new(TwinOf { selector, storages })),
     }
 }
 
@@ -81,18 +81,15 @@ impl TwinOf {
     fn pair(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> Result<Twinned, String> {
         let chosen = self.selector.select(snapshot, rng)?;
         let node = *chosen.first().ok_or("no node was chosen")?;
-        let store = *self.stores.choose(rng).ok_or("there is nothing that a twin could have stored")?;
+        let storage = *self.storages.choose(rng).ok_or("there is nothing that a twin could have stored")?;
         let free = snapshot.spares.iter().find(|host| snapshot.active.holder(**host).is_none());
         let host = *free.ok_or("no spare host is free")?;
-        Ok(Twinned { parties: [node, host], store })
+        Ok(Twinned { parties: [node, host], store: storage })
     }
 }
 
 impl Fault for TwinOf {
     fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
-        match self.pair(snapshot, rng) {
-            Ok(twinned) => TargetChoice::Target(Target::Twinned(twinned)),
-            Err(why) => TargetChoice::Skipped(why),
-        }
+        TargetChoice::of(self.pair(snapshot, rng).map(Target::Twinned))
     }
 }

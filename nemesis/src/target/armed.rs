@@ -47,7 +47,6 @@ impl Family for Armed {
     }
 }
 
-/// Arms the point.
 async fn arm(armed: &Armed, control: &dyn ClusterControl) -> Injection {
     let order = || Order::Failpoint(armed.failpoint.clone());
     let results = together(armed.nodes.iter().map(|node| control.order(*node, order())).collect()).await;
@@ -75,7 +74,7 @@ async fn arm(armed: &Armed, control: &dyn ClusterControl) -> Injection {
     }
 }
 
-/// Which of them came to the point.
+/// Says which of the nodes came to the point.
 fn effect(armed: &Armed, control: &dyn ClusterControl) -> Effect {
     let point = &armed.failpoint.point;
     let (down, up): (Vec<NodeId>, Vec<NodeId>) =

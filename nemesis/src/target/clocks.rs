@@ -21,9 +21,7 @@ const LOOK_INTERVAL: Duration = Duration::from_millis(1);
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Moved {
     pub nodes: Vec<NodeId>,
-    /// Which of their clocks.
     pub families: Vec<ClockFamily>,
-    /// The change.
     pub setting: ClockSetting,
     /// A description for people: "clocks 20% fast".
     pub what: String,

@@ -23,7 +23,7 @@ const COPY: &str = "earlier";
 /// Nodes whose stored data is damaged.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Damaged {
-    /// Which; exactly two with [`Damage::Swap`].
+    /// Exactly two with [`Damage::Swap`].
     pub nodes: Vec<NodeId>,
     pub damage: Damage,
     /// The seed of its random choices.
@@ -47,16 +47,16 @@ pub enum Damage {
     Wipe,
     /// Everything is as it was.
     Restore {
-        /// So long before, in milliseconds.
+        /// The age of the copy.
         age_ms: u64,
     },
     /// One file is as it was, and the others are not.
     RestoreFile {
         file: String,
-        /// So long before, in milliseconds.
+        /// The age of the copy.
         age_ms: u64,
     },
-    /// The two nodes have each other's.
+    /// The two nodes have each other's data.
     Swap,
 }
 

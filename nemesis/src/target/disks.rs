@@ -10,7 +10,7 @@ use super::family::{Before, Family, Undoing};
 use crate::moves::{AfterExit, bring_back};
 use crate::outcome::{Effect, Injection, Installed, NotUndone, Undone};
 
-/// A trouble of the disks of nodes.
+/// A fault of the disks of nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FaultyDisks {
     pub nodes: Vec<NodeId>,
@@ -26,7 +26,7 @@ impl FaultyDisks {
 
 impl Family for FaultyDisks {
     fn describe(&self) -> String {
-        format!("{}: {}", list(&self.nodes), trouble_in_words(&self.trouble))
+        format!("{}: {}", list(&self.nodes), in_words(&self.trouble))
     }
 
     fn processes(&self) -> &[NodeId] {
@@ -46,24 +46,24 @@ impl Family for FaultyDisks {
     }
 
     fn install<'a>(&'a self, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection> {
-        Box::pin(async { trouble_disks(self, control) })
+        Box::pin(async { install(self, control) })
     }
 
     fn effect(&self, before: &Before, control: &dyn ClusterControl) -> Effect {
         let waiting = |node: &NodeId| control.disk(*node).map_or(0, |disk| disk.waiting);
-        trouble_seen(before, &counters(&self.nodes, control), self.nodes.iter().map(waiting).sum())
+        effect(before, &counters(&self.nodes, control), self.nodes.iter().map(waiting).sum())
     }
 
     fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
-        Box::pin(undo_trouble(&self.nodes, control))
+        Box::pin(undo(&self.nodes, control))
     }
 }
 
-/// Puts the disks of these nodes in trouble.
-fn trouble_disks(troubled: &FaultyDisks, control: &dyn ClusterControl) -> Injection {
+/// Gives the disks their fault.
+fn install(disks: &FaultyDisks, control: &dyn ClusterControl) -> Injection {
     let mut effective = None;
-    for (done, node) in troubled.nodes.iter().enumerate() {
-        match control.set_disk(*node, troubled.trouble) {
+    for (done, node) in disks.nodes.iter().enumerate() {
+        match control.set_disk(*node, disks.trouble) {
             Ok(instant) => effective = Some(instant),
             Err(error) if error.did_nothing() && done == 0 => {
                 return Injection::Skipped(error.to_string());
@@ -71,14 +71,14 @@ fn trouble_disks(troubled: &FaultyDisks, control: &dyn ClusterControl) -> Inject
             Err(error) => return Injection::Indeterminate(format!("{node}: {error}")),
         }
     }
-    let proof = format!("the disks of {} obey", list(&troubled.nodes));
+    let proof = format!("the disks of {} obey", list(&disks.nodes));
     Injection::Installed(Installed { proof, effective })
 }
 
 /// A node that can make nothing durable acknowledges nothing, and does right to stop. One whose disk is slow is only late; a wrong
 /// bit is noticed at the next start, if at all.
-fn stops_writing(trouble: &DiskFault) -> bool {
-    trouble.gives_errors() || [trouble.sync_wait, trouble.read_wait].contains(&Wait::Held)
+fn stops_writing(fault: &DiskFault) -> bool {
+    fault.gives_errors() || [fault.sync_wait, fault.read_wait].contains(&Wait::Held)
 }
 
 fn counters(nodes: &[NodeId], control: &dyn ClusterControl) -> Vec<DiskStats> {
@@ -100,7 +100,7 @@ const ANSWERS: [(&str, DiskCounter); 8] = [
     ("reads made to wait", |stats| stats.reads_waited),
 ];
 
-fn trouble_seen(before: &Before, now: &[DiskStats], waiting: u64) -> Effect {
+fn effect(before: &Before, now: &[DiskStats], waiting: u64) -> Effect {
     let earlier = |index: usize| before.disks.get(index).copied().unwrap_or_default();
     let since = |count: DiskCounter| -> u64 {
         let disks = now.iter().enumerate();
@@ -122,7 +122,7 @@ fn trouble_seen(before: &Before, now: &[DiskStats], waiting: u64) -> Effect {
     Effect::Seen(seen.join(", "))
 }
 
-fn trouble_in_words(trouble: &DiskFault) -> String {
+fn in_words(fault: &DiskFault) -> String {
     let share =
         |ppm: u32, what: &str| (ppm > 0).then(|| format!("{} % of {what}", f64::from(ppm) / 10_000.0));
     let wait = |wait: Wait, what: &str| match wait {
@@ -131,21 +131,21 @@ fn trouble_in_words(trouble: &DiskFault) -> String {
         Wait::Held => Some(format!("{what} held")),
     };
     let parts = [
-        share(trouble.sync_error_ppm, "syncs fail"),
-        share(trouble.write_error_ppm, "writes fail"),
-        share(trouble.read_error_ppm, "reads fail"),
-        share(trouble.flip_ppm, "writes stored wrong"),
-        trouble.full.then(|| "disk full".to_owned()),
-        trouble.read_only.then(|| "disk read-only".to_owned()),
-        wait(trouble.sync_wait, "syncs"),
-        wait(trouble.read_wait, "reads"),
+        share(fault.sync_error_ppm, "syncs fail"),
+        share(fault.write_error_ppm, "writes fail"),
+        share(fault.read_error_ppm, "reads fail"),
+        share(fault.flip_ppm, "writes stored wrong"),
+        fault.full.then(|| "disk full".to_owned()),
+        fault.read_only.then(|| "disk read-only".to_owned()),
+        wait(fault.sync_wait, "syncs"),
+        wait(fault.read_wait, "reads"),
     ];
     let parts: Vec<String> = parts.into_iter().flatten().collect();
     if parts.is_empty() { "a sound disk".to_owned() } else { parts.join(", ") }
 }
 
-/// Makes the disks sound, and starts the nodes that the trouble has ended.
-async fn undo_trouble(nodes: &[NodeId], control: &dyn ClusterControl) -> Result<Undone, NotUndone> {
+/// Makes the disks sound, and starts the nodes that the fault has ended.
+async fn undo(nodes: &[NodeId], control: &dyn ClusterControl) -> Result<Undone, NotUndone> {
     let mut effective = None;
     for node in nodes {
         let released = control.set_disk(*node, DiskFault::default());

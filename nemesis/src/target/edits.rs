@@ -14,7 +14,6 @@ use crate::outcome::{Effect, Injection};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Edited {
     pub nodes: Vec<NodeId>,
-    /// The change.
     pub edit: FileEdit,
 }
 
@@ -22,7 +21,6 @@ pub struct Edited {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DiskEdited {
     pub nodes: Vec<NodeId>,
-    /// The change.
     pub edit: DiskEdit,
     /// The seed of its random choices.
     pub seed: u64,

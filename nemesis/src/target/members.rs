@@ -41,7 +41,7 @@ pub struct Removed {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Added {
     pub node: NodeId,
-    /// Its final role.
+    /// The role that the new member has in the end.
     pub part: MemberRole,
 }
 

@@ -41,7 +41,7 @@ use processes::{Down, Paused};
 use restarts::{Reconfigured, Rolled};
 use twins::Twinned;
 
-/// The target of the fault.
+/// What a fault is done to. The ledger holds it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Target {
@@ -55,7 +55,7 @@ pub enum Target {
     Edited(Edited),
     /// Nodes that are killed and whose disks are then changed.
     DiskEdited(DiskEdited),
-    /// Nodes whose disks are in trouble while they run. The trouble may end a node.
+    /// Nodes whose disks fail or are slow while they run. That may end a node.
     DiskTroubled(FaultyDisks),
     /// Nodes that are asked for something.
     Ordered(Ordered),

@@ -181,12 +181,12 @@ impl Family for Reconfigured {
 /// Takes one node out. `Err` is how the injection ended if that did not succeed.
 pub(crate) async fn take_out(
     node: NodeId,
-    way: StopMethod,
+    method: StopMethod,
     control: &dyn ClusterControl,
 ) -> Result<(), Injection> {
-    signal_all(&[node], way.signal(), control).await?;
-    let wanted = if way == StopMethod::Pause { ProcessState::Paused } else { ProcessState::Down };
-    if way == StopMethod::Stop && !control.wait_down(node, STOP_LIMIT).await {
+    signal_all(&[node], method.signal(), control).await?;
+    let wanted = if method == StopMethod::Pause { ProcessState::Paused } else { ProcessState::Down };
+    if method == StopMethod::Stop && !control.wait_down(node, STOP_LIMIT).await {
         return Err(Injection::Indeterminate(format!("{node} did not end within {STOP_LIMIT:?}")));
     }
     all_in(&[node], wanted, control)

@@ -24,7 +24,6 @@ const COPY: &str = "twin";
 pub struct Twinned {
     /// The node, and the spare host on which its twin runs.
     pub parties: [NodeId; 2],
-    /// The data that a twin starts with.
     pub store: TwinStorage,
 }
 

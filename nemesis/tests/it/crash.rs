@@ -100,7 +100,7 @@ async fn after_death_at_any_lever_the_ledger_restores_the_baseline() {
     let whole = Arc::new(Model::new(5));
     play(&whole, &File::with_room(usize::MAX)).await;
     let moves = whole.state().moves;
-    assert!(moves >= 14, "the script moved only {moves} levers");
+    assert!(moves >= 14, "the script made only {moves} moves");
     assert!(!verify_baseline(whole.as_ref()).is_empty(), "the script must end with faults in place");
     for death in (1..=moves).flat_map(|at| [Death::Before(at), Death::After(at)]) {
         let (model, file) = (Arc::new(Model::new(5)), File::with_room(usize::MAX));

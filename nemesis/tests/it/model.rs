@@ -34,7 +34,7 @@ pub(crate) struct State {
     pub(crate) edits: Vec<(NodeId, FileEdit)>,
     /// The disk edits done so far.
     pub(crate) disk_edits: Vec<(NodeId, DiskEdit, u64)>,
-    /// Disks in trouble.
+    /// Disks with a fault.
     pub(crate) disks: BTreeMap<NodeId, DiskState>,
     /// The orders given so far.
     pub(crate) orders: Vec<(NodeId, Order)>,
@@ -377,9 +377,9 @@ impl ClusterControl for Model {
         Box::pin(async move { self.state().perform(|state| state.edit(node, edit)) })
     }
 
-    fn set_disk(&self, node: NodeId, trouble: DiskFault) -> Result<Instant, ControlError> {
+    fn set_disk(&self, node: NodeId, fault: DiskFault) -> Result<Instant, ControlError> {
         self.state().perform(|state| {
-            state.disks.entry(node).or_default().trouble = trouble;
+            state.disks.entry(node).or_default().trouble = fault;
             Ok(Instant::now())
         })
     }

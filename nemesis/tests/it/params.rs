@@ -10,7 +10,7 @@ pub(crate) fn fault(entry: &str, nodes: usize) -> Box<dyn Fault> {
     try_fault(entry, nodes).unwrap_or_else(|why| panic!("{entry}: {why}"))
 }
 
-/// ... or why it cannot be built.
+/// The fault of this YAML entry, or why it cannot be built.
 pub(crate) fn try_fault(entry: &str, nodes: usize) -> Result<Box<dyn Fault>, String> {
     let (kind, params) = read(entry);
     (kind.build)(&params, nodes)

@@ -7,7 +7,9 @@ use serde_json::Value as Json;
 use vocabulary::{Op, Outcome, Reply, Value};
 
 use super::FUNCTIONS;
+use crate::client::unclear;
 use crate::drivers::values;
+use crate::obstacle::ANSWER_TO;
 
 /// The arguments of a call, each with its name in [`FUNCTIONS`].
 pub(super) fn arguments(op: &Op) -> impl Iterator<Item = (&'static str, Json)> {
@@ -62,13 +64,8 @@ pub(super) fn reply(op: &Op, value: Value) -> Result<Reply, String> {
     if fits {
         Ok(Reply::Value(value))
     } else {
-        Err(format!("the answer to `{}` must be {shape}, not {value}", op.name()))
+        Err(format!("{ANSWER_TO}{}` must be {shape}, not {value}", op.name()))
     }
-}
-
-/// The outcome of a call that may have taken effect. A read has no effect in any case.
-pub(super) fn unclear(op: &Op, why: String) -> Outcome {
-    if op.is_read() { Outcome::Failed(why) } else { Outcome::Unknown(why) }
 }
 
 /// The outcome of a call that took effect and answered this JSON.

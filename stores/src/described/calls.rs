@@ -18,11 +18,12 @@ use super::fill::{Escaping, PlaceholderValues, fill};
 use super::outcome::Meaning;
 use super::wire::{Body, Caveat, Session, StoreAnswer, Wire};
 use super::{CallStep, CallTemplate, Description, steps};
-use crate::client::{Client, Completion};
+use crate::client::{Client, Completion, unclear};
 use crate::drivers::http::HttpError;
 use crate::drivers::route::Route;
 use crate::drivers::values;
 use crate::ids::{BoxFuture, NodeId};
+use crate::obstacle::{ANSWER_HAS_NO, SAY_WHERE_THE_VALUE_IS};
 
 /// A client that speaks by the requests of a description.
 pub(super) struct TemplateClient {
@@ -42,7 +43,7 @@ enum Ending {
     NoEffect(String),
     /// It changed nothing, and no other node would.
     Refused(String),
-    /// It may have.
+    /// It may have changed something.
     Unclear(String),
 }
 
@@ -76,7 +77,7 @@ impl TemplateClient {
                 }
                 Ending::NoEffect(_) if call_route.go_on() => continue,
                 Ending::NoEffect(why) | Ending::Refused(why) => Outcome::Failed(why),
-                Ending::Unclear(why) => answers::unclear(op, why),
+                Ending::Unclear(why) => unclear(op, why),
             };
             call_route.failed();
             return Completion { outcome, node };
@@ -88,13 +89,13 @@ impl TemplateClient {
         let address = self.addresses.iter().find(|(id, _)| *id == node).map(|(_, address)| *address);
         let Some(address) = address else { return Ending::NoEffect(format!("{node} has no address")) };
         let node = SocketAddr::new(address, self.description.client.port);
-        let mut names = self.settings.clone();
-        names.extend(answers::arguments(op).map(|(name, value)| (name.to_owned(), text_of(&value))));
+        let mut values = self.settings.clone();
+        values.extend(answers::arguments(op).map(|(name, value)| (name.to_owned(), text_of(&value))));
         let (mut session, mut done) = (Session::default(), None);
         let deciding = steps::deciding(&call.steps);
         for (at, step) in call.steps.iter().enumerate() {
             let turn = Turn { node, step, op, order: at.cmp(&deciding), deadline };
-            let answer = self.ask(&mut session, &turn, &names).await;
+            let answer = self.ask(&mut session, &turn, &values).await;
             // Before the last request, a transaction may be open on the connection. Such a connection is not used again.
             if at + 1 == call.steps.len() {
                 self.wire.keep(std::mem::take(&mut session));
@@ -106,19 +107,19 @@ impl TemplateClient {
                 (Err(HttpError::NotSent(why) | HttpError::Unclear(why)), _) => return Ending::Unclear(why),
             };
             match turn.order {
-                Ordering::Less => match before_the_change(step, &answer, &mut names) {
+                Ordering::Less => match before_the_change(step, &answer, &mut values) {
                     Some(ending) => return ending,
                     None => continue,
                 },
-                Ordering::Equal => match meant(step, &answer, op, &names) {
+                Ordering::Equal => match meant(step, &answer, op, &values) {
                     Ending::Reply(reply) => done = Some(reply),
                     other => return other,
                 },
-                Ordering::Greater if lets_go_on(step, &answer, &names) => {}
+                Ordering::Greater if lets_go_on(step, &answer, &values) => {}
                 Ordering::Greater => return Ending::Unclear(said(&answer)),
             }
             if at + 1 < call.steps.len()
-                && let Err(why) = take(step, &answer, &mut names)
+                && let Err(why) = take(step, &answer, &mut values)
             {
                 return Ending::Unclear(why);
             }
@@ -131,13 +132,13 @@ impl TemplateClient {
         &self,
         session: &mut Session,
         turn: &Turn<'_>,
-        names: &PlaceholderValues,
+        values: &PlaceholderValues,
     ) -> Result<StoreAnswer, HttpError> {
         let Turn { node, step, op, deadline, .. } = *turn;
-        let answer = self.wire.ask_in(session, node, &step.request, names, deadline).await?;
+        let answer = self.wire.ask_in(session, node, &step.request, values, deadline).await?;
         let why = match &answer.body {
             Body::Whole => return Ok(answer),
-            _ if !turn.needs_text(&answer, names) => return Ok(answer),
+            _ if !turn.needs_text(&answer, values) => return Ok(answer),
             Body::Encoded(coding) => {
                 format!("{}: the body is in the coding {coding}, which raftcheck does not read", answer.code)
             }
@@ -145,7 +146,7 @@ impl TemplateClient {
                 // No text at all is also what a handler leaves that fails in a living server. A read can be asked again.
                 let is_whole = if answer.text.is_empty() && op.is_read() {
                     self.wire
-                        .ask_in(session, node, &step.request, names, deadline)
+                        .ask_in(session, node, &step.request, values, deadline)
                         .await
                         .is_ok_and(|again| again == answer)
                 } else {
@@ -166,20 +167,20 @@ struct Turn<'c> {
     node: SocketAddr,
     step: &'c CallStep,
     op: &'c Op,
-    /// Its place beside the request that decides.
+    /// Whether this request comes before the one that decides, is that one, or comes after it.
     order: Ordering,
     deadline: Instant,
 }
 
 impl Turn<'_> {
     /// Whether the status of an answer is not enough.
-    fn needs_text(&self, answer: &StoreAnswer, names: &PlaceholderValues) -> bool {
+    fn needs_text(&self, answer: &StoreAnswer, values: &PlaceholderValues) -> bool {
         let step = self.step;
         let gives_the_value = self.order == Ordering::Equal && answers::has_value(self.op);
         let is_read =
             gives_the_value || !step.take.is_empty() || step.equals.is_some() || step.at_least.is_some();
-        let may_go_on = step.meanings.of(answer, names) == Meaning::Ok || answer.caveat.is_some();
-        answer.code.is_empty() || step.meanings.look_at_text(answer, names) || (is_read && may_go_on)
+        let may_go_on = step.meanings.of(answer, values) == Meaning::Ok || answer.caveat.is_some();
+        answer.code.is_empty() || step.meanings.look_at_text(answer, values) || (is_read && may_go_on)
     }
 }
 
@@ -190,46 +191,50 @@ impl Client for TemplateClient {
 }
 
 /// How the answer to an early request ends the call; `None` if it goes on.
-fn before_the_change(step: &CallStep, answer: &StoreAnswer, names: &mut PlaceholderValues) -> Option<Ending> {
+fn before_the_change(
+    step: &CallStep,
+    answer: &StoreAnswer,
+    values: &mut PlaceholderValues,
+) -> Option<Ending> {
     // An early request has no effect to prove: the store may only accept it, or find that a key is prepared already.
     let is_excused = answer.code == "202" || answer.caveat == Some(Caveat::Declined);
     let excused = is_excused.then(|| StoreAnswer { caveat: None, ..answer.clone() });
     let answer = excused.as_ref().unwrap_or(answer);
-    match meaning(step, answer, names) {
+    match meaning(step, answer, values) {
         Meaning::Missing | Meaning::Mismatch => return Some(other_value()),
         Meaning::Unknown if answer.caveat == Some(Caveat::Queued) => return None,
         Meaning::Ok => {}
         Meaning::Failed | Meaning::Unknown => return Some(Ending::NoEffect(said(answer))),
     }
-    match take(step, answer, names) {
-        Ok(()) => (!is_as_wanted(step, answer, names)).then(other_value),
+    match take(step, answer, values) {
+        Ok(()) => (!is_as_wanted(step, answer, values)).then(other_value),
         Err(why) => Some(Ending::NoEffect(why)),
     }
 }
 
 /// Whether the answer to a request after the change leaves the success standing.
-fn lets_go_on(step: &CallStep, answer: &StoreAnswer, names: &PlaceholderValues) -> bool {
+fn lets_go_on(step: &CallStep, answer: &StoreAnswer, values: &PlaceholderValues) -> bool {
     answer.caveat == Some(Caveat::Queued)
-        || (meaning(step, answer, names) == Meaning::Ok && is_as_wanted(step, answer, names))
+        || (meaning(step, answer, values) == Meaning::Ok && is_as_wanted(step, answer, values))
 }
 
 /// Takes from an answer what later requests need. `Err` says what it lacks.
-fn take(step: &CallStep, answer: &StoreAnswer, names: &mut PlaceholderValues) -> Result<(), String> {
+fn take(step: &CallStep, answer: &StoreAnswer, values: &mut PlaceholderValues) -> Result<(), String> {
     for (name, pointer) in &step.take {
-        let Some(part) = answer.part(&fill(pointer, names, Escaping::Pointer)) else {
-            return Err(format!("the answer has no {pointer}: {}", short(&answer.text)));
+        let Some(part) = answer.part(&fill(pointer, values, Escaping::Pointer)) else {
+            return Err(format!("{ANSWER_HAS_NO} {pointer}: {}", short(&answer.text)));
         };
-        names.insert(name.clone(), text_of(&part));
+        values.insert(name.clone(), text_of(&part));
     }
     Ok(())
 }
 
 /// Whether the answer has the value that `equals` asks for.
-fn is_as_wanted(step: &CallStep, answer: &StoreAnswer, names: &PlaceholderValues) -> bool {
+fn is_as_wanted(step: &CallStep, answer: &StoreAnswer, values: &PlaceholderValues) -> bool {
     step.equals.as_ref().is_none_or(|wanted| {
-        let wanted = fill(wanted, names, Escaping::Plain);
+        let wanted = fill(wanted, values, Escaping::Plain);
         let number = wanted.parse().ok().map(|number| value_of(&Json::Number(number)));
-        found(step, answer, names)
+        found(step, answer, values)
             .is_some_and(|found| found == values::value(&wanted) || Some(found) == number)
     })
 }
@@ -241,34 +246,32 @@ fn other_value() -> Ending {
 }
 
 /// The row that an answer fits.
-fn meaning(step: &CallStep, answer: &StoreAnswer, names: &PlaceholderValues) -> Meaning {
+fn meaning(step: &CallStep, answer: &StoreAnswer, values: &PlaceholderValues) -> Meaning {
     let is_enough = |least: &String| {
-        let least = values::value(&fill(least, names, Escaping::Plain));
-        matches!((found(step, answer, names), least), (Some(Value::Int(found)), Value::Int(least)) if found >= least)
+        let least = values::value(&fill(least, values, Escaping::Plain));
+        matches!((found(step, answer, values), least), (Some(Value::Int(found)), Value::Int(least)) if found >= least)
     };
-    match step.meanings.of(answer, names) {
+    match step.meanings.of(answer, values) {
         Meaning::Ok if !step.at_least.as_ref().is_none_or(is_enough) => Meaning::Unknown,
         meaning => meaning,
     }
 }
 
 /// The meaning of the answer to the request that does the work of the call.
-fn meant(step: &CallStep, answer: &StoreAnswer, op: &Op, names: &PlaceholderValues) -> Ending {
+fn meant(step: &CallStep, answer: &StoreAnswer, op: &Op, values: &PlaceholderValues) -> Ending {
     let reply = |value| answers::reply(op, value).map_or_else(Ending::Unclear, Ending::Reply);
-    match meaning(step, answer, names) {
-        Meaning::Ok if answers::has_value(op) => match found(step, answer, names) {
+    match meaning(step, answer, values) {
+        Meaning::Ok if answers::has_value(op) => match found(step, answer, values) {
             Some(value) => reply(value),
             None if step.value.is_empty() => Ending::Unclear(format!(
-                "say with `value: /pointer` where the value is in {}",
+                "{SAY_WHERE_THE_VALUE_IS}: /pointer` where the value is in {}",
                 short(&answer.text)
             )),
-            None => Ending::Unclear(format!(
-                "the answer has no value at `{}`: {}",
-                step.value,
-                short(&answer.text)
-            )),
+            None => {
+                Ending::Unclear(format!("{ANSWER_HAS_NO} value at `{}`: {}", step.value, short(&answer.text)))
+            }
         },
-        Meaning::Ok if is_as_wanted(step, answer, names) => Ending::Reply(Reply::Done),
+        Meaning::Ok if is_as_wanted(step, answer, values) => Ending::Reply(Reply::Done),
         Meaning::Ok => Ending::Unclear(format!("the answer lacks the value of `equals`: {}", said(answer))),
         Meaning::Missing if answers::may_find_nothing(op) => reply(Value::Nil),
         Meaning::Missing | Meaning::Mismatch if op.name() == "cas" => Ending::Reply(Reply::Mismatch(None)),
@@ -282,8 +285,8 @@ fn meant(step: &CallStep, answer: &StoreAnswer, op: &Op, names: &PlaceholderValu
 }
 
 /// The value in an answer; `None` if it has no such part.
-fn found(step: &CallStep, answer: &StoreAnswer, names: &PlaceholderValues) -> Option<Value> {
-    let pointer = fill(&step.value, names, Escaping::Pointer);
+fn found(step: &CallStep, answer: &StoreAnswer, values: &PlaceholderValues) -> Option<Value> {
+    let pointer = fill(&step.value, values, Escaping::Pointer);
     if step.base64 {
         let part = if pointer.is_empty() { answer.text.trim().into() } else { answer.part(&pointer)? };
         let Some(text) = part.as_str() else { return part.is_null().then_some(Value::Nil) };

@@ -61,12 +61,12 @@ pub(super) enum Escaping {
 }
 
 /// The text with its placeholders replaced. One without a value stays: the reader of the file has refused those that are unknown.
-pub(super) fn fill(text: &str, names: &PlaceholderValues, spelling: Escaping) -> String {
-    replace(text, names, |place, value, filled| {
-        let before = &text[..place.range.start];
+pub(super) fn fill(text: &str, values: &PlaceholderValues, escaping: Escaping) -> String {
+    replace(text, values, |placeholder, value, filled| {
+        let before = &text[..placeholder.range.start];
         let is_value_of_field = || before.rsplit('&').next().is_some_and(|field| field.contains('='));
         let quoted = || serde_json::Value::from(value).to_string();
-        match spelling {
+        match escaping {
             Escaping::Url => value.bytes().for_each(|byte| escape(byte, filled)),
             Escaping::Form if is_value_of_field() => value.bytes().for_each(|byte| escape(byte, filled)),
             Escaping::Json if ends_in_a_string(before) => {
@@ -84,12 +84,13 @@ pub(super) fn fill(text: &str, names: &PlaceholderValues, spelling: Escaping) ->
 
 /// The words of a command, filled in. In the script of a shell, a path stays one word. Settings and lists are the author's own
 /// text, which the shell splits at its blanks.
-pub(super) fn fill_all(words: &[String], names: &PlaceholderValues) -> Vec<String> {
+pub(super) fn fill_all(words: &[String], values: &PlaceholderValues) -> Vec<String> {
     let fill_word = |(index, word): (usize, &String)| {
-        replace(word, names, |place, value, filled| {
+        replace(word, values, |placeholder, value, filled| {
             let is_text =
-                if PATHS.contains(&place.name) { shell::has_syntax(value) } else { is_one_word(value) };
-            let layers = is_text.then(|| quotes_around(words, index, place)).flatten().unwrap_or_default();
+                if PATHS.contains(&placeholder.name) { shell::has_syntax(value) } else { is_one_word(value) };
+            let layers =
+                is_text.then(|| quotes_around(words, index, placeholder)).flatten().unwrap_or_default();
             filled.push_str(&layers.iter().fold(value.to_owned(), |value, quotes| quotes.protect(&value)));
         })
     };
@@ -97,21 +98,21 @@ pub(super) fn fill_all(words: &[String], names: &PlaceholderValues) -> Vec<Strin
 }
 
 /// The name of a path that [`fill_all`] cannot keep whole in this command.
-pub(super) fn unquotable<'w>(words: &'w [String], names: &PlaceholderValues) -> Option<&'w str> {
-    let places = words
+pub(super) fn unquotable<'w>(words: &'w [String], values: &PlaceholderValues) -> Option<&'w str> {
+    let found = words
         .iter()
         .enumerate()
-        .flat_map(|(index, word)| placeholders(word).map(move |place| (index, place)));
-    places
-        .filter(|(_, place)| PATHS.contains(&place.name) && place.form.is_none())
-        .filter(|(_, place)| names.get(place.name).is_some_and(|path| shell::has_syntax(path)))
-        .find(|(index, place)| quotes_around(words, *index, place).is_none())
-        .map(|(_, place)| place.name)
+        .flat_map(|(index, word)| placeholders(word).map(move |placeholder| (index, placeholder)));
+    found
+        .filter(|(_, placeholder)| PATHS.contains(&placeholder.name) && placeholder.form.is_none())
+        .filter(|(_, placeholder)| values.get(placeholder.name).is_some_and(|path| shell::has_syntax(path)))
+        .find(|(index, placeholder)| quotes_around(words, *index, placeholder).is_none())
+        .map(|(_, placeholder)| placeholder.name)
 }
 
-fn quotes_around(words: &[String], index: usize, place: &Placeholder<'_>) -> Option<Vec<Quotes>> {
+fn quotes_around(words: &[String], index: usize, placeholder: &Placeholder<'_>) -> Option<Vec<Quotes>> {
     let mut marked = words.to_vec();
-    marked[index].replace_range(place.range.clone(), &shell::MARK.to_string());
+    marked[index].replace_range(placeholder.range.clone(), &shell::MARK.to_string());
     shell::place_of(&marked)
 }
 
@@ -124,20 +125,20 @@ fn is_one_word(value: &str) -> bool {
 
 fn replace(
     text: &str,
-    names: &PlaceholderValues,
+    values: &PlaceholderValues,
     mut write: impl FnMut(&Placeholder<'_>, &str, &mut String),
 ) -> String {
     let mut filled = String::with_capacity(text.len());
     let mut done = 0;
-    for place in placeholders(text) {
-        let Some(value) = names.get(place.name) else { continue };
-        filled.push_str(&text[done..place.range.start]);
-        let value = match place.form {
+    for placeholder in placeholders(text) {
+        let Some(value) = values.get(placeholder.name) else { continue };
+        filled.push_str(&text[done..placeholder.range.start]);
+        let value = match placeholder.form {
             Some("base64") => Cow::Owned(BASE64_STANDARD.encode(value)),
             _ => Cow::Borrowed(value.as_str()),
         };
-        write(&place, &value, &mut filled);
-        done = place.range.end;
+        write(&placeholder, &value, &mut filled);
+        done = placeholder.range.end;
     }
     filled.push_str(&text[done..]);
     filled
@@ -159,8 +160,9 @@ mod tests {
     use super::*;
 
     fn filled(text: &str) -> String {
-        let names = [("key", "a/b"), ("value", "7")].map(|(name, value)| (name.to_owned(), value.to_owned()));
-        fill(text, &names.into(), Escaping::Plain)
+        let values =
+            [("key", "a/b"), ("value", "7")].map(|(name, value)| (name.to_owned(), value.to_owned()));
+        fill(text, &values.into(), Escaping::Plain)
     }
 
     #[test]
@@ -174,7 +176,7 @@ mod tests {
 
     #[test]
     fn a_value_in_a_path_is_one_segment() {
-        let names = [("key".to_owned(), "a/b ü".to_owned())].into();
-        assert_eq!(fill("/kv/{key}", &names, Escaping::Url), "/kv/a%2Fb%20%C3%BC");
+        let values = [("key".to_owned(), "a/b ü".to_owned())].into();
+        assert_eq!(fill("/kv/{key}", &values, Escaping::Url), "/kv/a%2Fb%20%C3%BC");
     }
 }

@@ -21,21 +21,21 @@ pub(super) fn request(
     (method, path): (&str, &str),
     body: &str,
     headers: &[(String, String)],
-    names: &PlaceholderValues,
+    values: &PlaceholderValues,
 ) -> Result<HttpRequest, HttpError> {
     let method =
         Method::from_bytes(method.as_bytes()).map_err(|error| HttpError::NotSent(error.to_string()))?;
-    let url = format!("http://{node}{}", fill(path, names, Escaping::Url));
+    let url = format!("http://{node}{}", fill(path, values, Escaping::Url));
     let mut fields = HeaderMap::new();
     // Without this field, a server may choose any coding.
     fields.insert(ACCEPT_ENCODING, HeaderValue::from_static("identity"));
     for (name, value) in headers {
         let wrong = |error: &dyn std::error::Error| HttpError::NotSent(format!("the header {name}: {error}"));
         let value =
-            HeaderValue::from_str(&fill(value, names, Escaping::Plain)).map_err(|error| wrong(&error))?;
+            HeaderValue::from_str(&fill(value, values, Escaping::Plain)).map_err(|error| wrong(&error))?;
         fields.insert(HeaderName::from_bytes(name.as_bytes()).map_err(|error| wrong(&error))?, value);
     }
-    let body = filled_body(body, &fields, names);
+    let body = filled_body(body, &fields, values);
     // Many servers take no JSON without being told that it is some.
     if body.trim_start().starts_with(['{', '[', '"']) {
         fields.entry(CONTENT_TYPE).or_insert(HeaderValue::from_static("application/json"));
@@ -47,18 +47,18 @@ pub(super) fn request(
 }
 
 /// The body, with its values spelt as its form or its JSON needs them.
-fn filled_body(template: &str, fields: &HeaderMap, names: &PlaceholderValues) -> String {
+fn filled_body(template: &str, fields: &HeaderMap, values: &PlaceholderValues) -> String {
     let template_start = template.trim_start();
     let begins_with_a_value = placeholders(template_start).next().is_some_and(|first| first.range.start == 0);
     if template_start.starts_with(['{', '[', '"']) && !begins_with_a_value {
         // A setting or a list may be a piece of JSON itself, so a body that is right as it stands is left alone.
         let [plain, escaped] =
-            [Escaping::Plain, Escaping::Json].map(|spelling| fill(template, names, spelling));
+            [Escaping::Plain, Escaping::Json].map(|escaping| fill(template, values, escaping));
         return if !is_json(&plain) && is_json(&escaped) { escaped } else { plain };
     }
     let is_form =
         words(fields, CONTENT_TYPE).any(|word| word.starts_with("application/x-www-form-urlencoded"));
-    fill(template, names, if is_form { Escaping::Form } else { Escaping::Plain })
+    fill(template, values, if is_form { Escaping::Form } else { Escaping::Plain })
 }
 
 pub(super) fn answer(response: &HttpResponse) -> StoreAnswer {
@@ -113,11 +113,11 @@ mod tests {
     use super::*;
 
     fn sent(body: &str, headers: &[(&str, &str)]) -> HttpRequest {
-        let names = [("value", "a \"b\"+"), ("new", "7"), ("all", "[1],[2]")];
-        let names = names.map(|(name, value)| (name.to_owned(), value.to_owned())).into();
+        let values = [("value", "a \"b\"+"), ("new", "7"), ("all", "[1],[2]")];
+        let values = values.map(|(name, value)| (name.to_owned(), value.to_owned())).into();
         let headers: Vec<_> =
             headers.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
-        request(([127, 0, 0, 1], 1).into(), ("PUT", "/"), body, &headers, &names).unwrap()
+        request(([127, 0, 0, 1], 1).into(), ("PUT", "/"), body, &headers, &values).unwrap()
     }
 
     #[test]

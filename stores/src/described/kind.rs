@@ -42,9 +42,9 @@ pub(crate) fn build(description: Description, options: &SystemOptions) -> Result
 
 /// The settings of a description, as rules: `--set` and matrices know those.
 fn rules(description: &'static Description) -> RuleBook {
-    let entry = |choice: &super::StoreSetting| {
-        let values: Vec<&str> = choice.values.iter().map(String::as_str).collect();
-        RuleEntry::new(&choice.name, "", &values, values.first().copied().unwrap_or_default())
+    let entry = |setting: &super::StoreSetting| {
+        let values: Vec<&str> = setting.values.iter().map(String::as_str).collect();
+        RuleEntry::new(&setting.name, "", &values, values.first().copied().unwrap_or_default())
     };
     let check = move |name: &str, value: &str| {
         Described::new(description.clone(), &[(name.to_owned(), value.to_owned())]).map(|_| ())

@@ -127,7 +127,7 @@ pub struct MemberList {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum MemberScope {
-    /// All of them.
+    /// All members.
     Members,
     /// All but the node itself.
     Others,
@@ -137,11 +137,9 @@ pub enum MemberScope {
 /// A file in the data directory of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeFile {
-    /// Its path below the data directory.
+    /// The path below the data directory.
     pub path: String,
-    /// Its content.
     pub text: String,
-    /// When it is written.
     pub written: WriteTime,
 }
 
@@ -174,7 +172,6 @@ pub struct Probe {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
 pub struct RequestTemplate {
-    /// How it travels.
     pub how: Transport,
     /// The port; 0: that of the clients.
     pub port: u16,
@@ -190,7 +187,6 @@ pub enum Transport {
         /// The path, with its query.
         path: String,
         body: String,
-        /// Header fields.
         headers: Vec<(String, String)>,
     },
     /// By the protocol of Redis: the words of one command.
@@ -217,7 +213,7 @@ pub struct ClientDescription {
     pub port: u16,
     /// The command of a program that speaks for the client. Empty: the calls below do.
     pub program: Vec<String>,
-    /// Its functions, with the requests of each.
+    /// The functions of the store, with the requests of each.
     pub calls: Vec<CallTemplate>,
 }
 
@@ -225,9 +221,9 @@ pub struct ClientDescription {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct CallTemplate {
-    /// Its name in histories: `read`, `write`, `cas`...
+    /// The name of the function in histories: `read`, `write`, `cas`...
     pub op: String,
-    /// Its requests, one after the other, to the same node. A program has none.
+    /// The requests, which go to the same node one after the other. A program has none.
     pub steps: Vec<CallStep>,
 }
 
@@ -236,7 +232,6 @@ pub struct CallTemplate {
 #[serde(rename_all = "kebab-case", default)]
 pub struct CallStep {
     pub request: RequestTemplate,
-    /// The meanings of its answers.
     pub meanings: Meanings,
     /// Where the value stands in the answer: a pointer into its JSON (`/kv/value`). Empty: the whole answer, as text.
     pub value: String,

@@ -50,26 +50,26 @@ pub enum Meaning {
 }
 
 impl Pattern {
-    fn fits_code(&self, answer: &StoreAnswer, names: &PlaceholderValues) -> bool {
-        self.code.is_empty() || fill(&self.code, names, Escaping::Plain) == answer.code
+    fn fits_code(&self, answer: &StoreAnswer, values: &PlaceholderValues) -> bool {
+        self.code.is_empty() || fill(&self.code, values, Escaping::Plain) == answer.code
     }
 
-    fn fits(&self, answer: &StoreAnswer, names: &PlaceholderValues) -> bool {
-        let has = |text: &String| answer.text.contains(&fill(text, names, Escaping::Plain));
-        self.fits_code(answer, names) && has(&self.has) && !self.lacks.as_ref().is_some_and(has)
+    fn fits(&self, answer: &StoreAnswer, values: &PlaceholderValues) -> bool {
+        let has = |text: &String| answer.text.contains(&fill(text, values, Escaping::Plain));
+        self.fits_code(answer, values) && has(&self.has) && !self.lacks.as_ref().is_some_and(has)
     }
 }
 
 impl Meanings {
     /// The meaning of the answer. Refusals are matched first, because some stores send them with a status that looks good.
-    pub(super) fn of(&self, answer: &StoreAnswer, names: &PlaceholderValues) -> Meaning {
+    pub(super) fn of(&self, answer: &StoreAnswer, values: &PlaceholderValues) -> Meaning {
         let rows = [
             (&self.failed, Meaning::Failed),
             (&self.mismatch, Meaning::Mismatch),
             (&self.missing, Meaning::Missing),
             (&self.ok, Meaning::Ok),
         ];
-        let fits = |patterns: &[Pattern]| patterns.iter().any(|pattern| pattern.fits(answer, names));
+        let fits = |patterns: &[Pattern]| patterns.iter().any(|pattern| pattern.fits(answer, values));
         let row = rows.into_iter().find(|(patterns, _)| fits(patterns)).map(|(_, meaning)| meaning);
         match (row, &answer.caveat) {
             (Some(row @ (Meaning::Failed | Meaning::Mismatch)), _) => row,
@@ -82,10 +82,10 @@ impl Meanings {
     }
 
     /// Whether the text of the answer has a say in its meaning.
-    pub(super) fn look_at_text(&self, answer: &StoreAnswer, names: &PlaceholderValues) -> bool {
+    pub(super) fn look_at_text(&self, answer: &StoreAnswer, values: &PlaceholderValues) -> bool {
         let mut patterns = [&self.failed, &self.mismatch, &self.missing, &self.ok].into_iter().flatten();
         patterns.any(|pattern| {
-            pattern.fits_code(answer, names) && (!pattern.has.is_empty() || pattern.lacks.is_some())
+            pattern.fits_code(answer, values) && (!pattern.has.is_empty() || pattern.lacks.is_some())
         })
     }
 }

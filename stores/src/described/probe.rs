@@ -32,8 +32,15 @@ const PREPARE_INTERVAL: Duration = Duration::from_millis(100);
 /// How long a question may take that only explains something.
 const EXPLAIN_LIMIT: Duration = Duration::from_secs(1);
 
-/// An answer, or why there is none.
-type Heard = Result<StoreAnswer, String>;
+type ProbeResult = Result<StoreAnswer, ProbeError>;
+
+/// Why a probe got no answer.
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum ProbeError {
+    /// The probe is a command, and that or a program in it is not there.
+    CannotRun(String),
+    Failed(String),
+}
 
 /// A node, as the probes of its store see it.
 pub(super) struct Subject<'a> {
@@ -62,20 +69,20 @@ impl Subject<'_> {
 /// The one who looks at the nodes.
 pub(super) struct Watcher {
     wire: Wire,
-    commands: Mutex<BTreeMap<Asked, Arc<Mutex<Seen>>>>,
+    commands: Mutex<BTreeMap<CommandKey, Arc<Mutex<LastAnswer>>>>,
     /// What came of the last question whether a node leads, with the placeholders of the node.
-    leads: Mutex<BTreeMap<NodeId, (Heard, PlaceholderValues)>>,
+    leads: Mutex<BTreeMap<NodeId, (ProbeResult, PlaceholderValues)>>,
     /// Why the last try to prepare the cluster failed.
     unprepared: Mutex<Option<Obstacle>>,
 }
 
 /// A command, and the node that it is about.
-type Asked = (NodeId, Vec<String>);
+type CommandKey = (NodeId, Vec<String>);
 
 /// The latest answer of a command.
 #[derive(Default)]
-struct Seen {
-    answer: Option<(Instant, Heard)>,
+struct LastAnswer {
+    answer: Option<(Instant, ProbeResult)>,
     running: bool,
 }
 
@@ -186,7 +193,7 @@ impl Watcher {
 
     /// Why the last answers to `leader` do not name one node: none fits, or all do.
     pub(super) fn why_no_leader(&self, probe: &Probe) -> Option<Obstacle> {
-        let explain = |(node, (heard, names)): (&NodeId, &(Heard, PlaceholderValues))| {
+        let explain = |(node, (heard, names)): (&NodeId, &(ProbeResult, PlaceholderValues))| {
             let question = Question { key: "leader", probe, node: *node, names };
             if !heard.as_ref().is_ok_and(|answer| says_yes(probe, answer, names)) {
                 return question.obstacle(heard);
@@ -214,13 +221,13 @@ impl Watcher {
             let heard = match &probe.request.how {
                 Transport::Client => match program.ask(&json!({ "op": "prepare" })).await {
                     Ok(answer) if answer.get("ok").is_some_and(|ok| *ok != false) => return Ok(()),
-                    Ok(answer) => Err(answer.to_string()),
-                    Err(NoAnswer::NotAsked(why) | NoAnswer::Unclear(why)) => Err(why),
+                    Ok(answer) => Err(ProbeError::Failed(answer.to_string())),
+                    Err(NoAnswer::NotAsked(why) | NoAnswer::Unclear(why)) => Err(ProbeError::Failed(why)),
                 },
                 Transport::Run(words) => {
                     let words = resolve(&subject.store.folder, fill_all(words, &subject.names));
                     let ran = tokio::task::spawn_blocking(move || command::run(&words)).await;
-                    ran.unwrap_or_else(|error| Err(error.to_string()))
+                    ran.unwrap_or_else(|error| Err(ProbeError::Failed(error.to_string())))
                 }
                 _ => self.send(&subject, &probe.request, deadline).await,
             };
@@ -250,7 +257,7 @@ impl Watcher {
         subject: &Subject<'_>,
         request: &RequestTemplate,
         deadline: Instant,
-    ) -> Option<Heard> {
+    ) -> Option<ProbeResult> {
         match &request.how {
             Transport::Run(words) => {
                 self.last_said(subject.node, resolve(&subject.store.folder, fill_all(words, &subject.names)))
@@ -259,21 +266,21 @@ impl Watcher {
         }
     }
 
-    async fn send(&self, subject: &Subject<'_>, request: &RequestTemplate, deadline: Instant) -> Heard {
+    async fn send(&self, subject: &Subject<'_>, request: &RequestTemplate, deadline: Instant) -> ProbeResult {
         let answer = self.wire.ask(subject.address, request, &subject.names, deadline).await;
-        answer.map_err(|(HttpError::NotSent(why) | HttpError::Unclear(why))| why)
+        answer.map_err(|(HttpError::NotSent(why) | HttpError::Unclear(why))| ProbeError::Failed(why))
     }
 
     /// The latest answer of a command. Starts the command again if it is not running.
-    fn last_said(&self, node: NodeId, words: Vec<String>) -> Option<Heard> {
-        let place = Arc::clone(locked(&self.commands).entry((node, words.clone())).or_default());
-        let mut seen = locked(&place);
+    fn last_said(&self, node: NodeId, words: Vec<String>) -> Option<ProbeResult> {
+        let slot = Arc::clone(locked(&self.commands).entry((node, words.clone())).or_default());
+        let mut seen = locked(&slot);
         if !seen.running {
-            let told = Arc::clone(&place);
+            let told = Arc::clone(&slot);
             let asking = std::thread::Builder::new().name("probe".to_owned());
             let asked = asking.spawn(move || {
                 let answer = command::run(&words);
-                *locked(&told) = Seen { answer: Some((Instant::now(), answer)), running: false };
+                *locked(&told) = LastAnswer { answer: Some((Instant::now(), answer)), running: false };
             });
             seen.running = asked.is_ok();
         }
@@ -290,7 +297,6 @@ fn looked_at(probe: &Probe, answer: &StoreAnswer, names: &PlaceholderValues) -> 
     Some(part.as_str().map_or_else(|| part.to_string(), str::to_owned))
 }
 
-/// Whether the answer is a yes.
 fn says_yes(probe: &Probe, answer: &StoreAnswer, names: &PlaceholderValues) -> bool {
     let wanted = fill(&probe.has, names, Escaping::Plain);
     answer.good && looked_at(probe, answer, names).is_some_and(|part| part.contains(&wanted))

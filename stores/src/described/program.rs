@@ -15,11 +15,12 @@ use tokio::net::unix::pipe;
 use tokio::sync::Mutex;
 use vocabulary::{Op, Outcome, ProcessId, Reply};
 
-use super::answers::{self, text_of, unclear, value_of};
+use super::answers::{self, text_of, value_of};
 use super::fill::PlaceholderValues;
-use crate::client::{Client, Completion};
+use crate::client::{Client, Completion, unclear};
+use crate::drivers::values::node_named;
 use crate::ids::{BoxFuture, NodeId};
-use crate::obstacle::{CLIENT_PROGRAM, excerpt};
+use crate::obstacle::{BEFORE_FIRST_ANSWER, CLIENT_PROGRAM, ENDED, NOT_ANSWERED, NOT_STARTED, excerpt};
 use crate::printed::Printed;
 
 /// How much longer than the timeout of a call its answer is waited for: the program keeps the timeout, too, and its "unknown"
@@ -38,11 +39,10 @@ pub(super) struct ProgramClient {
     running: Mutex<Option<Running>>,
 }
 
-/// A program that runs.
 struct Running {
     /// `None` once it is reaped.
     child: Option<Child>,
-    complaints: Printed,
+    errors: Printed,
     input: pipe::Sender,
     output: BufReader<pipe::Receiver>,
     /// The first line, until it is sent.
@@ -58,8 +58,8 @@ impl Drop for Running {
 impl Running {
     fn start(command: &[String], greeting: &Json) -> std::io::Result<Self> {
         let (program, arguments) = command.split_first().ok_or(std::io::ErrorKind::InvalidInput)?;
-        let (complaints, stderr) = std::io::pipe()?;
-        let complaints = Printed::logged(complaints)?;
+        let (errors, stderr) = std::io::pipe()?;
+        let errors = Printed::logged(errors)?;
         let mut child = Command::new(program)
             .args(arguments)
             .stdin(Stdio::piped())
@@ -73,7 +73,7 @@ impl Running {
         let (input, output) =
             (pipe::Sender::from_owned_fd(input.into())?, pipe::Receiver::from_owned_fd(output.into())?);
         let greeting = Some(format!("{greeting}\n"));
-        Ok(Self { child: Some(child), complaints, input, output: BufReader::new(output), greeting })
+        Ok(Self { child: Some(child), errors, input, output: BufReader::new(output), greeting })
     }
 
     fn stop(&mut self) -> Option<ExitStatus> {
@@ -87,20 +87,20 @@ impl Running {
     /// How a program ended that has closed its pipes, with its last words.
     async fn ending(&mut self, when: &str) -> String {
         let deadline = Instant::now() + GRACE;
-        while !self.complaints.is_complete() && Instant::now() < deadline {
+        while !self.errors.is_complete() && Instant::now() < deadline {
             tokio::time::sleep(Duration::from_millis(2)).await;
         }
-        self.complaints.remember_as_last_words();
+        self.errors.remember_as_last_words();
         let status = self.stop().map(|status| format!(" ({status})")).unwrap_or_default();
         // After the error, some runtimes print a stack, or their version.
-        let lines = self.complaints.last_lines(usize::MAX);
+        let lines = self.errors.last_lines(usize::MAX);
         let is_error = |line: &&String| {
             !line.starts_with([' ', '\t'])
                 && ["Error", "Exception", "panic"].iter().any(|sign| line.contains(sign))
         };
         let said = lines.iter().rfind(is_error).or(lines.last());
         let said = said.map(|line| format!(": {}", excerpt(line))).unwrap_or_default();
-        format!("{CLIENT_PROGRAM} ended{status}{when}{said}")
+        format!("{CLIENT_PROGRAM} {ENDED}{status}{when}{said}")
     }
 
     /// Sends one line and waits for one. `Err` says why nothing is known.
@@ -113,8 +113,11 @@ impl Running {
                 "{CLIENT_PROGRAM} printed a line without being asked: log to standard error"
             ));
         }
-        let (grace, when) =
-            if self.greeting.is_some() { (START_GRACE, " before its first answer") } else { (GRACE, "") };
+        let (grace, when) = if self.greeting.is_some() {
+            (START_GRACE, format!(" {BEFORE_FIRST_ANSWER}"))
+        } else {
+            (GRACE, String::new())
+        };
         let request = format!("{}{line}\n", self.greeting.take().unwrap_or_default());
         let mut answer = String::new();
         let exchange = async {
@@ -122,12 +125,12 @@ impl Running {
             self.output.read_line(&mut answer).await
         };
         match tokio::time::timeout(limit + grace, exchange).await {
-            Ok(Ok(0)) => Err(self.ending(when).await),
-            Ok(Err(error)) if error.kind() == std::io::ErrorKind::BrokenPipe => Err(self.ending(when).await),
+            Ok(Ok(0)) => Err(self.ending(&when).await),
+            Ok(Err(error)) if error.kind() == std::io::ErrorKind::BrokenPipe => Err(self.ending(&when).await),
             Ok(Ok(_)) => serde_json::from_str(&answer)
                 .map_err(|_| format!("{CLIENT_PROGRAM} said: {}", excerpt(&answer))),
             Ok(Err(error)) => Err(format!("{CLIENT_PROGRAM} cannot be reached: {error}")),
-            Err(_) => Err(format!("{CLIENT_PROGRAM} did not answer in time")),
+            Err(_) => Err(format!("{CLIENT_PROGRAM} {NOT_ANSWERED} in time")),
         }
     }
 }
@@ -154,18 +157,18 @@ impl ProgramClient {
 
     /// Asks the program once. `Err` says why nothing is known, and whether the program was asked at all.
     pub(super) async fn ask(&self, line: &Json) -> Result<Json, NoAnswer> {
-        let mut place = self.running.lock().await;
-        if place.is_none() {
+        let mut slot = self.running.lock().await;
+        if slot.is_none() {
             let started = Running::start(&self.command, &self.greeting);
             let command = self.command.first().map_or("", String::as_str);
             let failed =
-                |error| NoAnswer::NotAsked(format!("{CLIENT_PROGRAM} cannot be started: {command}: {error}"));
-            *place = Some(started.map_err(failed)?);
+                |error| NoAnswer::NotAsked(format!("{CLIENT_PROGRAM} {NOT_STARTED}: {command}: {error}"));
+            *slot = Some(started.map_err(failed)?);
         }
-        let Some(running) = place.as_mut() else { return Err(NoAnswer::NotAsked(String::new())) };
+        let Some(running) = slot.as_mut() else { return Err(NoAnswer::NotAsked(String::new())) };
         let answer = running.ask(line, self.op_timeout).await;
         answer.map_err(|why| {
-            *place = None;
+            *slot = None;
             NoAnswer::Unclear(why)
         })
     }
@@ -185,7 +188,7 @@ impl ProgramClient {
 pub(super) enum NoAnswer {
     /// It could not be started.
     NotAsked(String),
-    /// It was asked.
+    /// It was asked, and may have acted.
     Unclear(String),
 }
 
@@ -193,10 +196,6 @@ impl Client for ProgramClient {
     fn call<'a>(&'a self, _: ProcessId, op: &'a Op) -> BoxFuture<'a, Completion> {
         Box::pin(self.perform(op))
     }
-}
-
-fn node_named(name: &Json) -> Option<NodeId> {
-    name.as_str()?.strip_prefix('n')?.parse().ok().map(NodeId)
 }
 
 /// The meaning of an answer of the program. It must have exactly one of the known words; `fail` and `info` are those of Jepsen.

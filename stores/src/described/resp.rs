@@ -14,6 +14,7 @@ use tokio::net::{TcpSocket, TcpStream};
 
 use super::wire::{Caveat, StoreAnswer};
 use crate::drivers::http::{HttpError, note_lack};
+use crate::obstacle::NO_CONNECTION_IN_TIME;
 use reply::Reply;
 
 /// Connects to a node until `deadline`, from this address if one is given.
@@ -36,7 +37,7 @@ pub(super) async fn connect(
             note_lack(&error);
             HttpError::NotSent(error.to_string())
         }),
-        Err(_) => Err(HttpError::NotSent("no connection in time".to_owned())),
+        Err(_) => Err(HttpError::NotSent(NO_CONNECTION_IN_TIME.to_owned())),
     }
 }
 

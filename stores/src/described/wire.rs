@@ -14,11 +14,11 @@ use super::fill::{Escaping, PlaceholderValues, fill};
 use super::resp::{Connection, connect};
 use super::{RequestTemplate, Transport, http};
 use crate::drivers::http::{Http, HttpError};
+use crate::obstacle::NO_ANSWER_IN_TIME;
 
 /// The longest answer to a line over TCP, in bytes.
 const LINE_ANSWER_MAX: u64 = 1 << 20;
 
-/// An answer.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct StoreAnswer {
     /// The answer in one word, if it is not a text: `404`, `nil`, `READONLY`.
@@ -26,7 +26,7 @@ pub(super) struct StoreAnswer {
     /// Whether its protocol calls it a success.
     pub(super) good: bool,
     pub(super) text: String,
-    /// Its parts, if the protocol has any.
+    /// The parts of the answer, if the protocol has any.
     pub(super) json: Option<Json>,
     pub(super) body: Body,
     pub(super) caveat: Option<Caveat>,
@@ -102,38 +102,38 @@ impl Wire {
         &self,
         node: SocketAddr,
         request: &RequestTemplate,
-        names: &PlaceholderValues,
+        values: &PlaceholderValues,
         deadline: Instant,
     ) -> Result<StoreAnswer, HttpError> {
         let mut session = Session::default();
-        let answer = self.ask_in(&mut session, node, request, names, deadline).await;
+        let answer = self.ask_in(&mut session, node, request, values, deadline).await;
         self.keep(session);
         answer
     }
 
-    /// The same for one of several requests of a call.
+    /// Like [`Self::ask`], for one of several requests of a call.
     pub(super) async fn ask_in(
         &self,
         session: &mut Session,
         node: SocketAddr,
         request: &RequestTemplate,
-        names: &PlaceholderValues,
+        values: &PlaceholderValues,
         deadline: Instant,
     ) -> Result<StoreAnswer, HttpError> {
         let node = address(node, request);
         match &request.how {
             Transport::Http { method, path, body, headers } => {
-                let request = http::request(node, (method, path), body, headers, names)?;
+                let request = http::request(node, (method, path), body, headers, values)?;
                 Ok(http::answer(&self.http.send(request, deadline).await?))
             }
             Transport::Resp(words) => {
                 let words: Vec<String> =
-                    words.iter().map(|word| fill(word, names, Escaping::Plain)).collect();
+                    words.iter().map(|word| fill(word, values, Escaping::Plain)).collect();
                 self.resp(session, node, &words, deadline).await
             }
             Transport::Line(line) => {
-                let line = fill(line, names, Escaping::Plain);
-                let late = || HttpError::Unclear("no answer in time".to_owned());
+                let line = fill(line, values, Escaping::Plain);
+                let late = || HttpError::Unclear(NO_ANSWER_IN_TIME.to_owned());
                 let text = tokio::time::timeout_at(deadline.into(), self.line(node, &line));
                 Ok(StoreAnswer {
                     good: true,
@@ -192,7 +192,7 @@ impl Wire {
         // An error drops the connection, so that a late answer is not taken for that of the next request.
         let answer = tokio::time::timeout_at(deadline.into(), connection.ask(words)).await;
         let answer =
-            answer.unwrap_or_else(|_| Err("no answer in time".to_owned())).map_err(HttpError::Unclear)?;
+            answer.unwrap_or_else(|_| Err(NO_ANSWER_IN_TIME.to_owned())).map_err(HttpError::Unclear)?;
         session.0.push((node, connection));
         Ok(answer)
     }

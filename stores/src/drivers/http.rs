@@ -12,6 +12,8 @@ use std::time::{Duration, Instant};
 use reqwest::Method;
 use reqwest::header::{HeaderMap, HeaderName, HeaderValue};
 
+use crate::obstacle::{NO_ANSWER_IN_TIME, NO_CONNECTION_IN_TIME};
+
 /// A client with connections of its own.
 pub(crate) struct Http {
     client: Result<reqwest::Client, String>,
@@ -144,7 +146,7 @@ fn classify(error: reqwest::Error) -> HttpError {
 /// The cause at the bottom, which names what happened; the layers above only say that something did.
 fn describe(error: &reqwest::Error) -> String {
     if error.is_timeout() {
-        return if error.is_connect() { "no connection in time".into() } else { "no answer in time".into() };
+        return if error.is_connect() { NO_CONNECTION_IN_TIME.into() } else { NO_ANSWER_IN_TIME.into() };
     }
     let mut cause: &dyn std::error::Error = error;
     while let Some(next) = cause.source() {

@@ -72,7 +72,7 @@ impl CallRoute<'_> {
         self.route.first.store(self.at, Ordering::Relaxed);
     }
 
-    /// The node here did not: the next call begins at home again.
+    /// The node here gave no answer: the next call begins at home again.
     pub(crate) fn failed(&self) {
         self.route.first.store(self.route.home, Ordering::Relaxed);
     }

@@ -6,6 +6,8 @@
 use serde_json::Value as Json;
 use vocabulary::{Key, Value};
 
+use crate::ids::NodeId;
+
 /// A value as the store holds it.
 pub(crate) fn text(value: &Value) -> Result<String, String> {
     match value {
@@ -40,6 +42,11 @@ pub(crate) fn escape(key: &Key) -> String {
 /// A list of texts; `None` if any of it is something else.
 pub(crate) fn list(items: &Json) -> Option<Value> {
     items.as_array()?.iter().map(|item| item.as_str().map(value)).collect::<Option<_>>().map(Value::List)
+}
+
+/// Reads `"n2"`.
+pub(crate) fn node_named(name: &Json) -> Option<NodeId> {
+    name.as_str()?.strip_prefix('n')?.parse().ok().map(NodeId)
 }
 
 /// The lock, the token and the value of a `fenced-write`.

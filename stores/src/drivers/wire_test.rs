@@ -13,7 +13,7 @@ use crate::system::NodeId;
 pub(crate) enum Act {
     /// Answers one request with this status and body, and keeps the connection.
     Answer(u16, String),
-    /// The same with this index in the header `raft-index`.
+    /// Like `Answer`, with this index in the header `raft-index`.
     Indexed(u16, u64, String),
     /// Closes before it reads anything.
     CloseAtOnce,
@@ -29,7 +29,7 @@ pub(crate) enum Act {
 pub(crate) struct Servers {
     /// The members, as a client is told them.
     pub(crate) members: Vec<(NodeId, IpAddr)>,
-    /// The port of all of them.
+    /// The port of all servers.
     pub(crate) port: u16,
     requests: Arc<Mutex<Vec<(NodeId, String)>>>,
 }

@@ -39,7 +39,7 @@ pub(super) enum EtcdReads {
 enum Ending {
     /// It changed nothing, and never will.
     NoEffect(String),
-    /// It may have.
+    /// It may have changed something.
     Unclear(String),
 }
 

@@ -16,7 +16,7 @@ use reqwest::Method;
 use serde_json::{Value as Json, json};
 use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
-use crate::client::{Client, Completion, RequestNumber};
+use crate::client::{Client, Completion, RequestNumber, unclear};
 use crate::system::{BoxFuture, NodeId, WriteMode};
 
 use super::node_named;
@@ -54,7 +54,7 @@ pub(super) struct RaftKvClient {
     reading: ReadStart,
     /// How the node is told to answer reads; by its rules if absent.
     mode: Option<&'static str>,
-    /// The options of its writes.
+    /// The options of the client's writes.
     write_mode: WriteMode,
     /// The highest index whose effects an answer has shown.
     seen: AtomicU64,
@@ -122,7 +122,6 @@ impl RaftKvClient {
         Self { resend_after, ..self }
     }
 
-    /// The way of a call.
     fn call_route(&self, op: &Op) -> CallRoute<'_> {
         match self.reading {
             _ if !op.is_read() => self.writes.call_route(),
@@ -138,22 +137,22 @@ impl RaftKvClient {
     }
 
     /// The session and the number of a call of this process.
-    fn place(&self, process: ProcessId) -> RequestNumber {
+    fn next_number(&self, process: ProcessId) -> RequestNumber {
         self.session.lock().unwrap_or_else(PoisonError::into_inner).next(process)
     }
 
-    /// Performs a call; a write has one place, also when it goes on to another node.
-    async fn perform(&self, op: &Op, place: Option<RequestNumber>) -> Completion {
+    /// Performs a call. A write keeps its number when it goes on to another node.
+    async fn perform(&self, op: &Op, number: Option<RequestNumber>) -> Completion {
         let deadline = Instant::now() + self.op_timeout;
-        let Some(patience) = self.resend_after.filter(|_| place.is_some()) else {
-            return self.attempt(op, place, deadline).await;
+        let Some(patience) = self.resend_after.filter(|_| number.is_some()) else {
+            return self.attempt(op, number, deadline).await;
         };
         let mut due = deadline.min(Instant::now() + patience);
-        let first = self.attempt(op, place, due).await;
+        let first = self.attempt(op, number, due).await;
         while matches!(first.outcome, Outcome::Unknown(_)) && due < deadline {
             tokio::time::sleep_until(due.into()).await;
             due = deadline.min(Instant::now() + patience);
-            let again = self.attempt(op, place, due).await;
+            let again = self.attempt(op, number, due).await;
             // A refusal says nothing about the attempts before it.
             if matches!(again.outcome, Outcome::Ok(_)) {
                 return again;
@@ -162,18 +161,18 @@ impl RaftKvClient {
         first
     }
 
-    async fn attempt(&self, op: &Op, place: Option<RequestNumber>, deadline: Instant) -> Completion {
+    async fn attempt(&self, op: &Op, number: Option<RequestNumber>, deadline: Instant) -> Completion {
         let mut call_route = self.call_route(op);
         loop {
             let node = Some(call_route.node());
             let done = |outcome| Completion { outcome, node };
-            let request = match (request(call_route.base(), op, self.mode, &self.write_mode), place) {
+            let request = match (request(call_route.base(), op, self.mode, &self.write_mode), number) {
                 (Ok(request), None) => match self.seen.load(Ordering::Relaxed) {
                     0 => request,
                     seen => request.header("raft-session-index", seen),
                 },
-                (Ok(request), Some(place)) => {
-                    request.header("raft-session", place.session).header("raft-seq", place.sequence)
+                (Ok(request), Some(number)) => {
+                    request.header("raft-session", number.session).header("raft-seq", number.sequence)
                 }
                 (Err(why), _) => return done(Outcome::Failed(why)),
             };
@@ -212,12 +211,12 @@ impl RaftKvClient {
 impl Client for RaftKvClient {
     fn call<'a>(&'a self, process: ProcessId, op: &'a Op) -> BoxFuture<'a, Completion> {
         // Numbers of one session only rise.
-        let place = (!op.is_read()).then(|| self.place(process));
-        Box::pin(self.perform(op, place))
+        let number = (!op.is_read()).then(|| self.next_number(process));
+        Box::pin(self.perform(op, number))
     }
 
-    fn call_as<'a>(&'a self, _: ProcessId, op: &'a Op, place: RequestNumber) -> BoxFuture<'a, Completion> {
-        Box::pin(self.perform(op, (!op.is_read()).then_some(place)))
+    fn call_as<'a>(&'a self, _: ProcessId, op: &'a Op, number: RequestNumber) -> BoxFuture<'a, Completion> {
+        Box::pin(self.perform(op, (!op.is_read()).then_some(number)))
     }
 
     fn seen(&self) -> u64 {
@@ -234,11 +233,6 @@ fn not_leading(node: NodeId, hint: Option<NodeId>) -> String {
         Some(leader) => format!("{node} does not lead, and names {leader}"),
         None => format!("{node} does not lead, and knows no leader"),
     }
-}
-
-/// A read had no effect, whatever became of it.
-fn unclear(op: &Op, why: String) -> Outcome {
-    if op.is_read() { Outcome::Failed(why) } else { Outcome::Unknown(why) }
 }
 
 /// The request for a call; an error if the store has no such value.

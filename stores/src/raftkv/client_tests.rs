@@ -52,7 +52,7 @@ fn sequence(request: &str) -> u64 {
     header(request, "raft-seq: ")
 }
 
-/// The session that it named.
+/// The session that a write named.
 fn session(request: &str) -> u64 {
     header(request, "raft-session: ")
 }

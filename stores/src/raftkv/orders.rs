@@ -14,7 +14,7 @@ use crate::order::{
 };
 use crate::system::{NodeId, NodeSpec};
 
-/// All that it knows.
+/// The orders that the bundled node knows.
 pub(super) const ORDERS: &[OrderKind] = &[
     OrderKind::Campaign,
     OrderKind::Transfer,

@@ -6,7 +6,7 @@ use serde::de::{MapAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 use serde_json::{Map, Value as Json};
 
-use crate::system::NodeId;
+pub(super) use crate::drivers::values::node_named;
 use crate::view::{
     EntryKind, HeldThread, LOG_TAIL_MAX, Lease, LogEntry, Membership, PeerProgress, Role, View, Vote,
 };
@@ -99,11 +99,6 @@ pub(super) fn view(Status { log: entries, fields: status }: &Status) -> View {
     }
 }
 
-/// Reads `"n2"`.
-pub(super) fn node_named(name: &Json) -> Option<NodeId> {
-    name.as_str()?.strip_prefix('n')?.parse().ok().map(NodeId)
-}
-
 fn log(entries: &[(u64, u64, KindName)]) -> Option<Vec<LogEntry>> {
     let entry = |(index, term, kind): &(u64, u64, KindName)| {
         let kind = match kind {
@@ -151,6 +146,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+    use crate::system::NodeId;
 
     fn view(status: &Json) -> View {
         super::view(&Status::deserialize(status).unwrap())

@@ -21,11 +21,10 @@ pub const CONTROL: &str = "control.json";
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ControlRun {
     pub cell: String,
-    /// Its run directory.
     #[serde(serialize_with = "records::rundir::path_as_text")]
     pub directory: PathBuf,
-    /// The measures of it that are claimed about: `latency.p99`, `memory.max of n1` and its value, `None` if it could not be
-    /// measured on a whole run.
+    /// Each measure that a claim names, such as `latency.p99` or `memory.max of n1`, with its value.
+    /// The value is `None` if it could not be measured on a whole run.
     pub measured: Vec<(String, Option<f64>)>,
 }
 

@@ -20,7 +20,6 @@ use super::judged::{Check, Expected};
 /// Why nothing follows from what a run does not show.
 const CUT_OFF: &str = "the run was cut off before its end";
 
-/// The verdicts on all claims of the suite.
 pub(super) fn judge(suite: &Suite, dir: &RunDir, recorded: &RecordedRun) -> Vec<Check> {
     let claims = suite.expect.claims().iter();
     claims
@@ -40,12 +39,12 @@ fn verdict(claim: &Claim, suite: &Suite, dir: &RunDir, recorded: &RecordedRun) -
     {
         return Verdict::Inconclusive(cause.clone());
     }
-    let part = |part: &RunSection| window(part, recorded);
+    let section = |section: &RunSection| window(section, recorded);
     let judged = match claim {
         Claim::Behaviour(claim) => behaviour::judge(claim, suite.script.as_ref(), recorded),
-        Claim::Live(claim) => part(&claim.part).and_then(|window| liveness::live(claim, window, recorded)),
+        Claim::Live(claim) => section(&claim.part).and_then(|window| liveness::live(claim, window, recorded)),
         Claim::Stalls(claim) => {
-            part(&claim.part).and_then(|window| liveness::stalls(claim, window, recorded))
+            section(&claim.part).and_then(|window| liveness::stalls(claim, window, recorded))
         }
         Claim::Degrades(claim) => control::degrades(claim, dir, recorded),
     };
@@ -84,15 +83,15 @@ impl Window {
 }
 
 /// The part of the run between two labels; without them from the first fault or step until healing begins.
-fn window(part: &RunSection, recorded: &RecordedRun) -> Result<Window, String> {
+fn window(section: &RunSection, recorded: &RecordedRun) -> Result<Window, String> {
     let phases = recorded.record.as_ref().map_or(&[][..], |record| &record.phases);
     let begin = |phase: Phase| phases.iter().find(|record| record.phase == phase).map(|record| record.at);
-    let from = match &part.after {
+    let from = match &section.after {
         Some(label) => label_end(label, recorded)?,
         None => begin(Phase::Faults).ok_or("it is not on record when the faults began")?,
     };
     let last = || recorded.history.end().max(from);
-    let to = match &part.until {
+    let to = match &section.until {
         Some(label) => label_begin(label, recorded)?,
         None if phases.is_empty() => return Err("it is not on record when healing began".to_owned()),
         None => begin(Phase::Healing).or_else(|| begin(Phase::Stopping)).unwrap_or_else(last),

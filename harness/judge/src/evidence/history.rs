@@ -15,7 +15,7 @@ use records::rundir::RunDir;
 use super::RecordedRun;
 
 /// Lines between two looks at the budget.
-const LOOK: usize = 4096;
+const LINES_PER_LOOK: usize = 4096;
 /// Bytes that are read at once.
 const BUFFER: usize = 256 << 10;
 
@@ -49,7 +49,7 @@ enum End {
 fn read_lines(mut text: impl BufRead, recorder: &mut Recorder, budget: &Budget<'_>) -> Result<End, String> {
     let (mut reader, mut line) = (JsonlReader::default(), Vec::new());
     for number in 1.. {
-        if number % LOOK == 0
+        if number % LINES_PER_LOOK == 0
             && let Some(cause) = spent(recorder, budget)
         {
             return Ok(End::Spent(cause));

@@ -15,11 +15,10 @@ pub struct Actor {
     pub who: String,
     /// The action, in words: "read r3 -> 17".
     pub what: String,
-    /// When it began.
     pub start: u64,
     /// When it ended; `None` if it is still open, equal to `start` for an instant.
     pub end: Option<u64>,
-    /// Its position among the operations of the history, where it is one.
+    /// The position among the operations of the history, if the actor is one.
     pub operation: Option<usize>,
     /// The lines of the file at which it began and ended, where they are known.
     pub lines: Option<(u64, Option<u64>)>,
@@ -42,7 +41,6 @@ impl LineMapping {
         Some(self.first_line? + event.checked_sub(self.added)? as u64)
     }
 
-    /// The lines of an operation.
     pub fn lines(&self, operation: &Operation<'_>) -> Option<(u64, Option<u64>)> {
         let begun = self.line(operation.invoked.index)?;
         Some((begun, operation.completed.and_then(|point| self.line(point.index))))
@@ -55,9 +53,9 @@ impl LineMapping {
 }
 
 /// The actors behind this evidence.
-pub(super) fn actors(evidence: &[Evidence], material: &ExplainContext<'_>) -> Vec<Actor> {
+pub(super) fn actors(evidence: &[Evidence], context: &ExplainContext<'_>) -> Vec<Actor> {
     let actor = |(position, evidence): (usize, &Evidence)| {
-        let operation = find(evidence, material);
+        let operation = find(evidence, context);
         let (letter, who) = match evidence.who.split_once(' ') {
             Some((name, rest)) if is_transaction(name) => (name.to_owned(), rest.to_owned()),
             _ => (letter(position), evidence.who.clone()),
@@ -69,9 +67,9 @@ pub(super) fn actors(evidence: &[Evidence], material: &ExplainContext<'_>) -> Ve
             start: evidence.start,
             end: evidence.end,
             operation,
-            lines: operation.and_then(|at| material.origin.lines(&material.recording.operation(at))),
+            lines: operation.and_then(|at| context.origin.lines(&context.recording.operation(at))),
             events: operation.map(|at| {
-                let operation = material.recording.operation(at);
+                let operation = context.recording.operation(at);
                 (operation.invoked.index, operation.settled().map(|point| point.index))
             }),
         }
@@ -95,11 +93,11 @@ fn letter(position: usize) -> String {
 }
 
 /// The operation behind this evidence: a process has one call open at a time.
-fn find(evidence: &Evidence, material: &ExplainContext<'_>) -> Option<usize> {
-    let recording = material.recording;
+fn find(evidence: &Evidence, context: &ExplainContext<'_>) -> Option<usize> {
+    let recording = context.recording;
     if evidence.who == "initially" {
         let words = |operation: &Operation<'_>| describe(operation.op, operation.reply()) == evidence.what;
-        let mut added = recording.operations().take_while(|operation| material.origin.is_added(operation));
+        let mut added = recording.operations().take_while(|operation| context.origin.is_added(operation));
         return added.position(|operation| words(&operation));
     }
     let process: u64 = evidence.who.strip_prefix("process ")?.split(' ').next()?.parse().ok()?;

@@ -17,12 +17,13 @@ use checker::properties;
 use checker::transactions::{self, Dependency};
 use checker::verdict::{Cause, Counterexample, Coverage, Verdict, counted, milliseconds};
 pub use sketch::{OperationBar, Sketch};
-pub use text::{text, when};
+pub use text::text;
+pub(crate) use text::when;
 
 /// As many operations of a counterexample as a person looks at: the last ones, where the contradiction comes out.
-pub const SHOWN: usize = 40;
+const SHOWN: usize = 40;
 
-/// The context of a verdict.
+/// What is needed to explain a verdict, beside the verdict itself.
 #[derive(Clone, Copy)]
 pub struct ExplainContext<'m> {
     /// The operations of the history; none for transactions.
@@ -41,15 +42,14 @@ pub struct ExplainContext<'m> {
 /// One verdict, explained.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Explanation {
-    /// The property's name.
     pub property: String,
     /// The answer, in one sentence.
     pub sentence: String,
     /// The operations or events that prove a violation, in the order of time.
     pub actors: Vec<Actor>,
-    /// Earlier ones that are not among them.
+    /// How many earlier operations are not among `actors`.
     pub left_out: usize,
-    /// These as bars, a row for each process or node.
+    /// The actors as bars, a row for each process or node.
     pub sketch: Sketch,
     /// The dependencies of transactions that close a circle.
     pub cycle: Vec<Dependency>,
@@ -73,13 +73,13 @@ impl Section {
     }
 }
 
-pub fn explain(property: &str, verdict: &Verdict, material: &ExplainContext<'_>) -> Explanation {
+pub fn explain(property: &str, verdict: &Verdict, context: &ExplainContext<'_>) -> Explanation {
     let explanation = match verdict {
-        Verdict::Violated(counterexample) => violated(property, counterexample, material),
-        Verdict::Holds(coverage) => holds(property, coverage, material),
+        Verdict::Violated(counterexample) => violated(property, counterexample, context),
+        Verdict::Holds(coverage) => holds(property, coverage, context),
         Verdict::Inconclusive(cause) => inconclusive(cause),
     };
-    Explanation { clock: material.clock, ..about(property, explanation) }
+    Explanation { clock: context.clock, ..about(property, explanation) }
 }
 
 /// Explains why there is no answer, also where no recording could be read.
@@ -115,13 +115,13 @@ fn plain(sentence: String, points: Vec<Option<Section>>) -> Explanation {
     }
 }
 
-fn violated(property: &str, counterexample: &Counterexample, material: &ExplainContext<'_>) -> Explanation {
+fn violated(property: &str, counterexample: &Counterexample, context: &ExplainContext<'_>) -> Explanation {
     let left_out = counterexample.evidence.len().saturating_sub(SHOWN);
-    let actors = actors::actors(&counterexample.evidence[left_out..], material);
+    let actors = actors::actors(&counterexample.evidence[left_out..], context);
     let complete = left_out == 0;
     let cycle = transactions::dependencies(counterexample);
     let points = match property {
-        "linearizable" => operations::points(&actors, complete, material),
+        "linearizable" => operations::sections(&actors, complete, context),
         _ => Vec::new(),
     };
     Explanation {
@@ -133,11 +133,11 @@ fn violated(property: &str, counterexample: &Counterexample, material: &ExplainC
     }
 }
 
-fn holds(property: &str, coverage: &Coverage, material: &ExplainContext<'_>) -> Explanation {
+fn holds(property: &str, coverage: &Coverage, context: &ExplainContext<'_>) -> Explanation {
     let sentence = format!("no violation found in {}", counted(coverage.examined, &coverage.unit));
     let of_history = |kind: &properties::PropertyKind| kind.needs != properties::PropertyInput::Trace;
     let mut examined = match properties::find(property).is_some_and(of_history) {
-        true => operations::examined(material),
+        true => operations::examined(context),
         false => Vec::new(),
     };
     if let Some((power, percent)) = coverage.power.and_then(|power| Some((power, power.percent()?))) {
@@ -199,7 +199,7 @@ fn inconclusive(cause: &Cause) -> Explanation {
 }
 
 /// A time in words: milliseconds, or a line of the file.
-pub fn time(at: u64, clock: Clock) -> String {
+pub(crate) fn time(at: u64, clock: Clock) -> String {
     match clock {
         Clock::Lines => format!("line {at}"),
         Clock::Nanoseconds | Clock::Since(_) => format!("{} ms", milliseconds(clock.told(at))),

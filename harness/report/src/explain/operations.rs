@@ -18,33 +18,33 @@ const LOOKS: u32 = 64;
 const MEMORY: usize = 1 << 26;
 
 /// The facts that force the contradiction, and the changes that would resolve it. `complete`: these are all its operations.
-pub(super) fn points(
+pub(super) fn sections(
     actors: &[Actor],
     complete: bool,
-    material: &ExplainContext<'_>,
+    context: &ExplainContext<'_>,
 ) -> Vec<Option<Section>> {
     let found: Option<Vec<Operation<'_>>> =
-        actors.iter().map(|actor| actor.operation.map(|at| material.recording.operation(at))).collect();
+        actors.iter().map(|actor| actor.operation.map(|at| context.recording.operation(at))).collect();
     let Some(core) = found.filter(|core| !core.is_empty()) else { return Vec::new() };
     let mut values: Vec<String> =
         core.iter().zip(actors).filter_map(|(o, a)| says(o, a, &core, actors)).collect();
     shorten(&mut values);
     let mut resolve = Vec::new();
     if complete && core.len() <= TRIED {
-        resolve.extend(unknown_instead(&core, actors, material));
-        resolve.extend(leaving_out(&core, actors, material));
-        resolve.extend(other_answers(&core, actors, material));
+        resolve.extend(unknown_instead(&core, actors, context));
+        resolve.extend(leaving_out(&core, actors, context));
+        resolve.extend(other_answers(&core, actors, context));
     }
     vec![
-        Section::new("What the order of time says", precedences(&core, actors, material)),
+        Section::new("What the order of time says", precedences(&core, actors, context)),
         Section::new("What the answers say", values),
         Section::new("What would make it hold", resolve),
     ]
 }
 
 /// Describes the part of the history that was examined.
-pub(super) fn examined(material: &ExplainContext<'_>) -> Vec<String> {
-    let recorded = || material.recording.operations().filter(|o| !material.origin.is_added(o));
+pub(super) fn examined(context: &ExplainContext<'_>) -> Vec<String> {
+    let recorded = || context.recording.operations().filter(|o| !context.origin.is_added(o));
     let count = |keep: &dyn Fn(&Operation<'_>) -> bool| recorded().filter(keep).count();
     let answered = count(&|o| o.reply().is_some());
     if answered == 0 {
@@ -61,7 +61,7 @@ pub(super) fn examined(material: &ExplainContext<'_>) -> Vec<String> {
         format!(
             "{}, at most {} open at a time",
             counted(keys.len() as u64, "keys"),
-            counted(open_at_once(material.recording.operations()) as u64, "calls")
+            counted(open_at_once(context.recording.operations()) as u64, "calls")
         ),
     ]
 }
@@ -89,7 +89,7 @@ fn shorten(lines: &mut Vec<String>) {
 }
 
 /// Lists which operation ended before which other one began. Pairs that follow from other pairs are left out.
-fn precedences(core: &[Operation<'_>], actors: &[Actor], material: &ExplainContext<'_>) -> Vec<String> {
+fn precedences(core: &[Operation<'_>], actors: &[Actor], context: &ExplainContext<'_>) -> Vec<String> {
     let before =
         |a: usize, b: usize| core[a].acknowledged().is_some_and(|end| end.index < core[b].invoked.index);
     let mut lines = Vec::new();
@@ -106,13 +106,13 @@ fn precedences(core: &[Operation<'_>], actors: &[Actor], material: &ExplainConte
                 }
                 (_, Some(end)) if end > actors[b].start => format!(
                     "{name} stands before {other} in the file, so {name} comes first; the times say otherwise, {} and {}",
-                    time(end, material.clock),
-                    time(actors[b].start, material.clock)
+                    time(end, context.clock),
+                    time(actors[b].start, context.clock)
                 ),
                 (_, Some(end)) => format!(
                     "{name} ended at {}, before {other} began at {}: so {name} comes first",
-                    time(end, material.clock),
-                    time(actors[b].start, material.clock)
+                    time(end, context.clock),
+                    time(actors[b].start, context.clock)
                 ),
             });
         }
@@ -213,21 +213,17 @@ fn history<'h>(core: impl Iterator<Item = (Operation<'h>, Option<Outcome>)>) -> 
     History { events: events.into_iter().map(|(_, event)| event).collect() }
 }
 
-fn can_be_explained(history: &History, material: &ExplainContext<'_>) -> bool {
+fn can_be_explained(history: &History, context: &ExplainContext<'_>) -> bool {
     let looks = std::sync::atomic::AtomicU32::new(0);
     let expired = || looks.fetch_add(1, std::sync::atomic::Ordering::Relaxed) > LOOKS;
     let budget = Budget { expired: &expired, memory_bytes: MEMORY };
     let verdict =
-        linearizability::check_specification(history, material.specification, material.failed_cas, &budget);
+        linearizability::check_specification(history, context.specification, context.failed_cas, &budget);
     matches!(verdict, Verdict::Holds(_))
 }
 
 /// Which failures must have been unknown outcomes.
-fn unknown_instead(
-    core: &[Operation<'_>],
-    actors: &[Actor],
-    material: &ExplainContext<'_>,
-) -> Option<String> {
+fn unknown_instead(core: &[Operation<'_>], actors: &[Actor], context: &ExplainContext<'_>) -> Option<String> {
     let unknown = |operation: &Operation<'_>| operation.failed().then(|| Outcome::Unknown(String::new()));
     let failed: Vec<&str> = core
         .iter()
@@ -236,15 +232,15 @@ fn unknown_instead(
         .map(|(_, actor)| actor.letter.as_str())
         .collect();
     let all = history(core.iter().map(|&operation| (operation, unknown(&operation))));
-    (!failed.is_empty() && can_be_explained(&all, material))
+    (!failed.is_empty() && can_be_explained(&all, context))
         .then(|| format!("an unknown outcome of {} instead of a failure", failed.join(" and ")))
 }
 
 /// Which operation must not have been there.
-fn leaving_out(core: &[Operation<'_>], actors: &[Actor], material: &ExplainContext<'_>) -> Option<String> {
+fn leaving_out(core: &[Operation<'_>], actors: &[Actor], context: &ExplainContext<'_>) -> Option<String> {
     let without = |out: usize| {
         let others = core.iter().enumerate().filter(|(at, _)| *at != out);
-        can_be_explained(&history(others.map(|(_, o)| (*o, None))), material)
+        can_be_explained(&history(others.map(|(_, o)| (*o, None))), context)
     };
     let needed: Vec<&str> =
         (0..core.len()).filter(|&at| without(at)).map(|at| actors[at].letter.as_str()).collect();
@@ -258,7 +254,7 @@ fn leaving_out(core: &[Operation<'_>], actors: &[Actor], material: &ExplainConte
 }
 
 /// The values that the reads would have had to see.
-fn other_answers(core: &[Operation<'_>], actors: &[Actor], material: &ExplainContext<'_>) -> Vec<String> {
+fn other_answers(core: &[Operation<'_>], actors: &[Actor], context: &ExplainContext<'_>) -> Vec<String> {
     let mut values: Vec<Value> = vec![Value::Nil];
     for operation in core {
         match operation.op {
@@ -279,7 +275,7 @@ fn other_answers(core: &[Operation<'_>], actors: &[Actor], material: &ExplainCon
             let answer = Outcome::Ok(Reply::Value((*value).clone()));
             let changed = core.iter().enumerate();
             let changed = changed.map(|(other, o)| (*o, (other == at).then(|| answer.clone())));
-            *value != seen && can_be_explained(&history(changed), material)
+            *value != seen && can_be_explained(&history(changed), context)
         };
         let fitting: Vec<String> = values.iter().filter(holds).map(short).collect();
         if !fitting.is_empty() {

@@ -11,15 +11,13 @@ pub struct Sketch {
     pub rows: Vec<String>,
     /// A bar for each of the last actors, in their order.
     pub bars: Vec<OperationBar>,
-    /// How many columns there are.
     pub columns: usize,
-    /// Earlier actors, which have no bar.
+    /// How many earlier actors have no bar.
     pub skipped: usize,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OperationBar {
-    /// Its name.
     pub letter: String,
     pub row: usize,
     /// The column in which it begins.
@@ -39,7 +37,6 @@ const BARS: usize = 12;
 const WIDTH: usize = 96;
 
 impl Sketch {
-    /// The sketch of these operations.
     pub(super) fn of(actors: &[Actor]) -> Self {
         let skipped = actors.len().saturating_sub(BARS);
         let actors = &actors[skipped..];

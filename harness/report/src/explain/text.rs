@@ -24,9 +24,9 @@ pub fn text(explanation: &Explanation) -> String {
     }
     put_actors(&mut text, explanation);
     put_cycle(&mut text, explanation);
-    for point in &explanation.points {
-        let _ = writeln!(text, "  {}:", point.heading);
-        for line in &point.lines {
+    for section in &explanation.points {
+        let _ = writeln!(text, "  {}:", section.heading);
+        for line in &section.lines {
             let _ = writeln!(text, "    - {line}");
         }
     }
@@ -69,7 +69,7 @@ fn put_cycle(text: &mut String, explanation: &Explanation) {
 }
 
 /// When an operation was, with its lines where they are known.
-pub fn when(actor: &Actor, clock: Clock) -> String {
+pub(crate) fn when(actor: &Actor, clock: Clock) -> String {
     if actor.who == "initially" {
         return String::new();
     }

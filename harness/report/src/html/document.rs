@@ -17,11 +17,10 @@ const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; script-src 
 /// Characters of a sentence, and of what one operation or reason may take.
 const SENTENCE: usize = 4_000;
 const ACTOR: usize = 400;
-/// Notes that are shown.
+/// The most remarks that are shown.
 const REMARKS: usize = 100;
 
-/// The file.
-pub fn render(page: &Page) -> String {
+pub(super) fn render(page: &Page) -> String {
     let mut text = String::with_capacity(1 << 16);
     let title = html(&page.title);
     text.push_str("<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n");
@@ -34,11 +33,11 @@ pub fn render(page: &Page) -> String {
     head(&mut text, page);
     text.push_str("<main>\n");
     let (found, others): (Vec<&VerdictCard>, Vec<&VerdictCard>) =
-        page.findings.iter().partition(|finding| !finding.explanation.actors.is_empty());
+        page.findings.iter().partition(|card| !card.explanation.actors.is_empty());
     if let Some((first, rest)) = found.split_first() {
         counterexample(&mut text, first);
         messages(&mut text, page);
-        rest.iter().for_each(|finding| counterexample(&mut text, finding));
+        rest.iter().for_each(|card| counterexample(&mut text, card));
         viewer(&mut text, page);
         over_time(&mut text, page);
         verdicts(&mut text, "Other verdicts", &others);
@@ -98,18 +97,18 @@ fn head(text: &mut String, page: &Page) {
     text.push_str("</header>\n");
 }
 
-fn counterexample(text: &mut String, finding: &VerdictCard) {
-    let explanation = &finding.explanation;
+fn counterexample(text: &mut String, card: &VerdictCard) {
+    let explanation = &card.explanation;
     let _ = write!(
         text,
         "<section class=\"found\"><h2>{} <span class=\"pill {}\">{}</span> <small>{}</small></h2>\n<p class=\"sentence\">{}</p>\n",
         html(&explanation.property),
-        class(finding.tone),
-        html(&finding.word),
-        html(&clip(&finding.note, ACTOR)),
+        class(card.tone),
+        html(&card.word),
+        html(&clip(&card.note, ACTOR)),
         html(&clip(&explanation.sentence, SENTENCE))
     );
-    if let Some(tab) = finding.tab {
+    if let Some(tab) = card.tab {
         let _ = writeln!(
             text,
             "<p class=\"jump\" hidden><button type=\"button\" data-tab=\"{tab}\">Show it in the picture</button></p>"
@@ -126,7 +125,7 @@ fn counterexample(text: &mut String, finding: &VerdictCard) {
     };
     actors(text, explanation);
     circle(text, explanation);
-    points(text, explanation);
+    sections(text, explanation);
     text.push_str("</section>\n");
 }
 
@@ -154,7 +153,7 @@ fn actors(text: &mut String, explanation: &Explanation) {
             "<tr><th scope=\"row\">{}</th><td>{}</td><td class=\"num\">{}</td><td class=\"what\">{}</td></tr>",
             html(&actor.letter),
             html(&actor.who),
-            html(&figures::when(actor, explanation.clock)),
+            html(&crate::explain::when(actor, explanation.clock)),
             html(&clip(&actor.what, ACTOR))
         );
     }
@@ -186,11 +185,11 @@ fn circle(text: &mut String, explanation: &Explanation) {
     text.push_str("</ol>\n");
 }
 
-fn points(text: &mut String, explanation: &Explanation) {
+fn sections(text: &mut String, explanation: &Explanation) {
     text.push_str("<div class=\"points\">");
-    for point in &explanation.points {
-        let _ = write!(text, "<div><h3>{}</h3><ul>", html(point.heading));
-        for line in &point.lines {
+    for section in &explanation.points {
+        let _ = write!(text, "<div><h3>{}</h3><ul>", html(section.heading));
+        for line in &section.lines {
             let _ = write!(text, "<li>{}</li>", html(&clip(line, ACTOR)));
         }
         text.push_str("</ul></div>");
@@ -250,18 +249,18 @@ fn verdicts(text: &mut String, title: &str, findings: &[&VerdictCard]) {
         return;
     }
     let _ = writeln!(text, "<section><h2>{title}</h2>");
-    for finding in findings {
-        let explanation = &finding.explanation;
+    for card in findings {
+        let explanation = &card.explanation;
         let _ = write!(
             text,
             "<details><summary><span class=\"pill {}\">{}</span> <b>{}</b> <span class=\"brief\">{}</span> <small>{}</small></summary>",
-            class(finding.tone),
-            html(&finding.word),
+            class(card.tone),
+            html(&card.word),
             html(&explanation.property),
             html(&clip(&explanation.sentence, ACTOR)),
-            html(&clip(&finding.note, ACTOR))
+            html(&clip(&card.note, ACTOR))
         );
-        points(text, explanation);
+        sections(text, explanation);
         text.push_str("</details>\n");
     }
     text.push_str("</section>\n");

@@ -7,7 +7,7 @@ use checker::history::formats::Clock;
 use super::escape::{clip, html};
 use super::page::{Band, Chart, Mark};
 use super::timeline::{Bucket, HistoryTimeline};
-use crate::explain::{Actor, Explanation, time};
+use crate::explain::{Explanation, time};
 
 /// The sketch of a counterexample: bars in the order of their ends, not to scale. Empty if there is nothing to draw.
 pub(super) fn sketch(explanation: &Explanation) -> String {
@@ -93,11 +93,6 @@ fn room(
         .saturating_sub(8)
 }
 
-/// When the actor was, with no more digits than a reader needs.
-pub(super) fn when(actor: &Actor, clock: Clock) -> String {
-    crate::explain::when(actor, clock)
-}
-
 const WIDTH: f64 = 1100.0;
 const LEFT: f64 = 64.0;
 const RATE: (f64, f64) = (34.0, 84.0);
@@ -116,7 +111,7 @@ impl Scale {
 }
 
 /// The whole history over time: answers, latencies, faults, phases.
-pub(super) fn timeline(timeline: &HistoryTimeline, picture: &Chart) -> String {
+pub(super) fn timeline(timeline: &HistoryTimeline, chart: &Chart) -> String {
     if timeline.buckets.is_empty() {
         return String::new();
     }
@@ -125,9 +120,9 @@ pub(super) fn timeline(timeline: &HistoryTimeline, picture: &Chart) -> String {
         "<div class=\"scroll\"><svg class=\"timeline\" role=\"img\" aria-label=\"Answers and latencies over time, with faults and \
          phases\" viewBox=\"0 0 {WIDTH} 240\">"
     );
-    bands(&mut text, &scale, &picture.bands, timeline.span.1);
-    rates(&mut text, &scale, timeline, picture.lines);
-    if !picture.lines {
+    bands(&mut text, &scale, &chart.bands, timeline.span.1);
+    rates(&mut text, &scale, timeline, chart.lines);
+    if !chart.lines {
         latencies(&mut text, &scale, timeline);
     }
     for &(from, to) in &timeline.gaps {
@@ -141,8 +136,8 @@ pub(super) fn timeline(timeline: &HistoryTimeline, picture: &Chart) -> String {
             (b - a).max(1.0)
         );
     }
-    marks(&mut text, &scale, &picture.marks);
-    axis(&mut text, &scale, timeline, picture.clock());
+    marks(&mut text, &scale, &chart.marks);
+    axis(&mut text, &scale, timeline, chart.clock());
     text.push_str("</svg></div>");
     text
 }

@@ -37,7 +37,7 @@ const ORDERED: usize = 400;
 const BREAK: &str = "!";
 
 /// One key and its operations.
-struct KeyOf<'m> {
+struct KeyOperations<'m> {
     key: &'m Key,
     total: u64,
     /// The letters of counterexamples on it, by position of the operation.
@@ -46,85 +46,86 @@ struct KeyOf<'m> {
     own: Vec<u32>,
 }
 
-/// The picture of a history, and for each list of actors the tab that shows them.
-pub fn picture(material: &ExplainContext<'_>, cores: &[&[Actor]]) -> (Chart, Vec<Option<usize>>) {
-    draw(material, cores, true)
-}
-
-/// The same. Without `ordered`, no order is looked for, so no answer is marked as wrong only because it fits no order.
-pub fn draw(material: &ExplainContext<'_>, cores: &[&[Actor]], ordered: bool) -> (Chart, Vec<Option<usize>>) {
-    let mut keys = keys(material, cores);
+/// The chart of a history, and for each list of actors the tab that shows them.
+/// Without `ordered`, no order is looked for, so no answer is marked as wrong only because it fits no order.
+pub fn draw(context: &ExplainContext<'_>, cores: &[&[Actor]], ordered: bool) -> (Chart, Vec<Option<usize>>) {
+    let mut keys = keys(context, cores);
     let rest = keys.split_off(keys.len().min(TABS));
-    own_operations(&mut keys, material);
+    own_operations(&mut keys, context);
     let begun = Instant::now();
     let expired = || begun.elapsed() > ORDERS;
-    let budget = Budget { expired: &expired, memory_bytes: ORDERS_MEMORY.min(material.room) };
+    let budget = Budget { expired: &expired, memory_bytes: ORDERS_MEMORY.min(context.room) };
     let mut left = TEXT;
     let tabs: Vec<Tab> =
-        keys.iter().map(|key| tab(key, material, ordered.then_some(&budget), &mut left)).collect();
+        keys.iter().map(|key| tab(key, context, ordered.then_some(&budget), &mut left)).collect();
     let shown = |core: &&[Actor]| {
         let first = core.iter().find_map(|actor| actor.operation)?;
         keys.iter().position(|key| key.core.iter().any(|(at, _)| *at == first))
     };
     let shown = cores.iter().map(shown).collect();
     let named = rest.iter().take(NAMED).map(|key| (clip(&key.key.to_string(), SHORT), key.total)).collect();
-    let picture = Chart {
+    let chart = Chart {
         tabs,
         others: named,
         more: rest.len().saturating_sub(NAMED) as u64,
-        ..Chart::of(material.clock)
+        ..Chart::of(context.clock)
     };
-    (picture, shown)
+    (chart, shown)
 }
 
 /// The keys, the violated ones first, then the largest.
-fn keys<'m>(material: &ExplainContext<'m>, cores: &[&[Actor]]) -> Vec<KeyOf<'m>> {
+fn keys<'m>(context: &ExplainContext<'m>, cores: &[&[Actor]]) -> Vec<KeyOperations<'m>> {
     let mut at: HashMap<&Key, usize> = HashMap::new();
-    let mut keys: Vec<KeyOf<'m>> = Vec::new();
-    for operation in material.recording.operations().filter(|o| !material.origin.is_added(o)) {
+    let mut keys: Vec<KeyOperations<'m>> = Vec::new();
+    for operation in context.recording.operations().filter(|o| !context.origin.is_added(o)) {
         let key = operation.op.key();
         let slot = *at.entry(key).or_insert_with(|| {
-            keys.push(KeyOf { key, total: 0, core: Vec::new(), own: Vec::new() });
+            keys.push(KeyOperations { key, total: 0, core: Vec::new(), own: Vec::new() });
             keys.len() - 1
         });
         keys[slot].total += 1;
     }
     for actor in cores.iter().copied().flatten() {
         let Some(operation) = actor.operation else { continue };
-        if let Some(&slot) = at.get(material.recording.operation(operation).op.key())
+        if let Some(&slot) = at.get(context.recording.operation(operation).op.key())
             && keys[slot].core.iter().all(|(known, _)| *known != operation)
         {
             keys[slot].core.push((operation, actor.letter.clone()));
         }
     }
     keys.sort_by(|a, b| {
-        let rank = |key: &KeyOf<'_>| (key.core.is_empty(), std::cmp::Reverse(key.total));
+        let rank = |key: &KeyOperations<'_>| (key.core.is_empty(), std::cmp::Reverse(key.total));
         rank(a).cmp(&rank(b)).then_with(|| a.key.cmp(b.key))
     });
     keys
 }
 
-fn own_operations(keys: &mut [KeyOf<'_>], material: &ExplainContext<'_>) {
+fn own_operations(keys: &mut [KeyOperations<'_>], context: &ExplainContext<'_>) {
     let at: HashMap<&Key, usize> = keys.iter().enumerate().map(|(at, key)| (key.key, at)).collect();
-    for (position, operation) in material.recording.operations().enumerate() {
+    for (position, operation) in context.recording.operations().enumerate() {
         if let Some(&slot) = at.get(operation.op.key())
-            && !material.origin.is_added(&operation)
+            && !context.origin.is_added(&operation)
         {
             keys[slot].own.push(position as u32);
         }
     }
 }
 
-fn tab(key: &KeyOf<'_>, material: &ExplainContext<'_>, budget: Option<&Budget<'_>>, left: &mut usize) -> Tab {
+fn tab(
+    key: &KeyOperations<'_>,
+    context: &ExplainContext<'_>,
+    budget: Option<&Budget<'_>>,
+    left: &mut usize,
+) -> Tab {
     let position = |own: usize| key.own[own] as usize;
-    let at = |own: usize| material.recording.operation(position(own));
+    let at = |own: usize| context.recording.operation(position(own));
     let span = |own: usize| (at(own).invoked.time, at(own).completed.map(|point| point.time));
     let core: Vec<usize> =
         key.core.iter().filter_map(|(position, _)| key.own.binary_search(&(*position as u32)).ok()).collect();
     let limit = if core.is_empty() { BARS } else { BARS_VIOLATED };
     let mut picked = items::pick(key.own.len(), span, &core, limit);
-    let order = budget.and_then(|budget| order(key, material, budget));
-    let places = order.as_ref().map(|order| places(&order.operations, material)).unwrap_or_default();
+    let order = budget.and_then(|budget| order(key, context, budget));
+    let places = order.as_ref().map(|order| places(&order.operations, context)).unwrap_or_default();
     let broken = order.as_ref().and_then(|order| order.breaks_at).map(|breaks| breaks.operation);
     let letter = |position: usize| {
         let found = key.core.iter().find(|(at, _)| *at == position).map(|(_, letter)| letter.clone());
@@ -134,7 +135,7 @@ fn tab(key: &KeyOf<'_>, material: &ExplainContext<'_>, budget: Option<&Budget<'_
         .iter()
         .map(|&own| {
             let order = places.get(&position(own)).copied();
-            Item { letter: letter(position(own)), order, ..item(&at(own), material) }
+            Item { letter: letter(position(own)), order, ..item(&at(own), context) }
         })
         .collect();
     // Long values cost what others could have had; those of the counterexample are drawn in any case.
@@ -158,7 +159,7 @@ fn tab(key: &KeyOf<'_>, material: &ExplainContext<'_>, budget: Option<&Budget<'_
     Tab {
         label: clip(&key.key.to_string(), LONG),
         unit: "operations",
-        note: budget.map(|_| note(key, order.as_ref(), material, letter)).unwrap_or_default(),
+        note: budget.map(|_| note(key, order.as_ref(), context, letter)).unwrap_or_default(),
         reason: String::new(),
         violated: !core.is_empty() || order.is_some_and(|order| order.breaks_at.is_some()),
         drawn: whole(picked.iter().map(|&own| at(own))),
@@ -172,17 +173,17 @@ fn tab(key: &KeyOf<'_>, material: &ExplainContext<'_>, budget: Option<&Budget<'_
 
 /// An order of a key, if there is room to look for one.
 fn order(
-    key: &KeyOf<'_>,
-    material: &ExplainContext<'_>,
+    key: &KeyOperations<'_>,
+    context: &ExplainContext<'_>,
     budget: &Budget<'_>,
 ) -> Option<linearizability::KeyOrder> {
-    if !has_room(key, material) {
+    if !has_room(key, context) {
         return None;
     }
     let position = |own: usize| key.own[own] as usize;
     let operations: Vec<Operation<'_>> =
-        (0..key.own.len()).map(|own| material.recording.operation(position(own))).collect();
-    let specification = (material.specification, material.failed_cas);
+        (0..key.own.len()).map(|own| context.recording.operation(position(own))).collect();
+    let specification = (context.specification, context.failed_cas);
     let found = linearizability::order(&operations, key.key, specification, budget)?;
     let breaks_at = found.breaks_at.map(|breaks| Break { operation: position(breaks.operation), ..breaks });
     Some(linearizability::KeyOrder {
@@ -191,8 +192,8 @@ fn order(
     })
 }
 
-fn has_room(key: &KeyOf<'_>, material: &ExplainContext<'_>) -> bool {
-    key.own.len() * ORDERED <= ORDERS_MEMORY.min(material.room)
+fn has_room(key: &KeyOperations<'_>, context: &ExplainContext<'_>) -> bool {
+    key.own.len() * ORDERED <= ORDERS_MEMORY.min(context.room)
 }
 
 /// From the first invocation to the last that is known.
@@ -206,23 +207,23 @@ fn whole<'h>(operations: impl Iterator<Item = Operation<'h>>) -> (u64, u64) {
 }
 
 /// The place of each operation in an order, and the earliest moment at which its effect keeps that order.
-fn places(order: &[usize], material: &ExplainContext<'_>) -> HashMap<usize, (usize, u64)> {
+fn places(order: &[usize], context: &ExplainContext<'_>) -> HashMap<usize, (usize, u64)> {
     let mut moment = 0;
     let place = |(number, &at): (usize, &usize)| {
-        moment = moment.max(material.recording.operation(at).invoked.time);
+        moment = moment.max(context.recording.operation(at).invoked.time);
         (at, (number + 1, moment))
     };
     order.iter().enumerate().map(place).collect()
 }
 
 fn note(
-    key: &KeyOf<'_>,
+    key: &KeyOperations<'_>,
     order: Option<&linearizability::KeyOrder>,
-    material: &ExplainContext<'_>,
+    context: &ExplainContext<'_>,
     letter: impl Fn(usize) -> String,
 ) -> String {
     let Some(order) = order else {
-        if !has_room(key, material) {
+        if !has_room(key, context) {
             return format!(
                 "Numbers are missing: an order of {} operations needs more memory than the picture may use.",
                 key.own.len()
@@ -235,18 +236,18 @@ fn note(
         return "The numbers are one order that explains every answer; a dot is the moment of the effect."
             .to_owned();
     };
-    let operation = material.recording.operation(breaks.operation);
+    let operation = context.recording.operation(breaks.operation);
     format!(
         "No order explains all answers, so the numbers stop after {} operations. It breaks at {} ({}, {}).",
         order.operations.len(),
         clip(&describe(operation.op, operation.reply()), LONG),
         letter(breaks.operation),
-        time(operation.completed.map_or(operation.invoked.time, |point| point.time), material.clock),
+        time(operation.completed.map_or(operation.invoked.time, |point| point.time), context.clock),
     )
 }
 
 /// One operation as a bar, without its place in an order.
-fn item(operation: &Operation<'_>, material: &ExplainContext<'_>) -> Item {
+fn item(operation: &Operation<'_>, context: &ExplainContext<'_>) -> Item {
     let (shape, why) = match operation.outcome {
         Some(Outcome::Ok(_)) => (BarShape::Ok, None),
         Some(Outcome::Failed(why)) => (BarShape::Failed, Some(format!("failed, no effect: {why}"))),
@@ -261,7 +262,7 @@ fn item(operation: &Operation<'_>, material: &ExplainContext<'_>) -> Item {
         Some(node) => format!("process {} via {node}", operation.process.0),
         None => format!("process {}", operation.process.0),
     };
-    let lines = material.origin.lines(operation);
+    let lines = context.origin.lines(operation);
     Item {
         start: operation.invoked.time,
         end: operation.completed.map(|point| point.time),

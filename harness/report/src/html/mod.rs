@@ -26,8 +26,8 @@ mod tests;
 use std::io;
 use std::path::Path;
 
-pub use document::render;
-pub use keys::{draw as draw_operations, picture as picture_of_operations};
+use document::render;
+pub use keys::draw as draw_operations;
 pub use page::{Band, Chart, Mark, Page, Tab, Table, Tone, VerdictCard};
 pub use run::{call, material as material_of_run, page as page_of_run};
 pub use timeline::{CallEnd, HistoryTimeline, TimedCall};

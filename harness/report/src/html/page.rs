@@ -15,7 +15,6 @@ pub struct Page {
     pub title: String,
     /// The result in a word: "PASS".
     pub word: String,
-    /// How the word is coloured.
     pub tone: Tone,
     /// The result in a sentence.
     pub headline: String,
@@ -25,15 +24,13 @@ pub struct Page {
     pub repeat: Option<String>,
     /// The verdicts, the violated ones first.
     pub findings: Vec<VerdictCard>,
-    /// The whole of it over time.
+    /// The whole history over time.
     pub timeline: HistoryTimeline,
     /// The operations around what was found.
     pub picture: Chart,
     /// The messages between nodes before the first counterexample.
     pub messages: Option<Sequence>,
-    /// All other information.
     pub tables: Vec<Table>,
-    /// Remarks for the reader.
     pub remarks: Vec<String>,
 }
 
@@ -54,17 +51,14 @@ pub enum Tone {
 pub struct VerdictCard {
     /// The verdict in a word: "VIOLATED".
     pub word: String,
-    /// How the word is coloured.
     pub tone: Tone,
     /// The suite's expectation: "expected".
     pub note: String,
-    /// The reasons.
     pub explanation: Explanation,
     /// The tab of the picture that shows it, if one does.
     pub tab: Option<usize>,
 }
 
-/// A table of texts.
 #[derive(Debug)]
 pub struct Table {
     pub title: &'static str,
@@ -80,9 +74,8 @@ pub struct Chart {
     pub tabs: Vec<Tab>,
     /// Keys that are not drawn, with their number of operations, the largest first.
     pub others: Vec<(String, u64)>,
-    /// How many more of those there are.
+    /// How many more keys there are, beside `others`.
     pub more: u64,
-    /// Faults.
     pub bands: Vec<Band>,
     /// Phases and changes of leadership.
     pub marks: Vec<Mark>,
@@ -122,21 +115,18 @@ pub struct Tab {
 /// A bar.
 #[derive(Clone, Debug, Default)]
 pub struct Item {
-    /// Its row.
+    /// The position in [`Tab::lanes`].
     pub lane: usize,
-    /// From.
     pub start: u64,
-    /// To; `None` if it never ended.
+    /// `None` if it never ended.
     pub end: Option<u64>,
-    /// Its shape.
     pub shape: BarShape,
-    /// Its label.
     pub label: String,
     /// The letter of the counterexample's actor; `!` where the longest order breaks; empty for others.
     pub letter: String,
-    /// Its place in the order that was found, from 1, and the moment of its effect there.
+    /// The place in the order that was found, from 1, and the moment of the effect there.
     pub order: Option<(usize, u64)>,
-    /// The whole of it, in words.
+    /// The operation or event in words.
     pub words: String,
     pub who: String,
     /// Where it stands in the file.
@@ -182,9 +172,9 @@ impl Chart {
 
     /// Tells each tab why what it shows is a violation.
     pub fn give_reasons(&mut self, findings: &[VerdictCard]) {
-        for finding in findings {
-            if let Some(tab) = finding.tab.and_then(|tab| self.tabs.get_mut(tab)) {
-                tab.reason = clip(&finding.explanation.sentence, 1_000);
+        for card in findings {
+            if let Some(tab) = card.tab.and_then(|tab| self.tabs.get_mut(tab)) {
+                tab.reason = clip(&card.explanation.sentence, 1_000);
             }
         }
     }
@@ -199,14 +189,12 @@ impl Serialize for Item {
     }
 }
 
-/// A fault.
+/// The time in which a fault was in force.
 #[derive(Debug, Serialize)]
 pub struct Band {
-    /// In force from.
     pub from: u64,
-    /// To; `None` until the end.
+    /// `None` if the fault lasted until the end.
     pub to: Option<u64>,
-    /// A short label.
     pub label: String,
     /// The proof that it was in force, and how it ended.
     pub detail: String,

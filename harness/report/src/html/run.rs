@@ -31,7 +31,7 @@ const LONG: usize = 240;
 const FIRST_LINE: u64 = 2;
 
 /// The data to show for a run.
-struct Ran<'r> {
+struct RunData<'r> {
     judged: &'r Judged,
     plan: &'r Plan,
     recording: &'r Recording,
@@ -50,7 +50,7 @@ struct Ran<'r> {
 pub fn page(dir: &RunDir, judgement: &Judgement) -> Page {
     let Judgement { judged, recorded, plan, room } = judgement;
     let environment = dir.read_json("env.json").unwrap_or_default();
-    let mut page = of(&Ran {
+    let mut page = of(&RunData {
         judged,
         plan,
         recording: &recorded.history,
@@ -86,14 +86,13 @@ pub fn material(recording: &Recording, room: usize) -> ExplainContext<'_> {
     }
 }
 
-fn of(ran: &Ran<'_>) -> Page {
-    let judged = ran.judged;
-    let material = material(ran.recording, ran.room);
-    let mut findings: Vec<VerdictCard> =
-        judged.checks.iter().map(|check| finding(check, &material)).collect();
-    findings.sort_by_key(|finding| finding.explanation.actors.is_empty());
-    let picture = picture(ran, &material, &mut findings);
-    let calls = || ran.recording.operations().map(call);
+fn of(run: &RunData<'_>) -> Page {
+    let judged = run.judged;
+    let context = material(run.recording, run.room);
+    let mut findings: Vec<VerdictCard> = judged.checks.iter().map(|check| card(check, &context)).collect();
+    findings.sort_by_key(|card| card.explanation.actors.is_empty());
+    let chart = chart(run, &context, &mut findings);
+    let calls = || run.recording.operations().map(call);
     Page {
         title: format!("{} · seed {}", judged.suite, judged.seed),
         word: crate::word(judged.exit).to_owned(),
@@ -103,17 +102,17 @@ fn of(ran: &Ran<'_>) -> Page {
             _ => Tone::Unclear,
         },
         headline: clip(&judged.headline, LONG),
-        facts: facts(ran),
+        facts: facts(run),
         repeat: Some(judged.reproduce.trim_start_matches("REPRODUCE WITH: ").to_owned()),
         timeline: HistoryTimeline::of(calls),
-        picture,
+        picture: chart,
         findings,
         messages: None,
         tables: [
             story::table(&judged.steps),
             thresholds(judged),
-            faults(ran.faults),
-            environment(ran.environment),
+            faults(run.faults),
+            environment(run.environment),
         ]
         .into_iter()
         .flatten()
@@ -133,7 +132,7 @@ pub fn call(operation: Operation<'_>) -> (u64, u64, CallEnd) {
     (operation.invoked.time, ended, how)
 }
 
-fn finding(check: &Check, material: &ExplainContext<'_>) -> VerdictCard {
+fn card(check: &Check, context: &ExplainContext<'_>) -> VerdictCard {
     let (word, tone) = match (&check.verdict, check.expected) {
         (Verdict::Violated(_), Expected::Holds) => ("VIOLATED", Tone::Bad),
         (Verdict::Violated(_), Expected::Violated) => ("found, as expected", Tone::Expected),
@@ -152,43 +151,42 @@ fn finding(check: &Check, material: &ExplainContext<'_>) -> VerdictCard {
         word: word.to_owned(),
         tone,
         note: note.to_owned(),
-        explanation: explain(&check.name, &check.verdict, material),
+        explanation: explain(&check.name, &check.verdict, context),
         tab: None,
     }
 }
 
 /// The picture; findings learn which tab shows them.
-fn picture(ran: &Ran<'_>, material: &ExplainContext<'_>, findings: &mut [VerdictCard]) -> Chart {
-    let of_trace = |finding: &VerdictCard| {
-        properties::find(&finding.explanation.property).is_some_and(|kind| kind.needs == PropertyInput::Trace)
+fn chart(run: &RunData<'_>, context: &ExplainContext<'_>, findings: &mut [VerdictCard]) -> Chart {
+    let of_trace = |card: &VerdictCard| {
+        properties::find(&card.explanation.property).is_some_and(|kind| kind.needs == PropertyInput::Trace)
     };
     let cores: Vec<&[Actor]> = findings
         .iter()
-        .map(|finding| if of_trace(finding) { &[][..] } else { &finding.explanation.actors[..] })
+        .map(|card| if of_trace(card) { &[][..] } else { &card.explanation.actors[..] })
         .collect();
-    let ordered = ran.plan.suite.checks.iter().any(|used| used.check == "linearizable");
-    let (mut picture, shown) = keys::draw(material, &cores, ordered);
-    for (finding, tab) in findings.iter_mut().zip(shown) {
-        finding.tab = tab;
+    let ordered = run.plan.suite.checks.iter().any(|used| used.check == "linearizable");
+    let (mut chart, shown) = keys::draw(context, &cores, ordered);
+    for (card, tab) in findings.iter_mut().zip(shown) {
+        card.tab = tab;
     }
-    if !ran.trace.events.is_empty() {
-        let violated =
-            |finding: &&mut VerdictCard| of_trace(finding) && !finding.explanation.actors.is_empty();
-        for finding in findings.iter_mut().filter(violated) {
-            let explanation = &finding.explanation;
-            finding.tab = Some(picture.tabs.len());
-            picture.tabs.push(nodes::tab(ran.trace, ran.exits, &explanation.property, &explanation.actors));
+    if !run.trace.events.is_empty() {
+        let violated = |card: &&mut VerdictCard| of_trace(card) && !card.explanation.actors.is_empty();
+        for card in findings.iter_mut().filter(violated) {
+            let explanation = &card.explanation;
+            card.tab = Some(chart.tabs.len());
+            chart.tabs.push(nodes::tab(run.trace, run.exits, &explanation.property, &explanation.actors));
         }
-        if picture.tabs.iter().all(|tab| tab.unit != "events") {
-            picture.tabs.push(nodes::tab(ran.trace, ran.exits, "nodes", &[]));
+        if chart.tabs.iter().all(|tab| tab.unit != "events") {
+            chart.tabs.push(nodes::tab(run.trace, run.exits, "nodes", &[]));
         }
     }
-    picture.give_reasons(findings);
-    picture.bands = bands(ran.faults);
+    chart.give_reasons(findings);
+    chart.bands = bands(run.faults);
     let phase =
         |phase: &PhaseRecord| Mark { at: phase.at, label: phase.phase.label().to_owned(), kind: "phase" };
-    picture.marks = ran.phases.iter().map(phase).chain(nodes::changes(ran.trace)).collect();
-    picture
+    chart.marks = run.phases.iter().map(phase).chain(nodes::changes(run.trace)).collect();
+    chart
 }
 
 fn bands(lines: &[FaultLine]) -> Vec<Band> {
@@ -216,8 +214,8 @@ fn bands(lines: &[FaultLine]) -> Vec<Band> {
     bands
 }
 
-fn facts(ran: &Ran<'_>) -> Vec<(&'static str, String)> {
-    let judged = ran.judged;
+fn facts(run: &RunData<'_>) -> Vec<(&'static str, String)> {
+    let judged = run.judged;
     let calls = judged.calls;
     let mut facts = vec![
         ("cluster", judged.cluster.clone()),
@@ -235,7 +233,7 @@ fn facts(ran: &Ran<'_>) -> Vec<(&'static str, String)> {
         ),
         ("exercised", judged.exercised.line(judged.faults)),
     ];
-    if let Some(rules) = &ran.plan.suite.system.rules {
+    if let Some(rules) = &run.plan.suite.system.rules {
         let set: Vec<String> = rules.set.iter().map(|(name, value)| format!("{name}: {value}")).collect();
         let rest = if set.is_empty() { String::new() } else { format!("; {}", set.join(", ")) };
         facts.push(("rules", clip(&format!("preset {}{rest}", rules.preset), LONG)));

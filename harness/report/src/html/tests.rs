@@ -54,16 +54,16 @@ fn evidence(operation: Operation<'_>) -> Evidence {
     }
 }
 
-fn explained(material: &ExplainContext<'_>, core: &[usize], summary: &str) -> Explanation {
-    let evidence = core.iter().map(|&at| evidence(material.recording.operation(at))).collect();
+fn explained(context: &ExplainContext<'_>, core: &[usize], summary: &str) -> Explanation {
+    let evidence = core.iter().map(|&at| evidence(context.recording.operation(at))).collect();
     let verdict = Verdict::Violated(Counterexample { summary: summary.to_owned(), evidence });
-    explain("linearizable", &verdict, material)
+    explain("linearizable", &verdict, context)
 }
 
 /// The page of these operations, of which some contradict each other.
 fn page(recording: &Recording, core: &[usize], summary: &str) -> (Page, String) {
     let origin = LineMapping { added: 0, first_line: Some(2) };
-    let material = ExplainContext {
+    let context = ExplainContext {
         recording,
         specification: Specification::Kv,
         failed_cas: FailedCas::Observe,
@@ -71,8 +71,8 @@ fn page(recording: &Recording, core: &[usize], summary: &str) -> (Page, String) 
         origin,
         room: usize::MAX,
     };
-    let explanation = explained(&material, core, summary);
-    let (mut picture, shown) = picture_of_operations(&material, &[&explanation.actors]);
+    let explanation = explained(&context, core, summary);
+    let (mut picture, shown) = draw_operations(&context, &[&explanation.actors], true);
     let tab = shown[0];
     let finding = VerdictCard {
         word: "VIOLATED".to_owned(),

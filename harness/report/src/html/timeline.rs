@@ -46,7 +46,6 @@ pub struct Bucket {
 pub struct HistoryTimeline {
     /// The parts, of equal length.
     pub buckets: Vec<Bucket>,
-    /// From and to.
     pub span: (u64, u64),
     /// Stretches in which nothing was answered, in the order of time.
     pub gaps: Vec<(u64, u64)>,
@@ -94,7 +93,7 @@ struct Answers {
 }
 
 impl Answers {
-    /// Those of these calls, none of which was added so far.
+    /// Prepares for the answers to these calls. None of them is added yet.
     fn of(calls: impl Iterator<Item = TimedCall>) -> Self {
         let ends = calls.filter(|(.., how)| *how == CallEnd::Ok).map(|(_, ended, _)| ended);
         let whole =

@@ -85,8 +85,8 @@ pub fn picture(
         span: (span.0.min(span.1), span.1),
     };
     let shown = tab.violated.then_some(0);
-    let picture = Chart { tabs: vec![tab], ..Chart::of(clock) };
-    (picture, shown)
+    let chart = Chart { tabs: vec![tab], ..Chart::of(clock) };
+    (chart, shown)
 }
 
 fn find(transactions: &Transactions, objects: Objects, actor: &Actor) -> Option<usize> {

@@ -45,7 +45,7 @@ impl SystemSection<'_> {
         programs::named(node, &self.value.as_ref()?.programs, out)
     }
 
-    /// The same where a spare host is as good as a node.
+    /// Like [`Self::scope`], where a spare host is as good as a node.
     pub(super) fn scope_of_hosts(&self) -> Scope {
         Scope { nodes: self.hosts() }
     }
@@ -183,7 +183,7 @@ fn rules(
     let before = out.len();
     let given = fields.take("rules");
     let system = system?;
-    let Some(book) = &system.rules else {
+    let Some(rule_book) = &system.rules else {
         let message = format!("`{}` has no rules that could be switched", system.entry.name);
         if let Some(given) = given {
             out.push(Diagnostic::new(given.key_place.clone(), message.clone()));
@@ -193,7 +193,7 @@ fn rules(
         }
         return (out.len() == before).then_some(None);
     };
-    let mut rules = RuleUse { preset: book.default_preset.clone(), set: BTreeMap::new() };
+    let mut rules = RuleUse { preset: rule_book.default_preset.clone(), set: BTreeMap::new() };
     match given.map(|given| (&given.value.value, given)) {
         None | Some((YamlValue::Null, _)) => {}
         Some((YamlValue::Map(entries), _)) => {
@@ -205,7 +205,7 @@ fn rules(
                     value: &value.text,
                     value_place: entry.value.place.clone(),
                 };
-                rule(book, &text, &mut rules, out);
+                rule(rule_book, &text, &mut rules, out);
             }
         }
         Some((_, given)) => {
@@ -225,10 +225,10 @@ fn rules(
             value,
             value_place: SourceSpan::set(index, name.len() + 1..set.len()),
         };
-        rule(book, &text, &mut rules, out);
+        rule(rule_book, &text, &mut rules, out);
     }
     if out.len() == before
-        && let Err(why) = (book.validate)(&rules)
+        && let Err(why) = (rule_book.validate)(&rules)
     {
         let place = given.map_or(fields.place(), |given| &given.key_place).clone();
         out.push(Diagnostic::new(place, why));
@@ -244,10 +244,10 @@ struct RuleText<'t> {
     value_place: SourceSpan,
 }
 
-fn rule(book: &RuleBook, text: &RuleText<'_>, rules: &mut RuleUse, out: &mut Diagnostics) {
+fn rule(rule_book: &RuleBook, text: &RuleText<'_>, rules: &mut RuleUse, out: &mut Diagnostics) {
     let RuleText { name, value, .. } = *text;
     if name == "preset" {
-        let presets: Vec<&str> = book.presets.iter().map(|(preset, _)| preset.as_str()).collect();
+        let presets: Vec<&str> = rule_book.presets.iter().map(|(preset, _)| preset.as_str()).collect();
         if presets.contains(&value) {
             rules.preset = value.to_owned();
         } else {
@@ -255,13 +255,13 @@ fn rule(book: &RuleBook, text: &RuleText<'_>, rules: &mut RuleUse, out: &mut Dia
         }
         return;
     }
-    let Some(known) = book.rules.iter().find(|rule| rule.name == name) else {
-        let mut names: Vec<&str> = book.rules.iter().map(|rule| rule.name.as_str()).collect();
+    let Some(known) = rule_book.rules.iter().find(|rule| rule.name == name) else {
+        let mut names: Vec<&str> = rule_book.rules.iter().map(|rule| rule.name.as_str()).collect();
         names.push("preset");
         out.push(unknown(&text.name_place, "rule", name, &names));
         return;
     };
-    match (book.check)(name, value) {
+    match (rule_book.check)(name, value) {
         Ok(()) => {
             rules.set.insert(name.to_owned(), value.to_owned());
         }

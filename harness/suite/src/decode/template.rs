@@ -11,9 +11,9 @@ use crate::tree::{MapEntry, YamlNode, YamlScalar, YamlValue};
 
 const OPEN: &str = "${{";
 const CLOSE: &str = "}}";
-/// The most values of a suite after filling in, and the most bytes of one text.
+/// The most values of a suite after filling in.
 const NODES_MAX: usize = 20_000;
-/// See [`NODES_MAX`].
+/// The most bytes of one text after filling in.
 const TEXT_MAX: usize = 64 * 1024;
 
 /// The values of a cell.

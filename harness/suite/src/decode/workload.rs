@@ -16,11 +16,11 @@ use crate::settings::{self, malformed};
 
 /// The most clients.
 pub(crate) const CLIENTS_MAX: u64 = workloads::CLIENTS_MAX as u64;
-/// The default if the suite sets no value.
+/// The default number of clients.
 pub(crate) const CLIENTS: usize = 10;
-/// See [`CLIENTS`].
+/// The default rate, in operations per second.
 pub(crate) const RATE: f64 = 400.0;
-/// See [`CLIENTS`].
+/// The default `op-timeout`.
 pub(crate) const OP_TIMEOUT: &str = "1s";
 /// The functions that change nothing.
 const READS: [&str; 2] = ["read", "members"];

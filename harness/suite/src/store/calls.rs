@@ -9,7 +9,7 @@ use stores::described::{
 use super::known::can_be_a_name;
 use super::requests::{self, pointer, port, request};
 use super::rows::{self, Row};
-use super::{Known, choice, command};
+use super::{KnownNames, choice, command};
 use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use crate::fields::{Fields, items, scalar};
 use crate::tree::{YamlNode, YamlValue};
@@ -17,7 +17,7 @@ use crate::tree::{YamlNode, YamlValue};
 /// The client, and the headers for all HTTP requests of the file.
 pub(super) fn read(
     store: &mut Fields<'_>,
-    known: &Known,
+    known: &KnownNames,
     out: &mut Diagnostics,
 ) -> Option<(ClientDescription, Vec<(String, String)>)> {
     let example = "client: { port: 8000, read: { get: \"/kv/{key}\" }, write: { put: \"/kv/{key}\", body: \"{value}\" } }";
@@ -94,7 +94,7 @@ fn refuse_idle_rows(shared: &[Row], program: &[String], calls: &[CallTemplate], 
 fn steps(
     node: &YamlNode,
     op: &str,
-    known: &Known,
+    known: &KnownNames,
     shared: &[Row],
     out: &mut Diagnostics,
 ) -> Option<Vec<CallStep>> {
@@ -151,7 +151,13 @@ fn refuse_idle_keys(node: &YamlNode, steps: &[CallStep], index: usize, op: &str,
     }
 }
 
-fn step(node: &YamlNode, op: &str, known: &Known, shared: &[Row], out: &mut Diagnostics) -> Option<CallStep> {
+fn step(
+    node: &YamlNode,
+    op: &str,
+    known: &KnownNames,
+    shared: &[Row],
+    out: &mut Diagnostics,
+) -> Option<CallStep> {
     // In a list of commands of Redis, each may stand alone.
     if let YamlValue::Scalar(_) = node.value {
         let request = RequestTemplate { how: requests::resp(node, known, out), port: 0 };
@@ -191,7 +197,7 @@ fn step(node: &YamlNode, op: &str, known: &Known, shared: &[Row], out: &mut Diag
 }
 
 /// `take: { version: /index }`.
-fn take(node: &YamlNode, known: &Known, out: &mut Diagnostics) -> Vec<(String, String)> {
+fn take(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Vec<(String, String)> {
     let YamlValue::Map(entries) = &node.value else {
         let message = "`take` is a map from names to pointers into the answer's JSON";
         out.push(Diagnostic::new(node.place.clone(), message).help("write `take: { version: /index }`"));

@@ -17,13 +17,13 @@ const OF_THE_LINKER: [&str; 3] = ["ORIGIN", "LIB", "PLATFORM"];
 
 /// The placeholders that a text may hold.
 #[derive(Clone)]
-pub(super) struct Known {
+pub(super) struct KnownNames {
     names: BTreeSet<String>,
     /// The text of the file.
     source: Rc<str>,
 }
 
-impl Known {
+impl KnownNames {
     /// No placeholder at all.
     pub(super) fn nothing(source: &str) -> Self {
         Self { names: BTreeSet::new(), source: source.into() }
@@ -40,7 +40,7 @@ impl Known {
         placeholders(text).for_each(|found| self.check_one(text, &found, place, out));
     }
 
-    /// The same for a text that a store may say, such as `{ok}`. Only what resembles a placeholder is taken for one.
+    /// Like [`Self::check`], for a text that a store may say, such as `{ok}`. Only what resembles a placeholder is taken for one.
     pub(super) fn check_quoted(&self, text: &str, place: &SourceSpan, out: &mut Diagnostics) {
         let of_calls = FUNCTIONS.iter().flat_map(|(_, names)| names.iter().copied());
         let all: Vec<&str> = self.names.iter().map(String::as_str).chain(OF_NODES).chain(of_calls).collect();
@@ -49,7 +49,7 @@ impl Known {
         placeholders(text).filter(resembles).for_each(|found| self.check_one(text, &found, place, out));
     }
 
-    /// The same for a text that goes to the store as it is. Nobody else fills anything there.
+    /// Like [`Self::check`], for a text that goes to the store as it is. Nobody else fills anything there.
     pub(super) fn check_sent(&self, text: &str, place: &SourceSpan, out: &mut Diagnostics) {
         self.check(text, place, out);
         self.refuse_variables(text, place, out);
@@ -66,7 +66,7 @@ impl Known {
         }
     }
 
-    /// The same for the words of a command. Only a shell fills variables in them.
+    /// Like [`Self::check`], for the words of a command. Only a shell fills variables in them.
     pub(super) fn check_command(&self, words: &[String], place: &SourceSpan, out: &mut Diagnostics) {
         words.iter().for_each(|word| self.check(word, place, out));
         if (0..words.len()).any(|index| is_script(words, index)) {

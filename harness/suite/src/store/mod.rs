@@ -17,7 +17,7 @@ use std::path::Path;
 pub(super) use adapt::{adapt, resize};
 use basics::suggest;
 use checker::transactions::Isolation;
-use known::{Known, can_be_a_name};
+use known::{KnownNames, can_be_a_name};
 pub use schema::store_schema;
 use stores::described::maelstrom::{Exercise, FirstNode};
 use stores::described::{
@@ -46,7 +46,7 @@ pub fn read_store(file: &str, bytes: &[u8], folder: &Path) -> Result<Description
     let root = if out.is_empty() { tree::parse(&source, &mut out) } else { None };
     let read = root.and_then(|mut root| {
         characters::clean(&mut root, &source, &mut out);
-        store(&root, folder, &Known::nothing(&source), &mut out)
+        store(&root, folder, &KnownNames::nothing(&source), &mut out)
     });
     match read {
         Some(description) if out.is_empty() => Ok(description),
@@ -59,7 +59,7 @@ pub fn read_store(file: &str, bytes: &[u8], folder: &Path) -> Result<Description
     }
 }
 
-fn store(root: &YamlNode, folder: &Path, nothing: &Known, out: &mut Diagnostics) -> Option<Description> {
+fn store(root: &YamlNode, folder: &Path, nothing: &KnownNames, out: &mut Diagnostics) -> Option<Description> {
     let mut fields = Fields::of(root, "the store file", out)?;
     let name = fields.require("name", "name: my-kv", out).and_then(|entry| {
         let text = &scalar(&entry.value, "a name", out)?.text;
@@ -72,7 +72,7 @@ fn store(root: &YamlNode, folder: &Path, nothing: &Known, out: &mut Diagnostics)
     });
     let settings = settings(&mut fields, out);
     let lists = lists(&mut fields, nothing, out);
-    let chosen = nothing.and(settings.iter().map(|choice| choice.name.as_str()));
+    let chosen = nothing.and(settings.iter().map(|setting| setting.name.as_str()));
     let known = chosen.and(OF_NODES).and(lists.iter().map(|list| list.name.as_str()));
     let (first_start, start) = starts(&mut fields, &known, out);
     let files = files(&mut fields, &known, out);
@@ -184,7 +184,7 @@ fn settings(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Vec<StoreSetting>
     let reserved = |name: &str| {
         OF_NODES.contains(&name) || FUNCTIONS.iter().any(|(_, placeholders)| placeholders.contains(&name))
     };
-    let mut choices = Vec::new();
+    let mut settings = Vec::new();
     for entry in entries {
         if reserved(&entry.key) || !can_be_a_name(&entry.key) {
             let message = format!("a setting cannot be called `{}`", entry.key);
@@ -212,13 +212,13 @@ fn settings(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Vec<StoreSetting>
         if values.is_empty() {
             out.push(Diagnostic::new(entry.key_place.clone(), format!("`{}` has no value", entry.key)));
         }
-        choices.push(StoreSetting { name: entry.key.clone(), values });
+        settings.push(StoreSetting { name: entry.key.clone(), values });
     }
-    choices
+    settings
 }
 
 /// `members: "{name}={address}"` makes `{members}` and `{others}`; a map makes a list of each name.
-fn lists(fields: &mut Fields<'_>, nothing: &Known, out: &mut Diagnostics) -> Vec<MemberList> {
+fn lists(fields: &mut Fields<'_>, nothing: &KnownNames, out: &mut Diagnostics) -> Vec<MemberList> {
     let known = nothing.and(OF_MEMBERS);
     let list = |name: &str, of, each: &str, between: &str| MemberList {
         name: name.to_owned(),
@@ -260,7 +260,7 @@ fn lists(fields: &mut Fields<'_>, nothing: &Known, out: &mut Diagnostics) -> Vec
                     .help("use lower-case letters, digits, `-` and `_`"),
             );
         }
-        let mut text = |name: &'static str, known: &Known, out: &mut Diagnostics| {
+        let mut text = |name: &'static str, known: &KnownNames, out: &mut Diagnostics| {
             let entry = fields.take(name)?;
             let text = match entry.value.value {
                 YamlValue::Null => String::new(),
@@ -284,7 +284,7 @@ fn lists(fields: &mut Fields<'_>, nothing: &Known, out: &mut Diagnostics) -> Vec
 }
 
 /// `start: ./kv ...`, or `start: { first: ..., again: ... }`.
-fn starts(fields: &mut Fields<'_>, known: &Known, out: &mut Diagnostics) -> (Vec<String>, Vec<String>) {
+fn starts(fields: &mut Fields<'_>, known: &KnownNames, out: &mut Diagnostics) -> (Vec<String>, Vec<String>) {
     let example = "start: ./kv -id {name} -addr {address} -peers {members} -data {data}";
     let Some(entry) = fields.require("start", example, out) else { return Default::default() };
     if !matches!(entry.value.value, YamlValue::Map(_)) {
@@ -299,7 +299,7 @@ fn starts(fields: &mut Fields<'_>, known: &Known, out: &mut Diagnostics) -> (Vec
 }
 
 /// A command of this host.
-fn words(node: &YamlNode, known: &Known, out: &mut Diagnostics) -> Vec<String> {
+fn words(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Vec<String> {
     let words = split(node, out);
     known.check_command(&words, &node.place, out);
     words
@@ -329,12 +329,17 @@ fn split(node: &YamlNode, out: &mut Diagnostics) -> Vec<String> {
     split
 }
 
-fn command(fields: &mut Fields<'_>, name: &'static str, known: &Known, out: &mut Diagnostics) -> Vec<String> {
+fn command(
+    fields: &mut Fields<'_>,
+    name: &'static str,
+    known: &KnownNames,
+    out: &mut Diagnostics,
+) -> Vec<String> {
     fields.take(name).map(|entry| words(&entry.value, known, out)).unwrap_or_default()
 }
 
 /// `files: { zoo.cfg: "text" }`, or `{ redis.conf: { once: "text" } }` for a file that the store rewrites.
-fn files(fields: &mut Fields<'_>, known: &Known, out: &mut Diagnostics) -> Vec<NodeFile> {
+fn files(fields: &mut Fields<'_>, known: &KnownNames, out: &mut Diagnostics) -> Vec<NodeFile> {
     let Some(entry) = fields.take("files") else { return Vec::new() };
     let YamlValue::Map(entries) = &entry.value.value else {
         out.push(Diagnostic::new(entry.value.place.clone(), "`files` is a map from names to texts"));

@@ -2,7 +2,7 @@
 
 use stores::described::{Probe, RequestTemplate, Transport};
 
-use super::{Known, pairs, split, words};
+use super::{KnownNames, pairs, split, words};
 use crate::diagnostics::{Diagnostic, Diagnostics};
 use crate::fields::{Fields, scalar};
 use crate::scalars;
@@ -16,7 +16,7 @@ const EXAMPLE: &str = "write for example `{ get: /status }`, `{ resp: PING }`, `
 /// The request among the keys of a map.
 pub(super) fn request(
     fields: &mut Fields<'_>,
-    known: &Known,
+    known: &KnownNames,
     out: &mut Diagnostics,
 ) -> Option<RequestTemplate> {
     let before = out.len();
@@ -73,7 +73,7 @@ pub(super) fn request(
     Some(RequestTemplate { how, port: port.unwrap_or(0) })
 }
 
-fn path(node: &YamlNode, known: &Known, out: &mut Diagnostics) -> Option<String> {
+fn path(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Option<String> {
     let path = scalar(node, "a path such as `/kv/{key}`", out)?.text.clone();
     if !path.starts_with('/') {
         let message = format!("the path `{path}` does not begin with `/`");
@@ -92,7 +92,7 @@ fn path(node: &YamlNode, known: &Known, out: &mut Diagnostics) -> Option<String>
 }
 
 /// One command of Redis.
-pub(super) fn resp(node: &YamlNode, known: &Known, out: &mut Diagnostics) -> Transport {
+pub(super) fn resp(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Transport {
     let words = split(node, out);
     words.iter().for_each(|word| known.check_sent(word, &node.place, out));
     Transport::Resp(words)
@@ -101,7 +101,7 @@ pub(super) fn resp(node: &YamlNode, known: &Known, out: &mut Diagnostics) -> Tra
 /// `headers: { Authorization: Bearer abc }`.
 pub(super) fn headers(
     fields: &mut Fields<'_>,
-    known: &Known,
+    known: &KnownNames,
     out: &mut Diagnostics,
 ) -> Vec<(String, String)> {
     pairs(fields, "headers", out, |entry, text, out| {
@@ -126,7 +126,7 @@ pub(super) fn headers(
 }
 
 /// A pointer into JSON: `/kv/value`.
-pub(super) fn pointer(node: &YamlNode, known: &Known, out: &mut Diagnostics) -> Option<String> {
+pub(super) fn pointer(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Option<String> {
     let text = scalar(node, "a pointer into JSON such as `/kv/value`", out)?.text.clone();
     known.check_sent(&text, &node.place, out);
     let has_index = |step: &str| {
@@ -159,7 +159,6 @@ pub(super) fn add_headers(request: &mut RequestTemplate, shared: &[(String, Stri
     }
 }
 
-/// The number of a port.
 pub(super) fn port(node: &YamlNode, out: &mut Diagnostics) -> Option<u16> {
     let text = &scalar(node, "the number of a port", out)?.text;
     match scalars::count(text, 1, u16::MAX.into()) {
@@ -172,7 +171,7 @@ pub(super) fn port(node: &YamlNode, out: &mut Diagnostics) -> Option<u16> {
 }
 
 /// `ready: { get: /health }`, `leader: { get: /status, has: '"leader"', term: /term }`.
-pub(super) fn probe(node: &YamlNode, name: &str, known: &Known, out: &mut Diagnostics) -> Option<Probe> {
+pub(super) fn probe(node: &YamlNode, name: &str, known: &KnownNames, out: &mut Diagnostics) -> Option<Probe> {
     let mut fields = Fields::of(node, format!("`{name}`"), out)?;
     let request = request(&mut fields, known, out);
     // An empty pointer is the whole answer.
@@ -202,7 +201,7 @@ pub(super) fn probe(node: &YamlNode, name: &str, known: &Known, out: &mut Diagno
 }
 
 /// `prepare: { post: /init, body: '...' }`, or `prepare: client`.
-pub(super) fn prepare(node: &YamlNode, known: &Known, out: &mut Diagnostics) -> Option<Probe> {
+pub(super) fn prepare(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Option<Probe> {
     if matches!(&node.value, YamlValue::Scalar(text) if text.text == "client") {
         let request = RequestTemplate { how: Transport::Client, port: 0 };
         return Some(Probe { request, value: String::new(), has: String::new(), term: String::new() });

@@ -6,7 +6,7 @@
 use stores::described::outcome::{Meanings, Pattern};
 use stores::described::{Transport, placeholders};
 
-use super::Known;
+use super::KnownNames;
 use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use crate::fields::{Fields, items, scalar};
 use crate::tree::{YamlNode, YamlValue};
@@ -25,7 +25,7 @@ pub(super) struct Row {
 }
 
 /// `failed: 421`, `failed: [421, { has: "no leader" }]`, and the same for the other rows.
-pub(super) fn read(fields: &mut Fields<'_>, known: &Known, out: &mut Diagnostics) -> Vec<Row> {
+pub(super) fn read(fields: &mut Fields<'_>, known: &KnownNames, out: &mut Diagnostics) -> Vec<Row> {
     let mut rows = Vec::new();
     for name in ["ok", "missing", "mismatch", "failed"] {
         for item in fields.take(name).map_or(&[][..], |entry| items(&entry.value)) {

@@ -13,11 +13,12 @@ use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
 use super::raw::{Object, exact};
 use super::{CLIENT_PORT, Exercise, Maelstrom, client_name, logs};
-use crate::client::{Client, Completion};
-use crate::described::answers::{acknowledged, arguments, unclear};
+use crate::client::{Client, Completion, unclear};
+use crate::described::answers::{acknowledged, arguments};
 use crate::described::resp::connect;
 use crate::drivers::http::HttpError;
 use crate::ids::{BoxFuture, NodeId};
+use crate::obstacle::NO_ANSWER_IN_TIME;
 
 /// The error codes that Maelstrom calls definite: the request had no effect and never will.
 const DEFINITE: [u64; 9] = [1, 10, 11, 12, 14, 20, 21, 22, 30];
@@ -152,7 +153,7 @@ impl MaelstromClient {
             }
         };
         let reply = tokio::time::timeout_at(deadline.into(), exchange).await;
-        let reply = reply.map_err(|_| HttpError::Unclear("no answer in time".to_owned()))?;
+        let reply = reply.map_err(|_| HttpError::Unclear(NO_ANSWER_IN_TIME.to_owned()))?;
         let reply = reply.ok_or_else(|| HttpError::Unclear("the connection was closed".to_owned()))?;
         *idle = Some(connection);
         Ok(reply)

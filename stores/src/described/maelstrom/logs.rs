@@ -6,7 +6,8 @@
 use serde_json::{Value as Json, json};
 use vocabulary::{Key, Op, Outcome, Reply, Value};
 
-use crate::described::answers::{acknowledged, arguments, unclear, value_of};
+use crate::client::unclear;
+use crate::described::answers::{acknowledged, arguments, value_of};
 
 /// Gives the number of a log.
 type Numbers<'n> = &'n dyn Fn(&Key) -> usize;

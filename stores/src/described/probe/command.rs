@@ -7,7 +7,7 @@ use std::os::unix::process::CommandExt;
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::time::{Duration, Instant};
 
-use super::Heard;
+use super::{ProbeError, ProbeResult};
 use crate::described::wire::StoreAnswer;
 use crate::obstacle::excerpt;
 use crate::printed::Printed;
@@ -18,8 +18,9 @@ const LIMIT: Duration = Duration::from_secs(30);
 const OUTPUT_LIMIT: Duration = Duration::from_secs(1);
 
 /// Runs a command. It answers if it ends well, in time.
-pub(super) fn run(words: &[String]) -> Heard {
-    let (status, text, complaints) = outputs(words).map_err(|error| format!("cannot be started: {error}"))?;
+pub(super) fn run(words: &[String]) -> ProbeResult {
+    let (status, text, errors) =
+        outputs(words).map_err(|error| ProbeError::CannotRun(format!("cannot be started: {error}")))?;
     let how = match status {
         Some(status) if status.success() => {
             return Ok(StoreAnswer { good: true, text, ..StoreAnswer::default() });
@@ -27,24 +28,26 @@ pub(super) fn run(words: &[String]) -> Heard {
         Some(status) => format!("failed ({status})"),
         None => format!("did not end within {LIMIT:?}"),
     };
-    complaints.wait(OUTPUT_LIMIT);
+    errors.wait(OUTPUT_LIMIT);
     let mut lines: Vec<&str> = text.lines().filter(|line| !line.trim().is_empty()).rev().take(3).collect();
     lines.reverse();
-    let complaints = complaints.last_lines(3);
-    let said: Vec<String> =
-        lines.into_iter().chain(complaints.iter().map(String::as_str)).map(excerpt).collect();
-    Err(if said.is_empty() {
+    let errors = errors.last_lines(3);
+    let said: Vec<String> = lines.into_iter().chain(errors.iter().map(String::as_str)).map(excerpt).collect();
+    let why = if said.is_empty() {
         format!("{how}, and printed nothing")
     } else {
         format!("{how}: {}", said.join(" | "))
-    })
+    };
+    // A shell ends with 126 or 127 if it cannot run a program.
+    let cannot_run = matches!(status.and_then(|status| status.code()), Some(126 | 127));
+    Err(if cannot_run { ProbeError::CannotRun(why) } else { ProbeError::Failed(why) })
 }
 
 /// The exit status, unless it came too late, the standard output, and the standard error.
 fn outputs(words: &[String]) -> io::Result<(Option<ExitStatus>, String, Printed)> {
     let (program, arguments) = words.split_first().ok_or(io::ErrorKind::InvalidInput)?;
-    let ((output, stdout), (complaints, stderr)) = (io::pipe()?, io::pipe()?);
-    let complaints = Printed::read(complaints)?;
+    let ((output, stdout), (errors, stderr)) = (io::pipe()?, io::pipe()?);
+    let errors = Printed::read(errors)?;
     // The output is read during the wait, so that a long answer does not block the command.
     let (sender, text) = std::sync::mpsc::channel();
     std::thread::Builder::new().spawn(move || {
@@ -62,7 +65,7 @@ fn outputs(words: &[String]) -> io::Result<(Option<ExitStatus>, String, Printed)
         .spawn()?;
     let status = wait(&mut child, deadline)?;
     let left = deadline.saturating_duration_since(Instant::now()).max(OUTPUT_LIMIT);
-    Ok((status, text.recv_timeout(left).unwrap_or_default(), complaints))
+    Ok((status, text.recv_timeout(left).unwrap_or_default(), errors))
 }
 
 fn wait(child: &mut Child, deadline: Instant) -> io::Result<Option<ExitStatus>> {
@@ -87,8 +90,10 @@ mod tests {
         assert_eq!(text("echo leader; echo noise >&2"), Ok("leader\n".to_owned()));
         assert_eq!(
             text("echo leader; echo oh no >&2; exit 3"),
-            Err("failed (exit status: 3): leader | oh no".to_owned())
+            Err(ProbeError::Failed("failed (exit status: 3): leader | oh no".to_owned()))
         );
-        assert!(run(&["/nonexistent".to_owned()]).is_err_and(|why| why.starts_with("cannot be started")));
+        let missing = run(&["/nonexistent".to_owned()]);
+        assert!(matches!(missing, Err(ProbeError::CannotRun(why)) if why.starts_with("cannot be started")));
+        assert!(matches!(text("/nonexistent"), Err(ProbeError::CannotRun(_))), "the shell ends with 127");
     }
 }

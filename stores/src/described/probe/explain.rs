@@ -1,6 +1,6 @@
 //! The answer to a probe in words, and what to do if it is no yes.
 
-use super::{Heard, looked_at};
+use super::{ProbeError, ProbeResult, looked_at};
 use crate::described::fill::{Escaping, PlaceholderValues, fill, fill_all};
 use crate::described::{Probe, Transport};
 use crate::ids::NodeId;
@@ -11,7 +11,7 @@ const SEARCHED: usize = 1 << 16;
 
 /// A probe of the store file, as it was put to one node.
 pub(super) struct Question<'a> {
-    /// Its key in the file.
+    /// The key of the probe in the store file.
     pub(super) key: &'static str,
     pub(super) probe: &'a Probe,
     pub(super) node: NodeId,
@@ -20,13 +20,19 @@ pub(super) struct Question<'a> {
 
 impl Question<'_> {
     /// What came of it: the request, the status and the body.
-    pub(super) fn outcome(&self, heard: &Heard) -> String {
+    pub(super) fn outcome(&self, heard: &ProbeResult) -> String {
         let Self { key, node, .. } = self;
         let request = self.request();
         match (heard, &self.probe.request.how) {
-            (Err(why), Transport::Run(_)) => format!("the command of `{key}`, `{request}`, {why}"),
-            (Err(why), Transport::Client) => format!("`{key}` did not succeed: {}", excerpt(why)),
-            (Err(why), _) => format!("{node} did not answer `{request}` of `{key}`: {}", excerpt(why)),
+            (Err(ProbeError::CannotRun(why)), _) | (Err(ProbeError::Failed(why)), Transport::Run(_)) => {
+                format!("the command of `{key}`, `{request}`, {why}")
+            }
+            (Err(ProbeError::Failed(why)), Transport::Client) => {
+                format!("`{key}` did not succeed: {}", excerpt(why))
+            }
+            (Err(ProbeError::Failed(why)), _) => {
+                format!("{node} did not answer `{request}` of `{key}`: {}", excerpt(why))
+            }
             (Ok(answer), how) => {
                 let text = if answer.text.trim().is_empty() {
                     "(nothing)".to_owned()
@@ -48,7 +54,7 @@ impl Question<'_> {
     }
 
     /// Why this is no yes.
-    pub(super) fn obstacle(&self, heard: &Heard) -> Obstacle {
+    pub(super) fn obstacle(&self, heard: &ProbeResult) -> Obstacle {
         let key = self.key;
         let unknown = || {
             let more = if key == "leader" { "" } else { ". If the store needs longer, raise `startup:`" };
@@ -59,12 +65,14 @@ impl Question<'_> {
         };
         let cause = self.outcome(heard);
         let advice = match (heard, &self.probe.request.how) {
-            (Err(why), Transport::Run(_)) if cannot_run(why) => (
+            (Err(ProbeError::CannotRun(_)), _) => (
                 Outlook::Lasting,
                 format!("correct the command of `{key}`. `{{folder}}` is the folder of the store file"),
             ),
-            (Err(why), Transport::Client) => obstacle::of_program(why).unwrap_or_else(unknown),
-            (Err(why), _) => obstacle::of_answer(why).map_or_else(unknown, known),
+            (Err(ProbeError::Failed(why)), Transport::Client) => {
+                obstacle::of_program(why).unwrap_or_else(unknown)
+            }
+            (Err(ProbeError::Failed(why)), _) => obstacle::of_answer(why).map_or_else(unknown, known),
             (Ok(answer), _) if answer.good => {
                 return self.lacks_text(cause, looked_at(self.probe, answer, self.names));
             }
@@ -132,13 +140,6 @@ impl Question<'_> {
             Transport::Client => String::new(),
         })
     }
-}
-
-/// Whether a command failed because it, or a program in it, is not there. A shell ends with 126 or 127 then.
-fn cannot_run(why: &str) -> bool {
-    ["cannot be started", "failed (exit status: 126)", "failed (exit status: 127)"]
-        .iter()
-        .any(|start| why.starts_with(start))
 }
 
 /// The part of a text that is the wanted one, if blanks do not count.

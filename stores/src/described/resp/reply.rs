@@ -9,6 +9,7 @@ use tokio::io::{AsyncBufRead, AsyncBufReadExt, AsyncReadExt};
 
 use super::super::answers::{text_of, whole_number};
 use crate::ids::BoxFuture;
+use crate::obstacle::IS_NO_REPLY;
 
 /// The longest text of a reply, in bytes: what Redis itself allows.
 const TEXT_MAX: usize = 512 << 20;
@@ -50,7 +51,7 @@ impl Reply {
         }
     }
 
-    /// The same reply with the word `error` for each error.
+    /// This reply with the word `error` for each error.
     pub(super) fn without_errors(self) -> Self {
         match self {
             Reply::Error(_) => Reply::Word("error".to_owned()),
@@ -60,7 +61,6 @@ impl Reply {
     }
 }
 
-/// Reads the next reply.
 pub(super) async fn read(stream: &mut (impl AsyncBufRead + Unpin + Send)) -> Result<Reply, String> {
     nested(stream, 0).await
 }
@@ -75,7 +75,7 @@ fn nested<S: AsyncBufRead + Unpin + Send>(
             let mut limited = (&mut *stream).take(TEXT_MAX as u64);
             limited.read_line(&mut line).await.map_err(|error| error.to_string())?;
             let line = line.strip_suffix("\r\n").ok_or("the connection was closed before the reply")?;
-            let wrong = || format!("`{}` is no reply", line.chars().take(80).collect::<String>());
+            let wrong = || format!("`{}` {IS_NO_REPLY}", line.chars().take(80).collect::<String>());
             let (kind, rest) = line.split_at_checked(1).ok_or_else(wrong)?;
             let length = || rest.parse().ok().filter(|length| *length <= TEXT_MAX).ok_or_else(wrong);
             return Ok(match (kind, rest) {

@@ -6,14 +6,12 @@ use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::settings;
 
-/// With whom a node's links are meant.
+/// The other ends of a node's links.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum LinkScope {
-    /// With the other nodes.
     Nodes,
-    /// With the clients.
     Clients,
-    /// With both.
+    /// Both the other nodes and the clients.
     All,
 }
 
@@ -25,6 +23,16 @@ impl LinkScope {
         default: Some("nodes"),
         doc: "The links of the target: to the other nodes, to the clients, or all.",
     };
+
+    /// The other ends of the links, where `all` are the nodes.
+    pub(crate) fn endpoints(self, all: &[NodeId]) -> Vec<Endpoint> {
+        let nodes = all.iter().map(|node| Endpoint::Node(*node));
+        match self {
+            LinkScope::Nodes => nodes.collect(),
+            LinkScope::Clients => vec![Endpoint::Clients],
+            LinkScope::All => nodes.chain([Endpoint::Clients]).collect(),
+        }
+    }
 
     /// Reads the setting `links` for a cluster of this many nodes.
     pub(crate) fn read(params: &Params, nodes: usize) -> Result<Self, String> {
@@ -39,13 +47,8 @@ impl LinkScope {
 }
 
 /// Both directions of the links of these nodes, each once, in order.
-pub(crate) fn lines(chosen: &[NodeId], all: &[NodeId], among: LinkScope) -> Vec<Link> {
-    let nodes = all.iter().map(|node| Endpoint::Node(*node));
-    let others: Vec<Endpoint> = match among {
-        LinkScope::Nodes => nodes.collect(),
-        LinkScope::Clients => vec![Endpoint::Clients],
-        LinkScope::All => nodes.chain([Endpoint::Clients]).collect(),
-    };
+pub(crate) fn links_of(chosen: &[NodeId], all: &[NodeId], scope: LinkScope) -> Vec<Link> {
+    let others = scope.endpoints(all);
     let chosen = chosen.iter().map(|node| Endpoint::Node(*node));
     let pairs = chosen.flat_map(|node| others.iter().map(move |other| (node, *other)));
     let links = pairs.filter(|(node, other)| node != other);
