@@ -3,7 +3,7 @@
 //! Each body returns for any bytes, and the harness around it takes a panic for the finding: a reader must not panic, must
 //! name a place within the text where it refuses one, and must read a text in pieces, or in blocks of lines as two threads
 //! do, as it reads it whole. The bodies lie here, and not in `.fuzz/`, so that the tests of the stable toolchain run them too
-//! (`tests/fuzz.rs`).
+//! (`tests/it/fuzz.rs`).
 //! Invariant: a body is a function of its bytes. Not a part of the judgement; reference: the book of `cargo fuzz`.
 
 use crate::history::formats::{

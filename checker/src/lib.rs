@@ -55,12 +55,14 @@
 //! assert!(matches!(judge(3), Verdict::Violated(_)));
 //! ```
 
+#[cfg(feature = "oracles")]
 pub mod fuzz;
 pub mod generate;
 pub mod history;
 pub mod linearizability;
 pub mod model;
 pub mod properties;
+mod sort;
 pub mod trace;
 pub mod transactions;
 pub mod verdict;

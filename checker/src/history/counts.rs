@@ -75,8 +75,9 @@ impl<'h> Counting<'h> {
     }
 
     pub(super) fn finish(self) -> Counts {
-        let owned = self.tallies.into_iter().map(|(name, tally)| (name.to_owned(), tally));
-        Counts { by_function: owned.collect() }
+        let mut counts = Counts::default();
+        counts.by_function.extend(self.tallies.into_iter().map(|(name, tally)| (name.to_owned(), tally)));
+        counts
     }
 }
 

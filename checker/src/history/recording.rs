@@ -13,6 +13,7 @@ use super::counts::Counting;
 use super::memory::HeapBytes;
 use super::operations::{Malformed, Point, Problem};
 use super::{Counts, Event, EventBody, History, Key, Op, Operation, Outcome, ProcessId, Reply};
+use crate::sort;
 
 /// The most events of one recording: positions are 32 bits wide, and the two highest have a meaning of their own.
 pub const MOST_EVENTS: usize = u32::MAX as usize - 2;
@@ -108,7 +109,7 @@ impl Recording {
         let runs = self.ops.chunk_by(|a, b| Arc::ptr_eq(&a.key().0, &b.key().0));
         let fresh = runs.map(|run| run[0].key()).filter(|key| texts.insert(Arc::as_ptr(&key.0)));
         let mut keys: Vec<Key> = fresh.cloned().collect();
-        keys.sort();
+        sort::by(&mut keys, Ord::cmp);
         keys.dedup();
         keys
     }

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use crate::history::{Op, Reply, Value};
+use crate::sort;
 
 /// The return of a call that never returned, or not with a certain outcome: after every instant.
 pub(crate) const OPEN: u32 = u32::MAX;
@@ -58,6 +59,25 @@ impl<'h> Call<'h> {
             Op::Read { .. } | Op::Members { .. } | Op::Other { .. } => None,
         }
     }
+}
+
+/// Sorts positions in `calls` by the instant of the call. Equal ones keep their order.
+pub(super) fn sort_by_call(positions: &mut [usize], calls: &[Call<'_>]) {
+    sort::by_number(positions, |&at| calls[at].call);
+}
+
+/// Each call and each return in the order of time: the instant, whether it is a return, and the position in `calls`.
+/// At equal instants calls stand before returns, because intervals that touch are concurrent.
+pub(super) fn events(calls: &[Call<'_>]) -> Vec<(u32, bool, usize)> {
+    let mut events = Vec::with_capacity(calls.len() * 2);
+    for (at, call) in calls.iter().enumerate() {
+        events.push((call.call, false, at));
+        if call.ret != OPEN {
+            events.push((call.ret, true, at));
+        }
+    }
+    events.sort_unstable();
+    events
 }
 
 impl fmt::Display for Call<'_> {

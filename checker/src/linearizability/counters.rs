@@ -12,9 +12,11 @@ use std::collections::BinaryHeap;
 
 use rustc_hash::FxHashMap;
 
-use super::{Call, Contradiction, KeyResult, OPEN};
+use super::calls::events;
+use super::{Call, Contradiction, KeyResult};
 use crate::history::{Op, Reply, Value};
 use crate::model::change;
+use crate::sort;
 
 /// The calls of one counter.
 struct Counter<'c, 'h> {
@@ -50,7 +52,7 @@ impl<'c, 'h> Counter<'c, 'h> {
                 (op, _) => counter.adds.push((at, i128::from(change(op)?))),
             }
         }
-        counter.reads.sort_by_key(|read| calls[read.0].call);
+        sort::by_number(&mut counter.reads, |read| calls[read.0].call);
         Some(counter)
     }
 
@@ -113,7 +115,7 @@ impl<'c, 'h> Counter<'c, 'h> {
         };
         let mut ended: Vec<(u32, i128, usize)> =
             self.reads.iter().map(|&(at, seen)| (self.calls[at].ret, seen * sign, at)).collect();
-        ended.sort_unstable();
+        sort::by_counting(&mut ended, |read| read.0);
         let mut ended = ended.into_iter().peekable();
         let mut largest: Option<(i128, usize)> = None;
         for &(at, seen) in &self.reads {
@@ -141,15 +143,6 @@ impl<'c, 'h> Counter<'c, 'h> {
             );
             return KeyResult::Violated(Contradiction { calls: vec![at], why });
         }
-        // At equal instants calls stand before returns: intervals that touch are concurrent.
-        let mut events: Vec<(u32, bool, usize)> = Vec::with_capacity(self.calls.len() * 2);
-        for (at, call) in self.calls.iter().enumerate() {
-            events.push((call.call, false, at));
-            if call.ret != OPEN {
-                events.push((call.ret, true, at));
-            }
-        }
-        events.sort_unstable();
         let wants: FxHashMap<usize, i128> = self.reads.iter().map(|&(at, seen)| (at, seen / by)).collect();
         let mut lazy = Lazy {
             open: BinaryHeap::new(),
@@ -158,7 +151,7 @@ impl<'c, 'h> Counter<'c, 'h> {
             done: vec![false; self.calls.len()],
             order: Vec::with_capacity(self.calls.len()),
         };
-        for (instant, returns, at) in events {
+        for (instant, returns, at) in events(self.calls) {
             let possible = match (returns, wants.get(&at)) {
                 (false, None) => {
                     lazy.open.push(Reverse((self.calls[at].ret, at)));
@@ -204,7 +197,7 @@ struct Sums {
 
 impl Sums {
     fn new(mut changes: Vec<(u32, i128)>) -> Sums {
-        changes.sort_unstable();
+        sort::by_counting(&mut changes, |change| change.0);
         let mut sums = vec![(0, 0)];
         for &(_, by) in &changes {
             let (up, down) = sums[sums.len() - 1];

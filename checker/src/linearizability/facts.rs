@@ -9,11 +9,13 @@
 
 use rustc_hash::FxHashMap;
 
+use super::calls::sort_by_call;
 use super::numbers::Numbers;
 use super::projections::effects;
 use super::{Call, OPEN};
 use crate::history::formats::Specification;
 use crate::history::{Reply, Value};
+use crate::sort;
 
 /// No call.
 const NOBODY: u32 = u32::MAX;
@@ -189,7 +191,7 @@ impl Facts {
         let ShortestCalls { calls: mut tight, mut because, .. } = ShortestCalls::loose(calls);
         let mut done: Vec<usize> = (0..calls.len()).filter(|&at| calls[at].ret != OPEN).collect();
         // The earliest return first, so that what a call hears first is what counts.
-        done.sort_unstable_by_key(|&at| std::cmp::Reverse(calls[at].ret));
+        sort::by_counting(&mut done, |&at| std::cmp::Reverse(calls[at].ret));
         while let Some(at) = done.pop() {
             for maker in self.saw(at).iter().filter_map(|&seen| self.maker(seen)) {
                 if tight[at].ret < tight[maker].ret {
@@ -212,7 +214,7 @@ impl Facts {
     fn ranks(&self, calls: &[Call<'_>]) -> Vec<u32> {
         let mut latest: Vec<u32> = calls.iter().map(|call| call.call).collect();
         let mut certain: Vec<usize> = (0..calls.len()).filter(|&at| calls[at].ret != OPEN).collect();
-        certain.sort_unstable_by_key(|&at| calls[at].call);
+        sort_by_call(&mut certain, calls);
         while let Some(at) = certain.pop() {
             for maker in self.saw(at).iter().filter_map(|&seen| self.maker(seen)) {
                 if latest[maker] < latest[at] {

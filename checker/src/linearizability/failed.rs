@@ -12,6 +12,7 @@ use super::ration::with_ration;
 use super::shrink::observed;
 use super::{Call, Contradiction, Decision, OPEN, decide};
 use crate::history::{Key, Operation, Outcome, Value};
+use crate::sort;
 use crate::verdict::{Budget, PERHAPS_UNKNOWN};
 
 /// Of more failed calls than these nobody could tell which ones matter.
@@ -114,7 +115,7 @@ fn needed<'h>(
     let explain = |failed: &[Failed<'h>]| {
         let mut all = core.clone();
         all.extend(failed.iter().map(|one| one.call));
-        all.sort_by_key(|call| call.call);
+        sort::by_number(&mut all, |call| call.call);
         with_ration(budget, LOOKS, |budget| matches!(decide(&all, against, budget), Decision::Holds(_)))
     };
     if failed.len() > TRIED || explain(&[]) || !explain(&failed) {

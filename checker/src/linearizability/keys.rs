@@ -14,6 +14,7 @@ use super::kinds::JudgedAgainst;
 use super::ration::with_ration;
 use super::{Call, Decision, KeyResult, decide, explained, power};
 use crate::history::Key;
+use crate::sort;
 use crate::verdict::{Budget, Cause, Power};
 
 /// Fewer calls than this are judged before a second thread would have started.
@@ -121,7 +122,7 @@ impl<'w, 'h> KeyWork<'w, 'h> {
                 own
             }),
         };
-        decisions.sort_by_key(|(at, _)| *at);
+        sort::by_number(&mut decisions, |(at, _)| *at);
         decisions
     }
 

@@ -1,18 +1,18 @@
 //! Which rule and which search decide the calls of one key.
 //!
-//! Invariant: every judge answers for one sequential specification only, and `replays` asks its model and nothing else.
+//! Invariant: every judge answers for one sequential specification only, and its model alone replays an order.
 //! Of a key-value store the operations tell what a key is; of everything else the model was named.
 
+use super::dyn_model::DynModel;
 use super::search::{self, SearchResult};
 use super::{
     Call, Contradiction, KeyResult, appends, counters, lists, locks, queues, register, sets, together, turns,
-    unique, witness,
+    unique,
 };
 use crate::history::formats::Specification;
 use crate::history::{Op, Value};
 use crate::model::{
-    Counter, FencedLock, FifoQueue, GrowSet, List, Model, MultiRegister, Mutex, OwnerMutex, Register,
-    UnorderedQueue,
+    Counter, FencedLock, FifoQueue, GrowSet, List, MultiRegister, Mutex, OwnerMutex, Register, UnorderedQueue,
 };
 use crate::verdict::Budget;
 
@@ -24,14 +24,7 @@ pub(super) trait Judge: Sync {
     /// The search, for what the rule does not cover.
     fn search(&self, calls: &[Call<'_>], budget: &Budget<'_>) -> SearchResult;
 
-    /// Whether this order is one that the model allows.
-    fn replays(&self, calls: &[Call<'_>], order: &[usize]) -> bool;
-
-    /// See [`Model::part`].
-    fn part(&self, call: &Call<'_>) -> Option<Value>;
-
-    /// See [`Model::is_read_only`].
-    fn is_read_only(&self, call: &Call<'_>) -> bool;
+    fn model(&self) -> &dyn DynModel;
 
     /// Why calls that the search found violated are, where there is a better way to tell than to leave out what one can.
     fn explain(&self, calls: &[Call<'_>], budget: &Budget<'_>) -> Option<Contradiction>;
@@ -47,7 +40,7 @@ pub(super) enum CallTies {
     Values,
     /// The same in several registers.
     Registers,
-    /// See [`Model::part`].
+    /// See [`Model::part`](crate::model::Model::part).
     Parts,
 }
 
@@ -66,65 +59,17 @@ macro_rules! kinds {
                     $(Kind::$kind => &Kind::$kind,)*
                 }
             }
-        }
 
-        impl Judge for Kind {
-            fn rule(&self, calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
-                let rule: fn(&[Call<'_>], &Budget<'_>) -> KeyResult = match self {
-                    $(Kind::$kind => $rule,)*
-                };
-                rule(calls, budget)
-            }
-
-            fn search(&self, calls: &[Call<'_>], budget: &Budget<'_>) -> SearchResult {
+            fn model_and_rule(self) -> (&'static dyn DynModel, Rule) {
                 match self {
-                    Kind::Register => return register::decide(calls, budget),
-                    Kind::List => return appends::decide(calls, budget),
-                    Kind::MultiRegister => return together::decide(calls, budget),
-                    _ => {}
-                }
-                match self {
-                    $(Kind::$kind => search::search(calls, &$model, budget),)*
-                }
-            }
-
-            fn replays(&self, calls: &[Call<'_>], order: &[usize]) -> bool {
-                match self {
-                    $(Kind::$kind => witness::replay(calls, &$model, order),)*
-                }
-            }
-
-            fn part(&self, call: &Call<'_>) -> Option<Value> {
-                match self {
-                    $(Kind::$kind => $model.part(call.op, call.reply),)*
-                }
-            }
-
-            fn is_read_only(&self, call: &Call<'_>) -> bool {
-                match self {
-                    $(Kind::$kind => $model.is_read_only(call.op, call.reply),)*
-                }
-            }
-
-            fn explain(&self, calls: &[Call<'_>], budget: &Budget<'_>) -> Option<Contradiction> {
-                match self {
-                    Kind::Register => register::explain(calls, budget),
-                    Kind::List => appends::explain(calls, budget),
-                    Kind::MultiRegister => together::explain(calls, budget),
-                    _ => None,
-                }
-            }
-
-            fn ties(&self) -> CallTies {
-                match self {
-                    Kind::Register | Kind::List | Kind::Set => CallTies::Values,
-                    Kind::MultiRegister => CallTies::Registers,
-                    _ => CallTies::Parts,
+                    $(Kind::$kind => (&$model, $rule),)*
                 }
             }
         }
     };
 }
+
+type Rule = fn(&[Call<'_>], &Budget<'_>) -> KeyResult;
 
 kinds! {
     Register: Register, unique::judge;
@@ -137,6 +82,42 @@ kinds! {
     OwnerMutex: OwnerMutex, |calls, _| locks::owned(calls);
     FencedLock: FencedLock, |calls, _| locks::fenced(calls);
     MultiRegister: MultiRegister, together::judge;
+}
+
+impl Judge for Kind {
+    fn rule(&self, calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
+        (self.model_and_rule().1)(calls, budget)
+    }
+
+    fn search(&self, calls: &[Call<'_>], budget: &Budget<'_>) -> SearchResult {
+        match self {
+            Kind::Register => register::decide(calls, budget),
+            Kind::List => appends::decide(calls, budget),
+            Kind::MultiRegister => together::decide(calls, budget),
+            _ => search::search(calls, self.model(), budget),
+        }
+    }
+
+    fn model(&self) -> &dyn DynModel {
+        self.model_and_rule().0
+    }
+
+    fn explain(&self, calls: &[Call<'_>], budget: &Budget<'_>) -> Option<Contradiction> {
+        match self {
+            Kind::Register => register::explain(calls, budget),
+            Kind::List => appends::explain(calls, budget),
+            Kind::MultiRegister => together::explain(calls, budget),
+            _ => None,
+        }
+    }
+
+    fn ties(&self) -> CallTies {
+        match self {
+            Kind::Register | Kind::List | Kind::Set => CallTies::Values,
+            Kind::MultiRegister => CallTies::Registers,
+            _ => CallTies::Parts,
+        }
+    }
 }
 
 /// Where nothing but appends changes a key there is more to say of a contradiction.
@@ -168,9 +149,9 @@ impl Kind {
 }
 
 /// A model that somebody brought along.
-pub(super) struct OfModel<'m, M>(pub(super) &'m M);
+pub(super) struct OfModel<'m>(pub(super) &'m dyn DynModel);
 
-impl<M: Model> OfModel<'_, M> {
+impl OfModel<'_> {
     /// The kind that it is by its own word.
     fn kind(&self) -> Option<Kind> {
         match self.0.specification()? {
@@ -181,7 +162,7 @@ impl<M: Model> OfModel<'_, M> {
     }
 }
 
-impl<M: Model> Judge for OfModel<'_, M> {
+impl Judge for OfModel<'_> {
     fn rule(&self, calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
         self.kind().map_or(KeyResult::NotCovered, |kind| kind.rule(calls, budget))
     }
@@ -193,16 +174,8 @@ impl<M: Model> Judge for OfModel<'_, M> {
         }
     }
 
-    fn replays(&self, calls: &[Call<'_>], order: &[usize]) -> bool {
-        witness::replay(calls, self.0, order)
-    }
-
-    fn part(&self, call: &Call<'_>) -> Option<Value> {
-        self.0.part(call.op, call.reply)
-    }
-
-    fn is_read_only(&self, call: &Call<'_>) -> bool {
-        self.0.is_read_only(call.op, call.reply)
+    fn model(&self) -> &dyn DynModel {
+        self.0
     }
 
     fn explain(&self, calls: &[Call<'_>], budget: &Budget<'_>) -> Option<Contradiction> {

@@ -7,8 +7,10 @@
 
 use rustc_hash::FxHashMap;
 
+use super::calls::sort_by_call;
 use super::{Call, Contradiction, KeyResult, OPEN};
 use crate::history::{Op, Reply, Value};
+use crate::sort;
 
 /// Judges the calls of one key.
 pub(super) fn judge(calls: &[Call<'_>]) -> KeyResult {
@@ -26,7 +28,7 @@ pub(super) fn judge(calls: &[Call<'_>]) -> KeyResult {
             _ => return KeyResult::NotCovered,
         }
     }
-    reads.sort_by_key(|&(at, items)| (items.len(), calls[at].call));
+    sort::by_number(&mut reads, |&(at, items)| (items.len() as u32, calls[at].call));
     match contradiction(calls, &appends, &reads) {
         Some(found) => KeyResult::Violated(found),
         None => layered(calls, &appends, &reads),
@@ -97,7 +99,7 @@ fn layered(calls: &[Call<'_>], appends: &FxHashMap<&Value, usize>, reads: &[(usi
         .filter(|(item, at)| !seen.contains(*item) && calls[**at].ret != OPEN)
         .map(|(_, &at)| at)
         .collect();
-    unseen.sort_by_key(|&at| calls[at].call);
+    sort_by_call(&mut unseen, calls);
     match layers.push(unseen) {
         Ok(()) => KeyResult::Holds(order),
         Err((early, late)) => KeyResult::Violated(inverted(calls, appends, longest, early, late)),

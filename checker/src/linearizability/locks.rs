@@ -10,12 +10,14 @@
 
 use std::collections::BTreeMap;
 
+use super::calls::sort_by_call;
 use super::lists::Layers;
 use super::placement::CallBlocks;
 use super::zones::{self, Zone};
 use super::{Call, Contradiction, KeyResult, OPEN};
 use crate::history::{Reply, Value};
 use crate::model::{Turn, owner, token};
+use crate::sort;
 
 /// An acquire, and the release after it.
 #[derive(Clone, Copy)]
@@ -74,7 +76,7 @@ pub(super) fn fenced(calls: &[Call<'_>]) -> KeyResult {
             other => other,
         };
     }
-    holds.sort_by_key(told);
+    sort::by_key(&mut holds, told);
     if let Some(pair) = holds.windows(2).find(|pair| told(&pair[0]) == told(&pair[1])) {
         let (a, b) = (pair[0].acquire, pair[1].acquire);
         let why = format!("{} and {} got the same token", calls[a], calls[b]);
@@ -130,7 +132,7 @@ fn holds(calls: &[Call<'_>]) -> Result<Vec<Hold>, KeyResult> {
     }
     let mut holds = Vec::new();
     for (_, mut own) in owners {
-        own.sort_by_key(|&at| calls[at].call);
+        sort_by_call(&mut own, calls);
         if own.windows(2).any(|pair| calls[pair[0]].ret >= calls[pair[1]].call) {
             return Err(KeyResult::NotCovered);
         }

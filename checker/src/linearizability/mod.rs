@@ -15,11 +15,11 @@
 mod appends;
 mod calls;
 mod counters;
+mod dyn_model;
 mod facts;
 mod failed;
 mod foresight;
 mod frontier;
-mod instants;
 mod keys;
 mod kinds;
 mod lists;
@@ -40,12 +40,14 @@ mod sources;
 mod states;
 mod together;
 mod turns;
+#[cfg(feature = "oracles")]
 #[doc(hidden)]
 pub mod twin;
 mod unique;
 mod witness;
 mod zones;
 
+#[cfg(any(test, feature = "oracles"))]
 mod brute;
 #[cfg(test)]
 mod tests;
@@ -62,6 +64,7 @@ pub use orders::{Break, KeyOrder, order};
 use crate::history::formats::Specification;
 use crate::history::{History, Key, Operation, Recording, Reply, visible};
 use crate::model::Model;
+use crate::sort;
 use crate::verdict::{Budget, Cause, Counterexample, Coverage, Evidence, Verdict};
 
 /// The meaning of a CAS that found another value.
@@ -208,7 +211,7 @@ fn check_keys<'h>(
     budget: &Budget<'_>,
 ) -> (Verdict, Option<Witness<'h>>) {
     // The largest first: it is the one that a budget would hit.
-    keys.sort_by_key(|(key, calls)| (std::cmp::Reverse(calls.len()), (*key).clone()));
+    sort::by_key(&mut keys, |(key, calls)| (std::cmp::Reverse(calls.len()), *key));
     let (mut undecided, mut witness) = (None, Witness::default());
     let work = KeyWork::new(&keys, against, budget);
     for ((key, calls), ruling) in keys.iter().zip(work.rulings()) {
@@ -263,10 +266,12 @@ fn decide(calls: &[Call<'_>], against: JudgedAgainst<'_>, budget: &Budget<'_>) -
         Err(reason) => return Decision::Undecided(Cause::Model { reason }),
     };
     match judge.rule(calls, budget) {
-        KeyResult::Holds(order) if judge.replays(calls, &order) => Decision::Holds(order),
+        KeyResult::Holds(order) if judge.model().replays(calls, &order) => Decision::Holds(order),
         KeyResult::Violated(found) => Decision::Contradicted(found),
         _ => match judge.search(calls, budget) {
-            search::SearchResult::Holds(order) if judge.replays(calls, &order) => Decision::Holds(order),
+            search::SearchResult::Holds(order) if judge.model().replays(calls, &order) => {
+                Decision::Holds(order)
+            }
             search::SearchResult::Holds(_) => {
                 let reason = "the order that a search found does not replay; please report this".to_owned();
                 Decision::Undecided(Cause::Evidence { reason })

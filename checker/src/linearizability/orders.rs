@@ -8,6 +8,7 @@ use super::kinds::JudgedAgainst;
 use super::{Call, Decision, FailedCas, OPEN, decide, shrink, split};
 use crate::history::formats::Specification;
 use crate::history::{Key, Operation};
+use crate::sort;
 use crate::verdict::Budget;
 
 /// An order of operations on one key.
@@ -76,7 +77,7 @@ fn longest(calls: &[Call<'_>], against: JudgedAgainst<'_>, budget: &Budget<'_>) 
     let judge = against.judge(calls).ok()?;
     let mut returns: Vec<(u32, usize)> =
         (0..calls.len()).map(|at| (calls[at].ret, at)).filter(|&(ret, _)| ret != OPEN).collect();
-    returns.sort_unstable();
+    sort::by_number(&mut returns, |&(ret, _)| ret);
     let (mut good, mut bad) = (0, returns.len());
     let mut best = Vec::new();
     // Invariant: with `good` returns there is an order, with `bad` there is none.

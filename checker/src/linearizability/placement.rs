@@ -9,9 +9,11 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
+use super::calls::sort_by_call;
 use super::zones::Zone;
-use super::{Call, OPEN, instants};
+use super::{Call, OPEN};
 use crate::history::Value;
+use crate::sort;
 use crate::verdict::Budget;
 
 /// Groups of calls, each of which stands together, in its order, at a point in time.
@@ -64,7 +66,9 @@ impl CallBlocks {
         let mut sorted: Vec<((u32, bool), (u32, u32))> =
             self.items.iter().map(|block| (block.point, block.range)).collect();
         // Blocks stand in the order of their ranges, so equal points keep it.
-        instants::sort(&mut sorted, |&((instant, forward), _)| u64::from(instant) * 2 + u64::from(forward));
+        sort::by_counting(&mut sorted, |&((instant, forward), _)| {
+            u64::from(instant) * 2 + u64::from(forward)
+        });
         let mut order = Vec::with_capacity(self.calls.len());
         sorted
             .iter()
@@ -100,9 +104,9 @@ pub(super) fn place(
     budget: &Budget<'_>,
 ) -> Option<Vec<usize>> {
     let mut sorted = differs.to_vec();
-    sorted.sort_by_key(|&at| calls[at].call);
+    sort_by_call(&mut sorted, calls);
     let mut forward: Vec<Zone> = blocks.zones().copied().filter(Zone::is_forward).collect();
-    forward.sort_by_key(Zone::f);
+    sort::by_number(&mut forward, Zone::f);
     let mut draw = Draw(0x9E37_79B9_7F4A_7C15);
     let mut unused: Vec<usize> = spare.to_vec();
     let mut best = fill(calls, blocks.arrange(), &sorted);
@@ -213,7 +217,7 @@ fn fill(calls: &[Call<'_>], order: Vec<usize>, differs: &[usize]) -> Filled {
             None => homeless.push(at),
         }
     }
-    placed.sort_by_key(|&(call, gap, _)| (gap, call));
+    sort::by_number(&mut placed, |&(call, gap, _)| (gap as u32, call));
     Filled { order: merge(order, &placed), homeless }
 }
 

@@ -12,8 +12,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::numbers::Numbers;
 use super::sources::LatestCall;
-use super::{Call, OPEN, instants};
+use super::{Call, OPEN};
 use crate::history::{Op, Value};
+use crate::sort;
 use crate::verdict::Power;
 
 /// How many other answers are tried for each call.
@@ -36,7 +37,7 @@ pub(super) fn of(calls: &[Call<'_>], in_vain: &AtomicBool) -> Option<Power> {
         |step: &Step| (step.ret != OPEN && step.left() != NONE).then(|| (step.ret, step.call, step.left()));
     let mut changes: Vec<(u32, u32, u32)> = Vec::with_capacity(steps.len());
     changes.extend(steps.iter().filter_map(left));
-    instants::sort(&mut changes, |&(ret, ..)| u64::from(ret));
+    sort::by_counting(&mut changes, |&(ret, ..)| ret);
     let (mut latest, mut next) = (LatestCall::default(), 0);
     let mut recent = Recent::new();
     for step in &steps {
@@ -96,7 +97,7 @@ fn steps<'h>(calls: &[Call<'h>]) -> (Vec<Step>, Writers) {
         put: number(call.puts()),
     };
     let mut steps: Vec<Step> = calls.iter().map(step).collect();
-    instants::sort(&mut steps, |step| u64::from(step.call));
+    sort::by_counting(&mut steps, |step| step.call);
     let writers = Writers::of(&steps, numbers.len());
     (steps, writers)
 }

@@ -10,6 +10,7 @@
 
 use super::facts::{Facts, Version};
 use super::{Call, OPEN};
+use crate::sort;
 
 /// How many transactions are looked at together...
 const STRETCH: usize = 256;
@@ -144,7 +145,7 @@ impl<'a> Order<'a> {
             readers.extend(facts.saw(at).iter().map(|&version| (version, member)));
             writers.extend(facts.put(at).iter().map(|&put| (facts.registers()[put as usize], member)));
         }
-        readers.sort_unstable();
+        sort::by_number(&mut readers, |reader| reader.0);
         let mut blocks = Vec::new();
         for readers in readers.chunk_by(|a, b| a.0 == b.0) {
             let version = readers[0].0;

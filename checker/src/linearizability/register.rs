@@ -67,7 +67,7 @@ fn refuted(kept: &[KeptCall<'_>], start: InitialValue, budget: &Budget<'_>) -> b
         InitialValue::Whatever => calls.iter().filter_map(Call::observes).collect(),
         InitialValue::Initially => Vec::new(),
     };
-    values.sort_unstable();
+    values.sort();
     values.dedup();
     // A few of the values that the register may have held before the stretch: each is a write before everything.
     values.into_iter().take(SECOND_STARTS).any(|value| {

@@ -14,11 +14,14 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::calls::sort_by_call;
+use super::dyn_model::DynModel;
 use super::facts::{Facts, ShortestCalls};
 use super::foresight::Foresight;
 use super::states::States;
-use super::{Call, OPEN, witness};
-use crate::model::{Class, Model};
+use super::{Call, OPEN};
+use crate::model::Class;
+use crate::sort;
 use crate::verdict::{Budget, Cause};
 
 /// The result of the search.
@@ -33,14 +36,14 @@ pub(super) enum SearchResult {
 }
 
 /// Decides the calls of one key.
-pub(super) fn search<M: Model>(calls: &[Call<'_>], model: &M, budget: &Budget<'_>) -> SearchResult {
+pub(super) fn search(calls: &[Call<'_>], model: &dyn DynModel, budget: &Budget<'_>) -> SearchResult {
     search_with(calls, model, SearchLimit::Endless, budget)
 }
 
 /// The same as long as it goes well: it gives up, undecided, once so many choices turned out to be wrong.
-pub(super) fn search_hastily<M: Model>(
+pub(super) fn search_hastily(
     calls: &[Call<'_>],
-    model: &M,
+    model: &dyn DynModel,
     wrong: u64,
     budget: &Budget<'_>,
 ) -> SearchResult {
@@ -54,13 +57,13 @@ enum SearchLimit {
     Wrong(u64),
 }
 
-fn search_with<M: Model>(
+fn search_with(
     calls: &[Call<'_>],
-    model: &M,
+    model: &dyn DynModel,
     patience: SearchLimit,
     budget: &Budget<'_>,
 ) -> SearchResult {
-    if let Some(unknown) = calls.iter().find(|call| model.class(call.op).is_none()) {
+    if let Some(unknown) = calls.iter().find(|call| model.class(call).is_none()) {
         return SearchResult::Undecided(Cause::Model {
             reason: format!("the model does not know {unknown}"),
         });
@@ -70,7 +73,7 @@ fn search_with<M: Model>(
         match explore(&plan, model, (Unknowns::Unlimited, patience), budget) {
             SearchResult::Holds(order) => {
                 if let Some(order) = within_limits(&plan, order)
-                    && witness::replay(calls, model, &order)
+                    && model.replays(calls, &order)
                 {
                     return SearchResult::Holds(order);
                 }
@@ -94,14 +97,15 @@ pub(super) enum Unknowns {
 }
 
 /// The search without a limit on unknown calls, by itself.
-pub(super) fn relaxed<M: Model>(calls: &[Call<'_>], model: &M, budget: &Budget<'_>) -> SearchResult {
+#[cfg(any(test, feature = "oracles"))]
+pub(super) fn relaxed(calls: &[Call<'_>], model: &dyn DynModel, budget: &Budget<'_>) -> SearchResult {
     let Some(plan) = Plan::new(calls, model) else { return SearchResult::Violated };
     let unknowns = if plan.can_relax(model) { Unknowns::Unlimited } else { Unknowns::Counted };
     explore(&plan, model, (unknowns, SearchLimit::Endless), budget)
 }
 
 /// The exact search without a look at values: a second opinion on all that relies on them.
-pub(super) fn blind<M: Model>(calls: &[Call<'_>], model: &M, budget: &Budget<'_>) -> SearchResult {
+pub(super) fn blind(calls: &[Call<'_>], model: &dyn DynModel, budget: &Budget<'_>) -> SearchResult {
     explore(&Plan::blind(calls, model), model, (Unknowns::Counted, SearchLimit::Endless), budget)
 }
 
@@ -119,9 +123,9 @@ fn within_limits(plan: &Plan<'_>, mut order: Vec<usize>) -> Option<Vec<usize>> {
     Some(order)
 }
 
-fn explore<M: Model>(
+fn explore(
     plan: &Plan<'_>,
-    model: &M,
+    model: &dyn DynModel,
     (unknowns, patience): (Unknowns, SearchLimit),
     budget: &Budget<'_>,
 ) -> SearchResult {
@@ -132,7 +136,7 @@ fn explore<M: Model>(
             SearchLimit::Wrong(wrong) => wrong,
         },
         plan,
-        states: States::new(model),
+        states: model.states(),
         order: Vec::new(),
         foresight: plan.facts.as_ref().map(|facts| Foresight::new(&plan.calls, facts)),
         seen: FxHashSet::default(),
@@ -163,7 +167,7 @@ struct Plan<'h> {
 
 impl<'h> Plan<'h> {
     /// `None` if the calls contradict each other.
-    fn new<M: Model>(calls: &[Call<'h>], model: &M) -> Option<Self> {
+    fn new(calls: &[Call<'h>], model: &dyn DynModel) -> Option<Self> {
         match Facts::of(calls, model.specification()) {
             None => Some(Self::blind(calls, model)),
             Some(facts) => {
@@ -175,21 +179,21 @@ impl<'h> Plan<'h> {
     }
 
     /// As much as there is to say without a look at values.
-    fn blind<M: Model>(calls: &[Call<'h>], model: &M) -> Self {
+    fn blind(calls: &[Call<'h>], model: &dyn DynModel) -> Self {
         let rank = calls.iter().map(|call| call.ret).collect();
         Self::of(calls.to_vec(), model, rank, unknowns(calls), None)
     }
 
-    fn of<M: Model>(
+    fn of(
         calls: Vec<Call<'h>>,
-        model: &M,
+        model: &dyn DynModel,
         rank: Vec<u32>,
         unknown: Vec<usize>,
         facts: Option<Facts>,
     ) -> Self {
         let mut done: Vec<usize> = (0..calls.len()).filter(|&at| calls[at].ret != OPEN).collect();
-        done.sort_by_key(|&at| (calls[at].call, calls[at].ret));
-        let read_only = done.iter().map(|&at| model.is_read_only(calls[at].op, calls[at].reply)).collect();
+        sort::by_number(&mut done, |&at| (calls[at].call, calls[at].ret));
+        let read_only = done.iter().map(|&at| model.is_read_only(&calls[at])).collect();
         let mut classes: Vec<Vec<usize>> = Vec::new();
         let mut class_of = FxHashMap::default();
         for at in unknown {
@@ -199,7 +203,7 @@ impl<'h> Plan<'h> {
             }
             classes[class].push(at);
         }
-        classes.iter_mut().for_each(|class| class.sort_by_key(|&at| calls[at].call));
+        classes.iter_mut().for_each(|class| sort_by_call(class, &calls));
         let mut numbers = FxHashMap::default();
         let alike = done
             .iter()
@@ -213,12 +217,12 @@ impl<'h> Plan<'h> {
 
     /// Whether unknown calls without limit are a smaller question. Not where they could go on to new states for ever, as
     /// appends do.
-    fn can_relax<M: Model>(&self, model: &M) -> bool {
+    fn can_relax(&self, model: &dyn DynModel) -> bool {
         let bounded = |class: &Vec<usize>| {
-            matches!(model.class(self.calls[class[0]].op), Some(Class::Blind | Class::Conditional))
+            matches!(model.class(&self.calls[class[0]]), Some(Class::Blind | Class::Conditional))
         };
         !self.classes.is_empty()
-            && self.calls.iter().all(|call| model.class(call.op) != Some(Class::Total))
+            && self.calls.iter().all(|call| model.class(call) != Some(Class::Total))
             && self.classes.iter().all(bounded)
     }
 }
@@ -331,12 +335,12 @@ struct Frame {
     placed: usize,
 }
 
-struct Search<'a, 'h, 'm, 'b, M: Model> {
+struct Search<'a, 'h, 'b> {
     unknowns: Unknowns,
     /// How many choices may turn out to be wrong.
     wrong: u64,
     plan: &'a Plan<'h>,
-    states: States<'m, M>,
+    states: Box<dyn States + 'a>,
     /// The calls that are placed, by their positions.
     order: Vec<usize>,
     foresight: Option<Foresight<'a>>,
@@ -350,7 +354,7 @@ struct Search<'a, 'h, 'm, 'b, M: Model> {
     budget: &'a Budget<'b>,
 }
 
-impl<M: Model> Search<'_, '_, '_, '_, M> {
+impl Search<'_, '_, '_> {
     fn run(mut self) -> SearchResult {
         let start = Configuration { state: 0, base: 0, window: Vec::new(), used: Vec::new() };
         let mut stack = vec![self.enter(start)];
@@ -484,7 +488,7 @@ impl<M: Model> Search<'_, '_, '_, '_, M> {
             // One that changes nothing explains nothing.
             moves.extend(next.filter(|&next| next != at.state).map(|next| Move::Unknown(class, next)));
             // The first of these moves will find that the memory is spent.
-            if !moves.is_empty() && self.states.bytes > self.budget.memory_bytes {
+            if !moves.is_empty() && self.states.bytes() > self.budget.memory_bytes {
                 return moves;
             }
         }
@@ -514,12 +518,12 @@ impl<M: Model> Search<'_, '_, '_, '_, M> {
         };
         // A frame holds a configuration and its choices.
         let frames = depth * (size_of::<Frame>() + 256);
-        if self.bytes + self.states.bytes + frames > self.budget.memory_bytes {
+        if self.bytes + self.states.bytes() + frames > self.budget.memory_bytes {
             return Some(Cause::Memory { reached: reached() });
         }
         // Of all choices those that stand are on the stack.
         let impatient = self.steps.saturating_sub(depth as u64) > self.wrong;
-        let work = self.steps + (self.states.moved / MOVED_IN_A_STEP) as u64;
+        let work = self.steps + (self.states.moved() / MOVED_IN_A_STEP) as u64;
         let due = work >= self.looked + STEPS_BETWEEN_LOOKS;
         if due {
             self.looked = work;

@@ -10,9 +10,11 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::calls::sort_by_call;
 use super::lists::Layers;
 use super::{Call, Contradiction, KeyResult, OPEN};
 use crate::history::{Op, Reply, Value};
+use crate::sort;
 
 /// The first add of an element, and the ranks of the first and the last read (by size) that show it.
 struct Added {
@@ -38,7 +40,7 @@ pub(super) fn judge(calls: &[Call<'_>]) -> KeyResult {
             _ => return KeyResult::NotCovered,
         }
     }
-    reads.sort_by_key(|&(at, items)| (items.len(), calls[at].call));
+    sort::by_number(&mut reads, |&(at, items)| (items.len() as u32, calls[at].call));
     let mut order = Vec::with_capacity(calls.len());
     let mut layers = Layers { calls: &spans, latest: (0, 0), order: &mut order };
     let done = grow(calls, &mut adds, &reads, &mut layers).and_then(|()| {
@@ -56,7 +58,7 @@ fn with_repeated(calls: &[Call<'_>], order: Vec<usize>) -> Vec<usize> {
     let mut left: Vec<bool> = calls.iter().map(|call| call.ret != OPEN).collect();
     order.iter().for_each(|&at| left[at] = false);
     let mut repeated: Vec<usize> = (0..calls.len()).filter(|&at| left[at]).collect();
-    repeated.sort_by_key(|&at| calls[at].ret);
+    sort::by_number(&mut repeated, |&at| calls[at].ret);
     let mut repeated = repeated.into_iter().peekable();
     let mut whole = Vec::with_capacity(calls.len());
     for at in order {
@@ -128,7 +130,7 @@ fn torn(calls: &[Call<'_>], reads: &[(usize, &[Value])], rank: usize) -> Contrad
 }
 
 fn push(calls: &[Call<'_>], layers: &mut Layers<'_, '_>, mut layer: Vec<usize>) -> Result<(), Contradiction> {
-    layer.sort_by_key(|&at| calls[at].call);
+    sort_by_call(&mut layer, calls);
     layers.push(layer).map_err(|(early, late)| inverted(calls, returned_first(calls, early), late))
 }
 

@@ -53,7 +53,7 @@ fn is_violated(kept: &[KeptCall<'_>], judge: &dyn Judge, budget: &Budget<'_>) ->
     let calls = calls_of(kept);
     match judge.rule(&calls, budget) {
         KeyResult::Violated(_) => true,
-        KeyResult::Holds(order) if judge.replays(&calls, &order) => false,
+        KeyResult::Holds(order) if judge.model().replays(&calls, &order) => false,
         _ => judge.search(&calls, budget) == SearchResult::Violated,
     }
 }
@@ -183,7 +183,7 @@ pub(super) fn chosen<'h>(calls: &[Call<'h>], picked: FxHashSet<usize>) -> Vec<Ke
 fn reduce<'h>(
     mut kept: Vec<KeptCall<'h>>,
     judge: &dyn Judge,
-    violated: &impl Fn(&[KeptCall<'h>]) -> bool,
+    violated: &dyn Fn(&[KeptCall<'h>]) -> bool,
     expired: &dyn Fn() -> bool,
 ) -> Vec<KeptCall<'h>> {
     let mut chunk = (kept.len() / 2).max(1);
@@ -201,7 +201,7 @@ fn reduce<'h>(
 fn shortest_prefix<'h>(
     all: Vec<KeptCall<'h>>,
     judge: &dyn Judge,
-    violated: &impl Fn(&[KeptCall<'h>]) -> bool,
+    violated: &dyn Fn(&[KeptCall<'h>]) -> bool,
     budget: &Budget<'_>,
 ) -> Vec<KeptCall<'h>> {
     let mut returns: Vec<u32> = all.iter().map(|k| k.call.ret).filter(|&ret| ret != OPEN).collect();
@@ -229,7 +229,7 @@ pub(super) fn prefix<'h>(calls: &[Call<'h>], judge: &dyn Judge, until: u32) -> V
 fn cut_off<'h>(all: &[KeptCall<'h>], judge: &dyn Judge, until: u32) -> Vec<KeptCall<'h>> {
     all.iter()
         .filter(|k| k.call.call <= until)
-        .filter(|k| k.call.ret <= until || !judge.is_read_only(&k.call))
+        .filter(|k| k.call.ret <= until || !judge.model().is_read_only(&k.call))
         .map(|k| match k.call.ret <= until {
             true => *k,
             false => KeptCall { call: Call { ret: OPEN, reply: None, ..k.call }, position: k.position },
@@ -242,7 +242,7 @@ fn without_chunks<'h>(
     mut kept: Vec<KeptCall<'h>>,
     chunk: usize,
     judge: &dyn Judge,
-    violated: &impl Fn(&[KeptCall<'h>]) -> bool,
+    violated: &dyn Fn(&[KeptCall<'h>]) -> bool,
     expired: &dyn Fn() -> bool,
 ) -> Vec<KeptCall<'h>> {
     let mut end = kept.len();

@@ -10,8 +10,10 @@
 
 use rustc_hash::FxHashMap;
 
-use super::{Call, OPEN, instants};
+use super::calls::sort_by_call;
+use super::{Call, OPEN};
 use crate::history::{Op, Value};
+use crate::sort;
 
 /// The writers of a value, sorted by the instant of the call.
 #[derive(Default)]
@@ -79,7 +81,7 @@ pub(super) fn find(calls: &[Call<'_>]) -> Option<Stale> {
     let changes = by_return(calls);
     let mut observers: Vec<usize> =
         (0..calls.len()).filter(|&at| calls[at].ret != OPEN && calls[at].observes().is_some()).collect();
-    observers.sort_by_key(|&at| calls[at].call);
+    sort_by_call(&mut observers, calls);
     let (mut latest, mut next) = (LatestCall::default(), 0);
     for reader in observers {
         while let Some(&at) = changes.get(next).filter(|&&at| calls[at].ret < calls[reader].call) {
@@ -172,14 +174,14 @@ pub(super) fn leaves<'h>(call: &Call<'h>) -> Option<&'h Value> {
 fn by_return(calls: &[Call<'_>]) -> Vec<usize> {
     let mut known: Vec<usize> =
         (0..calls.len()).filter(|&at| calls[at].ret != OPEN && leaves(&calls[at]).is_some()).collect();
-    instants::sort(&mut known, |&at| u64::from(calls[at].ret));
+    sort::by_counting(&mut known, |&at| calls[at].ret);
     known
 }
 
 /// The writers of each value.
 fn makers<'h>(calls: &[Call<'h>]) -> FxHashMap<&'h Value, ValueWriters> {
     let mut by_call: Vec<usize> = (0..calls.len()).collect();
-    by_call.sort_by_key(|&at| calls[at].call);
+    sort_by_call(&mut by_call, calls);
     let mut makers: FxHashMap<&Value, ValueWriters> = FxHashMap::default();
     for at in by_call {
         let Some(value) = calls[at].puts() else { continue };

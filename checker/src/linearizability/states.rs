@@ -17,15 +17,24 @@ const PLACES: usize = 96;
 /// How many bytes in memory stand for one that a hash reads: trees are half full, and small values take the place of large.
 const SPREAD: usize = 3;
 
-/// Every state met so far, by number.
-pub(super) struct States<'m, M: Model> {
+/// Every state met so far, by number. The initial state has the number 0.
+pub(super) trait States {
+    /// The state after this call, if it is legal.
+    fn step(&mut self, state: u32, call: &Call<'_>) -> Option<u32>;
+
+    /// About how many bytes the states hold.
+    fn bytes(&self) -> usize;
+
+    /// About how many bytes of states were read and written by all steps.
+    fn moved(&self) -> usize;
+}
+
+pub(super) struct StateTable<'m, M: Model> {
     model: &'m M,
     known: Vec<Known<M::State>>,
     numbers: FxHashMap<Rc<M::State>, u32>,
-    /// About how many bytes they hold.
-    pub(super) bytes: usize,
-    /// About how many bytes of states were read and written by all steps.
-    pub(super) moved: usize,
+    bytes: usize,
+    moved: usize,
 }
 
 struct Known<S> {
@@ -33,17 +42,27 @@ struct Known<S> {
     bytes: usize,
 }
 
-impl<'m, M: Model> States<'m, M> {
-    /// Knows the initial state, which has the number 0.
+impl<'m, M: Model> StateTable<'m, M> {
     pub(super) fn new(model: &'m M) -> Self {
         let mut states =
-            States { model, known: Vec::new(), numbers: FxHashMap::default(), bytes: 0, moved: 0 };
+            StateTable { model, known: Vec::new(), numbers: FxHashMap::default(), bytes: 0, moved: 0 };
         states.add(model.initial());
         states
     }
 
-    /// The state after this call, if it is legal.
-    pub(super) fn step(&mut self, state: u32, call: &Call<'_>) -> Option<u32> {
+    fn add(&mut self, state: M::State) -> u32 {
+        let number = self.known.len() as u32;
+        let bytes = PLACES + size_of::<M::State>() + SPREAD * read_by_hash(&state);
+        self.bytes += bytes;
+        let state = Rc::new(state);
+        self.numbers.insert(state.clone(), number);
+        self.known.push(Known { state, bytes });
+        number
+    }
+}
+
+impl<M: Model> States for StateTable<'_, M> {
+    fn step(&mut self, state: u32, call: &Call<'_>) -> Option<u32> {
         let Known { state: before, bytes } = &self.known[state as usize];
         self.moved += bytes;
         let next = self.model.step(before, call.op, call.reply)?;
@@ -56,14 +75,12 @@ impl<'m, M: Model> States<'m, M> {
         }
     }
 
-    fn add(&mut self, state: M::State) -> u32 {
-        let number = self.known.len() as u32;
-        let bytes = PLACES + size_of::<M::State>() + SPREAD * read_by_hash(&state);
-        self.bytes += bytes;
-        let state = Rc::new(state);
-        self.numbers.insert(state.clone(), number);
-        self.known.push(Known { state, bytes });
-        number
+    fn bytes(&self) -> usize {
+        self.bytes
+    }
+
+    fn moved(&self) -> usize {
+        self.moved
     }
 }
 

@@ -11,7 +11,8 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use super::{Call, Contradiction, KeyResult, OPEN};
+use super::calls::events;
+use super::{Call, Contradiction, KeyResult};
 use crate::model::Turn;
 
 /// Judges the calls of one mutex.
@@ -19,18 +20,9 @@ pub(super) fn judge(calls: &[Call<'_>]) -> KeyResult {
     let Some(turns) = calls.iter().map(|call| Turn::of(call.op)).collect::<Option<Vec<Turn>>>() else {
         return KeyResult::NotCovered;
     };
-    // Calls stand before returns of the same instant: intervals that touch are concurrent.
-    let mut events: Vec<(u32, bool, usize)> = Vec::with_capacity(calls.len() * 2);
-    for (at, call) in calls.iter().enumerate() {
-        events.push((call.call, false, at));
-        if call.ret != OPEN {
-            events.push((call.ret, true, at));
-        }
-    }
-    events.sort_unstable();
     let mut mutex = Lazy { open: [BinaryHeap::new(), BinaryHeap::new()], held: false, order: Vec::new() };
     let mut done = vec![false; calls.len()];
-    for (_, returns, at) in events {
+    for (_, returns, at) in events(calls) {
         let own = turns[at] as usize;
         if !returns {
             mutex.open[own].push(Reverse((calls[at].ret, at)));
@@ -90,7 +82,8 @@ fn contradiction(calls: &[Call<'_>], turns: &[Turn], failing: usize) -> Contradi
             false => (calls[at].ret, true, at),
         })
         .collect();
-    steps.sort_unstable_by(|a, b| b.cmp(a));
+    steps.sort_unstable();
+    steps.reverse();
     let (mut must, mut may) = (Vec::new(), Vec::new());
     for (_, other, at) in steps {
         match other {

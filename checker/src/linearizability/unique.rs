@@ -11,6 +11,7 @@
 
 use std::ops::Range;
 
+use super::calls::sort_by_call;
 use super::numbers::Numbers;
 use super::placement::CallBlocks;
 use super::sources::{old_value, unwritten};
@@ -156,7 +157,7 @@ impl<'c, 'h> Values<'c, 'h> {
         // The calls of a recording are in this order already.
         if !self.calls.is_sorted_by_key(|call| call.call) {
             for known in &self.known {
-                self.reads[known.reads()].sort_by_key(|&at| self.calls[at].call);
+                sort_by_call(&mut self.reads[known.reads()], self.calls);
             }
         }
     }

@@ -4,7 +4,7 @@
 //! A zone has `f`, the smallest return, and `s`, the largest call of its operations; zone A must precede zone B if
 //! `f_A < s_B`. Reference: Gibbons & Korach, Testing Shared Memories, SIAM J. Computing 1997.
 
-use super::instants;
+use crate::sort;
 
 /// One group.
 #[derive(Clone, Copy, Debug)]
@@ -39,7 +39,7 @@ pub(super) fn conflict<'z>(zones: impl Iterator<Item = &'z Zone> + Clone) -> Opt
     // The instants are copied, so that sorting and searching stay within one array.
     let spans = zones.clone().enumerate().map(|(at, zone)| (zone.f(), zone.s(), at));
     let mut forward: Vec<(u32, u32, usize)> = spans.filter(|(f, s, _)| f < s).collect();
-    instants::sort(&mut forward, |&(f, s, _)| u64::from(f) << 32 | u64::from(s));
+    sort::by_counting(&mut forward, |&(f, s, _)| (f, s));
     for (&(_, s, earlier), &(f, _, later)) in forward.iter().zip(forward.iter().skip(1)) {
         if f < s {
             return Some((earlier, later));
@@ -48,7 +48,7 @@ pub(super) fn conflict<'z>(zones: impl Iterator<Item = &'z Zone> + Clone) -> Opt
     // The forward zones are disjoint from here on, so only the last one that starts before can hold a backward one.
     let mut before = 0;
     for (at, zone) in zones.enumerate().filter(|(_, zone)| !zone.is_forward()) {
-        before = instants::partition_near(&forward, before, |&(f, ..)| f < zone.s());
+        before = partition_near(&forward, before, |&(f, ..)| f < zone.s());
         if let Some(&(_, s, holder)) = forward[..before].last()
             && zone.f() < s
         {
@@ -56,4 +56,29 @@ pub(super) fn conflict<'z>(zones: impl Iterator<Item = &'z Zone> + Clone) -> Opt
         }
     }
     None
+}
+
+/// Finds the result of [`slice::partition_point`]. It is faster if the result is close to `guess`.
+fn partition_near<T>(items: &[T], guess: usize, is_before: impl Fn(&T) -> bool) -> usize {
+    const CLOSE: usize = 16;
+    let (from, to) = (guess.saturating_sub(CLOSE).min(items.len()), (guess + CLOSE).min(items.len()));
+    if items[..from].last().is_none_or(&is_before) && !items.get(to).is_some_and(&is_before) {
+        return from + items[from..to].partition_point(is_before);
+    }
+    items.partition_point(is_before)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_guess_never_changes_the_partition() {
+        for length in [0, 1, 40, 90] {
+            let items: Vec<usize> = (0..length).collect();
+            for (point, guess) in (0..=length).flat_map(|point| (0..120).map(move |guess| (point, guess))) {
+                assert_eq!(partition_near(&items, guess, |&item| item < point), point, "{length} {guess}");
+            }
+        }
+    }
 }

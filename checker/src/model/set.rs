@@ -44,7 +44,11 @@ impl Model for GrowSet {
             }
             // A member that is listed twice is no set.
             (Op::Members { .. }, Some(Reply::Value(Value::List(seen)))) => {
-                seen.len() == state.len() && seen.iter().collect::<BTreeSet<_>>().into_iter().eq(&state)
+                seen.len() == state.len() && {
+                    let mut members: Vec<&Value> = seen.iter().collect();
+                    members.sort();
+                    members.into_iter().eq(&state)
+                }
             }
             (Op::Members { .. }, Some(Reply::Value(Value::Nil))) => state.is_empty(),
             (Op::Members { .. }, None) => true,

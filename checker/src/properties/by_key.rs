@@ -16,7 +16,7 @@ pub(super) fn judge_keys(
     run: &PackedRun<'_>,
     budget: &Budget<'_>,
     unit: &str,
-    judge: impl Fn(&[Operation<'_>]) -> Examined,
+    judge: &dyn Fn(&[Operation<'_>]) -> Examined,
 ) -> Verdict {
     let mut keys: BTreeMap<&Key, Vec<usize>> = BTreeMap::new();
     for (at, operation) in run.history.operations().enumerate() {

@@ -3,6 +3,7 @@
 //! Invariant: a node starts again with the latest configuration of what its disk kept, which may be an older one than it had
 //! before. Where in the log that stands is known only if it is the one that it had.
 
+use crate::sort;
 use crate::trace::{ConfigState, PackedTrace, SnapshotState, Span, TraceEvent, TraceEventKind, TracedNode};
 
 /// The voters that count: one set, or two sets that each need a majority.
@@ -32,7 +33,7 @@ impl VoterSets {
     /// Everybody who counts, sorted.
     pub(super) fn everybody(&self) -> Vec<TracedNode> {
         let mut all: Vec<TracedNode> = self.members.iter().chain(&self.outgoing).copied().collect();
-        all.sort_unstable();
+        sort_nodes(&mut all);
         all.dedup();
         all
     }
@@ -41,7 +42,7 @@ impl VoterSets {
     fn same_sets(&self, other: &VoterSets) -> bool {
         let set = |nodes: &[TracedNode]| {
             let mut nodes = nodes.to_vec();
-            nodes.sort_unstable();
+            sort_nodes(&mut nodes);
             nodes
         };
         set(&self.members) == set(&other.members) && set(&self.outgoing) == set(&other.outgoing)
@@ -56,6 +57,10 @@ impl VoterSets {
             false => format!("{} and before {}", names(&self.members), names(&self.outgoing)),
         }
     }
+}
+
+pub(super) fn sort_nodes(nodes: &mut [TracedNode]) {
+    sort::by_number(nodes, |node| u32::from(node.0));
 }
 
 /// The configurations of one node while its trace is read.

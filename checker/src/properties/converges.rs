@@ -23,7 +23,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
 };
 
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
-    judge_keys(run, budget, "final reads", |operations| {
+    judge_keys(run, budget, "final reads", &|operations| {
         let is_update = |call: &&Operation<'_>| matches!(call.op.name(), "add" | "increment");
         let updates: Vec<&Operation<'_>> = operations.iter().filter(is_update).collect();
         let Some(first) = updates.first() else { return Ok(0) };

@@ -36,7 +36,7 @@ fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
         excused.set(excused.get() + missing);
         Ok(acknowledged)
     };
-    let mut verdict = judge_keys(run, budget, "acknowledged elements", judge_queue);
+    let mut verdict = judge_keys(run, budget, "acknowledged elements", &judge_queue);
     if let (Verdict::Holds(coverage), missing @ 1..) = (&mut verdict, excused.get()) {
         coverage.unit += &format!(" ({missing} missing, which dequeues of unknown outcome may have taken)");
     }

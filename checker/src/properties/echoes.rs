@@ -18,7 +18,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
 };
 
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
-    judge_keys(run, budget, "answered calls", |operations| {
+    judge_keys(run, budget, "answered calls", &|operations| {
         let mut examined = 0;
         for call in operations {
             let Some((sent, got)) = argument(call, "echo").zip(answer(call)) else { continue };

@@ -1,5 +1,6 @@
 //! Trace events as evidence: who, when, and what in words.
 
+use crate::sort;
 use crate::trace::{
     ConfigState, PackedTrace, SnapshotState, Span, TraceEventKind, TracedEntry, TracedReadMode, TracedRole,
 };
@@ -8,7 +9,7 @@ use crate::verdict::{Counterexample, Evidence, Verdict};
 /// A violation that these events prove. Put in the order of time.
 pub(super) fn violated(summary: String, items: Vec<Evidence>) -> Verdict {
     let mut evidence = items;
-    evidence.sort_by_key(|item| item.start);
+    sort::by_number(&mut evidence, |item| item.start);
     evidence.dedup();
     debug_assert!(!evidence.is_empty());
     Verdict::Violated(Counterexample { summary, evidence })

@@ -62,8 +62,8 @@ impl RecordedExercise {
     /// Judges a recording of this workload. A history does not mark its final polls, so the end of our own logs is not judged.
     pub fn judge(self, recording: &Recording, budget: &Budget<'_>) -> Verdict {
         let settings = [("tail", "may-lag"), ("start", "exact")];
-        let params =
-            Params(settings.map(|(name, word)| (name.to_owned(), Param::Text(word.to_owned()))).into());
+        let mut params = Params::default();
+        params.0.extend(settings.map(|(name, word)| (name.to_owned(), Param::Text(word.to_owned()))));
         let check = |history: &Recording| {
             let run = PackedRun { history, final_reads_from: None, trace: &PackedTrace::default() };
             (self.property().judge_packed)(&run, &params, budget)

@@ -11,6 +11,7 @@ use super::{PackedRun, PropertyInput, PropertyKind};
 use crate::history::formats::Specification;
 use crate::linearizability::{self, FailedCas};
 use crate::params::{Param, Params, Setting, SettingType};
+use crate::sort;
 use crate::transactions::{self, Consistency, Isolation, Objects, Transactions};
 use crate::verdict::{Budget, Coverage, Verdict};
 
@@ -51,7 +52,7 @@ fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
         }
         Verdict::Violated(mut proof) => {
             // The report of a run shows evidence by time, not in the order of the cycle.
-            proof.evidence.sort_by_key(|evidence| evidence.start);
+            sort::by_number(&mut proof.evidence, |evidence| evidence.start);
             Verdict::Violated(proof)
         }
         undecided @ Verdict::Inconclusive(_) => undecided,

@@ -23,6 +23,7 @@ use crate::history::{Key, Op, Recording, Value};
 use crate::linearizability::{self, Call, Contradiction, FailedCas, KeyResult, OPEN};
 use crate::model::Turn;
 use crate::params::Params;
+use crate::sort;
 use crate::verdict::{Budget, Cause, Coverage, Verdict};
 pub(super) use counters::judge as of_counters;
 use overwritten::{Hidden, Timeline};
@@ -204,7 +205,7 @@ fn replaced_by_nothing<'h>(
     }
     let mut judged = updates.to_vec();
     judged.push(read);
-    judged.sort_by_key(|call| call.call);
+    sort::by_number(&mut judged, |call| call.call);
     match linearizability::judge_key(&judged, budget) {
         KeyResult::Holds(_) => Ok(None),
         KeyResult::Undecided(cause) => Err(cause),

@@ -22,6 +22,7 @@ use crate::history::{Key, Operation, ProcessId, Reply, Value};
 use crate::linearizability::describe;
 use crate::model::{Turn, owner, token};
 use crate::params::Params;
+use crate::sort;
 use crate::verdict::{Budget, Cause, Coverage, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
@@ -191,7 +192,7 @@ impl<'s, 'h> Before<'s, 'h> {
     fn new(sessions: &'s SessionIndex<'h>, calls: &[HolderCall]) -> Self {
         let returned = |call: &HolderCall| Some((sessions.operation(call.at).acknowledged()?.index, *call));
         let mut left: Vec<(usize, HolderCall)> = calls.iter().filter_map(returned).collect();
-        left.sort_by_key(|(returned, _)| std::cmp::Reverse(*returned));
+        sort::by_number(&mut left, |(returned, _)| std::cmp::Reverse(*returned));
         Self { sessions, left, largest: None }
     }
 

@@ -9,10 +9,11 @@
 //! configurations and two majorities that could decide differently. Reference: Ongaro's thesis, section 4.1; Ongaro &
 //! Ousterhout, section 6.
 
-use super::configurations::{TracedConfigurations, VoterSets};
+use super::configurations::{TracedConfigurations, VoterSets, sort_nodes};
 use super::walk::Walk;
 use super::{PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
+use crate::sort;
 use crate::trace::{ConfigState, PackedTrace, TraceEventKind, TracedNode};
 use crate::verdict::{Budget, Cause, Verdict};
 
@@ -60,7 +61,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
 fn apart(old: &VoterSets, new: &VoterSets) -> Result<Option<[Vec<TracedNode>; 2]>, String> {
     let mut all = old.everybody();
     all.extend(new.everybody());
-    all.sort_unstable();
+    sort_nodes(&mut all);
     all.dedup();
     if all.len() > NODES_MAX {
         return Err(format!("a change of configuration concerns {} nodes, more than {NODES_MAX}", all.len()));
@@ -71,7 +72,7 @@ fn apart(old: &VoterSets, new: &VoterSets) -> Result<Option<[Vec<TracedNode>; 2]
     };
     // Smaller sets first, so that what is shown is small.
     let mut sets: Vec<u32> = (0..1 << all.len()).collect();
-    sets.sort_by_key(|set| set.count_ones());
+    sort::by_number(&mut sets, |set| set.count_ones());
     let found = sets.into_iter().map(|set| [chosen(set, true), chosen(set, false)]);
     Ok(found.into_iter().find(|[one, other]| old.is_quorum(one) && new.is_quorum(other)))
 }

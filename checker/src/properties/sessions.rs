@@ -9,6 +9,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::history::{Key, Op, Operation, Recording, Reply, Value};
 use crate::linearizability;
+use crate::sort;
 use crate::verdict::{Budget, Cause, Counterexample, Evidence, Verdict};
 
 /// The operations of a history, and the updates of each key.
@@ -200,7 +201,7 @@ impl<'h> SessionIndex<'h> {
         shown.dedup();
         let mut evidence: Vec<Evidence> =
             shown.into_iter().map(|at| linearizability::evidence(&self.operation(at))).collect();
-        evidence.sort_by_key(|item| item.start);
+        sort::by_number(&mut evidence, |item| item.start);
         Verdict::Violated(Counterexample { summary, evidence })
     }
 }

@@ -20,7 +20,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
 };
 
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
-    judge_keys(run, budget, "ids", |operations| {
+    judge_keys(run, budget, "ids", &|operations| {
         let mut given = FxHashMap::default();
         for call in operations.iter().filter(|call| call.op.name() == "generate") {
             let Some(id) = answer(call) else { continue };

@@ -14,6 +14,7 @@ use super::shortest::{Link, Orders, Reads, Shape};
 use super::versions::Versions;
 use super::watch::BudgetWatch;
 use super::{Transactions, explain};
+use crate::sort;
 use crate::verdict::Cause;
 
 /// A kind of cycle: one dependency of the kind `must`, closed by a way of others.
@@ -157,7 +158,7 @@ fn begun<const APART: bool>(
     }
     let mut begun: Vec<Begun> = begun.into_iter().flatten().collect();
     // Of the small ones the earliest first: there things began to go wrong.
-    begun.sort_by_key(|begun| (begun.members.len() / SMALL, begun.members[0]));
+    sort::by_key(&mut begun, |begun| (begun.members.len() / SMALL, begun.members[0]));
     Ok(begun)
 }
 

@@ -37,9 +37,8 @@ pub use explain::{Dependency, dependencies, describe};
 pub use level::{Consistency, Isolation};
 pub use read::{RecordedTransactions, TransactionReader, looks_like, objects_in, read, read_from};
 
-use std::collections::BTreeSet;
-
 use crate::history::{ProcessId, Value};
+use crate::sort;
 use crate::verdict::{Budget, Cause, Counterexample, Coverage, Verdict};
 use anomaly::FoundAnomaly;
 use watch::BudgetWatch;
@@ -172,10 +171,12 @@ pub fn check_at(
         }
         (Objects::Lists, _) => look(transactions, level, &mut watch, &mut found),
     };
-    found.sort_by_key(FoundAnomaly::rank);
+    sort::by_key(&mut found, FoundAnomaly::rank);
     found.retain(|found| level.forbids(found.anomaly));
     if let Some(first) = found.first() {
-        let names: BTreeSet<Anomaly> = found.iter().map(|found| found.anomaly).collect();
+        let mut names: Vec<Anomaly> = found.iter().map(|found| found.anomaly).collect();
+        sort::by(&mut names, Ord::cmp);
+        names.dedup();
         let others: Vec<String> =
             names.iter().filter(|&&name| name != first.anomaly).map(Anomaly::to_string).collect();
         let also =

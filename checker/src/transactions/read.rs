@@ -61,6 +61,7 @@ impl TransactionReader {
     }
 
     /// The same for whole lines, in the way in which large files are read.
+    #[cfg(feature = "oracles")]
     pub(crate) fn push_lines(&mut self, lines: &[u8]) -> Result<(), FormatError> {
         self.stream.push_lines(lines, &mut self.builder)
     }

@@ -7,6 +7,7 @@ use rustc_hash::FxHashMap;
 
 use super::{FormatError, Recorded};
 use crate::history::{Key, Op, Outcome, Reply, Value};
+use crate::sort;
 
 /// Reads the texts as lists.
 pub(super) fn as_lists(recorded: &mut Recorded) -> Result<(), FormatError> {
@@ -31,7 +32,7 @@ pub(super) fn as_lists(recorded: &mut Recorded) -> Result<(), FormatError> {
         }
     }
     for (key, pieces) in &mut pieces {
-        pieces.sort();
+        sort::by(pieces, Ord::cmp);
         pieces.dedup();
         for pair in pieces.windows(2) {
             if let (Value::Text(a), Value::Text(b)) = (&pair[0], &pair[1])

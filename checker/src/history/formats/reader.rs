@@ -48,6 +48,7 @@ impl<'r> Reader<'r> {
     }
 
     /// The same for whole lines, in the way in which large files are read.
+    #[cfg(feature = "oracles")]
     pub(crate) fn push_lines(&mut self, lines: &[u8]) -> Result<(), FormatError> {
         match &mut self.way {
             Way::Entries(stream, builder) => stream.push_lines(lines, builder),

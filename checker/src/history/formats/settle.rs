@@ -55,42 +55,43 @@ pub(super) fn settle(
             }
             Ok(())
         }
-        S::Counter => by_event(recorded, |events| {
-            respell(events, counter, |op, reply| match op {
+        S::Counter => by_event(recorded, &|events| {
+            respell(events, &counter, &|op, reply| match op {
                 Op::Read { .. } => Ok(Outcome::Ok(reply)),
-                _ => Ok(Outcome::Ok(Reply::Done)),
+                _ => done(op, reply),
             })
         }),
-        S::FifoQueue | S::UnorderedQueue => by_event(recorded, |events| {
+        S::FifoQueue | S::UnorderedQueue => by_event(recorded, &|events| {
             expand_drains(events)?;
             find_empty(events, nil_reads);
-            respell(events, queue, |op, reply| match op.name() {
-                "enqueue" => Ok(Outcome::Ok(Reply::Done)),
+            respell(events, &queue, &|op, reply| match op.name() {
+                "enqueue" => done(op, reply),
                 _ => Ok(took(reply, nil_reads)),
             })
         }),
-        S::Mutex => by_event(recorded, |events| {
-            respell(events, |op, _| lock(op, Value::Nil), |_, _| Ok(Outcome::Ok(Reply::Done)))
-        }),
-        S::OwnerMutex => {
-            by_event(recorded, |events| respell(events, owned, |_, _| Ok(Outcome::Ok(Reply::Done))))
-        }
-        S::FencedLock => by_event(recorded, |events| {
-            respell(events, owned, |op, reply| match op.name() {
+        S::Mutex => by_event(recorded, &|events| respell(events, &|op, _| lock(op, Value::Nil), &done)),
+        S::OwnerMutex => by_event(recorded, &|events| respell(events, &owned, &done)),
+        S::FencedLock => by_event(recorded, &|events| {
+            respell(events, &owned, &|op, reply| match op.name() {
                 "acquire" => fence(reply),
-                _ => Ok(Outcome::Ok(Reply::Done)),
+                _ => done(op, reply),
             })
         }),
-        S::MultiRegister => by_event(recorded, |events| {
-            respell(events, |op, _| transaction(op), |op, reply| transacted(op, reply, nil_reads))
+        S::MultiRegister => by_event(recorded, &|events| {
+            respell(events, &|op, _| transaction(op), &|op, reply| transacted(op, reply, nil_reads))
         }),
     }
+}
+
+/// Drops an answer that means nothing to the model.
+fn done(_: &Op, _: Reply) -> Result<Outcome, String> {
+    Ok(Outcome::Ok(Reply::Done))
 }
 
 /// Hands out the events one by one, which takes several times the memory of the recording, and records them again.
 pub(super) fn by_event(
     recorded: &mut Recorded,
-    spell: impl FnOnce(&mut Vec<Event>) -> Result<(), Unmodelled>,
+    spell: &dyn Fn(&mut Vec<Event>) -> Result<(), Unmodelled>,
 ) -> Result<(), Unmodelled> {
     let mut history = recorded.recording.history();
     spell(&mut history.events)?;
@@ -103,8 +104,8 @@ pub(super) fn by_event(
 /// Puts every call, and every answer to one, into other words.
 pub(super) fn respell(
     events: &mut [Event],
-    call: impl Fn(&Op, ProcessId) -> Result<Op, String>,
-    answer: impl Fn(&Op, Reply) -> Result<Outcome, String>,
+    call: &dyn Fn(&Op, ProcessId) -> Result<Op, String>,
+    answer: &dyn Fn(&Op, Reply) -> Result<Outcome, String>,
 ) -> Result<(), Unmodelled> {
     let mut open: FxHashMap<ProcessId, Op> = FxHashMap::default();
     for event in events {

@@ -177,6 +177,7 @@ impl Stream {
     }
 
     /// The same as [`Stream::push`] for whole lines, in the way in which two threads read.
+    #[cfg(feature = "oracles")]
     pub(crate) fn push_lines(&mut self, lines: &[u8], sink: &mut dyn Sink) -> Result<(), FormatError> {
         match self.is_plain() {
             true => self.merge(lines, self.parser()(lines), sink),

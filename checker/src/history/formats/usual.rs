@@ -31,7 +31,9 @@ pub(super) fn rename(recorded: &mut Recorded, nil_reads: NilReads) -> Result<(),
     if recorded.functions.iter().all(|function| name(&function.name).is_none()) {
         return Ok(());
     }
-    by_event(recorded, |events| respell(events, |op, _| call(op), |op, reply| answer(op, reply, nil_reads)))
+    by_event(recorded, &|events| {
+        respell(events, &|op, _| call(op), &|op, reply| answer(op, reply, nil_reads))
+    })
 }
 
 fn call(op: &Op) -> Result<Op, String> {

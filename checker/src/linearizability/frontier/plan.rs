@@ -6,6 +6,7 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::history::{Op, Reply, Value};
+use crate::linearizability::calls::sort_by_call;
 use crate::linearizability::facts::Facts;
 use crate::linearizability::search::useful_unknowns;
 use crate::linearizability::{Call, OPEN};
@@ -98,7 +99,7 @@ impl SweepPlan {
             kins[kin].members.push(at);
             kin_of[at] = kin;
         }
-        kins.iter_mut().for_each(|kin| kin.members.sort_by_key(|&at| calls[at].call));
+        kins.iter_mut().for_each(|kin| sort_by_call(&mut kin.members, calls));
         let mut events = Vec::with_capacity(calls.len() * 2);
         for (at, call) in calls.iter().enumerate().filter(|(at, _)| acts[*at].is_some()) {
             events.push((call.call, CallEvent::Begins, at));

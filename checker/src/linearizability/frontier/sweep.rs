@@ -10,6 +10,7 @@ use super::slots::Slots;
 use super::trail::{START, Trail, TrailEntry};
 use super::{Condition, Ended, InitialValue, Manner, Taste, Width};
 use crate::linearizability::search::Unknowns;
+use crate::sort;
 use crate::verdict::{Budget, Cause};
 
 /// How much work is done between two looks at the clock. The unit is a comparison of two configurations.
@@ -213,7 +214,7 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
             return;
         }
         let open = self.board.open;
-        self.live.sort_by_cached_key(|c| {
+        sort::by_key(&mut self.live, |c| {
             let (gone, left) = ((c.placed & open.writes).len(), (open.reads & !c.placed).len());
             let uses = c.used.total();
             let first = if taste == Taste::FewWrites { uses + gone } else { uses };

@@ -5,8 +5,10 @@ use std::cmp::Reverse;
 use rustc_hash::FxHashMap;
 
 use crate::history::Value;
+use crate::linearizability::calls::sort_by_call;
 use crate::linearizability::{Call, Contradiction, KeyResult, OPEN};
 use crate::model::Passing;
+use crate::sort;
 
 /// After every return, also after those of unknown calls: when an element is taken that never is.
 const NEVER: u64 = OPEN as u64 + 1;
@@ -75,7 +77,7 @@ impl<'c, 'h> Elements<'c, 'h> {
                 None => return Err(KeyResult::NotCovered),
             }
         }
-        unseen.sort_by_key(|&at| calls[at].call);
+        sort_by_call(&mut unseen, calls);
         let mut elements = Elements { calls, known: Vec::new(), empty, unseen };
         if sides.values().any(|(puts, _)| puts.len() > 1) {
             return Err(KeyResult::NotCovered);
@@ -84,7 +86,7 @@ impl<'c, 'h> Elements<'c, 'h> {
             elements.add(puts.first().copied(), takes).map_err(KeyResult::Violated)?;
         }
         // The order of a hash map is nobody's business.
-        elements.known.sort_by_key(|element| (element.put.call, element.put.by));
+        sort::by_number(&mut elements.known, |e| e.put.by.map_or((0, 0), |by| (calls[by].call, by as u32)));
         Ok(elements)
     }
 
@@ -125,9 +127,9 @@ impl<'c, 'h> Elements<'c, 'h> {
     /// Two elements that were put in one order and taken in the other.
     pub(super) fn overtaken(&self) -> Option<Contradiction> {
         let mut by_put: Vec<&QueueElement> = self.known.iter().filter(|e| !e.is_left()).collect();
-        by_put.sort_by_key(|e| e.put.ret);
+        sort::by_number(&mut by_put, |e| e.put.ret);
         let mut by_call = by_put.clone();
-        by_call.sort_by_key(|e| e.put.call);
+        sort::by_number(&mut by_call, |e| e.put.call);
         let mut earlier = by_put.into_iter().peekable();
         let mut latest: Option<&QueueElement> = None;
         for b in by_call {
@@ -179,9 +181,9 @@ impl<'c, 'h> Elements<'c, 'h> {
     pub(super) fn assign(&mut self, discipline: Discipline) -> Option<Contradiction> {
         let taken = self.known.iter().filter(|e| !e.is_left() && discipline == Discipline::FirstInFirstOut);
         let mut behind: Vec<QueueElement> = taken.copied().chain(self.found_nothing()).collect();
-        behind.sort_by_key(|e| Reverse(e.put.call));
+        sort::by_number(&mut behind, |e| Reverse(e.put.call));
         let mut left: Vec<usize> = (0..self.known.len()).filter(|&at| self.known[at].is_left()).collect();
-        left.sort_by_key(|&at| Reverse(self.known[at].put.ret));
+        sort::by_number(&mut left, |&at| Reverse(self.known[at].put.ret));
         // By element: the first of those that it must be gone for.
         let mut needed: Vec<(usize, QueueElement)> = Vec::new();
         let mut first: Option<QueueElement> = None;
@@ -196,7 +198,7 @@ impl<'c, 'h> Elements<'c, 'h> {
         }
         // An element that was certainly put earlier does not have a later deadline. So the first dequeue takes the oldest
         // element. If this choice takes some element too late, every other choice does too.
-        needed.sort_by_key(|&(at, _)| self.known[at].put.ret);
+        sort::by_number(&mut needed, |&(at, _)| self.known[at].put.ret);
         for (position, &(at, b)) in needed.iter().enumerate() {
             match self.unseen.get(position).map(|&unseen| ElementSide::of(self.calls, unseen)) {
                 Some(side) if side.call <= b.take.ret => self.known[at].take = side,

@@ -3,7 +3,7 @@
 //! Invariant: leaving this out of a history that is linearizable leaves one that is. That is so for what can only observe;
 //! and for a whole [part](crate::model::Model::part), because leaving it out keeps a legal sequence legal.
 
-use std::collections::BTreeSet;
+use rustc_hash::FxHashSet;
 
 use super::KeptCall;
 use crate::history::Value;
@@ -15,12 +15,12 @@ pub(super) fn without<'h>(
     judge: &dyn Judge,
     range: std::ops::Range<usize>,
 ) -> Vec<KeptCall<'h>> {
-    let part = |kept: &KeptCall<'h>| match judge.is_read_only(&kept.call) {
+    let part = |kept: &KeptCall<'h>| match judge.model().is_read_only(&kept.call) {
         true => None,
-        false => judge.part(&kept.call),
+        false => judge.model().part(&kept.call),
     };
-    let dropped: BTreeSet<Value> = kept[range.clone()].iter().filter_map(part).collect();
-    let stays = |(at, kept): &(usize, &KeptCall<'h>)| match judge.is_read_only(&kept.call) {
+    let dropped: FxHashSet<Value> = kept[range.clone()].iter().filter_map(part).collect();
+    let stays = |(at, kept): &(usize, &KeptCall<'h>)| match judge.model().is_read_only(&kept.call) {
         true => !range.contains(at),
         false => part(kept).is_none_or(|part| !dropped.contains(&part)),
     };

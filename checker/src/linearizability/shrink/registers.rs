@@ -9,6 +9,7 @@ use super::KeptCall;
 use crate::history::Value;
 use crate::linearizability::Call;
 use crate::linearizability::projections::{ProjectedEffect, effects};
+use crate::sort;
 
 /// Leaves out what may be left out of this range.
 pub(super) fn without<'h>(kept: &[KeptCall<'h>], range: std::ops::Range<usize>) -> Vec<KeptCall<'h>> {
@@ -40,7 +41,7 @@ pub(super) fn makers(calls: &[Call<'_>], mut picked: Vec<usize>) -> Vec<usize> {
         of.map(move |put| (put, at)).collect::<Vec<_>>()
     };
     let mut made: Vec<((&Value, &Value), usize)> = calls.iter().enumerate().flat_map(put).collect();
-    made.sort_unstable();
+    sort::by(&mut made, Ord::cmp);
     let mut known: FxHashSet<usize> = picked.iter().copied().collect();
     let mut next = 0;
     while let Some(&at) = picked.get(next) {

@@ -8,6 +8,7 @@ use crate::model::{
     Batch, Class, Counter, FencedLock, FifoQueue, GrowSet, List, Model, MultiRegister, Mutex, OwnerMutex,
     Register, UnorderedQueue, pieces,
 };
+use crate::sort;
 
 /// The parameters that all calls of one history share.
 pub(super) struct StoryContext {
@@ -130,7 +131,7 @@ pub(super) fn story<M: CallGenerator<T>, T: Copy>(
             }
         }
     }
-    owned.sort_by_key(|(point, _)| *point);
+    sort::by_number(&mut owned, |(point, _)| *point);
     let mut state = model.initial();
     // With the place in the order of those that took effect.
     let mut told: Vec<(Owned, Option<usize>)> = Vec::new();
@@ -159,9 +160,9 @@ pub(super) fn story<M: CallGenerator<T>, T: Copy>(
         };
         told.push((call, Some(told.len())));
     }
-    told.sort_by_key(|(call, _)| call.call);
+    sort::by_number(&mut told, |(call, _)| call.call);
     let mut order: Vec<usize> = (0..told.len()).filter(|&at| told[at].1.is_some()).collect();
-    order.sort_by_key(|&at| told[at].1);
+    sort::by_key(&mut order, |&at| told[at].1);
     (told.into_iter().map(|(call, _)| call).collect(), order)
 }
 

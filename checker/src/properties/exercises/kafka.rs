@@ -13,6 +13,7 @@ use super::word;
 use crate::history::{
     Event, EventBody, History, Key, Op, Operation, Outcome, ProcessId, Recording, Reply, Value, names,
 };
+use crate::sort;
 use crate::verdict::{Verdict, counted};
 
 pub(super) const FUNCTIONS: [&str; 7] =
@@ -69,7 +70,7 @@ pub(super) fn translate(recording: &Recording) -> Result<History, Verdict> {
             start = end;
         }
     }
-    events.sort_by_key(|(index, _)| *index);
+    sort::by_number(&mut events, |(index, _)| *index);
     Ok(History { events: events.into_iter().map(|(_, event)| event).collect() })
 }
 
@@ -97,7 +98,7 @@ impl Consumer {
         if !matches!(function, "send" | "poll" | "txn") {
             self.next.clear();
             if matches!(function, "assign" | "subscribe") && operation.reply().is_some() {
-                self.assigned = Some(steps.iter().map(log_named).collect());
+                self.assigned.insert(BTreeSet::new()).extend(steps.iter().map(log_named));
             }
             self.is_subscribed |= function == "subscribe";
             return Some(Vec::new());
@@ -135,7 +136,8 @@ impl Consumer {
 
     fn polls(&mut self, logs: &[(Value, Value)], silent: &BTreeSet<Key>) -> Option<Vec<Call>> {
         let asked = self.assigned.as_ref().unwrap_or(silent).iter().filter(|log| silent.contains(log));
-        let mut answers: BTreeMap<Key, &[Value]> = asked.map(|log| (log.clone(), &[][..])).collect();
+        let mut answers: BTreeMap<Key, &[Value]> = BTreeMap::new();
+        answers.extend(asked.map(|log| (log.clone(), &[][..])));
         for (log, messages) in logs {
             answers.insert(log_named(log), items(messages)?);
         }

@@ -4,6 +4,8 @@
 
 use std::collections::BTreeMap;
 
+use rustc_hash::FxHashMap;
+
 use super::super::by_key::{answer, items, undecided};
 use crate::history::{Op, Operation, Recording, Value};
 use crate::verdict::Verdict;
@@ -79,7 +81,7 @@ fn poll<'h>(call: Operation<'h>, from: &Value, seen: &'h Value) -> Option<Poll<'
 }
 
 /// A list of `[log, anything]`.
-fn entries(list: &Value) -> Option<BTreeMap<&str, &Value>> {
+fn entries(list: &Value) -> Option<FxHashMap<&str, &Value>> {
     let entry = |entry| match items(entry)? {
         [Value::Text(log), value] => Some((&**log, value)),
         _ => None,

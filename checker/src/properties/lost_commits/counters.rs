@@ -7,7 +7,7 @@ use crate::verdict::{Budget, Verdict};
 
 /// Violated if every final read of a counter lacks acknowledged updates.
 pub(in crate::properties) fn judge(run: &PackedRun<'_>, budget: &Budget<'_>) -> Verdict {
-    judge_keys(run, budget, "acknowledged updates", |calls| {
+    judge_keys(run, budget, "acknowledged updates", &|calls| {
         let acknowledged =
             calls.iter().filter(|call| amount(call).is_some() && call.reply().is_some()).count();
         let reads =

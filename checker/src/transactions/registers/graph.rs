@@ -8,6 +8,7 @@ use std::collections::VecDeque;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use crate::sort;
 use crate::transactions::anomaly::Time;
 use crate::transactions::graph::DependencyKind;
 
@@ -53,9 +54,9 @@ pub(super) struct Acyclic {
 
 impl Acyclic {
     /// A graph without edges, with one node for each of these ranks. They give the first order.
-    pub(super) fn new<R: Ord>(ranks: &[R]) -> Self {
+    pub(super) fn new(ranks: &[usize]) -> Self {
         let mut order: Vec<usize> = (0..ranks.len()).collect();
-        order.sort_by_key(|&node| &ranks[node]);
+        sort::by_counting(&mut order, |&node| ranks[node]);
         let mut places = vec![0; ranks.len()];
         (0..).zip(order).for_each(|(place, node)| places[node] = place);
         let (outgoing, incoming) = (vec![Vec::new(); ranks.len()], vec![Vec::new(); ranks.len()]);
@@ -120,8 +121,8 @@ impl Acyclic {
 
     /// Shares out the places of these nodes anew, so that all of `before` come first.
     fn exchange(&mut self, mut before: Vec<u32>, mut after: Vec<u32>) {
-        before.sort_unstable_by_key(|&node| self.place(node));
-        after.sort_unstable_by_key(|&node| self.place(node));
+        sort::by_number(&mut before, |&node| self.place(node));
+        sort::by_number(&mut after, |&node| self.place(node));
         before.append(&mut after);
         let mut places: Vec<u32> = before.iter().map(|&node| self.place(node)).collect();
         places.sort_unstable();

@@ -12,6 +12,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::facts::Facts;
 use super::graph::{Acyclic, Edge, Link};
+use crate::sort;
 use crate::transactions::anomaly::Time;
 use crate::transactions::graph::DependencyKind::{self, Process, Realtime, Rw, Wr, Ww};
 use crate::transactions::watch::BudgetWatch;
@@ -103,19 +104,21 @@ pub(super) fn conflict(
 }
 
 /// The first order of the nodes: each transaction takes effect when it ends.
-fn ranks(all: &Transactions, facts: &Facts) -> Vec<(usize, u8)> {
+fn ranks(all: &Transactions, facts: &Facts) -> Vec<usize> {
     let ended = |number: u32| match &all.list[number as usize] {
         known if known.fate == Fate::Committed => known.completed,
         unknown => unknown.invoked,
     };
+    // At one instant come the snapshot, the commit, the ends of versions, and the moment after the transaction.
+    let rank = |instant: usize, phase: usize| instant.saturating_mul(4) | phase;
     let numbers = 0..all.list.len() as u32;
     let mut ranks: Vec<_> =
-        numbers.clone().flat_map(|number| [(ended(number), 0), (ended(number), 1)]).collect();
+        numbers.clone().flat_map(|number| [rank(ended(number), 0), rank(ended(number), 1)]).collect();
     for version in &facts.versions {
         let users = version.readers.iter().copied().chain(version.write.map(|(writer, _)| writer));
-        ranks.push((users.map(ended).max().unwrap_or(0), 2));
+        ranks.push(rank(users.map(ended).max().unwrap_or(0), 2));
     }
-    ranks.extend(numbers.map(|number| (ended(number), 3)));
+    ranks.extend(numbers.map(|number| rank(ended(number), 3)));
     ranks
 }
 
@@ -270,7 +273,7 @@ impl Search<'_, '_> {
     fn in_order(&mut self, versions: &[usize]) -> Result<Vec<usize>, Cause> {
         self.watch.visit(1 + versions.len())?;
         let mut order = versions.to_vec();
-        order.sort_by_key(|&version| self.place(version));
+        sort::by_number(&mut order, |&version| self.place(version).map_or(0, |place| place + 1));
         Ok(order)
     }
 
@@ -377,13 +380,11 @@ impl Search<'_, '_> {
     fn explain(&self, cycle: &[Edge], assumed: Option<Pair>) -> Conflict {
         let links: Vec<Link> = cycle.iter().filter_map(|edge| edge.link).collect();
         let writers = |(first, second): Pair| self.writer(first).into_iter().chain(self.writer(second));
+        let mut transactions = BTreeSet::new();
+        transactions.extend(links.iter().map(|link| link.from).chain(assumed.into_iter().flat_map(writers)));
         let mut conflict = Conflict {
             choices: BTreeSet::new(),
-            transactions: links
-                .iter()
-                .map(|link| link.from)
-                .chain(assumed.into_iter().flat_map(writers))
-                .collect(),
+            transactions,
             time: links.iter().map(|link| link.time()).max().unwrap_or(Time::Unused),
             cycles: vec![Cycle { links, assumed }],
         };
