@@ -15,19 +15,19 @@ fn bars(c: &mut Criterion) {
     let mut group = c.benchmark_group("bars");
     group.sample_size(10);
     let (mut number, mut family) = (0, "");
-    for bar in BARS {
+    for case in BARS {
         // Those that only say what is different belong to the one before.
-        let name = match bar.name.strip_prefix("  ") {
+        let name = match case.name.strip_prefix("  ") {
             Some(more) => format!("{family} {more}"),
             None => {
-                family = bar.name;
-                bar.name.to_owned()
+                family = case.name;
+                case.name.to_owned()
             }
         };
         number += 1;
         let mut history = None;
         group.bench_function(BenchmarkId::new(format!("{number:02}"), name), |b| {
-            let history = history.get_or_insert_with(|| bar.history());
+            let history = history.get_or_insert_with(|| case.history());
             b.iter(|| {
                 let begun = Instant::now();
                 let expired = || begun.elapsed() > TIME;

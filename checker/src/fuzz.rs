@@ -14,7 +14,7 @@ use crate::transactions;
 /// A body and its name, which is that of its target and of its corpus.
 pub type Target = (&'static str, fn(&[u8]));
 
-/// All of them.
+/// All fuzz targets.
 pub const TARGETS: &[Target] =
     &[("edn", edn), ("transactions", transactions), ("jsonl", jsonl), ("porcupine", porcupine)];
 

@@ -55,7 +55,7 @@ const TIME: [(&str, u64); 6] = [
 ];
 
 /// Other names of units of time, for suggestions only.
-const TIME_TWINS: [(&str, &str); 17] = [
+const TIME_ALIASES: [(&str, &str); 17] = [
     ("nanos", "ns"),
     ("micros", "us"),
     ("µs", "us"),
@@ -91,7 +91,7 @@ const BINARY: usize = 4;
 
 /// A duration such as `250ms`, `1.5s` or `1h30m` in nanoseconds. One of more than 584 years has [`u64::MAX`].
 pub fn duration(text: &str) -> Result<u64, UnitError> {
-    parts::sum(text, &TIME).map_err(|fault| match fault {
+    parts::sum(text, &TIME).map_err(|error| match error {
         PartsError::NoUnit => UnitError::because("a duration needs a unit: ns, us, ms, s, m or h")
             .meant(format!("{}s", text.trim())),
         PartsError::Unit(unit) => {
@@ -105,7 +105,7 @@ pub fn duration(text: &str) -> Result<u64, UnitError> {
 /// A size such as `64MiB`, `1.5GiB` or `2GB` in bytes. One of more than 16 EiB has [`u64::MAX`].
 pub fn bytes(text: &str) -> Result<u64, UnitError> {
     let why = "expected a number of bytes with its unit: B, KiB, MiB or GiB";
-    parts::sum(text, &SIZE).map_err(|fault| match fault {
+    parts::sum(text, &SIZE).map_err(|error| match error {
         PartsError::Unit(unit) => UnitError {
             why: why.to_owned(),
             meant: with_unit(text, unit, size_unit(unit), |meant| bytes(meant).is_ok()),
@@ -141,7 +141,7 @@ pub fn bytes_text(bytes: u64) -> String {
 fn time_unit(unit: &str) -> Option<&'static str> {
     let lower = unit.to_lowercase();
     let known = TIME.iter().map(|(name, _)| *name).find(|name| *name == lower);
-    known.or_else(|| TIME_TWINS.iter().find(|(twin, _)| *twin == lower).map(|(_, name)| *name))
+    known.or_else(|| TIME_ALIASES.iter().find(|(alias, _)| *alias == lower).map(|(_, name)| *name))
 }
 
 /// `mib`, `mb`, `M`: memory is counted in binary units.

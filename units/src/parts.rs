@@ -2,11 +2,11 @@
 
 /// Why a text has no value.
 pub(crate) enum PartsError<'t> {
-    /// It is a number alone.
+    /// The text is a number alone.
     NoUnit,
     /// This is none of the units.
     Unit(&'t str),
-    /// It does not consist of numbers with units.
+    /// The text does not consist of numbers with units.
     Form,
 }
 

@@ -40,11 +40,7 @@ pub enum Op {
         value: Value,
     },
     /// Add one element to the grow-only set `key`.
-    Add {
-        key: Key,
-        /// The element.
-        value: Value,
-    },
+    Add { key: Key, value: Value },
     /// Read the whole set `key`. The reply is a [`Value::List`] in no particular order.
     Members { key: Key },
     /// Any other function, which a model knows by its name: `enqueue`, `acquire`, one of a model of your own. The reply is
@@ -52,7 +48,6 @@ pub enum Op {
     Other {
         /// Which queue, lock...
         key: Key,
-        /// The name of the function.
         function: Arc<str>,
         /// The argument of the call; [`Value::Nil`] if there is none.
         argument: Value,
@@ -78,16 +73,15 @@ pub struct ProcessId(pub u64);
 /// The outcome of a call that has ended.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Outcome {
-    /// It took effect, between invocation and completion, and this is what it answered.
+    /// The call took effect, between invocation and completion, and this is what it answered.
     Ok(Reply),
-    /// It provably had no effect; why that is provable ("connection refused", "not the leader").
+    /// The call provably had no effect; why that is provable ("connection refused", "not the leader").
     Failed(String),
-    /// It may have taken effect, or may yet: a timeout, a cut connection, a 5xx.
+    /// The call may have taken effect, or may yet: a timeout, a cut connection, a 5xx.
     Unknown(String),
 }
 
 impl Key {
-    /// A key of this name.
     pub fn new(name: impl AsRef<str>) -> Self {
         Self(Arc::from(name.as_ref()))
     }
@@ -121,7 +115,7 @@ impl Op {
         }
     }
 
-    /// The same, to be renamed.
+    /// The key that this call touches, to be renamed.
     pub fn key_mut(&mut self) -> &mut Key {
         match self {
             Op::Read { key }

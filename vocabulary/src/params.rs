@@ -13,7 +13,6 @@ use serde::{Deserialize, Serialize};
 pub struct Setting {
     /// The key in the suite file, in kebab-case.
     pub name: &'static str,
-    /// The type of its value.
     pub kind: SettingType,
     /// The value if the key is absent, written as in a suite file; `None` for a key that must be given.
     pub default: Option<&'static str>,
@@ -29,19 +28,9 @@ pub enum SettingType {
     /// A duration, or a range `2s..8s` from which the plan draws.
     DurationRange,
     /// A whole number within the bounds, both inclusive.
-    Count {
-        /// The smallest.
-        min: u64,
-        /// The largest.
-        max: u64,
-    },
+    Count { min: u64, max: u64 },
     /// A size within the bounds, both in bytes and inclusive: `64MiB`, or a number of bytes.
-    Bytes {
-        /// The smallest.
-        min: u64,
-        /// The largest.
-        max: u64,
-    },
+    Bytes { min: u64, max: u64 },
     /// Operations per second: `400/s`.
     Rate,
     /// A number from 0 to 1: `0.25` or `25%`.

@@ -12,7 +12,6 @@ pub enum Value {
     /// The key is absent.
     #[default]
     Nil,
-    /// An integer.
     Int(i64),
     Text(Arc<str>),
     /// The content of a list or of a set, in the order in which the store returned it.

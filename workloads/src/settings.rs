@@ -50,7 +50,6 @@ pub(crate) fn is(params: &Params, name: &str, word: &str) -> bool {
     matches!(params.0.get(name), Some(Param::Text(text)) if text == word)
 }
 
-/// A whole number.
 pub(crate) fn count(params: &Params, name: &str) -> Result<u64, String> {
     match params.0.get(name) {
         Some(Param::Count(count)) => Ok(*count),
@@ -66,7 +65,6 @@ pub(crate) fn duration(params: &Params, name: &str) -> Result<u64, String> {
     }
 }
 
-/// Relative weights.
 pub(crate) fn weights<'a>(params: &'a Params, name: &str) -> Result<&'a BTreeMap<String, u64>, String> {
     match params.0.get(name) {
         Some(Param::Weights(weights)) => Ok(weights),
@@ -74,7 +72,7 @@ pub(crate) fn weights<'a>(params: &'a Params, name: &str) -> Result<&'a BTreeMap
     }
 }
 
-/// Those of `words` whose weight in the setting `mix` is above 0.
+/// The `words` whose weight in the setting `mix` is above 0.
 pub(crate) fn weighted(params: &Params, words: &[&'static str]) -> Vec<&'static str> {
     let Some(Param::Weights(weights)) = params.0.get("mix") else {
         return words.to_vec();

@@ -28,7 +28,7 @@ pub(crate) struct WriteOnce {
     /// The keys whose write was acknowledged, in the order of time.
     acknowledged: Vec<Key>,
     /// Positions in `acknowledged`: the last write of a client before a call of it went wrong. A failover loses the last writes.
-    before_trouble: Vec<usize>,
+    before_failure: Vec<usize>,
 }
 
 struct Client {
@@ -47,7 +47,7 @@ impl WriteOnce {
         // The clients begin out of step, so that together they leave no gaps.
         let client = |number: usize| Client { credit: number as f64 / clients as f64, latest: None };
         let clients = (0..clients).map(client).collect();
-        Self { share, clients, acknowledged: Vec::new(), before_trouble: Vec::new() }
+        Self { share, clients, acknowledged: Vec::new(), before_failure: Vec::new() }
     }
 
     /// A new key for this write of a unique value, if it is the turn of one.
@@ -69,13 +69,13 @@ impl WriteOnce {
                 self.acknowledged.push(op.key().clone());
             }
             Outcome::Ok(_) => {}
-            Outcome::Failed(_) | Outcome::Unknown(_) => self.before_trouble.extend(latest.take()),
+            Outcome::Failed(_) | Outcome::Unknown(_) => self.before_failure.extend(latest.take()),
         }
     }
 
-    /// The keys to read. Writes before trouble take turns with the others, and each beginning of either is spread over the run.
+    /// The keys to read. Writes before a failure take turns with the others, and each beginning of either is spread over the run.
     pub(crate) fn final_reads(&self) -> impl Iterator<Item = Key> {
-        let mut suspects = evenly(self.before_trouble.len()).map(|at| self.before_trouble[at]);
+        let mut suspects = evenly(self.before_failure.len()).map(|at| self.before_failure[at]);
         let turns = evenly(self.acknowledged.len()).flat_map(move |other| [suspects.next(), Some(other)]);
         let mut taken = vec![false; self.acknowledged.len()];
         let fresh = turns.flatten().filter(move |at| !std::mem::replace(&mut taken[*at], true));

@@ -20,7 +20,6 @@ impl BenchCase {
         (self.make)()
     }
 
-    /// The model for this history.
     pub fn specification(&self) -> Specification {
         match self.name.contains("together") {
             true => Specification::MultiRegister,
@@ -176,15 +175,15 @@ fn texts() -> History {
 }
 
 /// 10,000 calls, each of which takes effect halfway, and one update in twenty of which nobody hears.
-fn served(crowd: usize, keys: usize, ask: impl Fn(Key, &Value, usize, Below<'_>) -> Op) -> History {
+fn served(client_count: usize, keys: usize, ask: impl Fn(Key, &Value, usize, Below<'_>) -> Op) -> History {
     const OPERATIONS: usize = 10_000;
     let mut random = Random::new(SEED);
     let mut below = |n: usize| random.below(n as u64) as usize;
-    let (mut events, mut invoked, mut next_process) = (Vec::new(), 0, crowd as u64);
+    let (mut events, mut invoked, mut next_process) = (Vec::new(), 0, client_count as u64);
     let mut state = vec![Value::Nil; keys];
-    let mut clients: Vec<(u64, Option<Asked>)> = (0..crowd as u64).map(|id| (id, None)).collect();
+    let mut clients: Vec<(u64, Option<Asked>)> = (0..client_count as u64).map(|id| (id, None)).collect();
     while invoked < OPERATIONS || clients.iter().any(|client| client.1.is_some()) {
-        let (process, open) = &mut clients[below(crowd)];
+        let (process, open) = &mut clients[below(client_count)];
         let mut event = |process: u64, body| {
             let time = events.len() as u64;
             events.push(Event { time, process: ProcessId(process), node: None, body });

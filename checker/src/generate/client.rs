@@ -2,13 +2,12 @@
 
 use crate::history::{Key, Op, ProcessId, Reply, Value};
 
-/// A call that was invoked.
 pub(super) struct InvokedCall {
     pub(super) op: Op,
     /// The reply to the call, once the call took effect.
     pub(super) reply: Option<Reply>,
     /// Whether its outcome will be unknown.
-    pub(super) doomed: bool,
+    pub(super) ends_unknown: bool,
 }
 
 pub(super) struct GeneratedClient {
@@ -26,7 +25,7 @@ impl GeneratedClient {
     }
 
     pub(super) fn invoke(&mut self, op: Op) {
-        self.open = Some(InvokedCall { op, reply: None, doomed: false });
+        self.open = Some(InvokedCall { op, reply: None, ends_unknown: false });
     }
 
     /// Remembers what its open call answered, where a CAS could use it.

@@ -47,7 +47,6 @@ pub(crate) use random::Random;
 use store::ModelStore;
 pub use transactions::transactions;
 
-/// Whether it is a lock.
 fn is_lock(model: Specification) -> bool {
     matches!(model, Specification::Mutex | Specification::OwnerMutex | Specification::FencedLock)
 }
@@ -97,7 +96,6 @@ pub enum Violation {
     Reordered,
 }
 
-/// The settings of the generator.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Settings {
     /// The kind of store.
@@ -111,7 +109,6 @@ pub struct Settings {
     pub keys: u32,
     pub values: Values,
     pub violation: Option<Violation>,
-    /// Where the choices come from.
     pub seed: u64,
 }
 
@@ -127,7 +124,7 @@ pub struct Truth {
     pub violation: Option<String>,
     /// How many calls there are.
     pub operations: u64,
-    /// Of these, how many have an unknown outcome.
+    /// How many of the calls have an unknown outcome.
     pub unknown: u64,
 }
 
@@ -281,13 +278,13 @@ impl<'s> Simulation<'s> {
     /// Takes the open call of a client one step further: to its effect, or to its end.
     fn advance(&mut self, client: usize) {
         let Some(open) = &mut self.clients[client].open else { return };
-        if open.reply.is_none() && !open.doomed {
+        if open.reply.is_none() && !open.ends_unknown {
             // A client that is about to give up may do so before its call takes effect.
-            let doomed = self.random.chance(self.settings.unknown);
+            let ends_unknown = self.random.chance(self.settings.unknown);
             let may_be = store::puts(&open.op).is_none_or(|value| !self.marked.contains(value))
                 && self.marked_key.as_ref() != Some(open.op.key());
-            if doomed && may_be {
-                open.doomed = true;
+            if ends_unknown && may_be {
+                open.ends_unknown = true;
                 // A lock that nobody ever gives back would be the end of the history.
                 let (never, at_once) = (open.op.name() == "acquire", open.op.name() == "release");
                 if never {

@@ -13,7 +13,7 @@ use super::{EventBody, History, Outcome, ProcessId, Reply};
 pub struct Tally {
     /// Took effect, or answered. Includes `mismatch`.
     pub ok: u64,
-    /// Of these: a CAS that found another value than the expected one.
+    /// The CAS calls among `ok` that found another value than the expected one.
     pub mismatch: u64,
     /// Provably without effect.
     pub failed: u64,
@@ -29,7 +29,6 @@ pub struct Counts {
 }
 
 impl Tally {
-    /// Operations of any end.
     pub fn total(&self) -> u64 {
         self.ok + self.failed + self.unknown
     }

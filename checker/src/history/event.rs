@@ -2,7 +2,6 @@
 
 use super::{Op, Outcome, ProcessId};
 
-/// The content of one event of a history.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum EventBody {
     /// A process is about to send this call.
@@ -11,7 +10,6 @@ pub enum EventBody {
     Complete(Outcome),
 }
 
-/// One entry of a history.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Event {
     /// Nanoseconds since the start of the run, of a monotonic clock. Never decreases along a history.

@@ -39,7 +39,6 @@ pub struct Writer {
 }
 
 impl Writer {
-    /// A writer at the start of a history.
     pub fn new() -> Self {
         Self::default()
     }

@@ -7,7 +7,6 @@ use super::{Op, Outcome, Reply, Value};
 
 /// A part of a history that may own memory on the heap.
 pub(super) trait HeapBytes {
-    /// That memory, in bytes.
     fn heap_bytes(&self) -> usize;
 }
 

@@ -12,7 +12,7 @@ use super::{Operation, Recording};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Moment<'r> {
     Invoked(Operation<'r>),
-    /// It is completed, also if its outcome is unknown.
+    /// The operation has ended, perhaps with an unknown outcome.
     Completed(Operation<'r>),
 }
 

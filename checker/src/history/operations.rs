@@ -15,21 +15,19 @@ use super::{EventBody, History, Op, Outcome, ProcessId, Reply};
 pub struct Point {
     /// The position of the event.
     pub index: usize,
-    /// Its time, in nanoseconds since the start of the run.
+    /// Nanoseconds since the start of the run.
     pub time: u64,
 }
 
 /// A call with what is known of its end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Operation<'h> {
-    /// The calling process.
     pub process: ProcessId,
     /// The node that it went to, or that answered it.
     pub node: Option<&'h str>,
     pub op: &'h Op,
     /// How it ended; `None` if the history ends first, which means the same as [`Outcome::Unknown`].
     pub outcome: Option<&'h Outcome>,
-    /// When it was invoked.
     pub invoked: Point,
     /// When it ended, also if it ended unknown.
     pub completed: Option<Point>,
@@ -68,7 +66,6 @@ impl<'h> Operation<'h> {
 pub struct Malformed {
     /// The position of the event.
     pub index: usize,
-    /// The defect.
     pub problem: Problem,
 }
 

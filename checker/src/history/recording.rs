@@ -60,12 +60,10 @@ impl Recording {
         Ok(recorder.finish())
     }
 
-    /// How many operations there are.
     pub fn len(&self) -> usize {
         self.rows.len()
     }
 
-    /// Whether there is none.
     pub fn is_empty(&self) -> bool {
         self.rows.is_empty()
     }
@@ -85,7 +83,6 @@ impl Recording {
         }
     }
 
-    /// All operations.
     pub fn operations(&self) -> impl ExactSizeIterator<Item = Operation<'_>> {
         (0..self.len()).map(|at| self.operation(at))
     }
@@ -124,7 +121,7 @@ impl Recording {
         &self.processes
     }
 
-    /// The same, one entry for each.
+    /// The processes that made the operations, one entry for each.
     pub(super) fn processes_mut(&mut self) -> &mut [ProcessId] {
         &mut self.processes
     }
@@ -191,7 +188,7 @@ impl Recording {
         self.tables() + values.sum::<usize>()
     }
 
-    /// ... without what its values hold beside themselves.
+    /// The bytes of the tables, without the heap memory of their values.
     fn tables(&self) -> usize {
         self.rows.len() * size_of::<Row>()
             + self.ops.len() * size_of::<Op>()
@@ -259,7 +256,7 @@ impl Busy {
         self.number as usize
     }
 
-    /// Its position among the operations.
+    /// The position of the call among the operations.
     pub(super) fn operation(self) -> usize {
         self.row as usize
     }
@@ -320,7 +317,7 @@ impl Recorder {
         (self.open[number as usize] == NONE).then_some(Idle(number))
     }
 
-    /// The same as [`Recorder::invoke`] for such a process and something that has a number.
+    /// Records a call of an idle process. `op` is a number from [`Recorder::op`].
     #[inline]
     pub(super) fn invoke_idle(&mut self, time: u64, process: Idle, op: u32) {
         self.begin(time, process.0, op, NONE);
@@ -340,7 +337,7 @@ impl Recorder {
         &self.recording.ops[self.recording.rows[call.row as usize].op as usize]
     }
 
-    /// Such a call ends.
+    /// Records the end of an open call.
     #[inline]
     pub(super) fn end(&mut self, time: u64, call: Busy, outcome: Outcome) {
         let outcome = self.outcome(outcome);
@@ -382,12 +379,10 @@ impl Recorder {
         self.recording.events as usize
     }
 
-    /// How many operations there are so far.
     pub fn len(&self) -> usize {
         self.recording.len()
     }
 
-    /// Whether there is none so far.
     pub fn is_empty(&self) -> bool {
         self.recording.is_empty()
     }

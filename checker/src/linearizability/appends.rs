@@ -19,7 +19,7 @@ use crate::model::List;
 use crate::verdict::Budget;
 use spelling::{Spelling, ToldStates, Unclear};
 
-/// The exact rule.
+/// Judges the calls of one key by the exact rule.
 pub(super) fn judge(calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
     let mut spelling = match Spelling::of(calls) {
         Ok(spelling) => spelling,
@@ -27,15 +27,15 @@ pub(super) fn judge(calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
         Err(Unclear::NotCovered) => return KeyResult::NotCovered,
     };
     for told in [ToldStates::Guesses, ToldStates::Certain] {
-        let words = spelling.words(calls, told);
-        match unique::judge(&words.calls(calls), budget) {
+        let translated = spelling.translated(calls, told);
+        match unique::judge(&translated.calls(calls), budget) {
             KeyResult::Holds(order) if witness::replay(calls, &List, &order) => {
                 return KeyResult::Holds(order);
             }
-            KeyResult::Violated(found) if told == ToldStates::Certain || !words.guesses => {
-                return KeyResult::Violated(words.of_the_key(calls, found));
+            KeyResult::Violated(found) if told == ToldStates::Certain || !translated.guesses => {
+                return KeyResult::Violated(translated.of_the_key(calls, found));
             }
-            _ if !words.guesses => break,
+            _ if !translated.guesses => break,
             _ => {}
         }
     }
@@ -50,16 +50,16 @@ pub(super) fn decide(calls: &[Call<'_>], budget: &Budget<'_>) -> SearchResult {
         Err(Unclear::NotCovered) => return search::search(calls, &List, budget),
     };
     for told in [ToldStates::Guesses, ToldStates::Certain] {
-        let words = spelling.words(calls, told);
-        match register::decide(&words.calls(calls), budget) {
+        let translated = spelling.translated(calls, told);
+        match register::decide(&translated.calls(calls), budget) {
             SearchResult::Holds(order) if witness::replay(calls, &List, &order) => {
                 return SearchResult::Holds(order);
             }
-            SearchResult::Violated if told == ToldStates::Certain || !words.guesses => {
+            SearchResult::Violated if told == ToldStates::Certain || !translated.guesses => {
                 return SearchResult::Violated;
             }
             undecided @ SearchResult::Undecided(_) if (budget.expired)() => return undecided,
-            _ if !words.guesses => break,
+            _ if !translated.guesses => break,
             _ => {}
         }
     }
@@ -68,8 +68,8 @@ pub(super) fn decide(calls: &[Call<'_>], budget: &Budget<'_>) -> SearchResult {
 
 /// The few calls of a violation that contradict each other.
 pub(super) fn explain(calls: &[Call<'_>], budget: &Budget<'_>) -> Option<Contradiction> {
-    let words = Spelling::of(calls).ok()?.words(calls, ToldStates::Certain);
-    let found = register::explain(&words.calls(calls), budget)?;
+    let translated = Spelling::of(calls).ok()?.translated(calls, ToldStates::Certain);
+    let found = register::explain(&translated.calls(calls), budget)?;
     // The remaining calls of the register may depend on states of the key that other calls saw.
-    Some(shrink::sharpen(calls, words.of_the_key(calls, found), &Kind::List, budget))
+    Some(shrink::sharpen(calls, translated.of_the_key(calls, found), &Kind::List, budget))
 }

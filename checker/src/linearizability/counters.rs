@@ -144,7 +144,7 @@ impl<'c, 'h> Counter<'c, 'h> {
             return KeyResult::Violated(Contradiction { calls: vec![at], why });
         }
         let wants: FxHashMap<usize, i128> = self.reads.iter().map(|&(at, seen)| (at, seen / by)).collect();
-        let mut lazy = Lazy {
+        let mut lazy = LazyOrder {
             open: BinaryHeap::new(),
             waiting: FxHashMap::default(),
             count: 0,
@@ -212,7 +212,7 @@ impl Sums {
 }
 
 /// The calls that have taken effect so far, and the open calls that still may.
-struct Lazy {
+struct LazyOrder {
     /// Open adds, the one that returns first on top. Some have happened already.
     open: BinaryHeap<Reverse<(u32, usize)>>,
     /// Open reads by the count that they want.
@@ -222,7 +222,7 @@ struct Lazy {
     order: Vec<usize>,
 }
 
-impl Lazy {
+impl LazyOrder {
     fn serve(&mut self) {
         for at in self.waiting.remove(&self.count).unwrap_or_default() {
             // One that returned without having been served ended it all.

@@ -17,9 +17,7 @@ use crate::history::formats::Specification;
 use crate::history::{Reply, Value};
 use crate::sort;
 
-/// No call.
 const NOBODY: u32 = u32::MAX;
-/// More than one call.
 const SEVERAL: u32 = u32::MAX - 1;
 
 /// The number of a value of one register. The initial nil of a register has one as well.
@@ -58,7 +56,7 @@ impl Lists {
 
 /// The calls with the shortest intervals that are known.
 pub(super) struct ShortestCalls<'h> {
-    /// In their places.
+    /// At the positions of the original calls.
     pub(super) calls: Vec<Call<'h>>,
     /// By position: which of several open calls should better take effect first.
     pub(super) rank: Vec<u32>,
@@ -96,7 +94,6 @@ impl Facts {
         }
     }
 
-    /// Of one register.
     pub(super) fn of_one(calls: &[Call<'_>]) -> Facts {
         let mut numbers = Numbers::new(calls.len());
         let nil = numbers.of(&Value::Nil);
@@ -110,7 +107,7 @@ impl Facts {
         Self::new(saw, put, vec![0; numbers.len()], vec![nil])
     }
 
-    /// Of registers that are read together.
+    /// The facts of registers that are read together.
     fn of_many(calls: &[Call<'_>]) -> Option<Facts> {
         let mut registers: FxHashMap<Value, u32> = FxHashMap::default();
         let (mut of_version, mut initial) = (Vec::new(), Vec::new());

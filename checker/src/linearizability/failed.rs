@@ -17,7 +17,7 @@ use crate::verdict::{Budget, PERHAPS_UNKNOWN};
 
 /// Of more failed calls than these nobody could tell which ones matter.
 const TRIED: usize = 4096;
-/// So many are named.
+/// The most failed calls that an explanation names.
 const NAMED: usize = 3;
 /// How often one trial may look at the budget.
 const LOOKS: u64 = 64;

@@ -1,6 +1,6 @@
 //! The keys of a history, shared out between two threads.
 //!
-//! Invariant: the rulings do not depend on which thread is faster. No key can hide the violation of another by its difficulty:
+//! Invariant: the results do not depend on which thread is faster. No key can hide the violation of another by its difficulty:
 //! all are judged with a small ration of the budget first, then those that are left with larger and larger ones. What a
 //! history could have shown ([`power`]) is measured as soon as a key was judged, while its calls are still in a cache, and
 //! of a key that is being judged by a thread that has nothing else to do.
@@ -33,7 +33,6 @@ pub(super) struct KeyWork<'w, 'h> {
 }
 
 impl<'w, 'h> KeyWork<'w, 'h> {
-    /// Nothing was done so far.
     pub(super) fn new(
         keys: &'w [(&'h Key, Vec<Call<'h>>)],
         against: JudgedAgainst<'w>,
@@ -42,9 +41,9 @@ impl<'w, 'h> KeyWork<'w, 'h> {
         KeyWork { keys, against, budget, powers: keys.iter().map(|_| OnceLock::new()).collect() }
     }
 
-    /// The rulings on the keys, in their order; only those up to the first violation, if there is one.
-    pub(super) fn rulings(&self) -> Vec<KeyResult> {
-        let mut rulings: Vec<KeyResult> = self.keys.iter().map(|_| KeyResult::NotCovered).collect();
+    /// The results of the keys, in their order; only those up to the first violation, if there is one.
+    pub(super) fn results(&self) -> Vec<KeyResult> {
+        let mut results: Vec<KeyResult> = self.keys.iter().map(|_| KeyResult::NotCovered).collect();
         let mut left: Vec<usize> = (0..self.keys.len()).collect();
         for round in 0..=ROUNDS.len() {
             let ration = match ROUNDS.get(round) {
@@ -53,25 +52,25 @@ impl<'w, 'h> KeyWork<'w, 'h> {
                 _ => None,
             };
             for (at, decision) in self.decide_all(&left, ration) {
-                rulings[at] = match decision {
+                results[at] = match decision {
                     Decision::Undecided(cause) => KeyResult::Undecided(cause),
                     Decision::Holds(order) => KeyResult::Holds(order),
                     violated => {
-                        rulings[at] = explained(&self.keys[at].1, violated, self.against, self.budget);
-                        rulings.truncate(at + 1);
-                        return rulings;
+                        results[at] = explained(&self.keys[at].1, violated, self.against, self.budget);
+                        results.truncate(at + 1);
+                        return results;
                     }
                 };
             }
             let open = |at: &usize| {
-                matches!(rulings[*at], KeyResult::Undecided(Cause::Time { .. } | Cause::Memory { .. }))
+                matches!(results[*at], KeyResult::Undecided(Cause::Time { .. } | Cause::Memory { .. }))
             };
             left.retain(open);
             if left.is_empty() || ration.is_none() || (self.budget.expired)() {
                 break;
             }
         }
-        rulings
+        results
     }
 
     /// Decides these keys, each within this ration, up to the first violation.

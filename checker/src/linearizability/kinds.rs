@@ -18,7 +18,6 @@ use crate::verdict::Budget;
 
 /// How the calls of one key are decided.
 pub(super) trait Judge: Sync {
-    /// The exact rule.
     fn rule(&self, calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult;
 
     /// The search, for what the rule does not cover.
@@ -38,7 +37,7 @@ pub(super) trait Judge: Sync {
 pub(super) enum CallTies {
     /// The values that they put and saw, as in registers, lists and sets: what was put is there until it is replaced.
     Values,
-    /// The same in several registers.
+    /// The values that they put and saw in several registers.
     Registers,
     /// See [`Model::part`](crate::model::Model::part).
     Parts,
@@ -124,7 +123,7 @@ impl Judge for Kind {
 fn lists_or_appends(calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
     match lists::judge(calls) {
         KeyResult::NotCovered => appends::judge(calls, budget),
-        ruling => ruling,
+        result => result,
     }
 }
 
@@ -190,11 +189,11 @@ impl Judge for OfModel<'_> {
 /// The model against which the keys of a history are judged.
 #[derive(Clone, Copy)]
 pub(super) enum JudgedAgainst<'m> {
-    /// Each against what its operations call for.
+    /// Each key against what its operations call for.
     Store,
-    /// All against the same of ours.
+    /// All against one model of this crate.
     Kind(Kind),
-    /// All against the same of somebody else's.
+    /// All against one model of the caller.
     Model(&'m dyn Judge),
 }
 

@@ -45,7 +45,7 @@ impl Hold {
 pub(super) fn owned(calls: &[Call<'_>]) -> KeyResult {
     let holds = match holds(calls) {
         Ok(holds) => holds,
-        Err(ruling) => return ruling,
+        Err(result) => return result,
     };
     let zones: Vec<Zone> = holds.iter().map(|hold| hold.zone(calls)).collect();
     if let Some((a, b)) = zones::conflict(zones.iter()) {
@@ -63,7 +63,7 @@ pub(super) fn owned(calls: &[Call<'_>]) -> KeyResult {
 pub(super) fn fenced(calls: &[Call<'_>]) -> KeyResult {
     let mut holds = match holds(calls) {
         Ok(holds) => holds,
-        Err(ruling) => return ruling,
+        Err(result) => return result,
     };
     let told = |hold: &Hold| token(calls[hold.acquire].reply);
     if holds.iter().all(|hold| told(hold).is_none()) {

@@ -77,12 +77,10 @@ pub enum FailedCas {
     Drop,
 }
 
-/// The result for one key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum KeyResult {
     /// Linearizable, in this order (positions in the slice of calls; unknown calls that are left out had no effect).
     Holds(Vec<usize>),
-    /// Not linearizable.
     Violated(Contradiction),
     /// The rule does not cover these calls.
     NotCovered,
@@ -94,7 +92,7 @@ pub(crate) enum KeyResult {
 pub(crate) struct Contradiction {
     /// Positions in the slice of calls.
     pub(crate) calls: Vec<usize>,
-    /// One sentence.
+    /// The contradiction in one sentence.
     pub(crate) why: String,
 }
 
@@ -214,8 +212,8 @@ fn check_keys<'h>(
     sort::by_key(&mut keys, |(key, calls)| (std::cmp::Reverse(calls.len()), *key));
     let (mut undecided, mut witness) = (None, Witness::default());
     let work = KeyWork::new(&keys, against, budget);
-    for ((key, calls), ruling) in keys.iter().zip(work.rulings()) {
-        match ruling {
+    for ((key, calls), result) in keys.iter().zip(work.results()) {
+        match result {
             KeyResult::Holds(order) => {
                 let origins = order.into_iter().map(|at| calls[at].origin as usize).collect();
                 witness.keys.push((*key, origins));
@@ -223,7 +221,7 @@ fn check_keys<'h>(
             KeyResult::Violated(contradiction) => {
                 let all = (0..operations).map(operation);
                 let found = match failed::suspects((key, calls), &contradiction, all, against, budget) {
-                    Some(suspects) => told(operation, suspects.origins, suspects.why),
+                    Some(suspects) => from_origins(operation, suspects.origins, suspects.why),
                     None => counterexample(operation, calls, &contradiction),
                 };
                 return (Verdict::Violated(found), None);
@@ -329,7 +327,7 @@ pub(crate) fn split<'h>(
     split_all(operations.iter().copied(), failed_cas)
 }
 
-/// The same for operations that come one after the other.
+/// Does [`split`] for operations that come from an iterator.
 pub(crate) fn split_all<'h>(
     operations: impl Iterator<Item = Operation<'h>>,
     failed_cas: FailedCas,
@@ -376,11 +374,11 @@ pub(crate) fn counterexample<'h>(
     found: &Contradiction,
 ) -> Counterexample {
     let origins = found.calls.iter().map(|&at| calls[at].origin as usize).collect();
-    told(operation, origins, found.why.clone())
+    from_origins(operation, origins, found.why.clone())
 }
 
 /// The operations of these origins as evidence. They stand in the order of their invocations.
-fn told<'h>(
+fn from_origins<'h>(
     operation: &dyn Fn(usize) -> Operation<'h>,
     mut origins: Vec<usize>,
     summary: String,

@@ -10,12 +10,10 @@ use crate::history::Value;
 /// For so many integers per call is there room in the table.
 const WIDE: usize = 4;
 
-/// No number.
 const NONE: u32 = u32::MAX;
 
-/// The numbers that were given.
 pub(super) struct Numbers<'h> {
-    /// Those of the integers from 0 on, as far as they were seen, and of fewer than `limit`.
+    /// The numbers of the integers from 0 up to `limit`, as far as they were seen.
     small: Vec<u32>,
     limit: usize,
     integers: FxHashMap<i64, u32>,
@@ -24,7 +22,7 @@ pub(super) struct Numbers<'h> {
 }
 
 impl<'h> Numbers<'h> {
-    /// None so far, for the values of so many calls.
+    /// An empty table for the values of so many calls.
     pub(super) fn new(calls: usize) -> Self {
         Numbers {
             small: Vec::new(),

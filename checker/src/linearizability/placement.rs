@@ -33,7 +33,7 @@ struct Block {
 }
 
 impl CallBlocks {
-    /// None so far, with room for so many calls.
+    /// No blocks, with room for so many calls.
     pub(super) fn with_capacity(calls: usize) -> Self {
         CallBlocks { calls: Vec::with_capacity(calls), items: Vec::new() }
     }
@@ -51,12 +51,10 @@ impl CallBlocks {
         self.items.push(Block { zone, range: (from, self.calls.len() as u32), point: zone.rank() });
     }
 
-    /// The zones of the blocks.
     pub(super) fn zones(&self) -> impl Iterator<Item = &Zone> + Clone {
         self.items.iter().map(|block| &block.zone)
     }
 
-    /// The zone of the block at this position.
     pub(super) fn zone(&self, at: usize) -> &Zone {
         &self.items[at].zone
     }
@@ -91,7 +89,7 @@ fn rounds(calls: usize) -> usize {
     (EFFORT / calls.max(1)).clamp(20, 5_000).min(calls * calls)
 }
 
-/// ... and between two looks at the budget.
+/// How many calls the local search looks at between two looks at the budget.
 const STRIDE: usize = 50_000;
 
 /// An order of the blocks with the `differs` put in, and some of the `spare` writes where they help. None is found
@@ -112,7 +110,7 @@ pub(super) fn place(
     let mut best = fill(calls, blocks.arrange(), &sorted);
     let stride = (STRIDE / calls.len().max(1)).max(1);
     for round in 0..rounds(calls.len()) {
-        let Some(&stuck) = draw.of(&best.homeless) else { return Some(best.order) };
+        let Some(&stuck) = draw.of(&best.unplaced) else { return Some(best.order) };
         if round.is_multiple_of(stride) && (budget.expired)() {
             return None;
         }
@@ -144,7 +142,7 @@ pub(super) fn place(
             blocks.items[kept.len()].point = (point, false);
         }
         let next = fill(calls, blocks.arrange(), &sorted);
-        if next.homeless.len() <= best.homeless.len() {
+        if next.unplaced.len() <= best.unplaced.len() {
             best = next;
             unused.retain(|&at| Some(at) != helper);
         } else {
@@ -152,7 +150,7 @@ pub(super) fn place(
             blocks.items.iter_mut().zip(kept).for_each(|(block, point)| block.point = point);
         }
     }
-    best.homeless.is_empty().then_some(best.order)
+    best.unplaced.is_empty().then_some(best.order)
 }
 
 /// A point for a backward zone near this one that is not within a forward zone.
@@ -188,14 +186,14 @@ impl Draw {
 /// An order, and the calls that found no place in it.
 struct Filled {
     order: Vec<usize>,
-    homeless: Vec<usize>,
+    unplaced: Vec<usize>,
 }
 
 /// Puts the `differs`, sorted by call, into an order.
 fn fill(calls: &[Call<'_>], order: Vec<usize>, differs: &[usize]) -> Filled {
     let gaps = Gaps::new(calls, &order);
     let mut placed: Vec<(u32, usize, usize)> = Vec::with_capacity(differs.len());
-    let mut homeless = Vec::new();
+    let mut unplaced = Vec::new();
     // Those that later ones may have to follow, by return; and the gap that those which have returned need.
     let mut running: BinaryHeap<Reverse<(u32, usize)>> = BinaryHeap::new();
     let mut after = 0;
@@ -214,11 +212,11 @@ fn fill(calls: &[Call<'_>], order: Vec<usize>, differs: &[usize]) -> Filled {
                 placed.push((call.call, gap, at));
                 running.push(Reverse((call.ret, gap)));
             }
-            None => homeless.push(at),
+            None => unplaced.push(at),
         }
     }
     sort::by_number(&mut placed, |&(call, gap, _)| (gap as u32, call));
-    Filled { order: merge(order, &placed), homeless }
+    Filled { order: merge(order, &placed), unplaced }
 }
 
 fn merge(order: Vec<usize>, placed: &[(u32, usize, usize)]) -> Vec<usize> {

@@ -65,7 +65,6 @@ pub(super) fn of(calls: &[Call<'_>], in_vain: &AtomicBool) -> Option<Power> {
 
 /// The number of the value that is there at first.
 const NIL: u32 = 0;
-/// No value.
 const NONE: u32 = u32::MAX;
 
 /// A call with its values by number. Each is looked at several times, and a number is cheaper to compare.

@@ -12,9 +12,9 @@ use super::facts::{Facts, Version};
 use super::{Call, OPEN};
 use crate::sort;
 
-/// How many transactions are looked at together...
+/// How many transactions are looked at together.
 const STRETCH: usize = 256;
-/// ... and how far apart such stretches begin.
+/// How many transactions apart two stretches begin.
 const STRIDE: usize = 128;
 
 /// Transactions that cannot all be, and two of them that must each come before the other, if that is known.

@@ -19,21 +19,21 @@ use crate::verdict::Budget;
 struct Projection {
     /// The positions of the transactions.
     origins: Vec<usize>,
-    acts: Vec<(Op, Option<Reply>)>,
+    operations: Vec<(Op, Option<Reply>)>,
 }
 
 /// Judges transactions on registers.
 pub(super) fn judge(calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
     let projections = match project(calls) {
         Ok(projections) => projections,
-        Err(ruling) => return ruling,
+        Err(result) => return result,
     };
     let only = projections.len() == 1;
     for projection in projections.values() {
         let view: Vec<Call<'_>> = projection
             .origins
             .iter()
-            .zip(&projection.acts)
+            .zip(&projection.operations)
             .map(|(&at, (op, reply))| Call { op, reply: reply.as_ref(), ..calls[at] })
             .collect();
         match of_one(&view, budget) {
@@ -110,9 +110,9 @@ pub(super) fn effects<'h>(
 
 /// A call that has no effects to speak of.
 pub(super) enum NotProjectable {
-    /// It is no transaction.
+    /// The call is no transaction.
     Unknown,
-    /// It saw this value where it had seen or put another one.
+    /// The call saw this value where it had seen or put another one.
     Contradicts(Value),
 }
 
@@ -137,7 +137,7 @@ fn project(calls: &[Call<'_>]) -> Result<BTreeMap<Value, Projection>, KeyResult>
                 other => other.to_string(),
             });
             let done = call.reply.map(|_| Reply::Done);
-            let act = match (found, put) {
+            let operation = match (found, put) {
                 (Some(found), Some(put)) => {
                     (Op::Cas { key, expected: found.clone(), new: put.clone() }, done)
                 }
@@ -148,7 +148,7 @@ fn project(calls: &[Call<'_>]) -> Result<BTreeMap<Value, Projection>, KeyResult>
                 _ => continue,
             };
             projection.origins.push(at);
-            projection.acts.push(act);
+            projection.operations.push(operation);
         }
     }
     Ok(projections)

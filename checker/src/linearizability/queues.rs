@@ -23,7 +23,7 @@ use elements::{Discipline, ElementSide, Elements, QueueElement};
 pub(super) fn fifo(calls: &[Call<'_>]) -> KeyResult {
     let mut elements = match Elements::collect(calls) {
         Ok(elements) => elements,
-        Err(ruling) => return ruling,
+        Err(result) => return result,
     };
     if let Some(found) = elements.overtaken().or_else(|| elements.assign(Discipline::FirstInFirstOut)) {
         return KeyResult::Violated(found);
@@ -52,7 +52,7 @@ pub(super) fn unordered(calls: &[Call<'_>]) -> KeyResult {
     }
     let mut elements = match Elements::collect(calls) {
         Ok(elements) => elements,
-        Err(ruling) => return ruling,
+        Err(result) => return result,
     };
     if let Some(found) = elements.assign(Discipline::AnyOrder).or_else(|| elements.never_empty()) {
         return KeyResult::Violated(found);

@@ -28,7 +28,7 @@ use crate::verdict::{Budget, Cause};
 const WRONG: u64 = 64;
 /// How often the second opinion may look at the budget.
 const SECOND_OPINION: u64 = 32;
-/// ... and from how many values it starts.
+/// From how many initial values the second opinion starts.
 const SECOND_STARTS: usize = 8;
 
 /// Decides the calls of one register.
@@ -37,7 +37,7 @@ pub(super) fn decide(calls: &[Call<'_>], budget: &Budget<'_>) -> SearchResult {
         return SearchResult::Violated;
     }
     let wrong = WRONG + calls.len() as u64 / 2;
-    let first = search::search_hastily(calls, &Register, wrong, budget);
+    let first = search::search_limited(calls, &Register, wrong, budget);
     if !matches!(first, SearchResult::Undecided(Cause::Time { .. } | Cause::Memory { .. })) {
         return first;
     }

@@ -24,12 +24,9 @@ use crate::model::Class;
 use crate::sort;
 use crate::verdict::{Budget, Cause};
 
-/// The result of the search.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum SearchResult {
-    /// An order.
     Holds(Vec<usize>),
-    /// There is none.
     Violated,
     /// The budget ran out, or the model does not know an operation.
     Undecided(Cause),
@@ -40,8 +37,8 @@ pub(super) fn search(calls: &[Call<'_>], model: &dyn DynModel, budget: &Budget<'
     search_with(calls, model, SearchLimit::Endless, budget)
 }
 
-/// The same as long as it goes well: it gives up, undecided, once so many choices turned out to be wrong.
-pub(super) fn search_hastily(
+/// Decides the calls of one key, but gives up undecided once so many choices turned out to be wrong.
+pub(super) fn search_limited(
     calls: &[Call<'_>],
     model: &dyn DynModel,
     wrong: u64,
@@ -60,7 +57,7 @@ enum SearchLimit {
 fn search_with(
     calls: &[Call<'_>],
     model: &dyn DynModel,
-    patience: SearchLimit,
+    limit: SearchLimit,
     budget: &Budget<'_>,
 ) -> SearchResult {
     if let Some(unknown) = calls.iter().find(|call| model.class(call).is_none()) {
@@ -70,7 +67,7 @@ fn search_with(
     }
     let Some(plan) = Plan::new(calls, model) else { return SearchResult::Violated };
     if plan.can_relax(model) {
-        match explore(&plan, model, (Unknowns::Unlimited, patience), budget) {
+        match explore(&plan, model, (Unknowns::Unlimited, limit), budget) {
             SearchResult::Holds(order) => {
                 if let Some(order) = within_limits(&plan, order)
                     && model.replays(calls, &order)
@@ -80,11 +77,11 @@ fn search_with(
             }
             SearchResult::Violated => return SearchResult::Violated,
             // The other question is no easier.
-            undecided if patience != SearchLimit::Endless => return undecided,
+            undecided if limit != SearchLimit::Endless => return undecided,
             SearchResult::Undecided(_) => {}
         }
     }
-    explore(&plan, model, (Unknowns::Counted, patience), budget)
+    explore(&plan, model, (Unknowns::Counted, limit), budget)
 }
 
 /// How often the members of a class of unknown calls may be used.
@@ -126,12 +123,12 @@ fn within_limits(plan: &Plan<'_>, mut order: Vec<usize>) -> Option<Vec<usize>> {
 fn explore(
     plan: &Plan<'_>,
     model: &dyn DynModel,
-    (unknowns, patience): (Unknowns, SearchLimit),
+    (unknowns, limit): (Unknowns, SearchLimit),
     budget: &Budget<'_>,
 ) -> SearchResult {
     Search {
         unknowns,
-        wrong: match patience {
+        wrong: match limit {
             SearchLimit::Endless => u64::MAX,
             SearchLimit::Wrong(wrong) => wrong,
         },
@@ -522,12 +519,12 @@ impl Search<'_, '_, '_> {
             return Some(Cause::Memory { reached: reached() });
         }
         // Of all choices those that stand are on the stack.
-        let impatient = self.steps.saturating_sub(depth as u64) > self.wrong;
+        let over_limit = self.steps.saturating_sub(depth as u64) > self.wrong;
         let work = self.steps + (self.states.moved() / MOVED_IN_A_STEP) as u64;
         let due = work >= self.looked + STEPS_BETWEEN_LOOKS;
         if due {
             self.looked = work;
         }
-        (impatient || (due && (self.budget.expired)())).then(|| Cause::Time { reached: reached() })
+        (over_limit || (due && (self.budget.expired)())).then(|| Cause::Time { reached: reached() })
     }
 }

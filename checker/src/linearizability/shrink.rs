@@ -120,7 +120,6 @@ pub(super) fn unordered(operations: usize) -> String {
     format!("no possible order of these {operations} operations explains what they saw")
 }
 
-/// The calls that are kept.
 pub(super) fn calls_of<'h>(kept: &[KeptCall<'h>]) -> Vec<Call<'h>> {
     kept.iter().map(|kept| kept.call).collect()
 }
@@ -145,15 +144,15 @@ fn keep_all<'h>(calls: &[Call<'h>]) -> Vec<KeptCall<'h>> {
 /// The chosen calls and their support: the calls that wrote their values, and the calls that saw the value of one that is known to
 /// have happened only because of that, or to have changed this only because of that.
 fn closure<'h>(calls: &[Call<'h>], named: &[usize]) -> Vec<KeptCall<'h>> {
-    let sight = TextPieces::new(calls.iter());
+    let text_pieces = TextPieces::new(calls.iter());
     let mut makers: FxHashMap<&Value, Vec<usize>> = FxHashMap::default();
-    let mut seers: FxHashMap<&Value, usize> = FxHashMap::default();
+    let mut observers: FxHashMap<&Value, usize> = FxHashMap::default();
     for (at, call) in calls.iter().enumerate() {
         let put = call.puts().into_iter().flat_map(texts::parts);
         put.for_each(|value| makers.entry(value).or_default().push(at));
         if call.ret != OPEN {
-            sight.seen_by(call, &mut |value| {
-                seers.entry(value).or_insert(at);
+            text_pieces.seen_by(call, &mut |value| {
+                observers.entry(value).or_insert(at);
             });
         }
     }
@@ -164,9 +163,9 @@ fn closure<'h>(calls: &[Call<'h>], named: &[usize]) -> Vec<KeptCall<'h>> {
             continue;
         }
         let call = &calls[at];
-        sight.seen_by(call, &mut |value| open.extend(makers.get(value).into_iter().flatten()));
+        text_pieces.seen_by(call, &mut |value| open.extend(makers.get(value).into_iter().flatten()));
         if call.ret == OPEN || matches!(call.op, Op::Append { .. }) {
-            open.extend(call.puts().and_then(|value| seers.get(value)));
+            open.extend(call.puts().and_then(|value| observers.get(value)));
         }
     }
     chosen(calls, picked)

@@ -67,7 +67,7 @@ impl<V: Copy + PartialEq> LatestCall<V> {
 /// A value that was seen but cannot have been there. The fields are positions of calls.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Stale {
-    /// It saw a value.
+    /// The call that saw the value.
     reader: usize,
     /// The last that can have put it there, if anything can.
     maker: Option<usize>,
@@ -109,7 +109,7 @@ pub(super) fn find(calls: &[Call<'_>]) -> Option<Stale> {
 }
 
 impl Stale {
-    /// The same of other positions.
+    /// Translates the positions.
     pub(super) fn moved(self, to: impl Fn(usize) -> usize) -> Stale {
         Stale { reader: to(self.reader), maker: self.maker.map(&to), change: self.change.map(&to) }
     }
@@ -135,7 +135,7 @@ impl Stale {
         picked
     }
 
-    /// One sentence.
+    /// The contradiction in one sentence.
     pub(super) fn why(self, calls: &[Call<'_>]) -> String {
         match self.change {
             Some(change) => overwritten(calls, self.reader, change, self.maker),

@@ -21,20 +21,20 @@ const WRONG: u64 = 1024;
 /// Of so many transactions the rule looks for a circle itself, so that it can say why a small proof is one.
 const SMALL: usize = 64;
 
-/// The exact rule.
+/// Judges transactions on registers by the exact rule.
 pub(super) fn judge(calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
     match projections::judge(calls, budget) {
         KeyResult::NotCovered if calls.len() <= SMALL => {
             circle(calls, budget).map_or(KeyResult::NotCovered, KeyResult::Violated)
         }
-        ruling => ruling,
+        result => result,
     }
 }
 
 /// Decides what the rule does not cover.
 pub(super) fn decide(calls: &[Call<'_>], budget: &Budget<'_>) -> SearchResult {
     let wrong = WRONG + calls.len() as u64;
-    let first = search::search_hastily(calls, &MultiRegister, wrong, budget);
+    let first = search::search_limited(calls, &MultiRegister, wrong, budget);
     if !matches!(first, SearchResult::Undecided(Cause::Time { .. } | Cause::Memory { .. })) {
         return first;
     }

@@ -20,7 +20,8 @@ pub(super) fn judge(calls: &[Call<'_>]) -> KeyResult {
     let Some(turns) = calls.iter().map(|call| Turn::of(call.op)).collect::<Option<Vec<Turn>>>() else {
         return KeyResult::NotCovered;
     };
-    let mut mutex = Lazy { open: [BinaryHeap::new(), BinaryHeap::new()], held: false, order: Vec::new() };
+    let mut mutex =
+        LazyOrder { open: [BinaryHeap::new(), BinaryHeap::new()], held: false, order: Vec::new() };
     let mut done = vec![false; calls.len()];
     for (_, returns, at) in events(calls) {
         let own = turns[at] as usize;
@@ -44,14 +45,14 @@ pub(super) fn judge(calls: &[Call<'_>]) -> KeyResult {
 }
 
 /// The calls that have taken effect so far, and the open calls that still may.
-struct Lazy {
+struct LazyOrder {
     /// By turn: open calls, the one that returns first on top. Some have happened already.
     open: [BinaryHeap<Reverse<(u32, usize)>>; 2],
     held: bool,
     order: Vec<usize>,
 }
 
-impl Lazy {
+impl LazyOrder {
     fn happens(&mut self, at: usize) {
         self.held = !self.held;
         self.order.push(at);
@@ -69,7 +70,7 @@ impl Lazy {
     }
 }
 
-/// It is not the turn of `failing`, which has to happen by now.
+/// The evidence when the call `failing` has to happen by now, but it is not its turn.
 fn contradiction(calls: &[Call<'_>], turns: &[Turn], failing: usize) -> Contradiction {
     let now = calls[failing].ret;
     let wanted = turns[failing];

@@ -45,7 +45,7 @@ struct Known {
     consumer: Place,
     /// A call that proves the value to have been there.
     observer: Place,
-    /// Its part of the reads of all values.
+    /// The range of its reads in [`Values::reads`].
     reads: (u32, u32),
 }
 
@@ -71,7 +71,7 @@ struct Values<'c, 'h> {
 pub(super) fn judge(calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
     let mut values = match Values::collect(calls) {
         Ok(values) => values,
-        Err(ruling) => return ruling,
+        Err(result) => return result,
     };
     if let Err(found) = values.observe() {
         return KeyResult::Violated(found);

@@ -6,7 +6,7 @@
 
 use crate::sort;
 
-/// One group.
+/// A group of operations that must be contiguous.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Zone {
     /// The smallest return and the call that has it.

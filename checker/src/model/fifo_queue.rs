@@ -24,13 +24,11 @@ pub struct FifoQueue;
 /// The effect of an operation on a queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Passing<'o> {
-    /// It puts this.
     Enqueue(&'o Value),
-    /// It takes this.
     Dequeue(&'o Value),
-    /// It finds nothing to take.
+    /// A dequeue that found nothing.
     Empty,
-    /// It takes, if it takes effect, and nobody knows what.
+    /// A dequeue of unknown outcome. Nobody knows what it took.
     Unseen,
 }
 
@@ -47,7 +45,7 @@ impl<'o> Passing<'o> {
         }
     }
 
-    /// Its class, whatever it answered.
+    /// The class of an operation on a queue, whatever it answered.
     pub(crate) fn class(op: &Op) -> Option<Class> {
         let Op::Other { function, .. } = op else { return None };
         match &**function {
@@ -57,7 +55,6 @@ impl<'o> Passing<'o> {
         }
     }
 
-    /// The value that it is about.
     pub(crate) fn value(self) -> Option<&'o Value> {
         match self {
             Passing::Enqueue(value) | Passing::Dequeue(value) => Some(value),

@@ -64,7 +64,7 @@ pub trait Model: Sync {
     /// The content of the key.
     type State: Clone + Eq + Hash;
 
-    /// Before any operation.
+    /// The state before any operation.
     fn initial(&self) -> Self::State;
 
     /// How this operation behaves; `None` if the model does not know it.
@@ -74,7 +74,7 @@ pub trait Model: Sync {
     /// question is what an operation of unknown outcome does *if* it takes effect; `None` if it then has none.
     fn step(&self, state: &Self::State, op: &Op, reply: Option<&Reply>) -> Option<Self::State>;
 
-    /// The same as [`Model::step`] for a state that nobody needs any more. A model with a large state changes it in place here, so
+    /// Does a [`Model::step`] from a state that nobody needs any more. A model with a large state changes it in place here, so
     /// that an order is replayed in linear time.
     fn advance(&self, state: Self::State, op: &Op, reply: Option<&Reply>) -> Option<Self::State> {
         self.step(&state, op, reply)

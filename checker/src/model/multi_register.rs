@@ -23,12 +23,11 @@ use crate::history::{Op, Reply, Value};
 #[derive(Clone, Copy, Debug, Default)]
 pub struct MultiRegister;
 
-/// One step of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum RegisterStep<'o> {
-    /// It sees this value of this register; before the answer is known, `None`.
+    /// The register and the value that was seen; before the answer is known, `None`.
     Read(&'o Value, Option<&'o Value>),
-    /// It goes on only if the register holds the value.
+    /// The transaction goes on only if the register holds the value.
     Is(&'o Value, &'o Value),
     Write(&'o Value, &'o Value),
 }

@@ -19,9 +19,7 @@ pub struct Mutex;
 /// The purpose of an operation on a lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Turn {
-    /// To have it.
     Acquire,
-    /// To give it back.
     Release,
 }
 

@@ -32,7 +32,6 @@ pub struct Batch {
 }
 
 impl Batch {
-    /// The values in it.
     pub(crate) fn values(&self) -> impl Iterator<Item = &Value> {
         self.values.keys()
     }

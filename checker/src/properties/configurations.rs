@@ -9,7 +9,7 @@ use crate::trace::{ConfigState, PackedTrace, SnapshotState, Span, TraceEvent, Tr
 /// The voters that count: one set, or two sets that each need a majority.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct VoterSets {
-    /// Its place in the log; 0 for the one that the node started with.
+    /// The index of the configuration in the log; 0 for the one that the node started with.
     pub(super) index: u64,
     members: Vec<TracedNode>,
     outgoing: Vec<TracedNode>,

@@ -84,9 +84,9 @@ struct Acknowledged {
 /// The open promises of one node.
 #[derive(Clone, Default)]
 struct Promises {
-    /// Its last vote: the term, the candidate and the event.
+    /// The last vote: the term, the candidate and the event.
     vote: Option<(u64, TracedNode, usize)>,
-    /// Its furthest acknowledgement in the latest term that has one.
+    /// The furthest acknowledgement in the latest term that has one.
     acknowledged: Acknowledged,
     /// The term of the last removal. An acknowledgement waits for the disk, so its line may follow the removal of its entries.
     removed_in: u64,

@@ -61,9 +61,9 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
 /// The first known entry for each index and term.
 #[derive(Default)]
 struct Known {
-    /// Of the term that was seen first at an index.
+    /// The entry of the term that was seen first at an index.
     usual: ByIndex<First>,
-    /// Of the others, by index and term.
+    /// The entries of other terms, by index and term.
     others: FxHashMap<(u64, u64), First>,
 }
 

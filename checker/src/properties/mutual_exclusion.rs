@@ -39,7 +39,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
 #[derive(Clone, Copy)]
 struct Grant {
     token: i64,
-    /// The acquire.
+    /// The position of the acquire.
     at: usize,
 }
 
@@ -47,7 +47,7 @@ struct Grant {
 #[derive(Clone, Copy)]
 struct HolderCall {
     grant: Grant,
-    /// The operation.
+    /// The position of the operation.
     at: usize,
 }
 

@@ -115,7 +115,6 @@ impl<'h> SessionIndex<'h> {
         self.recording.operations().enumerate()
     }
 
-    /// The operation at this position.
     pub(super) fn operation(&self, at: usize) -> Operation<'h> {
         self.recording.operation(at)
     }

@@ -14,6 +14,8 @@ use crate::params::{Param, Params};
 use crate::trace::{Torn, TraceBuilder};
 use crate::verdict::{Cause, Coverage, render};
 
+const BUDGET: Budget<'static> = Budget { expired: &never, memory_bytes: 1 << 30 };
+
 fn never() -> bool {
     false
 }
@@ -65,14 +67,62 @@ fn judge_run(name: &str, history: &History, final_reads_from: Option<usize>, tra
             .filter_map(|s| Some((s.name.to_owned(), Param::Text(s.default?.to_owned()))))
             .collect(),
     );
-    let budget = Budget { expired: &never, memory_bytes: 1 << 30 };
-    let verdict = (kind.judge)(&Run { history, final_reads_from, trace }, &params, &budget);
+    let verdict = (kind.judge)(&Run { history, final_reads_from, trace }, &params, &BUDGET);
     println!("{}", render(name, &verdict));
     verdict
 }
 
 fn on_trace(name: &str, lines: &str) -> Verdict {
     judge_run(name, &History::default(), None, &trace(lines))
+}
+
+/// The node of a call, the call, and its outcome.
+type Turn = (Option<String>, Op, Outcome);
+
+/// Judges calls that follow one another, with `;` between them. They are a second apart, unless one begins with `+`. `final`
+/// begins the final reads. Settings follow the name of the check: `isolation level serializable`.
+fn in_turn(check: &str, calls: &str, read: &dyn Fn(&str) -> Turn) -> Verdict {
+    let (mut history, mut final_reads_from, mut time) = (History::default(), None, 0);
+    for (process, call) in (0..).map(ProcessId).zip(calls.split(';').map(str::trim)) {
+        time += if call.starts_with('+') { 1 } else { 1_000_000_000 };
+        let call = call.trim_start_matches('+').trim_start();
+        if call == "final" {
+            final_reads_from = Some(history.events.len());
+            continue;
+        }
+        let (node, op, outcome) = read(call);
+        for body in [EventBody::Invoke(op), EventBody::Complete(outcome)] {
+            history.events.push(Event { time, process, node: node.clone(), body });
+        }
+    }
+    let words: Vec<&str> = check.split(' ').collect();
+    let params = words[1..].chunks(2).map(|pair| (pair[0].to_owned(), Param::Text(pair[1].to_owned())));
+    let run = Run { history: &history, final_reads_from, trace: &Trace::default() };
+    (find(words[0]).unwrap().judge)(&run, &Params(params.collect()), &BUDGET)
+}
+
+fn op(function: &str, key: &str, argument: Value) -> Op {
+    let key = Key::new(key);
+    match function {
+        "read" => Op::Read { key },
+        "members" => Op::Members { key },
+        "add" => Op::Add { key, value: argument },
+        _ => Op::Other { key, function: function.into(), argument },
+    }
+}
+
+/// `?` is unknown, `!` is failed, and `ok` has no value.
+fn outcome(answer: &str, value: impl Fn(&str) -> Value) -> Outcome {
+    match answer {
+        "?" => Outcome::Unknown("timeout".to_owned()),
+        "!" => Outcome::Failed("refused".to_owned()),
+        "ok" => Outcome::Ok(Reply::Done),
+        _ => Outcome::Ok(Reply::Value(value(answer))),
+    }
+}
+
+fn edn(text: &str) -> Value {
+    crate::history::formats::value(text).unwrap()
 }
 
 fn assert_violated(verdict: &Verdict, words: &str) {
@@ -388,32 +438,24 @@ fn history(lines: &str) -> (History, Option<usize>) {
             continue;
         }
         let words: Vec<&str> = line.split_whitespace().collect();
-        let value = |text: &str| match text.strip_prefix('[').and_then(|t| t.strip_suffix(']')) {
-            Some(items) => {
-                let items = items.split(',').filter(|i| !i.is_empty());
-                Value::List(items.map(|i| Value::Int(i.parse().unwrap())).collect())
-            }
-            None if text == "nil" => Value::Nil,
-            None => Value::Int(text.parse().unwrap()),
-        };
         let body = match words[1] {
             "invoke" => {
                 let key = Key::new(words[3]);
                 EventBody::Invoke(match words[2] {
                     "read" => Op::Read { key },
-                    "write" => Op::Write { key, value: value(words[4]) },
-                    "cas" => Op::Cas { key, expected: value(words[4]), new: value(words[5]) },
-                    "append" => Op::Append { key, value: value(words[4]) },
-                    "add" => Op::Add { key, value: value(words[4]) },
+                    "write" => Op::Write { key, value: edn(words[4]) },
+                    "cas" => Op::Cas { key, expected: edn(words[4]), new: edn(words[5]) },
+                    "append" => Op::Append { key, value: edn(words[4]) },
+                    "add" => Op::Add { key, value: edn(words[4]) },
                     "members" => Op::Members { key },
                     "delete" => Op::Delete { key },
                     other => panic!("{other}"),
                 })
             }
             "ok" => {
-                EventBody::Complete(Outcome::Ok(words.get(2).map_or(Reply::Done, |v| Reply::Value(value(v)))))
+                EventBody::Complete(Outcome::Ok(words.get(2).map_or(Reply::Done, |v| Reply::Value(edn(v)))))
             }
-            "mismatch" => EventBody::Complete(Outcome::Ok(Reply::Mismatch(words.get(2).map(|v| value(v))))),
+            "mismatch" => EventBody::Complete(Outcome::Ok(Reply::Mismatch(words.get(2).map(|v| edn(v))))),
             "fail" => EventBody::Complete(Outcome::Failed("refused".to_owned())),
             "info" => EventBody::Complete(Outcome::Unknown("timed out".to_owned())),
             other => panic!("{other}"),

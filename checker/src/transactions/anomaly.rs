@@ -36,16 +36,15 @@ pub enum Anomaly {
 /// Which orders beside the dependencies a cycle needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Time {
-    /// None.
     Unused,
-    /// That of one process.
+    /// The order of each process.
     Process,
-    /// That of the clock: one transaction completed before another was invoked.
+    /// The order of the clock: one transaction completed before another was invoked.
     Real,
 }
 
 impl Anomaly {
-    /// The same, whatever orders it needs.
+    /// The kind of the anomaly, whatever orders it needs.
     fn at_any_time(self) -> Anomaly {
         match self {
             Anomaly::G0(_) => Anomaly::G0(Time::Unused),

@@ -16,11 +16,11 @@ impl Transactions {
     pub fn of(recording: &Recording) -> Result<(Transactions, Objects), String> {
         let mut objects = Objects::Lists;
         for call in recording.operations() {
-            let strange = || format!("{} is no transaction", describe(call.op, call.reply()));
+            let refusal = || format!("{} is no transaction", describe(call.op, call.reply()));
             let is_of_register = |(function, _, value): &Step<'_>| {
                 *function == "w" || (*function == "r" && items(value).is_none())
             };
-            let steps = steps(&call).ok_or_else(strange)?;
+            let steps = steps(&call).ok_or_else(refusal)?;
             if steps.iter().any(|(function, ..)| *function == "append") {
                 objects = Objects::Lists;
                 break;
@@ -30,9 +30,9 @@ impl Transactions {
         }
         let mut numbering = Numbering { objects, ..Numbering::default() };
         for call in recording.operations() {
-            let strange =
+            let refusal =
                 || format!("{} is no transaction on {}", describe(call.op, call.reply()), objects.plural());
-            numbering.add(&call).ok_or_else(strange)?;
+            numbering.add(&call).ok_or_else(refusal)?;
         }
         Ok((numbering.all, objects))
     }

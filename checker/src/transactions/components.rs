@@ -16,7 +16,7 @@ pub(super) struct Components<const APART: bool> {
 }
 
 impl<const APART: bool> Components<APART> {
-    /// Those of the dependencies of these kinds. Fails where the budget ends.
+    /// The components of the dependencies of these kinds. Fails where the budget ends.
     pub(super) fn of(graph: &Graph, kinds: Kinds, watch: &mut BudgetWatch<'_>) -> Result<Self, Cause> {
         let empty = Self { kinds, of: Vec::new(), sizes: Vec::new() };
         let (of, sizes) = tarjan(graph, |place, edge| empty.next(graph, place, edge), APART, watch)?;
@@ -44,7 +44,6 @@ impl<const APART: bool> Components<APART> {
         places.map(|place| self.of[place as usize]).into_iter()
     }
 
-    /// How many components there are.
     pub(super) fn count(&self) -> usize {
         self.sizes.len()
     }

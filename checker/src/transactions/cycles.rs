@@ -24,7 +24,7 @@ enum Goal {
     Appends,
     /// Appends and reads of them, of which there is one: G1c.
     Facts,
-    /// That and reads before appends, no two of these in a row: G-single, G-nonadjacent.
+    /// Appends, reads of them, and reads before appends, no two of the last in a row: G-single, G-nonadjacent.
     Apart,
     /// Anything: G2.
     Any,
@@ -125,10 +125,10 @@ pub(super) fn search(
 }
 
 /// A component with cycles.
-struct Begun {
-    /// Its transactions, ascending.
+struct CyclicComponent {
+    /// The transactions of the component, ascending.
     members: Vec<u32>,
-    /// One that begins a cycle of the shape.
+    /// A transaction that begins a cycle of the shape.
     first: u32,
 }
 
@@ -137,14 +137,14 @@ fn begun<const APART: bool>(
     graph: &Graph,
     shape: &Shape,
     watch: &mut BudgetWatch<'_>,
-) -> Result<Vec<Begun>, Cause> {
+) -> Result<Vec<CyclicComponent>, Cause> {
     let components = Components::<APART>::of(graph, shape.others.and(shape.must), watch)?;
-    let mut begun: Vec<Option<Begun>> = Vec::new();
+    let mut begun: Vec<Option<CyclicComponent>> = Vec::new();
     begun.resize_with(components.count(), || None);
     let transactions = 0..graph.transactions();
     for node in transactions.clone() {
         if let Some(component) = components.begun(graph, node, shape.must) {
-            begun[component as usize].get_or_insert(Begun { members: Vec::new(), first: node });
+            begun[component as usize].get_or_insert(CyclicComponent { members: Vec::new(), first: node });
         }
     }
     for node in transactions {
@@ -156,7 +156,7 @@ fn begun<const APART: bool>(
             }
         }
     }
-    let mut begun: Vec<Begun> = begun.into_iter().flatten().collect();
+    let mut begun: Vec<CyclicComponent> = begun.into_iter().flatten().collect();
     // Of the small ones the earliest first: there things began to go wrong.
     sort::by_key(&mut begun, |begun| (begun.members.len() / SMALL, begun.members[0]));
     Ok(begun)
@@ -175,12 +175,12 @@ const VISITS: usize = 20_000_000;
 fn shortest(
     (transactions, versions): (&Transactions, &Versions),
     shape: &Shape,
-    begun: Vec<Begun>,
+    begun: Vec<CyclicComponent>,
     mut limit: usize,
     (watch, best): (&mut BudgetWatch<'_>, &mut Option<Vec<Link>>),
 ) -> Result<(), Cause> {
     let mut visited = 0;
-    for Begun { members, first } in begun {
+    for CyclicComponent { members, first } in begun {
         watch.visit(members.len())?;
         // The last is taken first.
         let mut next = members.clone();

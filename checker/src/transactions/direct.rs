@@ -101,7 +101,7 @@ impl Marks {
     }
 }
 
-pub(super) fn words(anomaly: Anomaly, transactions: Vec<u32>, text: String) -> Option<FoundAnomaly> {
+pub(super) fn found_anomaly(anomaly: Anomaly, transactions: Vec<u32>, text: String) -> Option<FoundAnomaly> {
     Some(FoundAnomaly { anomaly, transactions, why: text })
 }
 
@@ -115,7 +115,7 @@ fn duplicate(
         "T1 read {} and saw {twice} twice, but nobody appended {twice} twice",
         called(transactions, key)
     );
-    words(Anomaly::DuplicateElements, vec![reader], text)
+    found_anomaly(Anomaly::DuplicateElements, vec![reader], text)
 }
 
 fn incompatible(
@@ -135,7 +135,7 @@ fn incompatible(
         called(transactions, key),
         place + 1
     );
-    words(Anomaly::IncompatibleOrder, readers, text)
+    found_anomaly(Anomaly::IncompatibleOrder, readers, text)
 }
 
 /// An element that nobody appended, or whose transaction aborted.
@@ -149,13 +149,13 @@ fn wrong_writer(
     match writers.of_element(seen) {
         None => {
             let text = format!("T1 read {key} and saw {shown}, but no transaction appended {shown}");
-            words(Anomaly::GarbageRead, vec![reader], text)
+            found_anomaly(Anomaly::GarbageRead, vec![reader], text)
         }
         Some(writer) if transactions.list[writer.transaction as usize].fate == Fate::Aborted => {
             let text = format!(
                 "T2 read {key} and saw {shown}, but T1, which appended {shown}, was reported as failed. {PERHAPS_UNKNOWN}"
             );
-            words(Anomaly::G1a, vec![writer.transaction, reader], text)
+            found_anomaly(Anomaly::G1a, vec![writer.transaction, reader], text)
         }
         Some(_) => None,
     }
@@ -186,7 +186,7 @@ fn intermediate(
         element(transactions, last),
         element(transactions, next)
     );
-    words(Anomaly::G1b, vec![writer.transaction, reader], text)
+    found_anomaly(Anomaly::G1b, vec![writer.transaction, reader], text)
 }
 
 /// Two transactions that read a list in the same version and then appended to it.
@@ -218,7 +218,7 @@ fn lost_update(
                             called(transactions, key),
                             list(transactions, read)
                         );
-                        return Ok(words(Anomaly::LostUpdate, vec![other, number as u32], text));
+                        return Ok(found_anomaly(Anomaly::LostUpdate, vec![other, number as u32], text));
                     }
                 }
             }

@@ -19,7 +19,7 @@ pub(super) enum DependencyKind {
     Wr,
     /// The first read the list before the second appended to it.
     Rw,
-    /// That, and the first appended to it, too: where the first committer wins, its append came first.
+    /// As [`Rw`](Self::Rw), and the first appended to the list, too. Where the first committer wins, its append came first.
     Update,
     /// One process completed the first before it invoked the second.
     Process,
@@ -27,7 +27,6 @@ pub(super) enum DependencyKind {
     Realtime,
 }
 
-/// Some kinds of dependencies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Kinds(u8);
 
@@ -58,7 +57,7 @@ pub(super) struct Edge {
     pub(super) key: u32,
 }
 
-/// All of them.
+/// The dependencies of all nodes.
 pub(super) struct Graph {
     /// Where the edges of each node begin in `edges`, with one more at the end.
     starts: Vec<u32>,
@@ -103,7 +102,6 @@ impl Graph {
         Ok(Self { starts, edges, transactions: count })
     }
 
-    /// The number of nodes.
     pub(super) fn nodes(&self) -> u32 {
         self.starts.len() as u32 - 1
     }

@@ -47,9 +47,8 @@ use watch::BudgetWatch;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fate {
     Committed,
-    /// It provably did not take effect.
+    /// The transaction provably did not take effect.
     Aborted,
-    /// Nobody knows.
     Unknown,
 }
 
@@ -91,9 +90,8 @@ pub struct Element(pub u32);
 pub enum MicroOp {
     /// Append the element to its list.
     Append(Element),
-    /// Read a list.
     Read {
-        /// Its number in [`Transactions::keys`].
+        /// The number of the list in [`Transactions::keys`].
         key: u32,
         /// The elements that the read saw; `None` if the transaction did not commit.
         seen: Option<Box<[Element]>>,
@@ -102,7 +100,6 @@ pub enum MicroOp {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Transaction {
-    /// The calling process.
     pub process: ProcessId,
     /// The position of its invocation in the history.
     pub invoked: usize,
@@ -110,7 +107,6 @@ pub struct Transaction {
     pub completed: usize,
     /// The times of both, in nanoseconds, or in lines where the history has no times.
     pub times: (u64, Option<u64>),
-    /// Its outcome.
     pub fate: Fate,
     pub steps: Vec<MicroOp>,
 }
@@ -155,7 +151,7 @@ pub fn check(transactions: &Transactions, level: Consistency, budget: &Budget<'_
     check_at(transactions, Objects::Lists, level.into(), budget)
 }
 
-/// The same for lists or registers, at any level.
+/// Judges transactions on lists or registers, at any isolation level.
 pub fn check_at(
     transactions: &Transactions,
     objects: Objects,

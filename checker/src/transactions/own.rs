@@ -3,7 +3,7 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::anomaly::{Anomaly, FoundAnomaly};
-use super::direct::words;
+use super::direct::found_anomaly;
 use super::explain::{called, element, list};
 use super::versions::Versions;
 use super::{Element, Fate, MicroOp, Transactions};
@@ -73,7 +73,7 @@ pub(super) fn anomalies<'t>(
                         called(transactions, key),
                         element(transactions, *appended)
                     );
-                    note(words(Anomaly::FutureRead, vec![number], text));
+                    note(found_anomaly(Anomaly::FutureRead, vec![number], text));
                 }
                 let place = versions.place(*appended);
                 if let Some(before) = of_key.last.replace((*appended, place))
@@ -96,7 +96,7 @@ pub(super) fn anomalies<'t>(
                         list(transactions, seen),
                         if of_key.read.is_some() { "is" } else { "ends with" },
                     );
-                    note(words(Anomaly::Internal, vec![number], text));
+                    note(found_anomaly(Anomaly::Internal, vec![number], text));
                 }
                 of_key.read(seen);
             }
@@ -126,5 +126,5 @@ fn disordered(
         element(transactions, appended),
         if its_place.is_none() { "without" } else { "before" },
     );
-    words(Anomaly::IncompatibleOrder, shown, text)
+    found_anomaly(Anomaly::IncompatibleOrder, shown, text)
 }

@@ -60,7 +60,7 @@ impl TransactionReader {
         self.stream.push(text, &mut self.builder)
     }
 
-    /// The same for whole lines, in the way in which large files are read.
+    /// Takes whole lines, in the way in which large files are read.
     #[cfg(feature = "oracles")]
     pub(crate) fn push_lines(&mut self, lines: &[u8]) -> Result<(), FormatError> {
         self.stream.push_lines(lines, &mut self.builder)
@@ -133,7 +133,7 @@ struct Builder {
 }
 
 impl Sink for Builder {
-    fn accept(&mut self, entry: &HistoryEntry<'_>, place: TextPosition) -> Result<(), String> {
+    fn accept(&mut self, entry: &HistoryEntry<'_>, position: TextPosition) -> Result<(), String> {
         if !entry.is_map {
             return Err("an entry is a map".to_owned());
         }
@@ -141,7 +141,7 @@ impl Sink for Builder {
         let Some(process) = self.processes.of(name)? else { return Ok(()) };
         let kind = entry.get(Field::Type).and_then(Edn::word).ok_or("an entry without :type")?;
         let open = self.open.contains_key(&process);
-        if kind == "info" && !open && self.processes.notes(process, place.line) {
+        if kind == "info" && !open && self.processes.notes(process, position.line) {
             return Ok(());
         }
         let f = entry.get(Field::Function).and_then(Edn::word);
@@ -150,7 +150,7 @@ impl Sink for Builder {
         }
         self.entries += 1;
         let side = if kind == "invoke" { CallSide::Call } else { CallSide::End };
-        let time = self.times.take(entry, side, place);
+        let time = self.times.take(entry, side, position);
         match kind {
             "invoke" => self.invoke(time, process, entry),
             "ok" => self.complete(time, (process, Fate::Committed), entry),
@@ -160,11 +160,11 @@ impl Sink for Builder {
         }
     }
 
-    fn take_brief(&mut self, brief: &Brief<'_>, place: TextPosition) -> Result<(), String> {
-        match self.record(brief, place) {
+    fn take_brief(&mut self, brief: &Brief<'_>, position: TextPosition) -> Result<(), String> {
+        match self.record(brief, position) {
             Some(()) => Ok(()),
             // An unusual or wrong entry takes the general path.
-            None => self.accept(&brief.entry(), place),
+            None => self.accept(&brief.entry(), position),
         }
     }
 

@@ -58,7 +58,7 @@ struct Line {
 }
 
 impl Line {
-    /// Those from this position on that this search has not looked at yet. They count as looked at now.
+    /// The points from this position on that this search has not looked at yet. They count as looked at now.
     fn rest(&mut self, from: u32, second: usize) -> &[(u32, u32)] {
         let start = self.points.partition_point(|&(position, _)| position < from);
         let end = self.looked[second].max(start);
@@ -73,7 +73,7 @@ impl Line {
 
 /// The action of a step on a list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Act {
+enum Access {
     Append,
     Read,
     /// A read of all that was ever read, with an append that nobody read.
@@ -83,7 +83,7 @@ enum Act {
 /// A step of which it is known where it stands in the order of a list.
 struct Touch {
     key: u32,
-    act: Act,
+    access: Access,
     /// The place of the element, or the length of what was read.
     at: u32,
 }
@@ -97,10 +97,10 @@ impl Touch {
                     None if versions.observed[element.0 as usize] => return None,
                     None => UNREAD,
                 };
-                Some(Touch { key: transactions.key_of(*element), act: Act::Append, at })
+                Some(Touch { key: transactions.key_of(*element), access: Access::Append, at })
             }
             MicroOp::Read { key, seen: Some(seen) } if versions.agrees(*key, seen) => {
-                Some(Touch { key: *key, act: Act::Read, at: seen.len() as u32 })
+                Some(Touch { key: *key, access: Access::Read, at: seen.len() as u32 })
             }
             MicroOp::Read { .. } => None,
         }
@@ -108,9 +108,9 @@ impl Touch {
 
     /// Where that begins what comes after it: the appends of later elements, and the reads that show this one.
     fn next(&self) -> u32 {
-        match self.act {
-            Act::Append => self.at + 1,
-            Act::Read | Act::Update => self.at,
+        match self.access {
+            Access::Append => self.at + 1,
+            Access::Read | Access::Update => self.at,
         }
     }
 }
@@ -118,11 +118,11 @@ impl Touch {
 /// Adds the updates among the touches of a transaction, which begin with `first`.
 fn add_updates(versions: &Versions, touches: &mut Vec<Touch>, first: usize) {
     for at in first..touches.len() {
-        let Touch { key, act, at: length } = touches[at];
+        let Touch { key, access, at: length } = touches[at];
         let whole = versions.longest[key as usize].0.len() as u32;
-        let unread = |other: &Touch| other.key == key && other.act == Act::Append && other.at == UNREAD;
-        if act == Act::Read && length == whole && touches[first..].iter().any(unread) {
-            touches.push(Touch { key, act: Act::Update, at: UNREAD });
+        let unread = |other: &Touch| other.key == key && other.access == Access::Append && other.at == UNREAD;
+        if access == Access::Read && length == whole && touches[first..].iter().any(unread) {
+            touches.push(Touch { key, access: Access::Update, at: UNREAD });
         }
     }
 }
@@ -135,24 +135,24 @@ struct List {
 }
 
 impl List {
-    fn line(&mut self, act: Act) -> &mut Line {
-        match act {
-            Act::Append | Act::Update => &mut self.appended,
-            Act::Read => &mut self.read,
+    fn line(&mut self, access: Access) -> &mut Line {
+        match access {
+            Access::Append | Access::Update => &mut self.appended,
+            Access::Read => &mut self.read,
         }
     }
 
-    fn points(&self, act: Act) -> &[(u32, u32)] {
-        match act {
-            Act::Append | Act::Update => &self.appended.points,
-            Act::Read => &self.read.points,
+    fn points(&self, access: Access) -> &[(u32, u32)] {
+        match access {
+            Access::Append | Access::Update => &self.appended.points,
+            Access::Read => &self.read.points,
         }
     }
 }
 
 /// How a search came to a place.
 #[derive(Clone, Copy)]
-struct Came {
+struct Arrival {
     search: u32,
     /// How many dependencies lead there.
     depth: u32,
@@ -166,7 +166,7 @@ struct Came {
 /// append where such reads must be apart.
 pub(super) struct Orders<'t> {
     transactions: &'t Transactions,
-    /// Ascending.
+    /// The transactions, ascending.
     members: Vec<u32>,
     /// Where the touches of each member begin, with one more at the end.
     starts: Vec<usize>,
@@ -174,16 +174,16 @@ pub(super) struct Orders<'t> {
     lists: FxHashMap<u32, List>,
     processes: FxHashMap<ProcessId, Line>,
     time: Line,
-    came: Vec<Came>,
+    arrivals: Vec<Arrival>,
     search: u32,
     visited: usize,
 }
 
 impl<'t> Orders<'t> {
-    /// Those of these transactions, which are ascending.
+    /// The orders of these transactions. `members` is ascending.
     pub(super) fn of(transactions: &'t Transactions, versions: &Versions, members: Vec<u32>) -> Self {
         let link = Link { from: 0, kind: DependencyKind::Ww, key: 0 };
-        let came = vec![Came { search: 0, depth: 0, before: 0, link }; 2 * members.len()];
+        let arrivals = vec![Arrival { search: 0, depth: 0, before: 0, link }; 2 * members.len()];
         let (mut starts, mut touches) = (vec![0], Vec::new());
         let mut lists: FxHashMap<u32, List> = FxHashMap::default();
         let mut processes: FxHashMap<ProcessId, Line> = FxHashMap::default();
@@ -196,7 +196,7 @@ impl<'t> Orders<'t> {
             let first = touches.len();
             for touch in transaction.steps.iter().filter_map(|step| Touch::of(transactions, versions, step)) {
                 let list = lists.entry(touch.key).or_default();
-                list.line(touch.act).points.push((touch.at, member));
+                list.line(touch.access).points.push((touch.at, member));
                 touches.push(touch);
             }
             add_updates(versions, &mut touches, first);
@@ -206,7 +206,18 @@ impl<'t> Orders<'t> {
             list.appended.points.sort_unstable();
             list.read.points.sort_unstable();
         }
-        Self { transactions, members, starts, touches, lists, processes, time, came, search: 0, visited: 0 }
+        Self {
+            transactions,
+            members,
+            starts,
+            touches,
+            lists,
+            processes,
+            time,
+            arrivals,
+            search: 0,
+            visited: 0,
+        }
     }
 
     fn touches(&self, member: usize) -> &[Touch] {
@@ -217,9 +228,9 @@ impl<'t> Orders<'t> {
     /// they began.
     pub(super) fn overtaken(&self, must: DependencyKind) -> impl Iterator<Item = u32> {
         let (first, second) = match must {
-            DependencyKind::Rw => (Act::Read, Act::Append),
-            DependencyKind::Wr => (Act::Append, Act::Read),
-            _ => (Act::Append, Act::Append),
+            DependencyKind::Rw => (Access::Read, Access::Append),
+            DependencyKind::Wr => (Access::Append, Access::Read),
+            _ => (Access::Append, Access::Append),
         };
         let completed = |member: u32| {
             let transaction = &self.transactions.list[self.members[member as usize] as usize];
@@ -241,7 +252,7 @@ impl<'t> Orders<'t> {
         (0..self.members.len())
             .filter(move |&member| {
                 let invoked = self.transactions.list[self.members[member] as usize].invoked;
-                self.touches(member).iter().filter(|touch| touch.act == first).any(|touch| {
+                self.touches(member).iter().filter(|touch| touch.access == first).any(|touch| {
                     let points = &earliest[&touch.key];
                     let next = points.partition_point(|&(at, _)| at < touch.next());
                     points.get(next).is_some_and(|&(_, completed)| completed < invoked)
@@ -259,14 +270,14 @@ impl<'t> Orders<'t> {
     pub(super) fn cycle(&mut self, first: u32, shape: &Shape, limit: usize) -> Option<Vec<Link>> {
         let start = 2 * self.members.binary_search(&first).ok()?;
         self.forget();
-        let home = self.home(start / 2);
+        let cycle_start = self.cycle_start(start / 2);
         let link = Link { from: first, kind: shape.must, key: 0 };
-        let came = Came { search: self.search, depth: 0, before: start as u32, link };
-        (self.came[start], self.came[start + 1]) = (came, came);
+        let arrival = Arrival { search: self.search, depth: 0, before: start as u32, link };
+        (self.arrivals[start], self.arrivals[start + 1]) = (arrival, arrival);
         let mut queue = VecDeque::from([start]);
         let mut next = Vec::new();
         while let Some(place) = queue.pop_front() {
-            let depth = self.came[place].depth + 1;
+            let depth = self.arrivals[place].depth + 1;
             if depth as usize + 1 >= limit {
                 return None;
             }
@@ -279,13 +290,13 @@ impl<'t> Orders<'t> {
                 let second = usize::from(shape.reads == Reads::Apart && link.kind == DependencyKind::Rw);
                 let to = 2 * member as usize + second;
                 // A place that may continue with any dependency can reach everything that the other place can.
-                let known = |place: usize| self.came[place].search == self.search;
+                let known = |place: usize| self.arrivals[place].search == self.search;
                 if known(to) || (second == 1 && known(to - 1)) {
                     continue;
                 }
-                self.came[to] = Came { search: self.search, depth, before: place as u32, link };
-                if let Some(last) = self.way_home(to, shape, &home) {
-                    return Some(self.told(to, last));
+                self.arrivals[to] = Arrival { search: self.search, depth, before: place as u32, link };
+                if let Some(last) = self.closing_link(to, shape, &cycle_start) {
+                    return Some(self.cycle_to(to, last));
                 }
                 queue.push_back(to);
             }
@@ -293,18 +304,18 @@ impl<'t> Orders<'t> {
         None
     }
 
-    fn home(&self, member: usize) -> Home<'t> {
+    fn cycle_start(&self, member: usize) -> CycleStart<'t> {
         let mut lists: FxHashMap<u32, (Option<u32>, Option<u32>)> = FxHashMap::default();
         for touch in self.touches(member) {
             let (appended, read) = lists.entry(touch.key).or_default();
-            let latest = match touch.act {
-                Act::Append => appended,
-                Act::Read => read,
-                Act::Update => continue,
+            let latest = match touch.access {
+                Access::Append => appended,
+                Access::Read => read,
+                Access::Update => continue,
             };
             *latest = (*latest).max(Some(touch.at));
         }
-        Home { transaction: &self.transactions.list[self.members[member] as usize], lists }
+        CycleStart { transaction: &self.transactions.list[self.members[member] as usize], lists }
     }
 
     fn forget(&mut self) {
@@ -327,14 +338,14 @@ impl<'t> Orders<'t> {
         };
         for touch in &self.touches[self.starts[place / 2]..self.starts[place / 2 + 1]] {
             let Some(list) = self.lists.get_mut(&touch.key) else { continue };
-            let after: &[(DependencyKind, Act)] = match touch.act {
-                Act::Append => &[(DependencyKind::Ww, Act::Append), (DependencyKind::Wr, Act::Read)],
-                Act::Read => &[(DependencyKind::Rw, Act::Append)],
-                Act::Update => &[(DependencyKind::Update, Act::Append)],
+            let after: &[(DependencyKind, Access)] = match touch.access {
+                Access::Append => &[(DependencyKind::Ww, Access::Append), (DependencyKind::Wr, Access::Read)],
+                Access::Read => &[(DependencyKind::Rw, Access::Append)],
+                Access::Update => &[(DependencyKind::Update, Access::Append)],
             };
-            for &(kind, act) in after.iter().filter(|(kind, _)| kinds.contain(*kind)) {
+            for &(kind, access) in after.iter().filter(|(kind, _)| kinds.contain(*kind)) {
                 let second = usize::from(kind == DependencyKind::Rw);
-                add(kind, touch.key, list.line(act).rest(touch.next(), second));
+                add(kind, touch.key, list.line(access).rest(touch.next(), second));
             }
         }
         if transaction.fate != Fate::Committed {
@@ -353,7 +364,7 @@ impl<'t> Orders<'t> {
     }
 
     /// The plainest dependency of the first transaction on this one.
-    fn way_home(&self, place: usize, shape: &Shape, home: &Home<'_>) -> Option<Link> {
+    fn closing_link(&self, place: usize, shape: &Shape, cycle_start: &CycleStart<'_>) -> Option<Link> {
         let from = self.members[place / 2];
         let transaction = &self.transactions.list[from as usize];
         let mut kinds = shape.after(place % 2);
@@ -361,21 +372,24 @@ impl<'t> Orders<'t> {
             kinds = kinds.without(DependencyKind::Rw);
         }
         let of_lists = self.touches(place / 2).iter().filter_map(|touch| {
-            let (appended, read) = *home.lists.get(&touch.key)?;
+            let (appended, read) = *cycle_start.lists.get(&touch.key)?;
             let after = Some(touch.next());
-            let kind = match touch.act {
-                Act::Append if appended >= after && kinds.contain(DependencyKind::Ww) => DependencyKind::Ww,
-                Act::Append if read >= after && kinds.contain(DependencyKind::Wr) => DependencyKind::Wr,
-                Act::Read if appended >= after && kinds.contain(DependencyKind::Rw) => DependencyKind::Rw,
-                Act::Update if appended >= after && kinds.contain(DependencyKind::Update) => {
+            let kind = match touch.access {
+                Access::Append if appended >= after && kinds.contain(DependencyKind::Ww) => {
+                    DependencyKind::Ww
+                }
+                Access::Append if read >= after && kinds.contain(DependencyKind::Wr) => DependencyKind::Wr,
+                Access::Read if appended >= after && kinds.contain(DependencyKind::Rw) => DependencyKind::Rw,
+                Access::Update if appended >= after && kinds.contain(DependencyKind::Update) => {
                     DependencyKind::Update
                 }
                 _ => return None,
             };
             Some(Link { from, kind, key: touch.key })
         });
-        let before = transaction.fate == Fate::Committed && transaction.completed < home.transaction.invoked;
-        let same = transaction.process == home.transaction.process;
+        let before =
+            transaction.fate == Fate::Committed && transaction.completed < cycle_start.transaction.invoked;
+        let same = transaction.process == cycle_start.transaction.process;
         let in_time = [(DependencyKind::Process, same), (DependencyKind::Realtime, true)]
             .into_iter()
             .filter(|&(kind, holds)| before && holds && kinds.contain(kind))
@@ -384,11 +398,11 @@ impl<'t> Orders<'t> {
     }
 
     /// The cycle that ends with `last`, a dependency on `place`.
-    fn told(&self, mut place: usize, last: Link) -> Vec<Link> {
+    fn cycle_to(&self, mut place: usize, last: Link) -> Vec<Link> {
         let mut cycle = vec![last];
-        while self.came[place].depth > 0 {
-            cycle.push(self.came[place].link);
-            place = self.came[place].before as usize;
+        while self.arrivals[place].depth > 0 {
+            cycle.push(self.arrivals[place].link);
+            place = self.arrivals[place].before as usize;
         }
         cycle.reverse();
         cycle
@@ -407,7 +421,7 @@ impl Shape {
 
 /// The first transaction of a cycle, and how late it touched each list: the place of its last element there, and
 /// the length of the longest list that it read.
-struct Home<'t> {
+struct CycleStart<'t> {
     transaction: &'t Transaction,
     lists: FxHashMap<u32, (Option<u32>, Option<u32>)>,
 }

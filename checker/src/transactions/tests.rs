@@ -28,7 +28,7 @@ fn serial(transactions: &[&str]) -> Transactions {
     read(text.as_bytes()).unwrap().transactions
 }
 
-/// The same, all of them open at the same time.
+/// A history of these transactions, all of them open at the same time.
 fn concurrent(transactions: &[&str]) -> Transactions {
     let mut text = String::new();
     for kind in ["invoke", "ok"] {

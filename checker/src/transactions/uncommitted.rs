@@ -4,7 +4,7 @@
 
 use super::{Fate, MicroOp, Transactions};
 
-/// The same history without the elements of transactions that did not certainly commit. The numbers of everything stay.
+/// A copy of the history without the elements of transactions that did not certainly commit. The numbers of everything stay.
 pub(super) fn left_out(transactions: &Transactions) -> Transactions {
     let mut rest = transactions.clone();
     let mut dirty = vec![false; transactions.elements.len()];

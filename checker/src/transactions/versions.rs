@@ -4,7 +4,6 @@ use super::watch::BudgetWatch;
 use super::{Element, Fate, MicroOp, Transactions};
 use crate::verdict::Cause;
 
-/// Nobody.
 const NONE: u32 = u32::MAX;
 
 /// The place of an append.
@@ -19,7 +18,6 @@ pub(super) struct AppendSite {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum AppendPosition {
     Last,
-    /// Another follows.
     Earlier,
 }
 

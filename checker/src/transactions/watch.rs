@@ -16,7 +16,6 @@ pub(super) struct BudgetWatch<'b> {
 }
 
 impl<'b> BudgetWatch<'b> {
-    /// Nothing was begun so far.
     pub(super) fn new(budget: &'b Budget<'b>) -> Self {
         BudgetWatch { budget, step: String::new(), visited: 0 }
     }

@@ -37,7 +37,7 @@ pub struct Coverage {
 pub struct Power {
     /// Answers that were tried: for each answer that was seen, the other values that were last put there.
     pub tried: u64,
-    /// Of these, those that would certainly have been noticed. At most `tried`.
+    /// The tried answers that would certainly have been noticed. At most `tried`.
     pub refuted: u64,
 }
 
@@ -47,7 +47,7 @@ impl Power {
         (self.refuted * 100).checked_div(self.tried)
     }
 
-    /// That of two histories together.
+    /// The power of two histories together.
     pub(crate) fn and(self, other: Power) -> Power {
         Power { tried: self.tried + other.tried, refuted: self.refuted + other.refuted }
     }
@@ -71,7 +71,7 @@ pub struct Counterexample {
 pub struct Evidence {
     /// Nanoseconds since the start of the run at which it began.
     pub start: u64,
-    /// ... and ended; `None` for an operation that is still open, equal to `start` for an instant.
+    /// Nanoseconds since the start of the run at which it ended; `None` for an operation that is still open, equal to `start` for an instant.
     pub end: Option<u64>,
     /// The actor: "process 12 via n3" or "n2".
     pub who: String,
@@ -83,12 +83,10 @@ pub struct Evidence {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", tag = "cause")]
 pub enum Cause {
-    /// The time budget ran out.
     Time {
         /// How far the judgement came.
         reached: String,
     },
-    /// The memory budget ran out.
     Memory {
         /// How far the judgement came.
         reached: String,

@@ -12,7 +12,7 @@ pub fn render(property: &str, verdict: &Verdict) -> String {
     render_since(property, verdict, 0)
 }
 
-/// The same for a clock that showed `zero` nanoseconds at the time 0.
+/// Renders a verdict with the times of a clock that showed `zero` nanoseconds at the time 0.
 pub fn render_since(property: &str, verdict: &Verdict, zero: i64) -> String {
     let mut text = String::new();
     // Writing to a String cannot fail.

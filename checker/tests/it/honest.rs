@@ -34,7 +34,7 @@ struct World {
     state: BTreeMap<Key, Value>,
     open: Vec<Option<Open>>,
     /// Calls that their clients gave up and that may still take effect.
-    ghosts: Vec<Op>,
+    abandoned: Vec<Op>,
     processes: Vec<u64>,
     next_value: i64,
     events: Vec<Event>,
@@ -48,7 +48,7 @@ impl World {
             kind,
             state: BTreeMap::new(),
             open: (0..clients).map(|_| None).collect(),
-            ghosts: Vec::new(),
+            abandoned: Vec::new(),
             processes: (0..clients as u64).collect(),
             next_value: 0,
             events: Vec::new(),
@@ -113,9 +113,9 @@ impl World {
     }
 
     fn ghost(&mut self) {
-        if !self.ghosts.is_empty() && self.below(3) == 0 {
-            let at = self.below(self.ghosts.len());
-            let op = self.ghosts.swap_remove(at);
+        if !self.abandoned.is_empty() && self.below(3) == 0 {
+            let at = self.below(self.abandoned.len());
+            let op = self.abandoned.swap_remove(at);
             self.apply(&op);
         }
     }
@@ -132,7 +132,7 @@ impl World {
         let outcome = match (open.reply.take(), self.below(12)) {
             (None, 0) => Outcome::Failed("refused".to_owned()),
             (None, 1) if !open.op.is_read() => {
-                self.ghosts.push(open.op.clone());
+                self.abandoned.push(open.op.clone());
                 Outcome::Unknown("timed out".to_owned())
             }
             (None, 2..7) => {
@@ -205,7 +205,7 @@ fn what_was_taken_away_is_missed() {
             // A last write that is acknowledged and then gone, and no ghost that could explain what is left.
             let (history, from) = World::new(seed, kind).play(80, |world| {
                 let before = world.state.clone();
-                world.ghosts.clear();
+                world.abandoned.clear();
                 let (key, value) = (Key::new("a"), Value::Int(-1));
                 let op = match kind {
                     Kind::Register => Op::Write { key, value },

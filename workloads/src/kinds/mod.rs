@@ -22,18 +22,17 @@ use crate::step::Workload;
 /// Makes a workload from its settings, for so many clients and a seed.
 pub type WorkloadBuilder = fn(&Params, usize, u64) -> Result<Box<dyn Workload>, String>;
 
-/// One kind of workload.
 #[derive(Clone, Copy)]
 pub struct WorkloadKind {
     /// The name in suite files.
     pub name: &'static str,
     /// A description in one sentence.
     pub summary: &'static str,
-    /// Its effect, as the reader of a run sees it.
+    /// The effect of the workload, as the reader of a run sees it.
     pub sees: &'static str,
     /// The `workload:` entry of a suite file.
     pub example: &'static str,
-    /// Its settings, apart from those that all workloads have (clients, rate, op-timeout).
+    /// The settings, apart from those that all workloads have (clients, rate, op-timeout).
     pub settings: &'static [Setting],
     /// The functions of [`vocabulary::Op`], by name, that it calls with these settings, final reads included.
     pub functions: fn(&Params) -> Vec<&'static str>,

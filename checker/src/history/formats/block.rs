@@ -12,10 +12,9 @@ use super::stream::{MoreInput, Notation, Stop, StreamState, StreamStep, scan, st
 /// Most lines have at least this many bytes.
 const USUAL_LINE: usize = 64;
 
-/// The result of parsing one block.
 pub(super) struct Parsed<'a> {
     items: Vec<Item>,
-    /// Those that have no layout, each with its place in this text.
+    /// The entries that have no layout, each with its place in this text.
     entries: Vec<(HistoryEntry<'a>, TextPosition)>,
     layouts: Layouts,
     /// The number of bytes that were read. The rest of the block is the beginning of an entry.
@@ -37,24 +36,23 @@ impl Parsed<'_> {
     pub(super) fn hand_over(&self, base: TextPosition, sink: &mut dyn Sink) -> Result<(), FormatError> {
         let mut entries = self.entries.iter();
         for item in &self.items {
-            let (place, taken) = match item {
+            let (position, taken) = match item {
                 Item::Line(line) => {
-                    let place = base.then(line.place);
-                    (place, sink.take_brief(&self.layouts.brief(line), place))
+                    let position = base.then(line.position);
+                    (position, sink.take_brief(&self.layouts.brief(line), position))
                 }
                 Item::Entry => {
-                    let Some((entry, place)) = entries.next() else { break };
-                    let place = base.then(*place);
-                    (place, sink.accept(entry, place))
+                    let Some((entry, position)) = entries.next() else { break };
+                    let position = base.then(*position);
+                    (position, sink.accept(entry, position))
                 }
             };
-            taken.map_err(|problem| FormatError::of(place, problem))?;
+            taken.map_err(|problem| FormatError::of(position, problem))?;
         }
         Ok(())
     }
 }
 
-/// Reads the block.
 pub(super) fn parse(notation: Notation, text: &[u8]) -> Parsed<'_> {
     let mut block = Block { items: Vec::with_capacity(text.len() / USUAL_LINE), ..Block::default() };
     let consumed = match notation {
@@ -67,8 +65,8 @@ pub(super) fn parse(notation: Notation, text: &[u8]) -> Parsed<'_> {
         Notation::Edn | Notation::Any => block.edn(text).map_err(Stop::Here),
     };
     let (consumed, end, error) = match consumed {
-        Ok(consumed) => (consumed, block.place_at(text, consumed), None),
-        Err(stop) => (0, block.place, Some(stop.error(TextPosition::START))),
+        Ok(consumed) => (consumed, block.position_at(text, consumed), None),
+        Err(stop) => (0, block.position, Some(stop.error(TextPosition::START))),
     };
     let Block { items, entries, layouts, .. } = block;
     Parsed { items, entries, layouts, consumed, end, error }
@@ -81,7 +79,7 @@ struct Block<'a> {
     layouts: Layouts,
     /// An offset that was reached, and its place.
     seen: usize,
-    place: TextPosition,
+    position: TextPosition,
 }
 
 impl Default for Block<'_> {
@@ -91,24 +89,24 @@ impl Default for Block<'_> {
             entries: Vec::new(),
             layouts: Layouts::default(),
             seen: 0,
-            place: TextPosition::START,
+            position: TextPosition::START,
         }
     }
 }
 
 impl<'a> Block<'a> {
     /// The place of an offset that is not before the last one.
-    fn place_at(&mut self, text: &[u8], offset: usize) -> TextPosition {
+    fn position_at(&mut self, text: &[u8], offset: usize) -> TextPosition {
         if offset > self.seen {
-            self.place = self.place.behind(&text[self.seen..offset]);
+            self.position = self.position.behind(&text[self.seen..offset]);
             self.seen = offset;
         }
-        self.place
+        self.position
     }
 
     fn entry(&mut self, text: &[u8], entry: HistoryEntry<'a>, offset: usize) {
-        let place = self.place_at(text, offset);
-        self.entries.push((entry, place));
+        let position = self.position_at(text, offset);
+        self.entries.push((entry, position));
         self.items.push(Item::Entry);
     }
 
@@ -117,13 +115,13 @@ impl<'a> Block<'a> {
         let mut reader = EdnReader::new(text);
         while reader.space() {
             let mark = reader.offset();
-            let place = self.place_at(text, mark);
-            if let Some((line, end)) = self.layouts.read(text, mark, place) {
+            let position = self.position_at(text, mark);
+            if let Some((line, end)) = self.layouts.read(text, mark, position) {
                 self.items.push(Item::Line(line));
                 // No line of a layout has a second one within it.
-                (self.seen, self.place) = match text.get(end) {
-                    Some(b'\n') => (end + 1, TextPosition { line: place.line + 1, column: 1 }),
-                    _ => (end, TextPosition { column: place.column + end - mark, ..place }),
+                (self.seen, self.position) = match text.get(end) {
+                    Some(b'\n') => (end + 1, TextPosition { line: position.line + 1, column: 1 }),
+                    _ => (end, TextPosition { column: position.column + end - mark, ..position }),
                 };
                 reader.skip_to(self.seen);
                 continue;
@@ -152,8 +150,8 @@ mod tests {
     struct Listener(Vec<(String, TextPosition)>);
 
     impl Sink for Listener {
-        fn accept(&mut self, entry: &HistoryEntry<'_>, place: TextPosition) -> Result<(), String> {
-            self.0.push((format!("{entry:?}"), place));
+        fn accept(&mut self, entry: &HistoryEntry<'_>, position: TextPosition) -> Result<(), String> {
+            self.0.push((format!("{entry:?}"), position));
             Ok(())
         }
 

@@ -6,7 +6,6 @@
 use super::edn::Edn;
 use super::entry::{Field, HistoryEntry};
 
-/// The type of an entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum BriefKind {
     Invoke,
@@ -77,7 +76,6 @@ pub(crate) enum Atom {
     List(u32),
 }
 
-/// The entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Brief<'p> {
     pub(crate) process: u64,
@@ -90,7 +88,7 @@ pub(crate) struct Brief<'p> {
 }
 
 impl Brief<'_> {
-    /// The same in the form that every entry has.
+    /// Converts it into the general form of an entry.
     pub(crate) fn entry(&self) -> HistoryEntry<'static> {
         let mut entry = HistoryEntry::map();
         entry.put(Field::Process, Edn::Int(self.process as i64));

@@ -15,7 +15,6 @@ use std::ops::Range;
 use super::FormatError;
 use super::entry::{Field, HistoryEntry};
 
-/// A value.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Edn<'a> {
     Nil,

@@ -10,18 +10,18 @@ pub(crate) enum Field {
     /// `:invoke`, `:ok`, `:fail` or `:info`.
     Type,
     Function,
-    /// Its argument or its answer.
+    /// The argument or the answer of the call.
     Value,
     /// Nanoseconds.
     Time,
     /// Which key, where the value does not say it.
     Key,
     Node,
-    /// Why it failed.
+    /// Why the call failed.
     Error,
     /// Whether it is the last look, after which nothing changes any more.
     Final,
-    /// Its number, where the recorder gave it one.
+    /// The number of the entry, where the recorder gave it one.
     Index,
 }
 
@@ -63,7 +63,6 @@ impl<'a> HistoryEntry<'a> {
         self.fields[field as usize].get_or_insert(value);
     }
 
-    /// The value of a field.
     pub(crate) fn get(&self, field: Field) -> Option<&Edn<'a>> {
         self.fields[field as usize].as_ref()
     }
@@ -103,11 +102,11 @@ impl TextPosition {
 /// Takes entries, oldest first.
 pub(crate) trait Sink {
     /// Takes the entry at this place; or says what is wrong with it.
-    fn accept(&mut self, entry: &HistoryEntry<'_>, place: TextPosition) -> Result<(), String>;
+    fn accept(&mut self, entry: &HistoryEntry<'_>, position: TextPosition) -> Result<(), String>;
 
     /// Takes an entry of the plainest kind. A sink that has a shorter way for some of them comes to the same result.
-    fn take_brief(&mut self, brief: &Brief<'_>, place: TextPosition) -> Result<(), String> {
-        self.accept(&brief.entry(), place)
+    fn take_brief(&mut self, brief: &Brief<'_>, position: TextPosition) -> Result<(), String> {
+        self.accept(&brief.entry(), position)
     }
 
     /// About how many bytes it holds of what it has taken.

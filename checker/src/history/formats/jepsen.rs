@@ -28,8 +28,8 @@ const ONLY: &str = "x";
 enum Asked {
     Read,
     Cas,
-    /// Its answer may carry a value.
-    Told,
+    /// A call of another function, whose answer may carry a value.
+    WithAnswer,
     Other,
 }
 
@@ -66,7 +66,7 @@ pub(super) struct Builder<'r> {
 #[derive(Default)]
 struct Named {
     keys: FxHashMap<Value, Key>,
-    /// Those that are texts once more, which are looked up without a copy.
+    /// The keys that are texts, once more, so that they are looked up without a copy.
     texts: FxHashMap<Box<str>, Key>,
     names: FxHashSet<Key>,
     /// Whether two of them would have the same name.
@@ -151,7 +151,7 @@ impl<'r> Builder<'r> {
 }
 
 impl Sink for Builder<'_> {
-    fn accept(&mut self, entry: &HistoryEntry<'_>, place: TextPosition) -> Result<(), String> {
+    fn accept(&mut self, entry: &HistoryEntry<'_>, position: TextPosition) -> Result<(), String> {
         if !entry.is_map {
             return Err("an operation is a map".to_owned());
         }
@@ -161,17 +161,17 @@ impl Sink for Builder<'_> {
             return Err("an operation without :type".to_owned());
         };
         let open = self.recorder.busy(process).is_some();
-        if kind == "info" && !open && self.processes.notes(process, place.line) {
+        if kind == "info" && !open && self.processes.notes(process, position.line) {
             return Ok(());
         }
         let side = if kind == "invoke" { CallSide::Call } else { CallSide::End };
-        let time = self.times.take(entry, side, place);
+        let time = self.times.take(entry, side, position);
         let node = match entry.get(Field::Node) {
             Some(Edn::Text(node)) => Some(&**node),
             _ => None,
         };
         match kind {
-            "invoke" => self.invoke((time, process, node), entry, place),
+            "invoke" => self.invoke((time, process, node), entry, position),
             "ok" | "fail" | "info" => {
                 let Some(op) = self.recorder.open(process) else {
                     let who = self.processes.called(process);
@@ -181,7 +181,7 @@ impl Sink for Builder<'_> {
                 };
                 let asked = match op {
                     Op::Cas { .. } => Asked::Cas,
-                    Op::Other { .. } => Asked::Told,
+                    Op::Other { .. } => Asked::WithAnswer,
                     op if op.is_read() => Asked::Read,
                     _ => Asked::Other,
                 };
@@ -194,11 +194,11 @@ impl Sink for Builder<'_> {
         }
     }
 
-    fn take_brief(&mut self, brief: &Brief<'_>, place: TextPosition) -> Result<(), String> {
-        match self.record(brief, place) {
+    fn take_brief(&mut self, brief: &Brief<'_>, position: TextPosition) -> Result<(), String> {
+        match self.record(brief, position) {
             Some(()) => Ok(()),
             // The entry is unusual or wrong, so it takes the general path.
-            None => self.accept(&brief.entry(), place),
+            None => self.accept(&brief.entry(), position),
         }
     }
 
@@ -212,13 +212,13 @@ impl Builder<'_> {
         &mut self,
         (time, process, node): (u64, ProcessId, Option<&str>),
         entry: &HistoryEntry<'_>,
-        place: TextPosition,
+        position: TextPosition,
     ) -> Result<(), String> {
         self.processes.calls(process)?;
         let op = self.op(entry)?;
-        self.note_function(entry, place);
+        self.note_function(entry, position);
         match self.recorder.idle(process) {
-            Some(idle) => self.note_line(idle, place),
+            Some(idle) => self.note_line(idle, position),
             None => {
                 if let Some(open) = self.recorder.busy(process) {
                     let line = self.lines[open.process()];
@@ -241,11 +241,11 @@ impl Builder<'_> {
     }
 
     #[inline]
-    fn note_line(&mut self, process: Idle, place: TextPosition) {
+    fn note_line(&mut self, process: Idle, position: TextPosition) {
         match self.lines.get_mut(process.number()) {
-            Some(line) => *line = place.line,
+            Some(line) => *line = position.line,
             // Each process gets the next number at its first call.
-            None => self.lines.push(place.line),
+            None => self.lines.push(position.line),
         }
     }
 
@@ -310,7 +310,7 @@ impl Builder<'_> {
                     seen => Outcome::Ok(Reply::Value(seen)),
                 }
             }
-            "ok" if asked == Asked::Told => {
+            "ok" if asked == Asked::WithAnswer => {
                 let (_, told) = self.key_and_value(entry)?;
                 Outcome::Ok(Reply::Value(told.value()))
             }

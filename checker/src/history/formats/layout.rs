@@ -27,7 +27,7 @@ const DEPTH: usize = 4;
 /// A line that was read.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Line {
-    pub(super) place: TextPosition,
+    pub(super) position: TextPosition,
     process: u64,
     time: Option<u64>,
     index: Option<u64>,
@@ -47,10 +47,10 @@ pub(super) struct Layouts {
 impl Layouts {
     /// The line at this offset, which is at this place, and where it ends; nothing if it is unlike those before.
     #[inline]
-    pub(super) fn read(&mut self, text: &[u8], at: usize, place: TextPosition) -> Option<(Line, usize)> {
+    pub(super) fn read(&mut self, text: &[u8], at: usize, position: TextPosition) -> Option<(Line, usize)> {
         let from = self.atoms.len();
         for layout in &self.known {
-            if let Some(read) = layout.read(text, at, place, &mut self.atoms) {
+            if let Some(read) = layout.read(text, at, position, &mut self.atoms) {
                 return Some(read);
             }
             self.atoms.truncate(from);
@@ -97,10 +97,10 @@ impl Layout {
             }
         });
         let has = |field| values.iter().any(|(_, known)| *known == Some(field));
-        let strange = [Field::Key, Field::Node, Field::Error, Field::Final].into_iter().any(has);
+        let has_rare_fields = [Field::Key, Field::Node, Field::Error, Field::Final].into_iter().any(has);
         let whole = has(Field::Process) && has(Field::Type) && has(Field::Function);
         let end = Gap::of(&text[behind..reader.offset()])?;
-        (is_map == Ok(true) && usable && whole && !strange).then_some(Layout { values, end })
+        (is_map == Ok(true) && usable && whole && !has_rare_fields).then_some(Layout { values, end })
     }
 
     #[inline]
@@ -108,7 +108,7 @@ impl Layout {
         &self,
         text: &[u8],
         mut at: usize,
-        place: TextPosition,
+        position: TextPosition,
         atoms: &mut Vec<Atom>,
     ) -> Option<(Line, usize)> {
         let from = atoms.len();
@@ -153,7 +153,7 @@ impl Layout {
             };
         }
         let end = self.end.pass(text, at)?;
-        Some((Line { place, process, time, index, kind, call, value: (from, atoms.len()) }, end))
+        Some((Line { position, process, time, index, kind, call, value: (from, atoms.len()) }, end))
     }
 }
 

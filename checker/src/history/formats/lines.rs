@@ -15,7 +15,7 @@ use super::entry::{Field, HistoryEntry};
 use super::stream::{EntrySink, MoreInput, Stop, StreamState, is_cut};
 use super::{Format, FormatError};
 
-/// The handling of lines that are not operations.
+/// What to do with lines that are not operations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum OtherLines {
     /// They are an error: the file should hold nothing else.
@@ -93,7 +93,7 @@ fn read(others: OtherLines, state: StreamState, line: &[u8]) -> Result<Option<Fo
             Err(problem) => Err((column, problem)),
         },
         None if others == OtherLines::Skipped && !begins_like_one(rest) => Ok(None),
-        None if state == StreamState::Told && !begins_like_one(rest) => Ok(None),
+        None if state == StreamState::InErrorText && !begins_like_one(rest) => Ok(None),
         None => {
             Err((column, "this is no operation: process, :type, :function and value between tabs".to_owned()))
         }
@@ -179,7 +179,7 @@ fn entry<'a>([process, kind, f, rest]: [&'a str; 4]) -> Result<(HistoryEntry<'a>
     entry.put(Field::Error, Edn::Word(error.into()));
     // A keyword is whole.
     let is_whole = error.starts_with(':') && !error.contains(char::is_whitespace);
-    Ok((entry, if is_whole { StreamState::Plain } else { StreamState::Told }))
+    Ok((entry, if is_whole { StreamState::Plain } else { StreamState::InErrorText }))
 }
 
 /// The value that a text begins with, and what follows it.

@@ -17,7 +17,10 @@ fn map_of(outcome: Option<&Outcome>) -> Option<&Value> {
 }
 
 /// Chooses the specification for a history whose functions are those of a register.
-pub(super) fn tell(recorded: &Recorded, otherwise: Specification) -> Result<Specification, UnknownFunction> {
+pub(super) fn specification(
+    recorded: &Recorded,
+    otherwise: Specification,
+) -> Result<Specification, UnknownFunction> {
     let read = || recorded.recording.operations().filter_map(|operation| map_of(operation.outcome));
     if recorded.recording.outcomes().iter().all(|outcome| map_of(Some(outcome)).is_none()) {
         return Ok(otherwise);
@@ -31,8 +34,8 @@ pub(super) fn tell(recorded: &Recorded, otherwise: Specification) -> Result<Spec
             }
         }
     }
-    let strange = read().find(|value| !written.contains(value));
-    let Some(Value::Map(map)) = strange else { return Ok(otherwise) };
+    let unwritten = read().find(|value| !written.contains(value));
+    let Some(Value::Map(map)) = unwritten else { return Ok(otherwise) };
     if !entries.is_empty() && map.iter().all(|entry| entry.1 == Value::Nil || entries.contains(entry)) {
         return Ok(Specification::MultiRegister);
     }

@@ -13,7 +13,6 @@ pub(crate) struct Meter<'b> {
 }
 
 impl<'b> Meter<'b> {
-    /// Nothing was read so far.
     pub(crate) fn new(budget: &'b Budget<'b>) -> Self {
         Meter { budget, read: 0 }
     }

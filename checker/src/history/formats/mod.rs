@@ -1,4 +1,4 @@
-//! Histories that other tools recorded, and our own: one door for all formats.
+//! Histories that other tools recorded, and our own: one interface for all formats.
 //!
 //! Each reader turns text into a [`Recording`] in our own vocabulary and nothing else; what cannot be expressed in it is an
 //! error with line and column, never a guess. Text comes in pieces of any size, and none of it is held longer than until
@@ -47,11 +47,11 @@ pub enum Format {
     Raftcheck,
     /// Jepsen and Maelstrom: EDN maps, one after the other.
     JepsenEdn,
-    /// The same operations in JSON: one object a line, or all in one array.
+    /// Jepsen's operations in JSON: one object a line, or all in one array.
     JepsenJson,
     /// Jepsen's `history.txt`: process, type, function and value between tabs.
     JepsenText,
-    /// Such lines among the others of a `jepsen.log`.
+    /// The lines of a `history.txt` among the others of a `jepsen.log`.
     JepsenLog,
     /// Knossos: EDN maps in one vector or list.
     KnossosEdn,
@@ -108,7 +108,6 @@ pub struct Reading {
 /// A history, and what its text said beside the events.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Recorded {
-    /// The operations.
     pub recording: Recording,
     /// The functions that were called, each with the place where it first was.
     pub functions: Vec<Function>,
@@ -188,8 +187,8 @@ impl FormatError {
         Self::of(TextPosition::START.behind(&text[..offset.min(text.len())]), problem.into())
     }
 
-    pub(crate) fn of(place: TextPosition, problem: String) -> Self {
-        FormatError { line: place.line, column: place.column, problem }
+    pub(crate) fn of(position: TextPosition, problem: String) -> Self {
+        FormatError { line: position.line, column: position.column, problem }
     }
 
     /// An error in a part of a text as one in the whole, where the part begins at this place.

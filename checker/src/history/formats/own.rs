@@ -33,7 +33,7 @@ impl Own {
 
     /// Takes the line of this number.
     pub(super) fn line(&mut self, number: usize, line: &[u8]) -> Result<(), FormatError> {
-        match self.reader.line(number, line).map_err(place)? {
+        match self.reader.line(number, line).map_err(format_error)? {
             Some(event) => self.event(number, event),
             None => Ok(()),
         }
@@ -70,7 +70,7 @@ impl Own {
 
     pub(super) fn finish(self) -> Result<Recorded, FormatError> {
         let mut reader = self.reader;
-        let cut_off = match reader.end().map_err(place)? {
+        let cut_off = match reader.end().map_err(format_error)? {
             Ending::Complete => None,
             Ending::Truncated(line) => Some(line),
         };
@@ -88,7 +88,7 @@ impl Own {
     }
 }
 
-fn place(error: JsonlError) -> FormatError {
+fn format_error(error: JsonlError) -> FormatError {
     let whole = error.to_string();
     let (line, column, problem) = match error {
         JsonlError::NotAHistory(line) | JsonlError::Version(line, _) => {

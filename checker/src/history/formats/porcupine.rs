@@ -53,7 +53,7 @@ pub(super) fn as_lists(recorded: &mut Recorded) -> Result<(), FormatError> {
     Ok(())
 }
 
-/// Of the whole text, so it has no better place than its beginning.
+/// An error of the whole text. It has no better place than its beginning.
 fn unclear(problem: String) -> FormatError {
     FormatError { line: 1, column: 1, problem }
 }

@@ -82,7 +82,7 @@ fn together<'s>(source: Source<'s>, merger: Merger<'s>) -> Result<(), ReadError>
 
 impl Shared<'_> {
     fn work(&self) {
-        let alarm = Alarm(self);
+        let guard = PanicGuard(self);
         let parse = lock(&self.merger).stream.parser();
         let mut block = Vec::new();
         loop {
@@ -112,7 +112,7 @@ impl Shared<'_> {
             drop(merger);
             self.turned.notify_all();
         }
-        drop(alarm);
+        drop(guard);
     }
 
     fn stop(&self, why: Result<(), ReadError>) {
@@ -122,9 +122,9 @@ impl Shared<'_> {
 }
 
 /// Ends the wait of the other thread if this one panics.
-struct Alarm<'a, 's>(&'a Shared<'s>);
+struct PanicGuard<'a, 's>(&'a Shared<'s>);
 
-impl Drop for Alarm<'_, '_> {
+impl Drop for PanicGuard<'_, '_> {
     fn drop(&mut self) {
         if std::thread::panicking() {
             self.0.stop(Ok(()));
@@ -183,7 +183,7 @@ fn more(read: &mut (dyn Read + Send), block: &mut Vec<u8>) -> io::Result<bool> {
 }
 
 /// Hands over everything that there is, piece by piece.
-pub(crate) fn pour<E: Into<ReadError>>(
+pub(crate) fn read_pieces<E: Into<ReadError>>(
     read: &mut (dyn Read + Send),
     mut to: impl FnMut(&[u8]) -> Result<(), E>,
 ) -> Result<(), ReadError> {

@@ -7,7 +7,7 @@ use super::jepsen::Builder;
 use super::line_feed::LineFeed;
 use super::meter::Meter;
 use super::own::Own;
-use super::pump::{pour, pump};
+use super::pump::{pump, read_pieces};
 use super::stream::{Notation, Stream};
 use super::{Clock, Format, FormatError, ReadError, Reading, Recorded, porcupine};
 use crate::verdict::Budget;
@@ -15,10 +15,10 @@ use crate::verdict::Budget;
 /// Reads a history that comes in pieces.
 pub struct Reader<'r> {
     format: Format,
-    way: Way<'r>,
+    parser: Parser<'r>,
 }
 
-enum Way<'r> {
+enum Parser<'r> {
     Entries(Stream, Builder<'r>),
     Own(LineFeed, Own),
 }
@@ -28,49 +28,49 @@ impl<'r> Reader<'r> {
     pub fn new(format: Format, reading: &'r Reading) -> Result<Self, FormatError> {
         let (notation, clock) = match format {
             Format::Raftcheck => {
-                return Ok(Reader { format, way: Way::Own(LineFeed::default(), Own::new(reading)?) });
+                return Ok(Reader { format, parser: Parser::Own(LineFeed::default(), Own::new(reading)?) });
             }
             Format::JepsenText => (Notation::Lines, Some(Clock::Lines)),
             Format::JepsenLog | Format::PorcupineEtcd => (Notation::Log, Some(Clock::Lines)),
             Format::JepsenJson => (Notation::Json, None),
             Format::JepsenEdn | Format::KnossosEdn | Format::PorcupineKv => (Notation::Edn, None),
         };
-        let way = Way::Entries(Stream::of(notation), Builder::new(reading, clock));
-        Ok(Reader { format, way })
+        let parser = Parser::Entries(Stream::of(notation), Builder::new(reading, clock));
+        Ok(Reader { format, parser })
     }
 
     /// Takes more of the text.
     pub fn push(&mut self, text: &[u8]) -> Result<(), FormatError> {
-        match &mut self.way {
-            Way::Entries(stream, builder) => stream.push(text, builder),
-            Way::Own(feed, own) => feed.push(text, &mut |number, line| own.line(number, line)),
+        match &mut self.parser {
+            Parser::Entries(stream, builder) => stream.push(text, builder),
+            Parser::Own(feed, own) => feed.push(text, &mut |number, line| own.line(number, line)),
         }
     }
 
-    /// The same for whole lines, in the way in which large files are read.
+    /// Takes whole lines, in the way in which large files are read.
     #[cfg(feature = "oracles")]
     pub(crate) fn push_lines(&mut self, lines: &[u8]) -> Result<(), FormatError> {
-        match &mut self.way {
-            Way::Entries(stream, builder) => stream.push_lines(lines, builder),
+        match &mut self.parser {
+            Parser::Entries(stream, builder) => stream.push_lines(lines, builder),
             _ => self.push(lines),
         }
     }
 
     fn held(&self) -> usize {
-        match &self.way {
-            Way::Entries(_, builder) => builder.held(),
-            Way::Own(_, own) => own.held(),
+        match &self.parser {
+            Parser::Entries(_, builder) => builder.held(),
+            Parser::Own(_, own) => own.held(),
         }
     }
 
     /// The text is over.
     pub fn finish(self) -> Result<Recorded, FormatError> {
-        match self.way {
-            Way::Entries(mut stream, mut builder) => {
+        match self.parser {
+            Parser::Entries(mut stream, mut builder) => {
                 let cut_off = stream.finish(&mut builder)?;
                 settled(self.format, Recorded { cut_off, ..builder.finish() })
             }
-            Way::Own(feed, mut own) => {
+            Parser::Own(feed, mut own) => {
                 feed.finish(&mut |number, line| own.line(number, line))?;
                 own.finish()
             }
@@ -103,10 +103,10 @@ pub fn read_from(
 ) -> Result<Recorded, ReadError> {
     let mut reader = Reader::new(format, reading)?;
     let mut meter = Meter::new(budget);
-    if let Way::Entries(stream, builder) = &mut reader.way {
+    if let Parser::Entries(stream, builder) = &mut reader.parser {
         pump(source, stream, builder, meter)?;
     } else {
-        pour(source, |text| {
+        read_pieces(source, |text| {
             meter.take(text.len(), reader.held())?;
             Ok::<(), ReadError>(reader.push(text)?)
         })?;

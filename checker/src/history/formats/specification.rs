@@ -35,7 +35,7 @@ pub enum Specification {
     Mutex,
     /// A mutex that only its holder releases.
     OwnerMutex,
-    /// One that also answers larger and larger tokens.
+    /// A mutex with an owner that also answers larger and larger tokens.
     FencedLock,
 }
 
@@ -65,7 +65,7 @@ impl Specification {
         Specification::MultiRegister,
     ];
 
-    /// Its name on the command line.
+    /// The name on the command line.
     pub fn name(self) -> &'static str {
         match self {
             Specification::Register => "register",
@@ -83,7 +83,7 @@ impl Specification {
         }
     }
 
-    /// Its operations, in a few words.
+    /// The operations of the model, in a few words.
     pub fn about(self) -> &'static str {
         match self {
             Specification::Register => "Read and write",
@@ -131,8 +131,8 @@ impl Specification {
 
     /// Whether it knows all functions.
     pub fn fits(self, functions: &[Function]) -> Result<(), UnknownFunction> {
-        let strange = functions.iter().find(|function| !self.knows_one(function));
-        let Some(function) = strange else { return Ok(()) };
+        let unknown = functions.iter().find(|function| !self.knows_one(function));
+        let Some(function) = unknown else { return Ok(()) };
         let against = format!("the model is {self}{}", advice(functions));
         Err(UnknownFunction { function: function.clone(), against })
     }
@@ -146,15 +146,15 @@ impl Specification {
                 Ok(Specification::MultiRegister)
             }
             Some(found @ (Specification::Register | Specification::CasRegister)) => {
-                maps::tell(recorded, found)
+                maps::specification(recorded, found)
             }
             Some(found) => Ok(found),
-            None => Err(Self::strangers(functions)),
+            None => Err(Self::first_unknown(functions)),
         }
     }
 
     /// Why no model knows these functions.
-    fn strangers(functions: &[Function]) -> UnknownFunction {
+    fn first_unknown(functions: &[Function]) -> UnknownFunction {
         // Of the functions before it one exists that no model knows together with it.
         let known = |upto: usize| Self::ALL.iter().any(|spec| spec.knows(&functions[..upto]));
         let upto = (1..functions.len()).find(|&upto| !known(upto)).unwrap_or(functions.len());
@@ -220,10 +220,11 @@ impl Specification {
     /// Spells a history in the words that the specification is decided in: a `read` of a set is one of its members, an
     /// empty list is what an absent one reads as, `inc` is an add of 1, the process that acquires is the owner.
     pub fn settle(self, recorded: &mut Recorded, nil_reads: NilReads) -> Result<(), UnknownFunction> {
-        settle::settle(self, recorded, nil_reads).map_err(|strange| {
-            let first = recorded.functions.iter().find(|function| function.name == strange.function);
-            let function = first.cloned().unwrap_or(Function { name: strange.function, line: 1, column: 1 });
-            UnknownFunction { function, against: strange.why }
+        settle::settle(self, recorded, nil_reads).map_err(|unmodelled| {
+            let first = recorded.functions.iter().find(|function| function.name == unmodelled.function);
+            let function =
+                first.cloned().unwrap_or(Function { name: unmodelled.function, line: 1, column: 1 });
+            UnknownFunction { function, against: unmodelled.why }
         })
     }
 

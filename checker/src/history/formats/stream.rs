@@ -24,9 +24,9 @@ pub(super) enum Notation {
     Json,
     /// One operation a line, between tabs.
     Lines,
-    /// The same among the other lines of a log.
+    /// One operation a line, among the other lines of a log.
     Log,
-    /// One of these but the last; the first bytes will tell.
+    /// EDN, JSON or lines; the first bytes will tell.
     Any,
 }
 
@@ -61,8 +61,8 @@ pub(super) enum StreamState {
     Before,
     /// One follows the other.
     Plain,
-    /// The same after a line that ends in a text of any length, which may go on.
-    Told,
+    /// After a line that ends in the text of an error, which may go on in the next line.
+    InErrorText,
     /// In a list that this byte closes.
     Listed(u8),
     /// The list is over.
@@ -75,7 +75,7 @@ pub(crate) struct Stream {
     state: StreamState,
     /// The bytes that were not consumed yet. They begin at `place`.
     pending: Vec<u8>,
-    place: TextPosition,
+    position: TextPosition,
     /// Fewer bytes than this hold no whole entry.
     wanted: usize,
     /// Whether there was an entry.
@@ -83,24 +83,21 @@ pub(crate) struct Stream {
 }
 
 impl Stream {
-    /// A text in EDN.
     pub(crate) fn edn() -> Stream {
         Stream {
             notation: Notation::Edn,
             state: StreamState::Before,
             pending: Vec::new(),
-            place: TextPosition::START,
+            position: TextPosition::START,
             wanted: 0,
             begun: false,
         }
     }
 
-    /// A text in this notation.
     pub(super) fn of(notation: Notation) -> Stream {
         Stream { notation, ..Stream::edn() }
     }
 
-    /// A text in any notation.
     pub(crate) fn any() -> Stream {
         Stream { notation: Notation::Any, ..Stream::edn() }
     }
@@ -122,10 +119,10 @@ impl Stream {
         let problem = match self.state {
             StreamState::Listed(_) => "the list of operations has no end",
             _ if self.pending.trim_ascii().is_empty() => return Ok(None),
-            _ if self.begun => return Ok(Some(self.place.line)),
+            _ if self.begun => return Ok(Some(self.position.line)),
             _ => "the text ends in the middle of its first entry",
         };
-        Err(FormatError::of(self.place, problem.to_owned()))
+        Err(FormatError::of(self.position, problem.to_owned()))
     }
 
     fn take(&mut self, sink: &mut dyn Sink, more: MoreInput) -> Result<(), FormatError> {
@@ -140,15 +137,15 @@ impl Stream {
                 told => self.notation = told.unwrap_or(Notation::Edn),
             }
         }
-        let (base, mut place, mut seen, mut entries) = (self.place, self.place, 0, false);
+        let (base, mut position, mut seen, mut entries) = (self.position, self.position, 0, false);
         let consumed = scan(self.notation, &mut self.state, &text, more, &mut |entry, offset| {
-            place = place.behind(&text[seen..offset]);
+            position = position.behind(&text[seen..offset]);
             (seen, entries) = (offset, true);
-            sink.accept(&entry, place).map_err(|problem| Stop::At(FormatError::of(place, problem)))
+            sink.accept(&entry, position).map_err(|problem| Stop::At(FormatError::of(position, problem)))
         });
         let consumed = consumed.map_err(|stop| stop.error(base))?;
         self.begun |= entries;
-        self.place = place.behind(&text[seen..consumed]);
+        self.position = position.behind(&text[seen..consumed]);
         text.drain(..consumed);
         self.wanted = match consumed {
             0 => text.len() * 2,
@@ -160,7 +157,7 @@ impl Stream {
 
     fn bounded(&self) -> Result<(), FormatError> {
         match self.pending.len() > LONGEST {
-            true => Err(too_long(self.place)),
+            true => Err(too_long(self.position)),
             false => Ok(()),
         }
     }
@@ -176,7 +173,7 @@ impl Stream {
         move |text| parse(notation, text)
     }
 
-    /// The same as [`Stream::push`] for whole lines, in the way in which two threads read.
+    /// Takes whole lines, in the way in which two threads read.
     #[cfg(feature = "oracles")]
     pub(crate) fn push_lines(&mut self, lines: &[u8], sink: &mut dyn Sink) -> Result<(), FormatError> {
         match self.is_plain() {
@@ -195,12 +192,12 @@ impl Stream {
         if !self.pending.is_empty() {
             return self.push(text, sink);
         }
-        parsed.hand_over(self.place, sink)?;
+        parsed.hand_over(self.position, sink)?;
         if let Some(error) = parsed.error {
-            return Err(error.within(self.place));
+            return Err(error.within(self.position));
         }
         self.begun |= parsed.consumed > 0;
-        self.place = self.place.then(parsed.end);
+        self.position = self.position.then(parsed.end);
         self.pending.extend_from_slice(&text[parsed.consumed..]);
         self.wanted = self.pending.len() * 2;
         Ok(())
@@ -218,7 +215,7 @@ pub(super) enum MoreInput {
 pub(super) enum Stop {
     /// The text is wrong, at a place in the piece.
     Here(FormatError),
-    /// The entry is, at a place in the whole.
+    /// The entry is wrong, at a place in the whole text.
     At(FormatError),
 }
 
@@ -253,7 +250,7 @@ pub(super) fn scan<'a>(
 /// Whether a text that ends in the middle of an entry is one of lines of which the last is cut off. Where more than a line
 /// is missing, something else is wrong.
 pub(super) fn is_cut(state: StreamState, rest: &[u8]) -> bool {
-    matches!(state, StreamState::Plain | StreamState::Told) && !rest.contains(&b'\n')
+    matches!(state, StreamState::Plain | StreamState::InErrorText) && !rest.contains(&b'\n')
 }
 
 /// An error at the very end of a text is one of the entry that begins here and has no end.
@@ -308,7 +305,7 @@ pub(super) fn step<'a>(
     Ok(match state {
         StreamState::Before => StreamStep::To(reader.enter().map_or(StreamState::Plain, StreamState::Listed)),
         StreamState::Listed(close) if reader.leave(close) => StreamStep::To(StreamState::After),
-        StreamState::Plain | StreamState::Told | StreamState::Listed(_) => {
+        StreamState::Plain | StreamState::InErrorText | StreamState::Listed(_) => {
             StreamStep::Entry(reader.entry()?, offset)
         }
         StreamState::After => {
@@ -317,6 +314,6 @@ pub(super) fn step<'a>(
     })
 }
 
-pub(super) fn too_long(place: TextPosition) -> FormatError {
-    FormatError::of(place, format!("this goes on for more than {} MiB without an end", LONGEST >> 20))
+pub(super) fn too_long(position: TextPosition) -> FormatError {
+    FormatError::of(position, format!("this goes on for more than {} MiB without an end", LONGEST >> 20))
 }

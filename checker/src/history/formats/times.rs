@@ -41,7 +41,7 @@ impl Times {
     }
 
     /// The time of an entry. Before [`Times::finish`] it is a signed number in the bits of this one.
-    pub(crate) fn take(&mut self, entry: &HistoryEntry<'_>, side: CallSide, place: TextPosition) -> u64 {
+    pub(crate) fn take(&mut self, entry: &HistoryEntry<'_>, side: CallSide, position: TextPosition) -> u64 {
         let number = |field| match entry.get(field) {
             Some(Edn::Int(number)) => Some(*number),
             _ => None,
@@ -49,15 +49,15 @@ impl Times {
         let (time, index) = (number(Field::Time), number(Field::Index));
         let clock = if time.is_some() { Clock::Nanoseconds } else { Clock::Lines };
         self.clock.get_or_insert(clock);
-        self.known((time, index), side, place).unwrap_or_default()
+        self.known((time, index), side, position).unwrap_or_default()
     }
 
-    /// The same once it is known what the times are; nothing before.
+    /// The time of a brief entry; `None` until it is known what the times are.
     #[inline]
-    pub(crate) fn brief(&mut self, brief: &Brief<'_>, place: TextPosition) -> Option<u64> {
+    pub(crate) fn brief(&mut self, brief: &Brief<'_>, position: TextPosition) -> Option<u64> {
         let side = if brief.kind == BriefKind::Invoke { CallSide::Call } else { CallSide::End };
         let (time, index) = (brief.time.map(|time| time as i64), brief.index.map(|index| index as i64));
-        self.known((time, index), side, place)
+        self.known((time, index), side, position)
     }
 
     #[inline]
@@ -65,10 +65,10 @@ impl Times {
         &mut self,
         (time, index): (Option<i64>, Option<i64>),
         side: CallSide,
-        place: TextPosition,
+        position: TextPosition,
     ) -> Option<u64> {
         if self.clock? == Clock::Lines {
-            return Some(place.line as u64);
+            return Some(position.line as u64);
         }
         let time = time.unwrap_or(self.last);
         let (own, other) = match side {
@@ -79,7 +79,7 @@ impl Times {
         // An entry may be looked at twice.
         let numbered = index.is_some() && index >= self.index;
         if time < other && !numbered {
-            self.back.get_or_insert(place.line);
+            self.back.get_or_insert(position.line);
         }
         (self.last, self.least, self.index) = (time, self.least.min(time), index);
         Some(time as u64)

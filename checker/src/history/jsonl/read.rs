@@ -52,7 +52,7 @@ pub fn read<L: AsRef<[u8]>>(lines: impl IntoIterator<Item = L>) -> Result<(Histo
 }
 
 enum LineError {
-    /// It ends before it is whole.
+    /// The line ends before it is whole.
     Unfinished(usize, String),
     Fatal(JsonlError),
 }
@@ -113,7 +113,7 @@ impl JsonlReader {
         self.end()
     }
 
-    /// The same, for those who want to know more.
+    /// Ends the text as [`JsonlReader::finish`] does, but keeps the reader for further questions.
     pub(crate) fn end(&mut self) -> Result<Ending, JsonlError> {
         match self.held.take() {
             None if self.headed => Ok(Ending::Complete),

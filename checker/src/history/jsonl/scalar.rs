@@ -55,7 +55,7 @@ impl<'de> Visitor<'de> for NameVisitor {
     }
 }
 
-/// A value. Of a CAS that found one, `true` is told apart by [`CasFound`].
+/// A value in JSON. Of a CAS that found one, `true` is told apart by [`CasFound`].
 #[derive(Clone)]
 pub(super) struct JsonScalar(pub(super) Value);
 
@@ -73,7 +73,7 @@ impl<'de> Deserialize<'de> for JsonScalar {
 
 impl<'de> Deserialize<'de> for CasFound {
     fn deserialize<D: de::Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        from.deserialize_any(SeenVisitor)
+        from.deserialize_any(CasFoundVisitor)
     }
 }
 
@@ -120,7 +120,7 @@ impl<'de> Visitor<'de> for ValueVisitor {
             entries.push((Value::Text(name.into()), value.0));
         }
         Ok(match entries.as_slice() {
-            [(Value::Text(name), value)] => strange(name, value).unwrap_or_else(|| Value::map(entries)),
+            [(Value::Text(name), value)] => tagged(name, value).unwrap_or_else(|| Value::map(entries)),
             _ => Value::map(entries),
         })
     }
@@ -132,7 +132,7 @@ pub(super) const SET: &str = "$set";
 pub(super) const MAP: &str = "$map";
 
 /// The value that such an object stands for.
-fn strange(name: &str, value: &Value) -> Option<Value> {
+fn tagged(name: &str, value: &Value) -> Option<Value> {
     match (name, value) {
         (WORD, Value::Text(word)) => Some(Value::Word(word.clone())),
         (SET, Value::List(items)) => Some(Value::set(items.clone())),
@@ -147,9 +147,9 @@ fn strange(name: &str, value: &Value) -> Option<Value> {
     }
 }
 
-struct SeenVisitor;
+struct CasFoundVisitor;
 
-impl<'de> Visitor<'de> for SeenVisitor {
+impl<'de> Visitor<'de> for CasFoundVisitor {
     type Value = CasFound;
 
     fn expecting(&self, f: &mut Formatter<'_>) -> std::fmt::Result {

@@ -58,10 +58,10 @@ pub(super) struct Append<'h> {
 
 /// How a state came about.
 pub(super) enum StateOrigin<'h> {
-    /// It was there at first, or something removed what was there.
+    /// The key was empty at first, or something removed what was there.
     Empty,
     Put(&'h Value),
-    /// This was appended to that.
+    /// An append, and the content before it.
     Appended(Append<'h>, KeyContent<'h>),
     /// No calls make it.
     Nowhere,
@@ -71,11 +71,11 @@ pub(super) enum StateOrigin<'h> {
 
 /// How the beginning of a state can have come about.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Way {
+enum PrefixOrigin {
     No,
     Empty,
     Put,
-    /// It ends with an appended piece of this length.
+    /// The beginning ends with an appended piece of this length.
     Appended(u32),
     Several,
 }
@@ -92,7 +92,7 @@ pub(super) struct Pieces<'h> {
     /// The last state that was taken apart, and how each of its beginnings can have come about, by their lengths. States mostly
     /// go on from one another, and then only what is new is looked at.
     state: KeyContent<'h>,
-    ways: Vec<Way>,
+    prefix_origins: Vec<PrefixOrigin>,
 }
 
 impl<'h> Pieces<'h> {
@@ -111,7 +111,7 @@ impl<'h> Pieces<'h> {
             put: FxHashMap::default(),
             put_lengths: FxHashSet::default(),
             state: KeyContent::Text(""),
-            ways: vec![Way::Empty],
+            prefix_origins: vec![PrefixOrigin::Empty],
         };
         for (at, call) in calls.iter().enumerate() {
             let Some(value) = call.puts() else { continue };
@@ -157,26 +157,27 @@ impl<'h> Pieces<'h> {
     pub(super) fn origin(&mut self, state: KeyContent<'h>) -> StateOrigin<'h> {
         self.take_apart(state);
         let len = state.len();
-        let origin = match self.ways[len] {
-            Way::Empty => Some(StateOrigin::Empty),
-            Way::Put => self.put.get(&state).map(|value| StateOrigin::Put(value)),
-            Way::Appended(end) => {
+        let origin = match self.prefix_origins[len] {
+            PrefixOrigin::Empty => Some(StateOrigin::Empty),
+            PrefixOrigin::Put => self.put.get(&state).map(|value| StateOrigin::Put(value)),
+            PrefixOrigin::Appended(end) => {
                 let before = len - end as usize;
                 let append = state.part(before..len).and_then(|end| self.appended.get(&end));
                 append
                     .zip(state.part(0..before))
                     .map(|(&append, before)| StateOrigin::Appended(append, before))
             }
-            Way::No => None,
-            Way::Several => Some(StateOrigin::Unclear),
+            PrefixOrigin::No => None,
+            PrefixOrigin::Several => Some(StateOrigin::Unclear),
         };
         origin.unwrap_or(StateOrigin::Nowhere)
     }
 
     /// Of a state from nowhere what stands after the longest beginning that something explains.
-    pub(super) fn strange(&mut self, state: KeyContent<'h>) -> String {
+    pub(super) fn unexplained(&mut self, state: KeyContent<'h>) -> String {
         self.take_apart(state);
-        let known = (0..state.len()).rev().find(|&len| self.ways[len] != Way::No).unwrap_or(0);
+        let known =
+            (0..state.len()).rev().find(|&len| self.prefix_origins[len] != PrefixOrigin::No).unwrap_or(0);
         match state.part(known..state.len()).unwrap_or(state) {
             KeyContent::Text(text) => format!("{text:?}"),
             KeyContent::Items(items) => items.first().unwrap_or(NIL).to_string(),
@@ -189,23 +190,23 @@ impl<'h> Pieces<'h> {
         if common == state.len() {
             return;
         }
-        self.ways.truncate(common + 1);
+        self.prefix_origins.truncate(common + 1);
         self.state = state;
         for len in common + 1..=state.len() {
             let is_put = self.put_lengths.contains(&len)
                 && state.part(0..len).is_some_and(|beginning| self.put.contains_key(&beginning));
             let ends = self.ends.iter().take_while(|&&end| end <= len).filter(|&&end| {
-                self.ways[len - end] != Way::No
+                self.prefix_origins[len - end] != PrefixOrigin::No
                     && state.part(len - end..len).is_some_and(|end| self.appended.contains_key(&end))
             });
-            let ends = ends.map(|&end| Way::Appended(end as u32));
-            let mut all = is_put.then_some(Way::Put).into_iter().chain(ends);
-            let way = match (all.next(), all.next()) {
-                (None, _) => Way::No,
-                (Some(way), None) => way,
-                (Some(_), Some(_)) => Way::Several,
+            let ends = ends.map(|&end| PrefixOrigin::Appended(end as u32));
+            let mut all = is_put.then_some(PrefixOrigin::Put).into_iter().chain(ends);
+            let prefix_origin = match (all.next(), all.next()) {
+                (None, _) => PrefixOrigin::No,
+                (Some(prefix_origin), None) => prefix_origin,
+                (Some(_), Some(_)) => PrefixOrigin::Several,
             };
-            self.ways.push(way);
+            self.prefix_origins.push(prefix_origin);
         }
     }
 }

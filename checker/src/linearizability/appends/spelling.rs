@@ -33,14 +33,14 @@ enum Name<'h> {
     Is(&'h Value),
     /// If it was there, then under this name.
     Perhaps(&'h Value),
-    /// It was not there.
+    /// The state never existed.
     None,
 }
 
 /// The assumptions that the register gets about states that may never have existed.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum ToldStates {
-    /// That a refused CAS did not find them, whatever was before; and that no CAS of unknown outcome did. An order of this
+    /// No refused CAS found these states, whatever was before, and no CAS of unknown outcome did. An order of this
     /// register mostly is one of the key.
     Guesses,
     /// Nothing: whatever has no order here has none.
@@ -104,8 +104,9 @@ impl<'h> Spelling<'h> {
                 },
                 StateOrigin::Unclear => return Err(Unclear::NotCovered),
                 StateOrigin::Nowhere => {
-                    let strange = self.pieces.strange(state);
-                    let why = format!("{} shows {strange}, which nobody ever tried to put there", calls[by]);
+                    let unexplained = self.pieces.unexplained(state);
+                    let why =
+                        format!("{} shows {unexplained}, which nobody ever tried to put there", calls[by]);
                     return Err(Unclear::Contradiction(Contradiction { calls: vec![by], why }));
                 }
             };
@@ -120,16 +121,16 @@ impl<'h> Spelling<'h> {
     }
 
     /// The calls in the words of a register, in their places. Without guesses there is only one way to tell them.
-    pub(super) fn words(&mut self, calls: &[Call<'h>], told: ToldStates) -> Words {
-        let mut words = Words { acts: Vec::with_capacity(calls.len()), guesses: false };
+    pub(super) fn translated(&mut self, calls: &[Call<'h>], told: ToldStates) -> RegisterCalls {
+        let mut translated = RegisterCalls { operations: Vec::with_capacity(calls.len()), guesses: false };
         for (at, call) in calls.iter().enumerate() {
-            let act = self.word(at, call, told, &mut words.guesses);
-            words.acts.push(act);
+            let operation = self.translate(at, call, told, &mut translated.guesses);
+            translated.operations.push(operation);
         }
-        words
+        translated
     }
 
-    fn word(
+    fn translate(
         &mut self,
         at: usize,
         call: &Call<'h>,
@@ -208,24 +209,24 @@ fn disagree(calls: &[Call<'_>], (a, b): (usize, usize), append: Append<'_>) -> U
 }
 
 /// The calls of the key, translated into operations on a register.
-pub(super) struct Words {
+pub(super) struct RegisterCalls {
     /// By position of the call.
-    acts: Vec<(Op, Option<Reply>)>,
+    operations: Vec<(Op, Option<Reply>)>,
     /// Whether it may have been told of states that were never there, or not be told of some that were.
     pub(super) guesses: bool,
 }
 
-impl Words {
+impl RegisterCalls {
     /// The calls of the register, in their places.
     pub(super) fn calls<'s>(&'s self, calls: &[Call<'_>]) -> Vec<Call<'s>> {
-        let act = |(call, (op, reply)): (&Call<'_>, &'s (Op, Option<Reply>))| Call {
+        let operation = |(call, (op, reply)): (&Call<'_>, &'s (Op, Option<Reply>))| Call {
             op,
             reply: reply.as_ref(),
             call: call.call,
             ret: call.ret,
             origin: call.origin,
         };
-        calls.iter().zip(&self.acts).map(act).collect()
+        calls.iter().zip(&self.operations).map(operation).collect()
     }
 
     /// A contradiction of the register as one of the key.

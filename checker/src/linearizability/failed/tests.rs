@@ -109,7 +109,7 @@ fn the_effect_of_a_failed_call_is_traced_to_it() {
     }
 }
 
-/// One that explains nothing is not mentioned.
+/// A failed call that explains nothing is not mentioned.
 #[test]
 fn other_failed_calls_are_no_suspects() {
     let stale = [

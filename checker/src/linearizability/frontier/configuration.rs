@@ -8,7 +8,6 @@ use rustc_hash::FxHashMap;
 
 use super::slots::Slots;
 
-/// The calls that are open, one slot for each.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct OpenCalls<const W: usize> {
     /// Calls that only look.
@@ -29,23 +28,21 @@ impl UsedUnknowns {
         self.0.as_deref().unwrap_or_default()
     }
 
-    /// How many of this kind.
-    pub(super) fn of(&self, kin: u32) -> u32 {
+    pub(super) fn of(&self, kind: u32) -> u32 {
         let counts = self.counts();
-        counts.binary_search_by_key(&kin, |entry| entry.0).map_or(0, |at| counts[at].1)
+        counts.binary_search_by_key(&kind, |entry| entry.0).map_or(0, |at| counts[at].1)
     }
 
     /// With one more of this kind.
-    pub(super) fn plus(&self, kin: u32) -> UsedUnknowns {
+    pub(super) fn plus(&self, kind: u32) -> UsedUnknowns {
         let mut counts = self.counts().to_vec();
-        match counts.binary_search_by_key(&kin, |entry| entry.0) {
+        match counts.binary_search_by_key(&kind, |entry| entry.0) {
             Ok(at) => counts[at].1 += 1,
-            Err(at) => counts.insert(at, (kin, 1)),
+            Err(at) => counts.insert(at, (kind, 1)),
         }
         UsedUnknowns(Some(counts.into()))
     }
 
-    /// How many altogether.
     pub(super) fn total(&self) -> u32 {
         self.counts().iter().map(|entry| entry.1).sum()
     }
@@ -57,8 +54,8 @@ impl UsedUnknowns {
             (Some(own), Some(others)) if Rc::ptr_eq(own, others) => true,
             _ => {
                 let mut others = other.counts().iter();
-                let enough = |&(kin, count): &(u32, u32)| {
-                    others.find(|o| o.0 >= kin).is_some_and(|o| o.0 == kin && o.1 >= count)
+                let enough = |&(kind, count): &(u32, u32)| {
+                    others.find(|o| o.0 >= kind).is_some_and(|o| o.0 == kind && o.1 >= count)
                 };
                 self.counts().len() <= other.counts().len() && self.counts().iter().all(enough)
             }
@@ -189,7 +186,6 @@ impl<const W: usize> Antichain<W> {
         (self.len, self.bytes) = (0, 0);
     }
 
-    /// Empties it.
     pub(super) fn clear(&mut self) {
         self.items.clear();
         self.next.clear();

@@ -14,16 +14,16 @@
 //! * A value that nobody will look for is like any other such; a value that is looked for, is gone, and cannot be made
 //!   again ends a configuration.
 //!
-//! A narrow beam that widens where it has to ([`course`]) proves "holds"; a stretch of the history with everything
+//! A narrow beam that widens where it has to ([`beam`]) proves "holds"; a stretch of the history with everything
 //! before it forgotten ([`window`]), or no limit on unknown calls, proves "violated"; a sweep with nothing left out is
 //! exact. Deliberately lacking: more than 4,096 calls open at once, and values that are built from values (lists).
 //!
 //! References: Lowe, Testing for Linearizability, 2017 (just-in-time linearization).
 
-mod board;
+mod beam;
 mod configuration;
-mod course;
 mod plan;
+mod shared;
 mod slots;
 mod sweep;
 mod trail;
@@ -42,7 +42,7 @@ use super::{Call, OPEN, witness};
 use crate::history::Value;
 use crate::model::Register;
 use crate::verdict::{Budget, Cause};
-use course::Course;
+use beam::Beam;
 use plan::SweepPlan;
 use sweep::Sweep;
 #[cfg(test)]
@@ -63,15 +63,14 @@ pub(super) enum Condition {
 /// How much of the frontier is kept.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Width {
-    /// All of it.
     Whole,
-    /// The most promising ones, as this taste has it.
-    Beam(usize, Taste),
+    /// The most promising ones, by this preference.
+    Beam(usize, Preference),
 }
 
 /// The criterion by which a configuration counts as promising.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Taste {
+enum Preference {
     /// Few unknown calls used.
     FewUnknowns,
     /// Few unknown calls used and few open writes gone, taken together.
@@ -81,15 +80,13 @@ enum Taste {
 /// The value of the register before the first call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum InitialValue {
-    /// Its initial value.
+    /// Nil, as at the start of a history.
     Initially,
-    /// Anything.
     Whatever,
 }
 
-/// How a sweep is done.
 #[derive(Clone, Copy)]
-struct Manner {
+struct SweepOptions {
     width: Width,
     unknowns: Unknowns,
     /// The condition that a test leaves out.
@@ -99,7 +96,7 @@ struct Manner {
 /// How a sweep over all events ended.
 #[derive(Debug)]
 enum Ended {
-    /// A configuration arrived: its order.
+    /// A configuration arrived, in this order.
     Arrived(Vec<usize>),
     /// A configuration arrived that used more unknown calls than there are.
     Overdrawn,
@@ -107,17 +104,13 @@ enum Ended {
     NoWay,
     /// The beam lost its way.
     Lost,
-    /// The budget ran out.
     Spent(Cause),
 }
 
-/// The result of the decision.
 pub(super) enum Decided<'h> {
-    /// An order.
     Holds(Vec<usize>),
     /// These calls have no order, if the register starts like this.
     Violated(Vec<KeptCall<'h>>, InitialValue),
-    /// The budget ran out.
     Undecided(Cause),
 }
 
@@ -141,15 +134,15 @@ pub(super) fn decide<'h>(calls: &[Call<'h>], budget: &Budget<'_>) -> Option<Deci
     let facts = Facts::of_one(calls);
     let tight = facts.tightened(calls).unwrap_or_else(|| ShortestCalls::loose(calls));
     let plan = SweepPlan::new(&tight.calls, &facts)?;
-    match by_width!(plan, beam((calls, &tight), &plan, budget), None) {
+    match by_width!(plan, by_beam((calls, &tight), &plan, budget), None) {
         None | Some(Decided::Undecided(Cause::Memory { .. })) => {}
         decided => return decided,
     }
-    let exact = Manner { width: Width::Whole, unknowns: Unknowns::Counted, lacking: None };
-    let relaxed = (!plan.kins.is_empty()).then_some(Manner { unknowns: Unknowns::Unlimited, ..exact });
+    let exact = SweepOptions { width: Width::Whole, unknowns: Unknowns::Counted, lacking: None };
+    let relaxed = (!plan.kinds.is_empty()).then_some(SweepOptions { unknowns: Unknowns::Unlimited, ..exact });
     let mut last = None;
-    for manner in relaxed.into_iter().chain([exact]) {
-        last = match sweep_all(&plan, manner, InitialValue::Initially, budget) {
+    for options in relaxed.into_iter().chain([exact]) {
+        last = match sweep_all(&plan, options, InitialValue::Initially, budget) {
             // An order that does not replay would be a bug in this code. In that case another method decides.
             (Ended::Arrived(order), _) if witness::replay(calls, &Register, &order) => {
                 Some(Decided::Holds(order))
@@ -167,28 +160,28 @@ pub(super) fn decide<'h>(calls: &[Call<'h>], budget: &Budget<'_>) -> Option<Deci
 
 /// The beam; wherever it is lost for the second and the last time, the stretch before is asked whether it is a
 /// contradiction. `None` if neither knows.
-fn beam<'h, const W: usize>(
+fn by_beam<'h, const W: usize>(
     (calls, tight): (&[Call<'h>], &ShortestCalls<'h>),
     plan: &SweepPlan,
     budget: &Budget<'_>,
 ) -> Option<Decided<'h>> {
-    let mut course = Course::<W>::new(plan, budget);
+    let mut beam = Beam::<W>::new(plan, budget);
     loop {
-        match course.go() {
+        match beam.go() {
             Ended::Arrived(order) if witness::replay(calls, &Register, &order) => {
                 return Some(Decided::Holds(order));
             }
             Ended::Arrived(_) | Ended::Overdrawn => return None,
-            Ended::NoWay => return Some(located((calls, tight), plan, course.happened(), budget)),
+            Ended::NoWay => return Some(located((calls, tight), plan, beam.happened(), budget)),
             Ended::Spent(cause) => return Some(Decided::Undecided(cause)),
             Ended::Lost => {}
         }
-        if matches!(course.attempts, 1 | 3)
-            && let Some(stretch) = window::find(calls, plan, course.happened(), budget)
+        if matches!(beam.attempts, 1 | 3)
+            && let Some(stretch) = window::find(calls, plan, beam.happened(), budget)
         {
             return Some(Decided::Violated(stretch, InitialValue::Whatever));
         }
-        if (budget.expired)() || !course.retry() {
+        if (budget.expired)() || !beam.retry() {
             return None;
         }
     }
@@ -232,29 +225,34 @@ fn up_to<'h>(calls: &[Call<'h>], tight: &ShortestCalls<'h>, until: u32) -> Vec<K
 }
 
 /// One sweep over everything, and the event at which it ended.
-fn sweep_all(plan: &SweepPlan, manner: Manner, start: InitialValue, budget: &Budget<'_>) -> (Ended, usize) {
-    by_width!(plan, sweep_with(plan, manner, start, budget), (Ended::Lost, 0))
+fn sweep_all(
+    plan: &SweepPlan,
+    options: SweepOptions,
+    start: InitialValue,
+    budget: &Budget<'_>,
+) -> (Ended, usize) {
+    by_width!(plan, sweep_with(plan, options, start, budget), (Ended::Lost, 0))
 }
 
 fn sweep_with<const W: usize>(
     plan: &SweepPlan,
-    manner: Manner,
+    options: SweepOptions,
     start: InitialValue,
     budget: &Budget<'_>,
 ) -> (Ended, usize) {
-    let mut sweep = Sweep::<W>::new(plan, manner, start, budget);
+    let mut sweep = Sweep::<W>::new(plan, options, start, budget);
     while !sweep.is_over() {
         if let Err(cause) = sweep.step() {
-            return (Ended::Spent(cause), sweep.board.happened);
+            return (Ended::Spent(cause), sweep.shared.happened);
         }
         if sweep.live.is_empty() {
             let ended = if sweep.dropped { Ended::Lost } else { Ended::NoWay };
-            return (ended, sweep.board.happened);
+            return (ended, sweep.shared.happened);
         }
         if sweep.trail.is_due() {
             let mut ends: Vec<&mut u32> = sweep.live.iter_mut().map(|c| &mut c.trail).collect();
             sweep.trail.sweep(&mut ends);
         }
     }
-    (sweep.arrived(), sweep.board.happened)
+    (sweep.arrived(), sweep.shared.happened)
 }

@@ -1,4 +1,4 @@
-//! The calls of one register in the shape that the frontier search wants: values are numbers, calls are acts on them,
+//! The calls of one register in the shape that the frontier search wants: values are numbers, calls are effects on them,
 //! time is a sequence of events.
 //!
 //! Invariant: at equal instants calls stand before returns, because intervals that touch are concurrent.
@@ -21,13 +21,13 @@ pub(super) const UNSEEN: u32 = u32::MAX;
 /// The effect of a call on the register, if the call takes effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum RegisterEffect {
-    /// It finds this value and leaves it.
+    /// Finds this value and leaves it.
     Read(u32),
-    /// It finds any other value than this, and leaves it.
+    /// Finds any other value than this, and leaves it.
     Differs(u32),
-    /// It leaves this value, whatever it finds.
+    /// Leaves this value, whatever it finds.
     Write(u32),
-    /// It finds the first value and leaves the second one.
+    /// Finds the first value and leaves the second one.
     Cas(u32, u32),
 }
 
@@ -41,7 +41,6 @@ impl RegisterEffect {
     }
 }
 
-/// A call begins or returns.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum CallEvent {
     Begins,
@@ -50,17 +49,17 @@ pub(super) enum CallEvent {
 
 /// Unknown calls that are alike, by the instant of their call.
 pub(super) struct SimilarCalls {
-    pub(super) act: RegisterEffect,
+    pub(super) effect: RegisterEffect,
     pub(super) members: Vec<usize>,
 }
 
 pub(super) struct SweepPlan {
     /// By position of the call; `None` for what plays no part.
-    pub(super) acts: Vec<Option<RegisterEffect>>,
+    pub(super) effects: Vec<Option<RegisterEffect>>,
     pub(super) returns: Vec<u32>,
     /// By position of the call: which [`SimilarCalls`] an unknown one belongs to.
-    pub(super) kin_of: Vec<usize>,
-    pub(super) kins: Vec<SimilarCalls>,
+    pub(super) kind_of: Vec<usize>,
+    pub(super) kinds: Vec<SimilarCalls>,
     pub(super) events: Vec<(u32, CallEvent, usize)>,
     /// By position of the call: the slot that a completed one has while it is open.
     pub(super) slot_of: Vec<u32>,
@@ -75,33 +74,33 @@ impl SweepPlan {
     pub(super) fn new(calls: &[Call<'_>], facts: &Facts) -> Option<SweepPlan> {
         let unknowns = useful_unknowns(calls, facts);
         let mut numbers = Numbers::new(calls, &unknowns);
-        let mut acts = Vec::with_capacity(calls.len());
+        let mut effects = Vec::with_capacity(calls.len());
         for call in calls {
-            acts.push(match call.ret {
+            effects.push(match call.ret {
                 OPEN => None,
-                _ => Some(numbers.act(call)?),
+                _ => Some(numbers.effect(call)?),
             });
         }
-        let mut kins: Vec<SimilarCalls> = Vec::new();
-        let mut kin_of = vec![usize::MAX; calls.len()];
+        let mut kinds: Vec<SimilarCalls> = Vec::new();
+        let mut kind_of = vec![usize::MAX; calls.len()];
         let mut known = FxHashMap::default();
         for at in unknowns {
-            let act = numbers.act(&calls[at])?;
+            let effect = numbers.effect(&calls[at])?;
             // An unknown call that would change nothing explains nothing.
-            if act.makes().is_none() {
+            if effect.makes().is_none() {
                 continue;
             }
-            acts[at] = Some(act);
-            let kin = *known.entry(act).or_insert(kins.len());
-            if kin == kins.len() {
-                kins.push(SimilarCalls { act, members: Vec::new() });
+            effects[at] = Some(effect);
+            let kind = *known.entry(effect).or_insert(kinds.len());
+            if kind == kinds.len() {
+                kinds.push(SimilarCalls { effect, members: Vec::new() });
             }
-            kins[kin].members.push(at);
-            kin_of[at] = kin;
+            kinds[kind].members.push(at);
+            kind_of[at] = kind;
         }
-        kins.iter_mut().for_each(|kin| sort_by_call(&mut kin.members, calls));
+        kinds.iter_mut().for_each(|kind| sort_by_call(&mut kind.members, calls));
         let mut events = Vec::with_capacity(calls.len() * 2);
-        for (at, call) in calls.iter().enumerate().filter(|(at, _)| acts[*at].is_some()) {
+        for (at, call) in calls.iter().enumerate().filter(|(at, _)| effects[*at].is_some()) {
             events.push((call.call, CallEvent::Begins, at));
             if call.ret != OPEN {
                 events.push((call.ret, CallEvent::Returns, at));
@@ -109,18 +108,27 @@ impl SweepPlan {
         }
         events.sort_unstable();
         let returns = calls.iter().map(|call| call.ret).collect();
-        let (slot_of, width) = seats(&events, calls);
-        Some(SweepPlan { acts, returns, kin_of, kins, events, slot_of, width, values: numbers.next as usize })
+        let (slot_of, width) = assign_slots(&events, calls);
+        Some(SweepPlan {
+            effects,
+            returns,
+            kind_of,
+            kinds,
+            events,
+            slot_of,
+            width,
+            values: numbers.next as usize,
+        })
     }
 
     /// How many unknown calls are in play.
     pub(super) fn unknowns(&self) -> usize {
-        self.kins.iter().map(|kin| kin.members.len()).sum()
+        self.kinds.iter().map(|kind| kind.members.len()).sum()
     }
 }
 
 /// Gives every completed call a slot that no other has while it is open.
-fn seats(events: &[(u32, CallEvent, usize)], calls: &[Call<'_>]) -> (Vec<u32>, usize) {
+fn assign_slots(events: &[(u32, CallEvent, usize)], calls: &[Call<'_>]) -> (Vec<u32>, usize) {
     let mut slot_of = vec![0; calls.len()];
     let (mut free, mut width) = (Vec::new(), 0);
     for &(_, event, at) in events.iter().filter(|event| calls[event.2].ret != OPEN) {
@@ -164,7 +172,7 @@ impl<'h> Numbers<'h> {
         number
     }
 
-    fn act(&mut self, call: &Call<'h>) -> Option<RegisterEffect> {
+    fn effect(&mut self, call: &Call<'h>) -> Option<RegisterEffect> {
         const NOTHING: &Value = &Value::Nil;
         Some(match (call.op, call.reply) {
             (Op::Read { .. }, Some(Reply::Value(seen))) => RegisterEffect::Read(self.of(seen)),

@@ -3,37 +3,37 @@
 //! Invariant: as long as nothing was dropped, the live configurations stand for every way in which the calls up to here
 //! can have taken effect.
 
-use super::board::Board;
 use super::configuration::{Antichain, SearchState, UsedUnknowns};
 use super::plan::{CallEvent, NIL, RegisterEffect, SweepPlan, UNSEEN};
+use super::shared::SharedFacts;
 use super::slots::Slots;
 use super::trail::{START, Trail, TrailEntry};
-use super::{Condition, Ended, InitialValue, Manner, Taste, Width};
+use super::{Condition, Ended, InitialValue, Preference, SweepOptions, Width};
 use crate::linearizability::search::Unknowns;
 use crate::sort;
 use crate::verdict::{Budget, Cause};
 
 /// How much work is done between two looks at the clock. The unit is a comparison of two configurations.
 const STRIDE: u64 = 1 << 14;
-/// ... and what an extension of one configuration counts.
+/// The work of extending one configuration, in comparisons.
 const EXTENSION: u64 = 64;
 /// How many ready configurations a beam looks for, as a multiple of its width: more, because some dominate others.
 const READY: usize = 4;
-/// ... and how many it extends on the way.
+/// How many configurations a beam extends for one event, as a multiple of its width.
 const EXTENDED: usize = 16;
 
-/// The call that takes effect.
+/// A call that takes effect: a completed one by its slot, or an unknown one by its kind.
 #[derive(Clone, Copy)]
 enum Actor {
     Slot(usize),
-    Kin(u32),
+    Unknown(u32),
 }
 
 pub(super) struct Sweep<'a, 'b, const W: usize> {
     plan: &'a SweepPlan,
-    pub(super) manner: Manner,
+    pub(super) options: SweepOptions,
     budget: &'a Budget<'b>,
-    pub(super) board: Board<'a, W>,
+    pub(super) shared: SharedFacts<'a, W>,
     pub(super) live: Vec<SearchState<W>>,
     pub(super) trail: Trail,
     /// Whether anything was dropped that might have been a way.
@@ -50,7 +50,7 @@ pub(super) struct Sweep<'a, 'b, const W: usize> {
 impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
     pub(super) fn new(
         plan: &'a SweepPlan,
-        manner: Manner,
+        options: SweepOptions,
         start: InitialValue,
         budget: &'a Budget<'b>,
     ) -> Self {
@@ -67,9 +67,9 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
         };
         Sweep {
             plan,
-            manner,
+            options,
             budget,
-            board: Board::new(plan),
+            shared: SharedFacts::new(plan),
             live,
             trail: Trail::default(),
             dropped: false,
@@ -84,19 +84,19 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
 
     /// Goes past the next event. Where no configuration is left the event has not happened.
     pub(super) fn step(&mut self) -> Result<(), Cause> {
-        let (_, event, at) = self.plan.events[self.board.happened];
+        let (_, event, at) = self.plan.events[self.shared.happened];
         let slot = self.plan.slot_of[at] as usize;
         match event {
             CallEvent::Begins => {
-                self.board.step();
-                if self.plan.kin_of[at] == usize::MAX {
+                self.shared.step();
+                if self.plan.kind_of[at] == usize::MAX {
                     self.look(slot);
                 }
             }
             CallEvent::Returns => {
                 self.complete(slot)?;
                 if !self.live.is_empty() {
-                    self.board.step();
+                    self.shared.step();
                     self.close(slot);
                 }
             }
@@ -106,19 +106,19 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
 
     /// Whether all events have happened.
     pub(super) fn is_over(&self) -> bool {
-        self.board.happened == self.plan.events.len()
+        self.shared.happened == self.plan.events.len()
     }
 
     fn requires(&self, condition: Condition) -> bool {
-        self.manner.lacking != Some(condition)
+        self.options.lacking != Some(condition)
     }
 
     /// A call that only looks takes effect as soon as it has begun, where it finds what it saw.
     fn look(&mut self, slot: usize) {
-        let act = self.board.act(slot);
-        let entry = TrailEntry::Call(self.board.calls[slot] as u32);
+        let effect = self.shared.effect(slot);
+        let entry = TrailEntry::Call(self.shared.calls[slot] as u32);
         for configuration in &mut self.live {
-            let legal = match act {
+            let legal = match effect {
                 RegisterEffect::Read(value) => configuration.state == value,
                 RegisterEffect::Differs(value) => configuration.state != value,
                 RegisterEffect::Write(_) | RegisterEffect::Cas(..) => return,
@@ -126,7 +126,7 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
             if legal {
                 configuration.trail = self.trail.extend(configuration.trail, entry);
                 configuration.placed |= Slots::one(slot);
-                configuration.state = seen_later(&self.board, configuration.state, configuration.placed);
+                configuration.state = seen_later(&self.shared, configuration.state, configuration.placed);
             }
         }
     }
@@ -134,12 +134,12 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
     /// The call in this slot has returned and taken effect everywhere.
     fn close(&mut self, slot: usize) {
         let gone = !Slots::one(slot);
-        let refusal = matches!(self.board.act(slot), RegisterEffect::Differs(_));
+        let refusal = matches!(self.shared.effect(slot), RegisterEffect::Differs(_));
         for configuration in &mut self.live {
             configuration.placed = configuration.placed & gone;
             configuration.hideable = configuration.hideable & gone;
             if refusal {
-                configuration.state = seen_later(&self.board, configuration.state, configuration.placed);
+                configuration.state = seen_later(&self.shared, configuration.state, configuration.placed);
             }
         }
     }
@@ -156,7 +156,7 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
         for configuration in std::mem::take(&mut self.live) {
             self.sort_in(configuration, slot, 0, &mut levels);
         }
-        let (enough, allowance) = match self.manner.width {
+        let (enough, allowance) = match self.options.width {
             Width::Whole => (usize::MAX, usize::MAX),
             Width::Beam(width, _) => (width * READY, width * EXTENDED),
         };
@@ -169,7 +169,7 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
                     break;
                 }
                 next += 1;
-                if !self.seen.insert(configuration.clone(), &self.board.open) {
+                if !self.seen.insert(configuration.clone(), &self.shared.open) {
                     continue;
                 }
                 extended += 1;
@@ -180,7 +180,7 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
             // Of what is extended nobody stands there any more.
             levels[level] = Vec::new();
             level += 1;
-            if self.ready.len() > 0 && self.manner.width != Width::Whole {
+            if self.ready.len() > 0 && self.options.width != Width::Whole {
                 self.dropped |= levels[level..].iter().any(|rest| !rest.is_empty());
                 break;
             }
@@ -198,7 +198,7 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
         levels: &mut Vec<Vec<SearchState<W>>>,
     ) {
         if configuration.placed.has(slot) {
-            self.ready.insert(configuration, &self.board.open);
+            self.ready.insert(configuration, &self.shared.open);
             return;
         }
         if levels.len() <= level {
@@ -209,15 +209,15 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
 
     /// Keeps the most promising ones: few unknown calls used, few writes gone, few reads left.
     fn narrow(&mut self) {
-        let Width::Beam(width, taste) = self.manner.width else { return };
+        let Width::Beam(width, preference) = self.options.width else { return };
         if self.live.len() <= width {
             return;
         }
-        let open = self.board.open;
+        let open = self.shared.open;
         sort::by_key(&mut self.live, |c| {
             let (gone, left) = ((c.placed & open.writes).len(), (open.reads & !c.placed).len());
             let uses = c.used.total();
-            let first = if taste == Taste::FewWrites { uses + gone } else { uses };
+            let first = if preference == Preference::FewWrites { uses + gone } else { uses };
             (first, gone, left, c.state, c.placed)
         });
         self.live.truncate(width);
@@ -235,14 +235,14 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
         let mut needs = std::mem::take(&mut self.needs);
         self.find_needs(from, &mut needs);
         if from.hideable.has(slot) {
-            let trail = self.trail.extend(from.trail, TrailEntry::Hidden(self.board.calls[slot] as u32));
+            let trail = self.trail.extend(from.trail, TrailEntry::Hidden(self.shared.calls[slot] as u32));
             let placed = from.placed | Slots::one(slot);
             self.sort_in(SearchState { placed, trail, ..from.clone() }, slot, level, levels);
         }
-        let candidates = (self.board.open.writes | self.board.open.swaps) & !from.placed;
+        let candidates = (self.shared.open.writes | self.shared.open.swaps) & !from.placed;
         for other in candidates.iter() {
-            let act = self.board.act(other);
-            let useful = match act {
+            let effect = self.shared.effect(other);
+            let useful = match effect {
                 RegisterEffect::Write(value) => {
                     other == slot
                         || (needs.covers(value)
@@ -253,13 +253,13 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
             };
             if useful
                 && (other == slot || !self.after_its_like(candidates, other))
-                && let Some(next) = self.place(from, act, Actor::Slot(other))
+                && let Some(next) = self.place(from, effect, Actor::Slot(other))
             {
                 self.sort_in(next, slot, level, levels);
             }
         }
-        self.use_unknowns(from, &needs, &mut |sweep, kin, act| {
-            if let Some(next) = sweep.place(from, act, Actor::Kin(kin)) {
+        self.use_unknowns(from, &needs, &mut |sweep, kind, effect| {
+            if let Some(next) = sweep.place(from, effect, Actor::Unknown(kind)) {
                 sweep.sort_in(next, slot, level + 1, levels);
             }
         });
@@ -269,17 +269,17 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
     /// Whether an equal open call that returns earlier should take effect before this one: the two can change places.
     /// A write that could also be hidden is no exception, because the other one can hide behind it.
     fn after_its_like(&self, candidates: Slots<W>, this: usize) -> bool {
-        let act = self.board.act(this);
-        let makers = match act.makes() {
-            Some(value) => self.board.traffic[value as usize].makers,
+        let effect = self.shared.effect(this);
+        let makers = match effect.makes() {
+            Some(value) => self.shared.of_value[value as usize].makers,
             None => return false,
         };
         let order = |slot: usize| match self.requires(Condition::EarliestLikeFirst) {
-            true => (self.board.ret(slot), slot),
-            false => (u32::MAX - self.board.ret(slot), slot),
+            true => (self.shared.ret(slot), slot),
+            false => (u32::MAX - self.shared.ret(slot), slot),
         };
         let rank = order(this);
-        (candidates & makers).iter().any(|other| self.board.act(other) == act && order(other) < rank)
+        (candidates & makers).iter().any(|other| self.shared.effect(other) == effect && order(other) < rank)
     }
 
     /// The unknown calls that may take effect now and could be of use.
@@ -289,63 +289,64 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
         needs: &Needs,
         place: &mut dyn FnMut(&mut Self, u32, RegisterEffect),
     ) {
-        let mut consider = |sweep: &mut Self, kin: u32| {
-            let act = sweep.plan.kins[kin as usize].act;
+        let mut consider = |sweep: &mut Self, kind: u32| {
+            let effect = sweep.plan.kinds[kind as usize].effect;
             // One that is alike and must take effect anyway goes first.
-            let makers = act.makes().map_or(Slots::default(), |v| sweep.board.traffic[v as usize].makers);
-            let like = (makers & !from.placed).iter().any(|slot| sweep.board.act(slot) == act);
-            if !like && sweep.available(from, kin) {
-                place(sweep, kin, act);
+            let makers =
+                effect.makes().map_or(Slots::default(), |v| sweep.shared.of_value[v as usize].makers);
+            let like = (makers & !from.placed).iter().any(|slot| sweep.shared.effect(slot) == effect);
+            if !like && sweep.available(from, kind) {
+                place(sweep, kind, effect);
             }
         };
         match needs.anything {
             true => {
-                for kin in 0..self.plan.kins.len() {
-                    if matches!(self.plan.kins[kin].act, RegisterEffect::Write(_)) {
-                        consider(self, kin as u32);
+                for kind in 0..self.plan.kinds.len() {
+                    if matches!(self.plan.kinds[kind].effect, RegisterEffect::Write(_)) {
+                        consider(self, kind as u32);
                     }
                 }
             }
             false => {
                 for &value in &needs.values {
-                    if let Some(kin) = self.board.traffic[value as usize].written_by {
-                        consider(self, kin);
+                    if let Some(kind) = self.shared.of_value[value as usize].written_by {
+                        consider(self, kind);
                     }
                 }
             }
         }
         if from.state != UNSEEN {
             let state = from.state as usize;
-            for at in 0..self.board.traffic[state].swapped_from_by.len() {
-                let kin = self.board.traffic[state].swapped_from_by[at];
-                if self.plan.kins[kin as usize].act.makes().is_some_and(|value| needs.covers(value)) {
-                    consider(self, kin);
+            for at in 0..self.shared.of_value[state].swapped_from_by.len() {
+                let kind = self.shared.of_value[state].swapped_from_by[at];
+                if self.plan.kinds[kind as usize].effect.makes().is_some_and(|value| needs.covers(value)) {
+                    consider(self, kind);
                 }
             }
         }
     }
 
-    fn available(&self, from: &SearchState<W>, kin: u32) -> bool {
-        let begun = self.board.begun[kin as usize];
-        match self.manner.unknowns {
+    fn available(&self, from: &SearchState<W>, kind: u32) -> bool {
+        let begun = self.shared.begun[kind as usize];
+        match self.options.unknowns {
             Unknowns::Unlimited => begun > 0,
-            Unknowns::Counted => begun > 0 && begun > from.used.of(kin),
+            Unknowns::Counted => begun > 0 && begun > from.used.of(kind),
         }
     }
 
     /// Finds the values that the open calls wait for. Only calls that have not taken effect count.
     fn find_needs(&self, from: &SearchState<W>, needs: &mut Needs) {
-        needs.anything = !(self.board.refusals & !from.placed).is_empty();
+        needs.anything = !(self.shared.refusals & !from.placed).is_empty();
         needs.values.clear();
-        for slot in ((self.board.open.reads | self.board.open.swaps) & !from.placed).iter() {
-            if let RegisterEffect::Read(value) | RegisterEffect::Cas(value, _) = self.board.act(slot) {
+        for slot in ((self.shared.open.reads | self.shared.open.swaps) & !from.placed).iter() {
+            if let RegisterEffect::Read(value) | RegisterEffect::Cas(value, _) = self.shared.effect(slot) {
                 needs.add(value);
             }
         }
         let mut next = 0;
         while let Some(&value) = needs.values.get(next) {
-            for &kin in &self.board.traffic[value as usize].swapped_to_by {
-                if let RegisterEffect::Cas(from, _) = self.plan.kins[kin as usize].act {
+            for &kind in &self.shared.of_value[value as usize].swapped_to_by {
+                if let RegisterEffect::Cas(from, _) = self.plan.kinds[kind as usize].effect {
                     needs.add(from);
                 }
             }
@@ -354,58 +355,67 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
     }
 
     /// The state after this act takes effect; `None` if that state is a dead end.
-    fn place(&mut self, from: &SearchState<W>, act: RegisterEffect, actor: Actor) -> Option<SearchState<W>> {
-        let state = act.makes()?;
+    fn place(
+        &mut self,
+        from: &SearchState<W>,
+        effect: RegisterEffect,
+        actor: Actor,
+    ) -> Option<SearchState<W>> {
+        let state = effect.makes()?;
         let mut next = from.clone();
-        let entry = match (actor, act) {
-            (Actor::Slot(slot), RegisterEffect::Write(_)) => TrailEntry::Write(self.board.calls[slot] as u32),
-            (Actor::Slot(slot), _) => TrailEntry::Call(self.board.calls[slot] as u32),
-            (Actor::Kin(kin), _) => TrailEntry::Unknown(kin),
+        let entry = match (actor, effect) {
+            (Actor::Slot(slot), RegisterEffect::Write(_)) => {
+                TrailEntry::Write(self.shared.calls[slot] as u32)
+            }
+            (Actor::Slot(slot), _) => TrailEntry::Call(self.shared.calls[slot] as u32),
+            (Actor::Unknown(kind), _) => TrailEntry::Unknown(kind),
         };
         match actor {
             Actor::Slot(slot) => next.placed |= Slots::one(slot),
-            Actor::Kin(kin) if self.manner.unknowns == Unknowns::Counted => next.used = next.used.plus(kin),
-            Actor::Kin(_) => {}
+            Actor::Unknown(kind) if self.options.unknowns == Unknowns::Counted => {
+                next.used = next.used.plus(kind)
+            }
+            Actor::Unknown(_) => {}
         }
         if state != from.state && self.is_stranded(from.state, &next) {
             return None;
         }
         let hides = self.requires(Condition::RewriteHides) || state != from.state;
-        if matches!(act, RegisterEffect::Write(_)) && hides {
+        if matches!(effect, RegisterEffect::Write(_)) && hides {
             self.absorb(&mut next, state);
-            next.hideable = self.board.open.writes;
+            next.hideable = self.shared.open.writes;
         }
         next.hideable = next.hideable & !next.placed;
         next.trail = self.trail.extend(next.trail, entry);
         next.state = state;
-        let traffic = &self.board.traffic[state as usize];
-        let served = traffic.reads | (self.board.refusals & !traffic.refusals);
+        let of_value = &self.shared.of_value[state as usize];
+        let served = of_value.reads | (self.shared.refusals & !of_value.refusals);
         self.serve(&mut next, served);
-        next.state = seen_later(&self.board, state, next.placed);
+        next.state = seen_later(&self.shared, state, next.placed);
         Some(next)
     }
 
     fn serve(&mut self, next: &mut SearchState<W>, readers: Slots<W>) {
         for slot in (readers & !next.placed).iter() {
-            next.trail = self.trail.extend(next.trail, TrailEntry::Call(self.board.calls[slot] as u32));
+            next.trail = self.trail.extend(next.trail, TrailEntry::Call(self.shared.calls[slot] as u32));
         }
         next.placed |= readers;
     }
 
     /// Puts every open write whose remaining readers are all open, with these, before the blind write to come.
     fn absorb(&mut self, next: &mut SearchState<W>, to_come: u32) {
-        if self.board.refusals_left > 0 && self.requires(Condition::AbsorbOnlyWithoutRefusals) {
+        if self.shared.refusals_left > 0 && self.requires(Condition::AbsorbOnlyWithoutRefusals) {
             return;
         }
-        for slot in (self.board.open.writes & !next.placed).iter() {
-            let RegisterEffect::Write(value) = self.board.act(slot) else { continue };
-            let traffic = &self.board.traffic[value as usize];
-            let readers = traffic.reads & !next.placed;
-            let all_open = traffic.lasting == 0 && self.board.wanted(value, next.placed) == 0;
+        for slot in (self.shared.open.writes & !next.placed).iter() {
+            let RegisterEffect::Write(value) = self.shared.effect(slot) else { continue };
+            let of_value = &self.shared.of_value[value as usize];
+            let readers = of_value.reads & !next.placed;
+            let all_open = of_value.lasting == 0 && self.shared.wanted(value, next.placed) == 0;
             if value == to_come || readers.is_empty() || !all_open {
                 continue;
             }
-            next.trail = self.trail.extend(next.trail, TrailEntry::Call(self.board.calls[slot] as u32));
+            next.trail = self.trail.extend(next.trail, TrailEntry::Call(self.shared.calls[slot] as u32));
             next.placed |= Slots::one(slot);
             self.serve(next, readers);
         }
@@ -413,14 +423,14 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
 
     /// Whether a value that is gone in `next` is still wanted there, and can never come back.
     fn is_stranded(&self, value: u32, next: &SearchState<W>) -> bool {
-        if value == UNSEEN || self.board.wanted(value, next.placed) == 0 {
+        if value == UNSEEN || self.shared.wanted(value, next.placed) == 0 {
             return false;
         }
-        let traffic = &self.board.traffic[value as usize];
-        let mut unknown = traffic.written_by.iter().chain(&traffic.swapped_to_by);
-        traffic.makers_to_come == 0
-            && (traffic.makers & !next.placed).is_empty()
-            && !unknown.any(|&kin| self.available(next, kin))
+        let of_value = &self.shared.of_value[value as usize];
+        let mut unknown = of_value.written_by.iter().chain(&of_value.swapped_to_by);
+        of_value.makers_to_come == 0
+            && (of_value.makers & !next.placed).is_empty()
+            && !unknown.any(|&kind| self.available(next, kind))
     }
 
     /// Counts the work and the memory, and ends the sweep where either is used up.
@@ -443,7 +453,7 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
         let returns = self.plan.events.iter().filter(|event| event.1 == CallEvent::Returns).count();
         format!(
             "after {} of {returns} completed operations, {} configurations, {} operations of unknown outcome in play",
-            self.board.returned,
+            self.shared.returned,
             self.ready.len() + self.seen.len(),
             self.plan.unknowns()
         )
@@ -454,7 +464,7 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
         let mut order: Vec<usize> = Vec::new();
         // By position in `order`: what is hidden just before it. Only the last blind write gathers.
         let mut last_write = 0;
-        let mut uses = vec![0; self.plan.kins.len()];
+        let mut uses = vec![0; self.plan.kinds.len()];
         let best = self.live.iter().min_by_key(|configuration| configuration.used.total());
         let Some(best) = best else { return Ended::Lost };
         for entry in self.trail.entries(best.trail) {
@@ -468,13 +478,13 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
                     order.insert(last_write, at as usize);
                     last_write += 1;
                 }
-                TrailEntry::Unknown(kin) => {
-                    let kin = kin as usize;
-                    let Some(&at) = self.plan.kins[kin].members.get(uses[kin]) else {
+                TrailEntry::Unknown(kind) => {
+                    let kind = kind as usize;
+                    let Some(&at) = self.plan.kinds[kind].members.get(uses[kind]) else {
                         return Ended::Overdrawn;
                     };
-                    uses[kin] += 1;
-                    if matches!(self.plan.kins[kin].act, RegisterEffect::Write(_)) {
+                    uses[kind] += 1;
+                    if matches!(self.plan.kinds[kind].effect, RegisterEffect::Write(_)) {
                         last_write = order.len();
                     }
                     order.push(at);
@@ -486,9 +496,9 @@ impl<'a, 'b, const W: usize> Sweep<'a, 'b, W> {
 }
 
 /// The state itself if anyone will ever look at it.
-fn seen_later<const W: usize>(board: &Board<'_, W>, state: u32, placed: Slots<W>) -> u32 {
+fn seen_later<const W: usize>(shared: &SharedFacts<'_, W>, state: u32, placed: Slots<W>) -> u32 {
     let seen =
-        state != UNSEEN && (board.traffic[state as usize].lasting > 0 || board.wanted(state, placed) > 0);
+        state != UNSEEN && (shared.of_value[state as usize].lasting > 0 || shared.wanted(state, placed) > 0);
     if seen { state } else { UNSEEN }
 }
 

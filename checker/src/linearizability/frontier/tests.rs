@@ -14,7 +14,7 @@ use crate::linearizability::{OPEN, brute};
 enum Mix {
     /// Reads, writes, CAS, unknown outcomes.
     Swaps,
-    /// These, and refused CAS.
+    /// Reads, writes, CAS, unknown outcomes, and refused CAS.
     Refusals,
     /// Mostly writes, all of which end, so that equal ones are often open together, and mostly as a register does it.
     Equals,
@@ -109,32 +109,32 @@ fn tell_a_story(rng: &mut ChaCha8Rng, owned: &mut [Owned]) {
     }
 }
 
-const EXACT: Manner = Manner { width: Width::Whole, unknowns: Unknowns::Counted, lacking: None };
+const EXACT: SweepOptions = SweepOptions { width: Width::Whole, unknowns: Unknowns::Counted, lacking: None };
 
-/// Compares every manner with the twin. Returns whether the calls are linearizable.
+/// Compares every kind of sweep with the twin. Returns whether the calls are linearizable.
 fn compare(owned: &[Owned], context: &dyn Fn() -> String) -> bool {
     let calls = view(owned);
     let truth = brute::linearizable(&calls, &Register);
     let plan = SweepPlan::new(&calls, &Facts::of_one(&calls)).expect("a register");
-    let manners = [
-        Manner { width: Width::Beam(1, Taste::FewUnknowns), ..EXACT },
-        Manner { width: Width::Beam(3, Taste::FewWrites), ..EXACT },
-        Manner { unknowns: Unknowns::Unlimited, ..EXACT },
+    let all_options = [
+        SweepOptions { width: Width::Beam(1, Preference::FewUnknowns), ..EXACT },
+        SweepOptions { width: Width::Beam(3, Preference::FewWrites), ..EXACT },
+        SweepOptions { unknowns: Unknowns::Unlimited, ..EXACT },
         EXACT,
     ];
-    for manner in manners {
-        let about = || format!("{:?} {:?}, {}", manner.width, manner.unknowns, context());
-        match sweep_all(&plan, manner, InitialValue::Initially, &unlimited()).0 {
-            Ended::Arrived(order) if manner.unknowns == Unknowns::Counted => {
+    for options in all_options {
+        let about = || format!("{:?} {:?}, {}", options.width, options.unknowns, context());
+        match sweep_all(&plan, options, InitialValue::Initially, &unlimited()).0 {
+            Ended::Arrived(order) if options.unknowns == Unknowns::Counted => {
                 assert!(truth, "holds: {}", about());
                 assert!(witness::replay(&calls, &Register, &order), "bad witness {order:?}: {}", about());
             }
             Ended::Arrived(order) => {
                 assert!(!witness::replay(&calls, &Register, &order) || truth, "holds: {}", about());
             }
-            Ended::Overdrawn => assert_eq!(manner.unknowns, Unknowns::Unlimited, "{}", about()),
+            Ended::Overdrawn => assert_eq!(options.unknowns, Unknowns::Unlimited, "{}", about()),
             Ended::NoWay => assert!(!truth, "violated: {}", about()),
-            Ended::Lost => assert_ne!(manner.width, Width::Whole, "{}", about()),
+            Ended::Lost => assert_ne!(options.width, Width::Whole, "{}", about()),
             other => panic!("{other:?}: {}", about()),
         }
     }
@@ -187,7 +187,7 @@ fn crowded_equals_agree_with_the_dumb_twin() {
 /// Without the condition the frontier must go wrong somewhere, and the twin must see it.
 fn assert_needed(condition: Condition, mix: Mix) {
     let mut rng = ChaCha8Rng::seed_from_u64(seed());
-    let lacking = Manner { lacking: Some(condition), ..EXACT };
+    let lacking = SweepOptions { lacking: Some(condition), ..EXACT };
     let caught = (0..1_000_000).find(|_| {
         let owned = crowded(&mut rng, mix);
         let calls = view(&owned);

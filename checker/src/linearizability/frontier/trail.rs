@@ -1,6 +1,6 @@
 //! How configurations came about: a forest whose leaves they are, so that none carries its own history.
 
-/// A call that took effect.
+/// A step of a trail: a call that took effect.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum TrailEntry {
     /// A call that is not a blind write, by position.

@@ -6,7 +6,7 @@
 //! A reader then needs to look only at the stretch.
 
 use super::plan::{CallEvent, SweepPlan};
-use super::{Ended, InitialValue, Manner, Width, sweep_all};
+use super::{Ended, InitialValue, SweepOptions, Width, sweep_all};
 use crate::linearizability::facts::Facts;
 use crate::linearizability::ration::with_ration;
 use crate::linearizability::search::Unknowns;
@@ -37,12 +37,12 @@ pub(super) fn find<'h>(
 pub(in crate::linearizability) fn is_contradiction(stretch: &[KeptCall<'_>], budget: &Budget<'_>) -> bool {
     let calls: Vec<Call<'_>> = stretch.iter().map(|kept| kept.call).collect();
     let Some(plan) = SweepPlan::new(&calls, &Facts::of_one(&calls)) else { return false };
-    let free = Manner { width: Width::Whole, unknowns: Unknowns::Unlimited, lacking: None };
-    let manners = [free, Manner { unknowns: Unknowns::Counted, ..free }];
-    let needed = if plan.kins.is_empty() { 1 } else { 2 };
-    manners.into_iter().take(needed).any(|manner| {
+    let free = SweepOptions { width: Width::Whole, unknowns: Unknowns::Unlimited, lacking: None };
+    let all_options = [free, SweepOptions { unknowns: Unknowns::Counted, ..free }];
+    let needed = if plan.kinds.is_empty() { 1 } else { 2 };
+    all_options.into_iter().take(needed).any(|options| {
         with_ration(budget, LOOKS, |budget| {
-            matches!(sweep_all(&plan, manner, InitialValue::Whatever, budget), (Ended::NoWay, _))
+            matches!(sweep_all(&plan, options, InitialValue::Whatever, budget), (Ended::NoWay, _))
         })
     })
 }

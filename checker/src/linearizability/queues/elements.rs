@@ -52,10 +52,9 @@ pub(super) enum Discipline {
     AnyOrder,
 }
 
-/// The calls of a queue.
 pub(super) struct Elements<'c, 'h> {
     calls: &'c [Call<'h>],
-    /// Those that were put for certain, or taken.
+    /// The elements that were put for certain, or taken.
     known: Vec<QueueElement>,
     /// Dequeues that found nothing.
     empty: Vec<usize>,
@@ -210,10 +209,10 @@ impl<'c, 'h> Elements<'c, 'h> {
 
     fn unexplained(&self, needed: &[(usize, QueueElement)]) -> Contradiction {
         let last = needed[needed.len() - 1];
-        let mut lonely = self.known[last.0];
-        lonely.take.by = None;
+        let mut never_taken = self.known[last.0];
+        never_taken.take.by = None;
         if needed.len() == 1 {
-            return self.wrong_way(&lonely, &last.1);
+            return self.wrong_way(&never_taken, &last.1);
         }
         let helpers = self.unseen[..needed.len() - 1].iter().copied();
         let sides = |(at, b): &(usize, QueueElement)| [self.known[*at].put.by, b.put.by, b.take.by];

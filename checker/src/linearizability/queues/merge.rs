@@ -30,10 +30,10 @@ pub(super) fn order(elements: &[QueueElement]) -> Option<Vec<usize>> {
 
 /// One side of all elements.
 struct Waiting {
-    /// By call: who waits for leave.
+    /// By call: the elements that are not admitted yet.
     calls: Vec<(u64, usize)>,
     next_call: usize,
-    /// By return: who is still to go.
+    /// By return: the elements that are not in the order yet.
     returns: Vec<(u64, usize)>,
     next_return: usize,
 }
@@ -50,7 +50,7 @@ impl Waiting {
         Waiting { calls, next_call: 0, returns, next_return: 0 }
     }
 
-    /// Those that nothing on this side must precede any more.
+    /// The elements that nothing on this side must precede any more.
     fn admitted(&mut self, gone: &[bool]) -> Vec<usize> {
         while self.returns.get(self.next_return).is_some_and(|&(_, at)| gone[at]) {
             self.next_return += 1;

@@ -28,19 +28,19 @@ impl<'h> TextPieces<'h> {
     where
         'h: 'c,
     {
-        let mut sight = TextPieces { pieces: FxHashMap::default(), lengths: Vec::new() };
+        let mut text_pieces = TextPieces { pieces: FxHashMap::default(), lengths: Vec::new() };
         let appends = |call: &Call<'_>| matches!(call.op, Op::Append { value: Value::Text(_), .. });
         if calls.clone().any(appends) {
             for value in calls.filter_map(Call::puts) {
                 if let Value::Text(piece) = value {
-                    sight.pieces.insert(piece, value);
-                    sight.lengths.push(piece.len());
+                    text_pieces.pieces.insert(piece, value);
+                    text_pieces.lengths.push(piece.len());
                 }
             }
-            sight.lengths.sort_unstable();
-            sight.lengths.dedup();
+            text_pieces.lengths.sort_unstable();
+            text_pieces.lengths.dedup();
         }
-        sight
+        text_pieces
     }
 
     /// Hands out what a call saw, or would see if it happened.

@@ -40,10 +40,10 @@ const SMALL: usize = 512;
 
 /// Leaves out the chosen updates of values that nobody saw.
 fn drop_unseen(rest: &mut Vec<KeptCall<'_>>, chosen: &FxHashSet<usize>) {
-    let sight = TextPieces::new(rest.iter().map(|kept| &kept.call));
+    let text_pieces = TextPieces::new(rest.iter().map(|kept| &kept.call));
     let mut seen: FxHashSet<&Value> = FxHashSet::default();
     for kept in rest.iter() {
-        sight.seen_by(&kept.call, &mut |value| {
+        text_pieces.seen_by(&kept.call, &mut |value| {
             seen.insert(value);
         });
     }

@@ -36,9 +36,8 @@ pub struct TwinReport {
     pub rule_violated: u64,
     /// How many the search without a limit on unknown calls found violated.
     pub relaxed_violated: u64,
-    /// How many calls there were.
     pub calls: u64,
-    /// Of these, how many have no known outcome.
+    /// How many of the calls have no known outcome.
     pub unknown: u64,
     /// How many operations the counterexamples have, together.
     pub evidence: u64,
@@ -122,10 +121,10 @@ impl Trial {
         &mut self,
         model: &M,
         kind: Kind,
-        taste: T,
+        mix: T,
         about: &dyn Fn() -> String,
     ) {
-        let (owned, order) = story(model, taste, self.extent, &mut self.random);
+        let (owned, order) = story(model, mix, self.extent, &mut self.random);
         let calls = view(&owned);
         let about = || format!("{}: {owned:#?}", about());
         match self.extent {
@@ -194,7 +193,7 @@ fn large<M: Model>(
 ) {
     let budget = Budget { expired: &|| false, memory_bytes: 64 << 20 };
     honest_rule(calls, model, kind, report, about);
-    for against in [JudgedAgainst::Kind(kind), JudgedAgainst::Model(&OfModel(&Strange(model)))] {
+    for against in [JudgedAgainst::Kind(kind), JudgedAgainst::Model(&OfModel(&Opaque(model)))] {
         match with_ration(&budget, LOOKS, |budget| decide(calls, against, budget)) {
             Decision::Holds(_) => report.hold += 1,
             Decision::Undecided(Cause::Time { .. } | Cause::Memory { .. }) => report.undecided += 1,
@@ -246,7 +245,7 @@ fn small<M: Model>(
         assert!(witness::replay(calls, model, &order), "bad order {order:?}: {}", about());
     }
     // As a model of ours, and as one of somebody else, of which nothing but the classes is known.
-    for against in [JudgedAgainst::Kind(kind), JudgedAgainst::Model(&OfModel(&Strange(model)))] {
+    for against in [JudgedAgainst::Kind(kind), JudgedAgainst::Model(&OfModel(&Opaque(model)))] {
         let decision = decide(calls, against, &budget);
         assert_eq!(matches!(decision, Decision::Holds(_)), truth, "the whole is wrong: {}", about());
         match explained(calls, decision, against, &budget) {
@@ -318,9 +317,9 @@ fn assert_minimal<M: Model>(small: &[Call<'_>], model: &M, judge: &dyn Judge, ab
 }
 
 /// A model of which only the required parts and its parts are known.
-struct Strange<'m, M>(&'m M);
+struct Opaque<'m, M>(&'m M);
 
-impl<M: Model> Model for Strange<'_, M> {
+impl<M: Model> Model for Opaque<'_, M> {
     type State = M::State;
 
     fn initial(&self) -> M::State {

@@ -14,7 +14,7 @@ use crate::sort;
 pub(super) struct StoryContext {
     /// Values are used once each.
     unique: bool,
-    /// ... or there are so many.
+    /// How many values there are, unless they are unique.
     domain: u64,
     /// How likely an outcome gets lost, in eighths.
     lost: u64,
@@ -31,7 +31,7 @@ pub(super) struct StoryContext {
 enum Pace {
     /// All alike.
     Even,
-    /// Those that may have done this or that, such as dequeues, are short; only they get lost, and they take effect all the
+    /// Calls that may have done this or that, such as dequeues, are short; only they get lost, and they take effect all the
     /// same. All others are long. Then it matters which of the lost ones did what.
     Guesses,
 }
@@ -57,13 +57,13 @@ impl Pace {
 /// How calls of a model are made up.
 pub(super) trait CallGenerator<T>: Model {
     /// A call by this process, the n-th of the history.
-    fn call(&self, taste: T, process: u64, n: u64, about: &StoryContext, random: &mut Random) -> Op;
+    fn call(&self, mix: T, process: u64, n: u64, context: &StoryContext, random: &mut Random) -> Op;
 
     /// The replies that the operation could get in this state.
     fn answers(&self, state: &Self::State, op: &Op) -> Vec<Reply>;
 
     /// A random reply that the operation could get in some state.
-    fn falsehood(&self, op: &Op, n: u64, random: &mut Random) -> Reply;
+    fn false_reply(&self, op: &Op, n: u64, random: &mut Random) -> Reply;
 }
 
 /// The kind of history to generate.
@@ -81,12 +81,12 @@ pub(super) enum Extent {
 /// explain nothing.
 pub(super) fn story<M: CallGenerator<T>, T: Copy>(
     model: &M,
-    taste: T,
+    mix: T,
     extent: Extent,
     random: &mut Random,
 ) -> (Vec<Owned>, Vec<usize>) {
     let honest = extent != Extent::Small;
-    let mut about = StoryContext {
+    let mut context = StoryContext {
         unique: random.below(2) == 0,
         domain: 1 + random.below(3),
         lost: random.below(4),
@@ -96,14 +96,14 @@ pub(super) fn story<M: CallGenerator<T>, T: Copy>(
     };
     let (mut n, mut clients) = (1 + random.below(8), 1 + random.below(4));
     if honest {
-        about.lies = 0;
+        context.lies = 0;
         (n, clients) = (10 + random.below(120), 1 + random.below(8));
         // Many unknown calls of few values are what makes the search exponential; some histories have them anyway.
-        about.lost = about.lost.min(random.below(4));
+        context.lost = context.lost.min(random.below(4));
     }
     if extent == Extent::Guesses {
         (n, clients) = (16 + random.below(8), 6);
-        (about.unique, about.lost, about.pace) = (true, 3, Pace::Guesses);
+        (context.unique, context.lost, context.pace) = (true, 3, Pace::Guesses);
     }
     let mut free = vec![1; clients as usize];
     let mut owned: Vec<(u32, Owned)> = Vec::new();
@@ -111,11 +111,11 @@ pub(super) fn story<M: CallGenerator<T>, T: Copy>(
     let mut names: Vec<u64> = (0..free.len() as u64).collect();
     for fresh in 1..=n {
         let process = random.below(free.len() as u64) as usize;
-        let op = model.call(taste, names[process], fresh, &about, random);
+        let op = model.call(mix, names[process], fresh, &context, random);
         let class = model.class(&op);
         let call = free[process] + random.below(3) as u32;
-        let ret = call + random.below(about.pace.longest(class)) as u32;
-        let unknown = random.below(8) < about.lost && about.pace.loses(class);
+        let ret = call + random.below(context.pace.longest(class)) as u32;
+        let unknown = random.below(8) < context.lost && context.pace.loses(class);
         let point = call + random.below(u64::from(ret - call) + 1) as u32;
         match unknown {
             true => {
@@ -137,7 +137,7 @@ pub(super) fn story<M: CallGenerator<T>, T: Copy>(
     let mut told: Vec<(Owned, Option<usize>)> = Vec::new();
     for (_, mut call) in owned {
         if call.ret == OPEN {
-            let effective = about.pace == Pace::Guesses || random.below(2) == 0;
+            let effective = context.pace == Pace::Guesses || random.below(2) == 0;
             let next = model.step(&state, &call.op, None).filter(|_| effective);
             told.push((call, next.is_some().then_some(told.len())));
             state = next.unwrap_or(state);
@@ -148,14 +148,14 @@ pub(super) fn story<M: CallGenerator<T>, T: Copy>(
             .into_iter()
             .filter(|reply| model.step(&state, &call.op, Some(reply)).is_some())
             .collect();
-        let lies = random.below(16) < about.lies;
+        let lies = random.below(16) < context.lies;
         call.reply = match answers.len() as u64 {
             0 if honest || (!lies && random.below(4) > 0) => continue,
-            0 => Some(model.falsehood(&call.op, n, random)),
+            0 => Some(model.false_reply(&call.op, n, random)),
             count => {
                 let reply = answers[random.below(count) as usize].clone();
                 state = model.step(&state, &call.op, Some(&reply)).unwrap_or(state);
-                Some(if lies { model.falsehood(&call.op, n, random) } else { reply })
+                Some(if lies { model.false_reply(&call.op, n, random) } else { reply })
             }
         };
         told.push((call, Some(told.len())));
@@ -193,20 +193,20 @@ pub(super) enum RegisterKind {
 }
 
 impl CallGenerator<RegisterKind> for Register {
-    fn call(&self, taste: RegisterKind, _: u64, n: u64, about: &StoryContext, random: &mut Random) -> Op {
+    fn call(&self, mix: RegisterKind, _: u64, n: u64, context: &StoryContext, random: &mut Random) -> Op {
         let key = key();
-        match (random.below(8), taste) {
+        match (random.below(8), mix) {
             (0..=2, _) => Op::Read { key },
             (5..=6, RegisterKind::Cas | RegisterKind::Deletes) => {
-                let expected = match (random.below(4), about.unique) {
+                let expected = match (random.below(4), context.unique) {
                     (0, _) => Value::Nil,
                     (_, true) => int(1 + random.below(n)),
-                    (_, false) => int(1 + random.below(about.domain)),
+                    (_, false) => int(1 + random.below(context.domain)),
                 };
-                Op::Cas { key, expected, new: about.value(n, random) }
+                Op::Cas { key, expected, new: context.value(n, random) }
             }
             (7, RegisterKind::Deletes) => Op::Delete { key },
-            _ => Op::Write { key, value: about.value(n, random) },
+            _ => Op::Write { key, value: context.value(n, random) },
         }
     }
 
@@ -220,7 +220,7 @@ impl CallGenerator<RegisterKind> for Register {
         }
     }
 
-    fn falsehood(&self, op: &Op, n: u64, random: &mut Random) -> Reply {
+    fn false_reply(&self, op: &Op, n: u64, random: &mut Random) -> Reply {
         let value = match random.below(n + 1) {
             0 => Value::Nil,
             value => int(value),
@@ -241,7 +241,7 @@ pub(super) enum Appends {
     Alone,
     /// All that a key-value store does, and it is read as a list.
     ToLists,
-    /// The same, and it is read as a text.
+    /// All that a key-value store does, and it is read as a text.
     ToTexts,
 }
 
@@ -249,12 +249,12 @@ pub(super) enum Appends {
 const TEXT: &str = "text";
 
 /// A piece of what is in this key.
-fn piece(key: &Key, n: u64, about: &StoryContext, random: &mut Random) -> Value {
-    match (&*key.0 == TEXT, about.unique) {
-        (false, _) => about.value(n, random),
+fn piece(key: &Key, n: u64, context: &StoryContext, random: &mut Random) -> Value {
+    match (&*key.0 == TEXT, context.unique) {
+        (false, _) => context.value(n, random),
         (true, true) => Value::Text(format!("{n}.").into()),
         // Some are parts of others, and one is none.
-        (true, false) => Value::Text(["a", "b", "ab", ""][random.below(1 + about.domain) as usize].into()),
+        (true, false) => Value::Text(["a", "b", "ab", ""][random.below(1 + context.domain) as usize].into()),
     }
 }
 
@@ -268,17 +268,17 @@ fn whole(key: &Key, n: u64, random: &mut Random) -> Value {
 }
 
 impl CallGenerator<Appends> for List {
-    fn call(&self, taste: Appends, _: u64, n: u64, about: &StoryContext, random: &mut Random) -> Op {
-        let key = if taste == Appends::ToTexts { Key::new(TEXT) } else { key() };
-        let value = piece(&key, n, about, random);
-        match (random.below(12), taste) {
+    fn call(&self, mix: Appends, _: u64, n: u64, context: &StoryContext, random: &mut Random) -> Op {
+        let key = if mix == Appends::ToTexts { Key::new(TEXT) } else { key() };
+        let value = piece(&key, n, context, random);
+        match (random.below(12), mix) {
             (0..=5, _) => Op::Read { key },
             (_, Appends::Alone) | (6..=7, _) => Op::Append { key, value },
             (8..=9, _) => Op::Write { key, value },
             (10, _) => {
                 let expected = match random.below(3) {
                     0 => Value::Nil,
-                    1 => piece(&key, 1 + random.below(n), about, random),
+                    1 => piece(&key, 1 + random.below(n), context, random),
                     _ => whole(&key, n, random),
                 };
                 Op::Cas { key, expected, new: value }
@@ -304,7 +304,7 @@ impl CallGenerator<Appends> for List {
         }
     }
 
-    fn falsehood(&self, op: &Op, n: u64, random: &mut Random) -> Reply {
+    fn false_reply(&self, op: &Op, n: u64, random: &mut Random) -> Reply {
         match op {
             Op::Read { .. } => Reply::Value(whole(op.key(), n, random)),
             Op::Cas { .. } if random.below(2) == 0 => {
@@ -316,10 +316,10 @@ impl CallGenerator<Appends> for List {
 }
 
 impl CallGenerator<()> for GrowSet {
-    fn call(&self, _: (), _: u64, n: u64, about: &StoryContext, random: &mut Random) -> Op {
+    fn call(&self, _: (), _: u64, n: u64, context: &StoryContext, random: &mut Random) -> Op {
         match random.below(2) {
             0 => Op::Members { key: key() },
-            _ => Op::Add { key: key(), value: about.value(n, random) },
+            _ => Op::Add { key: key(), value: context.value(n, random) },
         }
     }
 
@@ -330,14 +330,14 @@ impl CallGenerator<()> for GrowSet {
         }
     }
 
-    fn falsehood(&self, op: &Op, n: u64, random: &mut Random) -> Reply {
+    fn false_reply(&self, op: &Op, n: u64, random: &mut Random) -> Reply {
         if op.is_read() { Reply::Value(whole(op.key(), n, random)) } else { Reply::Done }
     }
 }
 
 impl CallGenerator<()> for Counter {
-    fn call(&self, _: (), _: u64, _: u64, about: &StoryContext, random: &mut Random) -> Op {
-        let by = match about.variant {
+    fn call(&self, _: (), _: u64, _: u64, context: &StoryContext, random: &mut Random) -> Op {
+        let by = match context.variant {
             0 => 1,
             1 => 2,
             2 => 1 + random.below(3) as i64,
@@ -356,15 +356,15 @@ impl CallGenerator<()> for Counter {
         }
     }
 
-    fn falsehood(&self, op: &Op, n: u64, random: &mut Random) -> Reply {
+    fn false_reply(&self, op: &Op, n: u64, random: &mut Random) -> Reply {
         if op.is_read() { Reply::Value(Value::Int(random.below(n + 3) as i64 - 1)) } else { Reply::Done }
     }
 }
 
-fn passing(n: u64, about: &StoryContext, random: &mut Random) -> Op {
+fn passing(n: u64, context: &StoryContext, random: &mut Random) -> Op {
     match random.below(2) {
         0 => other("dequeue", Value::Nil),
-        _ => other("enqueue", about.value(n, random)),
+        _ => other("enqueue", context.value(n, random)),
     }
 }
 
@@ -384,29 +384,29 @@ fn false_take(op: &Op, n: u64, random: &mut Random) -> Reply {
 }
 
 impl CallGenerator<()> for FifoQueue {
-    fn call(&self, _: (), _: u64, n: u64, about: &StoryContext, random: &mut Random) -> Op {
-        passing(n, about, random)
+    fn call(&self, _: (), _: u64, n: u64, context: &StoryContext, random: &mut Random) -> Op {
+        passing(n, context, random)
     }
 
     fn answers(&self, state: &Self::State, op: &Op) -> Vec<Reply> {
         taken(op, state.front().cloned())
     }
 
-    fn falsehood(&self, op: &Op, n: u64, random: &mut Random) -> Reply {
+    fn false_reply(&self, op: &Op, n: u64, random: &mut Random) -> Reply {
         false_take(op, n, random)
     }
 }
 
 impl CallGenerator<()> for UnorderedQueue {
-    fn call(&self, _: (), _: u64, n: u64, about: &StoryContext, random: &mut Random) -> Op {
-        passing(n, about, random)
+    fn call(&self, _: (), _: u64, n: u64, context: &StoryContext, random: &mut Random) -> Op {
+        passing(n, context, random)
     }
 
     fn answers(&self, state: &Self::State, op: &Op) -> Vec<Reply> {
         taken(op, state.iter().flat_map(Batch::values).cloned())
     }
 
-    fn falsehood(&self, op: &Op, n: u64, random: &mut Random) -> Reply {
+    fn false_reply(&self, op: &Op, n: u64, random: &mut Random) -> Reply {
         false_take(op, n, random)
     }
 }
@@ -424,33 +424,33 @@ impl CallGenerator<()> for Mutex {
         vec![Reply::Done]
     }
 
-    fn falsehood(&self, _: &Op, _: u64, _: &mut Random) -> Reply {
+    fn false_reply(&self, _: &Op, _: u64, _: &mut Random) -> Reply {
         Reply::Done
     }
 }
 
 /// Mostly the process itself; at times a name that several share.
-fn owner_of(process: u64, about: &StoryContext) -> Value {
-    if about.variant == 0 { int(process % 2) } else { int(process) }
+fn owner_of(process: u64, context: &StoryContext) -> Value {
+    if context.variant == 0 { int(process % 2) } else { int(process) }
 }
 
 impl CallGenerator<()> for OwnerMutex {
-    fn call(&self, _: (), process: u64, _: u64, about: &StoryContext, random: &mut Random) -> Op {
-        other(turn(random), owner_of(process, about))
+    fn call(&self, _: (), process: u64, _: u64, context: &StoryContext, random: &mut Random) -> Op {
+        other(turn(random), owner_of(process, context))
     }
 
     fn answers(&self, _: &Option<Value>, _: &Op) -> Vec<Reply> {
         vec![Reply::Done]
     }
 
-    fn falsehood(&self, _: &Op, _: u64, _: &mut Random) -> Reply {
+    fn false_reply(&self, _: &Op, _: u64, _: &mut Random) -> Reply {
         Reply::Done
     }
 }
 
 impl CallGenerator<()> for FencedLock {
-    fn call(&self, _: (), process: u64, _: u64, about: &StoryContext, random: &mut Random) -> Op {
-        other(turn(random), owner_of(process, about))
+    fn call(&self, _: (), process: u64, _: u64, context: &StoryContext, random: &mut Random) -> Op {
+        other(turn(random), owner_of(process, context))
     }
 
     fn answers(&self, state: &Self::State, op: &Op) -> Vec<Reply> {
@@ -461,7 +461,7 @@ impl CallGenerator<()> for FencedLock {
         }
     }
 
-    fn falsehood(&self, op: &Op, n: u64, random: &mut Random) -> Reply {
+    fn false_reply(&self, op: &Op, n: u64, random: &mut Random) -> Reply {
         match (op.name(), random.below(n + 1)) {
             ("acquire", 0) | ("release", _) => Reply::Done,
             (_, token) => Reply::Value(int(token)),
@@ -470,21 +470,21 @@ impl CallGenerator<()> for FencedLock {
 }
 
 impl MultiRegister {
-    fn step_of(about: &StoryContext, n: u64, random: &mut Random) -> Value {
-        let register = int(random.below(1 + about.variant.min(2)));
+    fn step_of(context: &StoryContext, n: u64, random: &mut Random) -> Value {
+        let register = int(random.below(1 + context.variant.min(2)));
         let word = |word: &str| Value::Text(word.into());
         let parts = match random.below(8) {
             0..=3 => vec![word("r"), register, Value::Nil],
-            4..=6 => vec![word("w"), register, about.value(n, random)],
-            _ => vec![word("is"), register, about.value(n, random)],
+            4..=6 => vec![word("w"), register, context.value(n, random)],
+            _ => vec![word("is"), register, context.value(n, random)],
         };
         Value::List(parts)
     }
 }
 
 impl CallGenerator<()> for MultiRegister {
-    fn call(&self, _: (), _: u64, n: u64, about: &StoryContext, random: &mut Random) -> Op {
-        let steps = (0..1 + random.below(2)).map(|_| Self::step_of(about, n, random)).collect();
+    fn call(&self, _: (), _: u64, n: u64, context: &StoryContext, random: &mut Random) -> Op {
+        let steps = (0..1 + random.below(2)).map(|_| Self::step_of(context, n, random)).collect();
         other("txn", Value::List(steps))
     }
 
@@ -508,7 +508,7 @@ impl CallGenerator<()> for MultiRegister {
         vec![Reply::Value(Value::List(told.collect())), Reply::Done]
     }
 
-    fn falsehood(&self, op: &Op, n: u64, random: &mut Random) -> Reply {
+    fn false_reply(&self, op: &Op, n: u64, random: &mut Random) -> Reply {
         let Op::Other { argument: Value::List(steps), .. } = op else { return Reply::Done };
         let told = steps.iter().map(|step| {
             let Value::List(parts) = step else { return step.clone() };

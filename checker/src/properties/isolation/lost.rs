@@ -15,7 +15,7 @@ use crate::verdict::{Coverage, Verdict, counted};
 
 /// The time by which the keys of one node may be out of step, as those of several shards are.
 const SKEW_NS: u64 = 250_000_000;
-/// The same for a node that is known to answer stale reads. Each of its reads may have another age.
+/// Takes the place of [`SKEW_NS`] for a node that is known to answer stale reads. Each of its reads may have another age.
 const LAG_NS: u64 = 5_000_000_000;
 /// A node has left if the others have committed so many times for each node since its last commit.
 const COMMITS_WITHOUT: usize = 20;

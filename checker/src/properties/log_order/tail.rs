@@ -16,11 +16,11 @@ use crate::verdict::{Verdict, counted};
 /// Which final polls must reach the end.
 #[derive(Clone, Copy)]
 pub(super) enum Tail {
-    /// Those of the store as a whole.
+    /// The final polls of the store as a whole.
     Complete,
     AtEachNode,
     AtSomeNode,
-    /// None.
+    /// No final poll has to reach the end.
     MayLag,
 }
 

@@ -97,6 +97,6 @@ impl<'c, 'h> Timeline<'c, 'h> {
 pub(super) struct Hidden {
     /// Other updates replaced them.
     pub(super) replaced: u64,
-    /// Those of them that a read missed, and that nobody saw afterwards.
+    /// The replaced updates that a read missed, and that nobody saw afterwards.
     pub(super) missed: u64,
 }

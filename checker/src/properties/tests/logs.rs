@@ -3,40 +3,15 @@
 use super::*;
 use crate::history::formats::{self, Format, Reading};
 
-const BUDGET: Budget<'static> = Budget { expired: &never, memory_bytes: 1 << 30 };
-
-/// Judges calls that follow one another, with `;` between them. A call is `node key function argument -> answer`, with values in EDN.
-/// The answer `?` is unknown and `!` is failed. `final` begins the final reads. Settings follow the name of the check.
+/// Judges calls [`in_turn`]. A call is `node key function argument -> answer`, with values in EDN.
 fn on(check: &str, calls: &str) -> Verdict {
-    let (mut history, mut final_reads_from) = (History::default(), None);
-    for (number, call) in calls.split(';').enumerate() {
-        let Some((call, answer)) = call.trim().split_once(" -> ") else {
-            final_reads_from = Some(history.events.len());
-            continue;
-        };
+    in_turn(check, calls, &|call| {
+        let (call, answer) = call.split_once(" -> ").unwrap();
         let [node, key, function, argument] = call.splitn(4, ' ').collect::<Vec<_>>()[..] else {
             panic!("{call}")
         };
-        let (key, argument) = (Key::new(key), formats::value(argument).unwrap());
-        let op = match function {
-            "members" => Op::Members { key },
-            "add" => Op::Add { key, value: argument },
-            _ => Op::Other { key, function: function.into(), argument },
-        };
-        let outcome = match answer {
-            "?" => Outcome::Unknown("timeout".to_owned()),
-            "!" => Outcome::Failed("refused".to_owned()),
-            _ => Outcome::Ok(Reply::Value(formats::value(answer).unwrap())),
-        };
-        for body in [EventBody::Invoke(op), EventBody::Complete(outcome)] {
-            let (time, node) = (history.events.len() as u64, Some(node.to_owned()));
-            history.events.push(Event { time, process: ProcessId(number as u64), node, body });
-        }
-    }
-    let words: Vec<&str> = check.split(' ').collect();
-    let params = words[1..].chunks(2).map(|pair| (pair[0].to_owned(), Param::Text(pair[1].to_owned())));
-    let run = Run { history: &history, final_reads_from, trace: &Trace::default() };
-    (find(words[0]).unwrap().judge)(&run, &Params(params.collect()), &BUDGET)
+        (Some(node.to_owned()), op(function, key, edn(argument)), outcome(answer, edn))
+    })
 }
 
 fn assert_undecided(verdict: &Verdict, words: &str) {

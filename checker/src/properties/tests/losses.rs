@@ -51,37 +51,20 @@ fn keys_that_are_written_once_are_sampled() {
     assert!(matches!(on(""), Verdict::Inconclusive(_)));
 }
 
-/// Judges committed transactions of one step, `;` between them: `node function key value`, or `node r key values...`. They are a
-/// second apart, unless one begins with `+`. `final` begins the final reads.
+/// Judges committed transactions of one step [`in_turn`]. A call is `node function key value`, or `node r key values...`.
 fn isolation(level: &str, calls: &str) -> Verdict {
-    let (mut history, mut final_reads_from, mut time) = (History::default(), None, 0);
-    for (number, call) in calls.split(';').map(str::trim).enumerate() {
-        time += if call.starts_with('+') { 1 } else { 1_000_000_000 };
-        let words: Vec<&str> = call.trim_start_matches('+').split_whitespace().collect();
-        let [node, function, key, ref values @ ..] = words[..] else {
-            final_reads_from = Some(history.events.len());
-            continue;
-        };
-        let values: Vec<Value> = values.iter().map(|value| Value::Int(value.parse().unwrap())).collect();
+    in_turn(&format!("isolation level {level}"), calls, &|call| {
+        let words: Vec<&str> = call.split_whitespace().collect();
+        let [node, function, key, ref values @ ..] = words[..] else { panic!("{call}") };
+        let values: Vec<Value> = values.iter().map(|value| edn(value)).collect();
         let is_list = function == "r" && calls.contains("append");
         let told = if is_list { Value::List(values) } else { values.first().cloned().unwrap_or_default() };
         let txn = |value| {
             Value::List(vec![Value::List(vec![Value::Text(function.into()), Value::Text(key.into()), value])])
         };
         let argument = txn(if function == "r" { Value::Nil } else { told.clone() });
-        let op = Op::Other { key: Key::new("t"), function: "txn".into(), argument };
-        for body in [EventBody::Invoke(op), EventBody::Complete(Outcome::Ok(Reply::Value(txn(told))))] {
-            history.events.push(Event {
-                time,
-                process: ProcessId(number as u64),
-                node: Some(node.to_owned()),
-                body,
-            });
-        }
-    }
-    let params = Params([("level".to_owned(), Param::Text(level.to_owned()))].into());
-    let run = Run { history: &history, final_reads_from, trace: &Trace::default() };
-    (find("isolation").unwrap().judge)(&run, &params, &Budget { expired: &never, memory_bytes: 1 << 30 })
+        (Some(node.to_owned()), op("txn", "t", argument), Outcome::Ok(Reply::Value(txn(told))))
+    })
 }
 
 #[test]

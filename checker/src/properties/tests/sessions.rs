@@ -13,7 +13,7 @@ pub(super) fn history(lines: &str) -> History {
         let [process, function, key, value, times, outcome] = words[..] else { panic!("{line}") };
         let process = ProcessId(process.parse().unwrap());
         let (begin, end) = times.split_once('-').unwrap();
-        let (key, value) = (Key::new(key), self::value(value));
+        let (key, value) = (Key::new(key), edn(value));
         let (op, reply) = match function {
             "w" => (Op::Write { key, value }, Reply::Done),
             "r" => (Op::Read { key }, Reply::Value(value)),
@@ -46,15 +46,6 @@ pub(super) fn history(lines: &str) -> History {
     }
     events.sort_by_key(|event| event.time);
     History { events }
-}
-
-/// `5`, `nil`, `[1,2]`.
-fn value(text: &str) -> Value {
-    match text.strip_prefix('[').and_then(|text| text.strip_suffix(']')) {
-        Some("") => Value::List(Vec::new()),
-        Some(items) => Value::List(items.split(',').map(value).collect()),
-        None => text.parse().map_or(Value::Nil, Value::Int),
-    }
 }
 
 pub(super) fn on(name: &str, lines: &str) -> Verdict {

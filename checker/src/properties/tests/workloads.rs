@@ -1,44 +1,16 @@
 //! The properties of counters, queues, logs and transactions, on histories that just break each and just do not.
 
 use super::*;
-use crate::params::Param;
 
-/// Judges calls on one key that follow one another, with `;` between them. A call is `function argument answer`. The answer `?`
-/// is unknown and `!` is failed. `final` begins the final reads. The check may have one setting: `isolation level serializable`.
+/// Judges calls on one key [`in_turn`]. A call is `function argument answer`.
 fn on(check: &str, calls: &str) -> Verdict {
-    let (mut history, mut final_reads_from) = (History::default(), None);
-    for (number, call) in calls.split(';').enumerate() {
+    let read = |mut text: &str| value(&mut text);
+    in_turn(check, calls, &|call| {
         let [function, argument, answer] = call.split_whitespace().collect::<Vec<_>>()[..] else {
-            assert_eq!(call.trim(), "final");
-            final_reads_from = Some(history.events.len());
-            continue;
+            panic!("{call}")
         };
-        let (key, argument) = (Key::new("k"), value(&mut &*argument));
-        let op = match function {
-            "read" => Op::Read { key },
-            "members" => Op::Members { key },
-            "add" => Op::Add { key, value: argument },
-            _ => Op::Other { key, function: function.into(), argument },
-        };
-        let outcome = match answer {
-            "?" => Outcome::Unknown("timeout".to_owned()),
-            "!" => Outcome::Failed("refused".to_owned()),
-            "ok" => Outcome::Ok(Reply::Done),
-            _ => Outcome::Ok(Reply::Value(value(&mut &*answer))),
-        };
-        for body in [EventBody::Invoke(op), EventBody::Complete(outcome)] {
-            let time = history.events.len() as u64;
-            history.events.push(Event { time, process: ProcessId(number as u64), node: None, body });
-        }
-    }
-    let words: Vec<&str> = check.split(' ').collect();
-    let params = words[1..].chunks(2).map(|pair| (pair[0].to_owned(), Param::Text(pair[1].to_owned())));
-    let run = Run { history: &history, final_reads_from, trace: &Trace::default() };
-    (find(words[0]).unwrap().judge)(
-        &run,
-        &Params(params.collect()),
-        &Budget { expired: &never, memory_bytes: 1 << 30 },
-    )
+        (None, op(function, "k", read(argument)), outcome(answer, read))
+    })
 }
 
 /// Reads `_`, a number, a word or `[a,b]` from the start of a text.

@@ -38,13 +38,10 @@ pub fn objects_in(text: &[u8]) -> Option<Objects> {
 /// The kind of history that an entry or a step indicates.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Sign {
-    /// Transactions on lists.
     Lists,
-    /// Transactions on registers.
     Registers,
     /// Transactions on lists or on registers.
     Reads,
-    /// Anything else.
     Others,
 }
 

@@ -1,6 +1,6 @@
 //! The shorter way for transactions of numbers: lists and elements that have numbers for names.
 //!
-//! Invariant: what it records is what `Builder::take` would have recorded. It leaves to that whatever is special or wrong, and
+//! Invariant: what it records is what `Builder::accept` would have recorded. It leaves to that whatever is special or wrong, and
 //! so knows no errors.
 
 use super::Builder;
@@ -12,14 +12,14 @@ use crate::transactions::{Element, Fate, MicroOp, Objects, Transaction};
 impl Builder {
     /// Records a call or a commit of which nothing is special. Otherwise nothing is recorded, except that lists and elements
     /// may have got the numbers that they get anyway.
-    pub(super) fn record(&mut self, brief: &Brief<'_>, place: TextPosition) -> Option<()> {
+    pub(super) fn record(&mut self, brief: &Brief<'_>, position: TextPosition) -> Option<()> {
         let (BriefCall::Txn, [Atom::List(_), parts @ ..]) = (brief.call, brief.value) else { return None };
         let process = ProcessId(brief.process);
         let entries = self.entries + 1;
         if !self.processes.are_numbers() || self.objects != Objects::Lists {
             return None;
         }
-        let time = self.times.brief(brief, place)?;
+        let time = self.times.brief(brief, position)?;
         match (brief.kind, self.open.get(&process)) {
             (BriefKind::Invoke, None) => {
                 let steps = self.invoked(parts)?;
@@ -59,15 +59,15 @@ impl Builder {
         // No step has fewer parts than four.
         let mut steps = Vec::with_capacity(parts.len() / 4);
         while !parts.is_empty() {
-            let (step, rest) = Told::first_of(parts)?;
+            let (step, rest) = BriefStep::first_of(parts)?;
             parts = rest;
             steps.push(match step {
-                Told::Append(key, number) => {
+                BriefStep::Append(key, number) => {
                     let key = self.numbered_key(key);
                     MicroOp::Append(self.numbered_element(key, number))
                 }
-                Told::Read(key, []) => MicroOp::Read { key: self.numbered_key(key), seen: None },
-                Told::Read(..) => return None,
+                BriefStep::Read(key, []) => MicroOp::Read { key: self.numbered_key(key), seen: None },
+                BriefStep::Read(..) => return None,
             });
         }
         Some(steps)
@@ -77,17 +77,17 @@ impl Builder {
     fn committed(&mut self, steps: &mut [MicroOp], mut parts: &[Atom]) -> Option<usize> {
         let mut bytes = 0;
         for step in steps {
-            let (told, rest) = Told::first_of(parts)?;
+            let (told, rest) = BriefStep::first_of(parts)?;
             parts = rest;
             match (step, told) {
-                (MicroOp::Append(element), Told::Append(key, number)) => {
+                (MicroOp::Append(element), BriefStep::Append(key, number)) => {
                     let (of, value) = &self.transactions.elements[element.0 as usize];
                     if *value != Value::Int(number) || self.transactions.keys[*of as usize] != Value::Int(key)
                     {
                         return None;
                     }
                 }
-                (MicroOp::Read { key: of, seen }, Told::Read(key, items)) => {
+                (MicroOp::Read { key: of, seen }, BriefStep::Read(key, items)) => {
                     if self.transactions.keys[*of as usize] != Value::Int(key) {
                         return None;
                     }
@@ -101,7 +101,7 @@ impl Builder {
         parts.is_empty().then_some(bytes)
     }
 
-    /// The same as [`Builder::elements`] for numbers.
+    /// The elements of a list of numbers that was read. See [`Builder::elements`].
     fn seen(&mut self, key: u32, items: &[Atom]) -> Option<Box<[Element]>> {
         let mut latest = std::mem::take(&mut self.latest_reads[key as usize]);
         let same =
@@ -132,27 +132,27 @@ impl MicroOp {
 }
 
 /// A step of numbers.
-enum Told<'p> {
+enum BriefStep<'p> {
     Append(i64, i64),
     /// A list and what was seen of it: nothing, also where that is said by `nil`.
     Read(i64, &'p [Atom]),
 }
 
-impl<'p> Told<'p> {
+impl<'p> BriefStep<'p> {
     /// The first step, and the others.
-    fn first_of(parts: &'p [Atom]) -> Option<(Told<'p>, &'p [Atom])> {
+    fn first_of(parts: &'p [Atom]) -> Option<(BriefStep<'p>, &'p [Atom])> {
         match *parts {
             [Atom::List(3), Atom::Append, Atom::Int(key), Atom::Int(number), ref rest @ ..] => {
-                Some((Told::Append(key, number), rest))
+                Some((BriefStep::Append(key, number), rest))
             }
             [Atom::List(3), Atom::R, Atom::Int(key), Atom::Nil, ref rest @ ..] => {
-                Some((Told::Read(key, &[]), rest))
+                Some((BriefStep::Read(key, &[]), rest))
             }
             [Atom::List(all), Atom::R, Atom::Int(key), Atom::List(count), ref rest @ ..]
                 if all == count + 3 =>
             {
                 let (items, rest) = rest.split_at(count as usize);
-                Some((Told::Read(key, items), rest))
+                Some((BriefStep::Read(key, items), rest))
             }
             _ => None,
         }

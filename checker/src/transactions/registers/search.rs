@@ -79,7 +79,7 @@ struct Search<'s, 'b> {
     all: &'s Transactions,
     facts: &'s Facts,
     level: Isolation,
-    /// Its nodes: two for each transaction, the end of each version, and the moment after each transaction.
+    /// Has two nodes for each transaction, the end of each version, and the moment after each transaction.
     graph: Acyclic,
     /// By their numbers, which grow with time.
     choices: BTreeMap<u32, Choice>,

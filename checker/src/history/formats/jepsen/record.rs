@@ -1,6 +1,6 @@
 //! The shorter way into a recording, for operations on registers, lists and sets of numbers.
 //!
-//! Invariant: what it records is what `Builder::take` would have recorded. It leaves to that whatever is special or wrong, and
+//! Invariant: what it records is what `Builder::accept` would have recorded. It leaves to that whatever is special or wrong, and
 //! so knows no errors.
 
 use super::Builder;
@@ -12,17 +12,17 @@ use crate::history::{Op, Outcome, ProcessId, Reply, Value};
 impl Builder<'_> {
     /// Records an operation of which nothing is special. Otherwise nothing is recorded.
     #[inline]
-    pub(super) fn record(&mut self, brief: &Brief<'_>, place: TextPosition) -> Option<()> {
+    pub(super) fn record(&mut self, brief: &Brief<'_>, position: TextPosition) -> Option<()> {
         if !self.processes.are_numbers() {
             return None;
         }
-        let time = self.times.brief(brief, place)?;
+        let time = self.times.brief(brief, position)?;
         let (key, value) = match (self.reading.keys, brief.value) {
             (Keys::Independent, [Atom::List(_), Atom::Int(key), value @ ..]) => {
-                (Some(*key), Told::of(value)?)
+                (Some(*key), BriefValue::of(value)?)
             }
-            (Keys::Unsaid | Keys::One, []) => (None, Told::One(Value::Nil)),
-            (Keys::Unsaid | Keys::One, value) => (None, Told::of(value)?),
+            (Keys::Unsaid | Keys::One, []) => (None, BriefValue::One(Value::Nil)),
+            (Keys::Unsaid | Keys::One, value) => (None, BriefValue::of(value)?),
             (Keys::Independent, _) => return None,
         };
         let process = ProcessId(brief.process);
@@ -35,7 +35,7 @@ impl Builder<'_> {
                 }
                 let idle = self.recorder.idle(process)?;
                 let op = self.number_of(brief.call, key, value)?;
-                self.note_line(idle, place);
+                self.note_line(idle, position);
                 self.recorder.invoke_idle(time, idle, op);
             }
             kind => {
@@ -49,34 +49,34 @@ impl Builder<'_> {
 
     /// The number of what is asked.
     #[inline]
-    fn number_of(&mut self, asked: BriefCall, key: Option<i64>, value: Told) -> Option<u32> {
+    fn number_of(&mut self, asked: BriefCall, key: Option<i64>, value: BriefValue) -> Option<u32> {
         let register = match key {
             Some(key) => self.numbered.get_mut(&key)?,
             None => self.only.as_mut()?,
         };
         let key = || register.key.clone();
         let op = match (asked, value) {
-            (BriefCall::Read, Told::One(_)) => {
+            (BriefCall::Read, BriefValue::One(_)) => {
                 let recorder = &mut self.recorder;
                 return Some(
                     *register.read.get_or_insert_with(|| recorder.op(Op::Read { key: register.key.clone() })),
                 );
             }
-            (BriefCall::Write, Told::One(value)) => Op::Write { key: key(), value },
-            (BriefCall::Append, Told::One(value)) => Op::Append { key: key(), value },
-            (BriefCall::Add, Told::One(value)) => Op::Add { key: key(), value },
-            (BriefCall::Cas, Told::Two(expected, new)) => Op::Cas { key: key(), expected, new },
+            (BriefCall::Write, BriefValue::One(value)) => Op::Write { key: key(), value },
+            (BriefCall::Append, BriefValue::One(value)) => Op::Append { key: key(), value },
+            (BriefCall::Add, BriefValue::One(value)) => Op::Add { key: key(), value },
+            (BriefCall::Cas, BriefValue::Two(expected, new)) => Op::Cas { key: key(), expected, new },
             _ => return None,
         };
         Some(self.recorder.op(op))
     }
 
     #[inline]
-    fn end_of(&self, kind: BriefKind, asked: &Op, key: Option<i64>, value: Told) -> Option<Outcome> {
+    fn end_of(&self, kind: BriefKind, asked: &Op, key: Option<i64>, value: BriefValue) -> Option<Outcome> {
         Some(match (kind, asked) {
             (_, Op::Other { .. }) | (BriefKind::Invoke, _) => return None,
             (BriefKind::Ok, Op::Read { key: open } | Op::Members { key: open }) => {
-                let Told::One(seen) = value else { return None };
+                let BriefValue::One(seen) = value else { return None };
                 let other = key.is_some_and(|key| self.numbered.get(&key).is_none_or(|of| of.key != *open));
                 if other || (seen == Value::Nil && self.reading.nil_reads == NilReads::Ignored) {
                     return None;
@@ -94,23 +94,23 @@ impl Builder<'_> {
 }
 
 /// The argument or the result of an operation.
-enum Told {
+enum BriefValue {
     One(Value),
     Two(Value, Value),
 }
 
-impl Told {
+impl BriefValue {
     /// Nothing if it is no value, or a strange one.
     #[inline]
-    fn of(value: &[Atom]) -> Option<Told> {
+    fn of(value: &[Atom]) -> Option<BriefValue> {
         let one = |atom: &Atom| match *atom {
             Atom::Nil => Some(Value::Nil),
             Atom::Int(number) => Some(Value::Int(number)),
             Atom::R | Atom::Append | Atom::List(_) => None,
         };
         match value {
-            [atom] => one(atom).map(Told::One),
-            [Atom::List(2), first, second] => Some(Told::Two(one(first)?, one(second)?)),
+            [atom] => one(atom).map(BriefValue::One),
+            [Atom::List(2), first, second] => Some(BriefValue::Two(one(first)?, one(second)?)),
             _ => None,
         }
     }

@@ -9,7 +9,7 @@ use super::slots::Slots;
 
 /// The calls that write a value, and the calls that look for it.
 #[derive(Clone, Default)]
-pub(super) struct Traffic<const W: usize> {
+pub(super) struct ValueCalls<const W: usize> {
     /// Completed reads and CAS that look for it and have not returned.
     pub(super) observers: u32,
     /// Unknown CAS that look for it, and refused CAS that look for anything else and have not returned.
@@ -27,10 +27,10 @@ pub(super) struct Traffic<const W: usize> {
     pub(super) swapped_from_by: Vec<u32>,
 }
 
-pub(super) struct Board<'p, const W: usize> {
+pub(super) struct SharedFacts<'p, const W: usize> {
     plan: &'p SweepPlan,
     /// By number of the value.
-    pub(super) traffic: Vec<Traffic<W>>,
+    pub(super) of_value: Vec<ValueCalls<W>>,
     /// How many of each kind of unknown calls have begun.
     pub(super) begun: Vec<u32>,
     /// Which call each slot is for, by position; meant only where the slot is in use.
@@ -45,38 +45,37 @@ pub(super) struct Board<'p, const W: usize> {
     pub(super) returned: usize,
 }
 
-/// The direction of time.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum TimeDirection {
     On,
     Back,
 }
 
-impl<'p, const W: usize> Board<'p, W> {
+impl<'p, const W: usize> SharedFacts<'p, W> {
     pub(super) fn new(plan: &'p SweepPlan) -> Self {
-        let mut traffic = vec![Traffic::default(); plan.values];
+        let mut of_value = vec![ValueCalls::default(); plan.values];
         let mut refusals_left = 0;
-        for (at, act) in plan.acts.iter().enumerate() {
-            let Some(act) = *act else { continue };
-            let unknown = plan.kin_of[at] != usize::MAX;
-            match act {
-                RegisterEffect::Read(value) => traffic[value as usize].observers += 1,
-                RegisterEffect::Cas(value, _) if unknown => traffic[value as usize].lasting += 1,
-                RegisterEffect::Cas(value, _) => traffic[value as usize].observers += 1,
+        for (at, effect) in plan.effects.iter().enumerate() {
+            let Some(effect) = *effect else { continue };
+            let unknown = plan.kind_of[at] != usize::MAX;
+            match effect {
+                RegisterEffect::Read(value) => of_value[value as usize].observers += 1,
+                RegisterEffect::Cas(value, _) if unknown => of_value[value as usize].lasting += 1,
+                RegisterEffect::Cas(value, _) => of_value[value as usize].observers += 1,
                 RegisterEffect::Differs(value) => {
-                    traffic[value as usize].lasting += 1;
+                    of_value[value as usize].lasting += 1;
                     refusals_left += 1;
                 }
                 RegisterEffect::Write(_) => {}
             }
-            if let Some(value) = act.makes() {
-                traffic[value as usize].makers_to_come += 1;
+            if let Some(value) = effect.makes() {
+                of_value[value as usize].makers_to_come += 1;
             }
         }
-        Board {
+        SharedFacts {
             plan,
-            traffic,
-            begun: vec![0; plan.kins.len()],
+            of_value,
+            begun: vec![0; plan.kinds.len()],
             calls: vec![0; plan.width],
             open: OpenCalls::default(),
             refusals: Slots::default(),
@@ -87,9 +86,9 @@ impl<'p, const W: usize> Board<'p, W> {
     }
 
     /// The effect of the call in this slot.
-    pub(super) fn act(&self, slot: usize) -> RegisterEffect {
+    pub(super) fn effect(&self, slot: usize) -> RegisterEffect {
         // A slot is given to calls that do something.
-        self.plan.acts[self.calls[slot]].unwrap_or(RegisterEffect::Write(0))
+        self.plan.effects[self.calls[slot]].unwrap_or(RegisterEffect::Write(0))
     }
 
     /// When the call in this slot returns.
@@ -113,36 +112,36 @@ impl<'p, const W: usize> Board<'p, W> {
         }
     }
 
-    fn pass(&mut self, event: CallEvent, at: usize, way: TimeDirection) {
-        let Some(act) = self.plan.acts[at] else { return };
+    fn pass(&mut self, event: CallEvent, at: usize, direction: TimeDirection) {
+        let Some(effect) = self.plan.effects[at] else { return };
         match event {
             CallEvent::Begins => {
-                if let Some(value) = act.makes() {
-                    count(&mut self.traffic[value as usize].makers_to_come, -1, way);
+                if let Some(value) = effect.makes() {
+                    count(&mut self.of_value[value as usize].makers_to_come, -1, direction);
                 }
-                match self.plan.kin_of[at] {
+                match self.plan.kind_of[at] {
                     usize::MAX => {
                         self.calls[self.plan.slot_of[at] as usize] = at;
-                        self.toggle(act, self.plan.slot_of[at] as usize);
+                        self.toggle(effect, self.plan.slot_of[at] as usize);
                     }
-                    kin => self.kin_begins(act, kin, way),
+                    kind => self.kind_begins(effect, kind, direction),
                 }
             }
             CallEvent::Returns => {
                 let slot = self.plan.slot_of[at] as usize;
                 self.calls[slot] = at;
-                self.toggle(act, slot);
-                match act {
+                self.toggle(effect, slot);
+                match effect {
                     RegisterEffect::Read(value) | RegisterEffect::Cas(value, _) => {
-                        count(&mut self.traffic[value as usize].observers, -1, way);
+                        count(&mut self.of_value[value as usize].observers, -1, direction);
                     }
                     RegisterEffect::Differs(value) => {
-                        count(&mut self.traffic[value as usize].lasting, -1, way);
-                        count(&mut self.refusals_left, -1, way);
+                        count(&mut self.of_value[value as usize].lasting, -1, direction);
+                        count(&mut self.refusals_left, -1, direction);
                     }
                     RegisterEffect::Write(_) => {}
                 }
-                match way {
+                match direction {
                     TimeDirection::On => self.returned += 1,
                     TimeDirection::Back => self.returned -= 1,
                 }
@@ -150,61 +149,61 @@ impl<'p, const W: usize> Board<'p, W> {
         }
     }
 
-    fn kin_begins(&mut self, act: RegisterEffect, kin: usize, way: TimeDirection) {
-        count(&mut self.begun[kin], 1, way);
-        let number = kin as u32;
-        match (way, self.begun[kin], act) {
+    fn kind_begins(&mut self, effect: RegisterEffect, kind: usize, direction: TimeDirection) {
+        count(&mut self.begun[kind], 1, direction);
+        let number = kind as u32;
+        match (direction, self.begun[kind], effect) {
             (TimeDirection::On, 1, RegisterEffect::Write(value)) => {
-                self.traffic[value as usize].written_by = Some(number)
+                self.of_value[value as usize].written_by = Some(number)
             }
             (TimeDirection::On, 1, RegisterEffect::Cas(from, to)) => {
-                self.traffic[to as usize].swapped_to_by.push(number);
-                self.traffic[from as usize].swapped_from_by.push(number);
+                self.of_value[to as usize].swapped_to_by.push(number);
+                self.of_value[from as usize].swapped_from_by.push(number);
             }
             (TimeDirection::Back, 0, RegisterEffect::Write(value)) => {
-                self.traffic[value as usize].written_by = None
+                self.of_value[value as usize].written_by = None
             }
             // The call that was pushed last is removed first.
             (TimeDirection::Back, 0, RegisterEffect::Cas(from, to)) => {
-                self.traffic[to as usize].swapped_to_by.pop();
-                self.traffic[from as usize].swapped_from_by.pop();
+                self.of_value[to as usize].swapped_to_by.pop();
+                self.of_value[from as usize].swapped_from_by.pop();
             }
             _ => {}
         }
     }
 
     /// Notes that the call in this slot is open, or that it is not any more.
-    fn toggle(&mut self, act: RegisterEffect, slot: usize) {
+    fn toggle(&mut self, effect: RegisterEffect, slot: usize) {
         let bit = Slots::one(slot);
-        match act {
+        match effect {
             RegisterEffect::Read(value) => {
                 self.open.reads ^= bit;
-                self.traffic[value as usize].reads ^= bit;
+                self.of_value[value as usize].reads ^= bit;
             }
             RegisterEffect::Differs(value) => {
                 self.open.reads ^= bit;
                 self.refusals ^= bit;
-                self.traffic[value as usize].refusals ^= bit;
+                self.of_value[value as usize].refusals ^= bit;
             }
             RegisterEffect::Write(_) => self.open.writes ^= bit,
             RegisterEffect::Cas(value, _) => {
                 self.open.swaps ^= bit;
-                self.traffic[value as usize].swaps_from ^= bit;
+                self.of_value[value as usize].swaps_from ^= bit;
             }
         }
-        if let Some(value) = act.makes() {
-            self.traffic[value as usize].makers ^= bit;
+        if let Some(value) = effect.makes() {
+            self.of_value[value as usize].makers ^= bit;
         }
     }
 
     /// How many completed calls still look for a value where these are placed and all its open reads are served.
     pub(super) fn wanted(&self, value: u32, placed: Slots<W>) -> u32 {
-        let traffic = &self.traffic[value as usize];
-        traffic.observers - traffic.reads.len() - (traffic.swaps_from & placed).len()
+        let of_value = &self.of_value[value as usize];
+        of_value.observers - of_value.reads.len() - (of_value.swaps_from & placed).len()
     }
 }
 
-fn count(of: &mut u32, step: i32, way: TimeDirection) {
-    let step = if way == TimeDirection::On { step } else { -step };
+fn count(of: &mut u32, step: i32, direction: TimeDirection) {
+    let step = if direction == TimeDirection::On { step } else { -step };
     *of = of.wrapping_add_signed(step);
 }

@@ -10,7 +10,7 @@
 use super::configuration::SearchState;
 use super::plan::SweepPlan;
 use super::sweep::Sweep;
-use super::{Ended, InitialValue, Manner, Taste, Width};
+use super::{Ended, InitialValue, Preference, SweepOptions, Width};
 use crate::linearizability::search::Unknowns;
 use crate::verdict::Budget;
 
@@ -33,7 +33,7 @@ struct Mark<const W: usize> {
     bytes: usize,
 }
 
-pub(super) struct Course<'a, 'b, const W: usize> {
+pub(super) struct Beam<'a, 'b, const W: usize> {
     sweep: Sweep<'a, 'b, W>,
     /// The oldest one first; the first one is the start.
     marks: Vec<Mark<W>>,
@@ -43,25 +43,25 @@ pub(super) struct Course<'a, 'b, const W: usize> {
     pub(super) attempts: u32,
 }
 
-impl<'a, 'b, const W: usize> Course<'a, 'b, W> {
+impl<'a, 'b, const W: usize> Beam<'a, 'b, W> {
     pub(super) fn new(plan: &'a SweepPlan, budget: &'a Budget<'b>) -> Self {
-        let manner = Manner { width: width(0), unknowns: Unknowns::Counted, lacking: None };
-        let sweep = Sweep::new(plan, manner, InitialValue::Initially, budget);
-        let mut course = Course { sweep, marks: Vec::new(), hardest: 0, attempts: 0 };
-        course.mark();
-        course
+        let options = SweepOptions { width: width(0), unknowns: Unknowns::Counted, lacking: None };
+        let sweep = Sweep::new(plan, options, InitialValue::Initially, budget);
+        let mut beam = Beam { sweep, marks: Vec::new(), hardest: 0, attempts: 0 };
+        beam.mark();
+        beam
     }
 
     /// Goes on until the end, or until the way or the budget is lost.
     pub(super) fn go(&mut self) -> Ended {
         while !self.sweep.is_over() {
-            let happened = self.sweep.board.happened;
+            let happened = self.sweep.shared.happened;
             if self.marks.last().is_some_and(|mark| happened >= mark.happened + SPACING) {
                 self.mark();
             }
             if self.attempts > 0 && happened > self.hardest + CALM {
                 self.attempts = 0;
-                self.sweep.manner.width = width(0);
+                self.sweep.options.width = width(0);
             }
             if let Err(cause) = self.sweep.step() {
                 return Ended::Spent(cause);
@@ -82,30 +82,29 @@ impl<'a, 'b, const W: usize> Course<'a, 'b, W> {
             return false;
         }
         self.attempts += 1;
-        let lost_at = self.sweep.board.happened;
+        let lost_at = self.sweep.shared.happened;
         self.hardest = self.hardest.max(lost_at);
         let back_to = lost_at.saturating_sub(SPACING * FACTOR.pow(self.attempts));
         while self.marks.len() > 1 && self.marks.last().is_some_and(|mark| mark.happened > back_to) {
             self.marks.pop();
         }
         if let Some(mark) = self.marks.last() {
-            self.sweep.board.go_back(mark.happened);
+            self.sweep.shared.go_back(mark.happened);
             self.sweep.live.clone_from(&mark.live);
             self.sweep.dropped = mark.dropped;
         }
-        self.sweep.manner.width = width(self.attempts);
+        self.sweep.options.width = width(self.attempts);
         true
     }
 
-    /// How many events have happened.
     pub(super) fn happened(&self) -> usize {
-        self.sweep.board.happened
+        self.sweep.shared.happened
     }
 
     fn mark(&mut self) {
         let live = self.sweep.live.clone();
         let bytes = live.iter().map(SearchState::bytes).sum();
-        let mark = Mark { happened: self.sweep.board.happened, live, dropped: self.sweep.dropped, bytes };
+        let mark = Mark { happened: self.sweep.shared.happened, live, dropped: self.sweep.dropped, bytes };
         self.marks.push(mark);
         self.thin_out();
         self.sweep.set_aside = self.marks.iter().map(|mark| mark.bytes).sum();
@@ -113,7 +112,7 @@ impl<'a, 'b, const W: usize> Course<'a, 'b, W> {
 
     /// Drops every mark whose neighbours are near enough to each other, for their age.
     fn thin_out(&mut self) {
-        let now = self.sweep.board.happened;
+        let now = self.sweep.shared.happened;
         let mut at = self.marks.len().saturating_sub(2);
         while at > 1 {
             let age = |at: usize| now - self.marks[at].happened;
@@ -131,8 +130,8 @@ impl<'a, 'b, const W: usize> Course<'a, 'b, W> {
     }
 }
 
-/// The width at this attempt. Tastes take turns, because what misled one may not mislead the other.
+/// The width at this attempt. Preferences take turns, because what misled one may not mislead the other.
 fn width(attempt: u32) -> Width {
-    let taste = if attempt.is_multiple_of(2) { Taste::FewUnknowns } else { Taste::FewWrites };
-    Width::Beam(NARROW * FACTOR.pow(attempt), taste)
+    let preference = if attempt.is_multiple_of(2) { Preference::FewUnknowns } else { Preference::FewWrites };
+    Width::Beam(NARROW * FACTOR.pow(attempt), preference)
 }
