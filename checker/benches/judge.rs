@@ -1,8 +1,9 @@
 //! The cost to record, read and judge a run of the usual size: 300,000 operations over rotating keys, and the
 //! traces of five nodes.
 
+mod timing;
+
 use std::fmt::Write as _;
-use std::hint::black_box;
 use std::time::{Duration, Instant};
 
 use checker::history::{Event, EventBody, History, Key, Op, Outcome, ProcessId, Reply, Value, jsonl};
@@ -10,9 +11,9 @@ use checker::linearizability::{FailedCas, check};
 use checker::properties::{Run, registry};
 use checker::trace::{Trace, TraceBuilder};
 use checker::verdict::{Budget, Verdict};
-use criterion::{Criterion, criterion_group, criterion_main};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
+use timing::{is_chosen, measure};
 
 const PER_KEY: usize = 400;
 
@@ -128,7 +129,7 @@ fn parse(traces: &[String]) -> Trace {
     builder.finish()
 }
 
-fn judge(c: &mut Criterion) {
+fn judge() {
     let never = || false;
     let budget = Budget { expired: &never, memory_bytes: 256 << 20 };
     let history = history(300_000);
@@ -144,29 +145,14 @@ fn judge(c: &mut Criterion) {
     );
     let trace = parse(&traces);
 
-    let mut group = c.benchmark_group("a run");
-    group.sample_size(10);
-    group.bench_function("record 600,000 events", |b| b.iter(|| black_box(written(&history).len())));
-    group.bench_function("read the history", |b| {
-        b.iter(|| jsonl::read(text.split_inclusive('\n')).expect("it was written by us"))
-    });
-    group.bench_function("linearizable", |b| {
-        b.iter(|| match check(&history, FailedCas::Observe, &budget) {
-            Verdict::Holds(coverage) => coverage,
-            other => panic!("{other:?}"),
-        })
-    });
-    group.bench_function("read the traces", |b| b.iter(|| parse(&traces)));
+    let holds = |verdict| assert!(matches!(verdict, Verdict::Holds(_)), "{verdict:?}");
+    measure("record 600,000 events", || written(&history).len());
+    measure("read the history", || jsonl::read(text.split_inclusive('\n')).expect("it was written by us"));
+    measure("linearizable", || holds(check(&history, FailedCas::Observe, &budget)));
+    measure("read the traces", || parse(&traces));
     for kind in registry().iter().filter(|kind| kind.needs == checker::properties::PropertyInput::Trace) {
-        group.bench_function(kind.name, |b| {
-            b.iter(|| {
-                let run = Run { history: &history, final_reads_from: None, trace: &trace };
-                match (kind.judge)(&run, &Default::default(), &budget) {
-                    Verdict::Holds(coverage) => coverage,
-                    other => panic!("{other:?}"),
-                }
-            })
-        });
+        let run = Run { history: &history, final_reads_from: None, trace: &trace };
+        measure(kind.name, || holds((kind.judge)(&run, &Default::default(), &budget)));
     }
 }
 
@@ -239,7 +225,7 @@ fn contended(of: Contention) -> History {
 }
 
 /// Judges each of these once, with 60 s and 2 GiB at most, and prints a line: some take too long to repeat.
-fn contention(_: &mut Criterion) {
+fn contention() {
     let (none, some) = (0, 10);
     for (operations, clients, unknown, lost) in [
         (300, 10, 7, none),
@@ -272,5 +258,9 @@ fn contention(_: &mut Criterion) {
     }
 }
 
-criterion_group!(benches, judge, contention);
-criterion_main!(benches);
+fn main() {
+    judge();
+    if is_chosen("contention") {
+        contention();
+    }
+}

@@ -31,6 +31,7 @@ pub struct Batch {
     unseen: u32,
 }
 
+#[cfg(feature = "oracles")]
 impl Batch {
     pub(crate) fn values(&self) -> impl Iterator<Item = &Value> {
         self.values.keys()

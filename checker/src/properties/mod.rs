@@ -58,7 +58,7 @@ use crate::verdict::{Budget, Cause, Verdict};
 pub enum PropertyInput {
     /// The operations that the clients saw.
     History,
-    /// That, and reads of every key after all faults were healed.
+    /// The operations that the clients saw, with reads of every key after all faults were healed.
     HistoryAndFinalReads,
     /// The events that the nodes recorded.
     Trace,
@@ -95,7 +95,6 @@ pub struct PropertyKind {
     pub summary: &'static str,
     /// How a suite asks for it.
     pub example: &'static str,
-    /// Its settings.
     pub settings: &'static [Setting],
     pub needs: PropertyInput,
     pub judge: fn(&Run<'_>, &Params, &Budget<'_>) -> Verdict,
@@ -160,7 +159,6 @@ fn judge_trace(run: &Run<'_>, params: &Params, budget: &Budget<'_>, judge: Judge
     judge(&PackedRun { history: &history, final_reads_from: None, trace: &trace }, params, budget)
 }
 
-/// All properties.
 pub fn registry() -> &'static [PropertyKind] {
     REGISTRY
 }

@@ -5,6 +5,7 @@
 //! commits that say nothing about terms.
 
 use super::{Boot, Commit, PackedTrace, Span, Trace, TraceEvent, TraceEventKind, TracedConfig};
+use crate::sort;
 
 /// The last event of a node.
 #[derive(Clone, Copy)]
@@ -15,7 +16,7 @@ struct Last {
 }
 
 impl PackedTrace {
-    /// These events, with the names of all nodes.
+    /// The few events that tell who led and what became of the nodes, with the names of all nodes.
     pub fn landmarks(&self) -> Trace {
         let mut last: Vec<Option<Last>> = vec![None; self.nodes.len()];
         let mut kept: Vec<(usize, TraceEvent)> = Vec::new();
@@ -33,7 +34,7 @@ impl PackedTrace {
         }
         let ends = last.into_iter().flatten().filter(|last| !last.is_kept);
         kept.extend(ends.map(|last| (last.position, last.event)));
-        kept.sort_unstable_by_key(|(position, _)| *position);
+        sort::by_number(&mut kept, |(position, _)| *position);
         let mut trace = Trace { nodes: self.nodes.clone(), torn: self.torn.clone(), ..Trace::default() };
         for (_, event) in kept {
             let what = self.copy(event.what, &mut trace);
@@ -64,7 +65,7 @@ impl PackedTrace {
         }
     }
 
-    /// The same with what it stands for in the tables of that trace.
+    /// Copies what the spans of an event stand for into the tables of `to`. Returns the event with its new spans.
     fn copy(&self, what: TraceEventKind, to: &mut Trace) -> TraceEventKind {
         let mut list = |span: Span| {
             let start = to.lists.len() as u32;

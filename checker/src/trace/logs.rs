@@ -43,7 +43,6 @@ impl NodeLog {
         self.slots.observe(event.what, appended, |slot| slot.entry.term);
     }
 
-    /// The content at this index.
     pub fn at(&self, index: u64) -> LogSlot {
         match self.slots.at(index) {
             PackedSlot::Holds(slot) => LogSlot::Holds(slot.entry, slot.appended),
@@ -93,7 +92,6 @@ impl PackedLog {
         self.slots.observe(event.what, |span| trace.rows(span), |row| trace.entry(row).term);
     }
 
-    /// The slot at this index.
     pub(crate) fn at(&self, index: u64) -> PackedSlot<Row> {
         self.slots.at(index)
     }
@@ -113,7 +111,6 @@ impl PackedLog {
         std::mem::replace(&mut self.slots.unchanged, u64::MAX)
     }
 
-    /// How many bytes it holds.
     pub(crate) fn bytes(&self) -> usize {
         self.slots.slots.len() * size_of::<Option<Row>>()
     }

@@ -20,11 +20,11 @@ pub use stream::TraceStream;
 /// One log entry as a node names it: two entries are the same if and only if all three fields are equal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct TracedEntry {
-    /// Its place in the log, from 1.
+    /// The place in the log, from 1.
     pub index: u64,
     /// The term in which a leader created it.
     pub term: u64,
-    /// Over term, kind and payload.
+    /// A hash of term, kind and payload.
     pub hash: u64,
 }
 
@@ -57,14 +57,13 @@ pub enum TracedRole {
     Leader,
 }
 
-/// The state of a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SnapshotState {
-    /// The node wrote one of its own state.
+    /// The node wrote a snapshot of its own state.
     Taken,
-    /// It replaced its state by one from the leader.
+    /// The node replaced its state by one from the leader.
     Installed,
-    /// It removed the log entries that one covers.
+    /// The node removed the log entries that a snapshot covers.
     Compacted,
 }
 
@@ -112,23 +111,19 @@ pub enum TracedReadMode {
     Other,
 }
 
-/// The state of a configuration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ConfigState {
-    /// It was added to the log.
+    /// The configuration was added to the log.
     Append,
-    /// It was committed.
     Commit,
-    /// Later ones were removed, and it is the latest again.
+    /// Later configurations were removed, and this one is the latest again.
     Rollback,
 }
 
-/// A configuration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TracedConfig {
-    /// Its place in the log; 0 for the initial one.
+    /// The place in the log; 0 for the initial one.
     pub index: u64,
-    /// Its new state.
     pub state: ConfigState,
     /// The voters.
     pub members: Span,
@@ -141,11 +136,11 @@ pub struct TracedConfig {
 pub struct Boot {
     /// How often this data directory was started, from 1.
     pub count: u64,
-    /// Its vote in its term.
+    /// The vote of the node in its term.
     pub voted_for: Option<TracedNode>,
     /// The last entry of its log.
     pub last_index: u64,
-    /// The term of that entry.
+    /// The term of the entry at `last_index`.
     pub last_term: u64,
     /// The last entry that its snapshot covers.
     pub snapshot_index: u64,
@@ -158,21 +153,21 @@ pub struct Boot {
 /// The commit index rose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Commit {
-    /// To here.
+    /// The new commit index.
     pub index: u64,
-    /// The term of the entry there.
+    /// The term of the entry at `index`.
     pub entry_term: u64,
     /// On a leader: the nodes that it counted. Empty on a follower.
     pub acks: Span,
 }
 
-/// One line.
+/// One line of a trace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TraceEvent {
     /// Nanoseconds since the start of the run.
     pub time: u64,
     pub node: TracedNode,
-    /// Its term after the event.
+    /// The term of the node after the event.
     pub term: u64,
     pub what: TraceEventKind,
 }
@@ -182,7 +177,7 @@ pub struct TraceEvent {
 pub struct Torn {
     /// The file.
     pub source: String,
-    /// The line in it, from 1.
+    /// The line in the file, from 1.
     pub line: usize,
 }
 
@@ -191,7 +186,6 @@ pub struct Torn {
 pub struct Trace {
     /// The names of the nodes.
     pub nodes: Vec<String>,
-    /// All events.
     pub events: Vec<TraceEvent>,
     /// Lines that were cut off.
     pub torn: Vec<Torn>,
@@ -210,7 +204,6 @@ impl Trace {
         &self.lists[span.start as usize..span.end as usize]
     }
 
-    /// The name of a node.
     pub fn name(&self, node: TracedNode) -> &str {
         self.nodes.get(node.0 as usize).map_or("?", String::as_str)
     }

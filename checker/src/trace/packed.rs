@@ -61,7 +61,7 @@ struct Cursor {
     term: u64,
     /// The position in the table of entries after the last one that it appended.
     appended: u32,
-    /// ... and applied.
+    /// The position in the table of entries after the last one that it applied.
     applied: u32,
     /// The last index that it appended, synced or acknowledged.
     index: u64,
@@ -86,7 +86,7 @@ const OTHER_TERM: u8 = 1 << 3;
 const FAR_NODE: u8 = 15;
 
 impl PackedTrace {
-    /// The same events, packed.
+    /// Packs the events of a trace.
     pub fn of(trace: &Trace) -> Self {
         let mut packed = Self { torn: trace.torn.clone(), ..Self::default() };
         let nodes = packed.numbers(&trace.nodes);
@@ -94,12 +94,10 @@ impl PackedTrace {
         packed
     }
 
-    /// How many events there are.
     pub fn len(&self) -> usize {
         self.len
     }
 
-    /// Whether there is none.
     pub fn is_empty(&self) -> bool {
         self.len == 0
     }
@@ -135,7 +133,6 @@ impl PackedTrace {
         &self.lists[span.start as usize..span.end as usize]
     }
 
-    /// The name of a node.
     pub fn name(&self, node: TracedNode) -> &str {
         self.nodes.get(node.0 as usize).map_or("?", String::as_str)
     }
@@ -418,7 +415,7 @@ fn difference(new: u64, old: u64) -> u64 {
     ((difference << 1) ^ (difference >> 63)) as u64
 }
 
-/// The new number.
+/// The inverse of [`difference`]: the new number.
 fn apply(old: u64, difference: u64) -> u64 {
     old.wrapping_add((difference >> 1) ^ (difference & 1).wrapping_neg())
 }

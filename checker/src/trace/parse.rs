@@ -15,6 +15,7 @@ use super::{
     Boot, Commit, ConfigState, SnapshotState, Span, Torn, Trace, TraceEvent, TraceEventKind, TracedConfig,
     TracedEntry, TracedNode, TracedReadMode, TracedRole,
 };
+use crate::sort;
 
 /// A line that is no trace line.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -32,7 +33,7 @@ pub struct TraceError {
 /// A file that is being read.
 #[derive(Debug)]
 pub(super) struct TraceParser {
-    /// Its name in errors.
+    /// The name of the file in errors.
     source: String,
     /// The host on which it was written, if other nodes may run there a second time.
     host: Option<String>,
@@ -61,7 +62,7 @@ pub struct TraceBuilder {
 }
 
 impl TraceBuilder {
-    /// The same builder for a run whose clock goes so many times as fast as that of the traces.
+    /// Says that the clock of the run goes so many times as fast as that of the traces.
     pub(super) fn at_speed(self, speed: u64) -> Self {
         TraceBuilder { speed: NonZeroU64::new(speed), ..self }
     }
@@ -155,7 +156,7 @@ impl TraceBuilder {
     /// The merged trace.
     pub fn finish(mut self) -> Trace {
         // Stable: events of one node keep their order.
-        self.trace.events.sort_by_key(|event| event.time);
+        sort::by_number(&mut self.trace.events, |event| event.time);
         self.trace
     }
 

@@ -19,7 +19,7 @@ const AHEAD: usize = 2;
 
 /// The trace of one node.
 pub struct TraceSource<'s> {
-    /// Its name in errors.
+    /// The name of the trace in errors.
     pub name: String,
     /// The host on which it was written, if other nodes may have run there a second time: see
     /// [`TraceBuilder::read_of_host`].
@@ -41,7 +41,6 @@ pub struct ReadTraces {
 /// Why a trace was not read to its end.
 #[derive(Debug, thiserror::Error)]
 pub enum TraceReadError {
-    /// The source failed.
     #[error("{0}: {1}")]
     Source(String, io::Error),
     /// A line is none of a trace.
@@ -54,7 +53,7 @@ pub fn read(origin: u64, sources: Vec<TraceSource<'_>>, budget: &Budget<'_>) -> 
     read_at_speed(origin, 1, sources, budget)
 }
 
-/// The same for a run whose clock went `speed` times as fast as that of the traces. Events get the times of the run.
+/// Does [`read`] for a run whose clock went `speed` times as fast as that of the traces. Events get the times of the run.
 pub fn read_at_speed(
     origin: u64,
     speed: u64,
