@@ -28,7 +28,6 @@ struct Chain {
     actor: Option<NodeId>,
 }
 
-/// The cued faults of a run.
 #[derive(Debug, Default)]
 pub struct Cues {
     /// The chains that have not begun, the next one first.

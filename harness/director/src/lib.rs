@@ -72,7 +72,7 @@ pub enum Background {
 pub enum FinalReadMode {
     /// Each read is repeated until some node answers it.
     Plain,
-    /// The same, and a read without an answer is followed by a write to a register.
+    /// As `Plain`, but a read without an answer is followed by a write to a register.
     WithWrites,
     /// For an eventually consistent store of so many nodes: it gets all of `settle_limit`, and then every node must answer.
     AtEachNode(usize),
@@ -100,21 +100,13 @@ pub enum DirectorEvent {
         client: usize,
         /// Under which process it called.
         process: ProcessId,
-        /// The call.
         op: Op,
-        /// How it ended.
         outcome: Outcome,
     },
     /// A fault that was asked for is in force, in full or in part.
-    Installed {
-        /// Its number in the plan.
-        id: u64,
-    },
+    Installed { id: u64 },
     /// A fault that was asked for was skipped.
-    Skipped {
-        /// Its number in the plan.
-        id: u64,
-    },
+    Skipped { id: u64 },
     /// A moment has happened at a node, at this time.
     Moment { moment: Moment, actor: NodeId, at: Nanos },
     /// Every fault has been undone.
@@ -138,14 +130,14 @@ pub enum DirectorCommand {
         client: usize,
         /// Under which process to record it.
         process: ProcessId,
-        /// The call.
         op: Op,
     },
     /// Choose, record and install a planned fault. The actor of a moment may aim it.
-    Inject { id: u64, actor: Option<NodeId> },
-    /// Undo a fault.
+    Inject {
+        id: u64,
+        actor: Option<NodeId>,
+    },
     Undo {
-        /// Its number in the plan.
         id: u64,
     },
     /// Undo everything that is in force, newest first, then say [`DirectorEvent::Healed`].
@@ -154,11 +146,9 @@ pub enum DirectorCommand {
     Script(ScriptCommand),
     /// A phase begins; the next invocation belongs to it.
     Enter(Phase),
-    /// The run is over.
     Stop(RunEnd),
 }
 
-/// How a run ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RunEnd {
     /// Every phase was carried out. Where progress or a final read is missing, the history shows it.
@@ -182,7 +172,6 @@ impl From<RunEnd> for EndRecord {
     }
 }
 
-/// The state of one run.
 pub struct Director {
     settings: DirectorSettings,
     phases: Phases,
@@ -404,7 +393,6 @@ impl Director {
         }
     }
 
-    /// Calls completed so far.
     pub fn calls(&self) -> CallCounts {
         self.calls
     }

@@ -16,7 +16,6 @@ pub(super) enum Interruption {
     AlreadyEnding,
 }
 
-/// Where a run stands.
 pub(super) struct Phases {
     phase: Phase,
     since: Nanos,

@@ -15,7 +15,7 @@ const WARM_UP_LIMIT_NS: u64 = 20_000_000_000;
 const SETTLE_LIMIT_NS: u64 = 2_000_000_000;
 /// How many writes a second the client tries that comes after the steps.
 const LAST_CLIENT_RATE: f64 = 100.0;
-/// The same after steps, where the nodes have little to catch up with; those that differ for good never agree.
+/// The limit for settling after steps, where the nodes have little to catch up with. Those that differ for good never agree.
 const STEPS_SETTLE_LIMIT_NS: u64 = 300_000_000;
 /// The longest that the final reads may take.
 const FINAL_READS_LIMIT_NS: u64 = 10_000_000_000;

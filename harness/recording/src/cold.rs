@@ -16,7 +16,6 @@ use stores::obstacle::{self, Obstacle, Outlook, excerpt, is_redirect};
 const KINDS_MAX: usize = 100;
 const KINDS_SHOWN: usize = 3;
 
-/// The errors of some calls.
 #[derive(Debug, Default)]
 pub struct CallErrors {
     /// By their words without numbers, which often name a key or a node.
@@ -36,7 +35,6 @@ struct Kind {
 }
 
 impl CallErrors {
-    /// Counts a call.
     pub fn note(&mut self, op: &Op, outcome: &Outcome) {
         self.calls += 1;
         let (Outcome::Failed(words) | Outcome::Unknown(words)) = outcome else {

@@ -12,7 +12,6 @@ use records::{Lack, RunEvent};
 pub(crate) enum RecordingError {
     /// This host cannot run it. The text says how to get what is missing.
     Lacks(Lack, String),
-    /// The harness has failed.
     Failed(String),
 }
 

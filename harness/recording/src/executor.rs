@@ -38,11 +38,10 @@ const START_TIMEOUT: Duration = Duration::from_secs(5);
 const STOP_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long the nodes may take at the end until they answer and take orders.
 const ARM_TIMEOUT: Duration = Duration::from_secs(3);
-/// How often they are asked meanwhile.
+/// How often the nodes are asked while their timers are being armed.
 const ARM_INTERVAL: Duration = Duration::from_millis(2);
 const ANSWER_LIMIT: Duration = Duration::from_millis(250);
 
-/// Executes the actions of steps.
 #[derive(Clone)]
 pub(super) struct StepExecutor {
     cluster: Arc<Cluster>,
@@ -54,7 +53,6 @@ pub(super) struct StepExecutor {
     seed: u64,
 }
 
-/// The faults that are in force.
 #[derive(Default)]
 struct ActiveFaults {
     /// The entry of each node that is not left to itself.
@@ -65,7 +63,6 @@ struct ActiveFaults {
     faults: BTreeMap<String, Arc<Mutex<Option<Ongoing>>>>,
 }
 
-/// A cut that is in force.
 #[derive(Clone)]
 struct ActiveCut {
     id: FaultId,
@@ -87,7 +84,6 @@ enum Kind {
     Partition,
 }
 
-/// Why an action was not done.
 enum ActionError {
     /// A node was asked, and did not want to.
     Refused(String),

@@ -63,7 +63,6 @@ impl Fault for Given {
     }
 }
 
-/// The faults of one run.
 pub(super) struct FaultExecutor {
     pub(super) nemesis: Nemesis,
     clock: RunClock,

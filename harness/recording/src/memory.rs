@@ -14,7 +14,6 @@ use crate::recorder::LineFile;
 /// Between two samples.
 const EVERY: Nanos = 100_000_000;
 
-/// Takes samples.
 pub(super) struct Memory {
     file: LineFile,
     next: Nanos,

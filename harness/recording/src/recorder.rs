@@ -24,7 +24,6 @@ pub struct LineFile {
 }
 
 impl LineFile {
-    /// A new file.
     pub fn create(path: &Path) -> io::Result<Self> {
         let file = File::create(path).map_err(|error| basics::files::named(path, error))?;
         Ok(Self { path: path.to_owned(), file, buffer: String::with_capacity(BUFFER), written: 0 })
@@ -71,7 +70,6 @@ impl LineFile {
     }
 }
 
-/// The history file of a run.
 pub struct HistoryFile {
     lines: LineFile,
     writer: Writer,
@@ -81,7 +79,6 @@ pub struct HistoryFile {
 }
 
 impl HistoryFile {
-    /// A new, empty history.
     pub fn create(path: &Path) -> io::Result<Self> {
         let mut lines = LineFile::create(path)?;
         let writer = Writer::new();
@@ -89,7 +86,6 @@ impl HistoryFile {
         Ok(Self { lines, writer, events: 0, has_invocation: false })
     }
 
-    /// Appends an event.
     pub fn event(&mut self, event: &Event) -> io::Result<()> {
         self.events += 1;
         self.has_invocation |= matches!(event.body, EventBody::Invoke(_));
@@ -107,7 +103,7 @@ impl HistoryFile {
         self.lines.flush()
     }
 
-    /// The same, unless only completions wait. They can share the next write: if the process is killed first, their outcomes are unknown.
+    /// Flushes, unless only completions wait. They can share the next write: if the process is killed first, their outcomes are unknown.
     pub(crate) fn flush_invocations(&mut self) -> io::Result<()> {
         if self.has_invocation { self.flush() } else { Ok(()) }
     }

@@ -114,7 +114,6 @@ fn mode(mode: ReadMode) -> &'static str {
 }
 
 impl Timeline {
-    /// Does what a step wants.
     pub(super) fn step_command(&mut self, command: ScriptCommand) -> Result {
         match command {
             ScriptCommand::Execute { ticket, action } => {

@@ -51,17 +51,31 @@ const LAST_EXITS: Duration = Duration::from_secs(2);
 
 /// An event of a run.
 pub(super) enum Incoming {
-    /// A call ended.
-    Completed { client: usize, process: ProcessId, op: Op, completion: Completion },
+    Completed {
+        client: usize,
+        process: ProcessId,
+        op: Op,
+        completion: Completion,
+    },
     /// A fault was installed or undone, or the harness failed at that.
     Fault(Result<FaultReport>),
     /// A node told of itself, or did not.
-    Observed { node: NodeId, asked: Instant, view: Option<Box<View>>, process: ProcessState },
+    Observed {
+        node: NodeId,
+        asked: Instant,
+        view: Option<Box<View>>,
+        process: ProcessState,
+    },
     /// An action of a step is done, or not.
-    Executed { ticket: u64, result: ActionResult },
+    Executed {
+        ticket: u64,
+        result: ActionResult,
+    },
     /// An attempt of an operation of a step ended.
-    Answered { call: StepCall, completion: Completion },
-    /// A node's process ended.
+    Answered {
+        call: StepCall,
+        completion: Completion,
+    },
     Exited(NodeExited),
     /// The user wants it to end.
     Interrupted,

@@ -13,7 +13,6 @@ use super::parse::ParseError;
 /// The names in scope at one step.
 #[derive(Clone, Debug, Default)]
 pub struct NameScope {
-    /// Bindings with their types.
     pub bindings: BTreeMap<String, Type>,
     /// Operations that have begun.
     pub operations: BTreeSet<String>,
@@ -27,7 +26,6 @@ pub struct NameScope {
     pub messages: BTreeSet<String>,
 }
 
-/// The context for checking an expression.
 #[derive(Clone, Debug)]
 pub struct CheckContext<'w> {
     pub names: &'w NameScope,
@@ -39,18 +37,17 @@ pub struct CheckContext<'w> {
     pub tells: &'w [Function],
     /// The events that can be seen of it.
     pub events: EventKinds,
-    /// The name of the system.
     pub system: &'w str,
 }
 
 /// The type of an expression, with what is wrong in it added to `out`.
-pub fn check(expr: &Expr, world: &CheckContext<'_>, out: &mut Vec<ParseError>) -> Type {
+pub fn check(expr: &Expr, context: &CheckContext<'_>, out: &mut Vec<ParseError>) -> Type {
     match &expr.kind {
         ExprKind::Number(_) => Type::Number,
         ExprKind::Duration(_) => Type::Duration,
         ExprKind::Quoted(_) => Type::Reply,
         ExprKind::Node(node) => {
-            if let Some(last) = world.nodes.filter(|last| node.0 == 0 || node.0 > *last) {
+            if let Some(last) = context.nodes.filter(|last| node.0 == 0 || node.0 > *last) {
                 let label = format!("the nodes are `n1` to `n{last}`");
                 let help = "`spares: 1` in `system` prepares a host for a node that comes later";
                 let problem = ParseError::new(expr.range.clone(), format!("there is no node `{node}`"));
@@ -58,16 +55,16 @@ pub fn check(expr: &Expr, world: &CheckContext<'_>, out: &mut Vec<ParseError>) -
             }
             Type::Node
         }
-        ExprKind::Name(name) => self::name(expr, name, world, out),
-        ExprKind::Call { .. } => call(expr, world, out),
+        ExprKind::Name(name) => self::name(expr, name, context, out),
+        ExprKind::Call { .. } => call(expr, context, out),
         ExprKind::At(role, term) => {
-            demand(role, &[Type::Role], world, out);
-            demand(term, &[Type::Number], world, out);
+            demand(role, &[Type::Role], context, out);
+            demand(term, &[Type::Number], context, out);
             Type::Role
         }
         ExprKind::Slash(left, right) => {
-            demand(left, &[Type::Number], world, out);
-            match demand(right, &[Type::Node, Type::Number, Type::Vote], world, out) {
+            demand(left, &[Type::Number], context, out);
+            match demand(right, &[Type::Node, Type::Number, Type::Vote], context, out) {
                 Type::Number => Type::Position,
                 Type::Anything => Type::Anything,
                 _ => Type::Vote,
@@ -75,36 +72,36 @@ pub fn check(expr: &Expr, world: &CheckContext<'_>, out: &mut Vec<ParseError>) -
         }
         ExprKind::List(items) => {
             for item in items {
-                demand(item, &[Type::Number, Type::Reply], world, out);
+                demand(item, &[Type::Number, Type::Reply], context, out);
             }
             Type::Numbers
         }
         ExprKind::Set(items) => {
             for item in items {
-                demand(item, &[Type::Node], world, out);
+                demand(item, &[Type::Node], context, out);
             }
             Type::Nodes
         }
         ExprKind::Sum(left, _, right) => {
-            demand(left, &[Type::Number], world, out);
-            demand(right, &[Type::Number], world, out);
+            demand(left, &[Type::Number], context, out);
+            demand(right, &[Type::Number], context, out);
             Type::Number
         }
-        ExprKind::Compare(left, comparison, right) => compare(expr, (left, *comparison, right), world, out),
+        ExprKind::Compare(left, comparison, right) => compare(expr, (left, *comparison, right), context, out),
         ExprKind::And(parts) | ExprKind::Or(parts) => {
             for part in parts {
-                demand(part, &[Type::Truth], world, out);
+                demand(part, &[Type::Truth], context, out);
             }
             Type::Truth
         }
-        ExprKind::Not(inner) => demand(inner, &[Type::Truth], world, out),
+        ExprKind::Not(inner) => demand(inner, &[Type::Truth], context, out),
     }
 }
 
-/// The same, where only some types make sense.
-pub fn demand(expr: &Expr, wanted: &[Type], world: &CheckContext<'_>, out: &mut Vec<ParseError>) -> Type {
+/// Checks an expression at a place where only some types make sense.
+pub fn demand(expr: &Expr, wanted: &[Type], context: &CheckContext<'_>, out: &mut Vec<ParseError>) -> Type {
     let before = out.len();
-    let found = check(expr, world, out);
+    let found = check(expr, context, out);
     if out.len() == before && found != Type::Anything && !wanted.contains(&found) {
         let nouns: Vec<&str> = wanted.iter().map(|wanted| wanted.noun()).collect();
         let message = format!("this is {}, and {} is needed here", found.noun(), nouns.join(" or "));
@@ -129,8 +126,8 @@ fn way_out(expr: &Expr, found: Type, wanted: &[Type]) -> &'static str {
     }
 }
 
-fn name(expr: &Expr, name: &str, world: &CheckContext<'_>, out: &mut Vec<ParseError>) -> Type {
-    if let Some(found) = world.names.bindings.get(name) {
+fn name(expr: &Expr, name: &str, context: &CheckContext<'_>, out: &mut Vec<ParseError>) -> Type {
+    if let Some(found) = context.names.bindings.get(name) {
         return *found;
     }
     match name {
@@ -138,7 +135,7 @@ fn name(expr: &Expr, name: &str, world: &CheckContext<'_>, out: &mut Vec<ParseEr
         role if role_word(role).is_some() => return Type::Role,
         _ => {}
     }
-    let mut known: Vec<&str> = world.names.bindings.keys().map(String::as_str).collect();
+    let mut known: Vec<&str> = context.names.bindings.keys().map(String::as_str).collect();
     known.extend(&WORDS[..6]);
     let label =
         basics::suggest::did_you_mean(name, &known).unwrap_or_else(|| "nothing has this name".to_owned());
@@ -148,11 +145,11 @@ fn name(expr: &Expr, name: &str, world: &CheckContext<'_>, out: &mut Vec<ParseEr
     Type::Anything
 }
 
-fn call(expr: &Expr, world: &CheckContext<'_>, out: &mut Vec<ParseError>) -> Type {
+fn call(expr: &Expr, context: &CheckContext<'_>, out: &mut Vec<ParseError>) -> Type {
     let ExprKind::Call { function, args, filters } = &expr.kind else { return Type::Anything };
     let name = function.name();
-    if !world.tells.contains(function) {
-        let message = format!("`{}` does not tell `{name}`", world.system);
+    if !context.tells.contains(function) {
+        let message = format!("`{}` does not tell `{name}`", context.system);
         out.push(ParseError::new(expr.range.clone(), message).label("this can never hold"));
         return function.gives();
     }
@@ -165,17 +162,17 @@ fn call(expr: &Expr, world: &CheckContext<'_>, out: &mut Vec<ParseError>) -> Typ
         out.push(ParseError::new(expr.range.clone(), message).help(help));
     }
     for (arg, takes) in args.iter().zip(takes) {
-        argument(arg, *takes, world, out);
+        argument(arg, *takes, context, out);
     }
     for filter in filters {
         if !function.reads_events() {
             let message = format!("`{name}` takes no conditions on fields");
             out.push(ParseError::new(filter.range.clone(), message));
         } else if filter.field == "since" {
-            argument(&filter.value, Parameter::Label, world, out);
+            argument(&filter.value, Parameter::Label, context, out);
         } else if !matches!(&filter.value.kind, ExprKind::Name(_) | ExprKind::Number(_) | ExprKind::Quoted(_))
         {
-            demand(&filter.value, &[Type::Node, Type::Number], world, out);
+            demand(&filter.value, &[Type::Node, Type::Number], context, out);
         }
     }
     function.gives()
@@ -205,24 +202,24 @@ fn own(set: &BTreeSet<String>) -> Vec<&str> {
     set.iter().map(String::as_str).collect()
 }
 
-fn argument(arg: &Expr, takes: Parameter, world: &CheckContext<'_>, out: &mut Vec<ParseError>) {
-    let names = world.names;
+fn argument(arg: &Expr, takes: Parameter, context: &CheckContext<'_>, out: &mut Vec<ParseError>) {
+    let names = context.names;
     let (known, what) = match takes {
         Parameter::NodeOrAny if matches!(&arg.kind, ExprKind::Name(name) if name == "any") => return,
         Parameter::Node | Parameter::NodeOrAny => {
-            demand(arg, &[Type::Node], world, out);
+            demand(arg, &[Type::Node], context, out);
             return;
         }
         Parameter::Nodes => {
-            demand(arg, &[Type::Node, Type::Nodes], world, out);
+            demand(arg, &[Type::Node, Type::Nodes], context, out);
             return;
         }
         Parameter::Operation => (own(&names.operations), "operation"),
         Parameter::Begun => ([own(&names.operations), own(&names.orders)].concat(), "operation or order"),
         Parameter::Label => (own(&names.labels), "label"),
         Parameter::Messages => (own(&names.messages), "label of held messages"),
-        Parameter::Point => (world.points.to_vec(), "failpoint"),
-        Parameter::Event => (world.events.names(), "event"),
+        Parameter::Point => (context.points.to_vec(), "failpoint"),
+        Parameter::Event => (context.events.names(), "event"),
     };
     let given = match &arg.kind {
         ExprKind::Name(name) | ExprKind::Quoted(name) => name,
@@ -235,7 +232,7 @@ fn argument(arg: &Expr, takes: Parameter, world: &CheckContext<'_>, out: &mut Ve
         return;
     }
     if takes == Parameter::Event && EventKind::named(given).is_some() {
-        let message = format!("`{}` does not tell the event `{given}`", world.system);
+        let message = format!("`{}` does not tell the event `{given}`", context.system);
         let help = format!("it tells {}", basics::suggest::one_of(&known));
         return out.push(ParseError::new(arg.range.clone(), message).label("this can never hold").help(help));
     }
@@ -262,11 +259,11 @@ fn argument(arg: &Expr, takes: Parameter, world: &CheckContext<'_>, out: &mut Ve
 fn compare(
     whole: &Expr,
     (left, comparison, right): (&Expr, Comparison, &Expr),
-    world: &CheckContext<'_>,
+    context: &CheckContext<'_>,
     out: &mut Vec<ParseError>,
 ) -> Type {
     let before = out.len();
-    let (a, b) = (check(left, world, out), check(right, world, out));
+    let (a, b) = (check(left, context, out), check(right, context, out));
     if out.len() > before {
         if a == Type::Role
             && let Some(problem) = out.last_mut().filter(|problem| problem.range == right.range)
@@ -320,7 +317,7 @@ mod tests {
         names.orders.insert("grow".to_owned());
         names.labels.insert("cut".to_owned());
         let told: Vec<Function> = Function::ALL.iter().copied().filter(|f| *f != Function::Lease).collect();
-        let world = CheckContext {
+        let context = CheckContext {
             names: &names,
             nodes: Some(3),
             points: &["mid_apply", "before_fsync"],
@@ -329,7 +326,7 @@ mod tests {
             system: "raftkv",
         };
         let mut out = Vec::new();
-        demand(&parse(text).unwrap(), &[Type::Truth], &world, &mut out);
+        demand(&parse(text).unwrap(), &[Type::Truth], &context, &mut out);
         out.into_iter().map(|problem| format!("{} {}", problem.message, problem.label)).collect()
     }
 

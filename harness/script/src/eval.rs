@@ -16,14 +16,12 @@ use stores::view::{Lease, Vote};
 use super::expr::{Comparison, EventFilter, Expr, ExprKind, Function, Sign, role_word};
 use super::scene::{ObservedNode, Scene};
 
-/// A role in a condition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RoleValue {
     /// It follows, or learns.
     Follower,
     /// It rehearses an election.
     PreCandidate,
-    /// It stands for election.
     Candidate,
     Leader,
     /// It has no process.
@@ -32,13 +30,11 @@ pub enum RoleValue {
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum ExprValue {
-    /// True or not.
     Truth(bool),
     Number(i128),
     /// A duration in nanoseconds.
     Duration(u64),
     Node(NodeId),
-    /// Several.
     Nodes(BTreeSet<NodeId>),
     /// A role, perhaps with a term.
     Role(RoleValue, Option<i128>),
@@ -46,16 +42,13 @@ pub enum ExprValue {
     Vote(Option<NodeId>, Option<i128>),
     /// An index with its term.
     Position(i128, i128),
-    /// A list.
     Numbers(Vec<Datum>),
     /// The value that an operation returned.
     Reply(Datum),
 }
 
-/// Bindings with their values.
 pub type Bindings = BTreeMap<String, ExprValue>;
 
-/// The context for evaluating an expression.
 #[derive(Clone, Copy, Debug)]
 pub struct EvalContext<'c> {
     pub scene: &'c Scene,
@@ -74,7 +67,6 @@ impl EvalContext<'_> {
         }
     }
 
-    /// The value of an expression.
     pub fn value(&self, expr: &Expr) -> Option<ExprValue> {
         Some(match &expr.kind {
             ExprKind::Number(number) => ExprValue::Number(*number),

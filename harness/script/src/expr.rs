@@ -20,7 +20,6 @@ use super::parse;
 pub struct Text {
     /// As it was written.
     pub text: String,
-    /// The parsed expression.
     pub expr: Expr,
 }
 
@@ -54,16 +53,13 @@ impl fmt::Display for Text {
     }
 }
 
-/// An expression.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Expr {
     /// Which bytes of the text it is.
     pub range: Range<usize>,
-    /// Its kind.
     pub kind: ExprKind,
 }
 
-/// The kinds of expression.
 #[derive(Clone, Debug, PartialEq)]
 pub enum ExprKind {
     /// `7`
@@ -78,9 +74,7 @@ pub enum ExprKind {
     Name(String),
     /// `commit(n1)`
     Call {
-        /// Which function.
         function: Function,
-        /// Its arguments.
         args: Vec<Expr>,
         /// `to = n2`: what an event has to say.
         filters: Vec<EventFilter>,
@@ -97,28 +91,21 @@ pub enum ExprKind {
     Sum(Box<Expr>, Sign, Box<Expr>),
     /// `a >= b`
     Compare(Box<Expr>, Comparison, Box<Expr>),
-    /// All of these.
     And(Vec<Expr>),
-    /// Any of these.
     Or(Vec<Expr>),
-    /// Not this.
     Not(Box<Expr>),
 }
 
 /// A filter for events: `to = n2`.
 #[derive(Clone, Debug, PartialEq)]
 pub struct EventFilter {
-    /// The field.
     pub field: String,
     /// Where its name stands.
     pub range: Range<usize>,
-    /// How it compares.
     pub comparison: Comparison,
-    /// With what.
     pub value: Expr,
 }
 
-/// Plus or minus.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sign {
     /// `+`
@@ -127,7 +114,6 @@ pub enum Sign {
     Minus,
 }
 
-/// How two values compare.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Comparison {
     /// `=`
@@ -151,10 +137,8 @@ impl Comparison {
     }
 }
 
-/// One parameter of a function.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Parameter {
-    /// A node.
     Node,
     /// A node or several.
     Nodes,
@@ -174,18 +158,12 @@ pub enum Parameter {
     Event,
 }
 
-/// The type of an expression.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Type {
-    /// True or not.
     Truth,
-    /// A number.
     Number,
-    /// A duration.
     Duration,
-    /// A node.
     Node,
-    /// Several nodes.
     Nodes,
     /// A role, perhaps with its term.
     Role,
@@ -193,7 +171,6 @@ pub enum Type {
     Vote,
     /// An index with its term.
     Position,
-    /// A list of numbers.
     Numbers,
     /// The value that an operation returned.
     Reply,
@@ -223,14 +200,12 @@ impl Type {
 /// Defines the functions, their names and what they take and give, in one table.
 macro_rules! functions {
     ($($variant:ident = $name:literal ($($takes:ident),*) -> $gives:ident, $doc:literal;)+) => {
-        /// The functions of conditions.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub enum Function {
             $(#[doc = $doc] $variant,)+
         }
 
         impl Function {
-            /// All of them.
             pub const ALL: &[Function] = &[$(Function::$variant),+];
 
             /// The name in conditions.
@@ -238,7 +213,6 @@ macro_rules! functions {
                 match self { $(Function::$variant => $name,)+ }
             }
 
-            /// Its parameters.
             pub fn takes(self) -> &'static [Parameter] {
                 match self { $(Function::$variant => &[$(Parameter::$takes),*],)+ }
             }
@@ -302,7 +276,6 @@ functions! {
 }
 
 impl Function {
-    /// The function of this name.
     pub fn named(name: &str) -> Option<Self> {
         Function::ALL.iter().copied().find(|function| function.name() == name)
     }
@@ -388,7 +361,6 @@ pub fn role_word(word: &str) -> Option<&'static str> {
     ROLES.into_iter().find(|role| *role == word)
 }
 
-/// The roles.
 const ROLES: [&str; 5] = ["leader", "follower", "candidate", "pre_candidate", "down"];
 
 /// Words that stand for themselves, and can therefore be no names.

@@ -23,7 +23,6 @@ pub use super::operation::{OpExpect, OpFunction, Retries, ScriptCall, StepOperat
 pub struct Script {
     /// The steps, procedures put in their places.
     pub steps: Vec<ScriptStep>,
-    /// How it ends.
     pub finish: Finish,
     /// How long a wait may take that says nothing else, in nanoseconds.
     pub within_ns: u64,
@@ -38,7 +37,7 @@ pub enum Finish {
     /// Everything is healed, and the final state is read.
     #[default]
     Heal,
-    /// Nothing.
+    /// The run ends with its faults in force.
     AsIs,
 }
 
@@ -61,7 +60,6 @@ pub struct ScriptStep {
 /// Nodes: one expression or several.
 pub type Nodes = Vec<Text>;
 
-/// The action of a step.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 #[allow(clippy::large_enum_variant, reason = "a choreography has few steps, and they are read once")]
@@ -71,21 +69,17 @@ pub enum Verb {
         nodes: Nodes,
         signal: Signal,
     },
-    /// Starts nodes.
     Start {
         nodes: Nodes,
         /// Kills them first where they run.
         first: BeforeStart,
-        /// The options of this start.
         how: StartUse,
-        /// The expected outcome.
         expect: StartExpect,
     },
     /// Kills nodes, and everything that they had not synced is gone.
     PowerLoss {
         nodes: Nodes,
     },
-    /// Arms a failpoint.
     Failpoint {
         node: Text,
         point: String,
@@ -105,7 +99,6 @@ pub enum Verb {
         /// Which; all of them if absent.
         point: Option<String>,
     },
-    /// Cuts links.
     Cut(Vec<Ends>),
     /// Cuts nodes from all others.
     Isolate(Nodes),
@@ -114,7 +107,6 @@ pub enum Verb {
     Heal(Heal),
     /// A fault of the registry.
     Fault {
-        /// Which, with its settings.
         used: FaultUse,
         /// Settings that are nodes which only the run knows, by name.
         bound: Vec<(String, Text)>,
@@ -138,7 +130,6 @@ pub enum Verb {
     },
     /// Does something with what is held or recorded under a label.
     Held {
-        /// The label.
         held: String,
         action: HeldAction,
         /// The first so many; all if absent.
@@ -148,10 +139,10 @@ pub enum Verb {
     Order {
         nodes: Nodes,
         order: OrderUse,
-        /// The expected outcome.
         expect: OrderExpect,
         /// Whether the step ends when the order does.
-        ground: RunMode,
+        #[serde(rename = "ground")]
+        run_mode: RunMode,
         /// Its name in conditions, where it goes on in the background.
         name: Option<String>,
     },
@@ -166,10 +157,8 @@ pub enum Verb {
         op: String,
         /// To whom; to any node if absent.
         at: Option<Text>,
-        /// The expected outcome.
         expect: Vec<OpExpect>,
     },
-    /// Waits for something.
     Wait {
         until: Text,
         /// The moment that `until` names, if it is no condition.
@@ -182,27 +171,21 @@ pub enum Verb {
         /// The steps to take if it does not. If they are absent, the run ends.
         otherwise: Option<Vec<ScriptStep>>,
     },
-    /// Demands something.
     Assert(Text),
     /// Does one or the other.
     If {
-        /// If this holds.
         condition: Text,
         then: Vec<ScriptStep>,
-        /// Else this.
         otherwise: Vec<ScriptStep>,
     },
     /// Binds names, one after another; several of one set in the order of their numbers.
     Let(Vec<(Vec<String>, Text)>),
-    /// Does something again.
     Repeat {
         /// At most so often.
         times: u64,
-        /// Until this holds.
         until: Option<Text>,
         steps: Vec<ScriptStep>,
     },
-    /// Does something for each node.
     ForEach {
         /// The name that it is bound to.
         name: String,
@@ -227,7 +210,6 @@ pub struct FaultUse {
     pub fault: String,
     /// How often it is chosen, relative to the others; at least 1.
     pub weight: u64,
-    /// The fault's own settings.
     pub settings: Params,
 }
 
@@ -250,7 +232,6 @@ pub enum Signal {
 pub enum BeforeStart {
     /// Nothing: the node is down.
     Nothing,
-    /// It is killed.
     Kill,
 }
 
@@ -281,7 +262,6 @@ pub struct TwinUse {
     pub data: TwinData,
 }
 
-/// The expected outcome of a start.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum StartExpect {
@@ -290,11 +270,9 @@ pub enum StartExpect {
     Up,
     /// It ends by itself.
     Refused,
-    /// Either.
     Any,
 }
 
-/// One end of a link.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum LinkEnd {
@@ -312,7 +290,6 @@ pub struct Ends {
     pub way: LinkDirection,
 }
 
-/// The directions of links.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum LinkDirection {
@@ -326,7 +303,6 @@ pub enum LinkDirection {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Heal {
-    /// All links.
     All,
     Links(Vec<Ends>),
     /// All links of these nodes.
@@ -341,7 +317,6 @@ pub enum Heal {
 pub enum HeldAction {
     /// They go on, and later ones pass.
     Release,
-    /// They vanish.
     Discard,
     /// They come once more.
     Replay,
@@ -365,7 +340,6 @@ pub enum OrderUse {
     Add(Text, MemberRole),
     /// Make a learner a voter.
     Promote(Text),
-    /// Remove a member.
     Remove(Text),
     /// Make these the voters.
     Replace(Nodes),
@@ -374,16 +348,13 @@ pub enum OrderUse {
     Ready(Order),
 }
 
-/// The expected outcome of an order.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum OrderExpect {
     /// It is carried out, or begun.
     #[default]
     Done,
-    /// The node refuses it.
     Refused,
-    /// Anything.
     Any,
 }
 
@@ -397,7 +368,6 @@ pub enum EditUse {
         /// The vote: a node, or `none`.
         voted_for: Option<Text>,
     },
-    /// Remove the last entries.
     TruncateLog(u64),
     /// Replace the log by entries of these terms.
     SeedLog(Vec<u64>),
@@ -415,9 +385,10 @@ pub enum EditUse {
     },
     /// Exchange data with another node.
     Swap(Text),
-    /// Flip bits of a file.
-    FlipBits { file: String, bits: u32 },
-    /// Remove a file.
+    FlipBits {
+        file: String,
+        bits: u32,
+    },
     DeleteFile(String),
     /// An edit without expressions, in the terms of the store. It goes from the reader to the cluster as it is.
     #[serde(untagged)]

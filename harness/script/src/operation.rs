@@ -8,7 +8,6 @@ use serde::{Deserialize, Serialize};
 use super::expr::Text;
 use super::model::RunMode;
 
-/// An operation of a step.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct StepOperation {
@@ -25,23 +24,21 @@ pub struct StepOperation {
     pub timeout_ns: Option<u64>,
     /// How a read is answered, where it says so.
     pub mode: Option<stores::system::ReadMode>,
-    /// The mode of a write.
     pub write_mode: WriteUse,
     /// Whose session it belongs to; one of its own if absent.
     pub client: Option<String>,
     /// The retries after an attempt without a definite answer.
     pub retries: Retries,
     /// Whether the step ends when it does.
-    pub ground: RunMode,
+    #[serde(rename = "ground")]
+    pub run_mode: RunMode,
     /// How long `pending` has to last, in nanoseconds.
     pub pending_ns: u64,
 }
 
-/// The mode of a write.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum WriteUse {
-    /// Nothing.
     #[default]
     Plain,
     /// It ends by itself after so many milliseconds, and so does a lock.
@@ -50,7 +47,7 @@ pub enum WriteUse {
     Fenced {
         /// The key of the lock.
         lock: String,
-        /// The operation.
+        /// The name of the operation that took the lock.
         by: String,
     },
     /// To apply it panics, on this node or on all.
@@ -71,7 +68,6 @@ pub struct ScriptCall {
     pub bytes: Option<usize>,
 }
 
-/// A function of a store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum OpFunction {
@@ -79,23 +75,17 @@ pub enum OpFunction {
     Put,
     /// Read a register or a list.
     Get,
-    /// Remove a key.
     Delete,
-    /// Compare and set.
     Cas,
     /// Append to a list.
     Append,
-    /// Add to a set.
     Add,
-    /// Read a set.
     Members,
-    /// Take a lock.
     Lock,
     /// Give it back.
     Unlock,
 }
 
-/// The expected outcome of the operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum OpExpect {
@@ -103,7 +93,6 @@ pub enum OpExpect {
     Ok,
     /// It provably has none.
     Failed,
-    /// Its outcome is unknown.
     Unknown,
     /// It is not answered for a while, and stays open.
     Pending,
@@ -116,7 +105,7 @@ pub enum Retries {
     /// Nobody: an attempt without a definite answer ends it, with an unknown outcome.
     #[default]
     None,
-    /// A step.
+    /// A step `retry`.
     ByHand,
 }
 

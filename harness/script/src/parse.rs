@@ -27,7 +27,6 @@ pub struct ParseError {
 }
 
 impl ParseError {
-    /// A problem at a place.
     pub fn new(range: Range<usize>, message: impl Into<String>) -> Self {
         Self { range, message: message.into(), label: String::new(), help: String::new() }
     }
@@ -39,7 +38,6 @@ impl ParseError {
         self
     }
 
-    /// With a way out.
     #[must_use]
     pub fn help(mut self, help: impl Into<String>) -> Self {
         self.help = help.into();
@@ -107,8 +105,8 @@ fn tokens(text: &str) -> Result<Vec<Spanned>, ParseError> {
             (Token::Sign(sign), sign.len())
         } else {
             let range = at..at + first.len_utf8();
-            let trouble = ParseError::new(range, format!("`{first}` has no meaning in a condition"));
-            return Err(trouble.help(match first {
+            let problem = ParseError::new(range, format!("`{first}` has no meaning in a condition"));
+            return Err(problem.help(match first {
                 '$' => "a name that was bound stands alone: `L`",
                 '&' => "write `and`",
                 '|' => "write `or`",
@@ -179,21 +177,21 @@ fn show(token: &Token) -> String {
 }
 
 fn unexpected((token, range): &Spanned, wanted: &str) -> ParseError {
-    let trouble =
+    let problem =
         ParseError::new(range.clone(), format!("{} stands where {wanted} is expected", show(token)));
     match token {
         Token::Word(word)
             if matches!(word.as_str(), "within" | "for" | "then" | "else" | "label" | "note") =>
         {
-            trouble.help(format!("`{word}:` is a key of its own, in a line below the verb"))
+            problem.help(format!("`{word}:` is a key of its own, in a line below the verb"))
         }
         Token::Word(word) if matches!(word.as_str(), "is" | "equals") => {
-            trouble.help("values are compared with `=`")
+            problem.help("values are compared with `=`")
         }
         Token::Word(word) if matches!(word.as_str(), "in" | "contains" | "has") => {
-            trouble.help("sets are compared as a whole: `config(n1) = {n1, n2}`")
+            problem.help("sets are compared as a whole: `config(n1) = {n1, n2}`")
         }
-        _ => trouble,
+        _ => problem,
     }
 }
 

@@ -12,7 +12,6 @@ use events::{Nanos, NodeEvent};
 use stores::messages::MessageFilter;
 use stores::system::{NodeId, View};
 
-/// All that is known.
 #[derive(Clone, Debug, Default)]
 pub struct Scene {
     /// Every node, spare ones included.
@@ -33,7 +32,6 @@ pub struct Scene {
     pub moments: Vec<(Moment, NodeId, Nanos)>,
 }
 
-/// The known state of one node.
 #[derive(Clone, Debug)]
 pub struct ObservedNode {
     /// Its answer; `None` if it did not answer.
@@ -54,7 +52,6 @@ impl Default for ObservedNode {
     }
 }
 
-/// The known state of an operation.
 #[derive(Clone, Debug, Default)]
 pub struct OperationState {
     /// How it ended; `None` while it has not.

@@ -25,7 +25,6 @@ pub enum Claim {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Liveness {
-    /// The kind of progress that counts.
     pub of: ProgressKind,
     /// The bound, above 0.
     pub bound_ns: u64,
@@ -34,7 +33,6 @@ pub struct Liveness {
     pub part: RunSection,
 }
 
-/// The kind of progress that counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ProgressKind {
@@ -75,13 +73,10 @@ pub struct Degrades {
     pub factor: Factor,
 }
 
-/// A bound on a factor.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Factor {
-    /// At least so many times worse.
     AtLeast(f64),
-    /// At most so many times worse.
     AtMost(f64),
 }
 
@@ -89,7 +84,6 @@ pub enum Factor {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Behaviour {
-    /// Whether it has to happen.
     pub when: When,
     pub event: ClaimedEvent,
     /// Of this node only.
@@ -103,13 +97,10 @@ pub struct Behaviour {
     pub part: RunSection,
 }
 
-/// Whether an event has to happen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum When {
-    /// At least once.
     Occurs,
-    /// Not at all.
     Never,
 }
 
@@ -117,7 +108,6 @@ pub enum When {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ClaimedEvent {
-    /// A node becomes leader.
     Elected,
     /// A node asks for votes.
     Campaigns,

@@ -16,12 +16,11 @@ pub use stores::rules::{RuleBook, RuleEntry};
 use stores::system::{Capabilities, StoreFacts};
 use workloads::Workload;
 
-/// All the words.
+/// All that a suite can name.
 #[derive(Clone)]
 pub struct Vocabulary {
     /// Systems, by the name after `use:`.
     pub systems: Vec<SystemEntry>,
-    /// Kinds of workload.
     pub workloads: Vec<WorkloadEntry>,
     pub faults: Vec<FaultEntry>,
     /// Checks: properties of the history and of the traces.
@@ -30,7 +29,6 @@ pub struct Vocabulary {
     pub measures: Vec<MeasureEntry>,
 }
 
-/// The description of a registry entry.
 #[derive(Clone, Debug)]
 pub struct RegistryEntry {
     /// The name in suite files.
@@ -49,7 +47,6 @@ pub type BuildFault = fn(&Params, usize) -> Result<Box<dyn Fault>, String>;
 
 #[derive(Clone)]
 pub struct SystemEntry {
-    /// Name, summary, example and settings.
     pub entry: RegistryEntry,
     pub capabilities: Capabilities,
     pub facts: StoreFacts,
@@ -69,10 +66,8 @@ pub struct SystemEntry {
     pub file: Option<String>,
 }
 
-/// A kind of workload.
 #[derive(Clone)]
 pub struct WorkloadEntry {
-    /// Name, summary, example and settings.
     pub entry: RegistryEntry,
     /// The functions, by name, that it calls with these settings.
     pub functions: fn(&Params) -> Vec<&'static str>,
@@ -86,7 +81,6 @@ pub struct WorkloadEntry {
 
 #[derive(Clone)]
 pub struct FaultEntry {
-    /// Name, summary, example and settings.
     pub entry: RegistryEntry,
     /// The capabilities that a system needs for a fault with these settings.
     pub needs: fn(&Params) -> Requirements,
@@ -99,7 +93,7 @@ pub struct FaultEntry {
 pub enum EvidenceSource {
     /// The client history, with a model that the workload has to have.
     Model,
-    /// The same, and what clients read of the healed cluster in the end.
+    /// The client history with its model, and what clients read of the healed cluster in the end.
     FinalReads,
     /// Evidence that every run has.
     Any,
@@ -109,9 +103,7 @@ pub enum EvidenceSource {
 
 #[derive(Clone, Debug)]
 pub struct CheckEntry {
-    /// Name, summary, example and settings.
     pub entry: RegistryEntry,
-    /// The input of a check.
     pub evidence: EvidenceSource,
 }
 
@@ -133,15 +125,12 @@ pub struct MeasureEntry {
     pub default: Option<&'static str>,
 }
 
-/// The unit of a measured number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Unit {
-    /// A plain number.
     Number,
     Time,
     /// A part of the whole, from 0 to 1.
     Ratio,
-    /// A number of bytes.
     Bytes,
 }
 

@@ -29,7 +29,7 @@ pub fn vocabulary() -> Vocabulary {
     vocabulary
 }
 
-/// The same with these systems.
+/// The vocabulary with only these systems.
 pub(super) fn vocabulary_of(systems: &[SystemKind]) -> Vocabulary {
     Vocabulary {
         systems: systems.iter().filter_map(system).collect(),

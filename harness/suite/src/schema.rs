@@ -240,8 +240,8 @@ fn system(system: &SystemEntry) -> Value {
         "anyOf": [text(), { "type": "object", "additionalProperties": text() }], "default": "own",
     });
     properties.insert("program".to_owned(), first);
-    if let Some(book) = &system.rules {
-        properties.insert("rules".to_owned(), rules(book));
+    if let Some(rule_book) = &system.rules {
+        properties.insert("rules".to_owned(), rules(rule_book));
     }
     object(system.entry.summary, properties, &required)
 }
@@ -257,18 +257,18 @@ fn of_file(vocabulary: &Vocabulary) -> Option<Value> {
     Some(schema)
 }
 
-fn rules(book: &RuleBook) -> Value {
+fn rules(rule_book: &RuleBook) -> Value {
     let mut properties = Map::new();
-    for rule in &book.rules {
+    for rule in &rule_book.rules {
         let mut schema =
             if rule.values.is_empty() { text() } else { words(rule.values.iter().map(String::as_str)) };
         schema["description"] = Value::from(rule.summary.as_str());
         schema["default"] = Value::from(rule.default.as_str());
         properties.insert(rule.name.clone(), schema);
     }
-    let mut preset = words(book.presets.iter().map(|(name, _)| name.as_str()));
+    let mut preset = words(rule_book.presets.iter().map(|(name, _)| name.as_str()));
     preset["description"] = Value::from("The starting set of rules. Your other rules change it.");
-    preset["default"] = Value::from(book.default_preset.as_str());
+    preset["default"] = Value::from(rule_book.default_preset.as_str());
     properties.insert("preset".to_owned(), preset);
     json!({ "description": "Protocol rules.", "type": ["object", "null"], "properties": properties, "additionalProperties": false })
 }

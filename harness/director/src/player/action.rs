@@ -26,9 +26,10 @@ use stores::view::Vote;
 /// Something to be done to the cluster.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Action {
-    /// Send a signal.
-    Signal { nodes: Vec<NodeId>, signal: Signal },
-    /// Start nodes.
+    Signal {
+        nodes: Vec<NodeId>,
+        signal: Signal,
+    },
     Start {
         nodes: Vec<NodeId>,
         first: BeforeStart,
@@ -36,17 +37,17 @@ pub enum Action {
         how: StartAs,
     },
     /// Kill nodes, and what was not synced is gone.
-    PowerLoss { nodes: Vec<NodeId> },
+    PowerLoss {
+        nodes: Vec<NodeId>,
+    },
     /// Cut links, all at one instant.
     Cut {
         links: Vec<Link>,
-        /// A description for people.
         what: String,
     },
-    /// The same, in the place of the partition before.
+    /// Cut links in the place of the partition before.
     Partition {
         links: Vec<Link>,
-        /// A description for people.
         what: String,
     },
     /// Let links pass again.
@@ -55,11 +56,12 @@ pub enum Action {
         links: Option<Vec<Link>>,
     },
     /// End the fault of a label.
-    EndFault { label: String },
+    EndFault {
+        label: String,
+    },
     /// Begin a fault of the registry.
     Fault {
         label: String,
-        /// The fault and its settings.
         used: FaultUse,
         /// The node of the last moment.
         actor: Option<NodeId>,
@@ -70,7 +72,10 @@ pub enum Action {
         orders: Vec<(NodeId, Order)>,
     },
     /// Edit what nodes have stored.
-    Edit { nodes: Vec<NodeId>, edit: StorageEdit },
+    Edit {
+        nodes: Vec<NodeId>,
+        edit: StorageEdit,
+    },
 }
 
 /// An edit of what is stored.
@@ -82,17 +87,14 @@ pub enum StorageEdit {
     Data(DataEdit),
 }
 
-/// The result of an action.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ActionResult {
-    /// How it ended.
     pub outcome: ActionStatus,
     pub said: String,
     /// Nodes that ended instead of answering.
     pub refused: Vec<NodeId>,
 }
 
-/// How an action ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ActionStatus {
     Done,
@@ -104,7 +106,6 @@ pub enum ActionStatus {
     Failed,
 }
 
-/// A call of a step.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Invocation {
     /// The number of the operation in the choreography.
@@ -116,19 +117,15 @@ pub struct Invocation {
     pub at: Option<NodeId>,
     /// How long the attempt may take, in nanoseconds.
     pub timeout_ns: u64,
-    /// How a read is answered.
     pub mode: ReadMode,
-    /// The mode of a write.
     pub write_mode: WriteMode,
     /// Under which number it is sent, if it can be repeated or its client has a name.
     pub place: Option<RequestNumber>,
     /// Whose connection it uses; one of its own if absent.
     pub client: Option<String>,
-    /// Which attempt it is.
     pub attempt: Attempt,
 }
 
-/// Which attempt of an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Attempt {
     /// The only one: however it ends, the operation does.
@@ -468,7 +465,7 @@ impl Action {
     }
 }
 
-/// The same value, made so many bytes long.
+/// Fills a value with dots until it has so many bytes.
 fn padded(value: Datum, bytes: Option<usize>) -> Datum {
     let Some(bytes) = bytes else { return value };
     let mut text = match value {

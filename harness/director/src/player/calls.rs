@@ -70,7 +70,7 @@ impl Player {
             unanswered,
         };
         self.operations.insert(number, operation);
-        match called.ground {
+        match called.run_mode {
             RunMode::Foreground => InstructionResult::Enter(ThreadState::Calling(number)),
             RunMode::Background => InstructionResult::Go(
                 self.threads[index].pc + 1,

@@ -50,16 +50,12 @@ pub enum ScriptEvent {
         /// Its process now.
         process: ProcessState,
     },
-    /// An action has ended.
     Executed {
-        /// The number of the action.
         ticket: u64,
-        /// How it ended.
         result: ActionResult,
     },
     /// An attempt of an operation has ended.
     Ended {
-        /// The number of the operation.
         number: u64,
         outcome: Outcome,
     },
@@ -78,11 +74,7 @@ pub enum ScriptEvent {
 #[derive(Clone, Debug, PartialEq)]
 pub enum ScriptCommand {
     /// Do this, and tell [`ScriptEvent::Executed`].
-    Execute {
-        /// Its number.
-        ticket: u64,
-        action: Action,
-    },
+    Execute { ticket: u64, action: Action },
     /// Call this, and tell [`ScriptEvent::Ended`].
     Invoke(Invocation),
     /// Write this into the story of the run.
@@ -92,9 +84,7 @@ pub enum ScriptCommand {
 /// How far a choreography is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ScriptProgress {
-    /// Steps are left.
     Going,
-    /// All of them are done.
     Done,
     /// It did not come about.
     Missed,
@@ -141,7 +131,7 @@ struct NamedClient {
     open: Option<u64>,
     /// The session of its writes.
     session: u64,
-    /// How many of them there were.
+    /// How many writes the session has had.
     written: u64,
 }
 
@@ -156,7 +146,6 @@ struct Operation {
     place: Option<RequestNumber>,
     write_mode: WriteMode,
     timeout_ns: Nanos,
-    /// How it ended.
     outcome: Option<Outcome>,
     /// An attempt got no definite answer.
     unanswered: bool,
@@ -230,7 +219,6 @@ impl Player {
         }
     }
 
-    /// How far it is.
     pub fn progress(&self) -> ScriptProgress {
         match (&self.missed, self.threads.first()) {
             (Some(_), _) => ScriptProgress::Missed,

@@ -26,36 +26,57 @@ pub(super) struct Instruction {
     pub(super) what: Opcode,
 }
 
-/// The operation of an instruction.
 #[derive(Clone, Debug)]
 pub(super) enum Opcode {
     /// A verb that holds no steps.
     Do(Box<Verb>),
     /// Goes to `then` at the moment or when the condition has held for so long, and to `otherwise` when the time is over.
-    Wait { until: Text, moment: Option<Moment>, hold_ns: u64, then: Pc, otherwise: Option<Pc> },
+    Wait {
+        until: Text,
+        moment: Option<Moment>,
+        hold_ns: u64,
+        then: Pc,
+        otherwise: Option<Pc>,
+    },
     /// Goes on if the condition holds, and ends the run if not.
     Demand(Text),
     /// Goes to one or the other.
-    Decide { condition: Text, then: Pc, otherwise: Pc },
-    /// Binds names.
+    Decide {
+        condition: Text,
+        then: Pc,
+        otherwise: Pc,
+    },
     Let(Vec<(Vec<String>, Text)>),
     /// Begins a loop.
-    Repeat { times: u64 },
+    Repeat {
+        times: u64,
+    },
     /// Ends a turn of a loop: goes back to `body`, or on.
-    Again { until: Option<Text>, body: Pc },
+    Again {
+        until: Option<Text>,
+        body: Pc,
+    },
     /// Collects the nodes of a loop.
-    Each { nodes: Nodes },
+    Each {
+        nodes: Nodes,
+    },
     /// Binds the next of them, or goes to `end`.
-    Next { name: String, end: Pc },
+    Next {
+        name: String,
+        end: Pc,
+    },
     /// Starts a thread at each of these and goes to `join` when all have ended.
-    Fork { branches: Vec<Pc>, join: Pc },
-    /// Ends a thread.
+    Fork {
+        branches: Vec<Pc>,
+        join: Pc,
+    },
     End,
     /// Binds the arguments of a procedure.
-    Enter { with: Vec<(String, Text)> },
+    Enter {
+        with: Vec<(String, Text)>,
+    },
     /// Forgets what was bound since.
     Leave,
-    /// Goes elsewhere.
     Jump(Pc),
     /// A step that holds others is done.
     Mark,

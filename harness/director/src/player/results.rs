@@ -72,7 +72,6 @@ impl Player {
         }));
     }
 
-    /// An action has ended.
     pub(super) fn executed(
         &mut self,
         now: Nanos,

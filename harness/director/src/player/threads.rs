@@ -47,7 +47,6 @@ pub(super) enum ThreadState {
     Calling(u64),
     /// So many threads that it started are left.
     Joining(usize),
-    /// It has ended.
     Over,
 }
 
@@ -64,7 +63,6 @@ enum Loop {
     Nodes(VecDeque<NodeId>),
 }
 
-/// The result of an instruction.
 pub(super) enum InstructionResult {
     /// Go there at once; the step is done if there is something to tell.
     Go(Pc, Option<(StepStatus, String)>),
@@ -360,7 +358,7 @@ impl Player {
         self.cut_links.note(&action);
         out.push(ScriptCommand::Execute { ticket: self.tickets, action });
         match verb {
-            Verb::Order { ground: RunMode::Background, name, .. } => {
+            Verb::Order { run_mode: RunMode::Background, name, .. } => {
                 self.begin_order(index, number, name.clone(), now)
             }
             _ => InstructionResult::Enter(ThreadState::Doing(self.tickets)),

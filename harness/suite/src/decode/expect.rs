@@ -21,7 +21,6 @@ use crate::tree::{MapEntry, YamlNode, YamlValue};
 /// The most that a measure can be said to be worse.
 const FACTOR_MAX: f64 = 1e6;
 
-/// The context for reading an expectation.
 pub(super) struct ExpectContext<'c> {
     pub(super) checks: Option<&'c [CheckUse]>,
     pub(super) system: &'c SystemSection<'c>,

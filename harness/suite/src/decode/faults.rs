@@ -18,7 +18,6 @@ use crate::scalars;
 use crate::settings::{self, malformed};
 use crate::tree::{YamlNode, YamlValue};
 
-/// The highest weight of a fault.
 pub(crate) const WEIGHT_MAX: u64 = 1000;
 
 /// Whether the suite has a section of faults.

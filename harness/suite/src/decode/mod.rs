@@ -48,12 +48,12 @@ use super::{scalars, tree};
 pub(super) const VERSION: u64 = 1;
 /// The default if the suite sets no value.
 pub(super) const WARM_UP: &str = "1s";
-/// See [`WARM_UP`].
+/// The `quiesce` of a suite that names none.
 pub(super) const QUIESCE: &str = "5s";
 
 /// The default in a suite with steps.
 pub(super) const STEPS_WARM_UP: &str = "0s";
-/// See [`STEPS_WARM_UP`].
+/// The `quiesce` of a choreography that names none.
 pub(super) const STEPS_QUIESCE: &str = "2s";
 
 /// A time with its place.

@@ -6,7 +6,6 @@ use super::{count, duration, node, object, one_or_more, words};
 use crate::claim::{ClaimedEvent, ProgressKind};
 use crate::entries::Vocabulary;
 
-/// The schema of the expected outcome.
 pub(super) fn expect(vocabulary: &Vocabulary) -> Value {
     let names = words(vocabulary.checks.iter().map(|check| check.entry.name));
     let violates = one_or_more("At least one of these is violated, and no other check.", names);

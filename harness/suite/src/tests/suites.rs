@@ -102,11 +102,11 @@ fn defaults_and_listed_values_are_accepted() {
     let words = vocabulary();
     assert!(!words.systems.is_empty() && !words.faults.is_empty() && !words.checks.is_empty());
     for system in &words.systems {
-        let Some(book) = &system.rules else { continue };
-        assert!(book.presets.iter().any(|(preset, _)| *preset == book.default_preset));
-        for rule in &book.rules {
+        let Some(rule_book) = &system.rules else { continue };
+        assert!(rule_book.presets.iter().any(|(preset, _)| *preset == rule_book.default_preset));
+        for rule in &rule_book.rules {
             for value in rule.values.iter().chain([&rule.default]) {
-                assert_eq!((book.check)(&rule.name, value), Ok(()), "{}: {value}", rule.name);
+                assert_eq!((rule_book.check)(&rule.name, value), Ok(()), "{}: {value}", rule.name);
             }
             assert!(rule.values.is_empty() != rule.form.is_empty(), "{}: words or a form", rule.name);
         }

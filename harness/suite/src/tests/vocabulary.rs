@@ -26,7 +26,6 @@ const FOR: Setting = Setting {
 const TARGET: Setting =
     Setting { name: "target", kind: SettingType::Target, default: Some("any"), doc: "Which nodes." };
 
-/// The settings of `partition`.
 const PARTITION: [Setting; 3] = [
     Setting {
         name: "shape",
@@ -109,7 +108,6 @@ fn any_fault(_: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
     (kind.build)(&Params(params.into()), nodes)
 }
 
-/// Some system.
 fn any_system(_: &SystemOptions) -> Result<Arc<dyn System>, String> {
     let kind = stores::registry::registry().first().expect("there is a system");
     (kind.build)(&SystemOptions::default())

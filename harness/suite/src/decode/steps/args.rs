@@ -166,28 +166,28 @@ impl<'r, 'n> Reader<'r, 'n> {
         wanted: &[Type],
         out: &mut Diagnostics,
     ) -> Option<(Text, Type)> {
-        let tell = |trouble: ParseError, out: &mut Diagnostics| {
-            let range = start + trouble.range.start..start + trouble.range.end;
+        let tell = |problem: ParseError, out: &mut Diagnostics| {
+            let range = start + problem.range.start..start + problem.range.end;
             let mut diagnostic =
-                Diagnostic::new(part(&node.place, whole, range), trouble.message).label(trouble.label);
-            if !trouble.help.is_empty() {
-                diagnostic = diagnostic.help(trouble.help);
+                Diagnostic::new(part(&node.place, whole, range), problem.message).label(problem.label);
+            if !problem.help.is_empty() {
+                diagnostic = diagnostic.help(problem.help);
             }
             out.push(diagnostic);
         };
         let expr = match parse::parse(part_text) {
             Ok(expr) => expr,
-            Err(trouble) => {
-                tell(trouble, out);
+            Err(problem) => {
+                tell(problem, out);
                 return None;
             }
         };
-        let mut troubles = Vec::new();
-        let found = demand(&expr, wanted, &self.world(), &mut troubles);
-        if troubles.is_empty() {
+        let mut problems = Vec::new();
+        let found = demand(&expr, wanted, &self.check_context(), &mut problems);
+        if problems.is_empty() {
             return Some((Text { text: part_text.trim().to_owned(), expr: trimmed(part_text)? }, found));
         }
-        troubles.into_iter().for_each(|trouble| tell(trouble, out));
+        problems.into_iter().for_each(|problem| tell(problem, out));
         None
     }
 
@@ -240,7 +240,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         Some((nodes?, fields))
     }
 
-    /// The same, with what `rest` takes of the map beside the nodes. Nothing else may stand there.
+    /// Reads the nodes of a verb, and what `rest` takes of the map beside them. Nothing else may stand there.
     pub(super) fn nodes_with<T>(
         &mut self,
         given: &super::Given<'n>,
@@ -274,7 +274,7 @@ impl<'r, 'n> Reader<'r, 'n> {
     }
 }
 
-/// The same without white space around it: a plan keeps texts, and ranges belong to them.
+/// An expression without white space around it: a plan keeps texts, and ranges belong to them.
 fn trimmed(text: &str) -> Option<script::expr::Expr> {
     parse::parse(text.trim()).ok()
 }

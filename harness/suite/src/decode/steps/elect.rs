@@ -48,7 +48,7 @@ impl<'r, 'n> Reader<'r, 'n> {
                 nodes: vec![node.clone()],
                 order: OrderUse::Ready(Order::Campaign),
                 expect: OrderExpect::Any,
-                ground: RunMode::Foreground,
+                run_mode: RunMode::Foreground,
                 name: None,
             };
             let wait = Verb::Wait {

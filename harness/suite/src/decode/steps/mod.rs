@@ -42,9 +42,7 @@ const STEPS_MAX: usize = 10_000;
 /// Whether a suite is a choreography.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum HasSteps {
-    /// It has `steps`.
     Yes,
-    /// It has not.
     No,
 }
 
@@ -128,7 +126,6 @@ fn finish(suite: &mut Fields<'_>, out: &mut Diagnostics) -> Option<Finish> {
     })
 }
 
-/// A procedure that can be called.
 #[derive(Clone)]
 struct Procedure<'n> {
     takes: Vec<&'n str>,
@@ -286,7 +283,6 @@ pub(crate) const VERBS: &[(&str, &str)] = &[
     ("call", "Runs a procedure: `call: elect` with `with: { node: n1 }`."),
 ];
 
-/// The names of all verbs.
 pub(crate) fn verbs() -> Vec<&'static str> {
     VERBS.iter().map(|(verb, _)| *verb).collect()
 }
@@ -310,7 +306,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         }
     }
 
-    fn world(&self) -> CheckContext<'_> {
+    fn check_context(&self) -> CheckContext<'_> {
         let entry = self.system.entry;
         CheckContext {
             names: &self.names,

@@ -115,10 +115,10 @@ impl<'r, 'n> Reader<'r, 'n> {
         &mut self,
         word: &str,
         mut fields: Fields<'n>,
-        ground: RunMode,
+        run_mode: RunMode,
         out: &mut Diagnostics,
     ) -> (Option<StepOperation>, Fields<'n>) {
-        let read = self.operation_fields(word, &mut fields, ground, out);
+        let read = self.operation_fields(word, &mut fields, run_mode, out);
         if let Some(operation) = &read {
             self.has_begun(operation);
         }
@@ -139,7 +139,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         &self,
         word: &str,
         fields: &mut Fields<'n>,
-        ground: RunMode,
+        run_mode: RunMode,
         out: &mut Diagnostics,
     ) -> Option<StepOperation> {
         let function = FUNCTIONS.iter().find(|(name, _)| *name == word)?.1;
@@ -181,7 +181,7 @@ impl<'r, 'n> Reader<'r, 'n> {
             write_mode: write_mode?,
             client: client?,
             retries: retries?,
-            ground,
+            run_mode,
             pending_ns: PENDING_NS,
         })
     }

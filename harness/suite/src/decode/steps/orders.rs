@@ -53,7 +53,7 @@ impl<'r, 'n> Reader<'r, 'n> {
             let expect = one_of(fields, "expect", OrderExpect::Done, EXPECT, out);
             order.zip(expect)
         })?;
-        Some(Verb::Order { nodes, order, expect, ground: RunMode::Foreground, name: None })
+        Some(Verb::Order { nodes, order, expect, run_mode: RunMode::Foreground, name: None })
     }
 
     pub(super) fn plain_order(
@@ -106,8 +106,8 @@ impl<'r, 'n> Reader<'r, 'n> {
         }
         self.can_be_told(OrderKind::Elections, given, out)?;
         let order = OrderUse::Ready(Order::Elections(choice(given.value, "elections", ELECTIONS, out)?));
-        let (expect, ground) = (OrderExpect::Done, RunMode::Foreground);
-        Some(Verb::Order { nodes: everybody(), order, expect, ground, name: None })
+        let (expect, run_mode) = (OrderExpect::Done, RunMode::Foreground);
+        Some(Verb::Order { nodes: everybody(), order, expect, run_mode, name: None })
     }
 
     pub(super) fn poke(
@@ -182,7 +182,7 @@ impl<'r, 'n> Reader<'r, 'n> {
             out.push(Diagnostic::new(entry.key_place.clone(), message).help(help));
             return None;
         }
-        Some(Verb::Order { nodes, order, expect, ground: RunMode::Background, name })
+        Some(Verb::Order { nodes, order, expect, run_mode: RunMode::Background, name })
     }
 }
 

@@ -129,7 +129,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         out: &mut Diagnostics,
     ) -> Option<Vec<(String, String)>> {
         let system = self.system.entry?;
-        let Some(book) = system.rules.as_ref().filter(|_| system.capabilities.starts) else {
+        let Some(rule_book) = system.rules.as_ref().filter(|_| system.capabilities.starts) else {
             let message = format!("`{}` has no rules that could be switched", system.entry.name);
             out.push(Diagnostic::new(given.place.clone(), message));
             return None;
@@ -143,10 +143,10 @@ impl<'r, 'n> Reader<'r, 'n> {
         let mut rules = Vec::new();
         for entry in entries {
             let Some(value) = scalar(&entry.value, "the value of a rule", out) else { continue };
-            if !book.rules.iter().any(|rule| rule.name == entry.key) {
-                let names: Vec<&str> = book.rules.iter().map(|rule| rule.name.as_str()).collect();
+            if !rule_book.rules.iter().any(|rule| rule.name == entry.key) {
+                let names: Vec<&str> = rule_book.rules.iter().map(|rule| rule.name.as_str()).collect();
                 out.push(unknown(&entry.key_place, "rule", &entry.key, &names));
-            } else if let Err(why) = (book.check)(&entry.key, &value.text) {
+            } else if let Err(why) = (rule_book.check)(&entry.key, &value.text) {
                 let message = format!("the rule `{}` cannot be `{}`", entry.key, value.text);
                 out.push(Diagnostic::new(entry.value.place.clone(), message).help(why));
             }

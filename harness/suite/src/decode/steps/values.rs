@@ -135,9 +135,9 @@ impl<'r, 'n> Reader<'r, 'n> {
 
     /// Whether an expression makes sense here and is of one of these types.
     fn is_one_of(&self, expr: &Expr, wanted: &[Type]) -> bool {
-        let mut troubles = Vec::new();
-        let found = check(expr, &self.world(), &mut troubles);
-        troubles.is_empty() && (found == Type::Anything || wanted.contains(&found))
+        let mut problems = Vec::new();
+        let found = check(expr, &self.check_context(), &mut problems);
+        problems.is_empty() && (found == Type::Anything || wanted.contains(&found))
     }
 
     /// Whether an expression stands for something else than itself.
