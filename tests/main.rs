@@ -7,6 +7,7 @@ mod ask;
 mod cli;
 mod designs;
 mod ending;
+mod events;
 mod evidence;
 mod explain;
 mod first_steps;

@@ -189,9 +189,11 @@ fn the_judge_and_the_reports_know_a_run_only_by_its_files() {
 }
 
 #[test]
-fn the_director_reads_no_clock() {
-    refuse("harness/director/src", IO_AND_CLOCKS);
-    refuse("harness/director/src", &["tokio::", "std::thread"]);
+fn the_director_and_what_it_goes_by_read_no_clock() {
+    for folder in ["harness/director/src", "harness/events/src", "harness/script/src"] {
+        refuse(folder, IO_AND_CLOCKS);
+        refuse(folder, &["tokio::", "std::thread"]);
+    }
 }
 
 const IO_AND_CLOCKS: &[&str] =

@@ -117,11 +117,11 @@ pub fn die_with_parent(parent: i32) {
 
 async fn run(args: &Args, outside: u32) -> Result {
     let dir = RunDir::open(&args.directory)?;
-    let plan: Plan = dir.read_json("plan.json")?;
+    let plan = dir.plan()?;
     let (sender, incoming) = unbounded_channel();
     watch_signals(sender.clone())?;
     let clock = RunClock::start(plan.suite.system.speed);
-    dir.write_json("started.json", &clock.started())?;
+    dir.write_started(&clock.started())?;
     output::event(&RunEvent::Phase { at: 0, phase: Phase::Starting });
 
     let options = cluster_options(&plan, &dir)?;
@@ -139,16 +139,14 @@ async fn run(args: &Args, outside: u32) -> Result {
     let mut timeline = timeline(&plan, &dir, cluster.clone(), clock, incoming, sender)?;
     let result = timeline.run().await;
     let mut record = timeline.run_record(result.clone().map_or(EndRecord::Failed, EndRecord::from));
-    let mut written = dir.write_json("run.json", &record);
+    let mut written = dir.write_record(&record);
     // The nodes must still run for this.
     let cold =
         (result == Ok(RunEnd::NeverWarm)).then(|| cold::never_warm(timeline.warm_up_errors(), &cluster));
     let aftermath = timeline.into_aftermath(&plan);
     match result {
         Ok(RunEnd::Complete) if args.keep_running => keep(&cluster, outside).await?,
-        Ok(RunEnd::Complete) if examine(aftermath, &mut record).await => {
-            written = dir.write_json("run.json", &record)
-        }
+        Ok(RunEnd::Complete) if examine(aftermath, &mut record).await => written = dir.write_record(&record),
         _ => {}
     }
     cluster.stop_all(STOP_GRACE).await;

@@ -1,5 +1,6 @@
 //! Verbs that wait, decide, bind and repeat, and the calls of procedures.
 
+use basics::suggest;
 use events::moment::{ACTOR, Moment};
 use script::check::NameScope;
 use script::expr::{Text, Type};
@@ -10,7 +11,7 @@ use super::args::{count, duration, is_name};
 use super::{CALLS_MAX, Given, Reader};
 use crate::diagnostics::{Diagnostic, Diagnostics};
 use crate::fields::{Fields, scalar};
-use crate::tree::{YamlNode, YamlValue};
+use crate::tree::{YamlNode, YamlScalar, YamlValue};
 
 /// The names that are set however a decision turns out.
 fn common(one: &NameScope, other: &NameScope) -> NameScope {
@@ -34,12 +35,12 @@ impl<'r, 'n> Reader<'r, 'n> {
         self.text(node, &[Type::Truth], out)
     }
 
-    /// The name of a moment, unless the author has bound that name.
+    /// A word that is meant as a moment, even if it is misspelt. A name that the author has bound is none.
     fn moment_named(&self, node: &YamlNode) -> Option<String> {
-        let YamlValue::Scalar(word) = &node.value else { return None };
-        Moment::named(&word.text)
-            .filter(|_| !self.names.bindings.contains_key(&word.text))
-            .map(|_| word.text.clone())
+        let YamlValue::Scalar(YamlScalar { text, .. }) = &node.value else { return None };
+        let is_free_word = text.chars().all(char::is_alphabetic) && !self.names.bindings.contains_key(text);
+        let is_moment = Moment::named(text).is_some() || suggest::nearest(text, Moment::NAMES).is_some();
+        (is_free_word && is_moment).then(|| text.clone())
     }
 
     pub(super) fn wait(
