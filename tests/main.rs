@@ -14,6 +14,7 @@ mod first_steps;
 mod front_door;
 mod histories;
 mod hunt;
+mod library;
 mod machine;
 mod matrix;
 mod menu;

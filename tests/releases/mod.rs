@@ -1,6 +1,7 @@
 //! Runs of earlier releases get the same verdicts as then. `tests/releases/make` wrote the archives; what nodes have
 //! stored and say is tested in `raftkv/tests/processes/releases.rs`.
 
+mod frozen;
 mod names_0_1_0;
 
 use std::fs;
