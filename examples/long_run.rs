@@ -15,16 +15,14 @@ use std::path::Path;
 
 use checker::history::jsonl::Writer;
 use checker::history::{Event, EventBody, Key, Op, Outcome, ProcessId, Reply, Value};
-use raftcheck::events::{CallCounts, Phase};
-use raftcheck::plan::Plan;
-use raftcheck::records::{PhaseRecord, RunRecord, Started};
-use raftcheck::rundir::RunDir;
-use raftcheck::suite;
 use raftkv::raft::io::NodeId;
 use raftkv::raft::rules::Rules;
 use raftkv::raft::trace::{
     BootEvent, CommitEvent, EntryMark, EventKind, FsyncEvent, RaftEvent as TraceEvent, Role, VoteEvent,
 };
+use records::plan::Plan;
+use records::rundir::RunDir;
+use records::{CallCounts, Phase, PhaseRecord, RunRecord, Started};
 use workloads::{Context, Step, Workload};
 
 const SUITE: &str = "
@@ -43,7 +41,7 @@ const STEP: u64 = 2_500_000;
 /// Of so many calls one is not answered.
 const UNKNOWN: u64 = 1000;
 /// So many entries later another node is elected.
-const REIGN: u64 = 20_000;
+const ENTRIES_PER_TERM: u64 = 20_000;
 
 fn main() -> Result<(), Box<dyn Error>> {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
@@ -186,7 +184,7 @@ impl Cluster {
         for node in NODES {
             let directory = dir.file("nodes").join(node.to_string());
             std::fs::create_dir_all(&directory)?;
-            traces.push(BufWriter::new(File::create(raftcheck::records::trace_file(&directory))?));
+            traces.push(BufWriter::new(File::create(records::trace_file(&directory))?));
         }
         let mut cluster = Self { traces, leader: 0, term: 0, last: 0 };
         for node in 0..NODES.len() {
@@ -235,7 +233,7 @@ impl Cluster {
         if op.is_read() {
             return self.tell(now, self.leader, EventKind::Read("read_index", self.last));
         }
-        if self.last % REIGN == REIGN - 1 {
+        if self.last % ENTRIES_PER_TERM == ENTRIES_PER_TERM - 1 {
             self.elect(now, (self.leader + 1) % NODES.len())?;
         }
         self.replicate(now)

@@ -2,6 +2,7 @@
 
 use std::sync::LazyLock;
 
+use basics::exit::Failure;
 use runs::Runner;
 pub use runs::interrupt::Registered;
 
@@ -12,8 +13,11 @@ pub fn runner() -> &'static Runner {
 }
 
 /// Begins to watch for signals. Call this before any other thread exists.
-pub fn watch() -> nix::Result<()> {
-    runner().interrupt().on_signals()
+pub fn watch() -> Result<(), Failure> {
+    runner()
+        .interrupt()
+        .on_signals()
+        .map_err(|error| Failure::harness(format!("cannot watch for signals: {error}")))
 }
 
 /// Whether the user has asked for the end.

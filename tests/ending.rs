@@ -340,7 +340,7 @@ fn load(root: &Path, directory: &Path, files: &mut BTreeMap<PathBuf, Vec<u8>>) {
     }
 }
 
-/// A fresh copy of that run.
+/// A fresh copy of the recorded run.
 fn copy() -> (Place, PathBuf) {
     let place = Place::new();
     let run = place.path().join("run");
@@ -352,7 +352,7 @@ fn copy() -> (Place, PathBuf) {
     (place, run)
 }
 
-/// The same with one file replaced, or removed.
+/// A copy of the recorded run with one file replaced, or removed.
 fn damaged(name: &str, content: Option<&[u8]>) -> (Place, PathBuf) {
     let (place, run) = copy();
     match content {

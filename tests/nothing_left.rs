@@ -29,7 +29,6 @@ const NOBODY: u32 = 65534;
 /// In the environment of every process that a test starts here.
 const MARKER: &str = "RAFTCHECK_TEST_MARKER";
 
-/// The user who runs raftcheck.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum User {
     /// The user who runs the tests.

@@ -11,11 +11,9 @@ use super::Outcome;
 use super::machine::Clock;
 use super::systems::{Client, Cluster};
 
-/// The size of a value.
 const VALUE_BYTES: usize = 256;
 /// The size of a value where entries are to be small.
 const SMALL_BYTES: usize = 16;
-/// How many keys there are.
 const KEYS: u64 = 10_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,13 +29,11 @@ pub(crate) enum Kind {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Load {
     pub(crate) kind: Kind,
-    /// By how many clients.
     pub(crate) clients: usize,
     /// At most so many a second in all, evenly spread.
     pub(crate) rate: Option<u64>,
 }
 
-/// The result of a load.
 pub(crate) struct Run {
     latencies: Vec<Duration>,
     took: Duration,

@@ -22,10 +22,7 @@ use super::{Outcome, grpc, http, machine};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum System {
     /// The node of this package.
-    Bundled {
-        /// Its executable.
-        program: PathBuf,
-    },
+    Bundled { program: PathBuf },
     /// Debian's etcd.
     Etcd,
 }
@@ -60,7 +57,6 @@ const PEER_PORT: u16 = 7002;
 /// How long anything may take before the program gives up.
 const TIMEOUT: Duration = Duration::from_secs(60);
 
-/// A cluster of processes.
 pub(crate) struct Cluster {
     system: System,
     nodes: Vec<Node>,
@@ -118,7 +114,7 @@ impl Cluster {
         Self::start_with(system, nodes, timers, dir, &[]).await
     }
 
-    /// The same, with rules of the bundled node.
+    /// Starts a cluster like [`Self::start`], with rules of the bundled node.
     pub(crate) async fn start_with(
         system: &System,
         nodes: u8,
@@ -331,7 +327,6 @@ impl Cluster {
         }
     }
 
-    /// The processes.
     pub(crate) fn pids(&self) -> impl Iterator<Item = u32> + '_ {
         self.nodes.iter().map(|node| node.child.id())
     }

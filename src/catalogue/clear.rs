@@ -14,7 +14,7 @@ pub(super) const CLOSENESS_MIN: f64 = 0.5;
 const RIVAL_MAX: f64 = 0.75;
 /// The first entry of the search is meant if its score is this many times that of the second, and it is close at all.
 const LEAD_MIN: f64 = 1.5;
-/// The same for a mere topic, such as "figure 8". It has no decisive word, so the entry may have any.
+/// The lead that a mere topic needs, such as "figure 8". It has no decisive word, so the entry may have any.
 const LEAD_OF_TOPIC_MIN: f64 = 2.0;
 /// A query without a word of the subject is about something else, unless the catalogue knows this share of its words.
 const KNOWN_MIN: f64 = 0.7;

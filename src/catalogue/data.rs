@@ -2,11 +2,12 @@
 //!
 //! Invariant: a key that is not known is an error, so that nothing in the files is silently of no effect.
 
+use basics::exit::Failure;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
+use suite::Bilingual;
 
 use super::{CatalogueEntry, EntryAnswer};
-use crate::suite::Bilingual;
 
 /// An answer in words: a file of `texts/`.
 #[derive(Debug, Deserialize)]
@@ -59,12 +60,6 @@ impl NotYetFile {
     }
 }
 
-/// A file that is a list.
-pub(super) fn list<T: DeserializeOwned>(file: &str, text: &str) -> Result<Vec<T>, String> {
-    one(file, text)
-}
-
-/// A file that is one thing.
-pub(super) fn one<T: DeserializeOwned>(file: &str, text: &str) -> Result<T, String> {
-    serde_yaml::from_str(text).map_err(|error| format!("{file}: {error}"))
+pub(super) fn read<T: DeserializeOwned>(file: &str, text: &str) -> Result<T, Failure> {
+    serde_yaml::from_str(text).map_err(|error| Failure::harness(format!("{file}: {error}")))
 }

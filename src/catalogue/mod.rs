@@ -17,11 +17,11 @@ mod tests;
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
+use basics::exit::Failure;
 use data::{NotYetFile, NumberFile, TextFile};
 pub use search::QueryResult;
+use suite::{Bilingual, Language, SuiteFile};
 pub use words::{is_chinese, parts};
-
-use crate::suite::{self, Bilingual, Language, SuiteFile};
 
 /// The files of the catalogue, by their paths from `suites/questions`.
 static FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/questions.rs"));
@@ -45,7 +45,6 @@ pub const GROUPS: [(char, &str, &str); 12] = [
     (TEXTS, "不靠运行回答的问题", "Answered in words"),
 ];
 
-/// Everything.
 pub struct Catalogue {
     entries: BTreeMap<String, CatalogueEntry>,
     numbers: BTreeMap<String, Number>,
@@ -58,9 +57,9 @@ pub struct Catalogue {
 }
 
 pub struct CatalogueEntry {
-    /// Its name: that of its file.
+    /// The name of its file, without the ending.
     pub id: String,
-    /// Its group; `None` where nothing but a name is known.
+    /// `None` where nothing but a name is known.
     pub group: Option<char>,
     pub question: Bilingual,
     /// The numbers that lead here, sorted.
@@ -72,22 +71,19 @@ pub struct CatalogueEntry {
 pub enum EntryAnswer {
     Runs(Box<Runs>),
     Words {
-        /// The answer.
         text: Bilingual,
         /// Entries that bear on it.
         see: Vec<String>,
     },
-    /// Nothing yet.
     NotYet,
 }
 
 /// A suite that answers a question.
 pub struct Runs {
-    /// Its file, from `suites/questions` on.
+    /// The path from `suites/questions` on.
     pub file: &'static str,
-    /// The text of the file.
     pub text: &'static str,
-    /// Its content. Its question is that of the entry.
+    /// The question in it is that of the entry.
     pub suite: SuiteFile,
 }
 
@@ -96,28 +92,28 @@ pub struct Number {
     pub question: Bilingual,
     /// The entries that answer it: suites first, then words, then what is not there yet.
     pub entries: Vec<String>,
-    /// The one of them that answers it best.
+    /// The entry that answers it best.
     pub best: String,
 }
 
 impl Catalogue {
-    /// The catalogue of this program. `Err` says which of its own files is wrong; a test sees to it that none is.
-    pub fn get() -> Result<&'static Catalogue, String> {
-        static CATALOGUE: OnceLock<Result<Catalogue, String>> = OnceLock::new();
+    /// The catalogue of this program. A failure says which of its own files is wrong; a test sees to it that none is.
+    pub fn get() -> Result<&'static Catalogue, Failure> {
+        static CATALOGUE: OnceLock<Result<Catalogue, Failure>> = OnceLock::new();
         CATALOGUE.get_or_init(Catalogue::load).as_ref().map_err(Clone::clone)
     }
 
-    fn load() -> Result<Self, String> {
+    fn load() -> Result<Self, Failure> {
         let mut entries = BTreeMap::new();
         let mut numbers: Vec<NumberFile> = Vec::new();
         let mut not_yet: Vec<NotYetFile> = Vec::new();
         let (mut cells, mut words_file) = Default::default();
         for &(file, text) in FILES {
             match file {
-                "index-numbers.yaml" => numbers = data::list(file, text)?,
-                "index-not-yet.yaml" => not_yet = data::list(file, text)?,
-                "index-cells.yaml" => cells = data::one(file, text)?,
-                "index-words.yaml" => words_file = data::one(file, text)?,
+                "index-numbers.yaml" => numbers = data::read(file, text)?,
+                "index-not-yet.yaml" => not_yet = data::read(file, text)?,
+                "index-cells.yaml" => cells = data::read(file, text)?,
+                "index-words.yaml" => words_file = data::read(file, text)?,
                 _ if file.starts_with("texts/") => put(&mut entries, words(file, text)?)?,
                 _ => put(&mut entries, runs(file, text)?)?,
             }
@@ -172,7 +168,6 @@ impl Catalogue {
         self.entries.values()
     }
 
-    /// The entry of this name.
     pub fn entry(&self, id: &str) -> Option<&CatalogueEntry> {
         self.entries.get(id)
     }
@@ -197,14 +192,13 @@ impl Catalogue {
         self.numbers.iter().map(|(number, question)| (number.as_str(), question))
     }
 
-    /// The question of this number.
     pub fn number(&self, number: &str) -> Option<&Number> {
         self.numbers.get(number)
     }
 }
 
 impl CatalogueEntry {
-    /// Its suite, if runs answer it.
+    /// The suite, if runs answer the question.
     pub fn runs(&self) -> Option<&Runs> {
         match &self.answer {
             EntryAnswer::Runs(runs) => Some(runs),
@@ -221,17 +215,16 @@ impl CatalogueEntry {
     }
 }
 
-/// The title of a group.
 pub fn group_title(group: char, language: Language) -> &'static str {
     let found = GROUPS.iter().find(|(letter, ..)| *letter == group);
     found.map_or("", |(_, zh, en)| if language == Language::Zh { zh } else { en })
 }
 
-fn put(entries: &mut BTreeMap<String, CatalogueEntry>, entry: CatalogueEntry) -> Result<(), String> {
+fn put(entries: &mut BTreeMap<String, CatalogueEntry>, entry: CatalogueEntry) -> Result<(), Failure> {
     let id = entry.id.clone();
     match entries.insert(id.clone(), entry) {
         None => Ok(()),
-        Some(_) => Err(format!("two files of the catalogue are called {id}")),
+        Some(_) => Err(Failure::harness(format!("two files of the catalogue are called {id}"))),
     }
 }
 
@@ -240,14 +233,17 @@ fn id_of(file: &str) -> &str {
     file.rsplit('/').next().and_then(|name| name.strip_suffix(".yaml")).unwrap_or(file)
 }
 
-fn runs(file: &'static str, text: &'static str) -> Result<CatalogueEntry, String> {
-    let mut suite = suite::read_file(file, text.as_bytes(), &[], &suite::vocabulary())
-        .map_err(|found| found.to_string())?;
+fn runs(file: &'static str, text: &'static str) -> Result<CatalogueEntry, Failure> {
+    let mut suite =
+        suite::read_file(file, text.as_bytes(), &[], &suite::vocabulary()).map_err(Failure::harness)?;
     let Some(question) = suite.question.clone() else {
-        return Err(format!("{file} is a suite of the catalogue and has no `question`"));
+        return Err(Failure::harness(format!("{file} is a suite of the catalogue and has no `question`")));
     };
     if suite.suites[0].name != id_of(file) {
-        return Err(format!("{file} holds a suite that is called {}", suite.suites[0].name));
+        return Err(Failure::harness(format!(
+            "{file} holds a suite that is called {}",
+            suite.suites[0].name
+        )));
     }
     suite.suites.sort_by_key(|suite| suite.control().is_some());
     Ok(CatalogueEntry {
@@ -259,10 +255,10 @@ fn runs(file: &'static str, text: &'static str) -> Result<CatalogueEntry, String
     })
 }
 
-fn words(file: &str, text: &str) -> Result<CatalogueEntry, String> {
-    let read: TextFile = data::one(file, text)?;
+fn words(file: &str, text: &str) -> Result<CatalogueEntry, Failure> {
+    let read: TextFile = data::read(file, text)?;
     if read.id != id_of(file) {
-        return Err(format!("{file} holds a text that is called {}", read.id));
+        return Err(Failure::harness(format!("{file} holds a text that is called {}", read.id)));
     }
     Ok(CatalogueEntry {
         id: read.id,

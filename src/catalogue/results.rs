@@ -5,32 +5,28 @@
 
 use std::collections::BTreeMap;
 use std::fs::File;
-use std::io::{self, BufReader};
+use std::io;
 use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 
+use basics::exit::Exit;
+use basics::files;
 use checker::verdict::{Verdict, counted};
+use judge::Judged;
 use serde::{Deserialize, Serialize};
-
-use crate::exit::Exit;
-use crate::files;
-use crate::judge::Judged;
 
 /// The version of the file's format.
 const FORMAT: u32 = 1;
 /// The most lines of evidence that are kept of a cell.
 const EVIDENCE_MAX: usize = 8;
 
-/// The results of the catalogue.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Results {
-    /// The version of this format.
     pub format: u32,
     /// By entry.
     pub entries: BTreeMap<String, EntryResult>,
 }
 
-/// The results of one entry.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct EntryResult {
     /// Of the suite's text, 16 hexadecimal digits.
@@ -39,14 +35,13 @@ pub struct EntryResult {
     pub raftcheck: String,
     /// The kernel that it ran on, and how many processors it had.
     pub host: String,
-    /// Its cells, in the order of the suite.
+    /// In the order of the suite.
     pub cells: Vec<CellResult>,
 }
 
-/// The results of one cell.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct CellResult {
-    /// Its name; empty for a suite without a matrix.
+    /// Empty for a suite without a matrix.
     pub cell: String,
     /// The expectation, in words.
     pub expected: String,
@@ -60,7 +55,7 @@ pub struct CellResult {
     pub evidence: Vec<String>,
     /// The time of a run in the middle, judgement included, in seconds.
     pub seconds_median: f64,
-    /// The mean time.
+    /// In seconds.
     pub seconds_mean: f64,
 }
 
@@ -85,16 +80,15 @@ impl Default for Results {
 impl Results {
     /// Reads the file; an absent one is empty.
     pub fn read(path: &Path) -> io::Result<Self> {
-        let file = match File::open(path) {
-            Ok(file) => file,
+        let bytes = match std::fs::read(path) {
+            Ok(bytes) => bytes,
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Self::default()),
-            Err(error) => return Err(crate::files::named(path, error)),
+            Err(error) => return Err(files::named(path, error)),
         };
-        let read: Self = serde_json::from_reader(BufReader::new(file))
-            .map_err(|error| crate::files::named(path, error.into()))?;
+        let read: Self = serde_json::from_slice(&bytes).map_err(|error| files::named(path, error.into()))?;
         if read.format != FORMAT {
             let problem = format!("results of format {}, and this raftcheck knows {FORMAT}", read.format);
-            return Err(crate::files::named(path, io::Error::other(problem)));
+            return Err(files::named(path, io::Error::other(problem)));
         }
         Ok(read)
     }
@@ -105,7 +99,7 @@ impl Results {
         static ONE_BY_ONE: Mutex<()> = Mutex::new(());
         let _turn = ONE_BY_ONE.lock().unwrap_or_else(PoisonError::into_inner);
         let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-        // Where the file system has no locks, two processes at once may lose an entry, as they always could.
+        // Where the file system has no locks, two processes at once may lose an entry.
         let folder = File::open(folder);
         let _locked = folder.as_ref().map(File::lock);
         let mut kept = Self::read(path)?;
@@ -147,7 +141,6 @@ impl CellResult {
 }
 
 impl Sample {
-    /// A judged run.
     pub fn of(judged: &Judged, seconds: f64) -> Self {
         // The path of the run is of no use to a later reader of its result.
         let directory = format!("{}/", judged.directory.display());

@@ -5,10 +5,11 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
+use suite::Bilingual;
+
 use super::clear::{CLOSENESS_MIN, clear_match};
 use super::words::{parts, units};
 use super::{Catalogue, CatalogueEntry, EntryAnswer};
-use crate::suite::Bilingual;
 
 /// How many similar names an error offers.
 const NEAREST: usize = 3;
@@ -25,7 +26,6 @@ const LENGTH: f64 = 0.6;
 /// For each term, the entries that have it, by their positions, with its weighted frequency.
 pub(super) type Index = HashMap<String, BTreeMap<usize, f64>>;
 
-/// The result of a query.
 pub enum QueryResult<'c> {
     /// These entries, for certain.
     Entries(Vec<&'c CatalogueEntry>),

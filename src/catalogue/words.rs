@@ -21,7 +21,6 @@ pub(super) struct WordsFile {
     symptoms: BTreeMap<String, Vec<String>>,
 }
 
-/// The known words.
 pub(super) struct Words {
     /// The term of each known word; `None` for a silent one.
     known: HashMap<Vec<String>, Option<String>>,
@@ -40,7 +39,6 @@ pub(super) struct Meaning {
     pub(super) parts: usize,
 }
 
-/// A piece of a text.
 enum Piece {
     Term(String),
     Silent(String),
@@ -153,7 +151,6 @@ pub fn parts(text: &str) -> Vec<String> {
     marked.split(['?', '？', ';', '；']).filter(|part| !units(part).is_empty()).map(str::to_owned).collect()
 }
 
-/// Whether a character is a Chinese one.
 pub fn is_chinese(character: char) -> bool {
     ('\u{3400}'..='\u{9fff}').contains(&character)
 }

@@ -6,9 +6,8 @@
 /// A suite that the program carries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Carried {
-    /// Its file in the repository, from `suites/` on.
+    /// The file in the repository, from `suites/` on.
     file: &'static str,
-    /// The whole file.
     pub(super) text: &'static str,
 }
 
@@ -17,12 +16,11 @@ const SHORT: usize = 20;
 
 static FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/suites.rs"));
 
-/// All of them, sorted by name.
+/// The suites, sorted by name.
 pub(super) fn all() -> impl Iterator<Item = Carried> {
     FILES.iter().map(|&(file, text)| Carried { file, text })
 }
 
-/// The one of this name.
 pub(super) fn find(name: &str) -> Option<Carried> {
     all().find(|one| one.name() == name)
 }
@@ -46,7 +44,6 @@ impl Carried {
 #[cfg(test)]
 mod tests {
     use super::{SHORT, all, find};
-    use crate::suite;
 
     #[test]
     fn every_general_suite_has_its_name_and_says_what_it_does() {

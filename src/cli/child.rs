@@ -11,11 +11,8 @@ use std::process::{Command, Output, Stdio};
 use nix::sys::wait::{Id, WaitPidFlag, waitid};
 use nix::unistd::{Pid, getppid};
 
-use crate::exit::Exit;
-use crate::interrupt;
 use crate::interrupt::runner;
 
-/// The handling of the child's standard error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum StderrMode {
     Shown,
@@ -24,8 +21,8 @@ pub(super) enum StderrMode {
 }
 
 /// Runs `raftcheck` with these arguments to its end. Call from a thread that lives as long as this process, and after
-/// [`interrupt::watch`].
-pub(super) fn run(arguments: &[impl AsRef<OsStr>], complaints: StderrMode) -> io::Result<Output> {
+/// [`crate::interrupt::watch`].
+pub(super) fn run(arguments: &[impl AsRef<OsStr>], stderr: StderrMode) -> io::Result<Output> {
     let scratch = tempfile::Builder::new().prefix("raftcheck-").tempdir()?;
     let mut command = Command::new(runner().executable()?);
     command
@@ -33,7 +30,7 @@ pub(super) fn run(arguments: &[impl AsRef<OsStr>], complaints: StderrMode) -> io
         .env("TMPDIR", scratch.path())
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
-        .stderr(if complaints == StderrMode::Shown { Stdio::inherit() } else { Stdio::null() });
+        .stderr(if stderr == StderrMode::Shown { Stdio::inherit() } else { Stdio::null() });
     let parent = Pid::this();
     // SAFETY: prctl and getppid are async-signal-safe, and the closure allocates nothing.
     unsafe {
@@ -55,13 +52,4 @@ pub(super) fn run(arguments: &[impl AsRef<OsStr>], complaints: StderrMode) -> io
     waitid(Id::Pid(Pid::from_raw(child.id() as i32)), WaitPidFlag::WEXITED | WaitPidFlag::WNOWAIT)?;
     drop(registered);
     Ok(Output { status: child.wait()?, stdout: output, stderr: Vec::new() })
-}
-
-/// How a command ends that failed like this: a command that has ended its child knows why.
-pub(super) fn failed(message: &str) -> Exit {
-    if interrupt::interrupted() {
-        return Exit::Interrupted;
-    }
-    eprintln!("error: {message}");
-    Exit::Harness
 }

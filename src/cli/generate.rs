@@ -4,13 +4,13 @@ use std::fs::File;
 use std::io::{self, BufWriter, ErrorKind, Write};
 use std::path::PathBuf;
 
+use basics::exit::{Exit, Failure};
 use checker::generate::{self, EdnWriter, Settings, Values};
 use checker::history::formats::Specification;
 use checker::history::jsonl;
 use clap::ValueEnum;
 
 use super::model::{self, ModelOption};
-use crate::exit::Exit;
 
 /// The arguments of `raftcheck generate`.
 #[derive(Clone, Debug, clap::Args)]
@@ -93,36 +93,29 @@ fn values(text: &str) -> Result<Values, String> {
     }
 }
 
-/// Generates.
-pub(super) fn main(args: &Args) -> Exit {
+pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let What::History(args) = &args.what;
     let format = match (args.model, args.format) {
         (ModelOption::ListAppend, Some(Format::Jsonl)) => {
-            eprintln!("error: --format jsonl has no transactions; list-append is written as edn");
-            return Exit::Usage;
+            return Err(Failure::usage("--format jsonl has no transactions; list-append is written as edn"));
         }
         (ModelOption::ListAppend, _) => Format::Edn,
         (_, format) => format.unwrap_or(Format::Jsonl),
     };
     // Before a file that exists is written over.
-    if let Err(impossible) = settings(args).check() {
-        eprintln!("error: {impossible}");
-        return Exit::Usage;
-    }
+    settings(args).check().map_err(Failure::usage)?;
     let out: Box<dyn Write> = match &args.out {
         None => Box::new(io::stdout().lock()),
-        Some(path) => match File::create(path) {
-            Ok(file) => Box::new(file),
-            Err(error) => {
-                eprintln!("error: {}: {error}", path.display());
-                return Exit::Usage;
-            }
-        },
+        Some(path) => Box::new(
+            File::create(path).map_err(|error| Failure::usage(format!("{}: {error}", path.display())))?,
+        ),
     };
+    let sink = Sink { out: BufWriter::new(out), error: None };
     match args.model {
-        ModelOption::ListAppend => transactions(args, BufWriter::new(out)),
-        _ => history(args, format, BufWriter::new(out)),
-    }
+        ModelOption::ListAppend => transactions(args, sink),
+        _ => history(args, format, sink),
+    }?;
+    Ok(Exit::AsExpected)
 }
 
 fn settings(args: &HistoryArgs) -> Settings {
@@ -147,10 +140,9 @@ fn settings(args: &HistoryArgs) -> Settings {
     }
 }
 
-fn history(args: &HistoryArgs, format: Format, out: impl Write) -> Exit {
+fn history(args: &HistoryArgs, format: Format, mut sink: Sink) -> Result<(), Failure> {
     let (mut jsonl, mut edn) = (jsonl::Writer::new(), EdnWriter::new(args.keys));
     let mut line = String::new();
-    let mut file = Sink { out, failure: None };
     if format == Format::Jsonl {
         jsonl.header(&mut line);
     }
@@ -159,60 +151,50 @@ fn history(args: &HistoryArgs, format: Format, out: impl Write) -> Exit {
             Format::Jsonl => jsonl.event(event, &mut line),
             Format::Edn => edn.event(event, &mut line),
         }
-        file.write(&line);
+        sink.write(&line);
         line.clear();
     });
-    let exit = told(truth, file, ("linearizable", "operations"));
-    if exit == Exit::AsExpected && format == Format::Edn && args.keys > 1 {
+    finish(truth, sink, ("linearizable", "operations"))?;
+    if format == Format::Edn && args.keys > 1 {
         eprintln!("note: its values are [key value], so judge it with --independent");
     }
-    exit
+    Ok(())
 }
 
-fn transactions(args: &HistoryArgs, out: impl Write) -> Exit {
-    let mut file = Sink { out, failure: None };
-    let truth = generate::transactions(&settings(args), &mut |line| file.write(line));
-    told(truth, file, ("strict-serializable", "transactions"))
+fn transactions(args: &HistoryArgs, mut sink: Sink) -> Result<(), Failure> {
+    let truth = generate::transactions(&settings(args), &mut |line| sink.write(line));
+    finish(truth, sink, ("strict-serializable", "transactions"))
 }
 
 /// Where the lines go, until that fails.
-struct Sink<W> {
-    out: W,
-    failure: Option<io::Error>,
+struct Sink {
+    out: BufWriter<Box<dyn Write>>,
+    error: Option<io::Error>,
 }
 
-impl<W: Write> Sink<W> {
+impl Sink {
     fn write(&mut self, line: &str) {
-        if self.failure.is_none() {
-            self.failure = self.out.write_all(line.as_bytes()).err();
+        if self.error.is_none() {
+            self.error = self.out.write_all(line.as_bytes()).err();
         }
     }
 
     fn finish(mut self) -> io::Result<()> {
-        self.failure.map_or_else(|| self.out.flush(), Err)
+        self.error.map_or_else(|| self.out.flush(), Err)
     }
 }
 
-/// Says what was generated.
-fn told<W: Write>(
+/// Ends the file, and says what was generated.
+fn finish(
     truth: Result<generate::Truth, generate::Impossible>,
-    file: Sink<W>,
+    sink: Sink,
     (property, unit): (&str, &str),
-) -> Exit {
-    let truth = match truth {
-        Ok(truth) => truth,
-        Err(impossible) => {
-            eprintln!("error: {impossible}");
-            return Exit::Usage;
-        }
-    };
-    match file.finish() {
+) -> Result<(), Failure> {
+    let truth = truth.map_err(Failure::usage)?;
+    match sink.finish() {
         // The reader has seen enough.
-        Err(error) if error.kind() == ErrorKind::BrokenPipe => return Exit::AsExpected,
-        Err(error) => {
-            eprintln!("error: the history could not be written: {error}");
-            return Exit::Harness;
-        }
+        Err(error) if error.kind() == ErrorKind::BrokenPipe => return Ok(()),
+        Err(error) => return Err(Failure::harness(format!("the history could not be written: {error}"))),
         Ok(()) => {}
     }
     let verdict = match &truth.violation {
@@ -220,5 +202,5 @@ fn told<W: Write>(
         Some(proof) => format!("not {property}: {proof}"),
     };
     eprintln!("truth: {verdict} ({} {unit}, {} of them unknown)", truth.operations, truth.unknown);
-    Exit::AsExpected
+    Ok(())
 }

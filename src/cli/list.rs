@@ -3,17 +3,18 @@
 use std::fmt::Write as _;
 use std::io;
 
+use basics::exit::{Exit, Failure};
+use basics::stdout::print;
 use checker::params::{Setting, SettingType};
 use clap::ValueEnum;
+use report::Style;
+use script::expr::Function;
+use stores::registry::BUNDLED;
+use suite::{RegistryEntry, Vocabulary};
 
 use super::carried::{self, Carried};
 #[cfg(feature = "developer-tools")]
 use super::reference;
-use crate::exit::Exit;
-use crate::report::Style;
-use crate::script::expr::Function;
-use crate::stdout::print;
-use crate::suite::{self, RegistryEntry, Vocabulary};
 
 /// The arguments of `raftcheck list`.
 #[derive(Clone, Debug, clap::Args)]
@@ -61,37 +62,28 @@ const TOPICS: [Topic; 10] = [
     Topic::Conditions,
 ];
 
-/// One thing in a list.
 struct Item {
     name: String,
     summary: String,
-    /// The page about it alone.
+    /// What `list TOPIC NAME` prints.
     page: String,
 }
 
-/// Lists.
-pub(super) fn main(args: &Args) -> Exit {
+pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let vocabulary = &suite::vocabulary();
     #[cfg(feature = "developer-tools")]
     if args.markdown && args.topic != Some(Topic::Faults) {
-        eprintln!("error: --markdown is for the faults: raftcheck list faults --markdown");
-        return Exit::Usage;
+        return Err(Failure::usage("--markdown is for the faults: raftcheck list faults --markdown"));
     }
     let text = match (args.topic, &args.name) {
         #[cfg(feature = "developer-tools")]
         _ if args.markdown => reference::faults(),
         (None, _) => TOPICS.iter().map(|topic| overview(*topic, vocabulary)).collect::<Vec<_>>().join("\n"),
         (Some(topic), None) => overview(topic, vocabulary),
-        (Some(topic), Some(name)) => match page(topic, name, vocabulary) {
-            Ok(page) => page,
-            Err(message) => {
-                eprintln!("error: {message}");
-                return Exit::Usage;
-            }
-        },
+        (Some(topic), Some(name)) => page(topic, name, vocabulary)?,
     };
     print(&text);
-    Exit::AsExpected
+    Ok(Exit::AsExpected)
 }
 
 /// Prints the JSON schema of suite files, or of store files.
@@ -112,7 +104,7 @@ fn overview(topic: Topic, vocabulary: &Vocabulary) -> String {
     text
 }
 
-fn page(topic: Topic, name: &str, vocabulary: &Vocabulary) -> Result<String, String> {
+fn page(topic: Topic, name: &str, vocabulary: &Vocabulary) -> Result<String, Failure> {
     let mut items = items(topic, vocabulary);
     match items.iter().position(|item| item.name == name) {
         Some(position) => Ok(items.swap_remove(position).page),
@@ -121,7 +113,7 @@ fn page(topic: Topic, name: &str, vocabulary: &Vocabulary) -> Result<String, Str
                 strsim::jaro_winkler(&one.name, name).total_cmp(&strsim::jaro_winkler(&other.name, name))
             });
             let hint = near.map_or_else(String::new, |item| format!("; did you mean `{}`?", item.name));
-            Err(format!("`{name}` is not among the {}{hint}", title(topic)))
+            Err(Failure::usage(format!("`{name}` is not among the {}{hint}", title(topic))))
         }
     }
 }
@@ -147,7 +139,7 @@ fn system(system: &suite::SystemEntry) -> Item {
     match suite::shipped::files(system.entry.name).next() {
         Some((_, text)) => Item { page: format!("{}\n{text}", item.page), ..item },
         // The rules of the bundled Raft have a list of their own.
-        None if system.entry.name == stores::raftkv::KIND.name => item,
+        None if system.entry.name == BUNDLED.name => item,
         None => {
             let rules: String =
                 system.rules.iter().flat_map(rules).map(|rule| format!("\n{}", rule.page)).collect();
@@ -199,15 +191,16 @@ fn items(topic: Topic, vocabulary: &Vocabulary) -> Vec<Item> {
         Topic::Rules => vocabulary
             .systems
             .iter()
-            .filter(|system| system.entry.name == stores::raftkv::KIND.name)
+            .filter(|system| system.entry.name == BUNDLED.name)
             .filter_map(|system| system.rules.as_ref())
             .flat_map(rules)
             .collect(),
     }
 }
 
-fn rules(book: &suite::RuleBook) -> Vec<Item> {
-    book.rules
+fn rules(rule_book: &suite::RuleBook) -> Vec<Item> {
+    rule_book
+        .rules
         .iter()
         .map(|rule| {
             let values = if rule.values.is_empty() { rule.form.clone() } else { rule.values.join(" | ") };

@@ -11,6 +11,7 @@ mod check;
 mod child;
 mod demo;
 mod doctor;
+mod failure;
 mod generate;
 mod hunt;
 mod init;
@@ -26,17 +27,16 @@ mod try_store;
 
 use std::path::{Path, PathBuf};
 
+use basics::exit::{Exit, Failure};
+use basics::{files, stdout};
 use clap::builder::Styles;
 use clap::builder::styling::{AnsiColor, Effects};
 use clap::{CommandFactory, Parser, Subcommand};
+use judge::Judged;
+use report::NotRun;
+pub use report::OutputFormat;
 use tracing_subscriber::filter::Targets;
 use tracing_subscriber::prelude::*;
-
-use crate::exit::Exit;
-use crate::judge::Judged;
-use crate::report::NotRun;
-pub use crate::report::OutputFormat;
-use crate::{files, stdout};
 
 const STYLES: Styles = Styles::styled()
     .header(AnsiColor::Green.on_default().effects(Effects::BOLD))
@@ -125,10 +125,10 @@ enum Command {
     NodeEdit(raftkv::offline::Args),
     /// Carry out the plan of a run directory inside a sandbox
     #[command(hide = true, alias = "inside")]
-    Record(crate::recording::Args),
+    Record(recording::Args),
     /// Try the store of a directory inside a sandbox
     #[command(hide = true)]
-    InsideTry(crate::trial::Args),
+    InsideTry(trial::Args),
 }
 
 /// The settings that `run` and `check` share.
@@ -145,7 +145,7 @@ pub struct Output {
 /// Parses the arguments and carries the command out.
 pub fn main() -> Exit {
     let exit = match Cli::try_parse() {
-        Ok(cli) => carry_out(cli),
+        Ok(cli) => carry_out(cli).unwrap_or_else(failure::print),
         // The user asked for help or for the version.
         Err(error) if !error.use_stderr() => {
             stdout::note(error.print());
@@ -156,31 +156,27 @@ pub fn main() -> Exit {
             Exit::Usage
         }
     };
-    match stdout::finish() {
-        Ok(()) => exit,
-        Err(error) => {
-            eprintln!("error: the output is incomplete: {error}");
-            exit.worst(Exit::Harness)
-        }
-    }
+    let written =
+        stdout::finish().map_err(|error| Failure::harness(format!("the output is incomplete: {error}")));
+    exit.worst(failure::exit_of(written))
 }
 
-fn carry_out(cli: Cli) -> Exit {
+fn carry_out(cli: Cli) -> Result<Exit, Failure> {
     if !matches!(cli.command, Command::Node(_) | Command::NodeEdit(_)) {
         log();
     }
     if matches!(cli.command, Command::Node(_) | Command::DesignNode(_) | Command::Record(_)) {
         // These run an event loop on this thread.
-        crate::allocator::reuse_small_blocks();
+        basics::allocator::reuse_small_blocks();
     }
     match cli.command {
         Command::Ask(args) => ask::main(&args),
         Command::Init(args) => init::main(&args),
         Command::Try(args) => try_store::main(&args),
         Command::Run(args) => run::main(&args),
-        Command::Hunt(args) => hunt::exit(hunt::main(&args)),
-        Command::Replay(args) => hunt::exit(hunt::replay::main(&args)),
-        Command::Shrink(args) => hunt::exit(hunt::shrink::main(&args)),
+        Command::Hunt(args) => hunt::main(&args).map_err(failure::unless_interrupted),
+        Command::Replay(args) => hunt::replay::main(&args).map_err(failure::unless_interrupted),
+        Command::Shrink(args) => hunt::shrink::main(&args).map_err(failure::unless_interrupted),
         Command::Check(args) => check::main(&args),
         Command::Generate(args) => generate::main(&args),
         Command::Demo(args) => demo::main(&args),
@@ -190,29 +186,29 @@ fn carry_out(cli: Cli) -> Exit {
         #[cfg(feature = "developer-tools")]
         Command::Book(args) => book::main(&args),
         #[cfg(feature = "developer-tools")]
-        Command::Bench(args) => bench::main(&args),
-        Command::Schema { store } => list::schema(store),
+        Command::Bench(args) => bench::main(&args).map_err(failure::unless_interrupted),
+        Command::Schema { store } => Ok(list::schema(store)),
         Command::Completions { shell } => {
             let mut script = Vec::new();
             clap_complete::generate(shell, &mut Cli::command(), "raftcheck", &mut script);
             stdout::print(&String::from_utf8_lossy(&script));
-            Exit::AsExpected
+            Ok(Exit::AsExpected)
         }
-        Command::Summary(args) => hunt::exit(summary::main(&args)),
-        Command::Man { dir } => exit_of(
+        Command::Summary(args) => summary::main(&args),
+        Command::Man { dir } => outcome_of(
             std::fs::create_dir_all(&dir)
                 .and_then(|()| clap_mangen::generate_to(Cli::command(), &dir))
                 .map_err(|error| format!("{}: {error}", dir.display())),
         ),
-        Command::Node(args) => exit_of(raftkv::node::run(args)),
-        Command::DesignNode(args) => exit_of(designs::run(&args)),
+        Command::Node(args) => outcome_of(raftkv::node::run(args)),
+        Command::DesignNode(args) => outcome_of(designs::run(&args)),
         Command::MaelstromHost { settings, command } => {
-            exit_of(::stores::described::maelstrom::host::run(&settings, &command))
+            outcome_of(::stores::described::maelstrom::host::run(&settings, &command))
         }
-        Command::Guard { command } => crate::guard::main(&command),
-        Command::NodeEdit(args) => exit_of(raftkv::offline::run(&args)),
-        Command::Record(args) => crate::recording::main(&args),
-        Command::InsideTry(args) => crate::trial::main(&args),
+        Command::Guard { command } => Ok(runs::guard::main(&command)),
+        Command::NodeEdit(args) => outcome_of(raftkv::offline::run(&args)),
+        Command::Record(args) => Ok(recording::main(&args)),
+        Command::InsideTry(args) => Ok(trial::main(&args)),
     }
 }
 
@@ -226,14 +222,9 @@ fn log() {
         .init();
 }
 
-fn exit_of<E: std::fmt::Display>(result: Result<(), E>) -> Exit {
-    match result {
-        Ok(()) => Exit::AsExpected,
-        Err(error) => {
-            eprintln!("error: {error}");
-            Exit::Harness
-        }
-    }
+/// An error of a command that gives no verdict is a failure of the harness.
+fn outcome_of(result: Result<(), impl std::fmt::Display>) -> Result<Exit, Failure> {
+    result.map(|()| Exit::AsExpected).map_err(Failure::harness)
 }
 
 /// How many things go on at the same time: 1 to 64.
@@ -245,37 +236,32 @@ fn jobs(text: &str) -> Result<usize, String> {
 }
 
 impl Output {
-    /// Fails, with a message, if the JUnit report could not be written: better now than after all runs.
-    fn can_write(&self) -> Result<(), Exit> {
+    /// Fails if the JUnit report could not be written: better now than after all runs.
+    fn can_write(&self) -> Result<(), Failure> {
         self.junit.as_deref().map_or(Ok(()), |path| can_write("--junit", path))
     }
+
+    /// Writes the JUnit report, if one was asked for.
+    fn write_junit(&self, all: &[Judged], not_run: &[NotRun]) -> Result<(), Failure> {
+        let Some(path) = &self.junit else { return Ok(()) };
+        report::write_junit(path, all, not_run)
+            .map_err(|error| Failure::harness(format!("the JUnit report could not be written: {error}")))
+    }
 }
 
-/// Fails, with a message, if the file of an option could not be written.
-fn can_write(option: &str, path: &Path) -> Result<(), Exit> {
+/// Fails if the file of an option could not be written.
+fn can_write(option: &str, path: &Path) -> Result<(), Failure> {
     files::can_replace(path).map_err(|error| {
-        eprintln!("error: {option} cannot be written, so nothing was started: {error}");
-        Exit::Harness
+        Failure::harness(format!("{option} cannot be written, so nothing was started: {error}"))
     })
 }
 
-/// Fails, with a message, if no run directory of these suites could be made.
-fn can_write_runs(out: &Path, suites: impl IntoIterator<Item = String>) -> Result<(), Exit> {
+/// Fails if no run directory of these suites could be made.
+fn can_write_runs(out: &Path, suites: impl IntoIterator<Item = String>) -> Result<(), Failure> {
     let suites: std::collections::BTreeSet<String> = suites.into_iter().collect();
     suites.iter().try_for_each(|suite| files::can_hold_directories(&out.join(suite))).map_err(|error| {
-        eprintln!("error: run directories cannot be made: {error}; choose another place with --out DIR");
-        Exit::Harness
+        Failure::harness(format!(
+            "run directories cannot be made: {error}; choose another place with --out DIR"
+        ))
     })
-}
-
-/// Writes the JUnit report, if one was asked for.
-fn junit(output: &Output, all: &[Judged], not_run: &[NotRun]) -> Exit {
-    let Some(path) = &output.junit else { return Exit::AsExpected };
-    match crate::report::write_junit(path, all, not_run) {
-        Ok(()) => Exit::AsExpected,
-        Err(error) => {
-            eprintln!("error: the JUnit report could not be written: {error}");
-            Exit::Harness
-        }
-    }
 }

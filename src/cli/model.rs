@@ -30,7 +30,6 @@ static ALL: [ModelOption; COUNT] = {
 };
 
 impl ModelOption {
-    /// Its name.
     pub(super) fn name(self) -> &'static str {
         match self {
             ModelOption::Auto => "auto",

@@ -11,7 +11,6 @@ use nemesis::fault::FaultKind;
 use nemesis::faults::registry;
 
 use super::list::{default, form};
-use crate::suite;
 
 const HEAD: &str = "# Reference of the faults
 
@@ -23,7 +22,6 @@ Use a fault in the `mix` of a suite, with an optional `weight`, or in a step `fa
 The targets `leader` and `follower` need a store that reports its leader.
 ";
 
-/// The whole page.
 pub(super) fn faults() -> String {
     let mut page = format!("{HEAD}\n| fault | effect |\n|---|---|\n");
     for kind in registry() {

@@ -1,19 +1,17 @@
 //! Store files on the command line: read once, and known to all suites of the command.
 
 use std::collections::BTreeMap;
-use std::io::Write;
 use std::path::Path;
 
+use basics::exit::{Exit, Failure};
+use basics::shell;
 use serde::de::IgnoredAny;
+use suite::Vocabulary;
 
-use super::carried;
-use crate::exit::Exit;
-use crate::report::Style;
-use crate::shell;
-use crate::suite::{self, Colour, Vocabulary};
+use super::{carried, failure};
 
-/// The words with the store of a file, under the name by which a suite calls it. The name of a built-in store needs no file.
-pub(super) fn with_file(vocabulary: Vocabulary, path: &Path, name: &str) -> Result<Vocabulary, Exit> {
+/// The vocabulary with the store of a file, under the name by which a suite calls it. The name of a built-in store needs no file.
+pub(super) fn with_file(vocabulary: Vocabulary, path: &Path, name: &str) -> Result<Vocabulary, Failure> {
     if vocabulary
         .systems
         .iter()
@@ -24,22 +22,18 @@ pub(super) fn with_file(vocabulary: Vocabulary, path: &Path, name: &str) -> Resu
     let shown = path.display().to_string();
     let bytes = std::fs::read(path);
     if bytes.as_ref().map_or_else(|_| carried::find(name).is_some(), |bytes| is_suite(bytes)) {
-        eprintln!(
-            "error: {shown} is a suite, not a store file\n  to run it: raftcheck run {}",
+        return Err(Failure::usage(format!(
+            "{shown} is a suite, not a store file\n  to run it: raftcheck run {}\n  \
+             A store file says how to start a store and how to call it. `raftcheck init` writes one.",
             shell::path(path)
-        );
-        eprintln!(
-            "  A store file says how to start a store and how to call it. `raftcheck init` writes one."
-        );
-        return Err(Exit::Usage);
+        )));
     }
     let bytes = bytes.map_err(|error| {
         let names: Vec<&str> = vocabulary.systems.iter().map(|system| system.entry.name).collect();
-        eprintln!(
-            "error: {shown}: {error}\n  a store is a file, or one of the built-in ones: {}",
+        Failure::usage(format!(
+            "{shown}: {error}\n  a store is a file, or one of the built-in ones: {}",
             names.join(", ")
-        );
-        Exit::Usage
+        ))
     })?;
     let folder = path.parent().unwrap_or(Path::new("."));
     let folder = if folder.as_os_str().is_empty() { Path::new(".") } else { folder };
@@ -47,10 +41,8 @@ pub(super) fn with_file(vocabulary: Vocabulary, path: &Path, name: &str) -> Resu
     match suite::read_store(&shown, &bytes, &folder) {
         Ok(description) => Ok(suite::with_store(vocabulary, name, description)),
         Err(problems) => {
-            let colour =
-                if Style::of(&std::io::stderr()) == Style::Ansi { Colour::Ansi } else { Colour::Plain };
-            let _ = writeln!(std::io::stderr().lock(), "{}", problems.render(colour));
-            Err(Exit::Usage)
+            failure::print_problems(&problems);
+            Err(failure::printed(Exit::Usage))
         }
     }
 }

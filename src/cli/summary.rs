@@ -1,15 +1,15 @@
 //! `raftcheck summary`: the stored results below a folder, for a CI server. Nothing is judged again.
 
 use std::path::{Path, PathBuf};
-use std::{fs, io};
+use std::{fmt, fs, io};
 
-use crate::exit::Exit;
-use crate::files::named;
-use crate::hunt::Failure;
-use crate::hunt::results::{self, Stored};
-use crate::judge::Judged;
-use crate::report::ci;
-use crate::{rundir, stdout};
+use basics::exit::{Exit, Failure};
+use basics::files::named;
+use basics::stdout;
+use hunt::results::{self, Stored};
+use judge::Judged;
+use records::rundir;
+use report::ci;
 
 /// The arguments of `raftcheck summary`.
 #[derive(Clone, Debug, clap::Args)]
@@ -34,7 +34,7 @@ struct Results {
 /// Prints the summary. Its exit code does not depend on the verdicts.
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let mut results = Results::default();
-    results.collect(&args.dir).map_err(|error| Failure::usage(error.to_string()))?;
+    results.collect(&args.dir).map_err(Failure::usage)?;
     let Results { runs, hunts } = results;
     if runs.is_empty() && hunts.is_empty() {
         return Err(Failure::usage(format!(
@@ -85,14 +85,14 @@ impl Results {
 }
 
 /// A damaged file gets a warning, so that it does not hide the other results.
-fn or_warn<T>(path: &Path, read: fn(&Path) -> Result<T, String>) -> Option<T> {
+fn or_warn<T, E: fmt::Display>(path: &Path, read: fn(&Path) -> Result<T, E>) -> Option<T> {
     read(path).inspect_err(|why| eprintln!("warning: {} is left out: {why}", path.display())).ok()
 }
 
 /// Reads a verdict. A command that needs the run directory gets the place where that lies now.
-fn read_run(verdict: &Path) -> Result<Judged, String> {
-    let bytes = fs::read(verdict).map_err(|error| error.to_string())?;
-    let mut judged: Judged = serde_json::from_slice(&bytes).map_err(|error| error.to_string())?;
+fn read_run(verdict: &Path) -> io::Result<Judged> {
+    let bytes = fs::read(verdict)?;
+    let mut judged: Judged = serde_json::from_slice(&bytes)?;
     // Older hunts named the suite file of the run directory without its folder.
     let is_old_episode =
         judged.suite == "hunt" && judged.reproduce.contains("raftcheck run suite.yaml --seed");

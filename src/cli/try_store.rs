@@ -1,14 +1,16 @@
-//! `raftcheck try`: a first look at a store, without any suite. The work is done in `crate::trial`, inside a sandbox.
+//! `raftcheck try`: a first look at a store, without any suite. The work is done in the crate `trial`, inside a sandbox.
 
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use super::carried;
-use crate::exit::Exit;
-use crate::files::named;
+use basics::exit::{Exit, Failure};
+use basics::files::named;
+use basics::{files, shell, stdout};
+
+use super::{carried, failure};
+use crate::interrupt;
 use crate::interrupt::runner;
-use crate::{files, interrupt, shell, stdout, suite, trial};
 
 const OUT: &str = "raftcheck-runs";
 const NODES: u16 = 3;
@@ -30,31 +32,20 @@ pub(super) struct Args {
     out: PathBuf,
 }
 
-/// Tries a store.
-pub(super) fn main(args: &Args) -> Exit {
+pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let name = args.store.display().to_string();
-    let read = super::stores::with_file(suite::vocabulary(), &args.store, &name)
-        .and_then(|vocabulary| Ok((read(args, &name, &vocabulary)?, vocabulary)));
-    let (suite, vocabulary) = match read {
-        Ok(read) => read,
-        Err(exit) => return exit,
-    };
-    let directory = match fresh(&args.out.join("try").join(&suite.system.system)) {
-        Ok(directory) => directory,
-        Err(error) => return fail(&format!("{error}; choose another place with --out DIR"), Exit::Harness),
-    };
-    if let Err(error) = interrupt::watch() {
-        return fail(&format!("cannot watch for signals: {error}"), Exit::Harness);
-    }
-    match runner().probe(&suite, &name) {
-        Ok(version) => stdout::print(&format!("{}  {version}\n", suite.system.system)),
-        Err(crate::exit::Failure { exit, message: why, .. }) => return fail(&why, exit),
-    }
-    let exit = carry_out(&directory, &suite).unwrap_or_else(|error| fail(&error.to_string(), Exit::Harness));
+    let vocabulary = super::stores::with_file(suite::vocabulary(), &args.store, &name)?;
+    let suite = read(args, &name, &vocabulary)?;
+    let directory = fresh(&args.out.join("try").join(&suite.system.system))
+        .map_err(|error| Failure::harness(format!("{error}; choose another place with --out DIR")))?;
+    interrupt::watch()?;
+    let version = runner().probe(&suite, &name)?;
+    stdout::print(&format!("{}  {version}\n", suite.system.system));
+    let exit = carry_out(&directory, &suite)?;
     if let Some(command) = next_command(args, &name, &vocabulary).filter(|_| exit == Exit::AsExpected) {
         stdout::print(&format!("\nNow break it: {command}\n"));
     }
-    exit
+    Ok(exit)
 }
 
 /// The command that runs the first suite that fits the store as it was tried. One node has no partition, for example.
@@ -73,13 +64,8 @@ fn next_command(args: &Args, name: &str, vocabulary: &suite::Vocabulary) -> Opti
     Some(command)
 }
 
-fn fail(message: &str, exit: Exit) -> Exit {
-    eprintln!("error: {message}");
-    exit
-}
-
 /// The smallest suite of this store: its `system` is what is tried.
-fn read(args: &Args, name: &str, vocabulary: &suite::Vocabulary) -> Result<suite::Suite, Exit> {
+fn read(args: &Args, name: &str, vocabulary: &suite::Vocabulary) -> Result<suite::Suite, Failure> {
     let text = format!(
         "version: 1\nname: try\nsystem: {{ use: {}, nodes: {} }}\nworkload: {{ kind: register, mix: {{ read: 1, write: 1 }} }}\nduration: 1s\n",
         serde_json::Value::from(name),
@@ -94,7 +80,7 @@ fn read(args: &Args, name: &str, vocabulary: &suite::Vocabulary) -> Result<suite
     );
     read.map(|(mut file, _)| file.suites.swap_remove(0)).map_err(|problems| {
         eprintln!("{problems}");
-        Exit::Usage
+        failure::printed(Exit::Usage)
     })
 }
 

@@ -17,7 +17,9 @@ use checker::properties::{self, PropertyKind};
 use checker::transactions::{self, Consistency, Transactions};
 use checker::verdict::{self, Budget, Verdict};
 use cluster::client::{Client, Completion};
-use cluster::system::{BoxFuture, Capabilities, FileEdit, NodeCommand, NodeId, NodeSpec, System, Unavailable, View};
+use cluster::system::{
+    BoxFuture, Capabilities, FileEdit, NodeCommand, NodeId, NodeSpec, System, Unavailable, View,
+};
 use nemesis::fault::FaultKind;
 use raftkv::raft::io::{Effects, Input, Micros};
 use raftkv::raft::rules::{RuleValue, Rules};

@@ -154,7 +154,6 @@ pub(crate) struct Place {
 }
 
 impl Place {
-    /// A new, empty one.
     pub(crate) fn new() -> Self {
         Self { directory: tempfile::Builder::new().prefix("raftcheck-test-").tempdir().expect("tempdir") }
     }
@@ -163,7 +162,6 @@ impl Place {
         self.directory.path()
     }
 
-    /// Writes a file.
     pub(crate) fn write(&self, name: &str, text: impl AsRef<[u8]>) -> PathBuf {
         let path = self.path().join(name);
         std::fs::write(&path, text).expect("write");

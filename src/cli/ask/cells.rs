@@ -6,23 +6,17 @@
 use std::path::Path;
 use std::time::Instant;
 
+use basics::exit::{Exit, Failure};
+use basics::shell;
+use judge::Judged;
+use report::Silent;
+use runs::{RunRequest, random_seed};
+use suite::Suite;
+
 use crate::catalogue::results::{CellResult, Sample};
 use crate::catalogue::{CatalogueEntry, Runs};
-use crate::exit::Exit;
+use crate::interrupt;
 use crate::interrupt::runner;
-use crate::judge::Judged;
-use crate::report::Silent;
-use crate::runs::{RunRequest, random_seed};
-use crate::suite::Suite;
-use crate::{interrupt, shell};
-
-/// The result of planning or running an entry.
-pub(in crate::cli) enum EntryRun {
-    /// Nothing was run: its cells, with what they expect.
-    Planned(Vec<(String, String)>),
-    /// Runs were made.
-    Run(EntryOutcome),
-}
 
 /// The outcome of the runs of an entry.
 pub(in crate::cli) struct EntryOutcome {
@@ -42,7 +36,6 @@ pub(in crate::cli) struct FinishedCell<'a> {
     pub(in crate::cli) run: Option<&'a Judged>,
 }
 
-/// Runs cells.
 pub(in crate::cli) struct CellRunner<'a> {
     out: &'a Path,
     first_seed: u64,
@@ -54,14 +47,14 @@ impl<'a> CellRunner<'a> {
         Self { out, first_seed: seed.unwrap_or_else(random_seed), runs }
     }
 
-    /// Runs the cells of an entry; all of them if none is named. `Err` says that a named one is not there.
+    /// Runs the cells of an entry; all of them if none is named. Fails if a named one is not there.
     pub(in crate::cli) fn entry(
         &self,
         entry: &CatalogueEntry,
         runs: &Runs,
         names: &[String],
-        mut watch: impl FnMut(&FinishedCell<'_>),
-    ) -> Result<EntryRun, String> {
+        watch: &dyn Fn(&FinishedCell<'_>),
+    ) -> Result<EntryOutcome, Failure> {
         let suites = chosen(entry, runs, names)?;
         let mut results = Vec::new();
         let mut exit = Exit::AsExpected;
@@ -86,7 +79,7 @@ impl<'a> CellRunner<'a> {
             exit = exit.worst(Exit::Interrupted);
             gap = Some("it was interrupted".to_owned());
         }
-        Ok(EntryRun::Run(EntryOutcome { exit, cells: results, gap }))
+        Ok(EntryOutcome { exit, cells: results, gap })
     }
 
     /// Runs a cell as often as it is to be run. Also returns the run to show.
@@ -139,9 +132,7 @@ impl<'a> CellRunner<'a> {
         let seconds = || begun.elapsed().as_secs_f64();
         let version = match runner().probe(suite, &entry.id) {
             Ok(version) => version,
-            Err(crate::exit::Failure { exit, message: why, .. }) => {
-                return (Sample::failed(exit, &why, seconds()), None);
-            }
+            Err(failure) => return (Sample::failed(failure.exit, &failure.message, seconds()), None),
         };
         let cell =
             suite.cell.as_ref().map_or_else(String::new, |cell| format!(" --cell {}", shell::quote(cell)));
@@ -159,25 +150,17 @@ impl<'a> CellRunner<'a> {
     }
 }
 
-/// The cells that would be run.
-pub(super) fn dry(entry: &CatalogueEntry, runs: &Runs, names: &[String]) -> Result<EntryRun, String> {
-    let cells = chosen(entry, runs, names)?.into_iter();
-    Ok(EntryRun::Planned(
-        cells.map(|suite| (suite.cell.clone().unwrap_or_default(), suite.expect.words())).collect(),
-    ))
-}
-
 /// The cells that are meant, with those that they are compared with; all if none is named.
 pub(super) fn chosen<'r>(
     entry: &CatalogueEntry,
     runs: &'r Runs,
     names: &[String],
-) -> Result<Vec<&'r Suite>, String> {
+) -> Result<Vec<&'r Suite>, Failure> {
     let suites = &runs.suite.suites;
     let cells: Vec<&str> = suites.iter().filter_map(|suite| suite.cell.as_deref()).collect();
     if let Some(unknown) = names.iter().find(|name| !cells.contains(&name.as_str())) {
         let cells = if cells.is_empty() { "no cells".to_owned() } else { cells.join(", ") };
-        return Err(format!("{} has no cell `{unknown}`; it has {cells}", entry.id));
+        return Err(Failure::usage(format!("{} has no cell `{unknown}`; it has {cells}", entry.id)));
     }
     let named = |suite: &Suite| suite.cell.as_ref().is_some_and(|cell| names.contains(cell));
     let controls: Vec<&str> =

@@ -5,23 +5,24 @@
 
 pub(super) mod cells;
 mod pick;
-mod show;
+pub(super) mod show;
 mod verdict;
 
 use std::path::PathBuf;
 
-use cells::{CellRunner, EntryOutcome, EntryRun};
+use basics::exit::{Exit, Failure};
+use basics::stdout::print;
+use cells::{CellRunner, EntryOutcome};
 use checker::verdict::counted;
 use clap::ValueEnum;
 use serde_json::json;
+use suite::Language;
 
+use super::failure;
 use crate::catalogue::results::{EntryResult, Results, digest, host};
 use crate::catalogue::{Catalogue, CatalogueEntry, EntryAnswer, GROUPS, QueryResult, Runs, group_title};
-use crate::exit::Exit;
 use crate::interrupt;
 use crate::interrupt::runner;
-use crate::stdout::print;
-use crate::suite::Language;
 
 /// The arguments of `raftcheck ask`.
 #[derive(Clone, Debug, clap::Args)]
@@ -64,74 +65,56 @@ pub(super) struct Args {
     results: Option<PathBuf>,
 }
 
-/// Answers.
-pub(super) fn main(args: &Args) -> Exit {
-    let catalogue = match Catalogue::get() {
-        Ok(catalogue) => catalogue,
-        Err(problem) => return harness(&problem),
-    };
+pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
+    let catalogue = Catalogue::get()?;
     let language = args.lang.or_else(|| language_of(&args.query.join(" "))).unwrap_or_else(language);
-    let entries = match chosen(args, catalogue, language) {
-        Ok(Chosen::Certain(entries)) => entries,
-        Ok(Chosen::Nothing) => {
+    let entries = match chosen(args, catalogue, language)? {
+        Chosen::Certain(entries) => entries,
+        Chosen::Nothing => {
             print(&if args.json { contents(catalogue, language) } else { show::groups(catalogue, language) });
-            return Exit::AsExpected;
+            return Ok(Exit::AsExpected);
         }
-        Ok(Chosen::Unclear(candidates)) => match settle(args, &candidates, language) {
-            picked if picked.is_empty() => return Exit::Usage,
-            picked => picked,
-        },
-        Err(message) => return usage(&message),
+        Chosen::Unclear(candidates) => pick_among(args, &candidates, language)?,
     };
-    if let Err(exit) = possible(args, &entries) {
-        return exit;
-    }
-    if let Err(error) = interrupt::watch() {
-        return harness(&format!("cannot watch for signals: {error}"));
-    }
+    check_arguments(args, &entries)?;
+    interrupt::watch()?;
     let (exit, results) = answer(args, catalogue, &entries, language);
     if args.json {
-        print(&document(&entries, &results, language));
+        print(&format!("{:#}\n", document(&entries, &results, language)));
     }
-    exit
+    Ok(exit)
 }
 
-/// Shows the entries that a query may mean, and returns those that the user picks.
-fn settle<'c>(args: &Args, candidates: &[&'c CatalogueEntry], language: Language) -> Vec<&'c CatalogueEntry> {
-    if candidates.is_empty() {
-        usage(show::nothing_fits(language));
-    }
+/// Shows the entries that a query may mean, and returns those that the user picks. Fails if that is none.
+fn pick_among<'c>(
+    args: &Args,
+    candidates: &[&'c CatalogueEntry],
+    language: Language,
+) -> Result<Vec<&'c CatalogueEntry>, Failure> {
+    let mut picked = Vec::new();
     if args.json {
         print(&unanswered(candidates, language));
     } else if !candidates.is_empty() {
         print(&pick::list(&args.query.join(" "), candidates, language));
-        return pick::choose(candidates, language);
+        picked = pick::choose(candidates, language);
     }
-    Vec::new()
+    if candidates.is_empty() {
+        return Err(Failure::usage(show::nothing_fits(language)));
+    }
+    if picked.is_empty() { Err(failure::printed(Exit::Usage)) } else { Ok(picked) }
 }
 
-fn harness(problem: &str) -> Exit {
-    eprintln!("error: {problem}");
-    Exit::Harness
-}
-
-fn usage(message: &str) -> Exit {
-    eprintln!("error: {message}");
-    Exit::Usage
-}
-
-/// Fails, with a message, if the arguments do not fit these entries, or if what is to come could not be written.
-fn possible(args: &Args, entries: &[&CatalogueEntry]) -> Result<(), Exit> {
-    let unknown = |entry: &&CatalogueEntry| cells::chosen(entry, entry.runs()?, &args.cell).err();
-    if let Some(message) = entries.iter().find_map(unknown) {
-        return Err(usage(&message));
+/// Fails if the arguments do not fit these entries, or if what is to come could not be written.
+fn check_arguments(args: &Args, entries: &[&CatalogueEntry]) -> Result<(), Failure> {
+    for (entry, runs) in entries.iter().filter_map(|entry| Some((entry, entry.runs()?))) {
+        cells::chosen(entry, runs, &args.cell)?;
     }
     if let Some(path) = &args.results {
         if !args.cell.is_empty() || args.dry_run {
-            return Err(usage("--results takes whole questions: leave --cell and --dry-run out"));
+            return Err(Failure::usage("--results takes whole questions: leave --cell and --dry-run out"));
         }
         crate::cli::can_write("--results", path)?;
-        Results::read(path).map_err(|error| harness(&error.to_string()))?;
+        Results::read(path)?;
     }
     let suites = entries.iter().filter_map(|entry| entry.runs()).flat_map(|runs| &runs.suite.suites);
     match args.dry_run {
@@ -169,7 +152,7 @@ enum Chosen<'c> {
     Unclear(Vec<&'c CatalogueEntry>),
 }
 
-fn chosen<'c>(args: &Args, catalogue: &'c Catalogue, language: Language) -> Result<Chosen<'c>, String> {
+fn chosen<'c>(args: &Args, catalogue: &'c Catalogue, language: Language) -> Result<Chosen<'c>, Failure> {
     if args.all {
         let testable = catalogue.entries().filter(|entry| entry.runs().is_some() && is_installed(entry));
         return Ok(Chosen::Certain(testable.collect()));
@@ -183,18 +166,21 @@ fn chosen<'c>(args: &Args, catalogue: &'c Catalogue, language: Language) -> Resu
         return Ok(Chosen::Nothing);
     }
     if of_group(catalogue, query.trim()).is_ok() {
-        return Err(format!("`{query}` is a group: ask --group {}", query.trim().to_uppercase()));
+        return Err(Failure::usage(format!(
+            "`{query}` is a group: ask --group {}",
+            query.trim().to_uppercase()
+        )));
     }
     match catalogue.find(&query) {
         QueryResult::Entries(entries) => Ok(Chosen::Certain(entries)),
         QueryResult::Unclear(candidates) => Ok(Chosen::Unclear(candidates)),
         QueryResult::Nothing => Ok(Chosen::Unclear(Vec::new())),
-        QueryResult::Near(near) => Err(show::nearest(&query, &near, language)),
+        QueryResult::Near(near) => Err(Failure::usage(show::nearest(&query, &near, language))),
         QueryResult::NoNumber(Some((first, last))) => {
-            Err(format!("there is no question {query}; that source has {first} to {last}"))
+            Err(Failure::usage(format!("there is no question {query}; that source has {first} to {last}")))
         }
         QueryResult::NoNumber(None) => {
-            Err(format!("there is no question {query}, nor a source of that number"))
+            Err(Failure::usage(format!("there is no question {query}, nor a source of that number")))
         }
     }
 }
@@ -210,7 +196,10 @@ pub(super) fn is_installed(entry: &CatalogueEntry) -> bool {
 }
 
 /// The entries of a group.
-pub(super) fn of_group<'c>(catalogue: &'c Catalogue, group: &str) -> Result<Vec<&'c CatalogueEntry>, String> {
+pub(super) fn of_group<'c>(
+    catalogue: &'c Catalogue,
+    group: &str,
+) -> Result<Vec<&'c CatalogueEntry>, Failure> {
     let letter = group.to_uppercase();
     let mut letters = letter.chars();
     let known = letters.next().filter(|letter| GROUPS.iter().any(|(known, ..)| known == letter));
@@ -218,13 +207,13 @@ pub(super) fn of_group<'c>(catalogue: &'c Catalogue, group: &str) -> Result<Vec<
         (Some(letter), None) => {
             let entries = catalogue.group(letter);
             if entries.is_empty() {
-                return Err(format!("nothing of group {letter} is written yet"));
+                return Err(Failure::usage(format!("nothing of group {letter} is written yet")));
             }
             Ok(entries)
         }
         _ => {
             let known: Vec<String> = GROUPS.iter().map(|(letter, ..)| letter.to_string()).collect();
-            Err(format!("there is no group `{group}`; the groups are {}", known.join(", ")))
+            Err(Failure::usage(format!("there is no group `{group}`; the groups are {}", known.join(", "))))
         }
     }
 }
@@ -241,9 +230,8 @@ fn answer(
         if args.query.is_empty() { "" } else { show::word(language, "理解为：", "Understood as: ") };
     let one = |at: usize, entry: &&CatalogueEntry, say: &dyn Fn(String)| {
         let say = |text: &str| {
-            if args.json {
-            } else {
-                say(text.to_owned())
+            if !args.json {
+                say(text.to_owned());
             }
         };
         say(if at > 0 { "\n" } else { "" });
@@ -260,7 +248,8 @@ fn answer(
                         language,
                     ));
                 };
-                let run = tried(args, &cell_runner, entry, runs, &say, show);
+                let run = run_cells(args, &cell_runner, entry, runs, &say, &show)
+                    .unwrap_or_else(|failure| (failure::print(failure), None));
                 say(&show::why(runs, language));
                 return run;
             }
@@ -287,30 +276,21 @@ fn answer(
 }
 
 /// Runs the cells of an entry, or says what would be run.
-fn tried(
+fn run_cells(
     args: &Args,
     cell_runner: &CellRunner<'_>,
     entry: &CatalogueEntry,
     runs: &Runs,
     say: &dyn Fn(&str),
-    show: impl Fn(&cells::FinishedCell<'_>),
-) -> (Exit, Option<EntryResult>) {
-    let tried = match args.dry_run {
-        true => cells::dry(entry, runs, &args.cell),
-        false => cell_runner.entry(entry, runs, &args.cell, show),
-    };
-    match tried {
-        Ok(EntryRun::Planned(planned)) => {
-            say(&show::planned(&planned));
-            (Exit::AsExpected, None)
-        }
-        Ok(EntryRun::Run(outcome)) => {
-            let kept = keep(args, entry, runs, &outcome);
-            let result = (!outcome.cells.is_empty()).then(|| result(runs, &outcome));
-            (outcome.exit.worst(kept), result)
-        }
-        Err(message) => (usage(&message), None),
+    show: &dyn Fn(&cells::FinishedCell<'_>),
+) -> Result<(Exit, Option<EntryResult>), Failure> {
+    if args.dry_run {
+        say(&show::planned(&cells::chosen(entry, runs, &args.cell)?));
+        return Ok((Exit::AsExpected, None));
     }
+    let outcome = cell_runner.entry(entry, runs, &args.cell, show)?;
+    let kept = failure::exit_of(keep(args, entry, runs, &outcome));
+    Ok((outcome.exit.worst(kept), (!outcome.cells.is_empty()).then(|| result(runs, &outcome))))
 }
 
 fn result(runs: &Runs, outcome: &EntryOutcome) -> EntryResult {
@@ -319,16 +299,15 @@ fn result(runs: &Runs, outcome: &EntryOutcome) -> EntryResult {
 }
 
 /// Puts the results of an entry into the file that was asked for, at once. What is not whole leaves there what was there.
-fn keep(args: &Args, entry: &CatalogueEntry, runs: &Runs, outcome: &EntryOutcome) -> Exit {
-    let Some(path) = &args.results else { return Exit::AsExpected };
+fn keep(args: &Args, entry: &CatalogueEntry, runs: &Runs, outcome: &EntryOutcome) -> Result<(), Failure> {
+    let Some(path) = &args.results else { return Ok(()) };
     if let Some(gap) = &outcome.gap {
         eprintln!("note: {} was not changed for {}: {gap}", path.display(), entry.id);
-        return Exit::AsExpected;
+        return Ok(());
     }
-    match Results::keep(path, &entry.id, result(runs, outcome)) {
-        Ok(()) => Exit::AsExpected,
-        Err(error) => harness(&format!("the results of {} could not be written: {error}", entry.id)),
-    }
+    Results::keep(path, &entry.id, result(runs, outcome)).map_err(|error| {
+        Failure::harness(format!("the results of {} could not be written: {error}", entry.id))
+    })
 }
 
 /// All questions and their groups as one JSON document.
@@ -337,26 +316,21 @@ fn contents(catalogue: &Catalogue, language: Language) -> String {
     let group =
         |(letter, ..): (char, &str, &str)| json!({ "group": letter, "title": group_title(letter, language) });
     let groups: Vec<serde_json::Value> = GROUPS.into_iter().map(group).collect();
-    let mut document = value(&entries, &Results::default(), language);
+    let mut document = document(&entries, &Results::default(), language);
     document["groups"] = groups.into();
-    format!("{}\n", serde_json::to_string_pretty(&document).unwrap_or_default())
+    format!("{document:#}\n")
 }
 
 /// The document of a query that is not clear. Its candidates have no answers.
 fn unanswered(candidates: &[&CatalogueEntry], language: Language) -> String {
     let candidate = |entry: &&CatalogueEntry| json!({ "id": entry.id, "group": entry.group, "question": entry.question.text(language) });
-    let mut document = value(&[], &Results::default(), language);
+    let mut document = document(&[], &Results::default(), language);
     document["candidates"] = candidates.iter().map(candidate).collect();
     format!("{document:#}\n")
 }
 
-/// Everything as one JSON document.
-fn document(entries: &[&CatalogueEntry], results: &Results, language: Language) -> String {
-    let document = value(entries, results, language);
-    format!("{}\n", serde_json::to_string_pretty(&document).unwrap_or_default())
-}
-
-fn value(entries: &[&CatalogueEntry], results: &Results, language: Language) -> serde_json::Value {
+/// The output of `--json`.
+fn document(entries: &[&CatalogueEntry], results: &Results, language: Language) -> serde_json::Value {
     let entry = |entry: &&CatalogueEntry| {
         let answer = match &entry.answer {
             EntryAnswer::Runs(runs) => runs.suite.question.as_ref().map(|question| &question.answer),

@@ -5,10 +5,11 @@
 use std::fmt::Write as _;
 use std::io::{self, BufRead, IsTerminal, Write as _};
 
+use basics::stdout::{self, print};
+use suite::Language;
+
 use super::show::word;
 use crate::catalogue::{CatalogueEntry, parts};
-use crate::stdout::{self, print};
-use crate::suite::Language;
 
 /// The list of candidates, with numbers.
 pub(super) fn list(query: &str, candidates: &[&CatalogueEntry], language: Language) -> String {

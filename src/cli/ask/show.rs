@@ -5,18 +5,18 @@ use std::io;
 
 use checker::history::visible;
 use checker::verdict::counted;
+use report::Style;
+use suite::{Bilingual, Language, Suite};
 
 use crate::catalogue::results::Results;
 use crate::catalogue::{Catalogue, CatalogueEntry, GROUPS, Runs, group_title};
-use crate::report::Style;
-use crate::suite::{Bilingual, Language};
 
 fn style() -> Style {
     Style::of(&io::stdout())
 }
 
-/// A word of this page in the language.
-pub(super) fn word(language: Language, zh: &'static str, en: &'static str) -> &'static str {
+/// One of two texts, by the language.
+pub(in crate::cli) fn word(language: Language, zh: &'static str, en: &'static str) -> &'static str {
     match language {
         Language::Zh => zh,
         Language::En => en,
@@ -52,7 +52,7 @@ pub(super) fn groups(catalogue: &Catalogue, language: Language) -> String {
     text
 }
 
-/// That the catalogue has nothing on a query.
+/// The error for a query that the catalogue has nothing on.
 pub(super) fn nothing_fits(language: Language) -> &'static str {
     word(
         language,
@@ -61,7 +61,7 @@ pub(super) fn nothing_fits(language: Language) -> &'static str {
     )
 }
 
-/// That no question has this name, and which have similar ones.
+/// The error for an unknown name, with the questions that have similar ones.
 pub(super) fn nearest(query: &str, near: &[&CatalogueEntry], language: Language) -> String {
     let what = word(
         language,
@@ -96,7 +96,6 @@ pub(super) fn question(opening: &str, entry: &CatalogueEntry, language: Language
     text
 }
 
-/// An answer in words.
 pub(super) fn words(answer: &Bilingual, see: &[String], language: Language) -> String {
     let mut text = format!("\n{}\n", answer.text(language).trim_end());
     if !see.is_empty() {
@@ -127,11 +126,13 @@ pub(super) fn not_yet(entry: &CatalogueEntry, catalogue: &Catalogue, language: L
 }
 
 /// Lists the expectation of each cell, for a dry run.
-pub(super) fn planned(cells: &[(String, String)]) -> String {
-    let width = cells.iter().map(|(cell, _)| cell.len()).max().unwrap_or(0);
+pub(super) fn planned(suites: &[&Suite]) -> String {
+    let cells =
+        || suites.iter().map(|suite| (suite.cell.as_deref().unwrap_or_default(), suite.expect.words()));
+    let width = cells().map(|(cell, _)| cell.len()).max().unwrap_or(0);
     let mut text = String::new();
-    for (cell, expected) in cells {
-        let _ = writeln!(text, "  {cell:width$}  {}", in_short(expected));
+    for (cell, expected) in cells() {
+        let _ = writeln!(text, "  {cell:width$}  {}", in_short(&expected));
     }
     text
 }

@@ -4,14 +4,14 @@
 
 use std::fmt::Write;
 
+use basics::exit::Exit;
 use checker::verdict::Verdict;
+use judge::Judged;
+use report::{Style, html};
+use suite::{Claim, Expect, Language};
 
 use super::cells::FinishedCell;
 use super::show::word;
-use crate::exit::Exit;
-use crate::judge::Judged;
-use crate::report::{Style, html};
-use crate::suite::{Claim, Expect, Language};
 
 /// The damage that a violated check means. The order is that of importance to a user of the store.
 const DAMAGE: &[(&str, &str, &str)] = &[
@@ -23,7 +23,7 @@ const DAMAGE: &[(&str, &str, &str)] = &[
     ("stale-read", "客户端读到旧值", "a client read an old value"),
     ("linearizable", "客户端得到错误的结果", "a client got a wrong answer"),
 ];
-/// The same for the checks of the nodes, which tell the cause.
+/// The cause of the damage, by the violated check of the nodes.
 const CAUSES: &[(&str, &str, &str)] = &[
     ("vote-once", "一个节点投了两票", "a node voted twice"),
     ("election-safety", "一个 term 有两个 leader", "a term had two leaders"),
@@ -70,7 +70,7 @@ pub(super) fn cell(cell: &FinishedCell<'_>, situation: &str, language: Language)
     if result.runs > 1 {
         let _ = write!(text, "  ({}/{})", result.as_expected, result.runs);
     }
-    details.extend(cell.run.map(|run| style.faint(&crate::files::shown(&run.directory.join(html::FILE)))));
+    details.extend(cell.run.map(|run| style.faint(&basics::files::shown(&run.directory.join(html::FILE)))));
     details.iter().fold(text + "\n", |text, line| format!("{text}{INDENT}{line}\n"))
 }
 

@@ -11,14 +11,15 @@ use ::checker::generate::{BARS, BenchCase};
 use ::checker::history::History;
 use ::checker::linearizability::{FailedCas, check};
 use ::checker::verdict::{Budget, Verdict};
+use basics::exit::{Exit, Failure};
+use basics::stdout::print;
 use nix::sys::resource::{UsageWho, getrusage};
 use serde::{Deserialize, Serialize};
 
 use super::{greedy, large, porcupine, recorded};
 use crate::cli::child::{self, StderrMode};
-use crate::exit::Exit;
+use crate::cli::failure;
 use crate::interrupt;
-use crate::stdout::print;
 
 /// The arguments of `raftcheck bench checker`.
 #[derive(Clone, Debug, clap::Args)]
@@ -47,7 +48,7 @@ pub(super) struct Args {
 /// Most time and memory that one judgement may take.
 pub(super) const TIME: Duration = Duration::from_secs(60);
 pub(super) const MEMORY_BYTES: usize = 2 << 30;
-/// ... and the textbook search.
+/// Most time and memory that the textbook search may take.
 pub(super) const GREEDY_TIME: Duration = Duration::from_secs(10);
 pub(super) const GREEDY_MEMORY_BYTES: usize = 1 << 30;
 
@@ -67,25 +68,19 @@ struct Measured {
 }
 
 /// Measures and prints the table.
-pub(super) fn main(args: &Args) -> Exit {
+pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     if let Some(case) = args.case {
-        return match BARS.get(case) {
-            Some(case) => {
-                println!("{}", serde_json::to_string(&measure(case, args.repeat)).unwrap_or_default());
-                Exit::AsExpected
-            }
-            None => Exit::Usage,
-        };
+        let case = BARS.get(case).ok_or(failure::printed(Exit::Usage))?;
+        println!("{}", serde_json::to_string(&measure(case, args.repeat)).unwrap_or_default());
+        return Ok(Exit::AsExpected);
     }
     if !args.files.is_empty() {
         return recorded::main(&args.files, args.repeat, args.json);
     }
-    if let Err(error) = interrupt::watch() {
-        return child::failed(&format!("cannot watch for signals: {error}"));
-    }
+    interrupt::watch()?;
     if let Some(source) = &args.porcupine {
-        return porcupine::main(source, args.repeat)
-            .map_or_else(|error| child::failed(&error.to_string()), |()| Exit::AsExpected);
+        porcupine::main(source, args.repeat)?;
+        return Ok(Exit::AsExpected);
     }
     if args.large {
         return large::main(args.repeat, args.json);
@@ -97,21 +92,22 @@ pub(super) fn main(args: &Args) -> Exit {
         ));
     }
     for (number, case) in BARS.iter().enumerate() {
-        match in_a_process(number, args.repeat) {
-            Ok(found) if args.json => {
-                print(&format!("{}\n", serde_json::to_string(&found).unwrap_or_default()))
-            }
-            Ok(found) => print(&row(&found)),
-            Err(error) => return child::failed(&format!("{}: {error}", case.name)),
-        }
+        let found = in_a_process(number, args.repeat)
+            .map_err(|error| Failure::harness(format!("{}: {error}", case.name)))?;
+        print(&if args.json {
+            serde_json::to_string(&found).unwrap_or_default() + "\n"
+        } else {
+            row(&found)
+        });
     }
-    Exit::AsExpected
+    Ok(Exit::AsExpected)
 }
 
-fn in_a_process(case: usize, repeat: u32) -> Result<Measured, String> {
+fn in_a_process(case: usize, repeat: u32) -> Result<Measured, Failure> {
     let arguments = ["bench", "checker", "--case", &case.to_string(), "--repeat", &repeat.to_string()];
-    let output = child::run(&arguments, StderrMode::Shown).map_err(|error| error.to_string())?;
-    serde_json::from_slice(&output.stdout).map_err(|_| format!("no figure came back ({})", output.status))
+    let output = child::run(&arguments, StderrMode::Shown)?;
+    serde_json::from_slice(&output.stdout)
+        .map_err(|_| Failure::harness(format!("no figure came back ({})", output.status)))
 }
 
 fn measure(case: &BenchCase, repeat: u32) -> Measured {

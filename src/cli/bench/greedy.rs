@@ -11,9 +11,8 @@ use std::time::{Duration, Instant};
 
 use checker::history::{Key, Op, Operation, Reply, Value};
 
-/// How a comparison ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Ended {
+enum SearchEnd {
     Decided,
     /// It took more than it was given.
     GaveUp,
@@ -103,7 +102,7 @@ pub(super) fn of_keys<'h>(
     let begun = Instant::now();
     for operations in keys.values() {
         let left = time.checked_sub(begun.elapsed())?;
-        if search(operations, left, memory_bytes) == Ended::GaveUp {
+        if search(operations, left, memory_bytes) == SearchEnd::GaveUp {
             return None;
         }
     }
@@ -111,7 +110,7 @@ pub(super) fn of_keys<'h>(
 }
 
 /// Searches until it has an answer or the time or the memory is up.
-fn search(operations: &[Operation<'_>], time: Duration, memory_bytes: usize) -> Ended {
+fn search(operations: &[Operation<'_>], time: Duration, memory_bytes: usize) -> SearchEnd {
     let begun = Instant::now();
     let known: Vec<&Operation<'_>> = operations
         .iter()
@@ -137,7 +136,7 @@ fn search(operations: &[Operation<'_>], time: Duration, memory_bytes: usize) -> 
     while list.nodes[0].after != 0 {
         steps += 1;
         if steps.is_multiple_of(256) && (begun.elapsed() > time || seen.len() * per_entry > memory_bytes) {
-            return Ended::GaveUp;
+            return SearchEnd::GaveUp;
         }
         let node = list.nodes[at];
         if !node.returns {
@@ -156,13 +155,13 @@ fn search(operations: &[Operation<'_>], time: Duration, memory_bytes: usize) -> 
             continue;
         }
         // A call that has not taken effect returns: the last choice was wrong.
-        let Some((call, before)) = stack.pop() else { return Ended::Decided };
+        let Some((call, before)) = stack.pop() else { return SearchEnd::Decided };
         state = before;
         placed[call / 64] &= !(1 << (call % 64));
         list.give_back(call);
         at = list.nodes[list.of[call].0].after;
     }
-    Ended::Decided
+    SearchEnd::Decided
 }
 
 fn step(state: &Value, operation: &Operation<'_>) -> Option<Value> {

@@ -5,10 +5,9 @@ use std::net::{Ipv4Addr, TcpStream};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
+use basics::exit::Exit;
+use basics::stdout;
 use serde_json::Value as Json;
-
-use crate::exit::Exit;
-use crate::stdout;
 
 /// Groups, the way to shard, and whether leaders are balanced.
 const ROWS: [(u64, &str, &str); 5] =

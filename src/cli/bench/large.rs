@@ -5,19 +5,16 @@
 //! are gone afterwards.
 
 use std::ffi::OsStr;
-use std::path::Path;
-use std::process::ExitStatus;
 use std::time::Instant;
 
+use basics::exit::{Exit, Failure};
+use basics::stdout::print;
 use nix::sys::resource::{UsageWho, getrusage};
 use serde::Serialize;
 
 use super::number;
 use crate::cli::child::{self, StderrMode};
-use crate::exit::Exit;
-use crate::stdout::print;
 
-/// One row.
 struct Case {
     name: &'static str,
     /// For `raftcheck generate history`.
@@ -68,7 +65,7 @@ struct Measured {
 }
 
 /// Measures and prints the table.
-pub(super) fn main(repeat: u32, json: bool) -> Exit {
+pub(super) fn main(repeat: u32, json: bool) -> Result<Exit, Failure> {
     if !json {
         print(&format!(
             "{:52} {:>8} {:>8} {:>8} {:>8} {:>8}  bar\n",
@@ -76,42 +73,44 @@ pub(super) fn main(repeat: u32, json: bool) -> Exit {
         ));
     }
     for case in &CASES {
-        match measure(case, repeat) {
-            Ok(found) if json => print(&format!("{}\n", serde_json::to_string(&found).unwrap_or_default())),
-            Ok(found) => print(&row(&found)),
-            Err(error) => return child::failed(&format!("{}: {error}", case.name)),
-        }
+        let found =
+            measure(case, repeat).map_err(|error| Failure::harness(format!("{}: {error}", case.name)))?;
+        print(&if json { serde_json::to_string(&found).unwrap_or_default() + "\n" } else { row(&found) });
     }
-    Exit::AsExpected
+    Ok(Exit::AsExpected)
 }
 
-fn measure(case: &Case, repeat: u32) -> Result<Measured, String> {
-    let directory = tempfile::tempdir().map_err(|error| error.to_string())?;
+fn measure(case: &Case, repeat: u32) -> Result<Measured, Failure> {
+    let directory = tempfile::tempdir()?;
     let file = directory.path().join("history.edn");
     let mut make: Vec<&OsStr> = ["generate", "history", "--format", "edn", "--out"].map(OsStr::new).to_vec();
     make.push(file.as_os_str());
     make.extend(case.make.iter().map(OsStr::new));
-    let made = run(&make)?;
+    let made = child::run(&make, StderrMode::Dropped)?.status;
     if !made.success() {
-        return Err(format!("the history was not written ({made})"));
+        return Err(Failure::harness(format!("the history was not written ({made})")));
     }
-    let file_mb = size_mb(&file)?;
+    let file_mb = file.metadata()?.len() as f64 / 1e6;
     let mut judge: Vec<&OsStr> = vec![OsStr::new("check"), file.as_os_str()];
     judge.extend(case.judge.iter().map(OsStr::new));
     let (mut times, mut verdict) = (Vec::new(), "");
     for _ in 0..repeat {
         let begun = Instant::now();
-        let ended = run(&judge)?;
+        let ended = child::run(&judge, StderrMode::Dropped)?.status;
         times.push(begun.elapsed().as_secs_f64());
         verdict = match ended.code() {
             Some(0) => "holds",
             Some(2) => "inconclusive",
-            _ => return Err(format!("`raftcheck check` ended otherwise than it should ({ended})")),
+            _ => {
+                return Err(Failure::harness(format!(
+                    "`raftcheck check` ended otherwise than it should ({ended})"
+                )));
+            }
         };
     }
     times.sort_by(f64::total_cmp);
     // Of all children so far: the files grow from case to case.
-    let peak = getrusage(UsageWho::RUSAGE_CHILDREN).map_err(|error| error.to_string())?.max_rss();
+    let peak = getrusage(UsageWho::RUSAGE_CHILDREN).map_err(Failure::harness)?.max_rss();
     let (median_s, memory_mb) = (times[times.len() / 2], peak as f64 * 1024.0 / 1e6);
     Ok(Measured {
         case: case.name,
@@ -125,16 +124,6 @@ fn measure(case: &Case, repeat: u32) -> Result<Measured, String> {
         met: verdict == "holds" && median_s <= case.most_seconds && memory_mb <= case.most_mb,
         verdict,
     })
-}
-
-fn run(arguments: &[&OsStr]) -> Result<ExitStatus, String> {
-    let output = child::run(arguments, StderrMode::Dropped).map_err(|error| error.to_string())?;
-    Ok(output.status)
-}
-
-fn size_mb(file: &Path) -> Result<f64, String> {
-    let found = file.metadata().map_err(|error| error.to_string())?;
-    Ok(found.len() as f64 / 1e6)
 }
 
 fn row(found: &Measured) -> String {

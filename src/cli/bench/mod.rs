@@ -17,11 +17,11 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use Bar::{AtLeast, AtMost};
+use basics::exit::{Exit, Failure};
+use basics::{files, stdout};
 use serde::{Deserialize, Serialize};
 
-use super::child;
-use crate::exit::Exit;
-use crate::{files, interrupt, stdout};
+use crate::interrupt;
 
 /// The arguments of `raftcheck bench`.
 #[derive(Clone, Debug, clap::Args)]
@@ -54,14 +54,18 @@ enum Part {
     Groups,
 }
 
-/// One measured number.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct Sample {
     figure: String,
     value: f64,
 }
 
-/// One row of the table.
+impl Sample {
+    fn new(figure: &str, value: f64) -> Self {
+        Self { figure: figure.to_owned(), value }
+    }
+}
+
 #[derive(Clone, Debug, Serialize)]
 struct Row {
     figure: &'static str,
@@ -101,9 +105,7 @@ const SEEN_CLOCK: &str = "from asking for a clock change until its victim sees i
 /// The project's target, in the unit of the figure.
 #[derive(Clone, Copy, Debug)]
 enum Bar {
-    /// No more than this.
     AtMost(f64),
-    /// No less than this.
     AtLeast(f64),
     /// Nothing: others are compared with it.
     None,
@@ -152,45 +154,33 @@ impl Bar {
 }
 
 /// Measures and prints the table.
-pub(super) fn main(args: &Args) -> Exit {
+pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     match &args.part {
         Some(Part::Checker(args)) => return checker::main(args),
-        Some(Part::Groups) => {
-            return super::hunt::exit(groups::main().map_err(crate::exit::Failure::harness));
-        }
-        Some(Part::Detection(args)) => return super::hunt::exit(detection::main(args)),
+        Some(Part::Groups) => return Ok(groups::main()?),
+        Some(Part::Detection(args)) => return detection::main(args),
         None => {}
     }
     if args.inside {
         return mechanisms::inside();
     }
     if args.victim {
-        return victim::main();
+        return Ok(victim::main());
     }
-    if let Err(error) = files::can_hold_directories(Path::new(".")) {
-        return child::failed(&format!(
-            "runs cannot be written here: {error}; change to a directory of yours"
-        ));
-    }
-    if let Err(error) = interrupt::watch() {
-        return child::failed(&format!("cannot watch for signals: {error}"));
-    }
+    files::can_hold_directories(Path::new(".")).map_err(|error| {
+        Failure::harness(format!("runs cannot be written here: {error}; change to a directory of yours"))
+    })?;
+    interrupt::watch()?;
     let mut samples = Vec::new();
     for round in 1..=args.repeat {
         eprintln!("round {round} of {}", args.repeat);
-        let measured = mechanisms::measure().and_then(|mut found| {
-            found.extend(runs::measure()?);
-            found.extend(writes::measure()?);
-            Ok(found)
-        });
-        match measured {
-            Ok(found) => samples.extend(found),
-            Err(error) => return child::failed(&error),
-        }
+        samples.extend(mechanisms::measure()?);
+        samples.extend(runs::measure()?);
+        samples.extend(writes::measure()?);
     }
     let rows = rows(&samples);
     stdout::print(&if args.json { lines(&rows) } else { table(&rows) });
-    Exit::AsExpected
+    Ok(Exit::AsExpected)
 }
 
 fn rows(samples: &[Sample]) -> Vec<Row> {

@@ -8,6 +8,7 @@ use std::net::{SocketAddr, TcpListener, TcpStream, UdpSocket};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
+use basics::exit::Failure;
 use cluster::control::{Endpoint, Link, LinkRule};
 use cluster::hosts::{Hosts, node_address};
 use cluster::network::{Network, NetworkKind};
@@ -38,14 +39,14 @@ const LISTENING: Duration = Duration::from_millis(10);
 const TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Measures what this host can do; the kernel's bridge is left out where it does not work, `doctor` says why.
-pub(super) fn figures() -> Result<Vec<Sample>, String> {
+pub(super) fn figures() -> Result<Vec<Sample>, Failure> {
     let bridge = cluster::bridge::trial().is_ok();
-    figures_of(bridge).map_err(|error| format!("a network could not be measured: {error}"))
+    figures_of(bridge).map_err(|error| Failure::harness(format!("a network could not be measured: {error}")))
 }
 
 fn figures_of(bridge: bool) -> io::Result<Vec<Sample>> {
     let mut samples = Vec::new();
-    let mut add = |figure: &str, value| samples.push(Sample { figure: figure.to_owned(), value });
+    let mut add = |figure: &str, value| samples.push(Sample::new(figure, value));
     for _ in 0..TURNS {
         let switch_us = round_trip_us(NetworkKind::Switch)?;
         if bridge {

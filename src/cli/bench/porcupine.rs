@@ -9,13 +9,12 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
+use basics::stdout::print;
 use checker::generate::BARS;
 use checker::history::{History, Op, Reply, Value};
 use checker::linearizability::{FailedCas, check};
 use checker::verdict::{Budget, Verdict};
 use serde_json::json;
-
-use crate::stdout::print;
 
 const MODULE: &str = "github.com/anishathalye/porcupine";
 const TIME: Duration = Duration::from_secs(10);
@@ -27,8 +26,8 @@ type Turn = Option<(bool, f64)>;
 /// Prints the table as Markdown. `source` is a copy of Porcupine's repository.
 pub(super) fn main(source: &Path, repeat: u32) -> io::Result<()> {
     let directory = tempfile::tempdir()?;
-    let place = directory.path();
-    build(source, place).map_err(|error| {
+    let folder = directory.path();
+    build(source, folder).map_err(|error| {
         io::Error::other(format!(
             "cannot build Porcupine from {}: {error}. Install Go, and get the source with `git clone https://{MODULE}`",
             source.display()
@@ -38,14 +37,14 @@ pub(super) fn main(source: &Path, repeat: u32) -> io::Result<()> {
     for case in &BARS {
         let history = case.history();
         let Some(input) = input(&history) else { continue };
-        fs::write(place.join("input.json"), input)?;
+        fs::write(folder.join("input.json"), input)?;
         let (mut own, mut other) = (Vec::new(), Vec::new());
         for _ in 0..repeat {
             if !own.contains(&None) {
                 own.push(raftcheck(&history));
             }
             if !other.contains(&None) {
-                other.push(porcupine(place)?);
+                other.push(porcupine(folder)?);
             }
             if crate::interrupt::interrupted() {
                 return Err(io::ErrorKind::Interrupted.into());
@@ -62,14 +61,14 @@ pub(super) fn main(source: &Path, repeat: u32) -> io::Result<()> {
     Ok(())
 }
 
-fn build(source: &Path, place: &Path) -> io::Result<()> {
-    std::os::unix::fs::symlink(source.canonicalize()?, place.join("source"))?;
-    fs::write(place.join("main.go"), include_str!("porcupine.go"))?;
+fn build(source: &Path, folder: &Path) -> io::Result<()> {
+    std::os::unix::fs::symlink(source.canonicalize()?, folder.join("source"))?;
+    fs::write(folder.join("main.go"), include_str!("porcupine.go"))?;
     fs::write(
-        place.join("go.mod"),
+        folder.join("go.mod"),
         format!("module peer\ngo 1.16\nrequire {MODULE} v0.0.0\nreplace {MODULE} => ./source\n"),
     )?;
-    let status = Command::new("go").arg("build").current_dir(place).status()?;
+    let status = Command::new("go").arg("build").current_dir(folder).status()?;
     if status.success() { Ok(()) } else { Err(io::Error::other(format!("`go build` ended with {status}"))) }
 }
 
@@ -112,9 +111,9 @@ fn raftcheck(history: &History) -> Turn {
     }
 }
 
-fn porcupine(place: &Path) -> io::Result<Turn> {
-    let input = File::open(place.join("input.json"))?;
-    let output = Command::new(place.join("peer")).stdin(input).stderr(Stdio::inherit()).output()?;
+fn porcupine(folder: &Path) -> io::Result<Turn> {
+    let input = File::open(folder.join("input.json"))?;
+    let output = Command::new(folder.join("peer")).stdin(input).stderr(Stdio::inherit()).output()?;
     match String::from_utf8_lossy(&output.stdout).trim().split_once(' ') {
         Some(("Unknown", _)) => Ok(None),
         Some((verdict, ms)) => Ok(Some((verdict == "Ok", ms.parse().map_err(io::Error::other)?))),

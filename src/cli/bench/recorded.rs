@@ -7,6 +7,8 @@
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
+use basics::exit::{Exit, Failure};
+use basics::stdout::print;
 use checker::history::formats::{self, CasFailure, Specification};
 use checker::linearizability::{FailedCas, check_recording};
 use checker::verdict::{Budget, Verdict};
@@ -15,8 +17,6 @@ use serde::Serialize;
 use super::checker::{GREEDY_MEMORY_BYTES, GREEDY_TIME, MEMORY_BYTES, TIME};
 use super::{greedy, number};
 use crate::cli::check;
-use crate::exit::Exit;
-use crate::stdout::print;
 
 /// The times measured for one file, or for all files.
 #[derive(Debug, Serialize)]
@@ -32,7 +32,7 @@ struct Measured {
 }
 
 /// Measures and prints the table.
-pub(super) fn main(files: &[PathBuf], repeat: u32, json: bool) -> Exit {
+pub(super) fn main(files: &[PathBuf], repeat: u32, json: bool) -> Result<Exit, Failure> {
     if !json {
         print(&format!(
             "{:48} {:>10} {:>10} {:>10} {:>10}  {:>11}  verdict\n",
@@ -41,21 +41,15 @@ pub(super) fn main(files: &[PathBuf], repeat: u32, json: bool) -> Exit {
     }
     let mut all = Vec::new();
     for file in files {
-        match measure(file, repeat) {
-            Ok(found) => {
-                show(&found, json);
-                all.push(found);
-            }
-            Err(problem) => {
-                eprintln!("error: {}{problem}", file.display());
-                return Exit::Usage;
-            }
-        }
+        let found = measure(file, repeat)
+            .map_err(|problem| Failure::usage(format!("{}{problem}", file.display())))?;
+        show(&found, json);
+        all.push(found);
     }
     if all.len() > 1 {
         show(&sum(&all), json);
     }
-    Exit::AsExpected
+    Ok(Exit::AsExpected)
 }
 
 /// Fails with what follows the name of the file in a message.
@@ -72,7 +66,7 @@ fn measure(file: &Path, repeat: u32) -> Result<Measured, String> {
     drop(text);
     let specification = Specification::detect(&recorded)
         .and_then(|found| found.settle(&mut recorded, reading.nil_reads).map(|()| found))
-        .map_err(|misfit| place(misfit.function.line, misfit.function.column, &misfit))?;
+        .map_err(|unknown| place(unknown.function.line, unknown.function.column, &unknown))?;
     let failed_cas = match reading.cas_failure {
         CasFailure::NothingHappened => FailedCas::Drop,
         CasFailure::Mismatch => FailedCas::Observe,

@@ -2,21 +2,22 @@
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
+use basics::exit::{Exit, Failure};
 use checker::trace::{TraceBuilder, TraceEventKind, TracedRole};
+use judge::Judged;
 use nix::sys::resource::{UsageWho, getrusage};
+use recording::processor_ns;
+use records::Phase;
+use records::rundir::RunDir;
+use records::{RunRecord, Started};
+use report::Silent;
+use runs::RunRequest;
 use tempfile::TempDir;
 
 use super::{END, INSIDE_MEMORY, LEADER, OUTSIDE_MEMORY, PROCESSOR, RATE, Sample};
-use crate::events::Phase;
-use crate::exit::Exit;
+use crate::cli::failure;
+use crate::interrupt;
 use crate::interrupt::runner;
-use crate::judge::Judged;
-use crate::recording::processor_ns;
-use crate::records::{RunRecord, Started};
-use crate::report::Silent;
-use crate::rundir::RunDir;
-use crate::runs::RunRequest;
-use crate::{interrupt, suite};
 
 /// Five nodes with default timers, and faults, as in the suites.
 const FAULTS: &str = "\
@@ -46,59 +47,53 @@ checks: [linearizable]
 expect: safe
 ";
 
-pub(super) fn measure() -> Result<Vec<Sample>, String> {
+pub(super) fn measure() -> Result<Vec<Sample>, Failure> {
     let mut samples = with_faults()?;
     samples.extend(under_load()?);
-    let memory =
-        getrusage(UsageWho::RUSAGE_SELF).map_err(|error| error.to_string())?.max_rss() as f64 / 1024.0;
-    samples.push(sample(OUTSIDE_MEMORY, memory));
+    let memory = getrusage(UsageWho::RUSAGE_SELF).map_err(Failure::harness)?.max_rss() as f64 / 1024.0;
+    samples.push(Sample::new(OUTSIDE_MEMORY, memory));
     Ok(samples)
 }
 
-fn sample(figure: &str, value: f64) -> Sample {
-    Sample { figure: figure.to_owned(), value }
-}
-
-fn with_faults() -> Result<Vec<Sample>, String> {
+fn with_faults() -> Result<Vec<Sample>, Failure> {
     let (begun, spent) = (now(), processor_ns());
     let Measured { judged, dir, _out } = run(FAULTS)?;
     let (ended, judging_ns) = (now(), processor_ns() - spent);
-    let started: Started = dir.read_json("started.json").map_err(|error| error.to_string())?;
-    let record: RunRecord = dir.read_json("run.json").map_err(|error| error.to_string())?;
+    let started: Started = dir.read_json("started.json")?;
+    let record: RunRecord = dir.read_json("run.json")?;
     let leader = first_leader(&dir, &started)?;
     let leader_ms = (started.unix_ns.saturating_sub(begun) + leader) as f64 / 1e6;
     let calls = judged.calls.ok + judged.calls.failed + judged.calls.unknown;
     let last_operation = started.unix_ns + judged.lasted;
     Ok(vec![
-        sample(LEADER, leader_ms),
-        sample(PROCESSOR, (record.processor_ns + judging_ns) as f64 / 1e9 * 10_000.0 / calls as f64),
-        sample(END, ended.saturating_sub(last_operation) as f64 / 1e9),
-        sample(INSIDE_MEMORY, record.peak_memory_bytes as f64 / f64::from(1 << 20)),
+        Sample::new(LEADER, leader_ms),
+        Sample::new(PROCESSOR, (record.processor_ns + judging_ns) as f64 / 1e9 * 10_000.0 / calls as f64),
+        Sample::new(END, ended.saturating_sub(last_operation) as f64 / 1e9),
+        Sample::new(INSIDE_MEMORY, record.peak_memory_bytes as f64 / f64::from(1 << 20)),
     ])
 }
 
-fn under_load() -> Result<Vec<Sample>, String> {
+fn under_load() -> Result<Vec<Sample>, Failure> {
     let Measured { judged, dir, _out } = run(LOAD)?;
-    let record: RunRecord = dir.read_json("run.json").map_err(|error| error.to_string())?;
+    let record: RunRecord = dir.read_json("run.json")?;
     let at = |phase| record.phases.iter().find(|record| record.phase == phase).map(|record| record.at);
     let (Some(from), Some(to)) = (at(Phase::WarmUp), at(Phase::FinalReads)) else {
-        return Err(format!("the load run did not get to its end: {}", judged.headline));
+        return Err(Failure::harness(format!("the load run did not get to its end: {}", judged.headline)));
     };
-    Ok(vec![sample(RATE, judged.calls.ok as f64 * 1e9 / (to - from) as f64)])
+    Ok(vec![Sample::new(RATE, judged.calls.ok as f64 * 1e9 / (to - from) as f64)])
 }
 
 /// Nanoseconds since the start of the run at which the first node became leader.
-fn first_leader(dir: &RunDir, started: &Started) -> Result<u64, String> {
+fn first_leader(dir: &RunDir, started: &Started) -> Result<u64, Failure> {
     let mut builder = TraceBuilder::new(started.clock_origin);
-    for (node, directory) in dir.node_dirs().map_err(|error| error.to_string())? {
-        let text =
-            std::fs::read(crate::records::trace_file(&directory)).map_err(|error| error.to_string())?;
-        builder.read(&node, text.split(|byte| *byte == b'\n')).map_err(|error| error.to_string())?;
+    for (node, directory) in dir.node_dirs()? {
+        let text = std::fs::read(records::trace_file(&directory))?;
+        builder.read(&node, text.split(|byte| *byte == b'\n')).map_err(Failure::harness)?;
     }
     let trace = builder.finish();
     let leads =
         trace.events.iter().find(|event| matches!(event.what, TraceEventKind::Role(TracedRole::Leader, _)));
-    leads.map(|event| event.time).ok_or_else(|| "no node ever led".to_owned())
+    leads.map(|event| event.time).ok_or_else(|| Failure::harness("no node ever led"))
 }
 
 /// A run and its directory, which goes with this value.
@@ -109,27 +104,22 @@ pub(super) struct Measured {
 }
 
 /// Makes a run of this suite, which must come out as expected.
-pub(super) fn run(text: &str) -> Result<Measured, String> {
-    let out = tempfile::Builder::new()
-        .prefix("raftcheck-bench-")
-        .tempdir_in(".")
-        .map_err(|error| error.to_string())?;
-    let suite = suite::read("bench", text.as_bytes(), &[], &suite::vocabulary())
-        .map_err(|problems| problems.to_string())?;
-    let judged = runner()
-        .execute(&RunRequest::new(&suite, text, "raftcheck bench", 1), out.path(), &Silent)
-        .map_err(|failure| failure.message)?;
+pub(super) fn run(text: &str) -> Result<Measured, Failure> {
+    let out = tempfile::Builder::new().prefix("raftcheck-bench-").tempdir_in(".")?;
+    let suite = suite::read("bench", text.as_bytes(), &[], &suite::vocabulary()).map_err(Failure::harness)?;
+    let judged =
+        runner().execute(&RunRequest::new(&suite, text, "raftcheck bench", 1), out.path(), &Silent)?;
     if interrupt::interrupted() {
-        return Err("interrupted".to_owned());
+        return Err(failure::printed(Exit::Interrupted));
     }
     if judged.exit != Exit::AsExpected {
-        return Err(format!(
+        return Err(Failure::harness(format!(
             "the run for the figures went wrong: {} ({})",
             judged.headline,
             out.keep().display()
-        ));
+        )));
     }
-    let dir = RunDir::open(&judged.directory).map_err(|error| error.to_string())?;
+    let dir = RunDir::open(&judged.directory)?;
     Ok(Measured { judged, dir, _out: out })
 }
 

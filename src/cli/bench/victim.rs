@@ -6,16 +6,16 @@ use std::io::{self, Write};
 use std::path::Path;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
+use basics::exit::{Exit, Failure};
 use cluster::clock::{ClockFamily, ClockSetting, ClockShift, NodeClock, TRUE_SPEED_PPM};
 use cluster::control::NodeSignal;
 use cluster::hosts::Hosts;
 use cluster::process::{Interposers, NodeProcess, ProcessHome};
+use recording::raw_now;
 use stores::system::{NodeCommand, NodeId};
 
 use super::{SEEN_CLOCK, Sample};
-use crate::exit::Exit;
 use crate::interrupt::runner;
-use crate::recording::raw_now;
 
 /// Changes whose effect is looked for.
 const CHANGES: usize = 40;
@@ -52,55 +52,56 @@ pub(super) fn main() -> Exit {
 }
 
 /// How long after each change was asked for the victim saw it.
-pub(super) async fn figures() -> Result<Vec<Sample>, String> {
-    let (hosts, _ports) = Hosts::build(1).map_err(|error| error.to_string())?;
-    let netns = hosts.node(NodeId(1)).ok_or("the host is not there")?;
-    let directory = tempfile::tempdir().map_err(|error| error.to_string())?;
-    let place = ProcessHome {
+pub(super) async fn figures() -> Result<Vec<Sample>, Failure> {
+    let (hosts, _ports) = Hosts::build(1).map_err(Failure::harness)?;
+    let netns = hosts.node(NodeId(1)).ok_or_else(|| Failure::harness("the host is not there"))?;
+    let directory = tempfile::tempdir()?;
+    let home = ProcessHome {
         directory: directory.path().to_owned(),
         stdout: directory.path().join("stdout"),
         stderr: directory.path().join("stderr"),
     };
-    let program = runner().executable().map_err(|error| error.to_string())?;
+    let program = runner().executable()?;
     let command = NodeCommand { program, args: vec!["bench".into(), "--victim".into()], env: Vec::new() };
-    let clock = NodeClock::new().map_err(|error| error.to_string())?;
-    let under = Interposers { clock: Some(&clock), ..Interposers::default() };
-    let victim = NodeProcess::spawn(&command, netns, &place, under).map_err(|error| error.to_string())?;
-    let changes = changes(&clock, &place.stdout).await;
+    let clock = NodeClock::new().map_err(Failure::harness)?;
+    let interposers = Interposers { clock: Some(&clock), ..Interposers::default() };
+    let victim = NodeProcess::spawn(&command, netns, &home, interposers).map_err(Failure::harness)?;
+    let changes = changes(&clock, &home.stdout).await;
     let _ = victim.signal(NodeSignal::Kill);
     victim.exited().await;
-    let sample = |us| Sample { figure: SEEN_CLOCK.to_owned(), value: us };
-    changes.map(|changes| changes.into_iter().map(sample).collect())
+    Ok(changes?.into_iter().map(|us| Sample::new(SEEN_CLOCK, us)).collect())
 }
 
-async fn changes(clock: &NodeClock, said: &Path) -> Result<Vec<f64>, String> {
+async fn changes(clock: &NodeClock, output: &Path) -> Result<Vec<f64>, Failure> {
     let shift = ClockShift::By(STEP_NS);
     let later = ClockSetting { shift, speed_ppm: TRUE_SPEED_PPM, strobe: None };
-    line(said, 0).await?;
+    line(output, 0).await?;
     let mut found = Vec::new();
     for change in 1..=CHANGES {
         // A clock changes again only after a tick of its coarse twin, and what is measured is one change.
         tokio::time::sleep(APART).await;
         let asked = raw_now();
-        clock.set(ClockFamily::Wall, &later).map_err(|error| error.to_string())?;
-        let seen = line(said, change).await?;
+        clock.set(ClockFamily::Wall, &later).map_err(Failure::harness)?;
+        let seen = line(output, change).await?;
         found.push(seen.saturating_sub(asked) as f64 / 1e3);
     }
     Ok(found)
 }
 
 /// The victim's line of this number, as soon as it is there.
-async fn line(said: &Path, number: usize) -> Result<u64, String> {
+async fn line(output: &Path, number: usize) -> Result<u64, Failure> {
     let deadline = Instant::now() + TIMEOUT;
     loop {
-        let text = std::fs::read_to_string(said).unwrap_or_default();
+        let text = std::fs::read_to_string(output).unwrap_or_default();
         // A line that is not whole yet does not end.
         let whole = text.rsplit_once('\n').map_or("", |(whole, _)| whole);
         if let Some(line) = whole.lines().nth(number) {
-            return line.parse().map_err(|_| format!("the victim said {line:?}"));
+            return line.parse().map_err(|_| Failure::harness(format!("the victim said {line:?}")));
         }
         if Instant::now() > deadline {
-            return Err(format!("a program did not see change {number} of its clock within {TIMEOUT:?}"));
+            return Err(Failure::harness(format!(
+                "a program did not see change {number} of its clock within {TIMEOUT:?}"
+            )));
         }
         tokio::time::sleep(LOOK_INTERVAL).await;
     }

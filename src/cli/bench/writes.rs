@@ -2,11 +2,12 @@
 //!
 //! Invariant: the runs are alike but for the network, and are made one after the other.
 
+use basics::exit::Failure;
 use checker::history::jsonl;
+use records::rundir::RunDir;
 
 use super::runs::{self, Measured};
 use super::{Sample, WRITE, WRITE_RATIO};
-use crate::rundir::RunDir;
 
 /// One client that writes as fast as it is answered, to the leader or to who knows it.
 const WRITES: &str = "\
@@ -21,29 +22,29 @@ expect: safe
 ";
 
 /// The median of a write through the switch, and by how much it is above that over the kernel's bridge, in percent.
-pub(super) fn measure() -> Result<Vec<Sample>, String> {
+pub(super) fn measure() -> Result<Vec<Sample>, Failure> {
     let switch = median_us("switch")?;
-    let mut samples = vec![Sample { figure: WRITE.to_owned(), value: switch }];
+    let mut samples = vec![Sample::new(WRITE, switch)];
     // A host without the bridge has no such figure; `doctor` says why. A trial needs a sandbox of its own: the run tells.
     if let Ok(kernel) = median_us("kernel") {
-        samples.push(Sample { figure: WRITE_RATIO.to_owned(), value: (switch / kernel - 1.0) * 100.0 });
+        samples.push(Sample::new(WRITE_RATIO, (switch / kernel - 1.0) * 100.0));
     }
     Ok(samples)
 }
 
-fn median_us(network: &str) -> Result<f64, String> {
+fn median_us(network: &str) -> Result<f64, Failure> {
     let Measured { dir, _out, .. } = runs::run(&WRITES.replace("NETWORK", network))?;
     let mut times = times_ns(&dir)?;
     times.sort_unstable();
-    let median = times.get(times.len() / 2).ok_or("no write was acknowledged")?;
+    let median = times.get(times.len() / 2).ok_or_else(|| Failure::harness("no write was acknowledged"))?;
     Ok(*median as f64 / 1e3)
 }
 
 /// How long each acknowledged call took.
-fn times_ns(dir: &RunDir) -> Result<Vec<u64>, String> {
-    let text = std::fs::read(dir.file("history.jsonl")).map_err(|error| error.to_string())?;
-    let (history, _) = jsonl::read(text.split(|byte| *byte == b'\n')).map_err(|error| error.to_string())?;
-    let operations = history.operations().map_err(|error| error.to_string())?;
+fn times_ns(dir: &RunDir) -> Result<Vec<u64>, Failure> {
+    let text = std::fs::read(dir.file("history.jsonl"))?;
+    let (history, _) = jsonl::read(text.split(|byte| *byte == b'\n')).map_err(Failure::harness)?;
+    let operations = history.operations().map_err(Failure::harness)?;
     let took = operations.iter().filter_map(|one| Some(one.acknowledged()?.time - one.invoked.time));
     Ok(took.collect())
 }

@@ -9,13 +9,13 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
+use basics::exit::{Exit, Failure};
+use basics::files::named;
+use basics::{shell, stdout};
 use checker::verdict::counted;
 
 use crate::catalogue::Catalogue;
 use crate::catalogue::results::{Results, digest};
-use crate::exit::Exit;
-use crate::files::named;
-use crate::{shell, stdout};
 
 /// The file with the results, in the book's directory.
 const RESULTS: &str = "results.json";
@@ -35,33 +35,23 @@ pub(super) struct Args {
 }
 
 /// Writes the book, or compares it.
-pub(super) fn main(args: &Args) -> Exit {
-    match carry_out(args) {
-        Ok(exit) => exit,
-        Err(problem) => {
-            eprintln!("error: {problem}");
-            Exit::Harness
-        }
-    }
-}
-
-fn carry_out(args: &Args) -> Result<Exit, String> {
+pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let catalogue = Catalogue::get()?;
     let path = args.results.clone().unwrap_or_else(|| args.out.join(RESULTS));
-    let results = Results::read(&path).map_err(|error| error.to_string())?;
+    let results = Results::read(&path)?;
     if results.entries.is_empty() {
         let again = shell::path(&path);
         eprintln!("note: {} has no results: raftcheck ask --all --results {again}", path.display());
     }
     let pages = pages(catalogue, &results);
     if args.check {
-        return Ok(check(args, &path, catalogue, &results, &pages));
+        return check(args, &path, catalogue, &results, &pages);
     }
     for (name, text) in &pages {
-        write(&args.out.join(name), text).map_err(|error| error.to_string())?;
+        write(&args.out.join(name), text)?;
     }
-    for stale in leftovers(&args.out, &pages).map_err(|error| error.to_string())? {
-        fs::remove_file(&stale).map_err(|error| named(&stale, error).to_string())?;
+    for stale in leftovers(&args.out, &pages)? {
+        fs::remove_file(&stale).map_err(|error| named(&stale, error))?;
     }
     stdout::print(&format!("{} in {}\n", counted(pages.len() as u64, "pages"), args.out.display()));
     Ok(Exit::AsExpected)
@@ -74,10 +64,10 @@ fn check(
     catalogue: &Catalogue,
     results: &Results,
     pages: &BTreeMap<String, String>,
-) -> Exit {
+) -> Result<Exit, Failure> {
     if !args.out.is_dir() {
-        eprintln!("error: there is no book in {}: `raftcheck book` writes it", args.out.display());
-        return Exit::Differs;
+        let message = format!("there is no book in {}: `raftcheck book` writes it", args.out.display());
+        return Err(Failure::new(Exit::Differs, message));
     }
     let mut wrong = Vec::new();
     for (name, text) in pages {
@@ -97,7 +87,7 @@ fn check(
     for problem in &wrong {
         eprintln!("error: {problem}");
     }
-    if wrong.is_empty() { Exit::AsExpected } else { Exit::Differs }
+    Ok(if wrong.is_empty() { Exit::AsExpected } else { Exit::Differs })
 }
 
 /// Lists the results that are older than their suite or have no suite, and the suites that were never run.

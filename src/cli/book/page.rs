@@ -4,17 +4,17 @@
 
 use std::fmt::Write as _;
 
+use suite::Language;
+
 use crate::catalogue::results::{CellResult, EntryResult, Results, digest};
 use crate::catalogue::{Catalogue, CatalogueEntry, EntryAnswer, GROUPS, Runs, group_title};
-use crate::suite::Language;
+use crate::cli::ask::show::word;
 
-/// Both languages.
 pub(super) const LANGUAGES: [Language; 2] = [Language::Zh, Language::En];
 
 const GENERATED: &str =
     "<!-- Written by `raftcheck book` from the suites and from results.json. Do not edit. -->\n";
 
-/// The folder of a language.
 pub(super) fn folder(language: Language) -> &'static str {
     match language {
         Language::Zh => "zh",
@@ -22,16 +22,9 @@ pub(super) fn folder(language: Language) -> &'static str {
     }
 }
 
-/// The page of a group.
+/// The file name of the page of a group.
 pub(super) fn file(group: char) -> String {
     format!("group-{}.md", group.to_ascii_lowercase())
-}
-
-fn word(language: Language, zh: &'static str, en: &'static str) -> &'static str {
-    match language {
-        Language::Zh => zh,
-        Language::En => en,
-    }
 }
 
 /// The first page: what there is, and how much of it came out as expected.

@@ -1,5 +1,6 @@
 //! A recorded history of logs, ids or echoes, from its operations to a verdict.
 
+use basics::exit::Exit;
 use checker::history::formats::Recorded;
 use checker::history::visible;
 use checker::properties::RecordedExercise;
@@ -10,7 +11,6 @@ use super::history::Cost;
 use super::names::ProcessNames;
 use super::options::Options;
 use super::show::{self, RenderedHistory};
-use crate::exit::Exit;
 
 /// Judges the history. `None` if it is of another workload, or if the user has named a model.
 pub(super) fn check(
@@ -63,8 +63,9 @@ pub(super) fn check(
 
 /// Says what was not done.
 fn left_out(exercise: RecordedExercise, options: &Options) -> Vec<String> {
-    let showing = [(options.showing.html.is_some(), "--html"), (options.showing.explain, "--explain")];
-    let unused = showing.into_iter().filter_map(|(given, option)| given.then_some(option));
+    let display_options =
+        [(options.display.html.is_some(), "--html"), (options.display.explain, "--explain")];
+    let unused = display_options.into_iter().filter_map(|(given, option)| given.then_some(option));
     let unused = unused.chain(options.first_for_operations());
     let mut remarks: Vec<String> = unused
         .map(|option| format!("{option} was left out: it is not for the workload {}", exercise.name()))

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
+use basics::exit::{Exit, Failure};
 use checker::history::formats::{
     self, CasFailure, Clock, Format, Keys, ReadError, Reading, Recorded, Specification, UnknownFunction,
 };
@@ -12,19 +13,20 @@ use checker::history::{ProcessId, Recording, Tally, Value};
 use checker::linearizability::{self, FailedCas};
 use checker::transactions::Isolation;
 use checker::verdict::{Budget, Cause, Evidence, Verdict, counted};
+use judge::JudgeLimits;
+use stores::facts::Exercise;
 
 use super::deadline::Deadline;
+use super::display::{self, JudgedOperations};
 use super::input::{self, HistoryInput};
-use super::maelstrom::{MaelstromTest, Workload};
+use super::maelstrom::MaelstromTest;
 use super::names::ProcessNames;
 use super::options::{Options, YesNo};
-use super::picture::{self, JudgedOperations};
 use super::show::{self, RenderedHistory};
 use super::{encoding, transactions};
 use crate::cli::OutputFormat;
+use crate::cli::failure;
 use crate::cli::model::ModelOption;
-use crate::exit::Exit;
-use crate::judge::JudgeLimits;
 
 /// A judged history, and how it was understood.
 pub(super) struct JudgedHistory {
@@ -48,20 +50,17 @@ pub(super) struct JudgedHistory {
 
 /// Judges the histories and shows the results.
 pub(super) fn check_all(files: &[PathBuf], options: &Options, output: OutputFormat) -> Exit {
-    let input_count = if files.len() > 1 { InputCount::Others } else { InputCount::Alone };
+    let input_count = if files.len() > 1 { InputCount::Several } else { InputCount::One };
     let mut all = Vec::new();
     let mut exits = Vec::new();
     for file in files {
         match check_in_time(file, options, input_count) {
-            Ok(shown) => {
-                exits.push(shown.exit);
-                show::judged(&shown, output);
-                all.push(shown.value);
+            Ok(rendered) => {
+                exits.push(rendered.exit);
+                show::judged(&rendered, output);
+                all.push(rendered.value);
             }
-            Err(problem) => {
-                eprintln!("error: {problem}");
-                exits.push(Exit::Usage);
-            }
+            Err(failure) => exits.push(failure::print(failure)),
         }
     }
     show::finished(all, &exits, output);
@@ -71,25 +70,28 @@ pub(super) fn check_all(files: &[PathBuf], options: &Options, output: OutputForm
 /// Whether the options that were typed are for one history or for several, to some of which they may mean nothing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum InputCount {
-    /// This is the only one.
-    Alone,
-    /// It is one of those in a store, or of several that were named.
-    Others,
+    One,
+    /// The histories of a store, or several that were named.
+    Several,
 }
 
 impl InputCount {
     /// The note about an option that does not apply to this history. It is an error if there is no other input that the option
     /// could be meant for.
-    pub(super) fn left_out(self, name: &str, option: &str, why: &str) -> Result<String, String> {
+    pub(super) fn left_out(self, name: &str, option: &str, why: &str) -> Result<String, Failure> {
         match self {
-            InputCount::Alone => Err(format!("{name}: {option} is for {why}")),
-            InputCount::Others => Ok(format!("{option} was left out here: it is for {why}")),
+            InputCount::One => Err(Failure::usage(format!("{name}: {option} is for {why}"))),
+            InputCount::Several => Ok(format!("{option} was left out here: it is for {why}")),
         }
     }
 }
 
 /// Judges a history, and ends soon after its time limit whatever happens.
-fn check_in_time(file: &Path, options: &Options, input_count: InputCount) -> Result<RenderedHistory, String> {
+fn check_in_time(
+    file: &Path,
+    options: &Options,
+    input_count: InputCount,
+) -> Result<RenderedHistory, Failure> {
     let (begun, limits) = (Instant::now(), options.limits());
     let unexplained = Arc::new(OnceLock::new());
     let own = (file.to_owned(), options.clone(), Arc::clone(&unexplained));
@@ -99,16 +101,16 @@ fn check_in_time(file: &Path, options: &Options, input_count: InputCount) -> Res
         // The time limit includes reading the file.
         let expired = || limits.timeout.is_some_and(|timeout| begun.elapsed() >= timeout);
         let budget = Budget { expired: &expired, memory_bytes: limits.memory };
-        let keep = |shown: &RenderedHistory| drop(unexplained.set(shown.clone()));
+        let keep = |rendered: &RenderedHistory| drop(unexplained.set(rendered.clone()));
         check(file, options, input_count, Cost { begun, budget, limits: &limits, keep: &keep })
     };
     Deadline::after(limits.timeout).wait_for(work).unwrap_or_else(|| {
         let name = input::name(file);
-        if let Some(shown) = unexplained.get() {
-            if options.showing.is_wanted() {
+        if let Some(rendered) = unexplained.get() {
+            if options.display.is_wanted() {
                 eprintln!("note: {name}: the --timeout ended before the verdict was explained");
             }
-            return Ok(shown.clone());
+            return Ok(rendered.clone());
         }
         let budget = Budget { expired: &|| true, memory_bytes: limits.memory };
         let cost = Cost { begun, budget, limits: &limits, keep: &|_| {} };
@@ -119,7 +121,7 @@ fn check_in_time(file: &Path, options: &Options, input_count: InputCount) -> Res
 }
 
 /// The typed options, and those that follow from a test of Maelstrom.
-fn completed(options: &Options, test: &MaelstromTest, input: &HistoryInput) -> Result<Options, String> {
+fn completed(options: &Options, test: &MaelstromTest, input: &HistoryInput) -> Result<Options, Failure> {
     let mut options = options.clone();
     let (name, head) = (&input.name, &input.head);
     // Other tests may have that name too, so the values must be pairs.
@@ -127,12 +129,12 @@ fn completed(options: &Options, test: &MaelstromTest, input: &HistoryInput) -> R
         let lines = &head[..head.iter().rposition(|byte| *byte == b'\n').unwrap_or(0)];
         formats::read(format, lines, &Reading { keys: Keys::Independent, ..Reading::default() }).is_ok()
     };
-    if test.workload == Some(Workload::LinKv) && formats::detect(head).is_some_and(has_pairs) {
+    if test.workload == Some(Exercise::LinKv) && formats::detect(head).is_some_and(has_pairs) {
         options.independent.get_or_insert(YesNo::Yes);
     }
     if options.consistency.is_none() && options.specification().is_none() {
         options.consistency = test.level().map_err(|level| {
-            format!("{name}: its jepsen.log asks for {level}, which raftcheck does not judge. Name a level with --consistency")
+            Failure::usage(format!("{name}: its jepsen.log asks for {level}, which raftcheck does not judge. Name a level with --consistency"))
         })?;
     }
     Ok(options)
@@ -143,29 +145,30 @@ fn check(
     options: &Options,
     input_count: InputCount,
     cost: Cost<'_>,
-) -> Result<RenderedHistory, String> {
+) -> Result<RenderedHistory, Failure> {
     let input = HistoryInput::open(file)?;
     let name = input.name.clone();
     let test = MaelstromTest::of(file, options.workload);
     let is_own = formats::detect(&input.head) == Some(Format::Raftcheck);
     let options = &if is_own { options.clone() } else { completed(options, &test, &input)? };
     let advice = encoding::advice(&input.head).unwrap_or_default();
+    let with_advice = |failure: Failure| Failure::new(failure.exit, failure.message + advice);
     if let Some(objects) =
         options.objects(|| checker::transactions::objects_in(&input.head)).filter(|_| !is_own)
     {
         return transactions::check(name, (&mut input.into_text(), objects), (&cost, input_count), options)
-            .map_err(|problem| problem + advice);
+            .map_err(with_advice);
     }
     let format = options
         .format(formats::detect(&input.head))
-        .ok_or_else(|| format!("{name}:1:1: {}", input::strange(&input.head)))?;
+        .ok_or_else(|| Failure::usage(format!("{name}:1:1: {}", input::why_no_history(&input.head))))?;
     let reading = options.reading(format);
     let mut recorded = match formats::read_from(format, &mut input.into_text(), &reading, &cost.budget) {
         Ok(recorded) => recorded,
         Err(ReadError::Spent(cause)) => {
             return Ok(show::unread(&name, show::PROPERTY, cause, &cost, options));
         }
-        Err(error) => return Err(unreadable(&name, &error) + advice),
+        Err(error) => return Err(with_advice(unreadable(&name, &error))),
     };
     if let Some(judged) =
         is_own.then(|| transactions::check_own(&name, &recorded, (&cost, input_count), options)).flatten()
@@ -173,36 +176,36 @@ fn check(
         return judged;
     }
     if options.model == Some(ModelOption::ListAppend) {
-        return Err(format!(
+        return Err(Failure::usage(format!(
             "{name}: --model list-append is for transactions on lists, and this history has none"
-        ));
+        )));
     }
     let why = "transactions (:txn), and this history has none";
     let left_out =
         options.consistency.map(|_| input_count.left_out(&name, "--consistency", why)).transpose()?;
-    if let Some(shown) = super::exercises::check(&name, &recorded, &cost, options) {
-        return Ok(shown);
+    if let Some(rendered) = super::exercises::check(&name, &recorded, &cost, options) {
+        return Ok(rendered);
     }
     let specification = match options.specification() {
         Some(named) => named.fits(&recorded.functions).map(|()| named),
         None => Specification::detect(&recorded),
     };
-    let place = |misfit: UnknownFunction| {
-        format!("{name}:{}:{}: {misfit}", misfit.function.line, misfit.function.column)
+    let place = |unknown: UnknownFunction| {
+        Failure::usage(format!("{name}:{}:{}: {unknown}", unknown.function.line, unknown.function.column))
     };
     let specification = specification.map_err(place)?;
     specification.settle(&mut recorded, reading.nil_reads).map_err(place)?;
     // Maelstrom marks no final reads in `g-set`, and none in any `history.txt`.
-    if test.is_eventual() {
+    if test.promises_only_finals() {
         recorded.mark_reads_after_pause();
     }
     let initial = match &options.initial {
         None => Value::Nil,
         Some(typed) => initial(typed, specification, &recorded, format)?,
     };
-    let terms = Terms { format, specification, reading, initial, cost };
-    let mut judged = judge(name, &mut recorded, terms, options)?;
-    if input_count == InputCount::Alone {
+    let settings = JudgeSettings { format, specification, reading, initial, cost };
+    let mut judged = judge(name, &mut recorded, settings, options)?;
+    if input_count == InputCount::One {
         // The process ends now. That frees a million operations sooner than their destructors do.
         std::mem::forget(recorded);
     }
@@ -212,18 +215,18 @@ fn check(
 
 /// The budget of one history. It covers reading the text and all later work.
 pub(super) struct Cost<'b> {
-    /// When it was opened.
+    /// When the history was opened.
     pub(super) begun: Instant,
-    /// Counts from then on.
+    /// Counts from `begun`.
     pub(super) budget: Budget<'b>,
-    /// Where it comes from.
+    /// The limits that the budget comes from.
     pub(super) limits: &'b JudgeLimits,
     /// Takes the verdict before it is explained, in case the time ends during that.
     pub(super) keep: &'b dyn Fn(&RenderedHistory),
 }
 
 /// How a history is understood, and what that may cost.
-struct Terms<'b> {
+struct JudgeSettings<'b> {
     format: Format,
     specification: Specification,
     reading: Reading,
@@ -234,13 +237,14 @@ struct Terms<'b> {
 fn judge(
     file: String,
     recorded: &mut Recorded,
-    terms: Terms<'_>,
+    settings: JudgeSettings<'_>,
     options: &Options,
-) -> Result<JudgedHistory, String> {
-    let Terms { format, specification, reading, initial, cost: Cost { begun, budget, limits, keep } } = terms;
+) -> Result<JudgedHistory, Failure> {
+    let JudgeSettings { format, specification, reading, initial, cost: Cost { begun, budget, limits, keep } } =
+        settings;
     // If the user named the model, all reads are checked.
     let finals_only = options.specification().is_none() && recorded.promises_finals(specification);
-    let before = Before::put(recorded, specification, &initial);
+    let initial_writes = InitialWrites::put(recorded, specification, &initial);
     let memory_bytes = budget.memory_bytes.saturating_sub(recorded.recording.bytes());
     let budget = Budget { memory_bytes, ..budget };
     let failed_cas = match reading.cas_failure {
@@ -260,8 +264,8 @@ fn judge(
         };
         (verdict, counting.ok().and_then(|thread| thread.join().ok()).unwrap_or_else(count))
     });
-    calls.ok -= before.writes;
-    before.take_out(&mut verdict);
+    calls.ok -= initial_writes.writes;
+    initial_writes.take_out(&mut verdict);
     let detected = options.specification().is_none();
     let mut remarks: Vec<String> =
         specification.stricter().filter(|_| detected).map(str::to_owned).into_iter().collect();
@@ -301,7 +305,7 @@ fn judge(
     };
     let took = begun.elapsed();
     let names = ProcessNames(&recorded.names);
-    let about = JudgedOperations {
+    let operations = JudgedOperations {
         file: &file,
         specification,
         recording: &recorded.recording,
@@ -309,7 +313,7 @@ fn judge(
         room: budget.memory_bytes,
         clock: recorded.clock,
         failed_cas,
-        added: before.events(),
+        added: initial_writes.events(),
         first_line: recorded.first_line.map(|line| line as u64),
         finals_only,
         verdict: &verdict,
@@ -335,7 +339,7 @@ fn judge(
         exit,
     };
     keep(&show::operations(&judged));
-    judged.explained = picture::of_operations(&about, &options.showing)?;
+    judged.explained = display::of_operations(&operations, &options.display)?;
     Ok(judged)
 }
 
@@ -360,11 +364,11 @@ fn shows_anything(recorded: &Recorded, finals_only: bool) -> bool {
 }
 
 /// Where a history is damaged, or why it cannot be read.
-pub(super) fn unreadable(name: &str, error: &ReadError) -> String {
-    match error {
+pub(super) fn unreadable(name: &str, error: &ReadError) -> Failure {
+    Failure::usage(match error {
         ReadError::Format(error) => format!("{name}:{}:{}: {}", error.line, error.column, error.problem),
         other => format!("{name}: {other}"),
-    }
+    })
 }
 
 fn initial(
@@ -372,39 +376,42 @@ fn initial(
     specification: Specification,
     recorded: &Recorded,
     format: Format,
-) -> Result<Value, String> {
+) -> Result<Value, Failure> {
     if format == Format::PorcupineKv {
-        return Err("--initial: in this format every key starts as the empty text".to_owned());
+        return Err(Failure::usage("--initial: in this format every key starts as the empty text"));
     }
-    let value = formats::value(typed).map_err(|error| format!("--initial: {}", error.problem))?;
+    let value =
+        formats::value(typed).map_err(|error| Failure::usage(format!("--initial: {}", error.problem)))?;
     let value = recorded.as_spelled(value);
-    specification.initial(value, &recorded.functions).map_err(|problem| format!("--initial: {problem}"))
+    specification
+        .initial(value, &recorded.functions)
+        .map_err(|problem| Failure::usage(format!("--initial: {problem}")))
 }
 
 /// An initial value is a write that ended before everything else. It is no operation of the history, and a call that reads
 /// of the history does not meet it as one.
-struct Before {
+struct InitialWrites {
     /// The process that made these writes. No other process has this name.
     process: ProcessId,
     writes: u64,
 }
 
-impl Before {
-    fn put(recorded: &mut Recorded, specification: Specification, initial: &Value) -> Before {
+impl InitialWrites {
+    fn put(recorded: &mut Recorded, specification: Specification, initial: &Value) -> InitialWrites {
         let used: HashSet<ProcessId> = recorded.recording.processes().iter().copied().collect();
         let free = (0..).map(ProcessId).find(|process| !used.contains(process));
         let process = free.unwrap_or(ProcessId(u64::MAX));
         if *initial == Value::Nil {
-            return Before { process, writes: 0 };
+            return InitialWrites { process, writes: 0 };
         }
         let keys = recorded.recording.keys();
         let writes = keys.iter().map(|key| specification.before(key, initial));
         recorded.recording.begin_with(process, writes);
         recorded.finals.iter_mut().for_each(|at| *at += keys.len());
-        Before { process, writes: keys.len() as u64 }
+        InitialWrites { process, writes: keys.len() as u64 }
     }
 
-    /// The events that they take at the front of the history.
+    /// The events that these writes take at the front of the history.
     fn events(&self) -> usize {
         self.writes as usize * 2
     }

@@ -6,6 +6,7 @@ use std::fs::File;
 use std::io::{self, Cursor, Read};
 use std::path::{Path, PathBuf};
 
+use basics::exit::Failure;
 use flate2::read::MultiGzDecoder;
 
 use super::encoding;
@@ -15,16 +16,16 @@ const HEAD: u64 = 1 << 20;
 
 /// An opened history.
 pub(super) struct HistoryInput {
-    /// Its name in messages.
+    /// The name in messages.
     pub(super) name: String,
-    /// How it begins.
+    /// The first [`HEAD`] bytes at most.
     pub(super) head: Vec<u8>,
     rest: Box<dyn Read + Send>,
 }
 
 impl HistoryInput {
-    /// Opens a file, or standard input if it is called `-`. Fails with a message that names it.
-    pub(super) fn open(file: &Path) -> Result<HistoryInput, String> {
+    /// Opens a file, or standard input if it is called `-`. A failure names it.
+    pub(super) fn open(file: &Path) -> Result<HistoryInput, Failure> {
         let (name, is_stdin) = (name(file), file.as_os_str() == "-");
         let open = || -> io::Result<(Vec<u8>, Box<dyn Read + Send>)> {
             let bytes = unpacked(if is_stdin { Box::new(io::stdin()) } else { Box::new(File::open(file)?) })?;
@@ -39,11 +40,11 @@ impl HistoryInput {
         };
         match open() {
             Ok((head, rest)) => Ok(HistoryInput { name, head, rest }),
-            Err(error) => Err(format!("{name}: {error}")),
+            Err(error) => Err(Failure::usage(format!("{name}: {error}"))),
         }
     }
 
-    /// All of it, from the beginning.
+    /// The whole text, with its head.
     pub(super) fn into_text(self) -> impl Read + Send {
         Cursor::new(self.head).chain(self.rest)
     }
@@ -64,7 +65,7 @@ fn unpacked(mut source: Box<dyn Read + Send>) -> io::Result<Box<dyn Read + Send>
 }
 
 /// Why a text that begins like this is not taken for a history, and what may help.
-pub(super) fn strange(head: &[u8]) -> &'static str {
+pub(super) fn why_no_history(head: &[u8]) -> &'static str {
     match head {
         [] => "this is empty; if it is a history without operations, name its format with --input-format",
         [0x1f, 0x8b, ..] => "this is compressed: zcat FILE | raftcheck check -",
@@ -87,7 +88,7 @@ pub(super) fn strange(head: &[u8]) -> &'static str {
 /// The files of a Jepsen test directory that hold its history, the better one first.
 const JEPSEN: [&str; 4] = ["history.edn", "history.edn.gz", "history.txt", "history.txt.gz"];
 
-/// Files by which a test directory is known that lacks them.
+/// Files by which a test directory is known that has no history.
 const OTHERS: [&str; 4] = ["test.jepsen", "test.fressian", "jepsen.log", "results.edn"];
 
 /// `store/<test>/<time>/`: no test lies deeper.
@@ -96,22 +97,22 @@ const DEPTH: usize = 2;
 /// The tests of a Jepsen store.
 #[derive(Default)]
 pub(super) struct JepsenStore {
-    /// Their histories, in the order of their names.
+    /// In the order of their names.
     pub(super) histories: Vec<PathBuf>,
-    /// Test directories without one.
+    /// Test directories without a history.
     pub(super) without: Vec<PathBuf>,
 }
 
 impl JepsenStore {
     /// Lists the contents of a test directory, a store, or a part of a store. Links are not followed, because `latest` and
-    /// `current` lead to tests that are also there under their own names. Fails with a message if the directory cannot be read.
-    pub(super) fn of(directory: &Path) -> Result<JepsenStore, String> {
+    /// `current` lead to tests that are also there under their own names. Fails if the directory cannot be read.
+    pub(super) fn of(directory: &Path) -> Result<JepsenStore, Failure> {
         let mut store = JepsenStore::default();
         store.collect(directory, DEPTH)?;
         Ok(store)
     }
 
-    fn collect(&mut self, directory: &Path, depth: usize) -> Result<(), String> {
+    fn collect(&mut self, directory: &Path, depth: usize) -> Result<(), Failure> {
         let has = |name: &&str| directory.join(name).is_file();
         if let Some(name) = JEPSEN.iter().find(|name| has(name)) {
             self.histories.push(directory.join(name));
@@ -124,7 +125,7 @@ impl JepsenStore {
         if depth == 0 {
             return Ok(());
         }
-        let unreadable = |error: io::Error| format!("{}: {error}", directory.display());
+        let unreadable = |error: io::Error| Failure::usage(format!("{}: {error}", directory.display()));
         let mut inner = Vec::new();
         for entry in std::fs::read_dir(directory).map_err(unreadable)? {
             let entry = entry.map_err(unreadable)?;

@@ -8,35 +8,25 @@ use std::io::Read;
 use std::path::Path;
 
 use checker::transactions::Isolation;
-use clap::ValueEnum;
+use stores::facts::Exercise;
 
 /// Jepsen logs the options of a test within so many bytes.
 const LOG_HEAD: u64 = 64 << 10;
 
-/// The workloads of Maelstrom.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(super) enum Workload {
-    Echo,
-    UniqueIds,
-    Broadcast,
-    GSet,
-    GCounter,
-    PnCounter,
-    LinKv,
-    Kafka,
-    TxnListAppend,
-    TxnRwRegister,
+/// The workload of Maelstrom with this name.
+pub(super) fn exercise(name: &str) -> Option<Exercise> {
+    Exercise::ALL.into_iter().find_map(|(known, exercise)| (known == name).then_some(exercise))
 }
 
 /// The test that recorded a history, as far as it is one of Maelstrom.
 pub(super) struct MaelstromTest {
-    pub(super) workload: Option<Workload>,
+    pub(super) workload: Option<Exercise>,
     /// The beginning of its log.
     log: String,
 }
 
 impl MaelstromTest {
-    pub(super) fn of(history: &Path, typed: Option<Workload>) -> Self {
+    pub(super) fn of(history: &Path, typed: Option<Exercise>) -> Self {
         let history = history.canonicalize().unwrap_or_default();
         let mut log = Vec::new();
         if let Some(Ok(file)) = history.parent().map(|test| File::open(test.join("jepsen.log"))) {
@@ -46,20 +36,20 @@ impl MaelstromTest {
         let log = String::from_utf8_lossy(&log).into_owned();
         let logged = ["--workload", " -w ", ":workload "].into_iter().filter_map(|name| option(&log, name));
         let folder = history.ancestors().nth(2).and_then(|test| test.file_name()?.to_str());
-        let found = folder.into_iter().chain(logged).find_map(|name| Workload::from_str(name, false).ok());
+        let found = folder.into_iter().chain(logged).find_map(exercise);
         Self { workload: typed.or(found), log }
     }
 
     /// Whether only the final reads must be right.
-    pub(super) fn is_eventual(&self) -> bool {
-        use Workload::{Broadcast, GCounter, GSet, PnCounter};
+    pub(super) fn promises_only_finals(&self) -> bool {
+        use Exercise::{Broadcast, GCounter, GSet, PnCounter};
         matches!(self.workload, Some(Broadcast | GSet | GCounter | PnCounter))
     }
 
     /// The isolation level that the test asked for. The error is the name of one that raftcheck does not judge.
     pub(super) fn level(&self) -> Result<Option<Isolation>, &str> {
         let has_transactions =
-            matches!(self.workload, Some(Workload::TxnListAppend | Workload::TxnRwRegister));
+            matches!(self.workload, Some(Exercise::TxnListAppend | Exercise::TxnRwRegister));
         let name = option(&self.log, "consistency-models").filter(|_| has_transactions);
         name.map(|name| Isolation::named(name).ok_or(name)).transpose()
     }

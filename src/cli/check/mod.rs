@@ -4,6 +4,7 @@
 //! settings, so every one that counts is named in the output, whether it was typed, found in the file, or a default.
 
 mod deadline;
+mod display;
 mod encoding;
 mod exercises;
 mod history;
@@ -11,22 +12,21 @@ mod input;
 mod maelstrom;
 mod names;
 mod options;
-mod picture;
 mod show;
 mod transactions;
 
 use std::path::{Path, PathBuf};
 
+use basics::exit::{Exit, Failure};
 #[cfg(feature = "developer-tools")]
 use checker::history::formats::{Format, Reading};
 use deadline::Deadline;
+use judge::{JudgeLimits, Judged};
 use options::Options;
+use records::rundir::RunDir;
+use report::Reporter;
 
-use super::Output;
-use crate::exit::Exit;
-use crate::judge::{self, JudgeLimits};
-use crate::report;
-use crate::rundir::RunDir;
+use super::{Output, failure};
 
 /// The arguments of `raftcheck check`.
 #[derive(Clone, Debug, clap::Args)]
@@ -55,10 +55,13 @@ struct Found {
 }
 
 impl Found {
-    /// Looks at a path. Fails with a message if nothing can be judged there.
-    fn add(&mut self, path: &Path) -> Result<(), String> {
+    /// Looks at a path. Fails if nothing can be judged there.
+    fn add(&mut self, path: &Path) -> Result<(), Failure> {
         let is_directory = path.as_os_str() != "-"
-            && path.metadata().map_err(|error| format!("{}: {error}", path.display()))?.is_dir();
+            && path
+                .metadata()
+                .map_err(|error| Failure::usage(format!("{}: {error}", path.display())))?
+                .is_dir();
         if !is_directory {
             self.histories.push(path.to_owned());
             return Ok(());
@@ -75,7 +78,7 @@ impl Found {
             );
         }
         if store.histories.is_empty() {
-            return Err(nothing_in(path));
+            return Err(Failure::usage(nothing_in(path)));
         }
         self.histories.extend(store.histories);
         Ok(())
@@ -99,97 +102,92 @@ fn nothing_in(path: &Path) -> String {
     format!("{} is not a run directory: it has no plan.json{advice}", path.display())
 }
 
-/// Judges everything.
-pub(super) fn main(args: &Args) -> Exit {
+pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     if let Some(contradiction) = args.options.contradiction(&args.paths, args.output.format) {
-        eprintln!("error: {contradiction}");
-        return Exit::Usage;
+        return Err(Failure::usage(contradiction));
     }
-    if args.output.junit.is_some() && args.output.junit == args.options.showing.html {
-        eprintln!("error: --html and --junit name the same file");
-        return Exit::Usage;
+    if args.output.junit.is_some() && args.output.junit == args.options.display.html {
+        return Err(Failure::usage("--html and --junit name the same file"));
     }
     JudgeLimits::explain_their_end();
     let mut found = Found::default();
     let mut exit = Exit::AsExpected;
     for path in &args.paths {
-        if let Err(problem) = found.add(path) {
-            eprintln!("error: {problem}");
-            exit = Exit::Usage;
-        }
+        exit = exit.worst(failure::exit_of(found.add(path)));
     }
     let Found { runs, histories } = found;
     if let (Some(run), Some(history)) = (runs.first(), histories.first()) {
         let (run, history) = (run.display(), history.display());
-        eprintln!(
-            "error: {history} is a history and {run} is taken for a run directory: judge them one after the other"
-        );
-        return Exit::Usage;
+        return Err(Failure::usage(format!(
+            "{history} is a history and {run} is taken for a run directory: judge them one after the other"
+        )));
     }
-    if args.options.showing.html.is_some() && histories.len() > 1 {
-        eprintln!("error: --html writes one page, and here are {} histories", histories.len());
-        return Exit::Usage;
+    if args.options.display.html.is_some() && histories.len() > 1 {
+        return Err(Failure::usage(format!(
+            "--html writes one page, and here are {} histories",
+            histories.len()
+        )));
     }
     if runs.is_empty() && histories.is_empty() {
-        return exit;
+        return Ok(exit);
     }
-    let page = args.options.showing.html.as_deref();
-    let can_write_page = page.map_or(Ok(()), |path| super::can_write("--html", path));
-    if let Err(exit) = can_write_page.and_then(|()| args.output.can_write()) {
-        return exit;
+    if let Some(page) = &args.options.display.html {
+        super::can_write("--html", page)?;
     }
+    args.output.can_write()?;
     if histories.is_empty() {
-        return exit.worst(check_runs(args, &runs));
+        return Ok(exit.worst(check_runs(args, &runs)?));
     }
     if args.output.junit.is_some() {
-        eprintln!("error: --junit is for run directories: a history has no suite to report on");
-        return Exit::Usage;
+        return Err(Failure::usage("--junit is for run directories: a history has no suite to report on"));
     }
-    exit.worst(history::check_all(&histories, &args.options, args.output.format))
+    Ok(exit.worst(history::check_all(&histories, &args.options, args.output.format)))
 }
 
 /// Judges the runs again.
-fn check_runs(args: &Args, runs: &[PathBuf]) -> Exit {
+fn check_runs(args: &Args, runs: &[PathBuf]) -> Result<Exit, Failure> {
     if let Some(option) = args.options.first_given() {
-        eprintln!("error: {option} is for history files: a run directory is judged by its own suite");
-        return Exit::Usage;
+        return Err(Failure::usage(format!(
+            "{option} is for history files: a run directory is judged by its own suite"
+        )));
     }
     let reporter = report::reporter(args.output.format, runs.len());
     let mut all = Vec::new();
     let mut exit = Exit::AsExpected;
     for directory in runs {
-        if RunDir::open(directory).is_ok_and(|dir| dir.is_going_on()) {
-            eprintln!(
-                "error: {}: this run is still going on, and is judged when it ends. To judge it now, check a copy of the directory",
-                directory.display()
-            );
-            exit = exit.worst(Exit::Inconclusive);
-            continue;
-        }
-        let (limits, path) = (args.options.limits_of_run(), directory.clone());
-        let deadline = Deadline::after(limits.timeout);
-        let too_late = |what: &str| {
-            eprintln!("error: {}: the --timeout ended before {what}", directory.display());
-            Exit::Inconclusive
-        };
-        match deadline.wait_for(move || RunDir::open(&path).and_then(|dir| judge::again(&dir, &limits))) {
-            None => exit = exit.worst(too_late("the run was judged")),
-            Some(Ok(judgement)) => {
-                exit = exit.worst(judgement.judged.exit);
-                reporter.judged(&judgement.judged);
-                all.push(judgement.judged.clone());
-                let showing = args.options.showing.clone();
-                if showing.is_wanted() {
-                    let shown = deadline.wait_for(move || picture::of_run(&judgement, &showing));
-                    exit = exit.worst(shown.unwrap_or_else(|| too_late("the verdict was explained")));
-                }
-            }
-            Some(Err(error)) => {
-                eprintln!("error: {}: {error}", directory.display());
-                exit = exit.worst(Exit::Usage);
-            }
-        }
+        exit = exit.worst(
+            check_run(directory, &args.options, reporter.as_ref(), &mut all).unwrap_or_else(failure::print),
+        );
     }
     reporter.finished(&all);
-    exit.worst(super::junit(&args.output, &all, &[]))
+    Ok(exit.worst(failure::exit_of(args.output.write_junit(&all, &[]))))
+}
+
+/// Judges one run, shows it, and adds it to `all`.
+fn check_run(
+    directory: &Path,
+    options: &Options,
+    reporter: &dyn Reporter,
+    all: &mut Vec<Judged>,
+) -> Result<Exit, Failure> {
+    let failed = |exit, why: &str| Failure::new(exit, format!("{}: {why}", directory.display()));
+    if RunDir::open(directory).is_ok_and(|dir| dir.is_going_on()) {
+        let why = "this run is still going on, and is judged when it ends. To judge it now, check a copy of the directory";
+        return Err(failed(Exit::Inconclusive, why));
+    }
+    let (limits, path) = (options.limits_of_run(), directory.to_owned());
+    let deadline = Deadline::after(limits.timeout);
+    let too_late = |what: &str| failed(Exit::Inconclusive, &format!("the --timeout ended before {what}"));
+    let judgement = deadline
+        .wait_for(move || RunDir::open(&path).and_then(|dir| judge::again(&dir, &limits)))
+        .ok_or_else(|| too_late("the run was judged"))?
+        .map_err(|error| failed(Exit::Usage, &error.to_string()))?;
+    reporter.judged(&judgement.judged);
+    all.push(judgement.judged.clone());
+    let (exit, display) = (judgement.judged.exit, options.display.clone());
+    if !display.is_wanted() {
+        return Ok(exit);
+    }
+    let shown = deadline.wait_for(move || display::of_run(&judgement, &display));
+    Ok(exit.worst(failure::exit_of(shown.unwrap_or_else(|| Err(too_late("the verdict was explained"))))))
 }

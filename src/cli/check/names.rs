@@ -1,12 +1,10 @@
-//! Processes that have names in a history, under which they are shown. Judged they are by numbers.
+//! Processes that have names in a history, under which they are shown. The checker knows them by numbers.
 
 use checker::history::{ProcessId, visible};
 use checker::verdict::Verdict;
+use report::explain::Explanation;
+use report::html::Chart;
 
-use crate::report::explain::Explanation;
-use crate::report::html::Chart;
-
-/// The names of processes.
 #[derive(Clone, Copy, Default)]
 pub(super) struct ProcessNames<'n>(pub(super) &'n [(ProcessId, String)]);
 
@@ -31,15 +29,13 @@ impl ProcessNames<'_> {
         }
     }
 
-    /// The same in an explanation.
     pub(super) fn in_explanation(self, explanation: &mut Explanation) {
         explanation.actors.iter_mut().for_each(|actor| self.put(&mut actor.who));
         explanation.sketch.rows.iter_mut().for_each(|row| self.put(row));
     }
 
-    /// The same in a picture.
-    pub(super) fn in_picture(self, picture: &mut Chart) {
-        for tab in &mut picture.tabs {
+    pub(super) fn in_chart(self, chart: &mut Chart) {
+        for tab in &mut chart.tabs {
             tab.lanes.iter_mut().for_each(|lane| self.put(lane));
             tab.items.iter_mut().for_each(|item| self.put(&mut item.who));
         }

@@ -7,11 +7,13 @@ use checker::history::formats::{CasFailure, Format, Keys, NilReads, Reading, Spe
 use checker::transactions::{Isolation, Objects};
 use clap::ValueEnum;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
+use judge::JudgeLimits;
+use report::OutputFormat;
+use stores::facts::Exercise;
 
-use super::super::amount;
-use super::maelstrom::Workload;
+use super::maelstrom;
+use crate::cli::amount;
 use crate::cli::model::ModelOption;
-use crate::judge::JudgeLimits;
 
 /// The formats by the names of the tools that write them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -37,6 +39,11 @@ fn level() -> impl TypedValueParser<Value = Isolation> {
         .map(|word| Isolation::named(&word).unwrap_or_default())
 }
 
+fn exercise() -> impl TypedValueParser<Value = Exercise> {
+    PossibleValuesParser::new(Exercise::ALL.map(|(name, _)| name))
+        .try_map(|name| maelstrom::exercise(&name).ok_or("no such workload"))
+}
+
 /// The meaning of a read of nil.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum NilRead {
@@ -55,7 +62,6 @@ pub(super) enum FailedCasOption {
     Observe,
 }
 
-/// Yes or no.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum YesNo {
     /// The values are such pairs
@@ -78,8 +84,8 @@ pub(super) struct Options {
     #[arg(long, value_parser = level(), value_name = "LEVEL")]
     pub(super) consistency: Option<Isolation>,
     /// The workload of Maelstrom that recorded the history [default: as its directory says]
-    #[arg(long, value_enum, value_name = "NAME")]
-    pub(super) workload: Option<Workload>,
+    #[arg(long, value_parser = exercise(), value_name = "NAME")]
+    pub(super) workload: Option<Exercise>,
     /// Whether every value is a pair [key value] of jepsen.independent
     #[arg(long, value_enum, num_args = 0..=1, require_equals = true, default_missing_value = "yes", value_name = "yes|no")]
     pub(super) independent: Option<YesNo>,
@@ -95,7 +101,7 @@ pub(super) struct Options {
     #[command(flatten)]
     budget: BudgetOptions,
     #[command(flatten)]
-    pub(super) showing: DisplayOptions,
+    pub(super) display: DisplayOptions,
 }
 
 /// The limits of time and memory for a verdict. They apply to runs and to histories.
@@ -128,8 +134,8 @@ impl DisplayOptions {
         self.explain || self.html.is_some()
     }
 
-    fn contradiction(&self, paths: &[PathBuf], output: crate::cli::OutputFormat) -> Option<String> {
-        if self.explain && output != crate::cli::OutputFormat::Human {
+    fn contradiction(&self, paths: &[PathBuf], output: OutputFormat) -> Option<String> {
+        if self.explain && output != OutputFormat::Human {
             return Some(
                 "--explain is text for people: --format json has the same facts without it".to_owned(),
             );
@@ -165,11 +171,7 @@ const WITH_CAS: [ModelOption; 3] =
 impl Options {
     /// Two arguments that cannot both be meant, or one that means nothing beside the other. `output` is how results are
     /// printed.
-    pub(super) fn contradiction(
-        &self,
-        paths: &[PathBuf],
-        output: crate::cli::OutputFormat,
-    ) -> Option<String> {
+    pub(super) fn contradiction(&self, paths: &[PathBuf], output: OutputFormat) -> Option<String> {
         let model = self.model.unwrap_or(ModelOption::Auto);
         let transactions = model == ModelOption::ListAppend;
         let named = model.name();
@@ -200,22 +202,22 @@ impl Options {
                 "--independent is for Jepsen's values, and a history of raftcheck names its keys".to_owned(),
             );
         }
-        self.showing.contradiction(paths, output)
+        self.display.contradiction(paths, output)
     }
 
-    /// One that was typed and means nothing for a run.
+    /// An option that means nothing for a run, if one was typed.
     pub(super) fn first_given(&self) -> Option<&'static str> {
         let given = [
             (self.input_format.is_some(), "--input-format"),
             (self.model.is_some(), "--model"),
             (self.consistency.is_some(), "--consistency"),
             (self.workload.is_some(), "--workload"),
-            (self.independent.is_some(), "--independent"),
-            (self.initial.is_some(), "--initial"),
-            (self.nil_reads.is_some(), "--nil-reads"),
-            (self.failed_cas.is_some(), "--failed-cas"),
         ];
-        given.into_iter().find(|(given, _)| *given).map(|(_, name)| name)
+        given
+            .into_iter()
+            .find(|(given, _)| *given)
+            .map(|(_, name)| name)
+            .or_else(|| self.first_for_operations())
     }
 
     /// The limits for judging one history.

@@ -2,17 +2,17 @@
 
 use std::fmt::Write as _;
 
+use basics::exit::Exit;
+use basics::stdout::print;
 use checker::history::formats::{CasFailure, Clock, Format, Keys, NilReads};
 use checker::history::visible;
 use checker::verdict::{Cause, Counterexample, Verdict, counted, render, render_since};
+use report::{Style, explain};
 use serde_json::json;
 
 use super::history::{Cost, JudgedHistory};
 use super::options::Options;
 use crate::cli::OutputFormat;
-use crate::exit::Exit;
-use crate::report::{Style, explain};
-use crate::stdout::print;
 
 /// The name of the property in suites, here too.
 pub(super) const PROPERTY: &str = "linearizable";
@@ -35,14 +35,13 @@ pub(super) fn remarks(cut_off: Option<usize>, times_back: Option<usize>) -> Vec<
     cut_off.into_iter().chain(times_back).collect()
 }
 
-/// A judged history in both forms.
+/// A judged history, ready to be printed.
 #[derive(Clone)]
 pub(super) struct RenderedHistory {
     /// For people.
     pub(super) human: String,
     /// For programs.
     pub(super) value: serde_json::Value,
-    /// The exit code for this result.
     pub(super) exit: Exit,
 }
 
@@ -59,10 +58,10 @@ pub(super) fn unread(
     cost: &Cost<'_>,
     options: &Options,
 ) -> RenderedHistory {
-    let explanation = options.showing.explain.then(|| explain::text(&explain::undecided(property, &cause)));
+    let explanation = options.display.explain.then(|| explain::text(&explain::undecided(property, &cause)));
     let verdict = Verdict::Inconclusive(cause);
     let mut remarks: Vec<String> = cost.limits.advice(&verdict).into_iter().collect();
-    if options.showing.html.is_some() {
+    if options.display.html.is_some() {
         remarks.push("no page was written: the history was not read to its end".to_owned());
     }
     let mut human = format!("{}\n{}", style().bold(name), render(property, &verdict));
@@ -91,17 +90,17 @@ pub(super) fn style() -> Style {
 }
 
 /// Shows one history as soon as it is judged.
-pub(super) fn judged(shown: &RenderedHistory, output: OutputFormat) {
+pub(super) fn judged(rendered: &RenderedHistory, output: OutputFormat) {
     match output {
-        OutputFormat::Human => print(&shown.human),
+        OutputFormat::Human => print(&rendered.human),
         OutputFormat::Jsonl => {
-            print(&format!("{}\n", json!({ "event": "judged-history", "result": shown.value })))
+            print(&format!("{}\n", json!({ "event": "judged-history", "result": rendered.value })))
         }
         OutputFormat::Json => {}
     }
 }
 
-/// Shows all of them together, where that is asked for, and sums up several.
+/// Shows all histories together, where that is asked for, and sums up several.
 pub(super) fn finished(all: Vec<serde_json::Value>, exits: &[Exit], output: OutputFormat) {
     match output {
         OutputFormat::Json => {

@@ -3,18 +3,18 @@
 use std::fmt::Write as _;
 use std::io::Read;
 
+use basics::exit::{Exit, Failure};
 use checker::history::formats::{ReadError, Recorded};
 use checker::history::visible;
 use checker::transactions::{self, Fate, MicroOp, Objects, RecordedTransactions, Transactions};
 use checker::verdict::{Budget, Verdict, counted};
 use serde_json::json;
 
+use super::display;
 use super::history::{Cost, InputCount, unreadable};
 use super::names::ProcessNames;
 use super::options::Options;
-use super::picture;
 use super::show::{self, RenderedHistory};
-use crate::exit::Exit;
 
 /// Judges the history in `text`.
 pub(super) fn check(
@@ -22,7 +22,7 @@ pub(super) fn check(
     (text, objects): (&mut (dyn Read + Send), Objects),
     (cost, input_count): (&Cost<'_>, InputCount),
     options: &Options,
-) -> Result<RenderedHistory, String> {
+) -> Result<RenderedHistory, Failure> {
     let left_out = left_out(&name, input_count, options)?;
     match objects.read_from(text, &cost.budget) {
         Ok(recorded) => judge(&name, (&recorded, objects), left_out, cost, options),
@@ -37,7 +37,7 @@ pub(super) fn check_own(
     recorded: &Recorded,
     (cost, input_count): (&Cost<'_>, InputCount),
     options: &Options,
-) -> Option<Result<RenderedHistory, String>> {
+) -> Option<Result<RenderedHistory, Failure>> {
     let (transactions, found) =
         Transactions::of(&recorded.recording).ok().filter(|(all, _)| !all.elements.is_empty())?;
     let objects = options.objects(|| Some(found)).filter(|objects| *objects == found)?;
@@ -51,7 +51,7 @@ pub(super) fn check_own(
 }
 
 /// The note about an option that means nothing for transactions.
-fn left_out(name: &str, input_count: InputCount, options: &Options) -> Result<Option<String>, String> {
+fn left_out(name: &str, input_count: InputCount, options: &Options) -> Result<Option<String>, Failure> {
     let why = "single operations, and these are transactions";
     options.first_for_operations().map(|option| input_count.left_out(name, option, why)).transpose()
 }
@@ -62,20 +62,26 @@ fn judge(
     left_out: Option<String>,
     cost: &Cost<'_>,
     options: &Options,
-) -> Result<RenderedHistory, String> {
+) -> Result<RenderedHistory, Failure> {
     let memory_bytes = cost.budget.memory_bytes.saturating_sub(recorded.transactions.bytes());
     let budget = Budget { memory_bytes, ..cost.budget };
     let verdict = transactions::check_at(&recorded.transactions, objects, options.level(), &budget);
-    let mut shown = shown(name, (recorded, objects), (&verdict, left_out), options, cost);
-    (cost.keep)(&shown);
+    let mut rendered = render(name, (recorded, objects), (&verdict, left_out), options, cost);
+    (cost.keep)(&rendered);
     let level = options.level().name();
-    let explained =
-        picture::of_transactions(name, level, (recorded, objects), &verdict, shown.exit, &options.showing)?;
-    shown.human.push_str(&explained);
-    Ok(shown)
+    let explained = display::of_transactions(
+        name,
+        level,
+        (recorded, objects),
+        &verdict,
+        rendered.exit,
+        &options.display,
+    )?;
+    rendered.human.push_str(&explained);
+    Ok(rendered)
 }
 
-fn shown(
+fn render(
     name: &str,
     (recorded, objects): (&RecordedTransactions, Objects),
     (verdict, left_out): (&Verdict, Option<String>),

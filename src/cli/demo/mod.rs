@@ -2,12 +2,13 @@
 
 use std::path::PathBuf;
 
-use crate::exit::Exit;
+use basics::exit::{Exit, Failure};
+use basics::stdout::print;
+use judge::Judged;
+use runs::{RunRequest, random_seed};
+
+use crate::interrupt;
 use crate::interrupt::runner;
-use crate::judge::Judged;
-use crate::runs::{RunRequest, random_seed};
-use crate::stdout::print;
-use crate::{interrupt, report, suite};
 
 /// The arguments of `raftcheck demo`.
 #[derive(Clone, Debug, clap::Args)]
@@ -38,41 +39,30 @@ Next, try:
 ";
 
 /// Shows both sides.
-pub(super) fn main(args: &Args) -> Exit {
-    if let Err(error) = interrupt::watch() {
-        eprintln!("error: cannot watch for signals: {error}");
-        return Exit::Harness;
-    }
-    let suites = ["demo-local-reads", "demo-read-index"].map(str::to_owned);
-    if let Err(exit) = super::can_write_runs(&args.out, suites) {
-        return exit;
-    }
+pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
+    interrupt::watch()?;
+    super::can_write_runs(&args.out, ["demo-local-reads", "demo-read-index"].map(str::to_owned))?;
     let seed = args.seed.unwrap_or_else(random_seed);
     let mut exit = Exit::AsExpected;
     for (text, suite_text) in [(BEFORE, UNSAFE), (BETWEEN, SAFE)] {
         print(&format!("{text}\n"));
-        match side(args, suite_text, seed) {
-            Ok(judged) => exit = exit.worst(judged.exit),
-            Err(error) => {
-                eprintln!("error: {error}");
-                return Exit::Harness;
-            }
-        }
+        exit = exit.worst(side(args, suite_text, seed)?.exit);
         if interrupt::interrupted() {
-            return exit.worst(Exit::Interrupted);
+            return Ok(exit.worst(Exit::Interrupted));
         }
     }
     print(AFTER);
-    exit
+    Ok(exit)
 }
 
-fn side(args: &Args, text: &str, seed: u64) -> Result<Judged, String> {
-    let suite = suite::read("demo", text.as_bytes(), &[], &suite::vocabulary())
-        .map_err(|problems| problems.to_string())?;
+fn side(args: &Args, text: &str, seed: u64) -> Result<Judged, Failure> {
+    let suite = suite::read("demo", text.as_bytes(), &[], &suite::vocabulary()).map_err(Failure::harness)?;
     let reporter = report::reporter(super::OutputFormat::Human, 1);
-    let judged = runner()
-        .execute(&RunRequest::new(&suite, text, "raftcheck demo", seed), &args.out, reporter.as_ref())
-        .map_err(|failure| failure.message)?;
+    let judged = runner().execute(
+        &RunRequest::new(&suite, text, "raftcheck demo", seed),
+        &args.out,
+        reporter.as_ref(),
+    )?;
     reporter.judged(&judged);
     Ok(judged)
 }

@@ -20,7 +20,6 @@ use stores::order::Order;
 use stores::system::{NodeId, Role};
 
 use super::Finding;
-use crate::suite;
 
 /// How long the cluster may take until all nodes answer and one of them leads.
 const CALM_LIMIT: Duration = Duration::from_secs(10);
@@ -31,8 +30,8 @@ const TRIES: u32 = 3;
 /// How long a node may take over an answer about itself, and how old an answer may be.
 const LOOK_LIMIT: Duration = Duration::from_millis(250);
 const FRESH: Duration = Duration::from_secs(1);
-/// So many bytes no node has in reserve.
-const MUCH: usize = 900 << 10;
+/// No node has this many bytes in reserve.
+const LARGE_VALUE_BYTES: usize = 900 << 10;
 /// Between two looks.
 const INTERVAL: Duration = Duration::from_millis(10);
 
@@ -71,8 +70,8 @@ const TRIALS: &[Trial] = &[
 /// A node comes to this point when it stands for election.
 const VOTING: &str = "hard_state_mid_write";
 
-/// Tries them one after the other.
-pub(super) async fn tried(cluster: &Arc<Cluster>, report: &dyn Fn(&Finding)) -> Result<(), String> {
+/// Tries the families one after the other.
+pub(super) async fn try_all(cluster: &Arc<Cluster>, report: &dyn Fn(&Finding)) -> Result<(), String> {
     let control: Arc<dyn ClusterControl> = cluster.clone();
     let nemesis = Nemesis::new(control, Box::new(std::io::sink())).map_err(|error| error.to_string())?;
     for (number, trial) in (1..).zip(TRIALS) {
@@ -82,9 +81,8 @@ pub(super) async fn tried(cluster: &Arc<Cluster>, report: &dyn Fn(&Finding)) -> 
     Ok(())
 }
 
-/// The result of one try.
-enum Came {
-    /// It did this.
+enum Attempt {
+    /// The proof of what the fault did.
     Worked(String),
     /// It did not come about, or nobody knows, for this reason. Nothing of it is left.
     Missed(String),
@@ -95,29 +93,29 @@ impl Trial {
         let mut missed = String::new();
         for _ in 0..TRIES {
             match self.once(id, cluster, nemesis).await? {
-                Came::Worked(proof) => return Ok(proof),
-                Came::Missed(why) => missed = why,
+                Attempt::Worked(proof) => return Ok(proof),
+                Attempt::Missed(why) => missed = why,
             }
         }
         Err(missed)
     }
 
-    async fn once(&self, id: FaultId, cluster: &Cluster, nemesis: &Nemesis) -> Result<Came, String> {
+    async fn once(&self, id: FaultId, cluster: &Cluster, nemesis: &Nemesis) -> Result<Attempt, String> {
         let kind = nemesis::faults::find(self.fault).ok_or("there is no such fault")?;
         let mut params = suite::defaults(kind.settings);
         let text = |value: &str| Param::Text(value.to_owned());
         params.0.extend(self.settings.iter().map(|(name, value)| ((*name).to_owned(), text(value))));
         let fault = (kind.build)(&params, cluster.nodes().len())?;
-        let snapshot = calm(cluster).await?;
+        let snapshot = calm_snapshot(cluster).await?;
         let target = match fault.choose(&snapshot, &mut stream(id.0, "doctor")) {
             TargetChoice::Target(target) => target,
-            TargetChoice::Skipped(why) => return Ok(Came::Missed(why)),
+            TargetChoice::Skipped(why) => return Ok(Attempt::Missed(why)),
         };
         let counters = before(&target, cluster);
         nemesis.begin(id, kind.name, target.clone()).map_err(|error| error.to_string())?;
         let installed = match nemesis.inject(id, fault.as_ref()).await.map_err(|error| error.to_string())? {
             Injection::Installed(installed) => Ok(installed.proof),
-            Injection::Skipped(why) => return Ok(Came::Missed(why)),
+            Injection::Skipped(why) => return Ok(Attempt::Missed(why)),
             Injection::Indeterminate(why) => Err(why),
         };
         provoke(&target, &snapshot, cluster).await;
@@ -128,9 +126,9 @@ impl Trial {
         // Also what is in place in part only has to go.
         let ended = nemesis.undo(id).await.map_err(|error| error.to_string())?;
         match (installed, ended.effect) {
-            (Ok(proof), Effect::Seen(seen)) => Ok(Came::Worked(format!("{proof}; {seen}"))),
+            (Ok(proof), Effect::Seen(seen)) => Ok(Attempt::Worked(format!("{proof}; {seen}"))),
             (Ok(proof), Effect::None(why)) => Err(format!("{proof}, but {why}")),
-            (Err(why), _) => Ok(Came::Missed(why)),
+            (Err(why), _) => Ok(Attempt::Missed(why)),
         }
     }
 }
@@ -140,7 +138,7 @@ async fn provoke(target: &Target, snapshot: &ClusterSnapshot, cluster: &Cluster)
     if let Target::Limited(limited) = target
         && limited.limits.memory.is_some()
     {
-        let value = Value::Text(".".repeat(MUCH).into());
+        let value = Value::Text(".".repeat(LARGE_VALUE_BYTES).into());
         let write = Op::Write { key: Key::new("doctor"), value };
         for node in &limited.nodes {
             // A node that ends of it gives no answer.
@@ -154,7 +152,7 @@ async fn provoke(target: &Target, snapshot: &ClusterSnapshot, cluster: &Cluster)
 }
 
 /// The cluster once all of its nodes answer and one of them leads.
-async fn calm(cluster: &Cluster) -> Result<ClusterSnapshot, String> {
+async fn calm_snapshot(cluster: &Cluster) -> Result<ClusterSnapshot, String> {
     let deadline = Instant::now() + CALM_LIMIT;
     loop {
         let mut views = Vec::new();

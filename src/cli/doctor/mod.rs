@@ -5,24 +5,23 @@ mod faults;
 use std::fmt::Write as _;
 use std::io::{self, Write as _};
 use std::path::Path;
-use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use checker::params::Params;
+use basics::exit::{Exit, Failure};
+use basics::stdout;
 use cluster::clock::NodeClock;
 use cluster::cluster::{ClockSource, Cluster, ClusterOptions, Medium};
 use cluster::control::{ClusterControl, Endpoint, Link, LinkRule, NodeSignal, ProcessState};
 use cluster::network::NetworkKind;
 use cluster::programs::Programs;
 use cluster::sandbox::{self, Entered};
-use cluster::systems::{self, SystemOptions};
+use report::Style;
 use serde::{Deserialize, Serialize};
-use stores::system::{NodeId, System};
+use stores::registry::{BUNDLED, SystemOptions, registry};
+use stores::system::NodeId;
 
 use super::child::{self, StderrMode};
-use crate::exit::Exit;
-use crate::report::Style;
-use crate::{interrupt, stdout};
+use crate::interrupt;
 
 /// The arguments of `raftcheck doctor`.
 #[derive(Clone, Debug, clap::Args)]
@@ -38,7 +37,6 @@ pub(super) struct Args {
 /// The finding that is about the directory in which it is looked for, not about the host.
 const HERE: &str = "disk for run directories";
 
-/// One finding.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct Finding {
     what: String,
@@ -57,28 +55,26 @@ impl Finding {
 }
 
 /// Tries everything. Exits with 77 if something is missing that runs of the bundled node need.
-pub(super) fn main(args: &Args) -> Exit {
+pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     if args.inside {
-        return inside();
+        return Ok(inside());
     }
-    if let Err(error) = interrupt::watch() {
-        return child::failed(&format!("cannot watch for signals: {error}"));
-    }
-    let mut findings = match tried_inside() {
-        _ if interrupt::interrupted() => return Exit::Interrupted,
+    interrupt::watch()?;
+    let mut findings = match findings_inside() {
+        _ if interrupt::interrupted() => return Ok(Exit::Interrupted),
         Ok(findings) => findings,
         Err(error) => vec![Finding::new("sandbox", true, Err(error.to_string()))],
     };
     findings.push(Finding::new(HERE, false, fsync(Path::new("."))));
     findings.push(Finding::new("open files", true, open_files()));
-    for kind in systems::registry() {
-        let built = (kind.build)(&SystemOptions { params: Params::default(), rules: Vec::new() });
+    for kind in registry() {
+        let built = (kind.build)(&SystemOptions::default());
         let probe = built.and_then(|system| system.probe().map_err(|error| error.to_string()));
-        findings.push(Finding::new(&format!("system {}", kind.name), kind.name == "raftkv", probe));
+        findings.push(Finding::new(&format!("system {}", kind.name), kind.name == BUNDLED.name, probe));
     }
     stdout::print(&if args.json { lines(&findings) } else { table(&findings) });
     let missing = findings.iter().any(|finding| finding.needed && !finding.works);
-    if missing { Exit::Unavailable } else { Exit::AsExpected }
+    Ok(if missing { Exit::Unavailable } else { Exit::AsExpected })
 }
 
 fn lines(findings: &[Finding]) -> String {
@@ -120,7 +116,7 @@ fn conclusion(findings: &[Finding]) -> String {
 }
 
 /// Starts this program again, since entering a sandbox cannot be taken back, and reads what it finds.
-fn tried_inside() -> io::Result<Vec<Finding>> {
+fn findings_inside() -> io::Result<Vec<Finding>> {
     let output = child::run(&["doctor", "--inside"], StderrMode::Shown)?;
     let text = String::from_utf8_lossy(&output.stdout);
     let findings: Vec<Finding> = text.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
@@ -166,7 +162,7 @@ async fn cluster_trial(report: &dyn Fn(&Finding)) -> Result<(), String> {
     let directory = tempfile::tempdir().map_err(|error| error.to_string())?;
     let begun = Instant::now();
     let options = ClusterOptions {
-        system: bundled()?,
+        system: (BUNDLED.build)(&SystemOptions::default())?,
         nodes: 3,
         spares: 1,
         network: NetworkKind::Switch,
@@ -186,7 +182,7 @@ async fn cluster_trial(report: &dyn Fn(&Finding)) -> Result<(), String> {
     report(&Finding::new("pause and resume", true, pause(&cluster).await));
     report(&Finding::new("kill and restart", true, kill(&cluster).await));
     report(&Finding::new("clocks of a node's own (ptrace, vDSO, seccomp)", false, clocks()));
-    let tried = faults::tried(&cluster, report).await;
+    let tried = faults::try_all(&cluster, report).await;
     cluster.stop_all(Duration::from_secs(1)).await;
     tried
 }
@@ -194,14 +190,6 @@ async fn cluster_trial(report: &dyn Fn(&Finding)) -> Result<(), String> {
 /// Clocks of a node's own, on a program that only ends.
 fn clocks() -> Result<String, String> {
     NodeClock::trial().map(|trial| trial.to_string())
-}
-
-fn bundled() -> Result<Arc<dyn System>, String> {
-    let kind = systems::registry()
-        .iter()
-        .find(|kind| kind.name == "raftkv")
-        .ok_or("the bundled system is not registered")?;
-    (kind.build)(&SystemOptions { params: Params::default(), rules: Vec::new() })
 }
 
 async fn cut(cluster: &Cluster) -> Result<String, String> {

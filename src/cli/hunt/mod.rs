@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use super::run::sources::{self, Source};
-use super::{amount, carried, stores};
+use super::{amount, carried, failure, stores};
 use crate::exit::Exit;
 use crate::hunt::lab::Lab;
 use crate::hunt::replay::Recorded;
@@ -100,19 +100,7 @@ fn part(text: &str) -> Result<(u64, u64), String> {
 
 /// Prints the reason of a failure, unless that was done already.
 pub(super) fn exit(result: Result<Exit, Failure>) -> Exit {
-    result.unwrap_or_else(|Failure { exit, message: why, .. }| {
-        if interrupt::interrupted() {
-            return Exit::Interrupted;
-        }
-        if !why.is_empty() {
-            eprintln!("error: {why}");
-        }
-        exit
-    })
-}
-
-fn told(exit: Exit) -> Failure {
-    Failure::new(exit, "")
+    result.map_err(failure::unless_interrupted).unwrap_or_else(failure::print)
 }
 
 fn failed(why: impl ToString) -> Failure {
@@ -122,8 +110,8 @@ fn failed(why: impl ToString) -> Failure {
 impl Common {
     /// Makes sure that runs of this suite can begin, and begins to watch for Ctrl-C.
     fn lab(&self, suite: &Suite) -> Result<Lab, Failure> {
-        super::can_write_runs(&self.out, [suite.title()]).map_err(told)?;
-        interrupt::watch().map_err(|error| failed(format!("cannot watch for signals: {error}")))?;
+        super::can_write_runs(&self.out, [suite.title()])?;
+        interrupt::watch()?;
         let version = runner().probe(suite, &suite.system.system)?;
         Ok(Lab {
             runner: runner().clone(),
@@ -156,7 +144,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let folder = args.found.join(&key);
     let files: Vec<Source> =
         found::files(&folder).into_iter().filter(|_| !args.no_found).map(Source::File).collect();
-    let kept = sources::load(&files, &[], None, Replaced::default()).map_err(told)?;
+    let kept = sources::load(&files, &[], None, Replaced::default())?;
     let kept: Vec<Kept> = kept
         .into_iter()
         .map(|one| Kept { file: one.file, suite: one.suite, text: one.text.to_string() })
@@ -254,14 +242,14 @@ fn subject(args: &Args) -> Result<(Subject, String), Failure> {
     };
     if !is_suite {
         let word = args.store.as_ref().map_or(word, |store| store.display().to_string());
-        let vocabulary = stores::with_file(vocabulary, Path::new(&word), &word).map_err(told)?;
+        let vocabulary = stores::with_file(vocabulary, Path::new(&word), &word)?;
         let subject = Subject::of_store(&word, &args.set, &vocabulary)?;
         let key = found::key(&subject.suite().system.system, None, &args.set);
         return Ok((subject, key));
     }
-    let source = sources::of(std::slice::from_ref(&args.subject)).map_err(Failure::usage)?;
+    let source = sources::of(std::slice::from_ref(&args.subject))?;
     let replaced = Replaced { nodes: args.nodes, ..Replaced::default() };
-    let cells = sources::load(&source, &args.set, args.store.as_deref(), replaced).map_err(told)?;
+    let cells = sources::load(&source, &args.set, args.store.as_deref(), replaced)?;
     let Some(one) = cells.iter().find(|one| one.suite.cell == args.cell) else {
         let names: Vec<&str> = cells.iter().filter_map(|one| one.suite.cell.as_deref()).collect();
         let advice = if names.is_empty() {

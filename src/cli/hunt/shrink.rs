@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 
-use super::{Common, failed, told};
+use super::{Common, failed};
 use crate::cli::amount;
 use crate::exit::Exit;
 use crate::hunt::lab::{Lab, violations};
@@ -90,7 +90,7 @@ impl Task {
             .to
             .clone()
             .unwrap_or_else(|| run.canonicalize().unwrap_or_else(|_| run.to_owned()).join("shrunk.yaml"));
-        crate::cli::can_write("--to", &file).map_err(told)?;
+        crate::cli::can_write("--to", &file)?;
         Ok(Self { suite, store, check: check.to_owned(), file })
     }
 

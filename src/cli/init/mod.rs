@@ -4,11 +4,11 @@ use std::fs::OpenOptions;
 use std::io::Write;
 use std::path::Path;
 
+use basics::exit::{Exit, Failure};
+use basics::stdout;
 use clap::builder::PossibleValuesParser;
-
-use crate::exit::Exit;
-use crate::stdout;
-use crate::suite::shipped;
+use stores::registry::BUNDLED;
+use suite::shipped;
 
 /// The arguments of `raftcheck init`.
 #[derive(Clone, Debug, clap::Args)]
@@ -18,7 +18,7 @@ pub(super) struct Args {
     name: String,
     /// How clients speak to your store
     #[arg(long, value_name = "KIND", default_value = "http")]
-    from: From,
+    from: Protocol,
     /// The language of that program
     #[arg(long, value_name = "LANGUAGE", default_value = "python")]
     language: Language,
@@ -35,7 +35,7 @@ pub(super) struct Args {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
-enum From {
+enum Protocol {
     /// Requests over HTTP
     Http,
     /// Commands of Redis (RESP)
@@ -61,8 +61,7 @@ fn name(text: &str) -> Result<String, String> {
     if fits { Ok(text.to_owned()) } else { Err("use lower-case letters, digits, `-` and `_`".to_owned()) }
 }
 
-/// Writes the files.
-pub(super) fn main(args: &Args) -> Exit {
+pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let file = format!("{}.yaml", args.name);
     let (text, programs) = match &args.like {
         Some(store) => copy(store, &args.name),
@@ -71,14 +70,12 @@ pub(super) fn main(args: &Args) -> Exit {
     };
     let files = [vec![(file.as_str(), text.as_str())], programs].concat();
     if let Some((path, _)) = files.iter().find(|(path, _)| Path::new(path).exists()) {
-        eprintln!("error: {path} exists already, so nothing was written. Move it, or choose another folder");
-        return Exit::Usage;
+        return Err(Failure::usage(format!(
+            "{path} exists already, so nothing was written. Move it, or choose another folder"
+        )));
     }
     for (path, text) in files {
-        if let Err(error) = write_new(Path::new(path), text) {
-            eprintln!("error: {path}: {error}");
-            return Exit::Usage;
-        }
+        write_new(Path::new(path), text).map_err(|error| Failure::usage(format!("{path}: {error}")))?;
         stdout::print(&format!("wrote {path}\n"));
     }
     let task = if args.like.is_some() || args.suite {
@@ -88,7 +85,7 @@ pub(super) fn main(args: &Args) -> Exit {
     };
     let next = if args.suite { "run" } else { "try" };
     stdout::print(&format!("Now {task}, and type: raftcheck {next} {file}\n"));
-    Exit::AsExpected
+    Ok(Exit::AsExpected)
 }
 
 /// The text of a store file, and the names and texts of its programs.
@@ -102,20 +99,20 @@ fn copy(store: &str, name: &str) -> StoreFiles {
 
 fn suite(args: &Args) -> String {
     // JSON's quotes are also YAML's.
-    let store = serde_json::json!(args.store.as_deref().unwrap_or("raftkv")).to_string();
+    let store = serde_json::json!(args.store.as_deref().unwrap_or(BUNDLED.name)).to_string();
     include_str!("suite.yaml").replace("NAME", &args.name).replace("STORE", &store)
 }
 
 fn template(args: &Args) -> StoreFiles {
     let (text, client) = match (args.from, args.language) {
-        (From::Http, _) => (include_str!("http.yaml"), None),
-        (From::Maelstrom, _) => (include_str!("maelstrom.yaml"), None),
-        (From::Redis, _) => (include_str!("redis.yaml"), None),
-        (From::Program, Language::Python) => (
+        (Protocol::Http, _) => (include_str!("http.yaml"), None),
+        (Protocol::Maelstrom, _) => (include_str!("maelstrom.yaml"), None),
+        (Protocol::Redis, _) => (include_str!("redis.yaml"), None),
+        (Protocol::Program, Language::Python) => (
             include_str!("program.yaml"),
             Some(("client.py", "python3 client.py", include_str!("client.py"))),
         ),
-        (From::Program, Language::Go) => {
+        (Protocol::Program, Language::Go) => {
             (include_str!("program.yaml"), Some(("client.go", "./client", include_str!("client.go"))))
         }
     };
@@ -131,7 +128,7 @@ fn write_new(path: &Path, text: &str) -> std::io::Result<()> {
 
 #[cfg(test)]
 mod tests {
-    use crate::suite::read_store;
+    use suite::read_store;
 
     #[test]
     fn every_first_file_is_right_as_it_stands() {

@@ -2,12 +2,14 @@
 
 use std::collections::BTreeSet;
 
+use basics::exit::Failure;
+use judge::Judged;
+
 use super::Job;
 use super::sources::LoadedSuite;
-use crate::judge::Judged;
 
 /// The chosen cells, with the controls that they are compared with; all if none is named.
-pub(super) fn choose(loaded: Vec<LoadedSuite>, names: &[String]) -> Result<Vec<LoadedSuite>, String> {
+pub(super) fn choose(loaded: Vec<LoadedSuite>, names: &[String]) -> Result<Vec<LoadedSuite>, Failure> {
     if names.is_empty() {
         return Ok(loaded);
     }
@@ -16,13 +18,13 @@ pub(super) fn choose(loaded: Vec<LoadedSuite>, names: &[String]) -> Result<Vec<L
         let near = cells.iter().max_by(|one, other| {
             strsim::jaro_winkler(one, unknown).total_cmp(&strsim::jaro_winkler(other, unknown))
         });
-        return Err(match near {
+        return Err(Failure::usage(match near {
             None => format!("there is no cell `{unknown}`: these suites have no matrix"),
             Some(near) => format!(
                 "there is no cell `{unknown}`; did you mean `{near}`? There is {}",
                 cells.iter().copied().collect::<Vec<_>>().join(", ")
             ),
-        });
+        }));
     }
     let chosen = |one: &LoadedSuite| one.suite.cell.as_ref().is_some_and(|cell| names.contains(cell));
     let controls: BTreeSet<(String, String)> = loaded

@@ -4,14 +4,14 @@
 
 use std::fmt::Write as _;
 
+use basics::exit::{Exit, Failure};
+use basics::stdout;
+use records::plan::{self, Plan};
 use serde::Serialize;
 
 use super::sources::LoadedSuite;
 use super::{Args, Job};
 use crate::cli::OutputFormat;
-use crate::exit::Exit;
-use crate::plan::{self, Plan};
-use crate::stdout;
 
 /// One run that would be made. What it has in common with a judged run has the same name there.
 #[derive(Serialize)]
@@ -26,15 +26,15 @@ struct Planned<'a> {
     plan: Plan,
 }
 
-/// All of them for programs.
+/// The output of `--format json`.
 #[derive(Serialize)]
 struct Document<'a> {
     format: u32,
     runs: Vec<Planned<'a>>,
 }
 
-/// Prints them.
-pub(super) fn main(args: &Args, loaded: &[LoadedSuite], first_seed: u64) -> Exit {
+/// Prints the runs.
+pub(super) fn main(args: &Args, loaded: &[LoadedSuite], first_seed: u64) -> Result<Exit, Failure> {
     let mut exit = Exit::AsExpected;
     for one in loaded {
         if let Some(lack) = plan::network_lacks(&one.suite) {
@@ -47,13 +47,8 @@ pub(super) fn main(args: &Args, loaded: &[LoadedSuite], first_seed: u64) -> Exit
     let mut text = String::new();
     let mut runs = Vec::new();
     for job in super::jobs(&suites, first_seed, args.runs) {
-        let plan = match job.run(args).plan().map_err(|error| format!("{}: {error}", job.loaded.file)) {
-            Ok(plan) => plan,
-            Err(problem) => {
-                eprintln!("error: {problem}");
-                return Exit::Usage;
-            }
-        };
+        let plan =
+            job.run(args).plan().map_err(|error| Failure::usage(format!("{}: {error}", job.loaded.file)))?;
         let suite = &job.loaded.suite;
         let planned = Planned {
             suite: suite.title(),
@@ -75,7 +70,7 @@ pub(super) fn main(args: &Args, loaded: &[LoadedSuite], first_seed: u64) -> Exit
         text = serde_json::to_string_pretty(&Document { format: 1, runs }).unwrap_or_default() + "\n";
     }
     stdout::print(&text);
-    exit
+    Ok(exit)
 }
 
 /// A line for people. The seed is worth a word only where it was chosen or tells runs apart.

@@ -9,20 +9,21 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Mutex;
 
+use basics::exit::{Exit, Failure};
+use basics::shell;
 use clap::builder::PossibleValuesParser;
 use cluster::network::NetworkKind;
+use hunt::found;
+use judge::{Check, Judged};
+use records::plan::{Demands, Packets};
+use report::{NotRun, Reporter};
+use runs::{After, RunRequest, random_seed};
 use sources::LoadedSuite;
+use suite::Replaced;
 
-use super::Output;
-use crate::exit::Exit;
-use crate::hunt::found;
+use super::{Output, failure};
+use crate::interrupt;
 use crate::interrupt::runner;
-use crate::judge::{Check, Judged};
-use crate::plan::{Demands, Packets};
-use crate::report::{self, NotRun, Reporter};
-use crate::runs::{After, RunRequest, random_seed};
-use crate::suite::Replaced;
-use crate::{interrupt, shell};
 
 /// The arguments of `raftcheck run`.
 #[derive(Clone, Debug, clap::Args)]
@@ -64,7 +65,7 @@ pub(super) struct Args {
     #[arg(long, value_name = "KIND")]
     net: Option<Net>,
     /// Speed up the clocks of the nodes and all durations of the suites by this factor, such as 10x
-    #[arg(long, value_parser = crate::suite::speed)]
+    #[arg(long, value_parser = suite::speed)]
     speed: Option<u32>,
     /// The folder of suites that `hunt` has kept. Those of the same store and settings run first
     #[arg(long, value_name = "DIR", default_value = found::FOLDER)]
@@ -111,24 +112,15 @@ struct Job<'a> {
     seed: u64,
 }
 
-/// Runs the suites.
-pub(super) fn main(args: &Args) -> Exit {
-    let loaded = match wanted(args) {
-        Ok(loaded) => loaded,
-        Err(exit) => return exit,
-    };
+pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
+    let loaded = wanted(args)?;
     let first = args.seed.unwrap_or_else(random_seed);
     if args.dry_run {
         return dry::main(args, &loaded, first);
     }
-    let titles = loaded.iter().map(|one| one.suite.title());
-    if let Err(exit) = super::can_write_runs(&args.out, titles).and_then(|()| args.output.can_write()) {
-        return exit;
-    }
-    if let Err(error) = interrupt::watch() {
-        eprintln!("error: cannot watch for signals: {error}");
-        return Exit::Harness;
-    }
+    super::can_write_runs(&args.out, loaded.iter().map(|one| one.suite.title()))?;
+    args.output.can_write()?;
+    interrupt::watch()?;
     let (mut ready, mut not_run) = probe(loaded);
     let measured = failover::fit_to_measured(args, &mut ready, first);
     let jobs = jobs(&ready, first, args.runs);
@@ -150,34 +142,29 @@ pub(super) fn main(args: &Args) -> Exit {
     if interrupt::interrupted() && !args.keep_running {
         exit = exit.worst(Exit::Interrupted);
     }
-    exit.worst(super::junit(&args.output, &judged, &not_run))
+    Ok(exit.worst(failure::exit_of(args.output.write_junit(&judged, &not_run))))
 }
 
 /// The suites and cells that are asked for, if the other arguments fit them.
-fn wanted(args: &Args) -> Result<Vec<LoadedSuite>, Exit> {
-    let sources = sources::of(&args.paths).map_err(|message| usage(&message))?;
-    let loaded = cells::choose(
-        sources::load(
-            &sources,
-            &args.set,
-            args.store.as_deref(),
-            Replaced { workload: args.workload.as_deref(), nodes: args.nodes, store: None },
-        )?,
-        &args.cell,
-    );
-    let mut loaded = connected_by(args.net, loaded.map_err(|message| usage(&message))?);
+fn wanted(args: &Args) -> Result<Vec<LoadedSuite>, Failure> {
+    let replaced = Replaced { workload: args.workload.as_deref(), nodes: args.nodes, store: None };
+    let loaded = sources::load(&sources::of(&args.paths)?, &args.set, args.store.as_deref(), replaced)?;
+    let mut loaded = cells::choose(loaded, &args.cell)?;
+    if let Some(net) = args.net {
+        loaded.iter_mut().for_each(|one| one.suite.system.network = net.into());
+    }
     if let Some(speed) = args.speed {
         loaded.iter_mut().for_each(|one| one.suite.system.speed = speed);
     }
     let captureless = |one: &&LoadedSuite| one.suite.system.network == NetworkKind::Kernel;
     if let Some(one) = loaded.iter().find(captureless).filter(|_| args.pcap) {
-        return Err(usage(&format!(
+        return Err(Failure::usage(format!(
             "{}: the kernel's network captures no packets: run it with --net switch, or without --pcap",
             one.file
         )));
     }
     if args.keep_running && (loaded.len() > 1 || args.runs > 1) {
-        return Err(usage(
+        return Err(Failure::usage(
             "--keep-running leaves one cluster running: give it one suite or cell, and one run",
         ));
     }
@@ -187,7 +174,7 @@ fn wanted(args: &Args) -> Result<Vec<LoadedSuite>, Exit> {
 }
 
 /// The suites that `hunt` has kept for these suites, and for their stores.
-fn found_before(args: &Args, loaded: &[LoadedSuite]) -> Result<Vec<LoadedSuite>, Exit> {
+fn found_before(args: &Args, loaded: &[LoadedSuite]) -> Result<Vec<LoadedSuite>, Failure> {
     if args.no_found || args.keep_running || !args.found.exists() {
         return Ok(Vec::new());
     }
@@ -223,34 +210,20 @@ fn jobs<'a>(suites: &'a [(LoadedSuite, String)], first_seed: u64, runs: u64) -> 
     suites.iter().flat_map(of_suite).collect()
 }
 
-/// The suites with this network, if one was asked for.
-fn connected_by(net: Option<Net>, mut loaded: Vec<LoadedSuite>) -> Vec<LoadedSuite> {
-    if let Some(net) = net {
-        loaded.iter_mut().for_each(|one| one.suite.system.network = net.into());
-    }
-    loaded
-}
-
-fn usage(message: &str) -> Exit {
-    eprintln!("error: {message}");
-    Exit::Usage
-}
-
 /// Leaves out the suites whose system is not on this host, and says how to get it, and those whose faults the chosen network cannot
 /// make.
 fn probe(loaded: Vec<LoadedSuite>) -> (Vec<(LoadedSuite, String)>, Vec<NotRun>) {
     let mut ready = Vec::new();
     let mut not_run = Vec::new();
     for one in loaded {
-        let crate::exit::Failure { exit, message: why, .. } = match runner().probe(&one.suite, &one.file) {
-            Ok(version) => {
-                ready.push((one, version));
-                continue;
-            }
-            Err(obstacle) => obstacle,
-        };
-        eprintln!("error: {why}");
-        not_run.push(NotRun { suite: one.suite.title(), exit, why });
+        match runner().probe(&one.suite, &one.file) {
+            Ok(version) => ready.push((one, version)),
+            Err(failure) => not_run.push(NotRun {
+                suite: one.suite.title(),
+                why: failure.to_string(),
+                exit: failure::print(failure),
+            }),
+        }
     }
     (ready, not_run)
 }

@@ -4,17 +4,17 @@
 //! anything is run.
 
 use std::collections::BTreeSet;
-use std::io::{self, ErrorKind, Write};
+use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use basics::exit::{Exit, Failure};
+use basics::shell;
+use suite::{Replaced, Suite, Vocabulary};
+
 use crate::catalogue::Catalogue;
 use crate::cli::carried::{self, Carried};
-use crate::cli::stores;
-use crate::exit::Exit;
-use crate::report::Style;
-use crate::shell;
-use crate::suite::{self, Colour, Problems, Replaced, Suite, Vocabulary};
+use crate::cli::{failure, stores};
 
 /// Where a suite comes from.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -37,20 +37,24 @@ pub(in crate::cli) struct LoadedSuite {
 }
 
 /// The suites that the arguments name, each once, those of a directory sorted by name.
-pub(in crate::cli) fn of(paths: &[PathBuf]) -> Result<Vec<Source>, String> {
+pub(in crate::cli) fn of(paths: &[PathBuf]) -> Result<Vec<Source>, Failure> {
     let mut files = Vec::new();
     for path in paths {
         if path.is_dir() {
             let mut found = Vec::new();
-            search(path, &mut found).map_err(|error| format!("{}: {error}", path.display()))?;
+            search(path, &mut found)
+                .map_err(|error| Failure::usage(format!("{}: {error}", path.display())))?;
             if found.is_empty() {
-                return Err(format!("{} holds no suite: no file in it ends in .yaml", path.display()));
+                return Err(Failure::usage(format!(
+                    "{} holds no suite: no file in it ends in .yaml",
+                    path.display()
+                )));
             }
             found.sort();
             files.extend(found.into_iter().map(Source::File));
             continue;
         }
-        let carried = path.to_str().filter(|_| is_nothing(path)).and_then(carried::find);
+        let carried = path.to_str().filter(|_| is_absent(path)).and_then(carried::find);
         files.push(carried.map_or_else(|| Source::File(path.clone()), Source::Carried));
     }
     let mut seen = BTreeSet::new();
@@ -58,7 +62,7 @@ pub(in crate::cli) fn of(paths: &[PathBuf]) -> Result<Vec<Source>, String> {
     Ok(files)
 }
 
-fn is_nothing(path: &Path) -> bool {
+fn is_absent(path: &Path) -> bool {
     path.symlink_metadata().is_err_and(|error| error.kind() == ErrorKind::NotFound)
 }
 
@@ -75,7 +79,7 @@ fn search(directory: &Path, found: &mut Vec<PathBuf>) -> io::Result<()> {
 }
 
 impl Source {
-    /// Its name in messages.
+    /// The name in messages.
     fn name(&self) -> String {
         match self {
             Source::File(path) => path.display().to_string(),
@@ -90,19 +94,19 @@ impl Source {
         }
     }
 
-    fn read(&self) -> Result<Vec<u8>, String> {
+    fn read(&self) -> Result<Vec<u8>, Failure> {
         match self {
             Source::Carried(suite) => Ok(suite.text.as_bytes().to_owned()),
             Source::File(path) => std::fs::read(path).map_err(|error| match error.kind() {
-                ErrorKind::NotFound => format!("{}: {}", path.display(), nowhere(path)),
-                _ => format!("{}: {error}", path.display()),
+                ErrorKind::NotFound => Failure::usage(format!("{}: {}", path.display(), not_found(path))),
+                _ => Failure::usage(format!("{}: {error}", path.display())),
             }),
         }
     }
 }
 
 /// The message for a path that does not exist. It suggests the suite that the user may have meant.
-fn nowhere(path: &Path) -> String {
+fn not_found(path: &Path) -> String {
     const NEITHER: &str = "there is no such file, and raftcheck carries no suite of that name";
     let carried: Vec<&str> = carried::all().map(Carried::name).collect();
     let name = path.file_stem().map(|name| name.to_string_lossy()).unwrap_or_default();
@@ -120,8 +124,8 @@ fn nowhere(path: &Path) -> String {
     }
 }
 
-/// The words with the store file that the suite names, whose path begins at the suite.
-fn with_own_store(vocabulary: Vocabulary, source: &Source, bytes: &[u8]) -> Result<Vocabulary, Exit> {
+/// The vocabulary with the store file that the suite names, whose path begins at the suite.
+fn with_own_store(vocabulary: Vocabulary, source: &Source, bytes: &[u8]) -> Result<Vocabulary, Failure> {
     let (Source::File(path), Some(written)) = (source, suite::store_file_of(bytes)) else {
         return Ok(vocabulary);
     };
@@ -147,72 +151,57 @@ pub(in crate::cli) fn load(
     sets: &[String],
     store: Option<&Path>,
     replaced: Replaced<'_>,
-) -> Result<Vec<LoadedSuite>, Exit> {
+) -> Result<Vec<LoadedSuite>, Failure> {
     let store_name = store.map(|path| path.display().to_string());
     let mut vocabulary = suite::vocabulary();
     if let (Some(path), Some(name)) = (store, &store_name) {
         vocabulary = stores::with_file(vocabulary, path, name)?;
     }
-    let mut loaded = Vec::new();
-    let mut wrong = 0;
+    let replaced = Replaced { store: store_name.as_deref(), ..replaced };
+    let (mut loaded, mut exit) = (Vec::new(), Exit::AsExpected);
     for source in sources {
-        let bytes = match source.read() {
-            Ok(bytes) => bytes,
-            Err(problem) => {
-                eprintln!("error: {problem}");
-                wrong += 1;
-                continue;
-            }
-        };
-        let (file, word) = (source.name(), source.word());
-        if stores::is_store_file(&bytes) {
-            eprintln!("error: {file} is a store file, not a suite");
-            eprintln!("  to run a suite on this store: {}", with_store_option(&word, sources.len()));
-            eprintln!("  to see whether the file fits: raftcheck try {word}");
-            wrong += 1;
-            continue;
-        }
-        let words = if store.is_some() {
-            Ok(vocabulary.clone())
-        } else {
-            with_own_store(vocabulary.clone(), source, &bytes)
-        };
-        let Ok(words) = words else {
-            wrong += 1;
-            continue;
-        };
-        match suite::read_file_for(
-            Replaced { store: store_name.as_deref(), ..replaced },
-            &file,
-            &bytes,
-            sets,
-            &words,
-        ) {
-            Ok((read, notes)) => {
-                notes.iter().for_each(|note| eprintln!("note: {file}: {note}"));
-                if let Some(warnings) = &read.warnings {
-                    tell(warnings);
-                }
-                let text: Arc<str> = read.source.into();
-                let one = |suite| LoadedSuite {
-                    file: file.clone(),
-                    word: word.clone(),
-                    text: Arc::clone(&text),
-                    is_found: false,
-                    suite,
-                };
-                loaded.extend(read.suites.into_iter().map(one));
-            }
-            Err(problems) => {
-                tell(&problems);
-                wrong += 1;
-            }
+        match load_one(source, sources.len(), sets, replaced, &vocabulary) {
+            Ok(suites) => loaded.extend(suites),
+            Err(failure) => exit = failure::print(failure),
         }
     }
-    if wrong > 0 { Err(Exit::Usage) } else { Ok(loaded) }
+    if exit == Exit::AsExpected { Ok(loaded) } else { Err(failure::printed(exit)) }
 }
 
-fn tell(problems: &Problems) {
-    let colour = if Style::of(&io::stderr()) == Style::Ansi { Colour::Ansi } else { Colour::Plain };
-    let _ = writeln!(io::stderr().lock(), "{}", problems.render(colour));
+/// Reads the cells of one suite, and prints its notes and warnings. `sources` is the number of files that the command names.
+fn load_one(
+    source: &Source,
+    sources: usize,
+    sets: &[String],
+    replaced: Replaced<'_>,
+    vocabulary: &Vocabulary,
+) -> Result<Vec<LoadedSuite>, Failure> {
+    let (bytes, file, word) = (source.read()?, source.name(), source.word());
+    if stores::is_store_file(&bytes) {
+        return Err(Failure::usage(format!(
+            "{file} is a store file, not a suite\n  to run a suite on this store: {}\n  \
+             to see whether the file fits: raftcheck try {word}",
+            with_store_option(&word, sources)
+        )));
+    }
+    let vocabulary = match replaced.store {
+        Some(_) => vocabulary.clone(),
+        None => with_own_store(vocabulary.clone(), source, &bytes)?,
+    };
+    let (read, notes) =
+        suite::read_file_for(replaced, &file, &bytes, sets, &vocabulary).map_err(|problems| {
+            failure::print_problems(&problems);
+            failure::printed(Exit::Usage)
+        })?;
+    notes.iter().for_each(|note| eprintln!("note: {file}: {note}"));
+    read.warnings.iter().for_each(failure::print_problems);
+    let text: Arc<str> = read.source.into();
+    let loaded = |suite| LoadedSuite {
+        file: file.clone(),
+        word: word.clone(),
+        text: Arc::clone(&text),
+        is_found: false,
+        suite,
+    };
+    Ok(read.suites.into_iter().map(loaded).collect())
 }

@@ -5,15 +5,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use basics::exit::Exit;
+use basics::stdout::print;
 use checker::verdict::counted;
+use script::model::Verb;
+use suite::{Expect, Suite};
 
 use crate::catalogue::{CatalogueEntry, Runs};
 use crate::cli::ask::cells::CellRunner;
-use crate::exit::Exit;
 use crate::interrupt::runner;
-use crate::script::model::Verb;
-use crate::stdout::print;
-use crate::suite::{Expect, Suite};
 
 /// The steps to leave out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
@@ -24,7 +24,7 @@ pub(super) enum Steps {
     All,
 }
 
-/// Prints each such cell. The exit code is 1 if there is one.
+/// Prints each cell that passes without a decisive step. The exit code is 1 if there is one.
 pub(super) fn main(
     entries: &[&CatalogueEntry],
     steps: Steps,
@@ -73,7 +73,7 @@ fn question(
             exit = Exit::Inconclusive;
             continue;
         };
-        for line in lines.into_iter().filter(|line| whole.steps.iter().any(|taken| taken.line == *line)) {
+        for line in lines.into_iter().filter(|line| whole.steps.iter().any(|step| step.line == *line)) {
             let passes = cell_runner.once(entry, runs, &without(suite, line)).0.exit == Exit::AsExpected;
             if crate::interrupt::interrupted() {
                 return (count, exit);

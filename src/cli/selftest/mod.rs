@@ -8,17 +8,17 @@ use std::fmt::Write as _;
 use std::io;
 use std::path::PathBuf;
 
+use basics::exit::{Exit, Failure};
+use basics::stdout::print;
 use checker::verdict::counted;
+use report::Style;
 
-use super::ask::cells::{CellRunner, EntryOutcome, EntryRun};
+use super::ask::cells::{CellRunner, EntryOutcome};
 use super::ask::of_group;
 use crate::catalogue::results::CellResult;
 use crate::catalogue::{Catalogue, CatalogueEntry};
-use crate::exit::Exit;
 use crate::interrupt;
 use crate::interrupt::runner;
-use crate::report::Style;
-use crate::stdout::print;
 
 /// The arguments of `raftcheck selftest`.
 #[derive(Clone, Debug, clap::Args)]
@@ -47,63 +47,45 @@ pub(super) struct Args {
 }
 
 /// Runs everything and prints the table.
-pub(super) fn main(args: &Args) -> Exit {
-    let catalogue = match Catalogue::get() {
-        Ok(catalogue) => catalogue,
-        Err(problem) => {
-            eprintln!("error: {problem}");
-            return Exit::Harness;
-        }
-    };
+pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
+    let catalogue = Catalogue::get()?;
     if let Some(unknown) = args.questions.iter().find(|id| catalogue.entry(id).is_none()) {
-        eprintln!("error: there is no question `{unknown}`; `raftcheck ask` lists them");
-        return Exit::Usage;
+        return Err(Failure::usage(format!("there is no question `{unknown}`; `raftcheck ask` lists them")));
     }
     let entries: Vec<&CatalogueEntry> = match &args.group {
         None => catalogue
             .entries()
             .filter(|entry| args.questions.is_empty() || args.questions.contains(&entry.id))
             .collect(),
-        Some(group) => match of_group(catalogue, group) {
-            Ok(entries) => entries,
-            Err(message) => {
-                eprintln!("error: {message}");
-                return Exit::Usage;
-            }
-        },
+        Some(group) => of_group(catalogue, group)?,
     };
     let suites = entries.iter().filter_map(|entry| entry.runs()).flat_map(|runs| &runs.suite.suites);
-    if let Err(exit) = super::can_write_runs(&args.out, suites.map(|suite| suite.title())) {
-        return exit;
-    }
-    if let Err(error) = interrupt::watch() {
-        eprintln!("error: cannot watch for signals: {error}");
-        return Exit::Harness;
-    }
+    super::can_write_runs(&args.out, suites.map(|suite| suite.title()))?;
+    interrupt::watch()?;
     let testable: Vec<&CatalogueEntry> = entries
         .into_iter()
         .filter(|entry| entry.runs().is_some() && super::ask::is_installed(entry))
         .collect();
     if let Some(steps) = args.leave_out {
-        return leave_out::main(&testable, steps, &CellRunner::new(&args.out, args.seed, 1), args.jobs);
+        return Ok(leave_out::main(&testable, steps, &CellRunner::new(&args.out, args.seed, 1), args.jobs));
     }
     let (exit, table) = run(args, &testable);
     print(&summary(&table));
-    match (table.is_empty(), interrupt::interrupted()) {
+    Ok(match (table.is_empty(), interrupt::interrupted()) {
         (_, true) => exit.worst(Exit::Interrupted),
         (true, false) => exit.worst(Exit::Vacuous),
         (false, false) => exit,
-    }
+    })
 }
 
 fn run<'c>(args: &Args, entries: &[&'c CatalogueEntry]) -> (Exit, Vec<(&'c str, CellResult)>) {
     let cell_runner = CellRunner::new(&args.out, args.seed, args.runs);
     let one = |_: usize, entry: &&'c CatalogueEntry, say: &dyn Fn(String)| {
-        let tried = entry
+        let outcome = entry
             .runs()
-            .map(|runs| cell_runner.entry(entry, runs, &[], |watched| say(row(&entry.id, watched.result))));
-        match tried {
-            Some(Ok(EntryRun::Run(EntryOutcome { exit, cells, .. }))) => (entry.id.as_str(), exit, cells),
+            .map(|runs| cell_runner.entry(entry, runs, &[], &|cell| say(row(&entry.id, cell.result))));
+        match outcome {
+            Some(Ok(EntryOutcome { exit, cells, .. })) => (entry.id.as_str(), exit, cells),
             _ => (entry.id.as_str(), Exit::AsExpected, Vec::new()),
         }
     };

@@ -1,18 +1,18 @@
 //! `--explain` and `--html`: a verdict in words and as a page.
 
+use basics::exit::{Exit, Failure};
 use checker::history::Recording;
 use checker::history::formats::{Clock, Specification};
 use checker::linearizability::FailedCas;
 use checker::transactions::{Fate, Objects, RecordedTransactions};
 use checker::verdict::Verdict;
+use judge::Judgement;
+use records::rundir::RunDir;
+use report::explain::{self, ExplainContext, Explanation, LineMapping};
+use report::html::{self, CallEnd, Chart, HistoryTimeline, Page, Tone, VerdictCard};
 
 use super::names::ProcessNames;
 use super::options::DisplayOptions;
-use crate::exit::Exit;
-use crate::judge::Judgement;
-use crate::report::explain::{self, ExplainContext, Explanation, LineMapping};
-use crate::report::html::{self, CallEnd, Chart, HistoryTimeline, Page, Tone, VerdictCard};
-use crate::rundir::RunDir;
 
 /// A judged history of single operations.
 pub(super) struct JudgedOperations<'a> {
@@ -35,38 +35,38 @@ pub(super) struct JudgedOperations<'a> {
     pub(super) remarks: &'a [String],
 }
 
-/// Explains and draws a history, as far as that is asked for. Returns the text; the error says what could not be written.
+/// Explains and draws a history, as far as that is asked for. Returns the text.
 pub(super) fn of_operations(
-    about: &JudgedOperations<'_>,
-    showing: &DisplayOptions,
-) -> Result<String, String> {
-    if !showing.is_wanted() {
+    operations: &JudgedOperations<'_>,
+    display: &DisplayOptions,
+) -> Result<String, Failure> {
+    if !display.is_wanted() {
         return Ok(String::new());
     }
-    let material = ExplainContext {
-        recording: about.recording,
-        specification: about.specification,
-        failed_cas: about.failed_cas,
-        clock: about.clock,
-        origin: LineMapping { added: about.added, first_line: about.first_line },
-        room: about.room,
+    let context = ExplainContext {
+        recording: operations.recording,
+        specification: operations.specification,
+        failed_cas: operations.failed_cas,
+        clock: operations.clock,
+        origin: LineMapping { added: operations.added, first_line: operations.first_line },
+        room: operations.room,
     };
-    let mut explanation = explain::explain("linearizable", about.verdict, &material);
-    let drawn = showing
+    let mut explanation = explain::explain("linearizable", operations.verdict, &context);
+    let drawn = display
         .html
         .is_some()
-        .then(|| html::draw_operations(&material, &[&explanation.actors], !about.finals_only));
-    about.names.in_explanation(&mut explanation);
-    let text = text(&explanation, showing);
-    if let (Some(path), Some((mut picture, shown))) = (&showing.html, drawn) {
-        about.names.in_picture(&mut picture);
-        let shown = shown.first().copied().flatten();
-        let tally = about.recording.counts().all();
-        let added = about.added as u64 / 2;
-        let recorded = || about.recording.operations().filter(|o| !material.origin.is_added(o));
+        .then(|| html::draw_operations(&context, &[&explanation.actors], !operations.finals_only));
+    operations.names.in_explanation(&mut explanation);
+    let text = text(&explanation, display);
+    if let (Some(path), Some((mut chart, tab))) = (&display.html, drawn) {
+        operations.names.in_chart(&mut chart);
+        let tab = tab.first().copied().flatten();
+        let tally = operations.recording.counts().all();
+        let added = operations.added as u64 / 2;
+        let recorded = || operations.recording.operations().filter(|o| !context.origin.is_added(o));
         let page = Page {
             facts: vec![
-                ("model", about.specification.name().to_owned()),
+                ("model", operations.specification.name().to_owned()),
                 (
                     "operations",
                     format!(
@@ -79,28 +79,28 @@ pub(super) fn of_operations(
                 ),
             ],
             timeline: HistoryTimeline::of(|| recorded().map(html::call)),
-            remarks: about.remarks.to_vec(),
-            ..page(about.file, about.exit, about.verdict, explanation, shown, picture)
+            remarks: operations.remarks.to_vec(),
+            ..page(operations.file, operations.exit, operations.verdict, explanation, tab, chart)
         };
-        html::write(path, &page).map_err(|error| error.to_string())?;
+        html::write(path, &page).map_err(Failure::usage)?;
     }
     Ok(text)
 }
 
-/// The same for a history of transactions.
+/// Explains and draws a history of transactions, as far as that is asked for. Returns the text.
 pub(super) fn of_transactions(
     file: &str,
     level: &str,
     (recorded, objects): (&RecordedTransactions, Objects),
     verdict: &Verdict,
     exit: Exit,
-    showing: &DisplayOptions,
-) -> Result<String, String> {
-    if !showing.is_wanted() {
+    display: &DisplayOptions,
+) -> Result<String, Failure> {
+    if !display.is_wanted() {
         return Ok(String::new());
     }
     let (none, room) = (Recording::default(), 0);
-    let material = ExplainContext {
+    let context = ExplainContext {
         recording: &none,
         specification: Specification::Append,
         failed_cas: FailedCas::Drop,
@@ -109,13 +109,13 @@ pub(super) fn of_transactions(
         room,
     };
     let (all, names) = (&recorded.transactions, ProcessNames(&recorded.names));
-    let mut explanation = explain::explain(level, verdict, &material);
+    let mut explanation = explain::explain(level, verdict, &context);
     let draw = || html::picture_of_transactions((all, objects), &explanation.actors, recorded.clock);
-    let drawn = showing.html.is_some().then(draw);
+    let drawn = display.html.is_some().then(draw);
     names.in_explanation(&mut explanation);
-    let text = text(&explanation, showing);
-    if let (Some(path), Some((mut picture, shown))) = (&showing.html, drawn) {
-        names.in_picture(&mut picture);
+    let text = text(&explanation, display);
+    if let (Some(path), Some((mut chart, tab))) = (&display.html, drawn) {
+        names.in_chart(&mut chart);
         let count = |fate| all.list.iter().filter(|transaction| transaction.fate == fate).count();
         let calls = || {
             all.list.iter().map(|transaction| {
@@ -145,46 +145,40 @@ pub(super) fn of_transactions(
                 ),
             ],
             timeline: HistoryTimeline::of(calls),
-            ..page(file, exit, verdict, explanation, shown, picture)
+            ..page(file, exit, verdict, explanation, tab, chart)
         };
-        html::write(path, &page).map_err(|error| error.to_string())?;
+        html::write(path, &page).map_err(Failure::usage)?;
     }
     Ok(text)
 }
 
-/// The same for a run. What it says it prints, after the verdicts.
-pub(super) fn of_run(judgement: &Judgement, showing: &DisplayOptions) -> Exit {
-    if showing.explain {
-        let material = html::material_of_run(&judgement.recorded.history, judgement.room);
+/// Prints the explanations of a run and writes its page, as far as that is asked for.
+pub(super) fn of_run(judgement: &Judgement, display: &DisplayOptions) -> Result<(), Failure> {
+    if display.explain {
+        let context = html::material_of_run(&judgement.recorded.history, judgement.room);
         for check in &judgement.judged.checks {
-            let explanation = explain::explain(&check.name, &check.verdict, &material);
-            crate::stdout::print(&format!("\n{}", explain::text(&explanation)));
+            let explanation = explain::explain(&check.name, &check.verdict, &context);
+            basics::stdout::print(&format!("\n{}", explain::text(&explanation)));
         }
     }
-    let Some(path) = &showing.html else { return Exit::AsExpected };
-    let written = RunDir::open(&judgement.judged.directory)
-        .and_then(|dir| html::write(path, &html::page_of_run(&dir, judgement)));
-    match written {
-        Ok(()) => Exit::AsExpected,
-        Err(error) => {
-            eprintln!("error: the page could not be written: {error}");
-            Exit::Harness
-        }
-    }
+    let Some(path) = &display.html else { return Ok(()) };
+    RunDir::open(&judgement.judged.directory)
+        .and_then(|dir| html::write(path, &html::page_of_run(&dir, judgement)))
+        .map_err(|error| Failure::harness(format!("the page could not be written: {error}")))
 }
 
-fn text(explanation: &Explanation, showing: &DisplayOptions) -> String {
-    if showing.explain { format!("\n{}", explain::text(explanation)) } else { String::new() }
+fn text(explanation: &Explanation, display: &DisplayOptions) -> String {
+    if display.explain { format!("\n{}", explain::text(explanation)) } else { String::new() }
 }
 
-/// The page of a history, without what is counted. `tab` of the picture shows the violation.
+/// The page of a history, without what is counted. `tab` of the chart shows the violation.
 fn page(
     file: &str,
     exit: Exit,
     verdict: &Verdict,
     explanation: Explanation,
     tab: Option<usize>,
-    mut picture: Chart,
+    mut chart: Chart,
 ) -> Page {
     let (word, tone) = match verdict {
         Verdict::Violated(_) => ("VIOLATED", Tone::Bad),
@@ -197,17 +191,17 @@ fn page(
         _ => explanation.sentence.clone(),
     };
     let findings = vec![VerdictCard { word: word.to_owned(), tone, note: String::new(), explanation, tab }];
-    picture.give_reasons(&findings);
+    chart.give_reasons(&findings);
     Page {
         title: file.to_owned(),
         word: word.to_owned(),
         tone,
         headline,
         facts: Vec::new(),
-        repeat: Some(crate::shell::typed()),
+        repeat: Some(basics::shell::typed()),
         findings,
         timeline: HistoryTimeline::default(),
-        picture,
+        picture: chart,
         messages: None,
         tables: Vec::new(),
         remarks: Vec::new(),
