@@ -6,7 +6,7 @@ use std::path::Path;
 
 use serde_json::{Value, json as value};
 
-use crate::support::{Place, finish, json, json_lines, raftcheck, verdict};
+use crate::support::{Place, finish, json, json_lines, raftcheck, slot, verdict};
 
 /// A suite of three nodes with these faults.
 fn suite(system: &str, every: &str, mix: &[&str], rest: &str) -> String {
@@ -78,6 +78,8 @@ fn what_a_node_has_stored_is_damaged_and_the_damage_is_named() {
         // This test does not check the answers of a store that has lost data. No Raft is safe against all these faults.
         let rest = "checks: [election-safety]\nexpect: safe\n";
         let text = suite(", rules: { preset: production }", "1500ms", &[&mix], rest);
+        // A damaged node may refuse to start, so waiting for it is of no use.
+        let text = text.replace("quiesce: 8s", "quiesce: 2s");
         let done = place.run(&text, &["--seed", "9"]);
         let run = place.only_run();
         let judged = json(&run.join("verdict.json"));
@@ -88,6 +90,7 @@ fn what_a_node_has_stored_is_damaged_and_the_damage_is_named() {
 
 #[test]
 fn the_doctor_tries_a_fault_of_every_family() {
+    let _slot = slot();
     let done = finish(&mut raftcheck(&["doctor", "--json"]));
     let findings: Vec<Value> =
         done.stdout.lines().map(|line| serde_json::from_str(line).expect("a finding")).collect();

@@ -4,7 +4,7 @@ use std::sync::OnceLock;
 
 use serde_json::Value;
 
-use crate::support::{Place, finish, json, json_lines, raftcheck, verdict};
+use crate::support::{Place, finish, json, json_lines, raftcheck, slot, verdict};
 
 /// A suite of three nodes with these settings of the system and this mix of faults.
 fn suite(system: &str, mix: &str, rest: &str) -> String {
@@ -24,6 +24,7 @@ const ALONE: &str = "    - partition: { shape: isolate-leader, for: 1s..1500ms }
 fn possible() -> bool {
     static TRIED: OnceLock<bool> = OnceLock::new();
     *TRIED.get_or_init(|| {
+        let _slot = slot();
         let done = finish(&mut raftcheck(&["doctor", "--json"]));
         let findings: Vec<Value> =
             done.stdout.lines().map(|line| serde_json::from_str(line).expect("a finding")).collect();
