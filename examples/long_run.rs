@@ -52,12 +52,12 @@ fn main() -> Result<(), Box<dyn Error>> {
     let plan =
         Plan::draw(suite.map_err(|problems| problems.to_string())?, "raftcheck run long-run.yaml", &[], 1)?;
     let dir = RunDir::create(Path::new(out), "long-run", 1)?;
-    dir.write_json("plan.json", &plan)?;
-    dir.write_json("started.json", &Started { clock_origin: 0, unix_ns: 0 })?;
+    dir.write_plan(&plan)?;
+    dir.write_started(&Started { clock_origin: 0, unix_ns: 0 })?;
     let kind = workloads::find("register").ok_or("there is no workload `register`")?;
     let workload = (kind.build)(&plan.suite.workload.settings, CLIENTS, plan.streams.workload)?;
     let record = Clients::new(&dir)?.record(workload, operations.parse()?)?;
-    dir.write_json("run.json", &record)?;
+    dir.write_record(&record)?;
     println!("{}", dir.path().display());
     Ok(())
 }

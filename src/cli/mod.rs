@@ -205,7 +205,7 @@ fn carry_out(cli: Cli) -> Result<Exit, Failure> {
         Command::MaelstromHost { settings, command } => {
             outcome_of(::stores::described::maelstrom::host::run(&settings, &command))
         }
-        Command::Guard { command } => Ok(runs::guard::main(&command)),
+        Command::Guard { command } => runs::guard::main(&command),
         Command::NodeEdit(args) => outcome_of(raftkv::offline::run(&args)),
         Command::Record(args) => Ok(recording::main(&args)),
         Command::InsideTry(args) => Ok(trial::main(&args)),

@@ -91,8 +91,7 @@ fn or_warn<T, E: fmt::Display>(path: &Path, read: fn(&Path) -> Result<T, E>) -> 
 
 /// Reads a verdict. A command that needs the run directory gets the place where that lies now.
 fn read_run(verdict: &Path) -> io::Result<Judged> {
-    let bytes = fs::read(verdict)?;
-    let mut judged: Judged = serde_json::from_slice(&bytes)?;
+    let mut judged = Judged::from_json(&fs::read(verdict)?)?;
     // Older hunts named the suite file of the run directory without its folder.
     let is_old_episode =
         judged.suite == "hunt" && judged.reproduce.contains("raftcheck run suite.yaml --seed");

@@ -85,7 +85,7 @@ fn read(args: &Args, name: &str, vocabulary: &suite::Vocabulary) -> Result<suite
 }
 
 fn carry_out(directory: &Path, suite: &suite::Suite) -> std::io::Result<Exit> {
-    files::replace(&directory.join(trial::SYSTEM), &serde_json::to_vec_pretty(&suite.system)?)?;
+    records::plan::write_system(&directory.join(trial::SYSTEM), &suite.system)?;
     let mut child = Command::new(runner().executable()?)
         .arg("inside-try")
         .arg(directory)

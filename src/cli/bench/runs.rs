@@ -7,9 +7,8 @@ use checker::trace::{TraceBuilder, TraceEventKind, TracedRole};
 use judge::Judged;
 use nix::sys::resource::{UsageWho, getrusage};
 use recording::processor_ns;
-use records::Phase;
 use records::rundir::RunDir;
-use records::{RunRecord, Started};
+use records::{Phase, Started};
 use report::Silent;
 use runs::RunRequest;
 use tempfile::TempDir;
@@ -59,8 +58,8 @@ fn with_faults() -> Result<Vec<Sample>, Failure> {
     let (begun, spent) = (now(), processor_ns());
     let Measured { judged, dir, _out } = run(FAULTS)?;
     let (ended, judging_ns) = (now(), processor_ns() - spent);
-    let started: Started = dir.read_json("started.json")?;
-    let record: RunRecord = dir.read_json("run.json")?;
+    let started = dir.started()?;
+    let record = dir.record()?;
     let leader = first_leader(&dir, &started)?;
     let leader_ms = (started.unix_ns.saturating_sub(begun) + leader) as f64 / 1e6;
     let calls = judged.calls.ok + judged.calls.failed + judged.calls.unknown;
@@ -75,7 +74,7 @@ fn with_faults() -> Result<Vec<Sample>, Failure> {
 
 fn under_load() -> Result<Vec<Sample>, Failure> {
     let Measured { judged, dir, _out } = run(LOAD)?;
-    let record: RunRecord = dir.read_json("run.json")?;
+    let record = dir.record()?;
     let at = |phase| record.phases.iter().find(|record| record.phase == phase).map(|record| record.at);
     let (Some(from), Some(to)) = (at(Phase::WarmUp), at(Phase::FinalReads)) else {
         return Err(Failure::harness(format!("the load run did not get to its end: {}", judged.headline)));
