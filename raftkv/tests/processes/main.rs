@@ -2,7 +2,7 @@
 //!
 //! Every wait here is for something that a node reports, traces or does. Nothing is measured. A node process is this program
 //! itself, started again as [`node_process`], so nothing has to be built beforehand.
-//! Left out: a network that loses messages. Partitions and delays are in the scripts (`tests/scripts.rs`), in the simulation,
+//! Left out: a network that loses messages. Partitions and delays are in the scripts (`tests/protocol/scripts.rs`), in the simulation,
 //! and in the suites of raftcheck.
 
 mod clients;

@@ -6,12 +6,10 @@
 //! the commands.
 //! Reference: the data-driven tests of etcd-io/raft.
 
-mod script;
-
 use std::fs;
 use std::path::Path;
 
-use script::Script;
+use crate::script::Script;
 
 /// The file with the output that its commands have now.
 fn play(text: &str) -> String {

@@ -1,10 +1,7 @@
 //! Limits on running nodes, as their processes meet them.
 
-mod common;
-
 use std::fs;
 use std::path::Path;
-use std::process::ExitCode;
 use std::time::Duration;
 
 use cluster::cluster::Cluster;
@@ -12,26 +9,19 @@ use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
 use cluster::limits::{Duty, LimitState, Limits};
 use cluster::system::NodeId;
 
-use common::{Play, Scene, block_on, eventually, scripts, start};
+use crate::common::{block_on, eventually, scripts, start};
+use crate::runner::Scene;
 
-fn main() -> ExitCode {
-    common::main(&[
-        Scene { name: "a_node_that_may_open_nothing_more_is_refused", play: Play::Inside(descriptors) },
-        Scene { name: "a_few_descriptors_are_left_where_that_was_asked_for", play: Play::Inside(spare) },
-        Scene {
-            name: "memory_beyond_the_headroom_is_refused_until_the_limit_is_lifted",
-            play: Play::Inside(memory),
-        },
-        Scene {
-            name: "a_node_that_ends_for_want_of_memory_was_under_that_limit",
-            play: Play::Inside(starved),
-        },
-        Scene { name: "a_starved_node_runs_for_its_share_only", play: Play::Inside(starve) },
-        Scene { name: "limits_end_with_the_process", play: Play::Inside(restart) },
-        Scene { name: "who_ends_late_was_still_under_its_limit", play: Play::Inside(late) },
-        Scene { name: "a_limit_is_never_raised", play: Play::Inside(never_raised) },
-    ])
-}
+pub(crate) const SCENES: &[Scene] = &[
+    Scene::inside("a_node_that_may_open_nothing_more_is_refused", descriptors),
+    Scene::inside("a_few_descriptors_are_left_where_that_was_asked_for", spare),
+    Scene::inside("memory_beyond_the_headroom_is_refused_until_the_limit_is_lifted", memory),
+    Scene::inside("a_node_that_ends_for_want_of_memory_was_under_that_limit", starved),
+    Scene::inside("a_starved_node_runs_for_its_share_only", starve),
+    Scene::inside("limits_end_with_the_process", restart),
+    Scene::inside("who_ends_late_was_still_under_its_limit", late),
+    Scene::inside("a_limit_is_never_raised", never_raised),
+];
 
 const N1: NodeId = NodeId(1);
 const NONE: Limits = Limits { descriptors: None, memory: None, duty: None };

@@ -53,7 +53,7 @@ fn the_reference_of_the_rules_is_what_the_program_says() {
     } else {
         assert!(
             found == expected,
-            "docs/rules.md is out of date: run `UPDATE=1 cargo test -p raftkv --test docs`"
+            "docs/rules.md is out of date: run `UPDATE=1 cargo test -p raftkv --test protocol docs`"
         );
     }
 }

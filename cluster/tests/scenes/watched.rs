@@ -1,11 +1,8 @@
 //! Syncs that wait and fail on a plain directory, as any user may have them.
 
-mod common;
-
 use std::fs;
 use std::io::Read;
 use std::path::{Path, PathBuf};
-use std::process::ExitCode;
 use std::time::Duration;
 
 use cluster::clock::{ClockFamily, ClockSetting, ClockShift};
@@ -14,22 +11,21 @@ use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
 use cluster::disk::{DiskEdit, DiskFault, Survival, Wait};
 use cluster::system::NodeId;
 
-use common::{Play, Scene, Stage, block_on, eventually, scripts, start};
+use crate::common::{block_on, eventually, processes, scripts, start};
+use crate::runner::{Scene, Stage};
 
-fn main() -> ExitCode {
-    common::main(&[
-        Scene { name: "a_sync_fails_as_often_as_was_asked", play: Play::Inside(failing_syncs) },
-        Scene { name: "a_sync_is_late_or_held_and_then_done", play: Play::Inside(waiting_syncs) },
-        Scene { name: "every_way_to_sync_a_file_is_seen", play: Play::Inside(ways_to_sync) },
-        Scene { name: "files_elsewhere_are_left_alone", play: Play::Inside(files_elsewhere) },
-        Scene { name: "a_node_whose_sync_is_held_can_be_killed", play: Play::Inside(held_and_killed) },
-        Scene { name: "a_node_whose_sync_is_held_can_be_paused", play: Play::Inside(held_and_paused) },
-        Scene { name: "a_node_has_clocks_of_its_own_beside", play: Play::Inside(clocks_beside) },
-        Scene { name: "what_needs_a_disk_is_refused", play: Play::Inside(refused) },
-        Scene { name: "a_killed_harness_leaves_nothing", play: Play::Outside(killed_harness) },
-        Scene { name: "held_for_ever", play: Play::Actor(held_for_ever) },
-    ])
-}
+pub(crate) const SCENES: &[Scene] = &[
+    Scene::inside("a_sync_fails_as_often_as_was_asked", failing_syncs),
+    Scene::inside("a_sync_is_late_or_held_and_then_done", waiting_syncs),
+    Scene::inside("every_way_to_sync_a_file_is_seen", ways_to_sync),
+    Scene::inside("files_elsewhere_are_left_alone", files_elsewhere),
+    Scene::inside("a_node_whose_sync_is_held_can_be_killed", held_and_killed),
+    Scene::inside("a_node_whose_sync_is_held_can_be_paused", held_and_paused),
+    Scene::inside("a_node_has_clocks_of_its_own_beside", clocks_beside),
+    Scene::inside("what_needs_a_disk_is_refused", refused),
+    Scene::outside("a_killed_harness_leaves_nothing", killed_harness),
+    Scene::actor("held_for_ever", held_for_ever),
+];
 
 const N1: NodeId = NodeId(1);
 /// Writes and syncs for ever, and notes beside its data how each sync ended.
@@ -184,13 +180,13 @@ fn refused(directory: &Path) {
     block_on(async {
         let (cluster, _exits) = start(watched(WRITER, directory)).await;
         eventually("it has written", || noted(&cluster, "good") > 0);
-        for trouble in [
+        for fault in [
             DiskFault { full: true, ..SOUND },
             DiskFault { write_error_ppm: 1, sync_error_ppm: 1, ..SOUND },
             DiskFault { read_wait: Wait::For(1), ..HELD },
         ] {
-            let answer = cluster.set_disk(N1, trouble);
-            assert!(matches!(answer, Err(ControlError::Unsupported(_))), "{trouble:?}: {answer:?}");
+            let answer = cluster.set_disk(N1, fault);
+            assert!(matches!(answer, Err(ControlError::Unsupported(_))), "{fault:?}: {answer:?}");
         }
         assert_eq!(cluster.disk(N1).unwrap().trouble, SOUND);
         cluster.signal(N1, NodeSignal::Kill).await.unwrap();
@@ -220,5 +216,5 @@ fn killed_harness(stage: &Stage) {
     actor.kill().unwrap();
     actor.wait().unwrap();
     let needle = stage.directory.display().to_string();
-    eventually("no process is left", || !common::processes().iter().any(|line| line.contains(&needle)));
+    eventually("no process is left", || !processes().iter().any(|line| line.contains(&needle)));
 }

@@ -20,21 +20,20 @@ pub(crate) struct Network {
     pub(crate) hosts: Hosts,
 }
 
-/// One of this kind.
+/// So many hosts on a network of this kind.
 pub(crate) fn network(kind: NetworkKind, nodes: u16) -> Network {
     let (hosts, links) =
         network::Network::build(kind, nodes, 1).unwrap_or_else(|error| panic!("{kind:?}: {error}"));
     Network { links, hosts }
 }
 
-#[allow(dead_code, reason = "not every test program looks at everything")]
 impl Network {
     /// A UDP socket on a node's host.
     pub(crate) fn udp(&self, node: u16) -> UdpSocket {
         self.udp_on(node, 9000)
     }
 
-    /// The same on this port.
+    /// A UDP socket on this port of a node's host.
     pub(crate) fn udp_on(&self, node: u16, port: u16) -> UdpSocket {
         let address = node_address(NodeId(node));
         self.on(node, || UdpSocket::bind((address, port)))
@@ -68,7 +67,6 @@ pub(crate) fn node(n: u16) -> Endpoint {
 }
 
 /// Every directed link.
-#[allow(dead_code, reason = "not every test program cuts them all")]
 pub(crate) fn all_links(nodes: u16) -> Vec<(Endpoint, Endpoint)> {
     let ends: Vec<Endpoint> = std::iter::once(Endpoint::Clients).chain((1..=nodes).map(node)).collect();
     let pairs = ends.iter().flat_map(|a| ends.iter().map(move |b| (*a, *b)));

@@ -3,10 +3,7 @@
 //! `RAFTCHECK_PROGRAM` may name an executable with the subcommands `node` and `node-edit`; `cargo test --workspace` builds one.
 //! Without it nothing is tested, and that is said.
 
-mod common;
-
 use std::path::Path;
-use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -22,20 +19,19 @@ use cluster::systems::raftkv::RaftKv;
 use cluster::view::{EntryKind, LogEntry, Vote};
 use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
-use common::{Exits, Play, Scene, block_on, scripts, start};
+use crate::common::{Exits, block_on, scripts, start};
+use crate::runner::{Scene, bundled_node};
 
-fn main() -> ExitCode {
-    common::main(&[
-        Scene { name: "orders_are_carried_out_and_seen", play: Play::Inside(orders) },
-        Scene { name: "a_node_stays_and_crashes_where_it_was_told_to", play: Play::Inside(failpoints) },
-        Scene { name: "a_spare_node_joins_and_counts", play: Play::Inside(spare_nodes) },
-        Scene { name: "a_start_of_its_own_is_kept_or_refused", play: Play::Inside(starts) },
-        Scene { name: "two_processes_take_themselves_for_one_node", play: Play::Inside(twins) },
-        Scene { name: "what_a_stopped_node_has_stored_is_changed", play: Play::Inside(edits) },
-        Scene { name: "messages_wait_at_the_gate_and_outlive_their_sender", play: Play::Inside(messages) },
-        Scene { name: "a_client_of_one_node_goes_nowhere_else", play: Play::Inside(direct_clients) },
-    ])
-}
+pub(crate) const SCENES: &[Scene] = &[
+    Scene::inside("orders_are_carried_out_and_seen", orders),
+    Scene::inside("a_node_stays_and_crashes_where_it_was_told_to", failpoints),
+    Scene::inside("a_spare_node_joins_and_counts", spare_nodes),
+    Scene::inside("a_start_of_its_own_is_kept_or_refused", starts),
+    Scene::inside("two_processes_take_themselves_for_one_node", twins),
+    Scene::inside("what_a_stopped_node_has_stored_is_changed", edits),
+    Scene::inside("messages_wait_at_the_gate_and_outlive_their_sender", messages),
+    Scene::inside("a_client_of_one_node_goes_nowhere_else", direct_clients),
+];
 
 const N1: NodeId = NodeId(1);
 const N2: NodeId = NodeId(2);
@@ -46,7 +42,7 @@ const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// A cluster of three that elects nobody by itself, with a spare host. `None` if there is no program for it.
 async fn manual(directory: &Path, rules: &[(&str, &str)]) -> Option<(Arc<Cluster>, Exits)> {
-    let program = common::bundled_node()?;
+    let program = bundled_node()?;
     let rules = [("election_timer", "manual"), ("pre_vote", "off")].iter().chain(rules);
     let rules = rules.map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
     let system = Arc::new(RaftKv::new(program, rules));

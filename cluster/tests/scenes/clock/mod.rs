@@ -3,14 +3,12 @@
 //! A probe prints what its clocks show beside CLOCK_MONOTONIC_RAW, which no fault moves, so that no comparison depends on when
 //! a line was read. Bounds are wide: they tell a moved clock from a true one, not a fast host from a busy one.
 
-mod common;
-#[path = "common/timers.rs"]
 mod timers;
 
 use std::fs;
 use std::io::Write;
 use std::path::Path;
-use std::process::{Command, ExitCode};
+use std::process::Command;
 use std::sync::{Condvar, Mutex};
 use std::time::{Duration, Instant};
 
@@ -19,33 +17,29 @@ use cluster::cluster::{ClockSource, Cluster, ClusterOptions, Pace};
 use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
 use cluster::system::NodeId;
 
-use common::{Play, Scene, block_on, eventually, scripts, start};
+use crate::common::{block_on, eventually, scripts, start};
+use crate::runner::Scene;
 
 const N1: NodeId = NodeId(1);
 const N2: NodeId = NodeId(2);
 const SECOND: i64 = 1_000_000_000;
 const MS: i64 = SECOND / 1_000;
 
-fn main() -> ExitCode {
-    if std::env::args().nth(1).as_deref() == Some("--probe") {
-        probe(&std::env::args().nth(2).unwrap_or_default());
-    }
-    common::main(&[
-        Scene { name: "readings_follow_offset_and_speed", play: Play::Inside(readings_follow) },
-        Scene { name: "a_frozen_clock_stands_still", play: Play::Inside(a_frozen_clock_stands_still) },
-        Scene { name: "a_wall_clock_jumps_and_comes_back", play: Play::Inside(a_wall_clock_jumps) },
-        Scene { name: "no_change_sends_a_monotonic_clock_back", play: Play::Inside(monotonic_stays_so) },
-        Scene { name: "waits_go_by_the_clock_of_the_process", play: Play::Inside(waits_go_by_the_clock) },
-        Scene { name: "all_timers_follow_a_faster_run", play: Play::Inside(timers_follow_a_faster_run) },
-        Scene { name: "a_timeout_of_io_uring_is_noticed", play: Play::Inside(a_ring_timeout_is_noticed) },
-        Scene { name: "clocks_reach_what_a_wrapper_starts", play: Play::Inside(wrappers) },
-        Scene { name: "stops_and_kills_work_under_a_tracer", play: Play::Inside(stops_and_kills) },
-        Scene { name: "exit_codes_pass_a_tracer", play: Play::Inside(exit_codes) },
-        Scene { name: "clocks_outlive_a_restart", play: Play::Inside(clocks_outlive_a_restart) },
-        Scene { name: "nodes_by_the_hosts_clocks_have_no_others", play: Play::Inside(no_clocks) },
-        Scene { name: "python_and_java_are_reached", play: Play::Inside(foreign_programs) },
-    ])
-}
+pub(crate) const SCENES: &[Scene] = &[
+    Scene::inside("readings_follow_offset_and_speed", readings_follow),
+    Scene::inside("a_frozen_clock_stands_still", a_frozen_clock_stands_still),
+    Scene::inside("a_wall_clock_jumps_and_comes_back", a_wall_clock_jumps),
+    Scene::inside("no_change_sends_a_monotonic_clock_back", monotonic_stays_so),
+    Scene::inside("waits_go_by_the_clock_of_the_process", waits_go_by_the_clock).only_waits(),
+    Scene::inside("all_timers_follow_a_faster_run", timers_follow_a_faster_run),
+    Scene::inside("a_timeout_of_io_uring_is_noticed", a_ring_timeout_is_noticed),
+    Scene::inside("clocks_reach_what_a_wrapper_starts", wrappers),
+    Scene::inside("stops_and_kills_work_under_a_tracer", stops_and_kills),
+    Scene::inside("exit_codes_pass_a_tracer", exit_codes),
+    Scene::inside("clocks_outlive_a_restart", clocks_outlive_a_restart),
+    Scene::inside("nodes_by_the_hosts_clocks_have_no_others", no_clocks),
+    Scene::inside("python_and_java_are_reached", foreign_programs),
+];
 
 // ---- the probe ------------------------------------------------------------------------------------------------------
 
@@ -61,7 +55,7 @@ fn raw() -> i64 {
 }
 
 /// One line per reading, for ever; or what else it is asked for.
-fn probe(what: &str) -> ! {
+pub(crate) fn probe(what: &str) -> ! {
     match what {
         "spin" => spin(),
         "wait" => waits(),

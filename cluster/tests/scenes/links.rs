@@ -1,14 +1,9 @@
 //! The promises of the packet switch and of the kernel's bridge, watched from sockets inside the hosts: every host
 //! reaches every other, cuts are directed, silent, at one instant and counted, and healing leaves nothing behind.
 
-mod common;
-#[path = "common/network.rs"]
-mod hosts;
-
 use std::io::{Read, Write};
 use std::net::{IpAddr, SocketAddr, TcpListener, TcpStream, UdpSocket};
 use std::path::Path;
-use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
 use cluster::control::{Connections, ControlError, Endpoint, Link, LinkRule, LinkStats, Shaping};
@@ -17,19 +12,16 @@ use cluster::network::NetworkKind::{self, Kernel, Switch};
 use cluster::switch::SwitchErrors;
 use cluster::system::NodeId;
 
-use common::{Play, Scene};
-use hosts::{all_links, arriving, network, node};
+use crate::hosts::{all_links, arriving, network, node};
+use crate::runner::Scene;
 
-/// The same scene on both networks.
+/// Each of the named scenes on both networks, and then the other scenes.
 macro_rules! on_both {
-    ($($name:ident),* $(,)?) => {
-        [$(
-            Scene { name: concat!(stringify!($name), "_switch"), play: Play::Inside(|_| $name(Switch)) },
-            Scene {
-                name: concat!(stringify!($name), "_kernel"),
-                play: Play::Inside(|_| if possible() { $name(Kernel) }),
-            },
-        )*]
+    ($($name:ident $(.$mark:ident())?),* ; $($other:expr),* $(,)?) => {
+        &[$(
+            Scene::inside(concat!(stringify!($name), "_switch"), |_| $name(Switch))$(.$mark())?,
+            Scene::inside(concat!(stringify!($name), "_kernel"), |_| if possible() { $name(Kernel) })$(.$mark())?,
+        )* $($other),*]
     };
 }
 
@@ -45,28 +37,19 @@ fn possible() -> bool {
     }
 }
 
-fn main() -> ExitCode {
-    let mut scenes = on_both![
-        every_host_reaches_every_other,
-        a_cut_is_one_way_silent_and_counted,
-        cuts_add_up_and_are_healed_one_by_one,
-        the_control_address_is_never_cut,
-        a_connection_outlives_a_cut,
-        a_bulk_transfer_arrives_intact,
-        all_links_change_at_once,
-        a_change_with_an_unknown_link_changes_nothing,
-        networks_follow_one_another,
-    ]
-    .into_iter()
-    .collect::<Vec<_>>();
-    let refused = Play::Inside(what_the_kernel_cannot_do_is_refused);
-    scenes.push(Scene { name: "what_the_kernel_cannot_do_is_refused", play: refused });
-    scenes.push(Scene {
-        name: "the_bridge_can_be_tried_again",
-        play: Play::Inside(the_bridge_can_be_tried_again),
-    });
-    common::main(&scenes)
-}
+pub(crate) const SCENES: &[Scene] = on_both![
+    every_host_reaches_every_other,
+    a_cut_is_one_way_silent_and_counted.only_waits(),
+    cuts_add_up_and_are_healed_one_by_one.only_waits(),
+    the_control_address_is_never_cut.only_waits(),
+    a_connection_outlives_a_cut.only_waits(),
+    a_bulk_transfer_arrives_intact,
+    all_links_change_at_once,
+    a_change_with_an_unknown_link_changes_nothing,
+    networks_follow_one_another;
+    Scene::inside("what_the_kernel_cannot_do_is_refused", what_the_kernel_cannot_do_is_refused),
+    Scene::inside("the_bridge_can_be_tried_again", the_bridge_can_be_tried_again),
+];
 
 fn every_host_reaches_every_other(kind: NetworkKind) {
     let network = network(kind, 5);

@@ -1,12 +1,10 @@
 //! Disks in memory, mounted, used by real programs, and made to fail.
 
-mod common;
-
 use std::fs::{self, File, OpenOptions};
 use std::io::{Read, Write};
 use std::os::unix::fs::{FileExt, MetadataExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
-use std::process::{Command, ExitCode};
+use std::process::Command;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -18,25 +16,21 @@ use cluster::systems::raftkv::RaftKv;
 use cluster::systems::{SystemOptions, registry};
 use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
-use common::{Play, Scene, Stage, block_on, eventually, scripts, start};
+use crate::common::{block_on, eventually, processes, scripts, start};
+use crate::runner::{Scene, Stage, bundled_node};
 
-fn main() -> ExitCode {
-    common::main(&[
-        Scene { name: "programs_find_a_file_system", play: Play::Inside(programs_find_a_file_system) },
-        Scene { name: "only_what_was_synced_survives", play: Play::Inside(only_what_was_synced_survives) },
-        Scene { name: "a_mapped_file_is_saved_by_msync", play: Play::Inside(mapped_file) },
-        Scene { name: "programs_see_the_errors", play: Play::Inside(programs_see_the_errors) },
-        Scene { name: "a_node_whose_sync_is_held_can_be_killed", play: Play::Inside(held_and_killed) },
-        Scene { name: "a_node_whose_sync_is_held_can_be_paused", play: Play::Inside(held_and_paused) },
-        Scene { name: "the_data_is_there_after_the_run", play: Play::Inside(data_after_the_run) },
-        Scene { name: "stores_keep_what_they_acknowledged", play: Play::Inside(stores_keep_what_they_said) },
-        Scene {
-            name: "twenty_kills_with_busy_disks_leave_nothing",
-            play: Play::Outside(kills_leave_nothing),
-        },
-        Scene { name: "busy_disks", play: Play::Actor(busy_disks) },
-    ])
-}
+pub(crate) const SCENES: &[Scene] = &[
+    Scene::inside("programs_find_a_file_system", programs_find_a_file_system),
+    Scene::inside("only_what_was_synced_survives", only_what_was_synced_survives),
+    Scene::inside("a_mapped_file_is_saved_by_msync", mapped_file),
+    Scene::inside("programs_see_the_errors", programs_see_the_errors),
+    Scene::inside("a_node_whose_sync_is_held_can_be_killed", held_and_killed),
+    Scene::inside("a_node_whose_sync_is_held_can_be_paused", held_and_paused),
+    Scene::inside("the_data_is_there_after_the_run", data_after_the_run),
+    Scene::inside("stores_keep_what_they_acknowledged", stores_keep_what_they_said),
+    Scene::outside("twenty_kills_with_busy_disks_leave_nothing", kills_leave_nothing),
+    Scene::actor("busy_disks", busy_disks),
+];
 
 const N1: NodeId = NodeId(1);
 /// Says that it is ready and then sleeps.
@@ -226,25 +220,25 @@ fn programs_see_the_errors(directory: &Path) {
         let mut file = File::create(at.join("log")).unwrap();
         let errno = |result: std::io::Result<()>| result.err().and_then(|error| error.raw_os_error());
         let sound = DiskFault::default();
-        let trouble = |trouble: DiskFault| _ = cluster.set_disk(N1, trouble).unwrap();
+        let set_fault = |fault: DiskFault| _ = cluster.set_disk(N1, fault).unwrap();
         file.write_all(b"x").unwrap();
-        trouble(DiskFault { sync_error_ppm: 1_000_000, errors_max: 1, ..sound });
+        set_fault(DiskFault { sync_error_ppm: 1_000_000, errors_max: 1, ..sound });
         assert_eq!(errno(file.sync_all()), Some(libc::EIO));
         assert_eq!(errno(file.sync_all()), None);
-        trouble(DiskFault { write_error_ppm: 1_000_000, ..sound });
+        set_fault(DiskFault { write_error_ppm: 1_000_000, ..sound });
         assert_eq!(errno(file.write_all(b"x")), Some(libc::EIO));
-        trouble(DiskFault { full: true, ..sound });
+        set_fault(DiskFault { full: true, ..sound });
         assert_eq!(errno(file.write_all(&[0; 8192])), Some(libc::ENOSPC));
-        trouble(DiskFault { read_only: true, ..sound });
+        set_fault(DiskFault { read_only: true, ..sound });
         assert_eq!(errno(File::create(at.join("new")).map(drop)), Some(libc::EROFS));
-        trouble(DiskFault { read_error_ppm: 1_000_000, ..sound });
+        set_fault(DiskFault { read_error_ppm: 1_000_000, ..sound });
         let mut byte = [0];
         assert_eq!(errno(File::open(at.join("log")).unwrap().read_exact(&mut byte)), Some(libc::EIO));
-        trouble(DiskFault { sync_wait: Wait::For(20_000), ..sound });
+        set_fault(DiskFault { sync_wait: Wait::For(20_000), ..sound });
         let began = Instant::now();
         file.sync_all().unwrap();
         assert!(began.elapsed() >= Duration::from_millis(20), "{:?}", began.elapsed());
-        trouble(sound);
+        set_fault(sound);
         file.write_all(b"y").and_then(|()| file.sync_all()).unwrap();
         let stats = cluster.disk(N1).unwrap().stats;
         assert_eq!((stats.sync_errors, stats.write_errors, stats.read_only), (1, 1, 1), "{stats:?}");
@@ -330,7 +324,7 @@ fn stores_keep_what_they_said(directory: &Path) {
     }
     let etcd = registry().iter().find(|kind| kind.name == "etcd").unwrap();
     let mut systems = vec![(etcd.build)(&SystemOptions::default()).unwrap()];
-    if let Some(program) = common::bundled_node() {
+    if let Some(program) = bundled_node() {
         systems.push(Arc::new(RaftKv::new(program, Vec::new())));
     }
     for system in systems {
@@ -417,7 +411,7 @@ fn kills_leave_nothing(stage: &Stage) {
         actor.kill().unwrap();
         actor.wait().unwrap();
         let needle = stage.directory.display().to_string();
-        eventually("no process is left", || !common::processes().iter().any(|line| line.contains(&needle)));
+        eventually("no process is left", || !processes().iter().any(|line| line.contains(&needle)));
         let mounts = fs::read_to_string("/proc/self/mounts").unwrap();
         assert!(!mounts.contains(&needle), "{mounts}");
         let _ = Command::new("rm").arg("-rf").arg(stage.directory.join("run")).status();

@@ -8,8 +8,8 @@ use raftkv::raft::message::*;
 use raftkv::raft::quorum::Configuration;
 use raftkv::raft::recovery::RecoveryStatus;
 use raftkv::raft::rules::Rules;
+use raftkv::raft::rules::UNSAFE_RULES;
 use raftkv::raft::{Config, Raft};
-use raftkv::sim::UNSAFE_RULES;
 
 /// Small numbers, which meet each other, and the ends of the range.
 fn number() -> impl Strategy<Value = u64> {

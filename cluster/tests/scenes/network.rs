@@ -1,13 +1,8 @@
 //! Tests the effects of the switch on frames, observed from sockets inside the hosts. Cut links are tested in `links.rs`.
 
-mod common;
-#[path = "common/network.rs"]
-mod hosts;
-
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream, UdpSocket};
 use std::path::Path;
-use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
 use cluster::control::{Connections, Link, LinkRule, LinkStats, Shaping};
@@ -15,30 +10,23 @@ use cluster::hosts::node_address;
 use cluster::network::NetworkKind::Switch;
 use cluster::system::NodeId;
 
-use common::{Play, Scene};
-use hosts::{Network, arriving, network, node};
+use crate::common::eventually;
+use crate::hosts::{Network, arriving, network, node};
+use crate::runner::Scene;
 
-fn main() -> ExitCode {
-    common::main(&[
-        Scene { name: "a_late_line_is_late_and_keeps_order", play: Play::Inside(a_late_line_is_late) },
-        Scene { name: "shares_of_frames_are_touched", play: Play::Inside(shares_of_frames_are_touched) },
-        Scene {
-            name: "a_slow_line_carries_what_it_says",
-            play: Play::Inside(a_slow_line_carries_what_it_says),
-        },
-        Scene { name: "healing_delivers_what_waits", play: Play::Inside(healing_delivers_what_waits) },
-        Scene {
-            name: "old_connections_are_reset_and_new_ones_pass",
-            play: Play::Inside(connections_are_reset),
-        },
-        Scene { name: "old_connections_stall_and_new_ones_pass", play: Play::Inside(connections_stall) },
-        Scene { name: "what_became_of_frames_is_captured", play: Play::Inside(captured) },
-        Scene { name: "the_shortest_cut_drops_its_frames", play: Play::Inside(shortest_cut) },
-        Scene { name: "a_link_loses_nothing_while_it_changes_its_way", play: Play::Inside(ways_change) },
-        Scene { name: "healthy_and_cut_links_take_the_shortcut", play: Play::Inside(shortcut_is_taken) },
-        Scene { name: "the_switch_works_without_the_shortcut", play: Play::Inside(without_the_shortcut) },
-    ])
-}
+pub(crate) const SCENES: &[Scene] = &[
+    Scene::inside("a_late_line_is_late_and_keeps_order", a_late_line_is_late),
+    Scene::inside("shares_of_frames_are_touched", shares_of_frames_are_touched),
+    Scene::inside("a_slow_line_carries_what_it_says", a_slow_line_carries_what_it_says).only_waits(),
+    Scene::inside("healing_delivers_what_waits", healing_delivers_what_waits).only_waits(),
+    Scene::inside("old_connections_are_reset_and_new_ones_pass", connections_are_reset),
+    Scene::inside("old_connections_stall_and_new_ones_pass", connections_stall),
+    Scene::inside("what_became_of_frames_is_captured", captured),
+    Scene::inside("the_shortest_cut_drops_its_frames", shortest_cut),
+    Scene::inside("a_link_loses_nothing_while_it_changes_its_way", ways_change),
+    Scene::inside("healthy_and_cut_links_take_the_shortcut", shortcut_is_taken),
+    Scene::inside("the_switch_works_without_the_shortcut", without_the_shortcut),
+];
 
 /// A line with any delay goes through the switch's thread, and a healed one through the kernel.
 fn ways_change(_: &Path) {
@@ -59,9 +47,7 @@ fn ways_change(_: &Path) {
             for rule in [LinkRule::Shape(Shaping { delay_us: 1, ..Shaping::default() }), LinkRule::Pass] {
                 network.cut(&[(node(1), node(2))], rule);
                 let before = network.stats(1, 2).passed;
-                common::eventually("frames pass", || {
-                    traffic.is_finished() || network.stats(1, 2).passed > before
-                });
+                eventually("frames pass", || traffic.is_finished() || network.stats(1, 2).passed > before);
             }
         }
     });
@@ -82,7 +68,7 @@ fn shortcut_is_taken(_: &Path) {
         on_shortcut() > before
     };
     // Older kernels need a moment until a new interface can take frames.
-    common::eventually("the shortcut is taken", || is_taken_under(LinkRule::Pass) || on_shortcut().is_none());
+    eventually("the shortcut is taken", || is_taken_under(LinkRule::Pass) || on_shortcut().is_none());
     if on_shortcut().is_none() {
         assert!(!kernel_can_forward(), "this kernel has nft_fwd_netdev, and it refused our filter");
         return println!("NOT TESTED: the shortcut (this kernel has no nft_fwd_netdev)");
@@ -94,7 +80,7 @@ fn shortcut_is_taken(_: &Path) {
     assert_eq!((arriving(&a, &b, 5), arriving(&b, &a, 5)), (0, 5));
     let by_kernel =
         || switch.frames_dropped_on_shortcut(Link { from: node(1), to: node(2) }).unwrap().unwrap();
-    common::eventually("the kernel drops the frames", || by_kernel() == 5);
+    eventually("the kernel drops the frames", || by_kernel() == 5);
     assert_eq!(network.stats(1, 2).dropped, 5);
     // The kernel stops dropping also where the thread takes the link over.
     b.set_read_timeout(Some(Duration::from_secs(10))).unwrap();
@@ -199,11 +185,11 @@ fn captured(directory: &Path) {
     network.cut(&link, LinkRule::Drop);
     let before = network.stats(1, 2).dropped;
     one.send_to(b"vanishes", to).unwrap();
-    common::eventually("it vanished", || network.stats(1, 2).dropped > before);
+    eventually("it vanished", || network.stats(1, 2).dropped > before);
     network.cut(&link, LinkRule::Shape(Shaping { delay_us: 60_000_000, ..Shaping::default() }));
     let before = network.stats(1, 2).delayed;
     one.send_to(b"comes late", to).unwrap();
-    common::eventually("it waits", || network.stats(1, 2).delayed > before);
+    eventually("it waits", || network.stats(1, 2).delayed > before);
     network.cut(&link, LinkRule::Pass);
     two.recv(&mut [0; 64]).unwrap();
     network.links.flush_capture().unwrap();

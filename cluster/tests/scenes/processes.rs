@@ -1,14 +1,12 @@
 //! Sandboxes, node processes and clusters, watched from inside and from outside.
 
-mod common;
-
 use std::collections::BTreeSet;
 use std::fs;
 use std::io::{BufRead, BufReader};
 use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::os::unix::process::CommandExt;
 use std::path::Path;
-use std::process::{Child, ExitCode, Stdio};
+use std::process::{Child, Stdio};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -27,55 +25,39 @@ use nix::unistd::Pid;
 use tokio::signal::unix::{SignalKind, signal};
 use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
-use common::{Play, Scene, Sleeper, Stage, block_on, eventually, scripts, start};
+use crate::common::{Sleeper, block_on, eventually, scripts, start};
+use crate::runner::{Scene, Stage, bundled_node};
 
-fn main() -> ExitCode {
-    common::main(&[
-        Scene { name: "a_sandbox_is_empty_and_private", play: Play::Inside(a_sandbox_is_empty_and_private) },
-        Scene {
-            name: "a_pause_stops_every_process_of_a_node",
-            play: Play::Inside(a_pause_stops_every_process),
-        },
-        Scene { name: "a_kill_leaves_nothing_of_a_node", play: Play::Inside(a_kill_leaves_nothing) },
-        Scene { name: "an_exit_is_reported_with_what_was_asked", play: Play::Inside(an_exit_is_reported) },
-        Scene { name: "a_crash_is_not_blamed_on_the_kill_that_came_late", play: Play::Inside(late_kill) },
-        Scene { name: "levers_refuse_what_the_state_forbids", play: Play::Inside(levers_refuse) },
-        Scene { name: "a_node_that_does_not_start_is_shown", play: Play::Inside(a_node_that_does_not_start) },
-        Scene { name: "stopping_asks_first_and_insists_later", play: Play::Inside(stopping_asks_first) },
-        Scene { name: "orphans_of_a_running_node_are_reaped", play: Play::Inside(orphans_are_reaped) },
-        Scene {
-            name: "nodes_inherit_no_blocked_signal_and_dump_no_core",
-            play: Play::Inside(what_nodes_inherit),
-        },
-        Scene { name: "a_pause_catches_a_node_that_forks", play: Play::Inside(a_pause_catches_forks) },
-        Scene {
-            name: "a_stop_waits_for_the_server_behind_a_wrapper",
-            play: Play::Inside(stop_behind_a_wrapper),
-        },
-        Scene { name: "deaths_of_other_processes_are_reported", play: Play::Inside(deaths_are_reported) },
-        Scene { name: "a_node_may_run_under_a_debugger", play: Play::Inside(under_a_debugger) },
-        Scene { name: "a_server_that_a_disk_error_ended_is_missed", play: Play::Inside(a_lost_server) },
-        Scene { name: "a_long_log_is_shortened", play: Play::Inside(a_long_log) },
-        Scene { name: "nodes_of_two_programs_run_together", play: Play::Inside(two_programs) },
-        Scene { name: "memory_is_a_medium", play: Play::Inside(memory_is_a_medium) },
-        Scene {
-            name: "etcd_serves_through_a_partition",
-            play: Play::Inside(etcd_serves_through_a_partition),
-        },
-        Scene {
-            name: "raftkv_serves_through_a_partition",
-            play: Play::Inside(raftkv_serves_through_a_partition),
-        },
-        Scene { name: "files_belong_to_the_caller", play: Play::Outside(files_belong_to_the_caller) },
-        Scene { name: "signals_and_exit_codes_pass_the_sandbox", play: Play::Outside(signals_pass) },
-        Scene { name: "thirty_kills_leave_nothing_behind", play: Play::Outside(thirty_kills) },
-        Scene { name: "busy", play: Play::Actor(busy) },
-        Scene { name: "count_interrupts", play: Play::Actor(count_interrupts) },
-        Scene { name: "exit_three", play: Play::Actor(|_| std::process::exit(3)) },
-        Scene { name: "early_interrupt", play: Play::Actor(early_interrupt) },
-        Scene { name: "die", play: Play::Actor(die) },
-    ])
-}
+pub(crate) const SCENES: &[Scene] = &[
+    Scene::inside("a_sandbox_is_empty_and_private", a_sandbox_is_empty_and_private),
+    Scene::inside("a_pause_stops_every_process_of_a_node", a_pause_stops_every_process),
+    Scene::inside("a_kill_leaves_nothing_of_a_node", a_kill_leaves_nothing),
+    Scene::inside("an_exit_is_reported_with_what_was_asked", an_exit_is_reported),
+    Scene::inside("a_crash_is_not_blamed_on_the_kill_that_came_late", late_kill),
+    Scene::inside("levers_refuse_what_the_state_forbids", control_refuses),
+    Scene::inside("a_node_that_does_not_start_is_shown", a_node_that_does_not_start),
+    Scene::inside("stopping_asks_first_and_insists_later", stopping_asks_first),
+    Scene::inside("orphans_of_a_running_node_are_reaped", orphans_are_reaped),
+    Scene::inside("nodes_inherit_no_blocked_signal_and_dump_no_core", what_nodes_inherit),
+    Scene::inside("a_pause_catches_a_node_that_forks", a_pause_catches_forks),
+    Scene::inside("a_stop_waits_for_the_server_behind_a_wrapper", stop_behind_a_wrapper),
+    Scene::inside("deaths_of_other_processes_are_reported", deaths_are_reported),
+    Scene::inside("a_node_may_run_under_a_debugger", under_a_debugger),
+    Scene::inside("a_server_that_a_disk_error_ended_is_missed", a_lost_server),
+    Scene::inside("a_long_log_is_shortened", a_long_log),
+    Scene::inside("nodes_of_two_programs_run_together", two_programs),
+    Scene::inside("memory_is_a_medium", memory_is_a_medium),
+    Scene::inside("etcd_serves_through_a_partition", etcd_serves_through_a_partition),
+    Scene::inside("raftkv_serves_through_a_partition", raftkv_serves_through_a_partition),
+    Scene::outside("files_belong_to_the_caller", files_belong_to_the_caller),
+    Scene::outside("signals_and_exit_codes_pass_the_sandbox", signals_pass),
+    Scene::outside("thirty_kills_leave_nothing_behind", thirty_kills),
+    Scene::actor("busy", busy),
+    Scene::actor("count_interrupts", count_interrupts),
+    Scene::actor("exit_three", |_| std::process::exit(3)),
+    Scene::actor("early_interrupt", early_interrupt),
+    Scene::actor("die", die),
+];
 
 const N1: NodeId = NodeId(1);
 
@@ -259,7 +241,7 @@ fn what_nodes_inherit(directory: &Path) {
     });
 }
 
-fn levers_refuse(directory: &Path) {
+fn control_refuses(directory: &Path) {
     block_on(async {
         let (cluster, _exits) = start(scripts(SLEEPER, 1, directory)).await;
         let truncate = || FileEdit::TruncateLog { entries: 2 };
@@ -347,7 +329,7 @@ fn orphans_are_reaped(directory: &Path) {
     });
 }
 
-/// Its processes detach in every way, and one keeps starting new sessions.
+/// The node's processes detach in every way, and one keeps starting new sessions.
 fn a_pause_catches_forks(directory: &Path) {
     block_on(async {
         let script = "(setsid unshare --user --net sleep 1000 &)
@@ -486,7 +468,7 @@ fn etcd_serves_through_a_partition(directory: &Path) {
 }
 
 fn raftkv_serves_through_a_partition(directory: &Path) {
-    if let Some(program) = common::bundled_node() {
+    if let Some(program) = bundled_node() {
         serves_through_a_partition(Arc::new(RaftKv::new(program, Vec::new())), directory);
     }
 }

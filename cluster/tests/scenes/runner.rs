@@ -1,0 +1,225 @@
+//! Plays the scenes, and reports them as the usual test harness does.
+//!
+//! Each scene is played in processes of its own (this executable again). It is played once as the caller and, if the caller is
+//! root, once more as an ordinary user.
+
+use std::os::unix::fs::{PermissionsExt, chown};
+use std::os::unix::process::CommandExt;
+use std::path::{Path, PathBuf};
+use std::process::{Command, ExitCode};
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Instant;
+
+use cluster::sandbox::{self, Entered};
+use tempfile::TempDir;
+
+/// The user that stands for all ordinary ones.
+const NOBODY: u32 = 65534;
+
+/// The variable that names an executable with the subcommands `node` and `node-edit`.
+const BUNDLED: &str = "RAFTCHECK_PROGRAM";
+
+/// How many scenes that only wait are played at once.
+const WAITING_AT_ONCE: usize = 4;
+
+/// The name of a module, and its scenes.
+pub(crate) type Subject = (&'static str, &'static [Scene]);
+
+pub(crate) struct Scene {
+    name: &'static str,
+    play: Play,
+    only_waits: bool,
+}
+
+enum Play {
+    Inside(fn(&Path)),
+    Outside(fn(&Stage)),
+    Actor(fn(&Path)),
+}
+
+impl Scene {
+    /// A test that plays as pid 1 of a sandbox, with a directory to write to.
+    pub(crate) const fn inside(name: &'static str, play: fn(&Path)) -> Self {
+        Self { name, play: Play::Inside(play), only_waits: false }
+    }
+
+    /// A test that stays outside, and starts actors.
+    pub(crate) const fn outside(name: &'static str, play: fn(&Stage)) -> Self {
+        Self { name, play: Play::Outside(play), only_waits: false }
+    }
+
+    /// No test by itself. It plays in a sandbox when an outside scene of its subject asks for it.
+    pub(crate) const fn actor(name: &'static str, play: fn(&Path)) -> Self {
+        Self { name, play: Play::Actor(play), only_waits: false }
+    }
+
+    /// Marks a scene that leaves the processor idle. It plays beside other such scenes. All the rest play alone.
+    pub(crate) const fn only_waits(self) -> Self {
+        Self { only_waits: true, ..self }
+    }
+}
+
+/// The setup with which an outside scene starts its actors.
+pub(crate) struct Stage<'a> {
+    programs: &'a Programs,
+    subject: &'static str,
+    user: Option<u32>,
+    /// A directory that the actor's user can write to; its name is unique on this host.
+    pub(crate) directory: PathBuf,
+}
+
+impl Stage<'_> {
+    /// A command that plays an actor in a sandbox.
+    pub(crate) fn actor(&self, name: &str) -> Command {
+        let mut command = Command::new(&self.programs.own);
+        command.arg("--play").arg(format!("{}::{name}", self.subject)).arg(&self.directory);
+        if let Some(user) = self.user {
+            command.uid(user).gid(user);
+        }
+        if let Some(bundled) = &self.programs.bundled {
+            command.env(BUNDLED, bundled);
+        }
+        command
+    }
+
+    /// The user that actors run as.
+    pub(crate) fn user(&self) -> u32 {
+        self.user.unwrap_or_else(|| nix::unistd::getuid().as_raw())
+    }
+}
+
+/// Copies of the executables. The ordinary user may not be able to reach the place where cargo puts them.
+struct Programs {
+    own: PathBuf,
+    /// The example `commands` of the bundled store, which `cargo test --workspace` builds before any test starts. `None` if
+    /// the environment names another program, or if only this package was built.
+    bundled: Option<PathBuf>,
+    _directory: TempDir,
+}
+
+impl Programs {
+    fn copy() -> Self {
+        let directory = open_directory();
+        let copy = |from: &Path, name: &str| {
+            let to = directory.path().join(name);
+            std::fs::copy(from, &to).expect("a copy of a program");
+            to
+        };
+        let own = std::env::current_exe().expect("the current executable");
+        let built = own.ancestors().nth(2).map(|target| target.join("examples/commands"));
+        let built = built.filter(|built| built.is_file() && std::env::var_os(BUNDLED).is_none());
+        Self {
+            own: copy(&own, "program"),
+            bundled: built.map(|built| copy(&built, "node")),
+            _directory: directory,
+        }
+    }
+}
+
+/// A temporary directory that every user can read.
+fn open_directory() -> TempDir {
+    let directory =
+        tempfile::Builder::new().prefix("raftcheck-scene-").tempdir().expect("a temporary directory");
+    std::fs::set_permissions(directory.path(), PermissionsExt::from_mode(0o755)).expect("chmod");
+    directory
+}
+
+/// The bundled store, for the scenes with real nodes of it; without it they say that nothing is tested.
+pub(crate) fn bundled_node() -> Option<PathBuf> {
+    let named = std::env::var_os(BUNDLED).map(PathBuf::from);
+    if named.is_none() {
+        println!("    NOT TESTED: {BUNDLED} names no executable with the subcommand `node`");
+    }
+    named
+}
+
+/// A scene with its full name and its subject.
+type NamedScene = (String, &'static str, &'static Scene);
+
+fn all(subjects: &'static [Subject]) -> impl Iterator<Item = NamedScene> {
+    subjects.iter().flat_map(|&(subject, scenes)| {
+        scenes.iter().map(move |scene| (format!("{subject}::{}", scene.name), subject, scene))
+    })
+}
+
+/// Plays the scenes that the arguments select.
+pub(crate) fn run(subjects: &'static [Subject], args: &[String]) -> ExitCode {
+    let has = |flag: &str| args.iter().any(|arg| arg == flag);
+    let filters: Vec<&String> = args.iter().filter(|arg| !arg.starts_with('-')).collect();
+    let fits = |name: &str, filter: &str| if has("--exact") { name == filter } else { name.contains(filter) };
+    let selected: Vec<_> = all(subjects)
+        .filter(|(.., scene)| !matches!(scene.play, Play::Actor(_)))
+        .filter(|(name, ..)| filters.is_empty() || filters.iter().any(|filter| fits(name, filter)))
+        .collect();
+    if has("--list") {
+        selected.iter().for_each(|(name, ..)| println!("{name}: test"));
+        return ExitCode::SUCCESS;
+    }
+    let mut users = vec![("caller", None)];
+    if nix::unistd::geteuid().is_root() {
+        users.push(("nobody", Some(NOBODY)));
+    } else {
+        println!("NOT TESTED: the scenes as root (this is not root)");
+    }
+    let count = selected.len() * users.len();
+    println!("\nrunning {count} tests");
+    let programs = Programs::copy();
+    let tests = selected.iter().flat_map(|scene| users.iter().map(move |user| (scene, *user)));
+    let (waiting, busy): (Vec<_>, Vec<_>) = tests.partition(|((.., scene), _)| scene.only_waits);
+    let play = |&((name, subject, scene), (who, user)): &(&NamedScene, (&str, Option<u32>))| {
+        let started = Instant::now();
+        let ok = play_once(&programs, subject, scene, user);
+        let took = started.elapsed().as_millis();
+        println!("test {name} (as {who}) ... {} ({took} ms)", if ok { "ok" } else { "FAILED" });
+        ok
+    };
+    let failed = failures(&waiting, WAITING_AT_ONCE, &play) + failures(&busy, 1, &play);
+    let (result, passed) = (if failed == 0 { "ok" } else { "FAILED" }, count - failed);
+    println!(
+        "\ntest result: {result}. {passed} passed; {failed} failed; 0 ignored; 0 measured; 0 filtered out\n"
+    );
+    if failed == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+}
+
+/// Plays all tests in their order, so many at once, and counts those that fail.
+fn failures<T: Sync>(tests: &[T], at_once: usize, play: &(impl Fn(&T) -> bool + Sync)) -> usize {
+    let next = AtomicUsize::new(0);
+    let work = || {
+        let taken = std::iter::from_fn(|| tests.get(next.fetch_add(1, Ordering::Relaxed)));
+        taken.filter(|test| !play(test)).count()
+    };
+    std::thread::scope(|scope| {
+        let threads: Vec<_> = (0..at_once).map(|_| scope.spawn(work)).collect();
+        threads.into_iter().map(|thread| thread.join().expect("the runner does not panic")).sum()
+    })
+}
+
+fn play_once(programs: &Programs, subject: &'static str, scene: &Scene, user: Option<u32>) -> bool {
+    let outer = open_directory();
+    let directory = outer.path().join("stage");
+    std::fs::create_dir(&directory).expect("a directory");
+    chown(&directory, user, user).expect("chown");
+    let stage = Stage { programs, subject, user, directory };
+    match scene.play {
+        Play::Outside(play) => std::panic::catch_unwind(|| play(&stage)).is_ok(),
+        _ => stage.actor(scene.name).status().expect("the actor starts").success(),
+    }
+}
+
+/// Enters a sandbox and plays the scene of this full name there.
+pub(crate) fn play_inside(subjects: &'static [Subject], name: &str, directory: &Path) -> ExitCode {
+    match sandbox::enter() {
+        Ok(Entered::Inside) => {}
+        Ok(Entered::Outer(ended)) => return ExitCode::from(ended.code()),
+        Err(error) => {
+            eprintln!("{error}");
+            return ExitCode::from(70);
+        }
+    }
+    let (.., scene) = all(subjects).find(|(full, ..)| full == name).expect("a scene of this name");
+    match scene.play {
+        Play::Inside(play) | Play::Actor(play) => play(directory),
+        Play::Outside(_) => panic!("{name} does not play inside"),
+    }
+    ExitCode::SUCCESS
+}
