@@ -32,10 +32,8 @@ pub trait ClusterControl: Send + Sync {
     /// takes up after it obeys all of the new rules. Links that are not listed keep theirs.
     fn set_links(&self, rules: &[(Link, LinkRule)]) -> Result<Instant, ControlError>;
 
-    /// The rule and the counters of one link.
     fn link(&self, link: Link) -> (LinkRule, LinkStats);
 
-    /// The state of the node's process.
     fn process(&self, node: NodeId) -> ProcessState;
 
     /// The names of the node's processes that do not stand still. A paused node has none.
@@ -112,8 +110,8 @@ pub trait ClusterControl: Send + Sync {
 
     /// Replaces what is wrong with a node's disk, and returns the instant from which on it is. Requests that wait are let
     /// go if nothing has to wait any more.
-    fn set_disk(&self, node: NodeId, trouble: DiskFault) -> Result<Instant, ControlError> {
-        let _ = trouble;
+    fn set_disk(&self, node: NodeId, fault: DiskFault) -> Result<Instant, ControlError> {
+        let _ = fault;
         Err(no_disk(node))
     }
 

@@ -13,8 +13,7 @@ use rand_chacha::ChaCha12Rng;
 
 use crate::edit::DataEdit;
 
-/// The directories of an edit.
-pub(crate) struct Places {
+pub(crate) struct EditPaths {
     pub(crate) data: PathBuf,
     /// Where the copies of the node lie, whose copy it is about.
     pub(crate) copies: PathBuf,
@@ -30,14 +29,7 @@ pub(crate) enum DataError {
     Nothing(String),
     /// The operating system refused; it may be done in part.
     #[error("cannot {what} {}: {source}", .path.display())]
-    Io {
-        /// The operation.
-        what: &'static str,
-        /// The file.
-        path: PathBuf,
-        /// The error of the system.
-        source: io::Error,
-    },
+    Io { what: &'static str, path: PathBuf, source: io::Error },
 }
 
 fn failed(what: &'static str, path: &Path) -> impl FnOnce(io::Error) -> DataError {
@@ -45,18 +37,18 @@ fn failed(what: &'static str, path: &Path) -> impl FnOnce(io::Error) -> DataErro
 }
 
 /// Makes the edit. Returns the line of proof.
-pub(crate) fn edit(places: &Places, edit: &DataEdit) -> Result<String, DataError> {
-    let data = &places.data;
+pub(crate) fn edit(paths: &EditPaths, edit: &DataEdit) -> Result<String, DataError> {
+    let data = &paths.data;
     match edit {
         DataEdit::Wipe => {
             let removed = files(data)?.len();
             clear(data)?;
             Ok(format!("removed all {removed} files"))
         }
-        DataEdit::Save { name } => save(data, &copy(places, name)?, name),
-        DataEdit::Restore { name, .. } => restore(data, &copy(places, name)?, name),
-        DataEdit::RestoreFile { name, file } => restore_file(data, &copy(places, name)?, name, file),
-        DataEdit::Swap { .. } => swap(places),
+        DataEdit::Save { name } => save(data, &copy(paths, name)?, name),
+        DataEdit::Restore { name, .. } => restore(data, &copy(paths, name)?, name),
+        DataEdit::RestoreFile { name, file } => restore_file(data, &copy(paths, name)?, name, file),
+        DataEdit::Swap { .. } => swap(paths),
         DataEdit::FlipBits { file, bits, seed } => flip_bits(data, file, *bits, *seed),
         DataEdit::Truncate { file, bytes } => truncate(data, file, *bytes),
         DataEdit::DeleteFile { file } => {
@@ -70,14 +62,14 @@ pub(crate) fn edit(places: &Places, edit: &DataEdit) -> Result<String, DataError
 }
 
 /// Where a copy of this name lies.
-fn copy(places: &Places, name: &str) -> Result<PathBuf, DataError> {
+fn copy(paths: &EditPaths, name: &str) -> Result<PathBuf, DataError> {
     let plain = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'-' || byte == b'_';
     if name.is_empty() || !name.bytes().all(plain) {
         return Err(DataError::Nothing(format!(
             "`{name}` is no name for a copy: expected letters, digits, - and _"
         )));
     }
-    Ok(places.copies.join(name))
+    Ok(paths.copies.join(name))
 }
 
 fn save(data: &Path, copy: &Path, name: &str) -> Result<String, DataError> {
@@ -132,9 +124,9 @@ fn restore_file(data: &Path, copy: &Path, name: &str, pattern: &str) -> Result<S
 }
 
 /// Both may be mounts, so the files go through a third place.
-fn swap(places: &Places) -> Result<String, DataError> {
-    let (one, aside) = (&places.data, places.copies.join(".swap"));
-    let Some(other) = &places.other else {
+fn swap(paths: &EditPaths) -> Result<String, DataError> {
+    let (one, aside) = (&paths.data, paths.copies.join(".swap"));
+    let Some(other) = &paths.other else {
         return Err(DataError::Nothing("a swap needs two nodes".to_owned()));
     };
     if aside.exists() {
@@ -159,11 +151,11 @@ fn flip_bits(data: &Path, pattern: &str, bits: u32, seed: u64) -> Result<String,
     }
     let wanted = usize::try_from(bits).unwrap_or(usize::MAX).min(written);
     let mut rng = ChaCha12Rng::seed_from_u64(seed);
-    let places = rand::seq::index::sample(&mut rng, written, wanted);
+    let offsets = rand::seq::index::sample(&mut rng, written, wanted);
     let file = OpenOptions::new().write(true).open(&path).map_err(failed("open", &path))?;
-    for place in places.iter() {
-        let changed = bytes[place] ^ (1 << rng.random_range(0..8));
-        file.write_all_at(&[changed], place as u64).map_err(failed("write", &path))?;
+    for offset in offsets.iter() {
+        let changed = bytes[offset] ^ (1 << rng.random_range(0..8));
+        file.write_all_at(&[changed], offset as u64).map_err(failed("write", &path))?;
     }
     file.sync_all().map_err(failed("sync", &path))?;
     Ok(format!("flipped {wanted} bits of {name}, drawn from seed {seed}"))
@@ -259,7 +251,7 @@ fn sync_directory(path: &Path) -> Result<(), DataError> {
 mod tests {
     use super::*;
 
-    fn places() -> (tempfile::TempDir, Places) {
+    fn paths() -> (tempfile::TempDir, EditPaths) {
         let directory = tempfile::tempdir().unwrap();
         let at = |name: &str| directory.path().join(name);
         for name in ["data/wal", "other"] {
@@ -268,81 +260,81 @@ mod tests {
         fs::write(at("data/identity"), "n1").unwrap();
         fs::write(at("data/wal/01.log"), [1, 2, 3, 0, 0]).unwrap();
         fs::write(at("other/identity"), "n2").unwrap();
-        let places = Places { data: at("data"), copies: at("copies"), other: Some(at("other")) };
-        (directory, places)
+        let paths = EditPaths { data: at("data"), copies: at("copies"), other: Some(at("other")) };
+        (directory, paths)
     }
 
-    fn done(places: &Places, wanted: DataEdit) -> String {
-        edit(places, &wanted).unwrap()
+    fn done(paths: &EditPaths, wanted: DataEdit) -> String {
+        edit(paths, &wanted).unwrap()
     }
 
-    fn content(places: &Places) -> Vec<(PathBuf, Vec<u8>)> {
-        let read = |name: PathBuf| (name.clone(), fs::read(places.data.join(name)).unwrap());
-        files(&places.data).unwrap().into_iter().map(read).collect()
+    fn content(paths: &EditPaths) -> Vec<(PathBuf, Vec<u8>)> {
+        let read = |name: PathBuf| (name.clone(), fs::read(paths.data.join(name)).unwrap());
+        files(&paths.data).unwrap().into_iter().map(read).collect()
     }
 
     #[test]
     fn a_copy_comes_back_as_it_was() {
-        let (_directory, places) = places();
-        let before = content(&places);
+        let (_directory, paths) = paths();
+        let before = content(&paths);
         let name = || "before".to_owned();
-        assert_eq!(done(&places, DataEdit::Save { name: name() }), "copied 2 files as before");
-        assert_eq!(done(&places, DataEdit::Wipe), "removed all 2 files");
-        assert!(content(&places).is_empty() && places.data.is_dir());
-        let restored = done(&places, DataEdit::Restore { name: name(), of: None });
+        assert_eq!(done(&paths, DataEdit::Save { name: name() }), "copied 2 files as before");
+        assert_eq!(done(&paths, DataEdit::Wipe), "removed all 2 files");
+        assert!(content(&paths).is_empty() && paths.data.is_dir());
+        let restored = done(&paths, DataEdit::Restore { name: name(), of: None });
         assert_eq!(restored, "replaced 0 files by the 2 of before");
-        assert_eq!(content(&places), before);
+        assert_eq!(content(&paths), before);
         for name in ["", "..", "a/b", "absent"] {
-            let refused = edit(&places, &DataEdit::Restore { name: name.into(), of: None });
+            let refused = edit(&paths, &DataEdit::Restore { name: name.into(), of: None });
             assert!(matches!(refused, Err(DataError::Nothing(_))), "{name}: {refused:?}");
         }
-        assert_eq!(content(&places), before);
+        assert_eq!(content(&paths), before);
     }
 
     #[test]
     fn one_file_goes_back_and_the_others_stay() {
-        let (_directory, places) = places();
+        let (_directory, paths) = paths();
         let name = || "before".to_owned();
-        let back = |file: &str| edit(&places, &DataEdit::RestoreFile { name: name(), file: file.into() });
+        let back = |file: &str| edit(&paths, &DataEdit::RestoreFile { name: name(), file: file.into() });
         assert!(matches!(back("wal/*"), Err(DataError::Nothing(_))), "nothing was copied yet");
-        done(&places, DataEdit::Save { name: name() });
+        done(&paths, DataEdit::Save { name: name() });
         let same = back("wal/*").unwrap_err().to_string();
         assert_eq!(same, "wal/01.log has not changed since before");
-        fs::write(places.data.join("wal/01.log"), [1, 2, 4, 0, 0, 6, 7]).unwrap();
-        fs::write(places.data.join("identity"), "n9").unwrap();
+        fs::write(paths.data.join("wal/01.log"), [1, 2, 4, 0, 0, 6, 7]).unwrap();
+        fs::write(paths.data.join("identity"), "n9").unwrap();
         assert_eq!(back("wal/*").unwrap(), "put wal/01.log of before back; 3 bytes of it were others");
         let expected = [("identity".into(), b"n9".to_vec()), ("wal/01.log".into(), vec![1, 2, 3, 0, 0])];
-        assert_eq!(content(&places), expected);
-        done(&places, DataEdit::DeleteFile { file: "wal/*".into() });
+        assert_eq!(content(&paths), expected);
+        done(&paths, DataEdit::DeleteFile { file: "wal/*".into() });
         assert!(back("wal/*").unwrap().ends_with("it had been removed since"));
     }
 
     #[test]
     fn two_nodes_exchange_everything() {
-        let (_directory, places) = places();
-        let before = content(&places);
+        let (_directory, paths) = paths();
+        let before = content(&paths);
         let swap = || DataEdit::Swap { with: crate::system::NodeId(2) };
-        assert_eq!(done(&places, swap()), "exchanged 2 files for 1");
-        assert_eq!(content(&places), [("identity".into(), b"n2".to_vec())]);
-        done(&places, swap());
-        assert_eq!(content(&places), before);
+        assert_eq!(done(&paths, swap()), "exchanged 2 files for 1");
+        assert_eq!(content(&paths), [("identity".into(), b"n2".to_vec())]);
+        done(&paths, swap());
+        assert_eq!(content(&paths), before);
     }
 
     #[test]
     fn damage_is_where_something_was_written() {
-        let (_directory, places) = places();
+        let (_directory, paths) = paths();
         let flip = || DataEdit::FlipBits { file: "wal/*".into(), bits: 2, seed: 7 };
-        let proof = done(&places, flip());
+        let proof = done(&paths, flip());
         assert_eq!(proof, "flipped 2 bits of wal/01.log, drawn from seed 7");
-        let after = fs::read(places.data.join("wal/01.log")).unwrap();
+        let after = fs::read(paths.data.join("wal/01.log")).unwrap();
         let differs = after.iter().zip([1, 2, 3, 0, 0]).filter(|(new, old)| **new != *old).count();
         assert!(differs == 2 && after[3..] == [0, 0], "{after:?}");
-        done(&places, flip());
-        assert_eq!(fs::read(places.data.join("wal/01.log")).unwrap(), [1, 2, 3, 0, 0], "the same bits again");
+        done(&paths, flip());
+        assert_eq!(fs::read(paths.data.join("wal/01.log")).unwrap(), [1, 2, 3, 0, 0], "the same bits again");
         let cut = DataEdit::Truncate { file: "*.log".into(), bytes: 3 };
-        assert_eq!(done(&places, cut), "cut 3 of 5 bytes off wal/01.log");
-        done(&places, DataEdit::DeleteFile { file: "wal/*".into() });
-        let gone = edit(&places, &flip()).unwrap_err().to_string();
+        assert_eq!(done(&paths, cut), "cut 3 of 5 bytes off wal/01.log");
+        done(&paths, DataEdit::DeleteFile { file: "wal/*".into() });
+        let gone = edit(&paths, &flip()).unwrap_err().to_string();
         assert_eq!(gone, "no file matches wal/*; there are identity");
     }
 }

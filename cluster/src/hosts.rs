@@ -14,6 +14,7 @@ use nix::sched::{CloneFlags, setns, unshare};
 
 use crate::links::Endpoint;
 use crate::netlink::route::{Mac, RouteSocket, VethEnd, index_of};
+use crate::spawn;
 use crate::switch::port::Port;
 use crate::system::NodeId;
 
@@ -30,7 +31,6 @@ const CLIENTS_MAC: Mac = [0x02, 0x77, 0, 0, 0xff, 0x01];
 /// The interface of every host.
 const INTERFACE: &str = "eth0";
 
-/// The address of a node.
 pub fn node_address(node: NodeId) -> Ipv4Addr {
     let [high, low] = node.0.to_be_bytes();
     Ipv4Addr::new(10, 77, high, low)
@@ -45,7 +45,7 @@ pub(crate) fn port_of(mac: &[u8]) -> Option<usize> {
     }
 }
 
-/// The same of a host; of one that no cluster has, more than any number of ports.
+/// The port of a host at the switch. For a host that no cluster has, it is more than any number of ports.
 pub(crate) fn port_number(endpoint: Endpoint) -> usize {
     match endpoint {
         Endpoint::Clients => 0,
@@ -64,7 +64,7 @@ fn node_mac(node: NodeId) -> Mac {
 pub struct Netns(OwnedFd);
 
 impl Netns {
-    /// A new, empty one.
+    /// A new, empty namespace.
     pub fn new() -> io::Result<Self> {
         on_thread(|| {
             unshare(CloneFlags::CLONE_NEWNET)?;
@@ -72,7 +72,7 @@ impl Netns {
         })
     }
 
-    /// That of the calling thread.
+    /// The namespace of the calling thread.
     fn current() -> io::Result<Self> {
         File::open("/proc/thread-self/ns/net").map(|file| Self(file.into()))
     }
@@ -94,9 +94,9 @@ impl AsFd for Netns {
 
 /// A thread changes its namespaces for good, so each change gets a thread that ends.
 fn on_thread<T: Send>(work: impl FnOnce() -> io::Result<T> + Send) -> io::Result<T> {
-    std::thread::scope(|scope| {
-        scope.spawn(work).join().unwrap_or_else(|_| Err(io::Error::other("a namespace thread panicked")))
-    })
+    let mut result = Err(io::Error::other("a namespace thread panicked"));
+    spawn::thread_and_wait(Box::new(|| result = work()));
+    result
 }
 
 /// The hosts of one cluster.
@@ -154,7 +154,6 @@ impl Hosts {
         Ok((hosts, connection))
     }
 
-    /// The namespace of a node.
     pub fn node(&self, node: NodeId) -> Option<&Netns> {
         self.nodes.get(usize::from(node.0).checked_sub(1)?)
     }

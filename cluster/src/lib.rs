@@ -24,6 +24,7 @@ mod procfs;
 pub mod programs;
 pub mod sandbox;
 mod seccomp;
+mod spawn;
 pub mod start;
 pub mod switch;
 mod tracer;

@@ -8,9 +8,7 @@ use crate::system::NodeId;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Endpoint {
-    /// The clients' host.
     Clients,
-    /// A node's host.
     Node(NodeId),
 }
 
@@ -27,12 +25,12 @@ pub struct Link {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum LinkRule {
-    /// They pass.
+    /// Frames pass.
     #[default]
     Pass,
-    /// They vanish, as on a cut cable: no reset, no ICMP.
+    /// Frames vanish, as on a cut cable: no reset, no ICMP.
     Drop,
-    /// They pass as over a bad line.
+    /// Frames pass as over a bad line.
     Shape(Shaping),
 }
 
@@ -119,15 +117,15 @@ pub struct LinkStats {
     pub passed: u64,
     /// Frames dropped by the rule of the link.
     pub dropped: u64,
-    /// Of those that passed: how many had to wait.
+    /// Frames that passed and had to wait.
     pub delayed: u64,
-    /// ... how many arrived twice.
+    /// Frames that arrived twice.
     pub duplicated: u64,
-    /// ... how many others could overtake.
+    /// Frames that others could overtake.
     pub reordered: u64,
-    /// ... how many were changed.
+    /// Frames that passed and were changed.
     pub corrupted: u64,
-    /// Of those that were dropped: how many were answered with resets to both ends of their connection.
+    /// Frames that were dropped, and answered with resets to both ends of their connection.
     pub reset: u64,
     /// Frames that vanished because their sender had lost power since their connection began.
     pub stale: u64,

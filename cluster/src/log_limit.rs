@@ -14,7 +14,7 @@ const LIMIT_BYTES: u64 = 16 << 20;
 /// How far the end of a line is looked for.
 const LINE_BYTES: u64 = 4096;
 /// What the node appends between the last look and the cut is lost.
-const SEAM: &[u8] =
+const CUT_NOTE: &[u8] =
     b"[raftcheck: this log was shortened at this moment, so a few lines may be missing here]\n";
 
 /// A log of a node, over all its starts.
@@ -57,7 +57,7 @@ impl LimitedLog {
         file.write_all_at(&kept, head)?;
         // The node has gone on meanwhile.
         let mut latest = read(&file, length, part)?;
-        latest.extend(SEAM);
+        latest.extend(CUT_NOTE);
         let end = head + kept.len() as u64;
         file.write_all_at(&latest, end)?;
         file.set_len(end + latest.len() as u64)?;
@@ -105,7 +105,7 @@ mod tests {
         let kept = text.lines().filter(|line| line.starts_with("line ") && line.len() == 9).count();
         assert_eq!(text.lines().count(), kept + 3, "{text}");
         // The three earlier seams are among what is left out.
-        let left_out = (2000 - kept) * 10 + 3 * SEAM.len();
+        let left_out = (2000 - kept) * 10 + 3 * CUT_NOTE.len();
         assert!(text.contains(&format!("\n[raftcheck: {left_out} bytes are left out")), "{text}");
     }
 }

@@ -3,7 +3,6 @@
 //! For people who describe a store: a server that listens on a wrong address, or keeps its data in a directory that all nodes
 //! share, looks like one that loses data. Reference: proc(5), `/proc/PID/net/tcp` and `/proc/PID/fdinfo`.
 
-use std::collections::BTreeSet;
 use std::fs;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::path::{Path, PathBuf};
@@ -13,12 +12,14 @@ const LISTEN: &str = "0A";
 
 /// The addresses at which somebody listens on the host of a process.
 pub(crate) fn listens(process: i32) -> Vec<SocketAddr> {
-    let mut found = BTreeSet::new();
+    let mut found = Vec::new();
     for table in ["tcp", "tcp6"] {
         let lines = fs::read_to_string(format!("/proc/{process}/net/{table}")).unwrap_or_default();
         found.extend(lines.lines().skip(1).filter_map(listening));
     }
-    found.into_iter().collect()
+    found.sort_unstable();
+    found.dedup();
+    found
 }
 
 /// The address of a line, if its socket listens.
@@ -53,7 +54,10 @@ pub(crate) fn writes_outside(process: i32, directory: &Path) -> Vec<PathBuf> {
         let writes = flags & libc::O_ACCMODE != libc::O_RDONLY;
         (writes && path.is_file() && !path.starts_with(directory)).then_some(path)
     });
-    written.collect::<BTreeSet<_>>().into_iter().collect()
+    let mut written: Vec<PathBuf> = written.collect();
+    written.sort();
+    written.dedup();
+    written
 }
 
 #[cfg(test)]

@@ -16,7 +16,6 @@ use crate::links::{Link, LinkRule, LinkStats};
 use crate::switch::{Switch, SwitchErrors};
 use crate::system::NodeId;
 
-/// The kinds of networks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum NetworkKind {
@@ -29,9 +28,7 @@ pub enum NetworkKind {
 
 /// A network that runs; it goes when dropped, or with its hosts.
 pub enum Network {
-    /// The packet switch.
     Switch(Switch),
-    /// A bridge of the kernel.
     Kernel(Bridge),
 }
 

@@ -6,7 +6,6 @@
 //! Invariant: the second paths lie in a file system of the sandbox, which covers an empty directory. So nothing of the host is hidden,
 //! and nothing is left. Outside of a sandbox, or on a host without such a directory, a path stays as it is.
 
-use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, OnceLock, PoisonError};
@@ -21,7 +20,7 @@ const PLACES: [&str; 8] =
 
 static MOUNTS_ARE_PRIVATE: AtomicBool = AtomicBool::new(false);
 /// The second path of each directory that has one.
-static MADE: Mutex<BTreeMap<PathBuf, PathBuf>> = Mutex::new(BTreeMap::new());
+static MADE: Mutex<Vec<(PathBuf, PathBuf)>> = Mutex::new(Vec::new());
 
 /// Says that this process is inside a sandbox.
 pub(crate) fn allow() {
@@ -61,13 +60,14 @@ fn second_path(path: &Path, make: impl FnOnce(&Path) -> io::Result<()>) -> io::R
     }
     let Some(place) = PLACE.get_or_init(cover_an_empty_directory) else { return Ok(path.to_owned()) };
     let mut made = MADE.lock().unwrap_or_else(PoisonError::into_inner);
-    if !made.contains_key(path) {
-        let second = place.join(format!("raftcheck-{}", made.len() + 1));
-        make(&second)?;
-        tracing::info!("for the nodes, {} is {}", path.display(), second.display());
-        made.insert(path.to_owned(), second);
+    if let Some((_, second)) = made.iter().find(|(first, _)| first == path) {
+        return Ok(second.clone());
     }
-    Ok(made[path].clone())
+    let second = place.join(format!("raftcheck-{}", made.len() + 1));
+    make(&second)?;
+    tracing::info!("for the nodes, {} is {}", path.display(), second.display());
+    made.push((path.to_owned(), second.clone()));
+    Ok(second)
 }
 
 fn cover_an_empty_directory() -> Option<&'static Path> {

@@ -31,8 +31,7 @@ pub enum ProcessState {
 /// Whether a process has ever answered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Answered {
-    /// No: a process that ends without being asked has refused to start.
+    /// A process that ends without being asked has refused to start.
     Never,
-    /// Yes.
     Once,
 }

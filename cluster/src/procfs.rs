@@ -21,7 +21,7 @@ pub(crate) struct Stat {
     /// `R`, `S`, `D`, `T`, `Z`...
     pub(crate) state: char,
     pub(crate) parent: i32,
-    /// Its process group.
+    /// The process group.
     pub(crate) group: i32,
     /// Whether it still runs the program of the process that forked it.
     pub(crate) is_fork: bool,

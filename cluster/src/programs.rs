@@ -24,7 +24,6 @@ pub struct Programs {
 }
 
 impl Programs {
-    /// The names of all of them.
     pub fn names(&self) -> Vec<String> {
         std::iter::once(OWN.to_owned()).chain(self.others.keys().cloned()).collect()
     }

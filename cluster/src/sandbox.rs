@@ -67,18 +67,13 @@ pub enum SandboxError {
         /// "an ordinary user" or "root".
         who: &'static str,
         step: &'static str,
-        /// The kernel's error.
         source: io::Error,
         /// The exact command or change.
         fix: String,
     },
     /// Something that always works did not.
     #[error("cannot set the sandbox up: {step}: {source}")]
-    Setup {
-        step: &'static str,
-        /// The kernel's error.
-        source: io::Error,
-    },
+    Setup { step: &'static str, source: io::Error },
 }
 
 /// Moves the rest of the program into a sandbox. Called from `main` before any thread exists.
@@ -329,8 +324,8 @@ fn waited_signals() -> SigSet {
     [Signal::SIGINT, Signal::SIGTERM, Signal::SIGCHLD].into_iter().collect()
 }
 
-/// The same signal twice within this time is one wish: `timeout` signals its child and then the child's whole group.
-const SAME_WISH: Duration = Duration::from_millis(250);
+/// The same signal twice within this time counts once: `timeout` signals its child and then the child's whole group.
+const REPEAT_WINDOW: Duration = Duration::from_millis(250);
 
 fn wait_and_forward(child: Pid, signals: &SigSet) -> nix::Result<SandboxExit> {
     let mut last: Option<(Signal, Instant)> = None;
@@ -343,7 +338,7 @@ fn wait_and_forward(child: Pid, signals: &SigSet) -> nix::Result<SandboxExit> {
             }
             Ok(signal) => {
                 let now = Instant::now();
-                let repeated = last.is_some_and(|(s, at)| s == signal && now - at < SAME_WISH);
+                let repeated = last.is_some_and(|(s, at)| s == signal && now - at < REPEAT_WINDOW);
                 last = Some((signal, now));
                 if !repeated {
                     // It can only have ended, and then SIGCHLD is on its way.

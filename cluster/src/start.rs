@@ -56,9 +56,9 @@ pub enum TwinData {
 pub enum StartOutcome {
     /// The node answers.
     Answers,
-    /// Its process ended by itself before it answered.
+    /// The process ended by itself before it answered.
     Refused {
-        /// Its exit code; absent if a signal ended it.
+        /// The exit code; absent if a signal ended it.
         code: Option<i32>,
         /// How it ended, in words.
         status: String,

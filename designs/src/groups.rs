@@ -20,7 +20,7 @@ use raftkv::store::Proposal;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value as Json, json};
 use tokio::sync::oneshot;
-use tokio::task::spawn_local;
+
 use tokio::time::{Instant, timeout};
 
 use crate::kind::Setup;
@@ -64,7 +64,7 @@ pub(crate) struct Groups<A> {
     pub(crate) application: A,
     pub(crate) cores: Vec<Raft>,
     /// The inputs for the next turn, by group.
-    inputs: BTreeMap<usize, VecDeque<Input>>,
+    inputs: HashMap<usize, VecDeque<Input>>,
     waiting: HashMap<RequestId, oneshot::Sender<RequestResult>>,
     recovered: HashMap<usize, (HardState, Vec<Entry>)>,
 }
@@ -91,7 +91,7 @@ impl<A: Application> Design for Groups<A> {
                 .cores
                 .push(core(&node.setup, rules, recovered).unwrap_or_else(|why| node::stop(why)));
         }
-        spawn_local(take_turns(node.clone()));
+        node::spawn(take_turns(node.clone()));
         A::start(node);
     }
 

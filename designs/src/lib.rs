@@ -24,6 +24,7 @@ use std::path::PathBuf;
 use raftkv::host::Host;
 use raftkv::node::Member;
 use raftkv::raft::io::NodeId;
+use raftkv::raft::quorum::Configuration;
 
 pub use kind::{DesignKind, Switch};
 
@@ -61,8 +62,8 @@ pub struct Args {
 /// Runs a node until a signal ends it. `Err` if it cannot start.
 pub fn run(args: &Args) -> Result<(), Box<dyn Error>> {
     let kind = ALL.iter().find(|kind| kind.name == args.design).ok_or("there is no such design")?;
-    let members: std::collections::BTreeSet<NodeId> = args.members.iter().map(|member| member.id).collect();
-    let setup = kind.setup(args.id, members.into_iter().collect(), &args.rules)?;
+    let members = Configuration::new(args.members.iter().map(|member| member.id).collect());
+    let setup = kind.setup(args.id, members.voters().to_vec(), &args.rules)?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     // A task that panics must not leave half a node behind.
     std::panic::set_hook(Box::new(|panic| node::stop(panic)));

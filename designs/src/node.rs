@@ -4,7 +4,8 @@
 //! Invariant: a record is on disk before it changes the state. Requests may be lost, late or repeated.
 
 use std::cell::{Cell, RefCell, RefMut};
-use std::collections::{BTreeMap, HashMap};
+use std::collections::HashMap;
+use std::pin::Pin;
 use std::rc::Rc;
 use std::time::Duration;
 
@@ -20,7 +21,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value as Json;
 use tokio::sync::{Notify, mpsc};
-use tokio::task::spawn_local;
+
 use tokio::time::{Instant, timeout, timeout_at};
 
 use crate::kind::Setup;
@@ -54,7 +55,8 @@ enum Envelope<Q, A> {
     Response(u64, A),
 }
 
-type Responses<D> = mpsc::UnboundedSender<(NodeId, <D as Design>::Response)>;
+/// Takes the messages that answer one request, each with its sender.
+type Responses = mpsc::UnboundedSender<(NodeId, Vec<u8>)>;
 
 pub(crate) struct Node<D: Design> {
     pub(crate) setup: Setup,
@@ -64,7 +66,8 @@ pub(crate) struct Node<D: Design> {
     syncs: Cell<u64>,
     sent: Cell<u64>,
     outbox: Outbox,
-    open: RefCell<HashMap<u64, Responses<D>>>,
+    /// The open requests, by their tags.
+    open: RefCell<HashMap<u64, Responses>>,
     changed: Notify,
 }
 
@@ -89,7 +92,7 @@ pub(crate) fn start<D: Design>(setup: Setup, host: Host) -> Result<(), String> {
         changed: Notify::new(),
     });
     D::start(&node);
-    spawn_local(async move {
+    spawn(async move {
         loop {
             Rc::clone(&node).handle(events.next().await);
         }
@@ -101,12 +104,12 @@ impl<D: Design> Node<D> {
     /// A client may be gone before its answer. That is no error.
     fn handle(self: Rc<Self>, event: HostEvent) {
         match event {
-            HostEvent::Peer(from, bytes) => self.receive(from, &bytes),
+            HostEvent::Peer(from, bytes) => self.receive(from, bytes),
             HostEvent::Client(call, answer) => {
-                spawn_local(async move { answer.send(D::on_client(&self, call).await) });
+                spawn(async move { drop(answer.send(D::on_client(&self, call).await)) });
             }
             HostEvent::Order(AdminCommand::Campaign, answer) => {
-                spawn_local(async move { D::campaign(&self).await });
+                spawn(async move { D::campaign(&self).await });
                 let _ = answer.send(OrderOutcome::Done(None));
             }
             HostEvent::Order(_, answer) => {
@@ -120,16 +123,17 @@ impl<D: Design> Node<D> {
         }
     }
 
-    fn receive(&self, from: NodeId, bytes: &[u8]) {
-        match decode(bytes) {
+    fn receive(&self, from: NodeId, bytes: Vec<u8>) {
+        // Of a response, this reads only the tag. The asker reads the rest.
+        match decode(&bytes) {
             Some(Envelope::Request(tag, request)) => {
                 if let Some(response) = D::on_request(self, from, request) {
                     self.send(from, GuestKind::Answer, &Envelope::Response(tag, response));
                 }
             }
-            Some(Envelope::Response(tag, response)) => {
+            Some(Envelope::Response(tag, ())) => {
                 if let Some(asker) = self.open.borrow().get(&tag) {
-                    let _ = asker.send((from, response));
+                    let _ = asker.send((from, bytes));
                 }
             }
             None => eprintln!("a message of {from} cannot be read"),
@@ -177,7 +181,7 @@ impl<D: Design> Node<D> {
         enough: impl Fn(&[&D::Response]) -> bool,
     ) -> Option<Vec<D::Response>> {
         // A random tag, so that no response from before a restart fits.
-        let (id, tag, mut responses) = (self.setup.id, drawn_seed(), BTreeMap::new());
+        let (id, tag, mut responses) = (self.setup.id, drawn_seed(), Vec::new());
         let (sender, mut receiver) = mpsc::unbounded_channel();
         self.open.borrow_mut().insert(tag, sender);
         if nodes.contains(&id) {
@@ -185,20 +189,24 @@ impl<D: Design> Node<D> {
         }
         let gather = async {
             'again: loop {
-                for &to in nodes.iter().filter(|to| **to != id && !responses.contains_key(to)) {
+                for &to in
+                    nodes.iter().filter(|to| **to != id && responses.iter().all(|(from, _)| from != *to))
+                {
                     self.send(to, kind, &Envelope::Request(tag, &request));
                 }
                 let due = Instant::now() + BEAT;
-                while !enough(&responses.values().collect::<Vec<_>>()) {
-                    let Ok(response) = timeout_at(due, receiver.recv()).await else { continue 'again };
-                    responses.extend(response);
+                while !enough(&responses.iter().map(|(_, response)| response).collect::<Vec<_>>()) {
+                    let Ok(Some((from, bytes))) = timeout_at(due, receiver.recv()).await else {
+                        continue 'again;
+                    };
+                    add_response(&mut responses, from, &bytes);
                 }
                 return;
             }
         };
         let gathered = timeout(PATIENCE, gather).await;
         self.open.borrow_mut().remove(&tag);
-        gathered.ok().map(|()| responses.into_values().collect())
+        gathered.ok().map(|()| responses.into_iter().map(|(_, response)| response).collect())
     }
 
     /// Asks all nodes, and returns the first `count` responses.
@@ -226,6 +234,22 @@ impl<D: Design> Node<D> {
     pub(crate) fn wake(&self) {
         self.changed.notify_waiters();
     }
+}
+
+/// Keeps the latest response of each node, in the order of their ids.
+fn add_response<A: DeserializeOwned>(responses: &mut Vec<(NodeId, A)>, from: NodeId, message: &[u8]) {
+    let Some(Envelope::<(), A>::Response(_, response)) = decode(message) else {
+        return eprintln!("a message of {from} cannot be read");
+    };
+    match responses.binary_search_by_key(&from, |(node, _)| *node) {
+        Ok(position) => responses[position].1 = response,
+        Err(position) => responses.insert(position, (from, response)),
+    }
+}
+
+/// Starts a task. It is boxed, so that tokio's machinery is compiled once for all tasks of all designs.
+pub(crate) fn spawn(task: impl Future<Output = ()> + 'static) {
+    tokio::task::spawn_local(Box::pin(task) as Pin<Box<dyn Future<Output = ()>>>);
 }
 
 pub(crate) fn encode(value: &impl Serialize) -> Vec<u8> {

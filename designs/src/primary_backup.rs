@@ -13,7 +13,6 @@ use raftkv::raft::message::GuestKind::{Question, Write};
 use raftkv::store::{Proposal, Store};
 use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
-use tokio::task::spawn_local;
 
 use crate::failover::{self, Epoch, FAILOVER, FENCING, Leadership};
 use crate::kind::{DesignKind, STORE_FUNCTIONS, Setup, Switch};
@@ -90,9 +89,9 @@ impl Design for Replica {
     }
 
     fn start(node: &Rc<Node<Self>>) {
-        spawn_local(failover::watch(node.clone(), |replica| &mut replica.leadership));
+        node::spawn(failover::watch(node.clone(), |replica| &mut replica.leadership));
         for backup in node.setup.others() {
-            spawn_local(ship(node.clone(), backup));
+            node::spawn(ship(node.clone(), backup));
         }
     }
 

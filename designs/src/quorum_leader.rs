@@ -11,7 +11,7 @@ use raftkv::raft::message::GuestKind::{Question, Write};
 use raftkv::store::{Command, Proposal};
 use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
-use tokio::task::spawn_local;
+
 use tokio::time::sleep;
 
 use crate::failover::{self, Epoch, FAILOVER, FENCING, Leadership};
@@ -78,8 +78,8 @@ impl Design for Replica {
     }
 
     fn start(node: &Rc<Node<Self>>) {
-        spawn_local(failover::watch(node.clone(), |replica| &mut replica.leadership));
-        spawn_local(beat(node.clone()));
+        node::spawn(failover::watch(node.clone(), |replica| &mut replica.leadership));
+        node::spawn(beat(node.clone()));
     }
 
     fn on_request(node: &Node<Self>, _: NodeId, (epoch, request): Self::Request) -> Option<Self::Response> {

@@ -20,7 +20,7 @@ use raftkv::raft::trace::Role;
 use raftkv::store::{CommandReply, Proposal, Store};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value as Json, json};
-use tokio::task::spawn_local;
+
 use tokio::time::sleep;
 
 use crate::groups::{self, Application, Groups};
@@ -157,7 +157,7 @@ impl Application for Shards {
     }
 
     fn start(node: &Rc<Node<Groups<Self>>>) {
-        spawn_local(drive_moves(node.clone()));
+        node::spawn(drive_moves(node.clone()));
     }
 
     /// Steps see the number of finished moves as `config_index`.

@@ -13,7 +13,7 @@ use raftkv::raft::message::GuestKind::{Question, Write};
 use raftkv::store::{Command, CommandReply, Proposal};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value as Json, json};
-use tokio::task::spawn_local;
+
 use tokio::time::sleep;
 
 use crate::kind::{DesignKind, Switch};
@@ -91,7 +91,7 @@ impl Design for Site {
     }
 
     fn start(node: &Rc<Node<Self>>) {
-        spawn_local(resolve_doubts(node.clone()));
+        node::spawn(resolve_doubts(node.clone()));
     }
 
     fn on_request(node: &Node<Self>, from: NodeId, request: Request) -> Option<bool> {

@@ -33,14 +33,7 @@ const FORMAT: u32 = 1;
 pub enum DataDirError {
     /// The operating system refused.
     #[error("cannot {what} {}: {source}", .path.display())]
-    Io {
-        /// The operation.
-        what: &'static str,
-        /// The file.
-        path: PathBuf,
-        /// The error of the system.
-        source: std::io::Error,
-    },
+    Io { what: &'static str, path: PathBuf, source: std::io::Error },
     /// Another process works in it.
     #[error("{} is in use: its node is running; stop it first", .0.display())]
     InUse(PathBuf),
@@ -49,9 +42,8 @@ pub enum DataDirError {
         "{} belongs to {found}, not to {wanted}: give this node its own directory, or an empty one", .path.display()
     )]
     Foreign {
-        /// The directory.
         path: PathBuf,
-        /// Whose it is.
+        /// The owner that the directory names.
         found: Identity,
         /// The identity of the node that wants to open the directory.
         wanted: Identity,
@@ -63,28 +55,19 @@ pub enum DataDirError {
          member under another id", .path.display()
     )]
     Empty {
-        /// The directory.
         path: PathBuf,
         /// The node that wants to open the directory.
         node: NodeId,
     },
     /// A newer release has written it.
     #[error("{}: {newer}", .path.display())]
-    Newer {
-        /// The directory.
-        path: PathBuf,
-        newer: Newer,
-    },
+    Newer { path: PathBuf, newer: Newer },
     /// It has contents but does not say whose it is.
     #[error(
         "{} {what}; restore the directory from a copy, or remove the node from the cluster and add a new member under another \
          id", .path.display()
     )]
-    Damaged {
-        /// The directory.
-        path: PathBuf,
-        what: String,
-    },
+    Damaged { path: PathBuf, what: String },
 }
 
 impl DataDirError {
@@ -132,9 +115,9 @@ pub enum FirstStart {
     NotAnnounced,
 }
 
-/// The content of the file. Release 0.1.0 knows the first three parts. It drops the others when it is started in this directory.
+/// The content of `identity.json`. Release 0.1.0 knows the first three parts. It drops the others when it is started in this directory.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-struct Deed {
+struct IdentityFile {
     #[serde(flatten)]
     identity: Identity,
     /// The number that the directory drew when it was made.
@@ -152,7 +135,7 @@ struct Deed {
 
 /// The fields that every release finds in the file, even if newer releases add others.
 #[derive(Deserialize)]
-struct Head {
+struct FormatFields {
     format: u32,
     release: Option<String>,
 }
@@ -168,8 +151,8 @@ fn drawn() -> String {
 #[derive(Debug)]
 pub struct DataDir {
     path: PathBuf,
-    /// The content of its file; `None` if the directory was only locked.
-    deed: Option<Deed>,
+    /// The content of `identity.json`; `None` if the directory was only locked.
+    identity_file: Option<IdentityFile>,
     /// Holds the lock.
     lock: File,
 }
@@ -202,33 +185,33 @@ impl DataDir {
             }
         }
         let mut this = Self::lock(path)?;
-        let found = this.read_deed()?;
+        let found = this.read_identity()?;
         let is_new = found.is_none();
-        let mut deed = match found {
-            Some(deed) => deed,
+        let mut identity_file = match found {
+            Some(identity_file) => identity_file,
             None if this.wal().exists() => {
                 let what = format!("holds a log but no {IDENTITY}");
                 return Err(DataDirError::Damaged { path: path.into(), what });
             }
             None => {
-                let standing = Self::standing_of_the_empty(rules, path, identity.node, first_start)?;
+                let standing = Self::status_when_empty(rules, path, identity.node, first_start)?;
                 let (directory, release) = (drawn(), RELEASE.to_owned());
-                Deed { identity: identity.clone(), directory, standing, release, has_log: false }
+                IdentityFile { identity: identity.clone(), directory, standing, release, has_log: false }
             }
         };
-        let (found, wanted) = (&deed.identity, identity);
+        let (found, wanted) = (&identity_file.identity, identity);
         if found.node != wanted.node || !same_cluster(rules, &found.cluster, &wanted.cluster) {
             return Err(DataDirError::Foreign {
                 path: path.into(),
-                found: deed.identity,
+                found: identity_file.identity,
                 wanted: wanted.clone(),
             });
         }
-        if versions::is_later(RELEASE, &deed.release) {
-            RELEASE.clone_into(&mut deed.release);
+        if versions::is_later(RELEASE, &identity_file.release) {
+            RELEASE.clone_into(&mut identity_file.release);
         }
-        this.deed = Some(deed);
-        match this.write_deed() {
+        this.identity_file = Some(identity_file);
+        match this.write_identity() {
             // Additions to the file can wait for the next start. The owner of a new directory must be written now.
             Err(error) if !is_new && error.is_for_lack_of_room() => tracing::warn!("{error}"),
             written => written?,
@@ -238,11 +221,11 @@ impl DataDir {
 
     /// Notes that the log holds promises from now on.
     pub(crate) fn log_was_begun(&mut self) -> Result<(), DataDirError> {
-        match &mut self.deed {
-            Some(deed) if !deed.has_log => deed.has_log = true,
+        match &mut self.identity_file {
+            Some(identity_file) if !identity_file.has_log => identity_file.has_log = true,
             _ => return Ok(()),
         }
-        match self.write_deed() {
+        match self.write_identity() {
             Err(error) if error.is_for_lack_of_room() => tracing::warn!("{error}"),
             written => written?,
         }
@@ -251,19 +234,19 @@ impl DataDir {
 
     /// Whether there has to be a log.
     pub(crate) fn has_log(&self) -> bool {
-        self.deed.as_ref().is_some_and(|deed| deed.has_log)
+        self.identity_file.as_ref().is_some_and(|identity_file| identity_file.has_log)
     }
 
     /// Writes the file, unless it says the same already.
-    fn write_deed(&self) -> Result<(), DataDirError> {
+    fn write_identity(&self) -> Result<(), DataDirError> {
         let path = self.path.join(IDENTITY);
-        let text = serde_json::to_vec(&self.deed).expect("a deed is always JSON");
+        let text = serde_json::to_vec(&self.identity_file).expect("an identity is always JSON");
         // Also where a number was drawn just now for a directory that had none.
         if fs::read(&path).ok().as_deref() == Some(&text) { Ok(()) } else { replace_file(&path, &text) }
     }
 
-    /// As what a node takes part that has nothing.
-    fn standing_of_the_empty(
+    /// How a node with an empty directory takes part.
+    fn status_when_empty(
         rules: &Rules,
         path: &Path,
         node: NodeId,
@@ -281,14 +264,14 @@ impl DataDir {
         }
     }
 
-    /// The number that it drew when it was made.
+    /// The number that the directory drew when it was made.
     pub fn directory(&self) -> &str {
-        self.deed.as_ref().map_or("", |deed| &deed.directory)
+        self.identity_file.as_ref().map_or("", |identity_file| &identity_file.directory)
     }
 
     /// Whether its node may vote.
     pub fn standing(&self) -> RecoveryStatus {
-        self.deed.as_ref().map(|deed| deed.standing).unwrap_or_default()
+        self.identity_file.as_ref().map(|identity_file| identity_file.standing).unwrap_or_default()
     }
 
     /// Where the other members are remembered.
@@ -299,12 +282,12 @@ impl DataDir {
     /// Takes the existing directory of a stopped node, whosever it is.
     pub fn open_stopped(path: &Path) -> Result<(Self, Identity), DataDirError> {
         let mut this = Self::lock(path)?;
-        let deed = this.read_deed()?.ok_or_else(|| DataDirError::Damaged {
+        let identity_file = this.read_identity()?.ok_or_else(|| DataDirError::Damaged {
             path: path.into(),
             what: format!("is not the data directory of a node: it has no {IDENTITY}"),
         })?;
-        let identity = deed.identity.clone();
-        this.deed = Some(deed);
+        let identity = identity_file.identity.clone();
+        this.identity_file = Some(identity_file);
         Ok((this, identity))
     }
 
@@ -327,13 +310,13 @@ impl DataDir {
     pub(crate) fn lock(path: &Path) -> Result<Self, DataDirError> {
         let lock = File::open(path).map_err(io("open", path))?;
         match lock.try_lock() {
-            Ok(()) => Ok(Self { path: path.into(), deed: None, lock }),
+            Ok(()) => Ok(Self { path: path.into(), identity_file: None, lock }),
             Err(TryLockError::WouldBlock) => Err(DataDirError::InUse(path.into())),
             Err(TryLockError::Error(source)) => Err(io("lock", path)(source)),
         }
     }
 
-    fn read_deed(&self) -> Result<Option<Deed>, DataDirError> {
+    fn read_identity(&self) -> Result<Option<IdentityFile>, DataDirError> {
         let path = self.path.join(IDENTITY);
         let text = match fs::read(&path) {
             Ok(text) => text,
@@ -344,7 +327,7 @@ impl DataDir {
             path: self.path.clone(),
             what: format!("has an {IDENTITY} that cannot be read ({e})"),
         };
-        let head: Head = serde_json::from_slice(&text).map_err(damaged)?;
+        let head: FormatFields = serde_json::from_slice(&text).map_err(damaged)?;
         if head.format > FORMAT {
             let (found, release) = (head.format, head.release);
             let newer = Newer { what: "the data directory", found, known: FORMAT, release };

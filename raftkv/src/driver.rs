@@ -44,7 +44,7 @@ use crate::writer::{WriteJob, WriteReport};
 
 /// Requests that may be open at once; more are refused as busy.
 const PENDING_MAX: usize = 16_384;
-/// At most so many happenings share one step, so that messages and answers are not held back.
+/// At most so many events share one step, so that messages and answers are not held back.
 const BATCH_MAX: usize = 1024;
 /// Entries that only end keys are at least so far apart.
 const TICK_PAUSE_MS: u64 = 20;
@@ -67,7 +67,6 @@ enum PendingKind {
     Read(String),
 }
 
-/// The state of the loop.
 pub(crate) struct Driver {
     raft: Raft,
     machine: Machine,
@@ -100,7 +99,6 @@ pub(crate) struct Driver {
     outputs: Outputs,
 }
 
-/// An order that is not done yet.
 #[derive(Debug)]
 struct OpenOrder {
     answer: oneshot::Sender<OrderOutcome>,
@@ -109,11 +107,8 @@ struct OpenOrder {
 
 /// Where effects go.
 pub(crate) struct Outputs {
-    /// To the writer.
     pub(crate) jobs: Sender<WriteJob>,
-    /// To the thread of snapshots.
     pub(crate) snapshots: Sender<snapshot::SnapshotJob>,
-    /// To the peers.
     pub(crate) outbox: Outbox,
     /// The port of the peers, the same on all members.
     pub(crate) peer_port: u16,
@@ -137,17 +132,17 @@ pub(crate) fn micros_since(epoch: Instant) -> Micros {
 }
 
 /// Wakes the loop at the core's deadline.
-struct Alarm {
+struct WakeTimer {
     sleep: Pin<Box<Sleep>>,
     due: Option<Instant>,
 }
 
-impl Alarm {
+impl WakeTimer {
     fn new() -> Self {
         Self { sleep: Box::pin(sleep_until(Instant::now().into())), due: None }
     }
 
-    /// Rings at `due`, or never.
+    /// Expires at `due`, or never.
     fn set(&mut self, due: Option<Instant>) {
         if let Some(at) = due
             && self.due != due
@@ -157,7 +152,7 @@ impl Alarm {
         self.due = due;
     }
 
-    async fn rings(&mut self) {
+    async fn expires(&mut self) {
         match self.due {
             Some(_) => self.sleep.as_mut().await,
             None => std::future::pending().await,
@@ -205,11 +200,11 @@ impl Driver {
     /// Runs until told to stop, or until the node cannot keep its promises any more.
     pub(crate) async fn run(mut self, mut arrivals: Arrivals) -> Result<(), String> {
         let mut taken = Vec::new();
-        let mut alarm = Alarm::new();
+        let mut timer = WakeTimer::new();
         let mut policy = ThreadPolicy::default();
-        self.meet_members();
+        self.connect_to_members();
         loop {
-            alarm.set(self.wake_up_time());
+            timer.set(self.wake_up_time());
             tokio::select! {
                 biased;
                 count = arrivals.take(&mut taken, BATCH_MAX) => {
@@ -217,7 +212,7 @@ impl Driver {
                         return Err("every other part of the node has ended".into());
                     }
                 }
-                () = alarm.rings() => {}
+                () = timer.expires() => {}
             }
             self.local.clock_ms = wall_clock_ms();
             self.machine.observe(self.local);
@@ -258,7 +253,7 @@ impl Driver {
         }
         self.next_tick_ms = clock_ms + TICK_PAUSE_MS;
         let proposal = Proposal { stamp_ms: clock_ms, session: None, command: Command::Tick };
-        let request = self.draw_request();
+        let request = self.next_request_id();
         self.inputs.push_back(Input::Propose { request, command: proposal.encode() });
     }
 
@@ -305,7 +300,7 @@ impl Driver {
                 let _ = answer.send(self.status());
             }
             NodeEvent::Order(order, answer) => {
-                let request = self.draw_request();
+                let request = self.next_request_id();
                 let expires = self.expiry();
                 self.orders.insert(request, OpenOrder { answer, expires });
                 self.inputs.push_back(Input::Order { request, order });
@@ -336,7 +331,7 @@ impl Driver {
         if self.last_order.is_some() || !self.raft.hands_over_on_stop() {
             return Flow::Stop;
         }
-        let request = self.draw_request();
+        let request = self.next_request_id();
         self.inputs.push_back(Input::Order { request, order: AdminCommand::Transfer(None) });
         self.last_order = Some(request);
         Flow::On
@@ -347,7 +342,7 @@ impl Driver {
             respond(call.answer, RequestResult::Refused(Refusal::Busy("too many requests are open")));
             return Ok(());
         }
-        let request = self.draw_request();
+        let request = self.next_request_id();
         let kind = match call.ask {
             ClientRequest::Propose(command) => {
                 if let Some(reply) = self.remembered(&command) {
@@ -371,7 +366,7 @@ impl Driver {
         Ok(())
     }
 
-    fn draw_request(&mut self) -> RequestId {
+    fn next_request_id(&mut self) -> RequestId {
         self.next_request += 1;
         RequestId(self.next_request)
     }
@@ -384,7 +379,7 @@ impl Driver {
     }
 
     /// Talks to every node that the latest configuration names with an address.
-    fn meet_members(&self) {
+    fn connect_to_members(&self) {
         for (&node, address) in self.raft.latest().addresses() {
             match address.parse() {
                 Ok(ip) => {
@@ -404,7 +399,7 @@ impl Driver {
         self.load.count(effects.apply.len() + effects.reads.len());
         self.trace(&effects.trace)?;
         if effects.trace.iter().any(|event| matches!(event.kind, EventKind::Config(_))) {
-            self.meet_members();
+            self.connect_to_members();
         }
         if let Some(reason) = effects.halt {
             return Err(reason);

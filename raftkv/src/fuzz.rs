@@ -1,7 +1,7 @@
 //! The fuzz targets: bytes from outside into the parts of a node that read them.
 //!
 //! Each body returns for any bytes, and the harness around it takes a panic for the finding. The bodies lie here, and not
-//! in `.fuzz/`, so that the tests of the stable toolchain run them too over the checked-in corpus (`tests/fuzz.rs`).
+//! in `.fuzz/`, so that the tests of the stable toolchain run them too over the checked-in corpus (`tests/protocol/fuzz.rs`).
 //! Invariant: a body is a function of its bytes: no clock, no randomness, nothing left over from the call before.
 //! Not a part of the node; reference: the book of `cargo fuzz`.
 
@@ -16,8 +16,7 @@ use crate::raft::log::Position;
 use crate::raft::message::*;
 use crate::raft::quorum::Configuration;
 use crate::raft::recovery::RecoveryStatus;
-use crate::raft::rules::Rules;
-use crate::raft::rules::UNSAFE_RULES;
+use crate::raft::rules::{Rules, UNSAFE_RULES};
 use crate::raft::snapshot::{SnapshotId, SnapshotMeta, SnapshotReport, SnapshotWork};
 use crate::raft::{Config, Raft};
 use crate::sim::disk::Crash;
@@ -28,7 +27,6 @@ use crate::wal::{self, Sizes, Wal};
 /// A body and its name, which is that of its target and of its corpus.
 pub type Target = (&'static str, fn(&[u8]));
 
-/// All of them.
 pub const TARGETS: &[Target] = &[
     ("wal_reader", wal_reader),
     ("snapshot_file", snapshot_file),

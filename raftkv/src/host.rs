@@ -15,7 +15,7 @@ use crate::datadir::{DataDir, Identity};
 use crate::http::{self, AddressBook, ControlAccess, HttpConfig, HttpTimeouts};
 pub use crate::inbox::RequestResult;
 use crate::inbox::{Arrivals, ClientCall, ClientRequest, Inbox, NodeEvent};
-use crate::node::Member;
+use crate::node::{Member, peer_addresses};
 use crate::peers::known::{Incarnation, KnownPeers};
 use crate::peers::{Backlog, Outbox, Peers, PeersConfig, QueueLimit};
 use crate::raft::control::{AdminCommand, OrderOutcome};
@@ -86,11 +86,7 @@ impl Host {
             id,
             at: SocketAddr::new(own, PEER_PORT),
             cluster: cluster.to_owned(),
-            others: members
-                .iter()
-                .filter(|member| member.id != id)
-                .map(|member| (member.id, (member.address, PEER_PORT).into()))
-                .collect(),
+            others: peer_addresses(members, id, PEER_PORT),
             patience: QueueLimit::Bounded,
             incarnation: Incarnation::default(),
             known_peers: KnownPeers::open(&rules, data_dir.known_peers())?,
@@ -106,7 +102,7 @@ impl Host {
         let config = HttpConfig {
             addresses: AddressBook::new(
                 CLIENT_PORT,
-                members.iter().map(|member| (member.id, member.address)).collect(),
+                members.iter().map(|member| (member.id, member.address)),
             ),
             boot,
             body_max: http::BODY_MAX,

@@ -42,7 +42,6 @@ pub(crate) enum NodeEvent {
     Stop,
 }
 
-/// A client's request.
 #[derive(Debug)]
 pub(crate) struct ClientCall {
     pub(crate) ask: ClientRequest,
@@ -50,7 +49,6 @@ pub(crate) struct ClientCall {
     pub(crate) answer: oneshot::Sender<RequestResult>,
 }
 
-/// The request of a client.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum ClientRequest {
     /// A command through the log.
@@ -75,7 +73,6 @@ pub enum RequestResult {
 /// The state of the node around the core.
 #[derive(Debug)]
 pub(crate) struct NodeStatus {
-    /// The core's state.
     pub(crate) raft: Status,
     /// How much longer a leader's lease lasts, as far as it knows.
     pub(crate) lease_left: Option<Duration>,

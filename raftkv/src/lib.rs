@@ -22,6 +22,7 @@ mod shards;
 pub mod sim;
 pub mod snapshot;
 pub mod store;
+mod task;
 pub mod tracefile;
 pub mod versions;
 pub mod wal;

@@ -28,12 +28,11 @@ pub struct Machine {
     results: VecDeque<Applied>,
     committed: u64,
     states: Vec<(u64, u64)>,
-    /// Its files, if it outlives its process.
+    /// The files of a state machine that outlives its process.
     journal: Option<Journal>,
 }
 
 impl Machine {
-    /// An empty one.
     pub fn new(rules: &Rules) -> Self {
         Self {
             rules: rules.clone(),
@@ -46,7 +45,7 @@ impl Machine {
         }
     }
 
-    /// One that keeps its state below `directory`. What it finds there counts, unless the snapshot up to `index` is newer.
+    /// A machine that keeps its state below `directory`. What it finds there counts, unless the snapshot up to `index` is newer.
     pub fn kept(rules: &Rules, directory: &Path, index: u64, snapshot: Store) -> Result<Self, String> {
         let (journal, store) = Journal::open(rules, directory, index, snapshot)?;
         let mut machine = Self::new(rules);
@@ -60,7 +59,6 @@ impl Machine {
         self.journal.as_ref().is_some_and(|journal| journal.contains(index + 1))
     }
 
-    /// The state.
     pub fn store(&self) -> &Store {
         &self.store
     }

@@ -124,14 +124,7 @@ pub enum EditError {
     Nothing(String),
     /// The operating system refused.
     #[error("cannot {what} {}: {source}", .path.display())]
-    Io {
-        /// The operation.
-        what: &'static str,
-        /// The file.
-        path: PathBuf,
-        /// The error of the system.
-        source: std::io::Error,
-    },
+    Io { what: &'static str, path: PathBuf, source: std::io::Error },
 }
 
 /// Makes the edit and prints the line of proof.

@@ -113,7 +113,7 @@ impl FrozenSessions {
         self.hash
     }
 
-    /// All of them, in the order of their last use, a few at a time: each holds a reply, which may be as long as a value.
+    /// All sessions, in the order of their last use, a few at a time: each holds a reply, which may be as long as a value.
     pub(crate) fn into_images(self) -> Vec<SessionImage> {
         let mut sessions: Vec<(u64, Session)> =
             self.by_client.iter().map(|(client, session)| (*client, session.clone())).collect();
@@ -207,7 +207,7 @@ impl Sessions {
         }
     }
 
-    /// As they are now.
+    /// The sessions as they are now.
     pub(crate) fn frozen(&self) -> FrozenSessions {
         FrozenSessions { by_client: self.by_client.clone(), ended: self.ended, hash: self.hash }
     }

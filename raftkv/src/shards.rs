@@ -18,7 +18,6 @@ const PARTS: usize = 1024;
 /// The keys of a part, under a hash with a secret, so that no client can choose keys that collide.
 type Part<K, V> = HashMap<K, V>;
 
-/// The map.
 #[derive(Clone, Debug)]
 pub(crate) struct Shards<K, V> {
     parts: Vec<Arc<Part<K, V>>>,
@@ -32,7 +31,6 @@ impl<K, V> Default for Shards<K, V> {
     }
 }
 
-/// The part of a key.
 fn part_of<Q: Hash + ?Sized>(key: &Q) -> usize {
     let mut hasher = rustc_hash::FxHasher::default();
     key.hash(&mut hasher);
@@ -41,7 +39,6 @@ fn part_of<Q: Hash + ?Sized>(key: &Q) -> usize {
 }
 
 impl<K: Eq + Hash + Clone, V: Clone> Shards<K, V> {
-    /// The value of a key.
     pub(crate) fn get<Q: Eq + Hash + ?Sized>(&self, key: &Q) -> Option<&V>
     where
         K: Borrow<Q>,
@@ -49,7 +46,7 @@ impl<K: Eq + Hash + Clone, V: Clone> Shards<K, V> {
         self.parts[part_of(key)].get(key)
     }
 
-    /// The same, to be changed.
+    /// Copies the key's part first, if that is shared.
     pub(crate) fn get_mut<Q: Eq + Hash + ?Sized>(&mut self, key: &Q) -> Option<&mut V>
     where
         K: Borrow<Q>,

@@ -22,9 +22,9 @@ pub const RELEASE: &str = env!("CARGO_PKG_VERSION");
 /// Something that only a newer release can read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Newer {
-    /// Its kind: "the log", "its data directory".
+    /// The kind of data: "the log", "its data directory".
     pub what: &'static str,
-    /// The number of its format.
+    /// The number of the format that was found.
     pub found: u32,
     /// The highest that this release reads.
     pub known: u32,

@@ -11,7 +11,7 @@
 //!   chain forward {
 //!     type filter hook forward priority 0; policy drop;
 //!     meta protocol != ip drop
-//!     iif p0 ip saddr CONTROL accept       # the harness's own eyes
+//!     iif p0 ip saddr CONTROL accept       # the control link
 //!     oif p0 ip daddr CONTROL accept
 //!     iif . oif @cut iif . oif @dropped drop
 //!     iif . oif @passed accept
@@ -38,7 +38,6 @@ const CUT: &str = "cut";
 const DROPPED: &str = "dropped";
 const PASSED: &str = "passed";
 
-/// The installed filter.
 #[derive(Debug)]
 pub(super) struct Ruleset {
     filter: Nftables,

@@ -14,7 +14,6 @@ use super::Bridge;
 const TIMEOUT: Duration = Duration::from_secs(5);
 const PORT: u16 = 9;
 
-/// How the trial went.
 #[derive(Clone, Copy, Debug)]
 pub struct BridgeTrial {
     /// How long it took to make hosts and bridge.
@@ -30,7 +29,7 @@ impl std::fmt::Display for BridgeTrial {
     }
 }
 
-/// Tries it. Called inside the sandbox while no cluster is there: the calling thread's network namespace is the clients' host
+/// Tries the bridge. Called inside the sandbox while no cluster is there: the calling thread's network namespace is the clients' host
 /// of the trial. The error says what does not work and how to get it.
 pub fn trial() -> Result<BridgeTrial, String> {
     let begun = Instant::now();

@@ -5,23 +5,23 @@
 use std::sync::atomic::Ordering;
 
 use super::page::{ClockPage, TracerCounter, now};
-use super::patch::{PatchError, PatchKit, patch, registers};
+use super::patch::{PatchData, PatchError, patch, registers};
 use super::waits::Waits;
 use super::{filter, readings};
 use crate::tracer::calls::{go_on, trace};
-use crate::tracer::{Duties, Sight};
+use crate::tracer::{Duties, Tracing};
 
 pub(super) struct ClockDuties<'a> {
-    kit: PatchKit,
+    data: PatchData,
     page: &'a ClockPage,
     waits: Waits,
 }
 
 impl<'a> ClockDuties<'a> {
-    pub(super) fn new(kit: PatchKit, page: &'a ClockPage) -> Self {
+    pub(super) fn new(data: PatchData, page: &'a ClockPage) -> Self {
         // The filter is made here, before the fork.
         filter::filter();
-        Self { kit, page, waits: Waits::new() }
+        Self { data, page, waits: Waits::new() }
     }
 
     fn count(&self, counter: TracerCounter) {
@@ -34,10 +34,10 @@ impl Duties for ClockDuties<'_> {
         Some(filter::filter())
     }
 
-    fn executed(&mut self, process: i32) -> Sight {
+    fn executed(&mut self, process: i32) -> Tracing {
         self.waits.forget(process);
         let begun = now(libc::CLOCK_MONOTONIC);
-        match patch(process, &self.kit) {
+        match patch(process, &self.data) {
             Ok(()) => self.count(TracerCounter::Patched),
             Err(PatchError::Gone) => {}
             Err(PatchError::Step(step, error)) => {
@@ -48,12 +48,12 @@ impl Duties for ClockDuties<'_> {
         }
         let took = now(libc::CLOCK_MONOTONIC) - begun;
         self.page.counter(TracerCounter::PatchNanos).fetch_max(took, Ordering::Relaxed);
-        Sight::Keep
+        Tracing::Keep
     }
 
     fn call_begins(&mut self, thread: i32) {
         let Ok(call) = registers(thread) else { return };
-        let is_answered = readings::answer(thread, &call, &self.kit.vdso, self.page).is_some();
+        let is_answered = readings::answer(thread, &call, &self.data.vdso, self.page).is_some();
         if !is_answered && self.waits.begin(thread, &call, self.page).is_some() {
             self.count(TracerCounter::Waits);
             let _ = trace(libc::PTRACE_SYSCALL, thread, 0, 0);

@@ -79,7 +79,7 @@ pub struct ClockSetting {
     /// How fast it goes from then on, in millionths of the true speed: 1,000,000 is true, 0 stands still. At most
     /// 100,000,000.
     pub speed_ppm: u32,
-    /// Whether it jumps to and fro.
+    /// Whether the clock jumps to and fro.
     pub strobe: Option<Strobe>,
 }
 
@@ -112,7 +112,7 @@ pub struct ClockState {
     pub offset_ns: i64,
     /// How fast it goes, in millionths.
     pub speed_ppm: u32,
-    /// Whether it jumps to and fro.
+    /// Whether the clock jumps to and fro.
     pub strobing: bool,
     /// Whether a process of the node has read it since the last change took effect.
     pub read: bool,

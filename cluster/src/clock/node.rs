@@ -14,7 +14,7 @@ use super::duties::ClockDuties;
 use super::page::{
     BOOT, CLOCKS, ClockPage, ClockRecord, MONOTONIC, RAW, SPEED_ONE, TAI, TracerCounter, WALL, now,
 };
-use super::patch::{PatchKit, PatchStep};
+use super::patch::{PatchData, PatchStep};
 use super::unscaled::Unscaled;
 use super::vdso::Vdso;
 use super::{
@@ -33,11 +33,11 @@ const TRIES: usize = 50;
 #[derive(Debug)]
 pub struct NodeClock {
     page: Arc<ClockPage>,
-    book: Mutex<Book>,
+    current: Mutex<CurrentRecords>,
 }
 
 #[derive(Debug)]
-struct Book {
+struct CurrentRecords {
     /// The clocks without any fault. Settings and states are relative to them.
     base: [ClockRecord; CLOCKS.len()],
     records: [ClockRecord; CLOCKS.len()],
@@ -49,13 +49,13 @@ struct Book {
 impl NodeClock {
     /// True clocks, for a node that is about to be started.
     pub fn new() -> io::Result<Self> {
-        let book = Book {
+        let current = CurrentRecords {
             base: [ClockRecord::TRUE; CLOCKS.len()],
             records: [ClockRecord::TRUE; CLOCKS.len()],
             versions: [1; 2],
             instants: [None; 2],
         };
-        Ok(Self { page: Arc::new(ClockPage::new()?), book: Mutex::new(book) })
+        Ok(Self { page: Arc::new(ClockPage::new()?), current: Mutex::new(current) })
     }
 
     /// Lets these clocks go `speed` times as fast from now on, all alike. Call this before their nodes start.
@@ -74,8 +74,8 @@ impl NodeClock {
         }
         for clock in clocks {
             clock.page.set_run_speed(base[MONOTONIC].speed_after);
-            let mut book = clock.book.lock().unwrap_or_else(PoisonError::into_inner);
-            (book.base, book.records) = (base, base);
+            let mut current = clock.current.lock().unwrap_or_else(PoisonError::into_inner);
+            (current.base, current.records) = (base, base);
             clock.page.publish(&base);
         }
     }
@@ -83,8 +83,8 @@ impl NodeClock {
     /// Starts the tracer of a process that is about to be started.
     pub(crate) fn tracer(&self) -> io::Result<Tracer> {
         let vdso = Vdso::own().map_err(io::Error::other)?;
-        let kit = PatchKit { vdso, code: code::bytes(), segment: self.page.segment() };
-        Tracer::start(ClockDuties::new(kit, &self.page))
+        let data = PatchData { vdso, code: code::bytes(), segment: self.page.segment() };
+        Tracer::start(ClockDuties::new(data, &self.page))
     }
 
     /// Changes a family of clocks and returns the instant from which on all of the node's processes see the change.
@@ -96,17 +96,17 @@ impl NodeClock {
         if *setting != ClockSetting::healed(family) {
             self.all_patched()?;
         }
-        let mut book = self.book.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
         // A record knows one boundary, and the coarse clocks come to it late.
-        if let Some(last) = book.instants[family as usize] {
+        if let Some(last) = current.instants[family as usize] {
             std::thread::sleep((last + COARSE_TICK).saturating_duration_since(Instant::now()));
         }
         for _ in 0..TRIES {
-            let mut records = book.records;
+            let mut records = current.records;
             let instant = Instant::now() + LEAD;
             for clock in clocks(family) {
                 let boundary = now(CLOCKS[clock]) + LEAD.as_nanos() as u64;
-                records[clock] = changed(&book.records[clock], &book.base[clock], boundary, setting);
+                records[clock] = changed(&current.records[clock], &current.base[clock], boundary, setting);
             }
             if instant.saturating_duration_since(Instant::now()) < MARGIN {
                 continue;
@@ -114,10 +114,10 @@ impl NodeClock {
             let version = self.page.publish(&records);
             let published = Instant::now();
             let first = clocks(family)[0];
-            let slows_down = records[first].speed_after < book.records[first].speed_after;
-            book.records = records;
-            book.versions[family as usize] = version;
-            book.instants[family as usize] = Some(instant);
+            let slows_down = records[first].speed_after < current.records[first].speed_after;
+            current.records = records;
+            current.versions[family as usize] = version;
+            current.instants[family as usize] = Some(instant);
             // A wall clock may go back anyway, and a clock that does not slow down only takes a step forward.
             if published > instant && family == ClockFamily::Monotonic && slows_down {
                 let message =
@@ -132,27 +132,27 @@ impl NodeClock {
     /// Forgets how the wall clocks went before their last change, once no reading needs it any more: should the host's clock be
     /// set back, it would hold again.
     pub(crate) fn forget_before_wall(&self) {
-        let mut book = self.book.lock().unwrap_or_else(PoisonError::into_inner);
-        let last = book.instants[ClockFamily::Wall as usize];
+        let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
+        let last = current.instants[ClockFamily::Wall as usize];
         // Another change may have come since, and is seen to by its own caller.
         if last.is_some_and(|last| last + COARSE_TICK <= Instant::now()) {
             for clock in clocks(ClockFamily::Wall) {
-                book.records[clock] = book.records[clock].without_before();
+                current.records[clock] = current.records[clock].without_before();
             }
-            self.page.publish(&book.records);
+            self.page.publish(&current.records);
         }
     }
 
     /// The state of a family of clocks since the last change, which may be a fraction of a millisecond ahead: a caller that has made
-    /// it sees what he made.
+    /// it sees its own change.
     pub fn state(&self, family: ClockFamily) -> ClockState {
-        let book = self.book.lock().unwrap_or_else(PoisonError::into_inner);
+        let current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
         let first = clocks(family)[0];
-        let record = &book.records[first];
+        let record = &current.records[first];
         let real = now(CLOCKS[first]).max(record.boundary);
-        let base = &book.base[first];
+        let base = &current.base[first];
         let speed = record.speed_after / (base.speed_after / SPEED_ONE);
-        let version = book.versions[family as usize];
+        let version = current.versions[family as usize];
         ClockState {
             offset_ns: record.steady(real).wrapping_sub(base.steady(real)) as i64,
             speed_ppm: ((u128::from(speed) * u128::from(TRUE_SPEED_PPM) + u128::from(SPEED_ONE / 2)) >> 32)
@@ -203,12 +203,12 @@ impl NodeClock {
         let mut tracer = clock.tracer().map_err(|error| error.to_string())?;
         let mut command = std::process::Command::new("/bin/sh");
         command.args(["-c", ":"]).stdin(std::process::Stdio::null());
-        if let Some(door) = tracer.door() {
+        if let Some(socket) = tracer.socket() {
             // SAFETY: entering allocates nothing and takes no lock.
-            unsafe { std::os::unix::process::CommandExt::pre_exec(&mut command, move || door.enter()) };
+            unsafe { std::os::unix::process::CommandExt::pre_exec(&mut command, move || socket.enter()) };
         }
         let started = command.spawn();
-        tracer.close_door();
+        tracer.close_socket();
         let mut child = started
             .map_err(|error| format!("a process may not be traced: {error}\n  to fix it: {}", fix()))?;
         child.wait().map_err(|error| error.to_string())?;

@@ -17,7 +17,7 @@ pub(super) const CLOCKS: [libc::clockid_t; 5] = [
     libc::CLOCK_TAI,
     libc::CLOCK_MONOTONIC_RAW,
 ];
-/// The numbers of their records.
+/// The positions of the clocks in [`CLOCKS`].
 pub(super) const WALL: usize = 0;
 pub(super) const MONOTONIC: usize = 1;
 pub(super) const BOOT: usize = 2;
@@ -72,7 +72,7 @@ impl ClockRecord {
         strobe_by: 0,
     };
 
-    /// The same clock as if it had always gone by its second line.
+    /// This clock as if it had always gone by its second line.
     pub(super) fn without_before(self) -> Self {
         Self { origin: self.boundary, before: self.after, speed_before: self.speed_after, ..self }
     }
@@ -257,7 +257,6 @@ impl ClockPage {
         self.word(SEEN + 8 * clock).load(Ordering::Relaxed)
     }
 
-    /// A counter of the tracer.
     pub(super) fn counter(&self, counter: TracerCounter) -> &AtomicU64 {
         self.word(TRACER + 8 * counter as usize)
     }

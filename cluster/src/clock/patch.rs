@@ -10,7 +10,7 @@ use super::vdso::Vdso;
 use crate::tracer::calls::{SYSCALL_STOP, errno, read_file, trace, trace_into};
 
 /// The data that a tracer gets before it is forked.
-pub(super) struct PatchKit {
+pub(super) struct PatchData {
     pub(super) vdso: Vdso,
     pub(super) code: &'static [u8],
     /// The id of the control page.
@@ -68,11 +68,11 @@ fn last(step: PatchStep) -> PatchError {
 }
 
 /// Replaces the clock functions of `pid`, which is in the stop that follows an exec. Leaves it stopped.
-pub(super) fn patch(pid: i32, kit: &PatchKit) -> Outcome<()> {
+pub(super) fn patch(pid: i32, data: &PatchData) -> Outcome<()> {
     let mut program = Stopped { pid, base: 0, held: 0 };
     program.leave_execve()?;
     let result = program.saved_registers().and_then(|saved| {
-        let result = program.change(kit);
+        let result = program.change(data);
         set_registers(pid, &saved)?;
         result
     });
@@ -104,15 +104,15 @@ impl Stopped {
         registers(self.pid).map_err(|()| last(PatchStep::Exec))
     }
 
-    fn change(&mut self, kit: &PatchKit) -> Outcome<()> {
+    fn change(&mut self, data: &PatchData) -> Outcome<()> {
         let pid = self.pid;
         self.base = vdso_address(pid).ok_or(PatchError::Step(PatchStep::Vdso, libc::ENOENT))?;
         let mut head = [0u8; 512];
-        if !read(pid, self.base, &mut head) || !kit.vdso.is_at_home(&head) {
+        if !read(pid, self.base, &mut head) || !data.vdso.is_same_image(&head) {
             return Err(PatchError::Step(PatchStep::Vdso, libc::ENOEXEC));
         }
         let call = |program: &mut Self, step, number, arguments| {
-            program.call(self_syscall(program.base, kit), step, number, arguments)
+            program.call(self_syscall(program.base, data), step, number, arguments)
         };
         let (writable, private) =
             (libc::PROT_READ | libc::PROT_WRITE, libc::MAP_PRIVATE | libc::MAP_ANONYMOUS);
@@ -123,21 +123,21 @@ impl Stopped {
             [0, 2 * BYTES as u64, writable as u64, private as u64, NO_FD, 0],
         )?;
         let page = code + BYTES as u64;
-        let attach = [kit.segment as u64, page, libc::SHM_REMAP as u64, 0, 0, 0];
+        let attach = [data.segment as u64, page, libc::SHM_REMAP as u64, 0, 0, 0];
         call(self, PatchStep::Page, libc::SYS_shmat, attach)?;
         let mut signature = [0; SIGNATURE.len()];
         if !read(pid, page + SIGNATURE_AT as u64, &mut signature) || signature != SIGNATURE {
             return Err(PatchError::Step(PatchStep::Page, libc::EINVAL));
         }
 
-        let original = (self.base + kit.vdso.clock_gettime).to_le_bytes();
-        if !write(pid, code, kit.code) || !write(pid, code, &original) {
+        let original = (self.base + data.vdso.clock_gettime).to_le_bytes();
+        if !write(pid, code, data.code) || !write(pid, code, &original) {
             return Err(PatchError::Step(PatchStep::Code, libc::EFAULT));
         }
         let executable = (libc::PROT_READ | libc::PROT_EXEC) as u64;
         call(self, PatchStep::Code, libc::SYS_mprotect, [code, BYTES as u64, executable, 0, 0, 0])?;
-        for (value, entry) in &kit.vdso.symbols {
-            let bias = self.base.wrapping_sub(kit.vdso.linked_at);
+        for (value, entry) in &data.vdso.symbols {
+            let bias = self.base.wrapping_sub(data.vdso.linked_at);
             let replaced = code.wrapping_add(*entry as u64).wrapping_sub(bias);
             trace(libc::PTRACE_POKEDATA, pid, self.base + value, replaced)
                 .map_err(|()| last(PatchStep::Symbols))?;
@@ -209,8 +209,8 @@ impl Stopped {
     }
 }
 
-fn self_syscall(base: u64, kit: &PatchKit) -> u64 {
-    base + kit.vdso.syscall
+fn self_syscall(base: u64, data: &PatchData) -> u64 {
+    base + data.vdso.syscall
 }
 
 const NO_FD: u64 = u64::MAX;

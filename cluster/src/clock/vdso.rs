@@ -1,6 +1,6 @@
 //! Where the vDSO keeps its clock functions, read from the image that this process itself has.
 //!
-//! The kernel maps the same image into every 64-bit process, so that only the address differs; [`Vdso::is_at_home`]
+//! The kernel maps the same image into every 64-bit process, so that only the address differs; [`Vdso::is_same_image`]
 //! compares before anything is changed. Reference: vdso(7), the ELF specification.
 
 use super::code;
@@ -16,7 +16,7 @@ pub(super) struct Vdso {
     /// The address that the image is linked to. Together with the image's actual address, it converts an address to a symbol's
     /// value.
     pub(super) linked_at: u64,
-    /// Its length.
+    /// The length of the image.
     pub(super) bytes: u64,
     /// The function `clock_gettime`.
     pub(super) clock_gettime: u64,
@@ -27,7 +27,7 @@ pub(super) struct Vdso {
 }
 
 impl Vdso {
-    /// That of this process.
+    /// The vDSO of this process.
     pub(super) fn own() -> Result<Self, String> {
         // SAFETY: reads the auxiliary vector.
         let start = unsafe { libc::getauxval(libc::AT_SYSINFO_EHDR) } as usize;
@@ -44,7 +44,7 @@ impl Vdso {
     }
 
     /// Whether the image that begins with these bytes is the same one.
-    pub(super) fn is_at_home(&self, head: &[u8]) -> bool {
+    pub(super) fn is_same_image(&self, head: &[u8]) -> bool {
         self.head == head
     }
 }
@@ -119,7 +119,7 @@ mod tests {
         entries.sort_unstable();
         entries.dedup();
         assert_eq!(entries.len(), 3, "{vdso:?}");
-        assert!(vdso.is_at_home(&vdso.head));
+        assert!(vdso.is_same_image(&vdso.head));
     }
 
     #[test]

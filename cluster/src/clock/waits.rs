@@ -21,7 +21,7 @@ type Registers = libc::user_regs_struct;
 const PENDING_MAX: usize = 4096;
 /// The part of a stack that belongs to the function that is running, although it is below the stack pointer.
 const RED_ZONE: u64 = 128;
-/// The room below that for changed times.
+/// The room below the red zone for changed times.
 const SCRATCH_BYTES: u64 = 64;
 /// The result of an interrupted sleep, which the kernel may go on with in `restart_syscall`.
 const ERESTART_RESTARTBLOCK: i64 = 516;

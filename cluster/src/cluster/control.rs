@@ -15,6 +15,7 @@ use crate::order::{FailpointAction, Order};
 use crate::process::NodeProcess;
 use crate::process_state::{NodeSignal, ProcessState};
 use crate::programs::OWN;
+use crate::spawn;
 use crate::start::{StartAs, StartOutcome};
 use crate::system::{BoxFuture, NodeId, View};
 
@@ -94,18 +95,18 @@ impl ClusterControl for Cluster {
     }
 
     fn edit_data(&self, node: NodeId, edit: DataEdit) -> BoxFuture<'_, Result<String, ControlError>> {
-        Box::pin(self.edit_the_data(node, edit))
+        Box::pin(self.edit_data_of(node, edit))
     }
 
     fn edit(&self, node: NodeId, edit: FileEdit) -> BoxFuture<'_, Result<String, ControlError>> {
         Box::pin(self.edit_files(node, edit))
     }
 
-    fn set_disk(&self, node: NodeId, trouble: DiskFault) -> Result<Instant, ControlError> {
+    fn set_disk(&self, node: NodeId, fault: DiskFault) -> Result<Instant, ControlError> {
         let host = self.node(node)?;
         let errors = host.disk_errors();
-        let since = host.disk.as_ref().ok_or_else(|| no_disk(node))?.set_trouble(trouble)?;
-        host.note_disk(trouble, since, errors);
+        let since = host.disk.as_ref().ok_or_else(|| no_disk(node))?.set_fault(fault)?;
+        host.note_disk(fault, since, errors);
         Ok(since)
     }
 
@@ -119,7 +120,7 @@ impl ClusterControl for Cluster {
         edit: DiskEdit,
         seed: u64,
     ) -> BoxFuture<'_, Result<String, ControlError>> {
-        Box::pin(async move { self.edit_the_disk(node, &edit, seed).await })
+        Box::pin(async move { self.edit_disk_of(node, &edit, seed).await })
     }
 
     fn order(&self, node: NodeId, order: Order) -> BoxFuture<'_, Result<String, ControlError>> {
@@ -138,7 +139,7 @@ impl ClusterControl for Cluster {
         // Only a wall clock of the host can be set back, to before the change.
         if family == ClockFamily::Wall {
             let nodes = Arc::clone(&self.nodes);
-            tokio::spawn(async move {
+            spawn::task(async move {
                 tokio::time::sleep_until((instant + COARSE_TICK).into()).await;
                 let host = nodes.iter().find(|host| host.host() == node);
                 if let Some(clock) = host.and_then(|host| host.clock.as_ref()) {

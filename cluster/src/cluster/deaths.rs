@@ -38,10 +38,10 @@ pub struct ProcessDeath {
 
 /// The deaths on one host, over all its starts.
 #[derive(Debug, Default)]
-pub(super) struct Deaths(Mutex<Book>);
+pub(super) struct Deaths(Mutex<DeathLog>);
 
 #[derive(Debug, Default)]
-struct Book {
+struct DeathLog {
     deaths: Vec<ProcessDeath>,
     /// Whether a process of an earlier start was not traced.
     has_gaps: bool,
@@ -58,13 +58,13 @@ impl Deaths {
 
     fn add(&self, death: ProcessDeath) {
         let kind = |death: &ProcessDeath| (death.is_crash, death.excused);
-        let mut book = self.lock();
-        if book.deaths.iter().filter(|other| kind(other) == kind(&death)).count() < KEPT_MAX {
-            book.deaths.push(death);
+        let mut log = self.lock();
+        if log.deaths.iter().filter(|other| kind(other) == kind(&death)).count() < KEPT_MAX {
+            log.deaths.push(death);
         }
     }
 
-    fn lock(&self) -> MutexGuard<'_, Book> {
+    fn lock(&self) -> MutexGuard<'_, DeathLog> {
         // A panic cannot leave a list half changed.
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }

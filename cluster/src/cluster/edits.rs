@@ -15,7 +15,7 @@ use super::Cluster;
 use super::node::NodeHost;
 
 impl Cluster {
-    pub(super) async fn edit_the_disk(
+    pub(super) async fn edit_disk_of(
         &self,
         id: NodeId,
         edit: &DiskEdit,
@@ -70,7 +70,7 @@ impl Cluster {
     }
 
     /// Edits the data of a node that is down by its files alone. Two nodes are locked in the order of their numbers.
-    pub(super) async fn edit_the_data(&self, id: NodeId, edit: DataEdit) -> Result<String, ControlError> {
+    pub(super) async fn edit_data_of(&self, id: NodeId, edit: DataEdit) -> Result<String, ControlError> {
         let node = self.node(id)?;
         let other = match &edit {
             DataEdit::Swap { with } if *with == id => {
@@ -79,9 +79,9 @@ impl Cluster {
             DataEdit::Swap { with } => Some(self.node(*with)?),
             _ => None,
         };
-        let both = [Some(node), other];
-        let mut held: Vec<&NodeHost> = both.into_iter().flatten().collect();
-        held.sort_by_key(|node| node.host());
+        let both = [Some(id), other.map(NodeHost::host)];
+        let held: Vec<&NodeHost> =
+            self.nodes.iter().filter(|node| both.contains(&Some(node.host()))).collect();
         let mut locks = Vec::new();
         for node in &held {
             locks.push(node.changing.lock().await);
@@ -93,12 +93,12 @@ impl Cluster {
             DataEdit::Restore { of: Some(of), .. } => &self.node(*of)?.copies,
             _ => &node.copies,
         };
-        let places = data::Places {
+        let paths = data::EditPaths {
             data: node.data_dir().to_owned(),
             copies: copies.clone(),
             other: other.map(|other| other.data_dir().to_owned()),
         };
-        let done = tokio::task::spawn_blocking(move || data::edit(&places, &edit)).await;
+        let done = tokio::task::spawn_blocking(move || data::edit(&paths, &edit)).await;
         let proof =
             done.map_err(|error| ControlError::Failed(error.to_string()))?.map_err(|error| match error {
                 data::DataError::Nothing(why) => ControlError::WrongState(format!("{id}: {why}")),

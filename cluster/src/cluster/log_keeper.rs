@@ -15,11 +15,11 @@ pub(super) struct LogKeeper(Arc<Mutex<Vec<LimitedLog>>>);
 
 impl LogKeeper {
     pub(super) fn of(nodes: &[NodeHost]) -> Self {
-        let paths = nodes.iter().flat_map(|node| [node.place.stdout.clone(), node.place.stderr.clone()]);
+        let paths = nodes.iter().flat_map(|node| [node.home.stdout.clone(), node.home.stderr.clone()]);
         Self(Arc::new(Mutex::new(paths.map(LimitedLog::new).collect())))
     }
 
-    /// Until its task is aborted.
+    /// Shortens the logs again and again, until its task is aborted.
     pub(super) async fn keep(self) {
         loop {
             tokio::time::sleep(LOOK_INTERVAL).await;

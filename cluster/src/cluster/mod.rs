@@ -40,6 +40,7 @@ pub use crate::process_state::Answered;
 use crate::process_state::NodeSignal;
 use crate::procfs;
 use crate::programs::Programs;
+use crate::spawn;
 use crate::start::StartAs;
 use crate::switch::SwitchErrors;
 use crate::system::{Direct, NodeId, NodeSpec, System, View};
@@ -77,9 +78,9 @@ pub struct FailingDisk {
 impl FailingDisk {
     /// The kind of disk that this fault needs.
     #[must_use]
-    pub fn for_trouble(trouble: &DiskFault) -> Self {
+    pub fn for_trouble(fault: &DiskFault) -> Self {
         Self {
-            part: if trouble.is_of_syncs() { DiskFaultScope::Syncs } else { DiskFaultScope::All },
+            part: if fault.is_of_syncs() { DiskFaultScope::Syncs } else { DiskFaultScope::All },
             ..Self::default()
         }
     }
@@ -120,26 +121,23 @@ pub enum DiskFaultScope {
 /// Whether a disk remembers its earlier states.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum DiskHistory {
-    /// No.
     #[default]
     Forgotten,
-    /// Those of the last 30 s.
+    /// It remembers the states of the last 30 s.
     Remembered,
 }
 
 /// Which clocks the nodes go by.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum ClockSource {
-    /// Those of the host.
+    /// All nodes go by the clocks of the host.
     #[default]
     Host,
     /// Each by clocks of its own, which [`crate::control::ClusterControl::set_clock`] changes. Its processes then run under a tracer.
     PerNode,
 }
 
-/// The options of a cluster.
 pub struct ClusterOptions {
-    /// The store.
     pub system: Arc<dyn System>,
     pub nodes: u16,
     /// How many hosts beside them, on which nothing runs at first. Their numbers follow those of the nodes. A node there is no
@@ -149,7 +147,6 @@ pub struct ClusterOptions {
     pub rules: Vec<(NodeId, Vec<(String, String)>)>,
     /// Other builds of the store, and which nodes run them.
     pub programs: Programs,
-    /// The network between the hosts.
     pub network: NetworkKind,
     /// The directory of the run. `nodes/` is made in it.
     pub run_dir: PathBuf,
@@ -200,12 +197,11 @@ pub struct NodeExited {
     pub limits: Limits,
 }
 
-/// A running cluster.
 pub struct Cluster {
     system: Arc<dyn System>,
     // The order of these fields is the order in which they go.
     /// The tasks that look after all nodes.
-    chores: Vec<JoinHandle<()>>,
+    tasks: Vec<JoinHandle<()>>,
     logs: LogKeeper,
     nodes: Arc<[NodeHost]>,
     network: Network,
@@ -239,7 +235,7 @@ impl Cluster {
         Self::start_at(Pace::default(), options).await
     }
 
-    /// The same, with time that goes at another pace.
+    /// Starts a cluster whose time goes at this pace. See [`Self::start`].
     pub async fn start_at(
         pace: Pace,
         options: ClusterOptions,
@@ -247,7 +243,7 @@ impl Cluster {
         Self::start_watched(pace, options, None).await
     }
 
-    /// The same for somebody who wants to know soon why a start takes long, and not to wait for a hopeless one.
+    /// Starts a cluster, and tells the watcher why the start takes long. A hopeless start ends early. See [`Self::start`].
     pub async fn start_watched(
         pace: Pace,
         options: ClusterOptions,
@@ -289,24 +285,24 @@ impl Cluster {
         fs::create_dir_all(&options.run_dir).map_err(failed("the run directory"))?;
         let run_dir = options.run_dir.canonicalize().and_then(|path| crate::plain::directory(&path));
         let run_dir = run_dir.map_err(failed("the run directory"))?;
-        let hosting = KnownHosts { members: &members, hosts: &all };
+        let known_hosts = KnownHosts { members: &members, hosts: &all };
         let nodes = all
             .iter()
             .map(|host| {
-                let node = NodeHost::prepare(*host, &hosting, &run_dir, options);
+                let node = NodeHost::prepare(*host, &known_hosts, &run_dir, options);
                 node.map_err(failed(&format!("the directory of {}", host.0)))
             })
             .collect::<Result<Arc<[NodeHost]>, _>>()?;
         let children = signal(SignalKind::child()).map_err(failed("watching for ended processes"))?;
         let logs = LogKeeper::of(&nodes);
-        let mut chores =
-            vec![tokio::spawn(reap_orphans(Arc::clone(&nodes), children)), tokio::spawn(logs.clone().keep())];
+        let mut tasks =
+            vec![spawn::task(reap_orphans(Arc::clone(&nodes), children)), spawn::task(logs.clone().keep())];
         let remembers =
             matches!(options.medium, Medium::Failing(FailingDisk { past: DiskHistory::Remembered, .. }));
-        chores.extend(remembers.then(|| tokio::spawn(remember_disks(Arc::clone(&nodes)))));
+        tasks.extend(remembers.then(|| spawn::task(remember_disks(Arc::clone(&nodes)))));
         let exits = Reporter { sender: exits, stopping: Arc::default(), started: Arc::default() };
         let (system, programs) = (Arc::clone(&options.system), options.programs.clone());
-        Ok(Self { system, chores, logs, nodes, network, hosts, members, programs, exits })
+        Ok(Self { system, tasks, logs, nodes, network, hosts, members, programs, exits })
     }
 
     /// All members of the initial cluster with their addresses.
@@ -319,7 +315,6 @@ impl Cluster {
         self.node(node).ok().map(|node| node.spec(&self.nodes))
     }
 
-    /// The store that runs.
     pub fn system(&self) -> &Arc<dyn System> {
         &self.system
     }
@@ -399,10 +394,7 @@ impl Cluster {
     pub fn writes_elsewhere(&self, node: NodeId) -> Vec<PathBuf> {
         let Ok(host) = self.node(node) else { return Vec::new() };
         let members = host.running().map(|process| process.members()).unwrap_or_default();
-        members
-            .into_iter()
-            .flat_map(|process| looks::writes_outside(process, &host.place.directory))
-            .collect()
+        members.into_iter().flat_map(|process| looks::writes_outside(process, &host.home.directory)).collect()
     }
 
     /// The last lines that a node printed.
@@ -421,7 +413,7 @@ impl Cluster {
         let running: Vec<_> = self.nodes.iter().filter_map(NodeHost::running).collect();
         for disk in self.nodes.iter().filter_map(|node| node.disk.as_ref()) {
             // Any can be made sound.
-            let _ = disk.set_trouble(DiskFault::default());
+            let _ = disk.set_fault(DiskFault::default());
         }
         for node in self.nodes.iter() {
             // One that stands still by turns would be late. What cannot be lifted ends with its process.
@@ -465,7 +457,7 @@ impl Cluster {
 impl Drop for Cluster {
     fn drop(&mut self) {
         self.exits.stopping.store(true, Ordering::SeqCst);
-        self.chores.iter().for_each(JoinHandle::abort);
+        self.tasks.iter().for_each(JoinHandle::abort);
         for process in self.nodes.iter().filter_map(NodeHost::running) {
             let _ = process.signal(NodeSignal::Kill);
         }

@@ -29,15 +29,15 @@ use super::{ClockSource, ClusterOptions, Medium};
 pub(super) struct NodeHost {
     /// The original specification of the node, without the changes of later starts.
     spec: NodeSpec,
-    pub(super) place: ProcessHome,
-    /// Where its copies of data lie.
+    pub(super) home: ProcessHome,
+    /// Where the copies of the node's data lie.
     pub(super) copies: std::path::PathBuf,
     pub(super) mounted: bool,
     /// The storage of its data, if that storage can fail.
     pub(super) disk: Option<FaultyStorage>,
-    /// Which errors of that a process may end of.
+    /// The errors of the disk that a process may end of.
     disk_blame: Mutex<DiskBlame>,
-    /// Its clocks, if it does not go by the host's.
+    /// The node's clocks, if it does not go by the host's.
     pub(super) clock: Option<NodeClock>,
     pub(super) deaths: Deaths,
     /// The limits on the resources of its process, if there are any.
@@ -48,7 +48,7 @@ pub(super) struct NodeHost {
     pub(super) changing: tokio::sync::Mutex<()>,
 }
 
-/// The last trouble in which a disk gave errors.
+/// The last fault in which a disk gave errors.
 #[derive(Clone, Copy, Debug, Default)]
 struct DiskBlame {
     /// How many there had been before.
@@ -60,7 +60,7 @@ struct DiskBlame {
 /// The identity with which a host is started. It is kept from one start to the next.
 #[derive(Clone, Debug, Default)]
 pub(super) struct StartIdentity {
-    /// Rules of its own.
+    /// The rules of this node alone.
     pub(super) rules: Vec<(String, String)>,
     /// Whose twin it is.
     pub(super) twin: Option<Twin>,
@@ -68,7 +68,6 @@ pub(super) struct StartIdentity {
     pub(super) cluster: Option<String>,
     /// The first members of its cluster, where they are not those of all.
     pub(super) members: Option<Vec<NodeId>>,
-    /// The program that it runs.
     pub(super) program: String,
 }
 
@@ -128,7 +127,7 @@ impl NodeHost {
             start: StartOptions { entry, ..StartOptions::default() },
         };
         let copies = directory.join("copies");
-        let place = ProcessHome {
+        let home = ProcessHome {
             stdout: directory.join("stdout.log"),
             stderr: directory.join("stderr.log"),
             directory,
@@ -146,7 +145,7 @@ impl NodeHost {
         let disk_blame = Mutex::default();
         Ok(Self {
             spec,
-            place,
+            home,
             copies,
             mounted,
             disk,
@@ -165,7 +164,6 @@ impl NodeHost {
         self.spec.id
     }
 
-    /// The directory of the host.
     pub(super) fn data_dir(&self) -> &Path {
         &self.spec.data_dir
     }
@@ -219,10 +217,10 @@ impl NodeHost {
         self.disk.as_ref().map_or(0, |disk| disk.state().stats.errors())
     }
 
-    /// Its disk is in this trouble since then, and had given so many errors before.
-    pub(super) fn note_disk(&self, trouble: DiskFault, since: Instant, errors: u64) {
+    /// Notes that the disk has had this fault since then, and had given so many errors before.
+    pub(super) fn note_disk(&self, fault: DiskFault, since: Instant, errors: u64) {
         let mut blame = self.disk_blame.lock().unwrap_or_else(PoisonError::into_inner);
-        match (trouble.gives_errors(), blame.over) {
+        match (fault.gives_errors(), blame.over) {
             (true, None) => {}
             (true, Some(_)) => *blame = DiskBlame { before: errors, over: None },
             (false, over) => blame.over = Some(over.unwrap_or(since)),
@@ -241,19 +239,19 @@ impl NodeHost {
 
     pub(super) fn last_output(&self) -> String {
         let tail = |path: &Path| logs::last_lines(path, logs::TAIL_LINES);
-        [tail(&self.place.stdout), tail(&self.place.stderr)].concat()
+        [tail(&self.home.stdout), tail(&self.home.stderr)].concat()
     }
 
     /// How much it has printed so far.
     pub(super) fn printed(&self) -> [u64; 2] {
-        [&self.place.stdout, &self.place.stderr].map(|path| fs::metadata(path).map_or(0, |file| file.len()))
+        [&self.home.stdout, &self.home.stderr].map(|path| fs::metadata(path).map_or(0, |file| file.len()))
     }
 
     /// The last lines that it printed since then.
     pub(super) fn printed_since(&self, before: [u64; 2]) -> String {
         let [stdout, stderr] = before;
         let since = |path: &Path, offset| logs::lines_since(path, offset, logs::TAIL_LINES);
-        [since(&self.place.stdout, stdout), since(&self.place.stderr, stderr)].concat().join("\n")
+        [since(&self.home.stdout, stdout), since(&self.home.stderr, stderr)].concat().join("\n")
     }
 }
 

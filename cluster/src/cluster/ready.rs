@@ -3,7 +3,6 @@
 //! Invariant: without a watcher, the wait ends only with the end of a node or at the deadline. With one, it also ends at an
 //! obstacle that has lasted for its patience, unless the store says that it starts slowly or one of its nodes is ready.
 
-use std::collections::BTreeSet;
 use std::process::ExitStatus;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -29,12 +28,13 @@ struct Delay<'a> {
     next_look: Instant,
     /// The present obstacle, and since when it has had this cure.
     present: Option<(Obstacle, Instant)>,
-    told: BTreeSet<String>,
+    /// The cures that the watcher was told.
+    told: Vec<String>,
 }
 
 impl<'a> Delay<'a> {
     fn new(watcher: Option<StartWatcher<'a>>) -> Self {
-        Self { watcher, next_look: Instant::now() + QUIET, present: None, told: BTreeSet::new() }
+        Self { watcher, next_look: Instant::now() + QUIET, present: None, told: Vec::new() }
     }
 
     fn is_due(&self) -> bool {
@@ -46,7 +46,8 @@ impl<'a> Delay<'a> {
         self.next_look = Instant::now() + EXPLAIN_INTERVAL;
         let before = self.present.take();
         let found = found?;
-        if let Some(watcher) = self.watcher.filter(|_| self.told.insert(found.cure.clone())) {
+        if let Some(watcher) = self.watcher.filter(|_| !self.told.contains(&found.cure)) {
+            self.told.push(found.cure.clone());
             watcher(&found);
         }
         let before = before.filter(|(before, _)| before.cure == found.cure);
@@ -114,7 +115,7 @@ impl Cluster {
         timeout: Duration,
         mut delay: Delay<'_>,
     ) -> Result<(), StartError> {
-        let mut silent: BTreeSet<NodeId> = self.members.iter().map(|(id, _)| *id).collect();
+        let mut silent: Vec<NodeId> = self.members.iter().map(|(id, _)| *id).collect();
         let mut answers = JoinSet::new();
         for node in self.initial() {
             answers.spawn(first_answer(Arc::clone(&self.system), node.spec(&self.nodes)));
@@ -122,7 +123,7 @@ impl Cluster {
         while let Some(node) = silent.first().copied() {
             match tokio::time::timeout(READY_INTERVAL, answers.join_next()).await {
                 Ok(Some(Ok(id))) => {
-                    silent.remove(&id);
+                    silent.retain(|other| *other != id);
                     continue;
                 }
                 // A task that panicked never answers; the deadline says so.

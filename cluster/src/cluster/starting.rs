@@ -11,6 +11,7 @@ use crate::disk::FaultyStorage;
 use crate::order::FailpointAction;
 use crate::process::{Interposers, NodeProcess};
 use crate::process_state::ProcessState;
+use crate::spawn;
 use crate::start::{StartAs, StartOutcome};
 use crate::system::{JoinMode, NodeId, NodeSpec, StartOptions, System};
 
@@ -39,14 +40,14 @@ impl Cluster {
         let failed = |error| StartError::Spawn(host, command.program.display().to_string(), error);
         let netns = self.hosts.node(host).ok_or_else(|| failed(std::io::ErrorKind::NotFound.into()))?;
         // A twin may use the data of another host.
-        let home = self.nodes.iter().find(|other| other.data_dir() == spec.data_dir);
+        let data_host = self.nodes.iter().find(|other| other.data_dir() == spec.data_dir);
         let (ends, failed_processes) = tokio::sync::mpsc::unbounded_channel();
-        let under = Interposers {
+        let interposers = Interposers {
             ends: (!self.system.is_one_process()).then_some(&ends),
             clock: node.clock.as_ref(),
-            watched: home.and_then(|home| home.disk.as_ref()).and_then(FaultyStorage::watched),
+            watched: data_host.and_then(|host| host.disk.as_ref()).and_then(FaultyStorage::watched),
         };
-        let process = NodeProcess::spawn(&command, netns, &node.place, under).map_err(failed)?;
+        let process = NodeProcess::spawn(&command, netns, &node.home, interposers).map_err(failed)?;
         tracing::debug!(node = %host, pid = process.id(), "started");
         if how.failpoints.iter().any(|failpoint| failpoint.action == FailpointAction::Crash) {
             process.may_crash();
@@ -54,13 +55,13 @@ impl Cluster {
         self.exits.started.fetch_add(1, Ordering::SeqCst);
         let errors = node.disk_errors();
         let watched = (Arc::clone(&self.nodes), host);
-        tokio::spawn(super::deaths::note_deaths(
+        spawn::task(super::deaths::note_deaths(
             watched.clone(),
             errors,
             Arc::clone(&process),
             failed_processes,
         ));
-        tokio::spawn(report_exit(watched, errors, Arc::clone(&process), self.exits.clone()));
+        spawn::task(report_exit(watched, errors, Arc::clone(&process), self.exits.clone()));
         *node.lock() = Some(process);
         Ok(())
     }

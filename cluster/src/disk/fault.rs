@@ -17,7 +17,7 @@ pub enum Wait {
     None,
     /// So many microseconds longer.
     For(u32),
-    /// Until the trouble ends.
+    /// Until the fault ends.
     Held,
 }
 
@@ -61,14 +61,14 @@ impl DiskFault {
     }
 }
 
-/// The errors that a trouble has given so far.
+/// The errors that a fault has given so far.
 #[derive(Debug, Default)]
 pub(super) struct Errors(u32);
 
 impl Errors {
     /// Whether a request is one of those that fail. Draws only where there is something to draw.
-    pub(super) fn draw(&mut self, ppm: u32, trouble: &DiskFault, rng: &mut dyn Rng) -> bool {
-        let left = trouble.errors_max == 0 || self.0 < trouble.errors_max;
+    pub(super) fn draw(&mut self, ppm: u32, fault: &DiskFault, rng: &mut dyn Rng) -> bool {
+        let left = fault.errors_max == 0 || self.0 < fault.errors_max;
         let fails = left && ppm > 0 && chance(ppm, rng);
         self.0 += u32::from(fails);
         fails
@@ -116,7 +116,7 @@ impl DiskStats {
 /// The state of a disk, as a fault sees it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct DiskState {
-    /// Its current fault.
+    /// The current fault.
     pub trouble: DiskFault,
     pub stats: DiskStats,
     /// Requests that wait for an answer now.

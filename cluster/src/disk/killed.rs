@@ -11,7 +11,7 @@ use super::server::{Shared, lock};
 pub(crate) struct FailPendingIo<'a>(&'a Shared);
 
 impl<'a> FailPendingIo<'a> {
-    /// From now on. Also returns the errors for those that wait already.
+    /// Fails such requests from now on. Also returns the errors for those that wait already.
     pub(super) fn for_disk(core: &'a Shared) -> (Self, Vec<Vec<u8>>) {
         let mut disk = lock(core);
         disk.killed += 1;
@@ -48,10 +48,10 @@ mod tests {
 
     #[test]
     fn who_comes_to_wait_after_the_kill_gets_an_error_too() {
-        let maker = FileCreator { owner: (0, 0), now: UNIX_EPOCH };
-        let store = DiskStore::new(Metadata::Journal, 1 << 20, maker);
+        let creator = FileCreator { owner: (0, 0), now: UNIX_EPOCH };
+        let store = DiskStore::new(Metadata::Journal, 1 << 20, creator);
         let disk: Shared = Arc::new(Mutex::new(Core::new(store, ChaCha12Rng::seed_from_u64(1))));
-        lock(&disk).set_trouble(DiskFault { sync_wait: Wait::Held, ..DiskFault::default() });
+        lock(&disk).set_fault(DiskFault { sync_wait: Wait::Held, ..DiskFault::default() });
         assert_eq!(lock(&disk).answer(&sync(1)), None);
         let (killed, errors) = FailPendingIo::for_disk(&disk);
         assert_eq!(errors.len(), 1);

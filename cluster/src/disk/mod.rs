@@ -109,11 +109,11 @@ pub struct DiskTrial {
 
 /// Mounts a disk over an empty directory, writes and syncs so many times, and lets the power fail. `Err` says what did not
 /// work. Called inside the sandbox.
-pub fn trial(place: &Path, rounds: usize) -> Result<DiskTrial, String> {
+pub fn trial(directory: &Path, rounds: usize) -> Result<DiskTrial, String> {
     available()?;
     let text = |error: io::Error| error.to_string();
-    let disk = Disk::mount(place, Metadata::Journal, 1).map_err(text)?;
-    let path = place.join("file");
+    let disk = Disk::mount(directory, Metadata::Journal, 1).map_err(text)?;
+    let path = directory.join("file");
     let mut file = fs::File::create(&path).map_err(text)?;
     let mut syncs = Vec::with_capacity(rounds);
     for _ in 0..rounds {
@@ -129,7 +129,7 @@ pub fn trial(place: &Path, rounds: usize) -> Result<DiskTrial, String> {
     let power_failure = begun.elapsed();
     let left = fs::read(&path).map_err(text)?;
     disk.unplug();
-    syncs.sort();
+    syncs.sort_unstable();
     if left.len() == rounds * 256 && left.iter().all(|byte| *byte == 1) {
         Ok(DiskTrial { syncs, power_failure })
     } else {
@@ -143,7 +143,7 @@ pub fn trial(place: &Path, rounds: usize) -> Result<DiskTrial, String> {
 
 /// The disk of one node.
 pub(crate) struct Disk {
-    place: PathBuf,
+    directory: PathBuf,
     core: Shared,
     server: Mutex<Option<Server>>,
     past: Mutex<VecDeque<(Instant, DiskStore)>>,
@@ -152,13 +152,13 @@ pub(crate) struct Disk {
 
 impl Disk {
     /// An empty disk, mounted over a directory.
-    pub(crate) fn mount(place: &Path, model: Metadata, seed: u64) -> io::Result<Self> {
+    pub(crate) fn mount(directory: &Path, model: Metadata, seed: u64) -> io::Result<Self> {
         let owner = (nix::unistd::geteuid().as_raw(), nix::unistd::getegid().as_raw());
-        let maker = FileCreator { owner, now: SystemTime::now() };
-        let store = DiskStore::new(model, CAPACITY, maker);
+        let creator = FileCreator { owner, now: SystemTime::now() };
+        let store = DiskStore::new(model, CAPACITY, creator);
         let core = Arc::new(Mutex::new(Core::new(store, ChaCha12Rng::seed_from_u64(seed))));
-        let server = Mutex::new(Some(Server::start(&core, place)?));
-        Ok(Self { place: place.to_owned(), core, server, past: Mutex::default(), model })
+        let server = Mutex::new(Some(Server::start(&core, directory)?));
+        Ok(Self { directory: directory.to_owned(), core, server, past: Mutex::default(), model })
     }
 
     pub(crate) fn state(&self) -> DiskState {
@@ -166,17 +166,17 @@ impl Disk {
     }
 
     /// Changes what is wrong with it. What has waited is let go where nothing has to wait any more.
-    pub(crate) fn set_trouble(&self, trouble: DiskFault) -> Instant {
+    pub(crate) fn set_fault(&self, fault: DiskFault) -> Instant {
         let server = self.server();
         let (answers, files) = {
             let mut core = lock(&self.core);
-            core.set_trouble(trouble);
-            let answers = if trouble.sync_wait == Wait::None && trouble.read_wait == Wait::None {
+            core.set_fault(fault);
+            let answers = if fault.sync_wait == Wait::None && fault.read_wait == Wait::None {
                 core.let_go(ReleaseMode::Succeeding)
             } else {
                 Vec::new()
             };
-            let reads_matter = trouble.read_error_ppm > 0 || trouble.read_wait != Wait::None;
+            let reads_matter = fault.read_error_ppm > 0 || fault.read_wait != Wait::None;
             (answers, if reads_matter { core.store.files() } else { Vec::new() })
         };
         let effective = Instant::now();
@@ -222,7 +222,7 @@ impl Disk {
             core.unplugged();
             self.change(&mut core.store, edit, &mut ChaCha12Rng::seed_from_u64(seed))
         };
-        *server = Some(Server::start(&self.core, &self.place).map_err(DiskEditError::Mount)?);
+        *server = Some(Server::start(&self.core, &self.directory).map_err(DiskEditError::Mount)?);
         proof
     }
 
@@ -304,7 +304,7 @@ impl Disk {
         }
         let mut core = lock(&self.core);
         core.unplugged();
-        write_directory(&core.store, ROOT, &self.place)
+        write_directory(&core.store, ROOT, &self.directory)
     }
 
     fn server(&self) -> MutexGuard<'_, Option<Server>> {
@@ -348,10 +348,10 @@ fn damage(
 }
 
 /// Writes a directory of a disk to a real one. Holes stay holes, so that a file costs what it holds.
-fn write_directory(store: &DiskStore, number: u64, place: &Path) -> io::Result<()> {
+fn write_directory(store: &DiskStore, number: u64, directory: &Path) -> io::Result<()> {
     for (name, entry) in store.entries(number) {
         let Ok(inode) = store.inode(entry) else { continue };
-        let path = place.join(name);
+        let path = directory.join(name);
         match &inode.kind {
             InodeKind::Directory => {
                 fs::create_dir_all(&path)?;

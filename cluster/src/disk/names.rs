@@ -6,7 +6,7 @@
 //! Reference: fsync(2) ("Calling fsync() does not necessarily ensure that the entry in the directory containing the file
 //! has also reached disk"); Rajimwale et al. on ordered journals.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::ffi::{OsStr, OsString};
 
 use rand::{Rng, RngExt};
@@ -39,15 +39,15 @@ type Directory = BTreeMap<OsString, u64>;
 /// The names of a disk. Numbers of files are given by the caller.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct NameTable {
-    now: BTreeMap<u64, Directory>,
-    durable: BTreeMap<u64, Directory>,
+    now: HashMap<u64, Directory>,
+    durable: HashMap<u64, Directory>,
     pending: Vec<Vec<NameChange>>,
 }
 
 impl NameTable {
     /// Names with one directory, which always exists.
     pub(crate) fn with_root(root: u64) -> Self {
-        let one = || BTreeMap::from([(root, Directory::new())]);
+        let one = || HashMap::from([(root, Directory::new())]);
         Self { now: one(), durable: one(), pending: Vec::new() }
     }
 
@@ -111,8 +111,8 @@ impl NameTable {
     }
 
     /// The directories and files that can be reached from `root`, each with the number of its names.
-    pub(crate) fn reachable(&self, root: u64) -> BTreeMap<u64, u32> {
-        let mut found = BTreeMap::from([(root, 1)]);
+    pub(crate) fn reachable(&self, root: u64) -> HashMap<u64, u32> {
+        let mut found = HashMap::from([(root, 1)]);
         let mut left = vec![root];
         while let Some(directory) = left.pop() {
             for (_, to) in self.entries(directory) {
@@ -127,22 +127,22 @@ impl NameTable {
     }
 
     /// Forgets directories that are not among these.
-    pub(crate) fn retain(&mut self, keep: &BTreeMap<u64, u32>) {
+    pub(crate) fn retain(&mut self, keep: &HashMap<u64, u32>) {
         self.now.retain(|directory, _| keep.contains_key(directory));
         self.durable.retain(|directory, _| keep.contains_key(directory));
     }
 
     /// The files that a power failure could bring back.
-    pub(crate) fn recoverable(&self) -> BTreeSet<u64> {
+    pub(crate) fn recoverable(&self) -> HashSet<u64> {
         let pending = self.pending.iter().flatten().filter_map(|change| change.to);
         self.durable.values().flat_map(Directory::values).copied().chain(pending).collect()
     }
 
     /// Makes these of the pending transactions durable, and the earlier ones that they build on.
     fn settle(&mut self, mut chosen: Vec<bool>) {
-        let mut names: BTreeSet<(u64, OsString)> = BTreeSet::new();
+        let mut names = HashSet::new();
         for (transaction, chosen) in self.pending.iter().zip(&mut chosen).rev() {
-            let touched = || transaction.iter().map(|change| (change.directory, change.name.clone()));
+            let touched = || transaction.iter().map(|change| (change.directory, &change.name));
             *chosen |= touched().any(|name| names.contains(&name));
             if *chosen {
                 names.extend(touched());
@@ -158,7 +158,7 @@ impl NameTable {
     }
 }
 
-fn apply(change: &NameChange, names: &mut BTreeMap<u64, Directory>) {
+fn apply(change: &NameChange, names: &mut HashMap<u64, Directory>) {
     let directory = names.entry(change.directory).or_default();
     match change.to {
         Some(to) => directory.insert(change.name.clone(), to),

@@ -1,12 +1,12 @@
 //! One request of the kernel to a disk: what it means, and what is answered.
 //!
-//! Invariant: every request gets one answer, now or (a sync or read that has to wait) later; a trouble that touches a
+//! Invariant: every request gets one answer, now or (a sync or read that has to wait) later; a fault that touches a
 //! request is counted when its answer is made. A sync that waits has its effect when it is answered, so that a power
 //! failure meanwhile loses what it was asked to save.
 //! Deliberately not served: extended attributes (ENOTSUP to programs), locks and `copy_file_range`, which the kernel then
 //! does by itself. The kernel tells a FUSE server nothing of `sync(2)` and `syncfs(2)`: they make nothing durable here.
 
-use std::collections::BTreeMap;
+use std::collections::HashMap;
 use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::OsStrExt;
 use std::time::{Duration, Instant, SystemTime};
@@ -23,7 +23,7 @@ use super::wire::{Attributes, DirEntry, FuseReply, FuseRequest, SetAttributes, e
 /// A disk in use.
 pub(super) struct Core {
     pub(super) store: DiskStore,
-    pub(super) trouble: DiskFault,
+    pub(super) fault: DiskFault,
     pub(super) stats: DiskStats,
     /// Requests that wait for their answer.
     pub(super) held: Vec<HeldRequest>,
@@ -32,11 +32,10 @@ pub(super) struct Core {
     errors: Errors,
     rng: ChaCha12Rng,
     /// Directories that are being read: the entries that they had when they were opened.
-    open: BTreeMap<u64, Vec<DirEntry>>,
+    open: HashMap<u64, Vec<DirEntry>>,
     next_handle: u64,
 }
 
-/// A request that waits.
 pub(super) struct HeldRequest {
     unique: u64,
     since: Instant,
@@ -51,7 +50,6 @@ enum Then {
     Answer(FuseReply),
 }
 
-/// The result of a request.
 enum Outcome {
     Reply(FuseReply),
     Wait(Wait, Then),
@@ -74,25 +72,25 @@ impl Core {
     pub(super) fn new(store: DiskStore, rng: ChaCha12Rng) -> Self {
         Self {
             store,
-            trouble: DiskFault::default(),
+            fault: DiskFault::default(),
             stats: DiskStats::default(),
             held: Vec::new(),
             killed: 0,
             errors: Errors::default(),
             rng,
-            open: BTreeMap::new(),
+            open: HashMap::new(),
             next_handle: 1,
         }
     }
 
     pub(super) fn state(&self) -> DiskState {
-        DiskState { trouble: self.trouble, stats: self.stats, waiting: self.held.len() as u64 }
+        DiskState { trouble: self.fault, stats: self.stats, waiting: self.held.len() as u64 }
     }
 
-    pub(super) fn set_trouble(&mut self, trouble: DiskFault) {
-        self.trouble = trouble;
+    pub(super) fn set_fault(&mut self, fault: DiskFault) {
+        self.fault = fault;
         self.errors = Errors::default();
-        self.store.set_full(trouble.full);
+        self.store.set_full(fault.full);
     }
 
     /// Forgets what belonged to the kernel's side of a mount.
@@ -171,7 +169,7 @@ impl Core {
     }
 
     fn serve(&mut self, request: FuseRequest<'_>) -> Result<Outcome> {
-        if self.trouble.read_only && op::CHANGES.contains(&request.opcode) {
+        if self.fault.read_only && op::CHANGES.contains(&request.opcode) {
             self.stats.read_only += 1;
             return Err(Errno::EROFS);
         }
@@ -185,7 +183,7 @@ impl Core {
 
     fn serve_at_once(&mut self, mut request: FuseRequest<'_>) -> Result<FuseReply> {
         let (node, now) = (request.node, SystemTime::now());
-        let maker = FileCreator { owner: request.owner, now };
+        let creator = FileCreator { owner: request.owner, now };
         let body = &mut request.body;
         match request.opcode {
             op::LOOKUP => self.store.lookup(node, body.name()?).and_then(|number| self.entry(number)),
@@ -197,17 +195,17 @@ impl Core {
             },
             op::SYMLINK => {
                 let (name, target) = (body.name()?, body.name()?.to_owned());
-                self.make(node, name, InodeKind::Link(target), 0o777, maker)
+                self.make(node, name, InodeKind::Link(target), 0o777, creator)
             }
             op::MKNOD => {
                 let (mode, device) = (body.u32()?, body.u32()?);
                 body.skip(8)?;
-                self.make(node, body.name()?, kind_of(mode, device), mode, maker)
+                self.make(node, body.name()?, kind_of(mode, device), mode, creator)
             }
             op::MKDIR => {
                 let mode = body.u32()?;
                 body.skip(4)?;
-                self.make(node, body.name()?, InodeKind::Directory, mode, maker)
+                self.make(node, body.name()?, InodeKind::Directory, mode, creator)
             }
             op::UNLINK => self.store.unlink(node, body.name()?, now).map(|()| FuseReply::default()),
             op::RMDIR => self.store.remove_directory(node, body.name()?, now).map(|()| FuseReply::default()),
@@ -244,7 +242,7 @@ impl Core {
                 body.skip(8)?;
                 let kind = InodeKind::File(super::content::File::default());
                 // The reply to an open follows the entry. It has no handle and no flags.
-                self.make(node, body.name()?, kind, mode, maker).map(|entry| entry.zeros(16))
+                self.make(node, body.name()?, kind, mode, creator).map(|entry| entry.zeros(16))
             }
             op::FALLOCATE => {
                 body.skip(8)?;
@@ -277,9 +275,9 @@ impl Core {
         name: &OsStr,
         kind: InodeKind,
         mode: u32,
-        maker: FileCreator,
+        creator: FileCreator,
     ) -> Result<FuseReply> {
-        let number = self.store.make(node, name, kind, mode, maker)?;
+        let number = self.store.make(node, name, kind, mode, creator)?;
         self.entry(number)
     }
 
@@ -362,7 +360,7 @@ impl Core {
     fn space(&self) -> FuseReply {
         let (capacity, used) = self.store.space();
         let (all, free) = (capacity / PAGE, capacity.saturating_sub(used) / PAGE);
-        let free = if self.trouble.full { 0 } else { free };
+        let free = if self.fault.full { 0 } else { free };
         FuseReply::default()
             .u64(all)
             .u64(free)
@@ -384,11 +382,11 @@ impl Core {
         body.skip(20)?;
         let data = body.take(size as usize)?;
         self.stats.writes += 1;
-        if self.fails(self.trouble.write_error_ppm) {
+        if self.fails(self.fault.write_error_ppm) {
             self.stats.write_errors += 1;
             return Err(Errno::EIO);
         }
-        let done = if size > 0 && chance_if(self.trouble.flip_ppm, &mut self.rng) {
+        let done = if size > 0 && chance_if(self.fault.flip_ppm, &mut self.rng) {
             let mut wrong = data.to_vec();
             let at = self.rng.random_range(0..wrong.len());
             wrong[at] ^= 1 << self.rng.random_range(0..8);
@@ -413,19 +411,19 @@ impl Core {
         request.body.skip(8)?;
         let (offset, size) = (request.body.u64()?, request.body.u32()?);
         self.stats.reads += 1;
-        if self.fails(self.trouble.read_error_ppm) {
+        if self.fails(self.fault.read_error_ppm) {
             self.stats.read_errors += 1;
             return Err(Errno::EIO);
         }
         let data = self.store.read(request.node, offset, size.into())?;
-        Ok(Outcome::Wait(self.trouble.read_wait, Then::Answer(FuseReply::bytes(data))))
+        Ok(Outcome::Wait(self.fault.read_wait, Then::Answer(FuseReply::bytes(data))))
     }
 
     fn sync(&mut self, mut request: FuseRequest<'_>) -> Result<Outcome> {
         request.body.skip(8)?;
         let data_only = request.body.u32()? & 1 != 0;
         self.stats.syncs += 1;
-        if self.fails(self.trouble.sync_error_ppm) {
+        if self.fails(self.fault.sync_error_ppm) {
             self.stats.sync_errors += 1;
             self.store.sync_failed(request.node);
             return Err(Errno::EIO);
@@ -435,12 +433,12 @@ impl Core {
             op::FSYNCDIR => Then::SyncDirectory { number },
             _ => Then::Sync { number, kind: if data_only { SyncKind::Data } else { SyncKind::Full } },
         };
-        Ok(Outcome::Wait(self.trouble.sync_wait, then))
+        Ok(Outcome::Wait(self.fault.sync_wait, then))
     }
 
     /// Whether this request is one of those that fail.
     fn fails(&mut self, ppm: u32) -> bool {
-        self.errors.draw(ppm, &self.trouble, &mut self.rng)
+        self.errors.draw(ppm, &self.fault, &mut self.rng)
     }
 }
 

@@ -24,13 +24,13 @@ use nix::unistd::pipe2;
 use super::polling::Polling;
 use super::serve::Core;
 use super::wire::{FuseRequest, REQUEST_MAX};
+use crate::spawn;
 
 const DEVICE: &str = "/dev/fuse";
 
 /// A disk that its server thread and the faults share.
 pub(super) type Shared = Arc<Mutex<Core>>;
 
-/// Locks a disk.
 pub(super) fn lock(core: &Shared) -> MutexGuard<'_, Core> {
     // A panic in the middle of a change ends the thread; what is left is still the best copy there is.
     core.lock().unwrap_or_else(PoisonError::into_inner)
@@ -44,7 +44,7 @@ pub(super) fn open_device() -> io::Result<File> {
 
 /// A mount and the thread that serves it.
 pub(super) struct Server {
-    place: PathBuf,
+    directory: PathBuf,
     /// The thread has the other one. Both are closed before the unmount.
     device: Option<Arc<File>>,
     /// The thread ends when this is closed.
@@ -54,7 +54,7 @@ pub(super) struct Server {
 
 impl Server {
     /// Mounts the disk over a directory.
-    pub(super) fn start(core: &Shared, place: &Path) -> io::Result<Self> {
+    pub(super) fn start(core: &Shared, directory: &Path) -> io::Result<Self> {
         let device = Arc::new(open_device()?);
         let (end, lifeline) = pipe2(OFlag::O_CLOEXEC)?;
         let options = format!(
@@ -62,12 +62,11 @@ impl Server {
             device.as_raw_fd()
         );
         let flags = MsFlags::MS_NOSUID | MsFlags::MS_NODEV;
-        mount(Some("raftcheck"), place, Some("fuse"), flags, Some(options.as_str()))?;
+        mount(Some("raftcheck"), directory, Some("fuse"), flags, Some(options.as_str()))?;
         let mut server =
-            Self { place: place.to_owned(), device: None, lifeline: Some(lifeline), thread: None };
+            Self { directory: directory.to_owned(), device: None, lifeline: Some(lifeline), thread: None };
         let (served, connection) = (Arc::clone(core), Arc::clone(&device));
-        let thread = std::thread::Builder::new().name("disk".to_owned());
-        server.thread = Some(thread.spawn(move || serve(&served, &connection, &end))?);
+        server.thread = Some(spawn::thread("disk", move || serve(&served, &connection, &end))?);
         server.device = Some(device);
         Ok(server)
     }
@@ -89,7 +88,7 @@ impl Drop for Server {
             let _ = thread.join();
         }
         self.device = None;
-        let _ = umount2(&self.place, MntFlags::MNT_DETACH);
+        let _ = umount2(&self.directory, MntFlags::MNT_DETACH);
     }
 }
 

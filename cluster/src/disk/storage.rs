@@ -1,6 +1,6 @@
 //! The storage under a node's data directory, if it can fail.
 //!
-//! Invariant: code that puts it in trouble, counts what came of it or saves what is on it need not know which it is; what one of them
+//! Invariant: code that gives it a fault, counts what came of it or saves what is on it need not know which it is; what one of them
 //! cannot do is refused with the reason.
 
 use std::io;
@@ -12,7 +12,6 @@ use stores::error::ControlError;
 use super::watched::WatchedDirectory;
 use super::{Disk, DiskEdit, DiskEditError, DiskFault, DiskState, FailPendingIo};
 
-/// One or the other.
 pub(crate) enum FaultyStorage {
     /// A disk in memory.
     Disk(Disk),
@@ -29,10 +28,10 @@ impl FaultyStorage {
     }
 
     /// Changes what is wrong with it. What has waited is let go where nothing has to wait any more.
-    pub(crate) fn set_trouble(&self, trouble: DiskFault) -> Result<Instant, ControlError> {
+    pub(crate) fn set_fault(&self, fault: DiskFault) -> Result<Instant, ControlError> {
         match self {
-            FaultyStorage::Disk(disk) => Ok(disk.set_trouble(trouble)),
-            FaultyStorage::Watched(watched) if trouble.is_of_syncs() => Ok(watched.set_trouble(trouble)),
+            FaultyStorage::Disk(disk) => Ok(disk.set_fault(fault)),
+            FaultyStorage::Watched(watched) if fault.is_of_syncs() => Ok(watched.set_fault(fault)),
             FaultyStorage::Watched(_) => Err(ControlError::Unsupported(ONLY_SYNCS.to_owned())),
         }
     }

@@ -87,7 +87,7 @@ type Result<T> = std::result::Result<T, Errno>;
 
 impl DiskStore {
     /// An empty disk of `capacity` bytes.
-    pub(crate) fn new(model: Metadata, capacity: u64, maker: FileCreator) -> Self {
+    pub(crate) fn new(model: Metadata, capacity: u64, creator: FileCreator) -> Self {
         let mut store = Self {
             model,
             inodes: BTreeMap::new(),
@@ -99,7 +99,7 @@ impl DiskStore {
             fresh: BTreeSet::new(),
             orphans: BTreeSet::new(),
         };
-        store.inodes.insert(ROOT, inode(InodeKind::Directory, 0o700, maker));
+        store.inodes.insert(ROOT, inode(InodeKind::Directory, 0o700, creator));
         store
     }
 
@@ -141,7 +141,7 @@ impl DiskStore {
         name: &OsStr,
         kind: InodeKind,
         mode: u32,
-        maker: FileCreator,
+        creator: FileCreator,
     ) -> Result<u64> {
         self.living_directory(directory)?;
         if self.names.find(directory, name).is_some() {
@@ -149,10 +149,10 @@ impl DiskStore {
         }
         let number = self.next;
         self.next += 1;
-        self.inodes.insert(number, inode(kind, mode & 0o7777, maker));
+        self.inodes.insert(number, inode(kind, mode & 0o7777, creator));
         self.fresh.insert(number);
         self.names.change(vec![change(directory, name, Some(number))]);
-        self.touch(directory, maker.now);
+        self.touch(directory, creator.now);
         Ok(number)
     }
 
@@ -394,7 +394,7 @@ impl DiskStore {
                 }
             }
         }
-        found.sort();
+        found.sort_unstable();
         found
     }
 
@@ -548,8 +548,16 @@ impl DiskStore {
     }
 }
 
-fn inode(kind: InodeKind, mode: u32, maker: FileCreator) -> Inode {
-    Inode { kind, mode, owner: maker.owner, names: 1, modified: maker.now, changed: maker.now, references: 0 }
+fn inode(kind: InodeKind, mode: u32, creator: FileCreator) -> Inode {
+    Inode {
+        kind,
+        mode,
+        owner: creator.owner,
+        names: 1,
+        modified: creator.now,
+        changed: creator.now,
+        references: 0,
+    }
 }
 
 fn change(directory: u64, name: &OsStr, to: Option<u64>) -> NameChange {

@@ -54,12 +54,11 @@ pub(crate) mod op {
     pub(crate) const BATCH_FORGET: u32 = 42;
     pub(crate) const FALLOCATE: u32 = 43;
     pub(crate) const RENAME2: u32 = 45;
-    /// Those that a disk that is read only refuses.
+    /// The requests that a read-only disk refuses.
     pub(crate) const CHANGES: [u32; 12] =
         [SETATTR, SYMLINK, MKNOD, MKDIR, UNLINK, RMDIR, RENAME, LINK, WRITE, CREATE, FALLOCATE, RENAME2];
 }
 
-/// A request of the kernel.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct FuseRequest<'a> {
     pub(crate) unique: u64,
@@ -205,7 +204,7 @@ impl FuseReply {
         self
     }
 
-    /// Of FUSE_INIT, to a kernel that offers these flags.
+    /// The reply to FUSE_INIT, to a kernel that offers these flags.
     pub(crate) fn init(readahead: u32, offered: u32) -> Self {
         let flags = (BIG_WRITES | PARALLEL_DIRECTORY_OPERATIONS | MAX_PAGES) & offered;
         Self::default()
@@ -243,12 +242,12 @@ impl FuseReply {
             .u32(0)
     }
 
-    /// Of FUSE_GETATTR and FUSE_SETATTR.
+    /// The reply to FUSE_GETATTR and FUSE_SETATTR.
     pub(crate) fn attributes(of: &Attributes) -> Self {
         Self::default().u64(VALID_SECONDS).zeros(8).attributes_alone(of)
     }
 
-    /// Of everything that finds or makes a name.
+    /// The reply to every request that finds or makes a name.
     pub(crate) fn entry(of: &Attributes) -> Self {
         let head = Self::default().u64(of.number).u64(0).u64(VALID_SECONDS).u64(VALID_SECONDS).zeros(8);
         head.attributes_alone(of)

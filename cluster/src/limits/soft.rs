@@ -4,7 +4,6 @@
 //! forked meanwhile gets back what its leader had.
 //! Reference: prlimit(2), getrlimit(2).
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 use super::LimitError;
@@ -22,7 +21,8 @@ pub(super) enum Resource {
 #[derive(Debug)]
 pub(super) struct Lowered {
     resource: Resource,
-    before: BTreeMap<i32, u64>,
+    /// Each process with its limit.
+    before: Vec<(i32, u64)>,
 }
 
 /// Lowers the limit of each process of the node to what is wanted for it; nothing is wanted for one that has ended. One that is
@@ -32,10 +32,10 @@ pub(super) fn lower(
     resource: Resource,
     wanted: impl Fn(i32) -> Option<u64>,
 ) -> Result<Lowered, LimitError> {
-    let (mut before, mut lower) = (BTreeMap::new(), 0);
+    let (mut before, mut lower) = (Vec::new(), 0);
     for (member, round) in members(process) {
         // A latecomer may have inherited the lowered limit.
-        let is_untouched = |soft| before.values().any(|other| *other == soft);
+        let is_untouched = |soft| before.iter().any(|(_, other)| *other == soft);
         if round > 0 && !limit(member, resource).is_some_and(is_untouched) {
             continue;
         }
@@ -43,7 +43,7 @@ pub(super) fn lower(
         match change(member, resource, |limit| limit.rlim_cur = wanted.min(limit.rlim_cur)) {
             Ok(limit) => {
                 lower += usize::from(wanted < limit.rlim_cur);
-                before.insert(member, limit.rlim_cur);
+                before.push((member, limit.rlim_cur));
             }
             Err(error) if gone(&error) => {}
             Err(error) => {
@@ -69,9 +69,13 @@ pub(super) fn lower(
 /// while the caller changed their parents.
 fn members(process: &NodeProcess) -> impl Iterator<Item = (i32, usize)> {
     const LOOKS: usize = 3;
-    let mut seen = BTreeSet::new();
+    let mut seen = Vec::new();
     let found = (0..LOOKS).flat_map(|round| process.members().into_iter().map(move |member| (member, round)));
-    found.filter(move |(member, _)| seen.insert(*member))
+    found.filter(move |(member, _)| {
+        let is_new = !seen.contains(member);
+        seen.push(*member);
+        is_new
+    })
 }
 
 /// The soft limit of a process; `None` if it has ended.
@@ -82,9 +86,10 @@ pub(super) fn limit(process: i32, resource: Resource) -> Option<u64> {
 impl Lowered {
     /// Puts the limits back.
     pub(super) fn restore(&self, process: &NodeProcess) -> io::Result<()> {
-        let of_leader = self.before.get(&process.id()).or(self.before.values().next()).copied();
+        let before = |id| self.before.iter().find(|(member, _)| *member == id);
+        let of_leader = before(process.id()).or(self.before.iter().min());
         for (member, _) in members(process) {
-            let Some(soft) = self.before.get(&member).copied().or(of_leader) else { continue };
+            let Some(&(_, soft)) = before(member).or(of_leader) else { continue };
             match change(member, self.resource, |limit| limit.rlim_cur = soft.min(limit.rlim_max)) {
                 Err(error) if !gone(&error) => return Err(error),
                 _ => {}

@@ -16,6 +16,7 @@ use std::time::{Duration, Instant};
 
 use super::Duty;
 use crate::process::{NodeProcess, ThrottleState};
+use crate::spawn;
 
 /// A throttle on one process.
 #[derive(Debug)]
@@ -60,13 +61,10 @@ impl Throttle {
         let state = Mutex::new(State { runs_since: Some(since), ..State::default() });
         let shared = Arc::new(Shared { state, wake: Condvar::new() });
         let (process, turning) = (Arc::clone(process), Arc::clone(&shared));
-        let thread = std::thread::Builder::new()
-            .name("throttle".into())
-            .spawn(move || turning.turn(&process, duty))?;
+        let thread = spawn::thread("throttle", move || turning.turn(&process, duty))?;
         Ok(Self { shared, thread: Some(thread) })
     }
 
-    /// The statistics so far.
     pub(super) fn turns(&self) -> Turns {
         let state = self.shared.lock();
         let running = state.runs_since.map_or(Duration::ZERO, |since| since.elapsed());

@@ -27,7 +27,7 @@ impl NetlinkRequest {
         Self { bytes }
     }
 
-    /// The same, for which the kernel says when it has carried it out. An error it says in any case.
+    /// Asks the kernel to say when it has carried the request out. It reports an error in any case.
     pub(super) fn acknowledged(mut self) -> Self {
         let flags = u16::from_ne_bytes([self.bytes[6], self.bytes[7]]) | libc::NLM_F_ACK as u16;
         self.bytes[6..8].copy_from_slice(&flags.to_ne_bytes());
@@ -42,7 +42,7 @@ impl NetlinkRequest {
         &self.bytes
     }
 
-    /// Adds an attribute.
+    #[inline(never)] // Requests are built once, from hundreds of calls.
     pub(crate) fn attribute(&mut self, kind: u16, content: &[u8]) {
         let length = (ATTRIBUTE_HEADER + content.len()) as u16;
         self.bytes.extend_from_slice(&length.to_ne_bytes());
@@ -52,6 +52,7 @@ impl NetlinkRequest {
     }
 
     /// Adds a text, which ends with a zero.
+    #[inline(never)]
     pub(crate) fn text(&mut self, kind: u16, content: &str) {
         let mut terminated = content.as_bytes().to_vec();
         terminated.push(0);

@@ -25,7 +25,7 @@ pub(crate) struct Socket {
 }
 
 impl Socket {
-    /// Opens one here; `protocol` is one of libc's `NETLINK_*`.
+    /// Opens a socket; `protocol` is one of libc's `NETLINK_*`.
     pub(crate) fn open(protocol: i32) -> io::Result<Self> {
         // SAFETY: a plain socket call.
         let fd = unsafe { libc::socket(libc::AF_NETLINK, libc::SOCK_RAW | libc::SOCK_CLOEXEC, protocol) };
@@ -38,12 +38,7 @@ impl Socket {
 
     /// Sends one request and waits until the kernel says that it was carried out.
     pub(crate) fn ask(&mut self, request: NetlinkRequest) -> io::Result<()> {
-        self.send(&mut [request.acknowledged()])?;
-        let last = self.sequence;
-        self.answer_to(last..=last, |answer| match answer {
-            Answer::Done => Some(()),
-            Answer::Content(_) => None,
-        })
+        self.ask_all(vec![request.acknowledged()])
     }
 
     /// Sends requests in one datagram, of which the kernel carries out all or none, and waits until it says which. The first

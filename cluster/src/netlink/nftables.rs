@@ -69,9 +69,9 @@ const KEYS_PER_MESSAGE: usize = 1000;
 pub(crate) const REGISTER: u32 = libc::NFT_REG32_00 as u32;
 /// The index of the interface that a frame came in by, four bytes in the host's order.
 pub(crate) const FRAME_IN: u32 = libc::NFT_META_IIF as u32;
-/// The index of the interface that it is to leave by.
+/// The index of the interface that a frame is to leave by.
 pub(crate) const FRAME_OUT: u32 = libc::NFT_META_OIF as u32;
-/// Its EtherType, the high byte first.
+/// A frame's EtherType, the high byte first.
 pub(crate) const FRAME_PROTOCOL: u32 = libc::NFT_META_PROTOCOL as u32;
 
 /// The offsets of the addresses in the header of IPv4.
@@ -99,28 +99,22 @@ pub(crate) enum NftTable {
     Netdev = libc::NFPROTO_NETDEV as u8,
 }
 
-/// The fate of a frame.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum NftVerdict {
-    /// It goes on.
     Accept,
-    /// It is gone.
     Drop,
 }
 
 /// Whether a register has to hold a value, or anything else.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum NftComparison {
-    /// This value.
     Is,
-    /// Another one.
     IsNot,
 }
 
 /// The data that a set keeps in addition to its keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum SetExtras {
-    /// Nothing.
     Keys,
     /// For each key how often it was looked up.
     Counters,
@@ -131,7 +125,6 @@ pub(crate) enum SetExtras {
 pub(crate) struct Nftables(Socket);
 
 impl Nftables {
-    /// Opens one here.
     pub(crate) fn open() -> io::Result<Self> {
         Socket::open(libc::NETLINK_NETFILTER).map(Self)
     }
@@ -202,7 +195,6 @@ pub(crate) struct NftBatch {
 }
 
 impl NftBatch {
-    /// An empty one.
     pub(crate) fn of(table: NftTable) -> Self {
         Self { table, requests: Vec::new() }
     }

@@ -15,9 +15,7 @@ pub(crate) type Mac = [u8; 6];
 
 /// One end of a veth pair to be made.
 pub(crate) struct VethEnd<'a> {
-    /// The interface's name.
     pub(crate) name: &'a str,
-    /// Its Ethernet address.
     pub(crate) mac: Mac,
 }
 
@@ -44,7 +42,6 @@ const NO_QUEUE_YET: &[u8] = b"noop\0";
 const IFINFOMSG: usize = 16;
 
 impl RouteSocket {
-    /// Opens one here.
     pub(crate) fn open() -> io::Result<Self> {
         Socket::open(libc::NETLINK_ROUTE).map(Self)
     }
@@ -134,13 +131,13 @@ impl RouteSocket {
         request.nest(libc::IFLA_LINKINFO, |info| {
             info.text(libc::IFLA_INFO_SLAVE_KIND, "bridge");
             info.nest(libc::IFLA_INFO_SLAVE_DATA, |data| {
-                for habit in [
+                for option in [
                     IFLA_BRPORT_LEARNING,
                     IFLA_BRPORT_UNICAST_FLOOD,
                     IFLA_BRPORT_MCAST_FLOOD,
                     IFLA_BRPORT_BCAST_FLOOD,
                 ] {
-                    data.attribute(habit, &[0]);
+                    data.attribute(option, &[0]);
                 }
             });
         });

@@ -23,7 +23,7 @@ use crate::tracer::TracerSocket;
 /// Where a node's process lives.
 #[derive(Clone, Debug)]
 pub struct ProcessHome {
-    /// Its working directory.
+    /// The working directory.
     pub directory: PathBuf,
     /// The file that its standard output is appended to.
     pub stdout: PathBuf,
@@ -43,7 +43,7 @@ pub(super) struct PreExecHooks {
 pub(super) fn prepare(
     command: &NodeCommand,
     netns: &Netns,
-    place: &ProcessHome,
+    home: &ProcessHome,
     hooks: PreExecHooks,
 ) -> io::Result<Command> {
     let append = |path: &PathBuf| OpenOptions::new().create(true).append(true).open(path);
@@ -52,13 +52,13 @@ pub(super) fn prepare(
         .args(&command.args)
         .env_clear()
         .env("PATH", std::env::var_os("PATH").unwrap_or_else(|| "/usr/local/bin:/usr/bin:/bin".into()))
-        .env("HOME", &place.directory)
+        .env("HOME", &home.directory)
         .env("LANG", "C.UTF-8")
         .envs(command.env.iter().map(|(name, value)| (name, value)))
-        .current_dir(&place.directory)
+        .current_dir(&home.directory)
         .stdin(Stdio::null())
-        .stdout(append(&place.stdout)?)
-        .stderr(append(&place.stderr)?);
+        .stdout(append(&home.stdout)?)
+        .stderr(append(&home.stderr)?);
     let host = netns.as_fd().as_raw_fd();
     let nothing_blocked = SigSet::empty();
     let enter_host = move || {

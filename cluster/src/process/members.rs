@@ -84,12 +84,12 @@ impl Members {
         }
     }
 
-    /// All of them, zombies too. Ids rise, so parents come before their children.
+    /// All members, zombies too. Ids rise, so parents come before their children.
     pub(super) fn all(&self) -> Vec<i32> {
         procfs::ids().into_iter().filter(|id| self.contains(*id)).collect()
     }
 
-    /// Those that have not ended.
+    /// The members that have not ended.
     pub(super) fn living(&self) -> Vec<Stat> {
         self.all().into_iter().filter_map(procfs::process).filter(Stat::lives).collect()
     }

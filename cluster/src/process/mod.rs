@@ -25,6 +25,7 @@ use crate::hosts::Netns;
 use crate::limits::values::Limits;
 use crate::process_state::{Answered, NodeSignal, ProcessState};
 use crate::procfs::{self, Stat};
+use crate::spawn;
 use crate::system::NodeCommand;
 pub use crate::tracer::ProcessEnd;
 use crate::tracer::{Tracer, TracerState};
@@ -48,7 +49,7 @@ pub(crate) const LATE_END: Duration = Duration::from_secs(5);
 pub struct Interposers<'a> {
     /// The clocks that it and whatever it starts go by, instead of the host's.
     pub clock: Option<&'a NodeClock>,
-    /// Its data directory, if what it does there is watched.
+    /// The node's data directory, if what it does there is watched.
     pub watched: Option<&'a Arc<WatchedDirectory>>,
     /// Where the processes that fail are reported, but for the first. For this the node runs under a tracer, if the host allows it.
     pub ends: Option<&'a mpsc::UnboundedSender<ProcessEnd>>,
@@ -110,25 +111,25 @@ impl NodeProcess {
     pub fn spawn(
         command: &NodeCommand,
         netns: &Netns,
-        place: &ProcessHome,
-        under: Interposers<'_>,
+        home: &ProcessHome,
+        interposers: Interposers<'_>,
     ) -> io::Result<Arc<Self>> {
         let mark = Mark::new()?;
-        let mut tracer = match (under.clock, under.ends) {
+        let mut tracer = match (interposers.clock, interposers.ends) {
             (Some(clock), _) => Some(clock.tracer()?),
-            (None, Some(_)) => Tracer::onlooker()?,
+            (None, Some(_)) => Tracer::ends_only()?,
             (None, None) => None,
         };
-        let sync_filter = under.watched.map(|_| SyncFilter::new()).transpose()?;
+        let sync_filter = interposers.watched.map(|_| SyncFilter::new()).transpose()?;
         let hooks = PreExecHooks {
             mark,
-            watched: sync_filter.as_ref().map(SyncFilter::door),
-            tracer: tracer.as_ref().and_then(Tracer::door),
+            watched: sync_filter.as_ref().map(SyncFilter::fd),
+            tracer: tracer.as_ref().and_then(Tracer::socket),
         };
-        let mut child = prepare(command, netns, place, hooks)?.spawn()?;
-        tracer.iter_mut().for_each(Tracer::close_door);
+        let mut child = prepare(command, netns, home, hooks)?.spawn()?;
+        tracer.iter_mut().for_each(Tracer::close_socket);
         let leader = child.id() as i32;
-        let watched = under
+        let watched = interposers
             .watched
             .zip(sync_filter)
             .map_or(Ok(()), |(watched, sync_filter)| watched.watch(sync_filter));
@@ -143,17 +144,17 @@ impl NodeProcess {
         };
         let (exit, _) = watch::channel(None);
         let traced = tracer.as_ref().map(Tracer::state).filter(|state| state.has_seized());
-        let inner = Mutex::new(Inner { ends: under.ends.cloned(), ..Inner::default() });
+        let inner = Mutex::new(Inner { ends: interposers.ends.cloned(), ..Inner::default() });
         let process = Arc::new(Self { leader, members, inner, traced, exit });
-        if let Some((ends, to)) = tracer.as_mut().and_then(Tracer::take_ends).zip(under.ends.cloned()) {
-            tokio::spawn(ends.for_each(move |end| {
+        if let Some((ends, to)) = tracer.as_mut().and_then(Tracer::take_ends).zip(interposers.ends.cloned()) {
+            spawn::task(ends.for_each(move |end| {
                 if end.stat.id != leader {
                     // Nobody listens any more at the end of a run.
                     let _ = to.send(end);
                 }
             }));
         }
-        tokio::spawn(Arc::clone(&process).watch(pidfd, tracer));
+        spawn::task(Arc::clone(&process).watch(pidfd, tracer));
         Ok(process)
     }
 
@@ -187,12 +188,12 @@ impl NodeProcess {
         inner.asked.or((killed && inner.crashes > 0).then_some(NodeSignal::Kill))
     }
 
-    /// It is about to be told to kill itself at some point.
+    /// Notes that the node is about to be told to kill itself at a failpoint.
     pub(crate) fn may_crash(&self) {
         self.lock().crashes += 1;
     }
 
-    /// It was not told so after all.
+    /// Takes one [`Self::may_crash`] back.
     pub(crate) fn may_not_crash(&self) {
         let mut inner = self.lock();
         inner.crashes = inner.crashes.saturating_sub(1);
@@ -202,7 +203,7 @@ impl NodeProcess {
         self.lock().answered = true;
     }
 
-    /// It is under these limits from now on, unless it has ended.
+    /// Notes that the node is under these limits from now on, unless it has ended.
     pub(crate) fn note_limits(&self, limits: Limits) {
         let mut inner = self.lock();
         if !self.is_over(&inner) {
@@ -210,7 +211,7 @@ impl NodeProcess {
         }
     }
 
-    /// Its limits are lifted, unless it has ended.
+    /// Notes that the limits are lifted, unless the node has ended.
     pub(crate) fn note_lifted(&self) {
         let mut inner = self.lock();
         if !self.is_over(&inner) {
@@ -228,7 +229,7 @@ impl NodeProcess {
         if self.lock().answered { Answered::Once } else { Answered::Never }
     }
 
-    /// Its state, according to the kernel. The leader stands for all; [`Self::awake`] looks at each.
+    /// The node's state, according to the kernel. The leader stands for all; [`Self::awake`] looks at each.
     pub fn state(&self) -> ProcessState {
         let inner = self.lock();
         if inner.reaped.is_some() || inner.swept {
@@ -307,7 +308,7 @@ impl NodeProcess {
         Ok(true)
     }
 
-    /// Its processes that have not ended.
+    /// The node's processes that have not ended.
     pub(crate) fn members(&self) -> Vec<i32> {
         self.members.living().iter().map(|stat| stat.id).collect()
     }

@@ -73,7 +73,7 @@ impl Note {
 pub(super) struct Capture<W: Write = BufWriter<File>> {
     out: W,
     ports: usize,
-    /// The same moment by both clocks.
+    /// One moment by both clocks.
     origin: (SystemTime, Instant),
     written: u64,
     state: State,

@@ -15,7 +15,7 @@ use crate::system::NodeId;
 
 use super::connections::{NewConnections, Rebooted, Segment};
 use super::port::VNET_HEADER;
-use super::shaping::{self, Delivery, FrameFate, Lane};
+use super::shaping::{self, Delivery, FrameFate, LineState};
 use super::shortcut::{PlainLink, Way};
 
 /// The number of the clients' port.
@@ -27,11 +27,10 @@ const ETHERTYPE_IPV4: [u8; 2] = [0x08, 0x00];
 pub(super) struct Frame {
     pub(super) from: usize,
     pub(super) to: usize,
-    /// Its length on the wire.
+    /// The length on the wire.
     bytes: usize,
     source: Ipv4Addr,
     destination: Ipv4Addr,
-    /// Its TCP segment, if it has one.
     segment: Option<Segment>,
 }
 
@@ -63,7 +62,6 @@ impl Frame {
     }
 }
 
-/// The decision about a frame.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum FrameDecision {
     /// It leaves at once through this port.
@@ -76,14 +74,13 @@ pub(super) enum FrameDecision {
     Reset(Segment),
 }
 
-/// Decides about one frame.
 pub(super) fn decide(
     frame: &Frame,
     matrix: &mut Matrix,
     now: Instant,
     random: &mut dyn Rng,
 ) -> FrameDecision {
-    // No rule touches the harness's own eyes, and they do not count as traffic of the link.
+    // No rule touches the control link, and its frames do not count as traffic of the link.
     if frame.is_control() {
         return FrameDecision::Pass(frame.to);
     }
@@ -93,8 +90,8 @@ pub(super) fn decide(
         matrix.cell(frame.from, frame.to).into_iter().for_each(|cell| cell.stats.stale += 1);
         return FrameDecision::Drop;
     }
-    if let Some(verdict) = decide_by_connection(frame, matrix) {
-        return verdict;
+    if let Some(decision) = decide_by_connection(frame, matrix) {
+        return decision;
     }
     let Some(cell) = matrix.cell(frame.from, frame.to) else { return FrameDecision::Drop };
     match cell.rule {
@@ -106,17 +103,17 @@ pub(super) fn decide(
             cell.stats.dropped += 1;
             FrameDecision::Drop
         }
-        LinkRule::Shape(shape) => match shaping::fate(&shape, &mut cell.lane, frame.bytes, now, random) {
+        LinkRule::Shape(shape) => match shaping::fate(&shape, &mut cell.line, frame.bytes, now, random) {
             FrameFate::Lost => {
                 cell.stats.dropped += 1;
                 FrameDecision::Drop
             }
-            FrameFate::Goes(going) => {
+            FrameFate::Goes(delivery) => {
                 cell.stats.passed += 1;
-                cell.stats.delayed += u64::from(going.due > now);
-                cell.stats.duplicated += u64::from(going.twice);
-                cell.stats.reordered += u64::from(going.reordered);
-                FrameDecision::Shaped(frame.to, going)
+                cell.stats.delayed += u64::from(delivery.due > now);
+                cell.stats.duplicated += u64::from(delivery.twice);
+                cell.stats.reordered += u64::from(delivery.reordered);
+                FrameDecision::Shaped(frame.to, delivery)
             }
         },
     }
@@ -126,7 +123,7 @@ pub(super) fn decide(
 fn decide_by_connection(frame: &Frame, matrix: &mut Matrix) -> Option<FrameDecision> {
     let LinkRule::Shape(Shaping { connections, .. }) = matrix.rule(frame.from, frame.to) else { return None };
     let segment = frame.segment.filter(|_| connections != Connections::Pass)?;
-    if matrix.fresh.knows(frame.from, frame.to, &segment) {
+    if matrix.new_connections.knows(frame.from, frame.to, &segment) {
         return None;
     }
     let stats = &mut matrix.cell(frame.from, frame.to)?.stats;
@@ -141,7 +138,7 @@ fn decide_by_connection(frame: &Frame, matrix: &mut Matrix) -> Option<FrameDecis
 #[derive(Clone, Copy, Debug, Default)]
 struct Cell {
     rule: LinkRule,
-    lane: Lane,
+    line: LineState,
     stats: LinkStats,
 }
 
@@ -150,14 +147,14 @@ struct Cell {
 pub(super) struct Matrix {
     ports: usize,
     cells: Vec<Cell>,
-    fresh: NewConnections,
+    new_connections: NewConnections,
     rebooted: Rebooted,
 }
 
 impl Matrix {
     pub(super) fn new(ports: usize) -> Self {
-        let (fresh, rebooted) = (NewConnections::default(), Rebooted::default());
-        Self { ports, cells: vec![Cell::default(); ports * ports], fresh, rebooted }
+        let (new_connections, rebooted) = (NewConnections::default(), Rebooted::default());
+        Self { ports, cells: vec![Cell::default(); ports * ports], new_connections, rebooted }
     }
 
     /// A host has lost power, and its connections with it.
@@ -180,9 +177,9 @@ impl Matrix {
                 && self.cells[index].rule != *rule
             {
                 self.cells[index].rule = *rule;
-                self.cells[index].lane = Lane::default();
+                self.cells[index].line = LineState::default();
                 let (from, to) = (index / self.ports, index % self.ports);
-                self.fresh.forget(from, to);
+                self.new_connections.forget(from, to);
                 changed.push((from, to));
             }
         }

@@ -32,6 +32,7 @@ use stores::error::ControlError;
 
 use crate::hosts::{Hosts, open_ports, port_number};
 use crate::links::{Link, LinkRule, LinkStats};
+use crate::spawn;
 use crate::system::NodeId;
 
 use capture::{Capture, Note};
@@ -64,14 +65,14 @@ struct Shared {
     ports: Vec<Port>,
     state: Mutex<State>,
     /// An eventfd that makes the thread look at the state.
-    bell: File,
+    wakeup: File,
 }
 
 struct State {
     matrix: Matrix,
     waiting: DelayedFrames,
     random: ChaCha8Rng,
-    troubles: SwitchErrors,
+    errors: SwitchErrors,
     capture: Option<Capture>,
     shortcut: Option<Shortcut>,
     /// Why a link could not be taken off the shortcut. The rules do not hold from then on.
@@ -117,16 +118,16 @@ impl State {
 
 impl Shared {
     /// Hands a frame to the host behind a port.
-    fn send(&self, to: usize, bytes: &[u8], troubles: &mut SwitchErrors) {
+    fn send(&self, to: usize, bytes: &[u8], errors: &mut SwitchErrors) {
         let Some(target) = self.ports.get(to) else { return };
         let sent = target.send(bytes);
-        troubles.retries += u64::from(sent.retries);
-        troubles.lost += u64::from(sent.lost);
+        errors.retries += u64::from(sent.retries);
+        errors.lost += u64::from(sent.lost);
     }
 
-    fn ring(&self) {
-        // It fails only if the bell has been ringing for ever.
-        let _ = (&self.bell).write(&1u64.to_ne_bytes());
+    fn wake(&self) {
+        // It fails only if the counter of the eventfd is full.
+        let _ = (&self.wakeup).write(&1u64.to_ne_bytes());
     }
 
     /// Locks the state, after it has judged the frames that wait at these ports. On a busy host the thread may be far behind.
@@ -135,7 +136,7 @@ impl Shared {
         let due = state.waiting.next();
         ports.into_iter().for_each(|port| drain(self, &mut state, port, BACKLOG_MAX));
         if state.waiting.next() != due {
-            self.ring();
+            self.wake();
         }
         state
     }
@@ -182,21 +183,21 @@ impl Switch {
             return Err(io::Error::last_os_error());
         }
         // SAFETY: the descriptor is new and belongs to nobody else.
-        let bell = unsafe { File::from_raw_fd(fd) };
+        let wakeup = unsafe { File::from_raw_fd(fd) };
         let state = State {
             matrix: Matrix::new(ports.len()),
             waiting: DelayedFrames::default(),
             random: ChaCha8Rng::seed_from_u64(seed),
-            troubles: SwitchErrors::default(),
+            errors: SwitchErrors::default(),
             capture: None,
             shortcut: None,
             failure: None,
             buffer: vec![0; FRAME_MAX],
             is_stopping: false,
         };
-        let shared = Arc::new(Shared { ports, state: Mutex::new(state), bell });
+        let shared = Arc::new(Shared { ports, state: Mutex::new(state), wakeup });
         let for_thread = Arc::clone(&shared);
-        let thread = std::thread::Builder::new().name("switch".into()).spawn(move || forward(&for_thread))?;
+        let thread = spawn::thread("switch", move || forward(&for_thread))?;
         Ok(Self { shared, thread: Some(thread) })
     }
 
@@ -229,7 +230,7 @@ impl Switch {
                         state.note(&bytes, Note::LostOnTheWay);
                     }
                     LinkRule::Pass | LinkRule::Shape(_) => {
-                        self.shared.send(to, &bytes, &mut state.troubles);
+                        self.shared.send(to, &bytes, &mut state.errors);
                         state.note(&bytes, Note::Late);
                     }
                 }
@@ -281,15 +282,15 @@ impl Switch {
     /// The errors of the network so far.
     pub fn troubles(&self) -> SwitchErrors {
         let mut state = self.shared.lock();
-        state.troubles.overruns += self.shared.ports.iter().map(Port::overruns).sum::<u64>();
-        state.troubles
+        state.errors.overruns += self.shared.ports.iter().map(Port::overruns).sum::<u64>();
+        state.errors
     }
 }
 
 impl Drop for Switch {
     fn drop(&mut self) {
         self.shared.lock().is_stopping = true;
-        self.shared.ring();
+        self.shared.wake();
         if let Some(thread) = self.thread.take() {
             let _ = thread.join();
         }
@@ -301,7 +302,7 @@ fn forward(shared: &Shared) {
     let ports = &shared.ports;
     let readable = |fd| libc::pollfd { fd, events: libc::POLLIN, revents: 0 };
     let mut fds: Vec<libc::pollfd> = ports.iter().map(|port| readable(port.as_raw_fd())).collect();
-    fds.push(readable(shared.bell.as_raw_fd()));
+    fds.push(readable(shared.wakeup.as_raw_fd()));
     loop {
         let timeout = release(shared);
         let timeout = timeout.map(|timeout| libc::timespec {
@@ -315,8 +316,8 @@ fn forward(shared: &Shared) {
             continue;
         }
         if fds[ports.len()].revents != 0 {
-            // Reading silences the bell.
-            let _ = (&shared.bell).read(&mut [0; 8]);
+            // Reading resets the eventfd.
+            let _ = (&shared.wakeup).read(&mut [0; 8]);
             if shared.lock().is_stopping {
                 return;
             }
@@ -338,7 +339,7 @@ fn release(shared: &Shared) -> Option<Duration> {
 
 fn send_due(shared: &Shared, state: &mut State) {
     while let Some((to, bytes)) = state.waiting.due(Instant::now()) {
-        shared.send(to, &bytes, &mut state.troubles);
+        shared.send(to, &bytes, &mut state.errors);
         state.note(&bytes, Note::Late);
     }
 }
@@ -355,25 +356,25 @@ fn drain(shared: &Shared, state: &mut State, number: usize, most: usize) {
         match decide(&frame, matrix, now, random) {
             FrameDecision::Drop => state.note(&buffer[..length], Note::Lost),
             FrameDecision::Pass(to) => {
-                shared.send(to, &buffer[..length], &mut state.troubles);
+                shared.send(to, &buffer[..length], &mut state.errors);
                 state.note(&buffer[..length], Note::None);
             }
             FrameDecision::Reset(segment) => {
                 state.note(&buffer[..length], Note::Reset);
                 let told = connections::resets(&buffer[..length], &segment).into_iter().flatten();
                 for (bytes, port) in told.zip([frame.to, frame.from]) {
-                    shared.send(port, &bytes, &mut state.troubles);
+                    shared.send(port, &bytes, &mut state.errors);
                     state.note(&bytes, Note::MadeUp);
                 }
             }
-            FrameDecision::Shaped(to, going) => {
+            FrameDecision::Shaped(to, delivery) => {
                 let bytes = &mut buffer[..length];
-                let changed = going.corrupted && shaping::corrupt(&mut bytes[VNET_HEADER..], random);
+                let changed = delivery.corrupted && shaping::corrupt(&mut bytes[VNET_HEADER..], random);
                 if changed {
                     matrix.count_corrupted(frame.from, to);
                 }
                 let note = if changed { Note::Corrupt } else { Note::None };
-                send_shaped(shared, state, &frame, going, (&buffer[..length], note));
+                send_shaped(shared, state, &frame, delivery, (&buffer[..length], note));
             }
         }
     }
@@ -385,16 +386,16 @@ fn send_shaped(
     shared: &Shared,
     state: &mut State,
     frame: &Frame,
-    going: Delivery,
+    delivery: Delivery,
     (bytes, note): (&[u8], Note),
 ) {
-    for _ in 0..=usize::from(going.twice) {
-        if going.due <= Instant::now() {
+    for _ in 0..=usize::from(delivery.twice) {
+        if delivery.due <= Instant::now() {
             // Those before it on the same line may be due and not sent yet.
             send_due(shared, state);
-            shared.send(frame.to, bytes, &mut state.troubles);
+            shared.send(frame.to, bytes, &mut state.errors);
             state.note(bytes, note);
-        } else if !state.waiting.add(going.due, (frame.from, frame.to), bytes) {
+        } else if !state.waiting.add(delivery.due, (frame.from, frame.to), bytes) {
             state.matrix.count_vanished(frame.from, frame.to);
             state.note(bytes, Note::Lost);
         }

@@ -22,7 +22,7 @@ const WHOLE: u32 = 1_000_000;
 
 /// The state that a link keeps about earlier frames.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Lane {
+pub(super) struct LineState {
     /// When the last frame that kept its place leaves.
     last: Option<Instant>,
     /// When a slow link has sent what it has taken.
@@ -33,10 +33,8 @@ pub(super) struct Lane {
     since: Option<Instant>,
 }
 
-/// The fate of a frame.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum FrameFate {
-    /// It is gone.
     Lost,
     Goes(Delivery),
 }
@@ -57,23 +55,23 @@ pub(super) struct Delivery {
 /// Draws what becomes of a frame of `bytes` that is taken up `now`.
 pub(super) fn fate(
     shape: &Shaping,
-    lane: &mut Lane,
+    line: &mut LineState,
     bytes: usize,
     now: Instant,
     random: &mut dyn Rng,
 ) -> FrameFate {
-    if is_down(shape, lane, now) || loses(shape, lane, random) {
+    if is_down(shape, line, now) || loses(shape, line, random) {
         return FrameFate::Lost;
     }
     let mut sent = now;
     if shape.rate_kbit > 0 {
-        let free = lane.free.map_or(now, |free| free.max(now));
+        let free = line.free.map_or(now, |free| free.max(now));
         if free.duration_since(now) > QUEUE_MAX {
             return FrameFate::Lost;
         }
         let bits = bytes as u64 * 8;
         sent = free + Duration::from_nanos(bits * 1_000_000 / u64::from(shape.rate_kbit));
-        lane.free = Some(sent);
+        line.free = Some(sent);
     }
     let shortest = shape.delay_us.saturating_sub(shape.jitter_us);
     let longest = shape.delay_us.saturating_add(shape.jitter_us);
@@ -83,16 +81,16 @@ pub(super) fn fate(
     if reordered {
         due += Duration::from_micros(u64::from(random.random_range(1..=REORDER_US_MAX)));
     } else {
-        due = lane.last.map_or(due, |last| last.max(due));
-        lane.last = Some(due);
+        due = line.last.map_or(due, |last| last.max(due));
+        line.last = Some(due);
     }
     let (twice, corrupted) = (draws(shape.duplicate_ppm, random), draws(shape.corrupt_ppm, random));
     FrameFate::Goes(Delivery { due, reordered, twice, corrupted })
 }
 
 /// Whether a line that flaps is in one of its deaths.
-fn is_down(shape: &Shaping, lane: &mut Lane, now: Instant) -> bool {
-    let since = *lane.since.get_or_insert(now);
+fn is_down(shape: &Shaping, line: &mut LineState, now: Instant) -> bool {
+    let since = *line.since.get_or_insert(now);
     if shape.down_ms == 0 {
         return false;
     }
@@ -107,9 +105,9 @@ fn draws(ppm: u32, random: &mut dyn Rng) -> bool {
 
 /// Gilbert's two states: in the bad one every frame is lost. Bursts have a mean length of `burst_frames`, and the share of
 /// time in the bad state is that of the frames that are to be lost.
-fn loses(shape: &Shaping, lane: &mut Lane, random: &mut dyn Rng) -> bool {
+fn loses(shape: &Shaping, line: &mut LineState, random: &mut dyn Rng) -> bool {
     if shape.loss_ppm == 0 {
-        lane.in_burst = false;
+        line.in_burst = false;
         return false;
     }
     if shape.burst_frames <= 1 || shape.loss_ppm >= WHOLE {
@@ -117,11 +115,11 @@ fn loses(shape: &Shaping, lane: &mut Lane, random: &mut dyn Rng) -> bool {
     }
     let leave = f64::from(WHOLE) / f64::from(shape.burst_frames);
     let enter = leave * f64::from(shape.loss_ppm) / f64::from(WHOLE - shape.loss_ppm);
-    let turns = if lane.in_burst { leave } else { enter };
+    let turns = if line.in_burst { leave } else { enter };
     if draws(turns.min(f64::from(WHOLE)) as u32, random) {
-        lane.in_burst = !lane.in_burst;
+        line.in_burst = !line.in_burst;
     }
-    lane.in_burst
+    line.in_burst
 }
 
 /// Changes one bit of what a TCP segment or a UDP datagram carries; false if it carries nothing. The checksum is left to
@@ -165,9 +163,9 @@ mod tests {
 
     fn play(shape: &Shaping, frames: usize, apart: Duration) -> Vec<FrameFate> {
         let mut random = ChaCha8Rng::seed_from_u64(7);
-        let (mut lane, start) = (Lane::default(), Instant::now());
+        let (mut line, start) = (LineState::default(), Instant::now());
         let mut one =
-            |number: usize| fate(shape, &mut lane, 1000, start + apart * number as u32, &mut random);
+            |number: usize| fate(shape, &mut line, 1000, start + apart * number as u32, &mut random);
         (0..frames).map(&mut one).collect()
     }
 
@@ -179,10 +177,10 @@ mod tests {
     fn a_shape_of_zeroes_does_nothing() {
         let now = Instant::now();
         let mut random = ChaCha8Rng::seed_from_u64(1);
-        let going = Delivery { due: now, reordered: false, twice: false, corrupted: false };
+        let delivery = Delivery { due: now, reordered: false, twice: false, corrupted: false };
         for bytes in [0, 64_000] {
-            let fate = fate(&Shaping::default(), &mut Lane::default(), bytes, now, &mut random);
-            assert_eq!(fate, FrameFate::Goes(going));
+            let fate = fate(&Shaping::default(), &mut LineState::default(), bytes, now, &mut random);
+            assert_eq!(fate, FrameFate::Goes(delivery));
         }
     }
 
@@ -200,9 +198,15 @@ mod tests {
         let near =
             |found: f64, expected: f64| assert!((found - expected).abs() < 0.007, "{found}, not {expected}");
         near(share(&fates, |fate| *fate == FrameFate::Lost), 0.1);
-        near(share(&fates, |fate| matches!(fate, FrameFate::Goes(going) if going.twice)), 0.9 * 0.2);
-        near(share(&fates, |fate| matches!(fate, FrameFate::Goes(going) if going.reordered)), 0.9 * 0.05);
-        near(share(&fates, |fate| matches!(fate, FrameFate::Goes(going) if going.corrupted)), 0.9 * 0.02);
+        near(share(&fates, |fate| matches!(fate, FrameFate::Goes(delivery) if delivery.twice)), 0.9 * 0.2);
+        near(
+            share(&fates, |fate| matches!(fate, FrameFate::Goes(delivery) if delivery.reordered)),
+            0.9 * 0.05,
+        );
+        near(
+            share(&fates, |fate| matches!(fate, FrameFate::Goes(delivery) if delivery.corrupted)),
+            0.9 * 0.02,
+        );
     }
 
     #[test]
@@ -231,7 +235,11 @@ mod tests {
             let fates = play(shape, 1000, Duration::from_micros(100));
             fates
                 .iter()
-                .map(|fate| if let FrameFate::Goes(going) = fate { going.due } else { panic!("{fate:?}") })
+                .map(
+                    |fate| {
+                        if let FrameFate::Goes(delivery) = fate { delivery.due } else { panic!("{fate:?}") }
+                    },
+                )
                 .collect()
         };
         assert!(dues(&jitter).is_sorted());
@@ -246,7 +254,7 @@ mod tests {
         let fates = play(&shape, 1000, Duration::ZERO);
         let dues: Vec<Instant> = fates
             .iter()
-            .filter_map(|fate| if let FrameFate::Goes(going) = fate { Some(going.due) } else { None })
+            .filter_map(|fate| if let FrameFate::Goes(delivery) = fate { Some(delivery.due) } else { None })
             .collect();
         assert!((500..=502).contains(&dues.len()), "{}", dues.len());
         assert!(dues.windows(2).all(|pair| pair[1] - pair[0] == Duration::from_millis(1)));

@@ -6,7 +6,7 @@
 //! ```text
 //! table netdev raftcheck {
 //!   set open    { }                        # in . out: the healthy links that take the shortcut
-//!   set cut     { }                        # the same for cut links
+//!   set cut     { }                        # in . out: the cut links that take the shortcut
 //!   set passed  { counter; }               # in . out: every link
 //!   set dropped { counter; }
 //!   chain ingress {
@@ -80,7 +80,7 @@ pub(crate) struct Shortcut {
 }
 
 impl Shortcut {
-    /// Prepares one in the network namespace of the calling thread. It passes nothing on yet.
+    /// Prepares a shortcut in the network namespace of the calling thread. It passes nothing on yet.
     pub(crate) fn new(cables: &[Cable]) -> io::Result<Self> {
         Ok(Self {
             filter: Nftables::open()?,

@@ -10,29 +10,28 @@ use std::time::Instant;
 const BYTES_MAX: usize = 64 << 20;
 
 #[derive(Debug, PartialEq, Eq)]
-struct Held {
+struct DelayedFrame {
     due: Instant,
     number: u64,
     link: (usize, usize),
     bytes: Vec<u8>,
 }
 
-impl PartialOrd for Held {
+impl PartialOrd for DelayedFrame {
     fn partial_cmp(&self, other: &Self) -> Option<std::cmp::Ordering> {
         Some(self.cmp(other))
     }
 }
 
-impl Ord for Held {
+impl Ord for DelayedFrame {
     fn cmp(&self, other: &Self) -> std::cmp::Ordering {
         (self.due, self.number).cmp(&(other.due, other.number))
     }
 }
 
-/// All of them.
 #[derive(Debug, Default)]
 pub(super) struct DelayedFrames {
-    queue: BinaryHeap<Reverse<Held>>,
+    queue: BinaryHeap<Reverse<DelayedFrame>>,
     number: u64,
     bytes: usize,
 }
@@ -45,13 +44,13 @@ impl DelayedFrames {
         }
         self.bytes += bytes.len();
         self.number += 1;
-        self.queue.push(Reverse(Held { due, number: self.number, link, bytes: bytes.to_vec() }));
+        self.queue.push(Reverse(DelayedFrame { due, number: self.number, link, bytes: bytes.to_vec() }));
         true
     }
 
     /// When the next frame leaves.
     pub(super) fn next(&self) -> Option<Instant> {
-        self.queue.peek().map(|Reverse(held)| held.due)
+        self.queue.peek().map(|Reverse(delayed)| delayed.due)
     }
 
     /// A frame whose time has come, and the port that it leaves through.
@@ -59,9 +58,9 @@ impl DelayedFrames {
         if self.next()? > now {
             return None;
         }
-        let Reverse(held) = self.queue.pop()?;
-        self.bytes -= held.bytes.len();
-        Some((held.link.1, held.bytes))
+        let Reverse(delayed) = self.queue.pop()?;
+        self.bytes -= delayed.bytes.len();
+        Some((delayed.link.1, delayed.bytes))
     }
 
     /// Takes all frames of a link out, in their order.
@@ -70,12 +69,12 @@ impl DelayedFrames {
             return Vec::new();
         }
         let all = std::mem::take(&mut self.queue).into_vec();
-        let (mut taken, kept): (Vec<Held>, Vec<Held>) =
-            all.into_iter().map(|Reverse(held)| held).partition(|held| held.link == (from, to));
+        let (mut taken, kept): (Vec<DelayedFrame>, Vec<DelayedFrame>) =
+            all.into_iter().map(|Reverse(delayed)| delayed).partition(|delayed| delayed.link == (from, to));
         self.queue = kept.into_iter().map(Reverse).collect();
         taken.sort_unstable();
-        self.bytes -= taken.iter().map(|held| held.bytes.len()).sum::<usize>();
-        taken.into_iter().map(|held| held.bytes).collect()
+        self.bytes -= taken.iter().map(|delayed| delayed.bytes.len()).sum::<usize>();
+        taken.into_iter().map(|delayed| delayed.bytes).collect()
     }
 }
 

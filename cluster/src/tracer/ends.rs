@@ -29,14 +29,14 @@ pub struct ProcessEnd {
     pub(crate) stat: Stat,
 }
 
-/// The harness's side.
+/// The harness's end of the pipe.
 #[derive(Debug)]
 pub(crate) struct Ends {
     pipe: OwnedFd,
     origin: Instant,
 }
 
-/// The tracer's side.
+/// The tracer's end of the pipe.
 pub(super) struct EndReporter {
     pipe: OwnedFd,
     origin: Instant,

@@ -27,7 +27,7 @@ pub(crate) trait Duties {
     }
 
     /// A process has loaded a program. It stays stopped.
-    fn executed(&mut self, process: i32) -> Sight;
+    fn executed(&mut self, process: i32) -> Tracing;
 
     /// A thread is about to make a call that the filter hands over. This lets it go on.
     fn call_begins(&mut self, thread: i32) {
@@ -42,7 +42,7 @@ pub(crate) trait Duties {
 }
 
 /// Whether a process is traced any further.
-pub(crate) enum Sight {
+pub(crate) enum Tracing {
     Keep,
     Release,
 }
@@ -61,20 +61,20 @@ impl<'a, D: Duties> Follower<'a, D> {
         Self { duties, state, ends, stopped: Vec::with_capacity(STOPPED_MAX) }
     }
 
-    /// Seizes the process that turns to the door, and follows it.
-    pub(super) fn run(mut self, door: RawFd) -> ! {
+    /// Seizes the process that asks on the socket, and follows it.
+    pub(super) fn run(mut self, socket: RawFd) -> ! {
         // All other descriptors of this process belong to the harness. A socket or a pipe that stayed open here would never end.
-        close_all_but(door, self.ends.fd());
+        close_all_but(socket, self.ends.fd());
         // SAFETY: the name is a C string.
         unsafe { libc::prctl(libc::PR_SET_NAME, c"node-tracer".as_ptr()) };
         let mut caller = [0u8; 4];
         // SAFETY: the buffer is as long as is said.
-        if unsafe { libc::recv(door, caller.as_mut_ptr().cast(), 4, 0) } == 4 {
+        if unsafe { libc::recv(socket, caller.as_mut_ptr().cast(), 4, 0) } == 4 {
             let options = OPTIONS | self.duties.filter().map_or(0, |_| libc::PTRACE_O_TRACESECCOMP);
             let seized = trace(libc::PTRACE_SEIZE, i32::from_ne_bytes(caller), 0, options as u64);
             let answer = seized.map(|()| self.state.note_seized()).map_or_else(|()| errno(), |()| 0);
             // SAFETY: as above. One that does not listen any more has been killed.
-            unsafe { libc::send(door, answer.to_ne_bytes().as_ptr().cast(), 4, libc::MSG_NOSIGNAL) };
+            unsafe { libc::send(socket, answer.to_ne_bytes().as_ptr().cast(), 4, libc::MSG_NOSIGNAL) };
             while self.next().is_some() {}
         }
         // SAFETY: ends this process without running anything of the harness.
@@ -109,8 +109,8 @@ impl<'a, D: Duties> Follower<'a, D> {
                 }
             }
             (libc::PTRACE_EVENT_EXEC, _) => match self.duties.executed(thread) {
-                Sight::Keep => go_on(thread, 0),
-                Sight::Release => {
+                Tracing::Keep => go_on(thread, 0),
+                Tracing::Release => {
                     self.state.note_released();
                     let _ = trace(libc::PTRACE_DETACH, thread, 0, 0);
                 }

@@ -10,8 +10,8 @@
 
 pub(crate) mod calls;
 mod ends;
+mod ends_only;
 mod follow;
-mod onlooker;
 mod shared;
 
 use std::io;
@@ -24,20 +24,20 @@ use nix::sys::socket::{AddressFamily, SockFlag, SockType, socketpair};
 use crate::seccomp;
 pub(crate) use ends::Ends;
 pub use ends::ProcessEnd;
+use ends_only::EndsOnly;
 use follow::Follower;
-pub(crate) use follow::{Duties, Sight};
-use onlooker::Onlooker;
+pub(crate) use follow::{Duties, Tracing};
 pub(crate) use shared::TracerState;
 
 /// With this variable set to `off`, only clocks bring a node under a tracer. You can then attach a debugger.
-const SWITCH: &str = "RAFTCHECK_TRACER";
+const TRACER_VARIABLE: &str = "RAFTCHECK_TRACER";
 
 /// A tracer that nobody has turned to yet, or that traces. Dropping it kills it, and with it whatever it traces.
 #[derive(Debug)]
 pub(crate) struct Tracer {
     pid: i32,
     /// The end of the socket that the node's first process turns to; closed once that has been started.
-    door: Option<OwnedFd>,
+    socket: Option<OwnedFd>,
     filter: Filter,
     state: Arc<TracerState>,
     ends: Option<Ends>,
@@ -53,13 +53,13 @@ pub(crate) struct TracerSocket(RawFd, Filter);
 
 impl Tracer {
     /// A tracer that only reports ends. The node runs without it where the host forbids tracing. `None` if it is switched off.
-    pub(crate) fn onlooker() -> io::Result<Option<Self>> {
-        let is_off = std::env::var_os(SWITCH).is_some_and(|value| value == "off");
-        (!is_off).then(|| Self::start(Onlooker)).transpose()
+    pub(crate) fn ends_only() -> io::Result<Option<Self>> {
+        let is_off = std::env::var_os(TRACER_VARIABLE).is_some_and(|value| value == "off");
+        (!is_off).then(|| Self::start(EndsOnly)).transpose()
     }
 
     pub(crate) fn start(duties: impl Duties) -> io::Result<Self> {
-        let (door, inner) =
+        let (socket, inner) =
             socketpair(AddressFamily::Unix, SockType::SeqPacket, None, SockFlag::SOCK_CLOEXEC)?;
         let (filter, state) = (duties.filter(), Arc::new(TracerState::new()?));
         let (ends, reporter) = ends::pipe()?;
@@ -76,7 +76,7 @@ impl Tracer {
         sigprocmask(SigmaskHow::SIG_SETMASK, Some(&before), None)?;
         forked?;
         drop(follower);
-        Ok(Self { pid, door: Some(door), filter, state, ends: Some(ends), reaped: false })
+        Ok(Self { pid, socket: Some(socket), filter, state, ends: Some(ends), reaped: false })
     }
 
     /// What it knows about the node.
@@ -90,13 +90,13 @@ impl Tracer {
     }
 
     /// The socket on which the node's first process calls [`TracerSocket::enter`].
-    pub(crate) fn door(&self) -> Option<TracerSocket> {
-        self.door.as_ref().map(|door| TracerSocket(door.as_raw_fd(), self.filter))
+    pub(crate) fn socket(&self) -> Option<TracerSocket> {
+        self.socket.as_ref().map(|socket| TracerSocket(socket.as_raw_fd(), self.filter))
     }
 
     /// To be called once the first process has been started, or will never be.
-    pub(crate) fn close_door(&mut self) {
-        self.door = None;
+    pub(crate) fn close_socket(&mut self) {
+        self.socket = None;
     }
 
     /// Whether it has ended, as it does after the last process that it traces. Reaps it.

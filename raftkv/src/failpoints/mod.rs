@@ -92,18 +92,16 @@ pub struct ArmedPlan {
 pub struct HeldAtPoint {
     #[serde(skip)]
     number: u64,
-    /// The name of the point.
     pub point: &'static str,
     pub thread: String,
     /// The subject of the hit.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub index: Option<u64>,
-    /// The key of its command.
+    /// The key of the command.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub key: Option<String>,
 }
 
-/// The effect of hitting a failpoint.
 enum Verdict {
     Pass,
     Crash,

@@ -20,7 +20,6 @@ pub enum PointAction {
 }
 
 impl PointAction {
-    /// Its name.
     pub fn as_str(self) -> &'static str {
         match self {
             PointAction::Crash => "crash",
@@ -69,7 +68,6 @@ pub struct At {
     pub index: Option<u64>,
     /// The key of the command.
     pub key: Option<String>,
-    /// The peer.
     pub to: Option<NodeId>,
 }
 

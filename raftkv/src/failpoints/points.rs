@@ -14,7 +14,7 @@ macro_rules! points {
         }
 
         impl Point {
-            /// All of them, in the order of the declaration.
+            /// All points, in the order of the declaration.
             pub const ALL: &[Point] = &[$(Point::$variant),+];
 
             /// The name of the point on the command line, over HTTP and in `/status`.
@@ -80,7 +80,7 @@ points! {
 }
 
 impl Point {
-    /// Its bit in the set of armed points.
+    /// The point's bit in the set of armed points.
     pub(super) fn bit(self) -> u32 {
         const { assert!(Point::ALL.len() <= 32, "the set of armed points is one 32-bit word") };
         1 << self as u32

@@ -1,6 +1,6 @@
 //! Where clients find the members, for the hint where the leader is and for carrying writes to it.
 //!
-//! Invariant: the book holds every node that may lead, including nodes that joined later. It holds the first members, and every
+//! Invariant: the table holds every node that may lead, including nodes that joined later. It holds the first members, and every
 //! node that a configuration has since named with an address. A wrong address costs a client a detour, but never causes a wrong
 //! answer.
 //! Left out on purpose: forgetting. A removed node may still be named as the last known leader.
@@ -21,9 +21,10 @@ pub(crate) struct AddressBook {
 }
 
 impl AddressBook {
-    /// The first members.
-    pub(crate) fn new(port: u16, first: BTreeMap<NodeId, IpAddr>) -> Self {
-        Self { port, known: Arc::new(Mutex::new(first)) }
+    pub(crate) fn new(port: u16, first: impl IntoIterator<Item = (NodeId, IpAddr)>) -> Self {
+        let addresses = Self { port, known: Arc::default() };
+        addresses.lock().extend(first);
+        addresses
     }
 
     /// A configuration says where this node is.

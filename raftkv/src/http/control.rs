@@ -38,9 +38,8 @@ use crate::raft::io::NodeId;
 /// Whether a node takes orders.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ControlAccess {
-    /// It was started with `--control`.
+    /// The node was started with `--control`.
     On,
-    /// It was not.
     Off,
 }
 
@@ -111,7 +110,7 @@ fn fsync(method: &Method, body: Result<Fsync, Refused>) -> Result<AdminRequest, 
     }
 }
 
-/// Carries out what concerns the failpoints.
+/// The armed failpoints, the held threads, and all points.
 pub(super) fn list() -> Answer {
     let registry = failpoints::registry();
     let points: Map<String, Json> =
@@ -169,7 +168,6 @@ pub(super) fn off() -> Refused {
     }
 }
 
-/// A node by its name.
 #[derive(Clone, Copy)]
 pub(super) struct NodeName(pub(super) NodeId);
 

@@ -27,6 +27,7 @@ use super::respond::{Answer, INDEX, undecided};
 use crate::inbox::{Inbox, NodeEvent};
 use crate::raft::io::NodeId;
 use crate::raft::rules::{ClientRetry, ForwardWrites};
+use crate::task;
 
 /// The header of a request that a node sends for its client.
 const FORWARDED: &str = "raft-forwarded";
@@ -149,7 +150,7 @@ async fn attempt(address: SocketAddr, write: &ClientWrite) -> Attempt {
     let handshake = hyper::client::conn::http1::handshake(TokioIo::new(stream)).await;
     let Ok((mut sender, connection)) = handshake else { return Attempt::NotTaken };
     // It ends with the connection.
-    tokio::spawn(async move {
+    task::spawn(async move {
         if let Err(error) = connection.await {
             tracing::debug!("http: a forwarded request: {error}");
         }

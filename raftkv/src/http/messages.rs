@@ -47,10 +47,10 @@ pub(super) fn carry_out(gate: &Gate, order: GateOrder) -> Answer {
 /// The state and the counters of the gate.
 pub(super) fn status(gate: &Gate) -> Json {
     let state = gate.state();
-    let seen = |all: &[MessageSummary]| all.iter().map(message).collect::<Vec<_>>();
+    let summary = |all: &[MessageSummary]| all.iter().map(message).collect::<Vec<_>>();
     json!({
-        "held": seen(&state.held),
-        "recorded": seen(&state.recorded),
+        "held": summary(&state.held),
+        "recorded": summary(&state.recorded),
         "late": state.late,
         "rules": state.rules.iter().map(rule).collect::<Vec<_>>(),
         "total_held": state.totals.held,
@@ -68,8 +68,8 @@ fn rule((rule, done): &(GateRule, u64)) -> Json {
     json!({ "kinds": kinds, "from": from, "term": term, "index": index, "done": done })
 }
 
-fn message(seen: &MessageSummary) -> Json {
-    json!({ "kind": seen.kind, "from": seen.from.to_string(), "term": seen.term, "entries": seen.entries })
+fn message(summary: &MessageSummary) -> Json {
+    json!({ "kind": summary.kind, "from": summary.from.to_string(), "term": summary.term, "entries": summary.entries })
 }
 
 #[derive(Deserialize)]

@@ -45,6 +45,7 @@ use tokio::sync::{mpsc, oneshot};
 use crate::inbox::Inbox;
 use crate::peers::gate::Gate;
 use crate::raft::rules::Rules;
+use crate::task;
 
 pub(crate) use addresses::AddressBook;
 pub(crate) use control::ControlAccess;
@@ -101,12 +102,13 @@ impl Default for HttpTimeouts {
 pub(crate) fn spawn(config: HttpConfig, listener: TcpListener, inbox: Inbox) -> io::Result<()> {
     listener.set_nonblocking(true)?;
     let listener = tokio::net::TcpListener::from_std(listener)?;
-    tokio::spawn(serve::run(listener, config, inbox));
+    task::spawn(serve::run(listener, config, inbox));
     Ok(())
 }
 
 /// Whether a request means anything: its path, its headers, its body and, below `/control/`, its order. For fuzzers; nothing
 /// is carried out.
+#[cfg(feature = "simulation")]
 pub(crate) fn understands(head: &hyper::http::request::Parts, body: &[u8]) -> bool {
     let fields = request::Head::of(head);
     match request::route(&head.method, head.uri.path()) {

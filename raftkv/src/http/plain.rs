@@ -20,7 +20,7 @@ use crate::inbox::ClientRequest;
 
 /// A request with more bytes is left to hyper.
 const REQUEST_MAX: usize = 8 << 10;
-/// So is one with more headers.
+/// A request with more headers is left to hyper.
 const HEADERS_MAX: usize = 12;
 /// These headers change nothing about a request here.
 const IGNORED: [&str; 5] = ["host", "accept", "accept-encoding", "content-type", "user-agent"];

@@ -97,7 +97,6 @@ pub(super) enum ReadShape {
     Set,
 }
 
-/// The kind of a write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum WriteVerb {
     Put,

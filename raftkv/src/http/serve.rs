@@ -23,6 +23,7 @@ use super::respond::{self, Answer};
 use super::{CONNECTIONS_MAX, ControlAccess, HttpConfig, control, messages, status};
 use crate::inbox::{ClientCall, ClientRequest, Inbox, NodeEvent, RequestResult};
 use crate::raft::io::Refusal;
+use crate::task;
 
 /// Serves, for ever.
 pub(super) async fn run(listener: TcpListener, config: HttpConfig, inbox: Inbox) {
@@ -40,7 +41,7 @@ pub(super) async fn run(listener: TcpListener, config: HttpConfig, inbox: Inbox)
         };
         let slot = slots.clone().try_acquire_owned();
         let server = server.clone();
-        tokio::spawn(async move {
+        task::spawn(async move {
             match slot {
                 Ok(_slot) => server.connection(stream).await,
                 Err(_) => turn_away(stream).await,

@@ -28,7 +28,7 @@ async fn server(limits: HttpTimeouts) -> (std::net::SocketAddr, Arrivals) {
 fn config(limits: HttpTimeouts) -> HttpConfig {
     HttpConfig {
         guest: None,
-        addresses: AddressBook::new(0, [].into()),
+        addresses: AddressBook::new(0, []),
         boot: 1,
         body_max: 1 << 20,
         read_mode: "local".into(),

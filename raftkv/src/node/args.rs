@@ -88,9 +88,7 @@ fn milliseconds(text: &str) -> Result<u64, units::UnitError> {
 /// A member and its address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Member {
-    /// The id of the member.
     pub id: NodeId,
-    /// Where.
     pub address: IpAddr,
 }
 
@@ -148,11 +146,15 @@ impl ClusterArgs {
         }
         Configuration::new(self.members.keys().copied().collect())
     }
+}
 
-    pub(super) fn peer_addresses(&self, args: &Args) -> BTreeMap<NodeId, SocketAddr> {
-        let others = self.members.iter().filter(|(id, _)| **id != args.id);
-        others.map(|(&id, address)| (id, SocketAddr::new(address.ip(), args.peer_port))).collect()
+/// The members other than `own`, each with its address at this port.
+pub(crate) fn peer_addresses(members: &[Member], own: NodeId, port: u16) -> BTreeMap<NodeId, SocketAddr> {
+    let mut others = BTreeMap::new();
+    for member in members.iter().filter(|member| member.id != own) {
+        others.insert(member.id, SocketAddr::new(member.address, port));
     }
+    others
 }
 
 /// Arms the points of the arguments that have this action.
@@ -201,7 +203,10 @@ mod tests {
         let args = parse(line).unwrap();
         let cluster = ClusterArgs::of(&args).unwrap();
         assert_eq!(cluster.own, "10.0.0.2:7001".parse().unwrap());
-        assert_eq!(cluster.peer_addresses(&args), [(NodeId(1), "10.0.0.1:7002".parse().unwrap())].into());
+        assert_eq!(
+            peer_addresses(&args.members, args.id, args.peer_port),
+            [(NodeId(1), "10.0.0.1:7002".parse().unwrap())].into()
+        );
         assert_eq!(rule_text(&rules(&args).unwrap(), "read_mode"), "local");
         for (timeout, ms) in
             [("", 10_000), (" --request-timeout-ms 400", 400), (" --request-timeout 1m30s", 90_000)]

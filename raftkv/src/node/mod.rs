@@ -18,6 +18,7 @@ use tokio::runtime::Runtime;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::sync::oneshot;
 
+pub(crate) use args::peer_addresses;
 pub use args::{Args, Member};
 use args::{ClusterArgs, arm, rule_text, rules};
 use threads::{ControlThread, new_runtime, run_snapshots, run_writer, spawn};
@@ -40,6 +41,7 @@ use crate::raft::trace::Detail;
 use crate::raft::{Config, Raft};
 use crate::snapshot::{self, Directory, SnapshotError};
 use crate::store::Store;
+use crate::task;
 use crate::tracefile::TraceFile;
 use crate::wal::{Recovered, Sizes, Wal, WalError, syncs_names};
 use crate::writer::{WalWriter, WriteJob};
@@ -70,12 +72,7 @@ pub enum NodeError {
     Snapshot(#[from] SnapshotError),
     /// Something of the operating system failed.
     #[error("cannot {what}: {source}")]
-    Io {
-        /// The operation.
-        what: String,
-        /// The error of the system.
-        source: std::io::Error,
-    },
+    Io { what: String, source: std::io::Error },
     /// The node had to stop.
     #[error("the node stopped: {0}")]
     Stopped(String),
@@ -100,9 +97,11 @@ pub fn run(args: Args) -> Result<(), NodeError> {
     let terminate = signal(SignalKind::terminate()).map_err(io_error("handle SIGTERM"))?;
     let interrupt = signal(SignalKind::interrupt()).map_err(io_error("handle SIGINT"))?;
     drop(entered);
-    let ready = Ready::new(args, runtime)?;
-    ready.runtime.spawn(stop_on(terminate, interrupt, ready.inbox.clone()));
-    ready.live()
+    let node = PreparedNode::new(args, runtime)?;
+    let entered = node.runtime.enter();
+    task::spawn(stop_on(terminate, interrupt, node.inbox.clone()));
+    drop(entered);
+    node.run()
 }
 
 /// Tells the node to stop when a signal arrives.
@@ -125,9 +124,9 @@ pub struct Node {
 impl Node {
     /// Recovers the node's state and starts its threads.
     pub fn start(args: Args) -> Result<Self, NodeError> {
-        let ready = Ready::new(args, new_runtime()?)?;
-        let (client_address, inbox) = (ready.client_address, ready.inbox.clone());
-        let thread = spawn("node", move || ready.live())?;
+        let node = PreparedNode::new(args, new_runtime()?)?;
+        let (client_address, inbox) = (node.client_address, node.inbox.clone());
+        let thread = spawn("node", move || node.run())?;
         Ok(Self { client_address, inbox, thread: Some(thread) })
     }
 
@@ -163,7 +162,7 @@ impl Drop for Node {
 }
 
 /// A node that has recovered its state and listens, and whose tasks wait for a thread to run in.
-struct Ready {
+struct PreparedNode {
     runtime: Runtime,
     client_address: SocketAddr,
     inbox: Inbox,
@@ -176,7 +175,7 @@ struct Ready {
     _control: Option<ControlThread>,
 }
 
-impl Ready {
+impl PreparedNode {
     fn new(args: Args, runtime: Runtime) -> Result<Self, NodeError> {
         let began = Instant::now();
         let cluster = ClusterArgs::of(&args)?;
@@ -231,9 +230,9 @@ impl Ready {
             recovered_machine(&rules, &raft, store, &data_dir.state()).map_err(NodeError::Arguments)?;
         let parts =
             Parts { raft, machine, worker, epoch, boot, rules, wal, data_dir, known_peers, trace, cluster };
-        let ready = Self::assemble(&args, parts, runtime)?;
-        tracing::info!("{} serves clients at {} after {:?}", args.id, ready.client_address, began.elapsed());
-        Ok(ready)
+        let node = Self::assemble(&args, parts, runtime)?;
+        tracing::info!("{} serves clients at {} after {:?}", args.id, node.client_address, began.elapsed());
+        Ok(node)
     }
 
     /// Opens the ports and starts the writer's thread.
@@ -249,7 +248,7 @@ impl Ready {
         let (inbox, arrivals) = Inbox::new();
         let (jobs, jobs_received) = channel::<WriteJob>();
 
-        let others = parts.cluster.peer_addresses(args);
+        let others = peer_addresses(&args.members, args.id, args.peer_port);
         let patience = match parts.raft.flow_control() {
             Toggle::On => QueueLimit::Bounded,
             Toggle::Off => QueueLimit::Endless,
@@ -275,7 +274,7 @@ impl Ready {
         let deliver = Arc::new(move |from, message| to_driver.put(NodeEvent::Peer(from, message)));
         let peers =
             Peers::spawn(peers_config, peer_listener, deliver).map_err(io_error("talk to the peers"))?;
-        let first = parts.cluster.members.iter().map(|(&id, address)| (id, address.ip())).collect();
+        let first = parts.cluster.members.iter().map(|(&id, address)| (id, address.ip()));
         let addresses = AddressBook::new(args.client_port, first);
         let http_config = HttpConfig {
             guest: None,
@@ -328,8 +327,8 @@ impl Ready {
     }
 
     /// Runs the node in this thread until it ends.
-    fn live(self) -> Result<(), NodeError> {
-        let result = self.runtime.block_on(live(self.driver, self.arrivals, self.writer_ended));
+    fn run(self) -> Result<(), NodeError> {
+        let result = self.runtime.block_on(drive(self.driver, self.arrivals, self.writer_ended));
         let ended = self.disk.map(JoinHandle::join);
         match result {
             Err(reason) => Err(NodeError::Stopped(reason)),
@@ -342,7 +341,11 @@ impl Ready {
 }
 
 /// The life of a node: its driver, and then the writes that are still under way, while HTTP answers that the node stops.
-async fn live(driver: Driver, arrivals: Arrivals, writer_ended: oneshot::Receiver<()>) -> Result<(), String> {
+async fn drive(
+    driver: Driver,
+    arrivals: Arrivals,
+    writer_ended: oneshot::Receiver<()>,
+) -> Result<(), String> {
     // A task, because tokio runs tasks in the order in which they became ready: after the sockets that woke it.
     let result = tokio::spawn(driver.run(arrivals)).await;
     // The driver's end has closed the writer's queue, so the writer ends when the queue is empty. A dropped sender means that
@@ -373,7 +376,6 @@ fn recovered_machine(
     }
 }
 
-/// The parts of a node.
 struct Parts {
     raft: Raft,
     machine: Machine,

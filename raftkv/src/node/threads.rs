@@ -114,6 +114,6 @@ pub(super) fn spawn<T: Send + 'static>(
 ) -> Result<JoinHandle<T>, NodeError> {
     std::thread::Builder::new()
         .name(name.into())
-        .spawn(work)
+        .spawn(Box::new(work) as Box<dyn FnOnce() -> T + Send>)
         .map_err(io_error(format!("start the thread {name}")))
 }

@@ -116,11 +116,10 @@ fn draw(written: u64, count: u32, seed: u64) -> Vec<(u64, u8)> {
     let mut places: Vec<(u64, u8)> = Vec::new();
     while places.len() < count.min(u32::try_from(written).unwrap_or(u32::MAX)) as usize {
         let place = (random.random_range(0..written), random.random_range(0..8));
-        if places.iter().all(|&(offset, _)| offset != place.0) {
-            places.push(place);
+        if let Err(position) = places.binary_search_by_key(&place.0, |&(offset, _)| offset) {
+            places.insert(position, place);
         }
     }
-    places.sort_unstable();
     places
 }
 
@@ -159,7 +158,7 @@ fn files(directory: &Path) -> Result<Vec<PathBuf>, EditError> {
             if is_directory { open.push(name) } else { found.push(name) }
         }
     }
-    found.sort();
+    found.sort_unstable();
     Ok(found)
 }
 
@@ -183,8 +182,9 @@ fn clear(directory: &Path) -> Result<(), EditError> {
 /// Copies all files and makes the copies durable. Returns their number.
 fn copy_files(from: &Path, to: &Path) -> Result<usize, EditError> {
     fs::create_dir_all(to).map_err(failed("create", to))?;
-    let mut files = files(from)?;
-    files.sort_by_key(|file| file.as_path() == Path::new(IDENTITY));
+    let (identity, mut files): (Vec<_>, Vec<_>) =
+        files(from)?.into_iter().partition(|file| file == Path::new(IDENTITY));
+    files.extend(identity);
     for file in &files {
         let (source, target) = (from.join(file), to.join(file));
         let parent = target.parent().unwrap_or(to);

@@ -78,12 +78,7 @@ impl RefusalFrame {
 pub enum FrameError {
     /// The length is impossible.
     #[error("a frame of {len} bytes, at most {max} are allowed")]
-    Length {
-        /// The length in the frame.
-        len: usize,
-        /// The limit.
-        max: usize,
-    },
+    Length { len: usize, max: usize },
     /// The checksum differs.
     #[error("the checksum of a frame is wrong")]
     Checksum,
@@ -122,7 +117,7 @@ pub fn decode<T: for<'de> Deserialize<'de>>(
     decode_under(&Rules::default(), bytes, max)
 }
 
-/// The same under other rules.
+/// Takes the first frame of `bytes` under these rules. See [`decode`].
 pub fn decode_under<T: for<'de> Deserialize<'de>>(
     rules: &Rules,
     bytes: &[u8],

@@ -22,6 +22,7 @@ use std::time::Duration;
 use super::{Backlog, Deliver, size};
 use crate::raft::io::NodeId;
 use crate::raft::message::{Ballot, GuestKind, Message};
+use crate::task;
 
 /// How many messages are held and recorded at most, and their bytes.
 const KEPT_MAX: usize = 4096;
@@ -29,17 +30,16 @@ const KEPT_BYTES_MAX: usize = 64 << 20;
 /// How many may be late at one time.
 const LATE_MAX: u64 = 4096;
 
-/// The type of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum MessageType {
     /// [`Message::RequestPreVote`].
     PreVote,
-    /// A [`Message::VoteReply`] to that.
+    /// A [`Message::VoteReply`] to such a request.
     PreVoteReply,
     /// [`Message::RequestVote`].
     RequestVote,
-    /// A [`Message::VoteReply`] to that.
+    /// A [`Message::VoteReply`] to such a request.
     VoteReply,
     /// [`Message::AppendEntries`] with entries.
     AppendEntries,
@@ -71,9 +71,7 @@ pub enum MessageType {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MessageSummary {
     pub kind: MessageType,
-    /// The sender.
     pub from: NodeId,
-    /// The term in it.
     pub term: u64,
     /// The first and the last index of the entries in it.
     pub entries: Option<(u64, u64)>,
@@ -141,13 +139,13 @@ pub enum GateOrder {
 pub struct Totals {
     /// Messages that were held.
     pub held: u64,
-    /// ... lost by a rule or an order.
+    /// Messages that a rule or an order lost.
     pub dropped: u64,
-    /// ... that arrived once more.
+    /// Messages that arrived once more.
     pub repeated: u64,
-    /// ... made late.
+    /// Messages that were delayed.
     pub delayed: u64,
-    /// ... lost because too much was held or late already, or passed without a record because too much was recorded.
+    /// Messages that were lost because too much was held or late already, or passed without a record because too much was recorded.
     pub overflowed: u64,
 }
 
@@ -162,7 +160,6 @@ pub struct GateState {
     pub late: u64,
     /// The rules that nobody has disarmed, over or not, and to how many messages each was done.
     pub rules: Vec<(GateRule, u64)>,
-    /// Counts.
     pub totals: Totals,
 }
 
@@ -175,11 +172,11 @@ struct Inner {
     backlog: Backlog,
     /// Whether there is any rule that is not over.
     armed: AtomicBool,
-    kept: Mutex<Kept>,
+    contents: Mutex<Contents>,
 }
 
 #[derive(Default)]
-struct Kept {
+struct Contents {
     rules: Vec<Armed>,
     held: VecDeque<(MessageSummary, Message)>,
     recorded: Vec<(MessageSummary, Message)>,
@@ -202,8 +199,7 @@ impl Armed {
     }
 }
 
-/// The decision about one message.
-enum Verdict {
+enum Decision {
     Pass,
     PassTwice,
     Gone,
@@ -214,7 +210,7 @@ impl Gate {
     /// An open gate; what passes it goes to `deliver` and is counted in `backlog`.
     pub fn new(deliver: Deliver, backlog: Backlog) -> Self {
         let armed = AtomicBool::new(false);
-        Self(Arc::new(Inner { deliver, backlog, armed, kept: Mutex::default() }))
+        Self(Arc::new(Inner { deliver, backlog, armed, contents: Mutex::default() }))
     }
 
     /// A message arrived. Returns false once nobody takes messages any more. Called within a runtime.
@@ -223,17 +219,17 @@ impl Gate {
         if !self.0.armed.load(Ordering::Relaxed) {
             return self.pass(from, message);
         }
-        let seen = MessageSummary::of(from, &message);
+        let summary = MessageSummary::of(from, &message);
         // Held until the message is delivered, so that nothing comes between what an order lets through together.
-        let mut kept = self.lock();
-        let judged = kept.judge(seen, &message);
-        self.publish(&kept);
-        match judged {
-            Verdict::Pass => self.pass(from, message),
-            Verdict::PassTwice => self.pass(from, message.clone()) && self.pass(from, message),
-            Verdict::Gone => true,
-            Verdict::Late(by) => {
-                drop(kept);
+        let mut contents = self.lock();
+        let decision = contents.judge(summary, &message);
+        self.publish(&contents);
+        match decision {
+            Decision::Pass => self.pass(from, message),
+            Decision::PassTwice => self.pass(from, message.clone()) && self.pass(from, message),
+            Decision::Gone => true,
+            Decision::Late(by) => {
+                drop(contents);
                 self.pass_later(from, message, by);
                 true
             }
@@ -243,54 +239,56 @@ impl Gate {
     /// Does what it is told. Returns how many messages, or rules, it concerned; `Err` if there were none, and nothing was
     /// done. All that is held may be nothing; a number of held messages has to be there.
     pub fn order(&self, order: GateOrder) -> Result<u64, String> {
-        let mut kept = self.lock();
+        let mut contents = self.lock();
         let concerned = match order {
             GateOrder::Arm(rule) => {
                 tracing::info!("gate: {rule:?}");
-                kept.rules.push(Armed { rule, hits: 0, done: 0 });
+                contents.rules.push(Armed { rule, hits: 0, done: 0 });
                 1
             }
             GateOrder::Disarm(filter) => {
-                let before = kept.rules.len();
-                kept.rules.retain(|armed| filter.as_ref().is_some_and(|filter| armed.rule.filter != *filter));
-                some((before - kept.rules.len()) as u64, "rule has this filter")?
+                let before = contents.rules.len();
+                contents
+                    .rules
+                    .retain(|armed| filter.as_ref().is_some_and(|filter| armed.rule.filter != *filter));
+                some((before - contents.rules.len()) as u64, "rule has this filter")?
             }
             GateOrder::Release(filter, count) => {
-                let released = counted(kept.take(&filter, count), count)?;
-                released.iter().for_each(|(seen, message)| kept.record(*seen, message));
+                let released = counted(contents.take(&filter, count), count)?;
+                released.iter().for_each(|(summary, message)| contents.record(*summary, message));
                 self.pass_all(released)
             }
             GateOrder::Discard(filter, count) => {
-                let lost = counted(kept.take(&filter, count), count)?.len() as u64;
-                kept.totals.dropped += lost;
+                let lost = counted(contents.take(&filter, count), count)?.len() as u64;
+                contents.totals.dropped += lost;
                 lost
             }
             GateOrder::Replay(filter, count) => {
-                let again = some_of(kept.copies(&filter, count), "recorded message matches")?;
-                kept.totals.repeated += again.len() as u64;
+                let again = some_of(contents.copies(&filter, count), "recorded message matches")?;
+                contents.totals.repeated += again.len() as u64;
                 self.pass_all(again)
             }
             GateOrder::Clear => {
-                kept.rules.clear();
-                kept.recorded.clear();
-                let released = kept.take(&GateFilter::default(), None);
-                kept.bytes = 0;
+                contents.rules.clear();
+                contents.recorded.clear();
+                let released = contents.take(&GateFilter::default(), None);
+                contents.bytes = 0;
                 self.pass_all(released)
             }
         };
-        self.publish(&kept);
+        self.publish(&contents);
         Ok(concerned)
     }
 
     /// The state and the counters of the gate.
     pub fn state(&self) -> GateState {
-        let kept = self.lock();
+        let contents = self.lock();
         GateState {
-            held: kept.held.iter().map(|(seen, _)| *seen).collect(),
-            recorded: kept.recorded.iter().map(|(seen, _)| *seen).collect(),
-            late: kept.late,
-            rules: kept.rules.iter().map(|armed| (armed.rule.clone(), armed.done)).collect(),
-            totals: kept.totals,
+            held: contents.held.iter().map(|(summary, _)| *summary).collect(),
+            recorded: contents.recorded.iter().map(|(summary, _)| *summary).collect(),
+            late: contents.late,
+            rules: contents.rules.iter().map(|armed| (armed.rule.clone(), armed.done)).collect(),
+            totals: contents.totals,
         }
     }
 
@@ -301,29 +299,29 @@ impl Gate {
 
     fn pass_all(&self, messages: Vec<(MessageSummary, Message)>) -> u64 {
         let count = messages.len() as u64;
-        for (seen, message) in messages {
-            self.pass(seen.from, message);
+        for (summary, message) in messages {
+            self.pass(summary.from, message);
         }
         count
     }
 
     fn pass_later(&self, from: NodeId, message: Message, by: Duration) {
         let gate = self.clone();
-        tokio::spawn(async move {
+        task::spawn(async move {
             tokio::time::sleep(by).await;
-            let mut kept = gate.lock();
-            kept.late -= 1;
+            let mut contents = gate.lock();
+            contents.late -= 1;
             gate.pass(from, message);
         });
     }
 
-    fn publish(&self, kept: &Kept) {
-        self.0.armed.store(kept.rules.iter().any(Armed::is_in_force), Ordering::Relaxed);
+    fn publish(&self, contents: &Contents) {
+        self.0.armed.store(contents.rules.iter().any(Armed::is_in_force), Ordering::Relaxed);
     }
 
-    fn lock(&self) -> MutexGuard<'_, Kept> {
+    fn lock(&self) -> MutexGuard<'_, Contents> {
         // Nothing panics half-way through a change.
-        self.0.kept.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.contents.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -346,68 +344,68 @@ fn counted<T>(held: Vec<T>, count: Option<u64>) -> Result<Vec<T>, String> {
     if count.is_none() { Ok(held) } else { some_of(held, "held message matches") }
 }
 
-impl Kept {
-    fn judge(&mut self, seen: MessageSummary, message: &Message) -> Verdict {
-        let decides = |armed: &&mut Armed| armed.is_in_force() && armed.rule.filter.matches(&seen);
-        let Some(armed) = self.rules.iter_mut().find(decides) else { return Verdict::Pass };
+impl Contents {
+    fn judge(&mut self, summary: MessageSummary, message: &Message) -> Decision {
+        let decides = |armed: &&mut Armed| armed.is_in_force() && armed.rule.filter.matches(&summary);
+        let Some(armed) = self.rules.iter_mut().find(decides) else { return Decision::Pass };
         armed.hits += 1;
         let (hit, rule) = (armed.hits, armed.rule.clone());
         if hit <= rule.skip {
-            return Verdict::Pass;
+            return Decision::Pass;
         }
         // Of the same messages in the same order it is always the same ones.
         let is_meant = mixed(hit) % 1_000_000 < u64::from(rule.share_ppm);
         armed.done += u64::from(is_meant);
         if !is_meant {
-            return Verdict::Pass;
+            return Decision::Pass;
         }
         match rule.action {
-            GateAction::Hold => self.hold(seen, message),
+            GateAction::Hold => self.hold(summary, message),
             GateAction::Drop => {
                 self.totals.dropped += 1;
-                Verdict::Gone
+                Decision::Gone
             }
             GateAction::Duplicate => {
                 self.totals.repeated += 1;
-                Verdict::PassTwice
+                Decision::PassTwice
             }
             GateAction::Delay(by) => self.delay(by),
             GateAction::Record => {
-                self.record(seen, message);
-                Verdict::Pass
+                self.record(summary, message);
+                Decision::Pass
             }
         }
     }
 
-    fn hold(&mut self, seen: MessageSummary, message: &Message) -> Verdict {
+    fn hold(&mut self, summary: MessageSummary, message: &Message) -> Decision {
         if self.has_room_for(message) {
             self.bytes += size(message);
             self.totals.held += 1;
-            self.held.push_back((seen, message.clone()));
+            self.held.push_back((summary, message.clone()));
         } else {
             // As in a buffer of a router that is full.
             self.totals.overflowed += 1;
         }
-        Verdict::Gone
+        Decision::Gone
     }
 
-    fn record(&mut self, seen: MessageSummary, message: &Message) {
+    fn record(&mut self, summary: MessageSummary, message: &Message) {
         if self.has_room_for(message) {
             self.bytes += size(message);
-            self.recorded.push((seen, message.clone()));
+            self.recorded.push((summary, message.clone()));
         } else {
             self.totals.overflowed += 1;
         }
     }
 
-    fn delay(&mut self, by: Duration) -> Verdict {
+    fn delay(&mut self, by: Duration) -> Decision {
         if self.late >= LATE_MAX {
             self.totals.overflowed += 1;
-            return Verdict::Gone;
+            return Decision::Gone;
         }
         self.late += 1;
         self.totals.delayed += 1;
-        Verdict::Late(by)
+        Decision::Late(by)
     }
 
     fn has_room_for(&self, message: &Message) -> bool {
@@ -418,13 +416,13 @@ impl Kept {
     fn take(&mut self, filter: &GateFilter, count: Option<u64>) -> Vec<(MessageSummary, Message)> {
         let mut left = count.unwrap_or(u64::MAX);
         let (mut taken, mut stay) = (Vec::new(), VecDeque::new());
-        for (seen, message) in std::mem::take(&mut self.held) {
-            if left > 0 && filter.matches(&seen) {
+        for (summary, message) in std::mem::take(&mut self.held) {
+            if left > 0 && filter.matches(&summary) {
                 left -= 1;
                 self.bytes -= size(&message);
-                taken.push((seen, message));
+                taken.push((summary, message));
             } else {
-                stay.push_back((seen, message));
+                stay.push_back((summary, message));
             }
         }
         self.held = stay;
@@ -434,7 +432,7 @@ impl Kept {
     /// Copies the first so many recorded messages that match.
     fn copies(&self, filter: &GateFilter, count: Option<u64>) -> Vec<(MessageSummary, Message)> {
         let count = count.map_or(usize::MAX, |count| usize::try_from(count).unwrap_or(usize::MAX));
-        self.recorded.iter().filter(|(seen, _)| filter.matches(seen)).take(count).cloned().collect()
+        self.recorded.iter().filter(|(summary, _)| filter.matches(summary)).take(count).cloned().collect()
     }
 }
 
@@ -447,17 +445,16 @@ fn mixed(number: u64) -> u64 {
 }
 
 impl GateFilter {
-    fn matches(&self, seen: &MessageSummary) -> bool {
-        let holds = |index: u64| seen.entries.is_some_and(|(first, last)| (first..=last).contains(&index));
-        (self.kinds.is_empty() || self.kinds.contains(&seen.kind))
-            && self.from.is_none_or(|from| from == seen.from)
-            && self.term.is_none_or(|term| term == seen.term)
+    fn matches(&self, summary: &MessageSummary) -> bool {
+        let holds = |index: u64| summary.entries.is_some_and(|(first, last)| (first..=last).contains(&index));
+        (self.kinds.is_empty() || self.kinds.contains(&summary.kind))
+            && self.from.is_none_or(|from| from == summary.from)
+            && self.term.is_none_or(|term| term == summary.term)
             && self.index.is_none_or(holds)
     }
 }
 
 impl MessageSummary {
-    /// The summary of this message.
     pub fn of(from: NodeId, message: &Message) -> Self {
         let kind = match message {
             Message::RequestPreVote(_) => MessageType::PreVote,

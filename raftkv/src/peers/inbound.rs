@@ -24,6 +24,7 @@ use crate::datadir::same_cluster;
 use crate::raft::io::NodeId;
 use crate::raft::message::Message;
 use crate::raft::rules::Rules;
+use crate::task;
 
 /// How long a connection may take to say who it is.
 const HELLO_TIMEOUT: Duration = Duration::from_secs(5);
@@ -38,9 +39,9 @@ const SPARE_CONNECTIONS: usize = 32;
 type Current = Arc<Mutex<HashMap<NodeId, AbortHandle>>>;
 
 /// Accepts connections, for ever.
-pub(super) async fn run(listener: TcpListener, known: Outbox, gate: Gate, backlog: Backlog) {
-    let slots = Arc::new(Semaphore::new(known.config.others.len() + SPARE_CONNECTIONS));
-    let receiver = Receiver { known, gate, backlog, current: Current::default() };
+pub(super) async fn run(listener: TcpListener, outbox: Outbox, gate: Gate, backlog: Backlog) {
+    let slots = Arc::new(Semaphore::new(outbox.config.others.len() + SPARE_CONNECTIONS));
+    let receiver = Receiver { outbox, gate, backlog, current: Current::default() };
     loop {
         let (stream, address) = match listener.accept().await {
             Ok(accepted) => accepted,
@@ -56,7 +57,7 @@ pub(super) async fn run(listener: TcpListener, known: Outbox, gate: Gate, backlo
             continue;
         };
         let receiver = receiver.clone();
-        tokio::spawn(async move {
+        task::spawn(async move {
             if let Err(error) = receiver.connection(stream).await {
                 tracing::warn!("peers: closed the connection from {address}: {error}");
             }
@@ -73,12 +74,12 @@ enum Closed {
     #[error("it did not send its name")]
     Silent,
     #[error("{0}")]
-    Stranger(String),
+    Refused(String),
 }
 
 #[derive(Clone)]
 struct Receiver {
-    known: Outbox,
+    outbox: Outbox,
     gate: Gate,
     backlog: Backlog,
     current: Current,
@@ -87,7 +88,7 @@ struct Receiver {
 impl Receiver {
     /// Serves one connection. An end or a failure of the network is not an error.
     async fn connection(&self, stream: TcpStream) -> Result<(), Closed> {
-        let rules = self.known.config.rules.clone();
+        let rules = self.outbox.config.rules.clone();
         let comes_from = stream.peer_addr();
         let mut reader = Reader { stream, rules, buffer: Vec::new(), used: 0 };
         let hello = match timeout(HELLO_TIMEOUT, reader.hello()).await {
@@ -100,19 +101,19 @@ impl Receiver {
             Err(_) => return Err(Closed::Silent),
         };
         if let Err(reason) = self.check(&hello) {
-            return Err(reader.refuse(&reason, Closed::Stranger(reason.clone())).await);
+            return Err(reader.refuse(&reason, Closed::Refused(reason.clone())).await);
         }
         self.is_member(&mut reader, hello.from).await?;
         if let Err(reason) = self.recognise(&hello).await {
-            let closed = Closed::Stranger(format!("{} is not who it was", hello.from));
+            let closed = Closed::Refused(format!("{} is not who it was", hello.from));
             return Err(reader.refuse(&reason, closed).await);
         }
         let from = hello.from;
         if let Ok(comes_from) = comes_from
-            && !self.known.knows(from)
+            && !self.outbox.knows(from)
         {
             // Where to answer. Its address in the configuration counts as soon as this node has that.
-            self.known.know(from, reachable(hello.at, comes_from));
+            self.outbox.know(from, reachable(hello.at, comes_from));
         }
         let receiver = self.clone();
         let reading = tokio::spawn(async move { receiver.messages(reader, from).await });
@@ -129,7 +130,7 @@ impl Receiver {
 
     /// Whether the other side is a member of this cluster that means this node.
     fn check(&self, hello: &Hello) -> Result<(), String> {
-        let config = &self.known.config;
+        let config = &self.outbox.config;
         if !same_cluster(&config.rules, &hello.cluster, &config.cluster) {
             return Err(format!(
                 "it belongs to cluster `{}`, this node to `{}`",
@@ -145,20 +146,20 @@ impl Receiver {
     /// Whether `node` is a member, as far as this node knows or can tell. One that is to join comes before it is added, again and
     /// again, and is silent; it is not remembered, so that it may still begin anew. A node that speaks does so as a member.
     async fn is_member(&self, reader: &mut Reader, node: NodeId) -> Result<(), Closed> {
-        if self.known.knows(node) {
+        if self.outbox.knows(node) {
             return Ok(());
         }
         let speaks = timeout(REFUSAL_PAUSE, reader.has_next::<Message>(FRAME_MAX)).await;
-        if speaks.unwrap_or(Ok(false))? || self.known.knows(node) {
+        if speaks.unwrap_or(Ok(false))? || self.outbox.knows(node) {
             return Ok(());
         }
-        Err(Closed::Stranger(format!("{node} is not a member and has nothing to say")))
+        Err(Closed::Refused(format!("{node} is not a member and has nothing to say")))
     }
 
     /// Whether the other side is the member that this node knows under that name; if not, why.
     async fn recognise(&self, hello: &Hello) -> Result<(), String> {
         let (node, incarnation) = (hello.from, hello.incarnation.clone());
-        let known_peers = self.known.config.known_peers.clone();
+        let known_peers = self.outbox.config.known_peers.clone();
         match known_peers.judge(node, &incarnation) {
             PeerAdmission::Known => Ok(()),
             PeerAdmission::New => {
@@ -169,7 +170,7 @@ impl Receiver {
                     tracing::warn!(
                         "peers: the disk has no room to remember {node}, a restart would forget it"
                     );
-                    tokio::spawn(write_when_there_is_room(known));
+                    task::spawn(write_when_there_is_room(known));
                 }
                 Ok(())
             }

@@ -73,7 +73,7 @@ pub(super) enum IncarnationStore {
 }
 
 impl KnownPeers {
-    /// Those that are kept in this file.
+    /// Reads the peers that are kept in this file.
     pub fn open(rules: &Rules, path: PathBuf) -> Result<Self, DataDirError> {
         let known = match fs::read(&path) {
             Ok(text) => serde_json::from_slice(&text).map_err(|error| DataDirError::Damaged {

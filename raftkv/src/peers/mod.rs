@@ -24,12 +24,14 @@ use std::net::{SocketAddr, TcpListener};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 
+use rustc_hash::FxHashMap;
 use tokio::sync::Notify;
 use tokio::task::AbortHandle;
 
 use crate::raft::io::NodeId;
 use crate::raft::message::Message;
 use crate::raft::rules::Rules;
+use crate::task;
 use gate::Gate;
 use known::{Incarnation, KnownPeers};
 
@@ -51,7 +53,6 @@ pub struct PeersConfig {
     pub incarnation: Incarnation,
     /// The earlier identities of the peers.
     pub known_peers: KnownPeers,
-    /// The rules of this node.
     pub rules: Rules,
 }
 
@@ -84,7 +85,7 @@ impl Peers {
         }
         let backlog = Backlog::default();
         let gate = Gate::new(deliver, backlog.clone());
-        tokio::spawn(inbound::run(listener, outbox.clone(), gate.clone(), backlog.clone()));
+        task::spawn(inbound::run(listener, outbox.clone(), gate.clone(), backlog.clone()));
         Ok(Self { outbox, backlog, gate })
     }
 
@@ -132,7 +133,7 @@ pub struct Outbox {
     config: Arc<PeersConfig>,
     /// One for each node that was ever known to be a member, or spoke as one. Who was removed stays here, since it may still
     /// ask.
-    queues: Arc<Mutex<BTreeMap<NodeId, Arc<Queue>>>>,
+    queues: Arc<Mutex<FxHashMap<NodeId, Arc<Queue>>>>,
 }
 
 impl Outbox {
@@ -161,8 +162,8 @@ impl Outbox {
             incarnation: self.config.incarnation.clone(),
         };
         queues.insert(id, queue.clone());
-        let task = tokio::spawn(outbound::run(address, hello, queue.clone()));
-        queue.is_emptied_by(address, task.abort_handle());
+        let sending = task::spawn(outbound::run(address, hello, queue.clone()));
+        queue.set_sender(address, sending.abort_handle());
     }
 
     /// Whether there is a way to this node.
@@ -170,7 +171,7 @@ impl Outbox {
         self.lock().contains_key(&id)
     }
 
-    fn lock(&self) -> std::sync::MutexGuard<'_, BTreeMap<NodeId, Arc<Queue>>> {
+    fn lock(&self) -> std::sync::MutexGuard<'_, FxHashMap<NodeId, Arc<Queue>>> {
         self.queues.lock().unwrap_or_else(|poisoned| poisoned.into_inner())
     }
 }
@@ -178,7 +179,7 @@ impl Outbox {
 /// The messages that wait for one peer.
 #[derive(Debug, Default)]
 struct Queue {
-    patience: QueueLimit,
+    limit: QueueLimit,
     waiting: Mutex<Waiting>,
     wake: Notify,
 }
@@ -189,7 +190,7 @@ struct Waiting {
     bytes: usize,
     connected: Connected,
     /// Where they go, and the task that carries them.
-    carrier: Option<(SocketAddr, AbortHandle)>,
+    sender: Option<(SocketAddr, AbortHandle)>,
 }
 
 /// Whether anything takes messages out of a queue.
@@ -207,15 +208,15 @@ impl Queue {
     /// Messages that are kept for a connection that is not there: the last ones, for a first contact without delay.
     const OFFLINE_MAX: usize = 16;
 
-    fn new(patience: QueueLimit) -> Self {
-        Self { patience, ..Self::default() }
+    fn new(limit: QueueLimit) -> Self {
+        Self { limit, ..Self::default() }
     }
 
     fn push(&self, message: Message) {
         let mut waiting = self.lock();
         waiting.bytes += size(&message);
         waiting.messages.push_back(message);
-        let (messages_max, bytes_max) = match (waiting.connected, self.patience) {
+        let (messages_max, bytes_max) = match (waiting.connected, self.limit) {
             (Connected::Yes, QueueLimit::Bounded) => (Self::MESSAGES_MAX, Self::BYTES_MAX),
             (Connected::Yes, QueueLimit::Endless) => (usize::MAX, usize::MAX),
             (Connected::No, _) => (Self::OFFLINE_MAX, Self::BYTES_MAX),
@@ -252,14 +253,14 @@ impl Queue {
 
     /// Whether what waits goes to this address.
     fn is_for(&self, address: SocketAddr) -> bool {
-        self.lock().carrier.as_ref().is_some_and(|(known, _)| *known == address)
+        self.lock().sender.as_ref().is_some_and(|(known, _)| *known == address)
     }
 
     /// From now on this task sends the waiting messages to this address. The previous task is stopped.
-    fn is_emptied_by(&self, address: SocketAddr, task: AbortHandle) {
+    fn set_sender(&self, address: SocketAddr, task: AbortHandle) {
         let mut waiting = self.lock();
         waiting.connected = Connected::No;
-        if let Some((_, before)) = waiting.carrier.replace((address, task)) {
+        if let Some((_, before)) = waiting.sender.replace((address, task)) {
             before.abort();
         }
     }

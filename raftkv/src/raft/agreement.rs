@@ -131,7 +131,7 @@ impl Raft {
         };
         self.trace(EventKind::State(question.index, own));
         if question.is_agreed && own != question.hash {
-            self.stop_because_different(question.index, own, question.hash);
+            self.halt_as_diverged(question.index, own, question.hash);
             return;
         }
         let reply = StateHashReply { term: self.term, index: question.index, hash: own };
@@ -164,11 +164,11 @@ impl Raft {
             .map(|(_, hash)| *hash)
             .find(|hash| self.voters_with(*hash) >= self.majority_of_states());
         if let Some(hash) = outvoted {
-            self.stop_because_different(index, own, hash);
+            self.halt_as_diverged(index, own, hash);
         }
     }
 
-    fn stop_because_different(&mut self, index: u64, own: u64, others: u64) {
+    fn halt_as_diverged(&mut self, index: u64, own: u64, others: u64) {
         self.out.halt = Some(format!(
             "this replica has diverged and must not serve. After entry {index}, its state has the hash {own:016x}, and a \
              majority has {others:016x}. Keep its data directory, so that you can look for the reason. Then remove the \

@@ -28,13 +28,13 @@ const ROUNDS_MAX: u32 = 10;
 /// A learner that has not answered for so many of the longest election timeouts is given up.
 const SILENT_TIMEOUTS_MAX: u64 = 10;
 
-/// So is one that answers and has got no further for so many: its disk is full, or a snapshot does not arrive whole. Other
+/// A learner that answers and gets no further for so many is given up too: its disk is full, or a snapshot does not arrive whole. Other
 /// changes wait meanwhile, also the one that would remove it. It takes a while to verify a large snapshot.
 const STUCK_TIMEOUTS_MAX: u64 = 100;
 
 /// A learner on its way to the end of the log. A round copies what the leader had when the round began.
 #[derive(Clone, Copy, Debug)]
-struct Trial {
+struct CatchUp {
     round: u32,
     target: u64,
     began: Micros,
@@ -50,7 +50,7 @@ struct Ongoing {
     change: MembershipChange,
     /// The last entry that it made.
     index: Option<u64>,
-    trials: BTreeMap<NodeId, Trial>,
+    catch_ups: BTreeMap<NodeId, CatchUp>,
 }
 
 /// The orders of a leader, in the order of their arrival.
@@ -72,7 +72,6 @@ impl Changes {
     }
 }
 
-/// The next step of an order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Next {
     /// The latest configuration is what was ordered.
@@ -107,7 +106,7 @@ impl MembershipChange {
     }
 
     /// Why it makes no sense under `latest`, if it does not.
-    fn objection(&self, latest: &Configuration) -> Option<String> {
+    fn invalid_because(&self, latest: &Configuration) -> Option<String> {
         match self {
             MembershipChange::Add { node, .. } if latest.voters().contains(node) => {
                 Some(format!("{node} is a voter already"))
@@ -142,7 +141,7 @@ impl Raft {
             // The progress of a learner during an earlier order does not show that it can keep up now.
             leading.keeps_up.clear();
         }
-        let mut ongoing = Ongoing { request, change, index: None, trials: BTreeMap::new() };
+        let mut ongoing = Ongoing { request, change, index: None, catch_ups: BTreeMap::new() };
         if let Err(reason) = self.take_next_step(now, &mut ongoing) {
             self.out.ordered.push((request, OrderOutcome::Refused(reason)));
             return;
@@ -159,8 +158,8 @@ impl Raft {
                 .map_or("no leader is known".to_owned(), |leader| format!("{leader} leads")));
         };
         let (_, latest) = self.configurations.latest();
-        if let Some(objection) = change.objection(latest) {
-            return Err(objection);
+        if let Some(invalid_because) = change.invalid_because(latest) {
+            return Err(invalid_because);
         }
         if matches!(change, MembershipChange::Add { part: MemberKind::Witness, .. })
             && self.witness() == Witness::None
@@ -183,7 +182,7 @@ impl Raft {
         // commit what the first two do not know, and these elect as long as they know of three voters.
         let sizes = self.quorum_sizes();
         let meet = |one: &Configuration, other: &Configuration| one.is_coherent_with(other, sizes);
-        let all_meet = match self.way() {
+        let all_meet = match self.change_method() {
             Membership::Direct => true,
             // Each half decides by quorums of its own.
             Membership::Joint => meet(goal, goal),
@@ -287,7 +286,7 @@ impl Raft {
     fn take_next_step(&mut self, now: Micros, ongoing: &mut Ongoing) -> Result<(), String> {
         if let Next::Wait(learners) = self.next_step(&ongoing.change) {
             for learner in learners {
-                self.give_a_round(now, learner, ongoing)?;
+                self.check_catch_up(now, learner, ongoing)?;
             }
         }
         if let Next::Append(configuration) = self.next_step(&ongoing.change) {
@@ -296,7 +295,7 @@ impl Raft {
         Ok(())
     }
 
-    fn way(&self) -> Membership {
+    fn change_method(&self) -> Membership {
         // Correct rule: "any approach where servers switch directly from the old configuration to the new configuration
         // is unsafe" (section 6 of the paper), because for a while there are majorities of both.
         self.rules.membership.membership
@@ -308,14 +307,14 @@ impl Raft {
         if goal == latest {
             return Next::Nothing;
         }
-        let way = self.way();
+        let way = self.change_method();
         if way == Membership::Direct {
             return Next::Append(goal.clone());
         }
         let new: Vec<NodeId> =
             goal.voters().iter().copied().filter(|node| !latest.voters().contains(node)).collect();
-        let strangers = new.iter().filter(|&&node| !latest.contains(node));
-        let with_learners = strangers.fold(merged(latest, goal), |known, &node| known.with_learner(node));
+        let non_members = new.iter().filter(|&&node| !latest.contains(node));
+        let with_learners = non_members.fold(merged(latest, goal), |known, &node| known.with_learner(node));
         let has_new_learners = with_learners.learners() != latest.learners();
         // Correct rule: a new server joins "as a non-voting member" until it has caught up (thesis, section
         // 4.2.1). Before that it makes the majority larger and cannot help to reach it.
@@ -353,35 +352,35 @@ impl Raft {
     }
 
     /// Sees how far a learner is. Its round ends when it has what the leader had at the beginning.
-    fn give_a_round(&mut self, now: Micros, learner: NodeId, ongoing: &mut Ongoing) -> Result<(), String> {
+    fn check_catch_up(&mut self, now: Micros, learner: NodeId, ongoing: &mut Ongoing) -> Result<(), String> {
         let (timeout, last_index) = (self.election_timeout.range, self.log.last_index());
         let Some(leading) = &mut self.leading else { return Ok(()) };
         let Some(progress) = leading.progress.get(&learner) else { return Ok(()) };
         let reached = progress.reached();
-        let first = Trial { round: 1, target: last_index, began: now, reached, moved: now };
-        let trial = ongoing.trials.entry(learner).or_insert(first);
-        if reached > trial.reached {
-            (trial.reached, trial.moved) = (reached, now);
+        let first = CatchUp { round: 1, target: last_index, began: now, reached, moved: now };
+        let catch_up = ongoing.catch_ups.entry(learner).or_insert(first);
+        if reached > catch_up.reached {
+            (catch_up.reached, catch_up.moved) = (reached, now);
         }
         if now.millis_since(progress.heard) > SILENT_TIMEOUTS_MAX * timeout.max {
             return Err(format!("{learner} does not answer; it stays a learner: start it, or remove it"));
         }
-        if progress.match_index < trial.target {
-            if now.millis_since(trial.moved) > STUCK_TIMEOUTS_MAX * timeout.max {
+        if progress.match_index < catch_up.target {
+            if now.millis_since(catch_up.moved) > STUCK_TIMEOUTS_MAX * timeout.max {
                 return Err(format!(
                     "{learner} gets no further; it stays a learner: look at its disk, or remove it"
                 ));
             }
             return Ok(());
         }
-        if now.millis_since(trial.began) < timeout.min {
+        if now.millis_since(catch_up.began) < timeout.min {
             leading.keeps_up.insert(learner);
             return Ok(());
         }
-        if trial.round == ROUNDS_MAX {
+        if catch_up.round == ROUNDS_MAX {
             return Err(format!("{learner} has not caught up in {ROUNDS_MAX} rounds; it stays a learner"));
         }
-        *trial = Trial { round: trial.round + 1, target: last_index, began: now, ..*trial };
+        *catch_up = CatchUp { round: catch_up.round + 1, target: last_index, began: now, ..*catch_up };
         Ok(())
     }
 

@@ -86,7 +86,7 @@ impl Raft {
 
     /// Hands out what is to be applied, with the requests that it answers.
     pub(super) fn hand_out_committed(&mut self) {
-        let keeping = self.keeping();
+        let retention = self.retention();
         let entries = self.log.range(self.applied + 1, self.may_be_applied());
         let entries = &entries[..entries.len().min(self.apply_max)];
         if let Some(last) = entries.last() {
@@ -96,7 +96,7 @@ impl Raft {
             }
         }
         self.out.commit = self.commit;
-        if keeping != EntryRetention::Everything {
+        if retention != EntryRetention::Everything {
             return;
         }
         self.hand_out_applied();

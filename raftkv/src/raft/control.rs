@@ -9,7 +9,6 @@ use super::trace::Role;
 
 pub use super::timeout::Timer;
 
-/// An order of an operator.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum AdminCommand {
     /// Start an election now, whatever the timers say.
@@ -48,7 +47,6 @@ pub enum MembershipChange {
 /// The wanted role of a member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MemberKind {
-    /// It counts.
     Voter,
     /// It gets the log and does not count.
     Learner,

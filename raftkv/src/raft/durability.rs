@@ -22,7 +22,7 @@ struct InFlight {
     /// The last index of the log once this is durable, lowered by later truncations.
     last_index: u64,
     hard_state: Option<HardState>,
-    /// The size of its entries.
+    /// The size of the entries in this write.
     bytes: usize,
 }
 
@@ -31,7 +31,7 @@ struct InFlight {
 pub(super) struct RequiredOnDisk {
     /// The term and vote that a crash must leave.
     pub(super) hard_state: HardState,
-    /// The term and vote that are only written. The same, if nothing may be forgotten.
+    /// The term and vote that are only written. They equal `hard_state` if nothing may be forgotten.
     pub(super) cached: HardState,
     /// The commit index, if it is kept.
     pub(super) commit: Option<u64>,

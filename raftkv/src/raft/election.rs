@@ -21,7 +21,7 @@ use super::rules::{
 use super::trace::{EventKind, Role, VoteEvent};
 use super::{Raft, recovery};
 
-/// The votes of one election or rehearsal.
+/// The votes of one election or pre-vote.
 #[derive(Clone, Debug, Default)]
 pub(super) struct VoteTally {
     /// How often each voter granted.
@@ -108,7 +108,7 @@ impl Raft {
                 self.start_election(now, occasion)
             }
             (CampaignReason::Timeout, PreVote::LogOnly | PreVote::Full | PreVote::StrictGt) => {
-                self.start_rehearsal(now);
+                self.start_pre_vote(now);
             }
         }
     }
@@ -125,7 +125,7 @@ impl Raft {
         self.rules.vote.pre_vote
     }
 
-    fn start_rehearsal(&mut self, now: Micros) {
+    fn start_pre_vote(&mut self, now: Micros) {
         let Some(term) = self.term.checked_add(1) else { return };
         self.change_role(Role::PreCandidate);
         self.tally = VoteTally::default();
@@ -210,7 +210,7 @@ impl Raft {
         // The term of the request may have come before it, with another message: stickiness then has nothing to keep the node
         // in any more, and its promise to the leader still holds.
         let is_ignored = match request.term.cmp(&self.term) {
-            Ordering::Greater => self.is_loyal(now),
+            Ordering::Greater => self.keeps_to_leader(now),
             Ordering::Equal => self.is_bound(now),
             Ordering::Less => false,
         };
@@ -263,7 +263,7 @@ impl Raft {
     }
 
     /// Whether this node keeps to its leader and ignores candidates.
-    fn is_loyal(&self, now: Micros) -> bool {
+    fn keeps_to_leader(&self, now: Micros) -> bool {
         self.is_sticky() && self.hears_a_leader(now) || self.is_bound(now)
     }
 
@@ -484,7 +484,7 @@ impl Raft {
         self.reset_vote_on(VoteReset::LeaderHeard);
         self.promise(now);
         self.end_transfer_with(leader);
-        self.forget_courtesy(now, leader);
+        self.reset_priority_state(now, leader);
         self.election_due = now.plus_millis(self.election_timeout.drawn);
     }
 

@@ -58,7 +58,7 @@ impl Raft {
         self.answer_append(from, AppendOutcome::Matched(last_new));
     }
 
-    /// The same message without the entries before this log's base, if there are any: a snapshot of applied entries
+    /// The message without the entries before this log's base, if there are any: a snapshot of applied entries
     /// covers them, so they are committed, and the leader of a current term has the same (leader completeness).
     fn without_what_the_base_covers(&self, append: &AppendEntries) -> Option<AppendEntries> {
         let base = self.log.base();

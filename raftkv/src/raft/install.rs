@@ -32,7 +32,7 @@ const PATIENCE_MS: u64 = 200;
 const SILENT_TIMEOUTS_MAX: u64 = 100;
 
 /// The pause after a snapshot that arrived in vain begins with [`PATIENCE_MS`] and doubles so often: up to 6.4 s.
-const SETBACK_DOUBLINGS_MAX: u32 = 5;
+const FAILURE_DOUBLINGS_MAX: u32 = 5;
 
 /// A snapshot on its way to a follower.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -122,7 +122,7 @@ pub(super) struct FailedInstalls {
 impl FailedInstalls {
     fn add(&mut self, now: Micros) {
         self.pause_until = Some(now.plus_millis(PATIENCE_MS << self.count));
-        self.count = (self.count + 1).min(SETBACK_DOUBLINGS_MAX);
+        self.count = (self.count + 1).min(FAILURE_DOUBLINGS_MAX);
     }
 
     fn pause_lasts(&self, now: Micros) -> bool {
@@ -140,7 +140,7 @@ impl Raft {
         };
         // Until the follower has it, it is sent nothing else. Without a snapshot, which only weakened rules bring about,
         // it is asked again after the next heartbeat.
-        progress.feeding = ReplicationMode::Probe(ProbeState::Sent);
+        progress.mode = ReplicationMode::Probe(ProbeState::Sent);
         progress.inflight = Default::default();
         progress.sending = latest.map(|meta| Sending::of(meta, now, Entries::Wait));
     }
@@ -181,7 +181,7 @@ impl Raft {
         let transfers = leading.progress.values_mut().filter(|progress| progress.sending.is_some());
         for progress in transfers.filter(|progress| now.millis_since(progress.heard) > election_timeout) {
             progress.sending = None;
-            progress.feeding = ReplicationMode::Probe(ProbeState::Sent);
+            progress.mode = ReplicationMode::Probe(ProbeState::Sent);
         }
     }
 
@@ -226,7 +226,7 @@ impl Raft {
         if progress.sending.is_some_and(|transfer| transfer.id == id) {
             // The next heartbeat begins again with the latest snapshot.
             progress.sending = None;
-            progress.feeding = ReplicationMode::Probe(ProbeState::Sent);
+            progress.mode = ReplicationMode::Probe(ProbeState::Sent);
         }
     }
 }
@@ -239,8 +239,8 @@ impl Progress {
     /// The follower has everything up to `index`, and the log goes on after it.
     fn has_snapshot(&mut self, now: Micros, index: u64) {
         self.matched(now, index);
-        if self.sending.is_none() && self.feeding == ReplicationMode::Probe(ProbeState::Sent) {
-            self.feeding = ReplicationMode::Probe(ProbeState::Ready);
+        if self.sending.is_none() && self.mode == ReplicationMode::Probe(ProbeState::Sent) {
+            self.mode = ReplicationMode::Probe(ProbeState::Ready);
         }
     }
 }
@@ -262,7 +262,7 @@ impl Raft {
         self.heard_leader(now, from);
         if self.is_covered(part.id.last.index) && !self.needs_state_up_to(part.id.last.index) {
             self.vouch_for_snapshot(from, part.id.last.index);
-        } else if !self.snapshots.setbacks.pause_lasts(now) {
+        } else if !self.snapshots.failed_installs.pause_lasts(now) {
             self.take_part(from, part);
         }
     }
@@ -331,7 +331,7 @@ impl Raft {
             SnapshotReport::Received(meta) => self.snapshot_received(meta),
             SnapshotReport::NotReceived(..) => {
                 self.snapshots.receiving = None;
-                self.snapshots.setbacks.add(now);
+                self.snapshots.failed_installs.add(now);
             }
             SnapshotReport::NotSent(to, id) => self.not_sent(to, id),
         }
@@ -340,7 +340,7 @@ impl Raft {
     /// A received snapshot is durable.
     fn snapshot_received(&mut self, meta: SnapshotMeta) {
         self.snapshots.receiving = None;
-        self.snapshots.setbacks = FailedInstalls::default();
+        self.snapshots.failed_installs = FailedInstalls::default();
         let last = meta.id.last;
         // Entries may have come in while it was verified, or an election.
         if !self.is_covered(last.index) && self.role != Role::Leader {

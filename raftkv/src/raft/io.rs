@@ -30,17 +30,12 @@ impl From<Micros> for Now {
     }
 }
 
-/// An input of the core.
 #[derive(Clone, Debug)]
 pub enum Input {
     /// Time has passed: at the latest at the deadline that the last [`Effects`] named.
     Tick,
     /// A peer's message arrived.
-    Message {
-        /// The peer.
-        from: NodeId,
-        message: Message,
-    },
+    Message { from: NodeId, message: Message },
     /// A client wants this command in the log. Answered through [`Effects::refused`] (at once),
     /// [`Effects::applied`] or [`Effects::dropped`]: exactly one of them, unless the node stops first.
     Propose {
@@ -68,7 +63,6 @@ pub enum Input {
     Order {
         /// Returned with the answer.
         request: RequestId,
-        /// The order to carry out.
         order: AdminCommand,
     },
 }
@@ -116,7 +110,6 @@ pub enum Flush {
 /// One batch of writes to the disk. The driver may write several before one fsync (group commit).
 #[derive(Clone, Debug, Default)]
 pub struct Persist {
-    /// Its number.
     pub id: PersistId,
     /// The new hard state, if it changed.
     pub hard_state: Option<HardState>,

@@ -67,7 +67,7 @@ impl Raft {
         Some(Micros(began.0.saturating_add(self.lease_micros())))
     }
 
-    /// The same for `/status`: nothing where voters promise nothing.
+    /// The end of the lease, for `/status`. `None` where voters promise nothing.
     pub(super) fn lease_until(&self) -> Option<Micros> {
         self.lease_end().filter(|_| self.uses_leases())
     }

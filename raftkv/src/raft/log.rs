@@ -72,7 +72,6 @@ impl<'de> Deserialize<'de> for CommandBytes {
     }
 }
 
-/// The payload of an entry.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Payload {
     /// Nothing: the marker of a new leader, or of a read that goes through the log.
@@ -85,10 +84,9 @@ pub enum Payload {
     Digest(u64),
 }
 
-/// One entry of the log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
-    /// Its position, from 1.
+    /// The position in the log, from 1.
     pub index: u64,
     /// The term of the leader that created it.
     pub term: u64,
@@ -144,7 +142,7 @@ impl Entry {
         matches!(self.payload, Payload::Digest(_))
     }
 
-    /// The same entry without the command in it, if it has one; its hash stays.
+    /// This entry without the command in it, if it has one; its hash stays.
     pub(super) fn digest(&self) -> Self {
         let payload = match &self.payload {
             Payload::Command(_) => Payload::Digest(self.hash()),
@@ -158,7 +156,7 @@ impl Entry {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Position {
     pub index: u64,
-    /// The term there.
+    /// The term of the entry at that index.
     pub term: u64,
 }
 
@@ -271,7 +269,6 @@ impl Log {
         self.get(index).map(|entry| entry.term)
     }
 
-    /// The entry at `index`.
     pub fn get(&self, index: u64) -> Option<&Entry> {
         let position = index.checked_sub(self.base.index + 1)?;
         self.entries.get(usize::try_from(position).ok()?)

@@ -7,13 +7,11 @@
 //! `change`.
 //! Reference: section 6 of the paper, chapter 4 of the thesis.
 
-use std::collections::BTreeSet;
-
 use super::Raft;
 use super::ids::{Micros, NodeId};
 use super::log::{Entry, Payload, Position};
 use super::progress::Progress;
-use super::quorum::Configuration;
+use super::quorum::{Configuration, ascending};
 use super::replication::LeaderState;
 use super::rules::{CampaignGuardBy, ConfigEffective, Count, QuorumSize, QuorumSizes, ReadConfirmQuorum};
 use super::trace::{ConfigEvent, ConfigState, EventKind};
@@ -55,10 +53,12 @@ impl Configurations {
         self.at(commit).0.max(before_the_last)
     }
 
-    /// Everybody who is a member by the configuration at `index` or by a later one.
-    fn members_since(&self, index: u64) -> BTreeSet<NodeId> {
+    /// Everybody who is a member by the configuration at `index` or by a later one, ascending.
+    fn members_since(&self, index: u64) -> Vec<NodeId> {
         let from = self.at(index).0;
-        self.known.iter().filter(|(at, _)| *at >= from).flat_map(|(_, known)| known.members()).collect()
+        ascending(
+            self.known.iter().filter(|(at, _)| *at >= from).flat_map(|(_, known)| known.members()).collect(),
+        )
     }
 
     /// These entries were added to the log.
@@ -236,13 +236,13 @@ impl Raft {
 
     /// A leader feeds everybody who is a member, and who was one until it has the entry that removes it and is told
     /// that this is committed; unless it has been silent for an election timeout.
-    pub(super) fn feed_members(&mut self, now: Micros) {
+    pub(super) fn track_members(&mut self, now: Micros) {
         let view = (self.configurations.revision, self.configurations.at(self.commit).0);
         if self.leading.as_ref().is_none_or(|leading| leading.members_as_of == Some(view)) {
             return;
         }
         let mut members = self.configurations.members_since(self.commit);
-        members.remove(&self.id);
+        members.retain(|member| *member != self.id);
         let (settled, election_timeout) = (view.1, self.election_timeout.range.max);
         let Some(leading) = &mut self.leading else { return };
         let leaving = leading.progress.iter().filter(|(peer, _)| !members.contains(peer));
@@ -251,7 +251,7 @@ impl Raft {
             .into_iter()
             .filter(|(_, at)| now.millis_since(at.heard) <= election_timeout)
             .map(|(id, _)| *id);
-        let (says_farewell, open): (bool, BTreeSet<NodeId>) = (!told.is_empty(), open.collect());
+        let (says_farewell, open): (bool, Vec<NodeId>) = (!told.is_empty(), open.collect());
         if says_farewell {
             // It names the commit index, and with it the removal.
             self.send_heartbeats();

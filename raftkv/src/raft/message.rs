@@ -18,25 +18,21 @@ pub enum Message {
     RequestPreVote(VoteRequest),
     /// "Vote for me."
     RequestVote(VoteRequest),
-    /// The answer to either.
+    /// The answer to a request for a vote or a pre-vote.
     VoteReply(VoteReply),
     /// A leader's entries.
     AppendEntries(AppendEntries),
-    /// The answer to them.
     AppendReply(AppendReply),
     /// A leader's sign of life, which also confirms reads.
     Heartbeat(Heartbeat),
-    /// The answer to it.
     HeartbeatReply(HeartbeatReply),
     /// A leader's request to be replaced by the receiver, at once.
     TimeoutNow(TimeoutNow),
     /// A leader's question for the hash of the receiver's state.
     StateHash(StateHash),
-    /// The answer to it.
     StateHashReply(StateHashReply),
     /// A part of a leader's snapshot.
     InstallSnapshot(InstallSnapshot),
-    /// The answer to it.
     InstallReply(InstallReply),
     /// "What must I have applied to answer a read that has arrived here?"
     ReadIndex(ReadIndex),
@@ -58,7 +54,6 @@ pub enum GuestKind {
 }
 
 impl Message {
-    /// The term in it.
     pub fn term(&self) -> u64 {
         match self {
             Message::RequestPreVote(m) | Message::RequestVote(m) => m.term,
@@ -99,14 +94,14 @@ pub struct VoteRequest {
 pub enum CampaignReason {
     /// It has not heard of a leader for long enough.
     Timeout,
-    /// Its leader told it to: voters need not protect that leader (thesis, section 4.2.3).
+    /// The candidate's leader told it to: voters need not protect that leader (thesis, section 4.2.3).
     Transfer,
 }
 
 /// Which question a vote answers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Ballot {
-    /// The rehearsal, which binds nobody.
+    /// The pre-vote, which binds nobody.
     PreVote,
     /// The election.
     Vote,
@@ -119,7 +114,6 @@ pub struct VoteReply {
     pub term: u64,
     /// Which question it answers.
     pub ballot: Ballot,
-    /// Whether the vote was given.
     pub granted: bool,
     /// The asker, from the request: more than one process may run under a name.
     pub asker: u64,
@@ -169,7 +163,7 @@ pub struct Rejection {
     pub prev_index: u64,
     /// The follower's largest index whose term does not exceed the rejected `prev_term`.
     pub hint_index: u64,
-    /// The term there.
+    /// The term of the follower's entry at the hinted index.
     pub hint_term: u64,
 }
 
@@ -209,7 +203,7 @@ pub struct TimeoutNow {
 pub struct StateHash {
     /// The leader's term.
     pub term: u64,
-    /// The entry.
+    /// The index of the entry.
     pub index: u64,
     /// The hash of the leader's state after it.
     pub hash: u64,
@@ -222,7 +216,7 @@ pub struct StateHash {
 pub struct StateHashReply {
     /// The member's term.
     pub term: u64,
-    /// The entry.
+    /// The index of the entry.
     pub index: u64,
     /// The hash of the member's state after it.
     pub hash: u64,
@@ -239,7 +233,7 @@ pub struct InstallSnapshot {
     pub total: u64,
     /// Where the part begins.
     pub offset: u64,
-    /// Its bytes; none to ask how far the follower is.
+    /// The bytes of the part; none to ask how far the follower is.
     #[serde(with = "bytes")]
     pub data: Vec<u8>,
 }
@@ -323,7 +317,7 @@ mod bytes {
 pub(super) enum TermCheck {
     /// It is of the present term.
     Current,
-    /// Its term is over.
+    /// The term of the message is over.
     Stale,
 }
 

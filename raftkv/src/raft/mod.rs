@@ -92,12 +92,11 @@ use transfer::Transfers;
 /// The configuration that a node starts with.
 #[derive(Clone, Debug)]
 pub struct Config {
-    /// Its id; must be one of `members`, unless they are unknown.
+    /// The node's id; must be one of `members`, unless they are unknown.
     pub id: NodeId,
     /// The configuration that the cluster began with; later ones are in the log. Empty for a node that learns
     /// everything from a leader: it never starts an election before.
     pub members: Configuration,
-    /// The rules that it follows.
     pub rules: Rules,
     /// The recovered term and vote.
     pub hard_state: HardState,
@@ -379,7 +378,7 @@ impl Raft {
         self.commit_what_a_quorum_has();
         self.hand_out_committed();
         self.continue_changes(now);
-        self.feed_members(now);
+        self.track_members(now);
         self.send_appends(now);
         self.hand_over_as_witness(now);
         self.advance_transfer();

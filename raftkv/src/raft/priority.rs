@@ -13,7 +13,7 @@ use super::ids::{Micros, NodeId};
 
 /// A leader offers its place again after so many of the longest election timeouts.
 const OFFER_EVERY_TIMEOUTS: u64 = 10;
-/// That doubles with each offer that led to nothing, so many times at most: to three minutes with the default timeouts.
+/// The pause doubles with each offer that led to nothing, so many times at most: to three minutes with the default timeouts.
 const DOUBLINGS_MAX: u32 = 6;
 
 /// The record of how a node has given way to nodes with a higher priority.
@@ -52,7 +52,7 @@ impl Raft {
     }
 
     /// `leader` was heard, so the preferred node had its chance; and if it is preferred itself, it can win.
-    pub(super) fn forget_courtesy(&mut self, now: Micros, leader: NodeId) {
+    pub(super) fn reset_priority_state(&mut self, now: Micros, leader: NodeId) {
         self.courtesy.passed = 0;
         if self.priority(leader) > self.priority(self.id) {
             self.courtesy = PriorityState::new(now);

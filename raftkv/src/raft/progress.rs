@@ -49,7 +49,6 @@ pub(super) struct Inflight {
 }
 
 impl Inflight {
-    /// How many they are.
     pub(super) fn messages(&self) -> usize {
         self.sent.len()
     }
@@ -90,7 +89,7 @@ pub(super) struct Progress {
     /// The next entry to send.
     pub(super) next_index: u64,
     /// How to send it.
-    pub(super) feeding: ReplicationMode,
+    pub(super) mode: ReplicationMode,
     /// Where a search by halves ends: the follower does not have the leader's entry there.
     refused_at: Option<u64>,
     /// How many unanswered messages with entries are allowed at present. It falls to one when messages were
@@ -115,7 +114,7 @@ impl Progress {
         Self {
             match_index: 0,
             next_index: last_index + 1,
-            feeding: ReplicationMode::Probe(ProbeState::Ready),
+            mode: ReplicationMode::Probe(ProbeState::Ready),
             refused_at: None,
             window: usize::MAX,
             inflight: Inflight::default(),
@@ -131,7 +130,7 @@ impl Progress {
         if self.sending.as_ref().is_some_and(Sending::holds_entries_up) {
             return false;
         }
-        match self.feeding {
+        match self.mode {
             ReplicationMode::Probe(ProbeState::Ready | ProbeState::Again) => true,
             ReplicationMode::Probe(ProbeState::Sent) => false,
             ReplicationMode::Pipeline => {
@@ -145,8 +144,8 @@ impl Progress {
     /// A message went out: the index of its last entry, if it has any, and the size of its entries.
     pub(super) fn sent(&mut self, now: Micros, last: Option<u64>, bytes: usize) {
         self.moved = now;
-        match (self.feeding, last) {
-            (ReplicationMode::Probe(_), _) => self.feeding = ReplicationMode::Probe(ProbeState::Sent),
+        match (self.mode, last) {
+            (ReplicationMode::Probe(_), _) => self.mode = ReplicationMode::Probe(ProbeState::Sent),
             (ReplicationMode::Pipeline, Some(last)) => {
                 self.next_index = last + 1;
                 self.inflight.push(last, bytes);
@@ -165,7 +164,7 @@ impl Progress {
     pub(super) fn probe_from(&mut self, next_index: u64) {
         self.next_index = next_index.max(1);
         self.match_index = self.match_index.min(self.next_index - 1);
-        self.feeding = ReplicationMode::Probe(ProbeState::Ready);
+        self.mode = ReplicationMode::Probe(ProbeState::Ready);
         self.refused_at = None;
         self.inflight = Inflight::default();
     }
@@ -177,7 +176,7 @@ impl Progress {
 
     /// How many entries the next message may carry, of `most`.
     pub(super) fn entries_at_once(&self, most: usize) -> usize {
-        match self.feeding {
+        match self.mode {
             ReplicationMode::Probe(_) if self.is_searching() => 0,
             ReplicationMode::Probe(ProbeState::Again) => most.min(1),
             ReplicationMode::Probe(_) | ReplicationMode::Pipeline => most,
@@ -214,19 +213,19 @@ impl Progress {
             }
             _ => {
                 self.refused_at = None;
-                self.feeding = ReplicationMode::Pipeline;
+                self.mode = ReplicationMode::Pipeline;
             }
         }
     }
 
-    /// The same as [`Progress::rejected`], halving what lies between the last entry that the follower vouched for and the
-    /// first that it refused, and not below `floor`, where the leader's log begins.
+    /// Takes a rejection, as [`Progress::rejected`] does. It halves what lies between the last entry that the follower vouched for
+    /// and the first that it refused. It does not go below `floor`, where the leader's log begins.
     pub(super) fn rejected_by_halves(&mut self, prev_index: u64, floor: u64) {
         let refused = self.refused_at.map_or(prev_index, |earlier| earlier.min(prev_index));
         let vouched = if self.match_index < prev_index { self.match_index } else { 0 };
-        let before = (self.next_index, self.feeding);
+        let before = (self.next_index, self.mode);
         self.rejected(prev_index, middle(vouched.max(floor.min(prev_index)), prev_index));
-        if before != (self.next_index, self.feeding) {
+        if before != (self.next_index, self.mode) {
             self.refused_at = Some(refused);
         }
     }
@@ -234,7 +233,7 @@ impl Progress {
     /// The follower refused what came after `prev_index`; its log can agree up to `bound` at the latest.
     pub(super) fn rejected(&mut self, prev_index: u64, bound: u64) {
         let next = prev_index.min(bound + 1).max(1);
-        match self.feeding {
+        match self.mode {
             // The probe itself was refused: believe it, also below what the follower once vouched for.
             ReplicationMode::Probe(_) if prev_index == self.next_index - 1 => self.probe_from(next),
             // One of several messages overtook another or was lost, or the follower has lost entries. Begin
@@ -254,15 +253,15 @@ impl Progress {
         if last_index < self.match_index {
             self.probe_from(last_index + 1);
         } else if now.millis_since(self.moved) >= patience_ms
-            && self.feeding == ReplicationMode::Probe(ProbeState::Sent)
+            && self.mode == ReplicationMode::Probe(ProbeState::Sent)
         {
-            self.feeding = ReplicationMode::Probe(ProbeState::Again);
+            self.mode = ReplicationMode::Probe(ProbeState::Again);
         }
     }
 
     /// Whether messages seem to be lost: entries are open, and nothing has moved for `patience_ms`.
     pub(super) fn has_stalled(&self, now: Micros, patience_ms: u64) -> bool {
-        self.feeding == ReplicationMode::Pipeline
+        self.mode == ReplicationMode::Pipeline
             && self.match_index + 1 < self.next_index
             && now.millis_since(self.moved) >= patience_ms
     }
@@ -289,7 +288,7 @@ mod tests {
         let mut progress = pipeline(5, 9);
         progress.rejected(3, 0);
         assert_eq!(
-            (progress.match_index, progress.next_index, progress.feeding),
+            (progress.match_index, progress.next_index, progress.mode),
             (5, 9, ReplicationMode::Pipeline)
         );
     }
@@ -299,7 +298,7 @@ mod tests {
         let mut progress = pipeline(5, 9);
         progress.rejected(8, 2);
         assert_eq!((progress.match_index, progress.next_index), (5, 6));
-        assert_eq!(progress.feeding, ReplicationMode::Probe(ProbeState::Ready));
+        assert_eq!(progress.mode, ReplicationMode::Probe(ProbeState::Ready));
     }
 
     #[test]
@@ -309,13 +308,13 @@ mod tests {
         assert_eq!(progress.window, 1);
         progress.matched(Micros(0), 4);
         assert_eq!(
-            progress.feeding,
+            progress.mode,
             ReplicationMode::Probe(ProbeState::Ready),
             "an old answer does not answer the probe"
         );
         progress.matched(Micros(0), 6);
         progress.matched(Micros(0), 6);
-        assert_eq!((progress.window, progress.feeding), (2, ReplicationMode::Pipeline));
+        assert_eq!((progress.window, progress.mode), (2, ReplicationMode::Pipeline));
     }
 
     #[test]
@@ -323,7 +322,7 @@ mod tests {
         let mut progress = pipeline(5, 6);
         progress.rejected(5, 2);
         assert_eq!((progress.match_index, progress.next_index), (5, 6), "it may have been a late answer");
-        progress.feeding = ReplicationMode::Probe(ProbeState::Sent);
+        progress.mode = ReplicationMode::Probe(ProbeState::Sent);
         progress.rejected(5, 2);
         assert_eq!((progress.match_index, progress.next_index), (2, 3));
     }
@@ -341,7 +340,7 @@ mod tests {
             for agreed in floor..100 {
                 let mut progress = Progress::new(Micros(0), 100);
                 let mut probes = 0;
-                while progress.feeding != ReplicationMode::Pipeline {
+                while progress.mode != ReplicationMode::Pipeline {
                     probes += 1;
                     let prev_index = progress.next_index - 1;
                     assert!(prev_index >= floor && probes <= 9, "{agreed}: {progress:?}");

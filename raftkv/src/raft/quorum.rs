@@ -24,14 +24,14 @@ pub struct Configuration {
     outgoing: Vec<NodeId>,
     /// The nodes that get the log but do not count for a quorum (thesis, section 4.2.1).
     learners: Vec<NodeId>,
-    /// Those of the voters that keep no state machine.
+    /// The voters that keep no state machine.
     witnesses: Vec<NodeId>,
     /// Where members are, for the transport; opaque to the core. A member that is not named is where the node's
     /// arguments say.
     addresses: BTreeMap<NodeId, String>,
 }
 
-fn ascending(mut nodes: Vec<NodeId>) -> Vec<NodeId> {
+pub(super) fn ascending(mut nodes: Vec<NodeId>) -> Vec<NodeId> {
     nodes.sort_unstable();
     nodes.dedup();
     nodes
@@ -48,33 +48,33 @@ impl Configuration {
         Self { voters: ascending(voters), ..Self::default() }
     }
 
-    /// The same with these voters, in one step.
+    /// This configuration with these voters, in one step.
     #[must_use]
     pub fn with_voters(&self, voters: Vec<NodeId>) -> Self {
         Self { voters: ascending(voters), ..self.clone() }.tidy()
     }
 
-    /// The same with `node` as a voter.
+    /// This configuration with `node` as a voter.
     #[must_use]
     pub fn with_voter(&self, node: NodeId) -> Self {
         self.with_voters(self.voters.iter().copied().chain([node]).collect())
     }
 
-    /// The same with `node` as a learner, unless it is a voter.
+    /// This configuration with `node` as a learner, unless it is a voter.
     #[must_use]
     pub fn with_learner(&self, node: NodeId) -> Self {
         let learners = ascending(self.learners.iter().copied().chain([node]).collect());
         Self { learners, ..self.clone() }.tidy()
     }
 
-    /// The same with `node` as one that keeps no state machine, whenever it votes.
+    /// This configuration with `node` as one that keeps no state machine, whenever it votes.
     #[must_use]
     pub fn with_witness(&self, node: NodeId) -> Self {
         let witnesses = ascending(self.witnesses.iter().copied().chain([node]).collect());
         Self { witnesses, ..self.clone() }
     }
 
-    /// The same with `node` at this address; no address leaves it where the arguments say.
+    /// This configuration with `node` at this address; no address leaves it where the arguments say.
     #[must_use]
     pub fn with_address(&self, node: NodeId, address: &str) -> Self {
         let mut addresses = self.addresses.clone();
@@ -84,7 +84,7 @@ impl Configuration {
         Self { addresses, ..self.clone() }
     }
 
-    /// The same without `node`, whatever it was.
+    /// This configuration without `node`, whatever it was.
     #[must_use]
     pub fn without(&self, node: NodeId) -> Self {
         let learners = without(&self.learners, node);
@@ -227,7 +227,7 @@ impl Configuration {
         self.groups().filter_map(reached).min()
     }
 
-    /// The same for as many members as meet every quorum of `election`.
+    /// The largest value reached by as many members as meet every quorum of `election`.
     pub fn met<T: Ord + Copy>(&self, election: QuorumSize, value_of: impl Fn(NodeId) -> T) -> Option<T> {
         let reached = |group: &[NodeId]| {
             let mut values: Vec<T> = group.iter().map(|&node| value_of(node)).collect();

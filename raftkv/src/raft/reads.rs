@@ -68,7 +68,7 @@ impl PendingReads {
 
 impl Raft {
     pub(super) fn read(&mut self, now: Micros, request: RequestId, ask: ReadAsk) {
-        if self.keeping() != EntryRetention::Everything {
+        if self.retention() != EntryRetention::Everything {
             self.out.refused.push((request, Refusal::Busy(WITNESS_HAS_NO_STATE)));
             return;
         }

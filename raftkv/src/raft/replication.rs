@@ -6,7 +6,9 @@
 //! A follower that needs what the log has no more gets a snapshot instead (see `install`).
 //! Reference: section 5.3 of the paper; section 10.2.2 of the thesis for batching and pipelining.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, VecDeque};
+
+use rustc_hash::FxHashSet;
 
 use super::Raft;
 use super::change::Changes;
@@ -27,11 +29,11 @@ use super::witness::{EntryRetention, WITNESS_HAS_NO_STATE};
 /// No further entry goes into a message that is as large as this.
 const APPEND_BYTES_MAX: usize = 1 << 20;
 
-/// A leader that cannot commit takes no more entries than these,
+/// A leader that cannot commit takes no more entries than these.
 const UNCOMMITTED_ENTRIES_MAX: u64 = 1 << 16;
-/// and no more bytes than these.
+/// A leader that cannot commit takes no more bytes than these.
 const UNCOMMITTED_BYTES_MAX: usize = 64 << 20;
-/// The same of those that this leader's own disk does not have yet.
+/// A leader takes no more entries while so many bytes wait for its own disk.
 const UNWRITTEN_BYTES_MAX: usize = 64 << 20;
 
 /// No further message with entries goes to a follower that has so many bytes to answer for.
@@ -44,9 +46,9 @@ const RESEND_AFTER_MS: u64 = 40;
 /// The kind of request for which a client waits at an index of the log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum RequestKind {
-    /// Its command is there.
+    /// The entry holds the client's command.
     Proposal,
-    /// A marker of its read is there.
+    /// The entry is a marker of the client's read.
     Read,
 }
 
@@ -79,7 +81,7 @@ pub(super) struct LeaderState {
     /// The orders to change the members that are under way.
     pub(super) changes: Changes,
     /// Learners that have shown that they keep up, since the last order.
-    pub(super) keeps_up: BTreeSet<NodeId>,
+    pub(super) keeps_up: FxHashSet<NodeId>,
 }
 
 impl LeaderState {
@@ -90,8 +92,10 @@ impl LeaderState {
         last_index: u64,
         peers: impl Iterator<Item = NodeId>,
     ) -> Self {
+        let mut progress = BTreeMap::new();
+        progress.extend(peers.map(|peer| (peer, Progress::new(now, last_index))));
         Self {
-            progress: peers.map(|peer| (peer, Progress::new(now, last_index))).collect(),
+            progress,
             heartbeat_due,
             round: 0,
             rounds: Rounds::default(),
@@ -101,7 +105,7 @@ impl LeaderState {
             reads: PendingReads::default(),
             members_as_of: None,
             changes: Changes::default(),
-            keeps_up: BTreeSet::new(),
+            keeps_up: FxHashSet::default(),
         }
     }
 
@@ -131,7 +135,7 @@ impl Raft {
             self.out.refused.push((request, Refusal::TooLarge { bytes, max }));
             return;
         }
-        if self.leading.is_some() && self.keeping() != EntryRetention::Everything {
+        if self.leading.is_some() && self.retention() != EntryRetention::Everything {
             self.out.refused.push((request, Refusal::Busy(WITNESS_HAS_NO_STATE)));
             return;
         }

@@ -24,12 +24,12 @@ use super::witness::EntryRetention;
 /// A node's knowledge of its own snapshots.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Snapshots {
-    /// The newest durable one.
+    /// The newest durable snapshot.
     pub(super) latest: Option<SnapshotMeta>,
     /// The one that a leader is sending.
     pub(super) receiving: Option<Receiving>,
-    /// Those that could not be used, since the last one that could.
-    pub(super) setbacks: FailedInstalls,
+    /// The received snapshots that could not be used, since the last one that could.
+    pub(super) failed_installs: FailedInstalls,
     /// The last entry of the one that is being taken.
     taking: Option<u64>,
     /// The requests that ordered the snapshot that is being taken.
@@ -92,7 +92,7 @@ const KEPT_FOR_TRANSFERS_BYTES_MAX: usize = 64 << 20;
 impl Raft {
     /// Somebody orders a snapshot now.
     pub(super) fn order_snapshot(&mut self, request: RequestId) {
-        if self.keeping() != EntryRetention::Everything {
+        if self.retention() != EntryRetention::Everything {
             let reason = "a witness has no state to take a snapshot of".to_owned();
             self.out.ordered.push((request, OrderOutcome::Refused(reason)));
             return;
@@ -108,7 +108,7 @@ impl Raft {
     /// Begins a snapshot if one is due, after everything that this step applies.
     pub(super) fn take_snapshot_if_due(&mut self) {
         // A witness has nothing to put into one; its leader sends it some.
-        let has_state = self.keeping() == EntryRetention::Everything;
+        let has_state = self.retention() == EntryRetention::Everything;
         if !has_state || self.snapshots.taking.is_some() || !self.snapshot_is_due() {
             return;
         }

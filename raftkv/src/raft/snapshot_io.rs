@@ -12,7 +12,7 @@ use super::quorum::Configuration;
 pub struct SnapshotId {
     /// The last entry that it covers.
     pub last: Position,
-    /// Over all its bytes.
+    /// The checksum of the whole file.
     pub checksum: u32,
 }
 
@@ -20,7 +20,7 @@ pub struct SnapshotId {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SnapshotMeta {
     pub id: SnapshotId,
-    /// Its size in bytes.
+    /// In bytes.
     pub size: u64,
     /// The configuration in force at its place, and the index of the entry that it came from.
     pub configuration: Option<(u64, Configuration)>,
@@ -56,16 +56,13 @@ pub struct SnapshotRequest {
 /// Whether the sessions of clients go into a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SnapshotSessions {
-    /// They do.
     Kept,
-    /// They do not.
     LeftOut,
 }
 
 /// Whether a received snapshot is compared with the checksum that its leader named.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verification {
-    /// All of it.
     Whole,
     /// It is taken as it came.
     None,
@@ -77,7 +74,6 @@ pub struct Chunk {
     pub id: SnapshotId,
     /// Where it begins.
     pub offset: u64,
-    /// Its bytes.
     pub data: Vec<u8>,
 }
 
@@ -88,7 +84,7 @@ pub struct SendChunk {
     /// The leader's term when it decided so.
     pub term: u64,
     pub id: SnapshotId,
-    /// The size of that.
+    /// The size of the whole snapshot.
     pub total: u64,
     /// Where the part begins.
     pub offset: u64,
@@ -97,7 +93,6 @@ pub struct SendChunk {
 }
 
 impl SendChunk {
-    /// The message with these bytes.
     pub fn message(&self, data: Vec<u8>) -> Message {
         let Self { term, id, total, offset, .. } = *self;
         Message::InstallSnapshot(InstallSnapshot { term, id, total, offset, data })

@@ -15,15 +15,14 @@ pub struct Status {
     pub term: u64,
     /// The leader of that term, as far as it knows.
     pub leader: Option<NodeId>,
-    /// Its vote in that term.
+    /// The node's vote in that term.
     pub voted_for: Option<NodeId>,
-    /// Its commit index.
     pub commit: u64,
     /// The last entry handed out to be applied.
     pub applied: u64,
-    /// Its last entry.
+    /// The index of the last entry.
     pub last_index: u64,
-    /// The term of that.
+    /// The term of the last entry.
     pub last_term: u64,
     /// The first entry that its log still has, or the next one if it has none.
     pub first_log_index: u64,
@@ -37,7 +36,7 @@ pub struct Status {
     pub outgoing: Vec<NodeId>,
     /// The members that get the log and do not count.
     pub learners: Vec<NodeId>,
-    /// Those that keep no state machine.
+    /// The members that keep no state machine.
     pub witnesses: Vec<NodeId>,
     /// Where in the log the configuration in force stands; 0 for the initial one.
     pub config_index: u64,
@@ -54,7 +53,6 @@ pub struct Status {
 /// How far a leader knows a follower to be.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct PeerStatus {
-    /// The follower.
     pub id: NodeId,
     /// The last entry that it is known to have.
     pub match_index: u64,
@@ -67,7 +65,6 @@ pub struct PeerStatus {
 }
 
 impl Raft {
-    /// The node's state now.
     pub fn status(&self) -> Status {
         let (config_index, configuration) = self.in_force();
         Status {
@@ -95,12 +92,11 @@ impl Raft {
         }
     }
 
-    /// The rules that it follows.
     pub fn rules(&self) -> &Rules {
         &self.rules
     }
 
-    /// Its log, for tests and the simulation.
+    /// The log, for tests and the simulation.
     pub fn log(&self) -> &super::log::Log {
         &self.log
     }

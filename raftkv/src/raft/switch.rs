@@ -8,9 +8,7 @@ use std::fmt::Debug;
 pub trait RuleValue: Sized + Clone + Debug + PartialEq {
     /// The allowed values, for messages and the reference page.
     fn values() -> Vec<&'static str>;
-    /// Reads a value.
     fn parse(text: &str) -> Option<Self>;
-    /// Writes it.
     fn text(&self) -> String;
 }
 
@@ -68,9 +66,7 @@ impl RuleValue for bool {
 switch! {
     /// A mechanism that is there or not.
     Toggle {
-        /// It works.
         On = "on",
-        /// It is left out.
         Off = "off",
     }
 }
@@ -119,9 +115,7 @@ impl RuleValue for Millis {
 /// A range of durations, both ends included.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MillisRange {
-    /// The shortest.
     pub min: u64,
-    /// The longest.
     pub max: u64,
 }
 

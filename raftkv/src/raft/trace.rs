@@ -24,7 +24,6 @@ pub struct RaftEvent {
 /// How much of a trace somebody reads.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Detail {
-    /// All of it.
     #[default]
     Everything,
     /// Nobody asks which entries were appended and applied: their hashes are not computed.
@@ -54,7 +53,7 @@ pub enum Role {
 }
 
 impl Role {
-    /// Its name in the trace and in `/status`.
+    /// The name in the trace and in `/status`.
     pub fn as_str(self) -> &'static str {
         match self {
             Role::Follower => "follower",
@@ -103,7 +102,6 @@ pub struct CommitEvent {
     pub acks: Option<Vec<NodeId>>,
 }
 
-/// The state of a configuration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ConfigState {
     /// It was added to the log.
@@ -115,7 +113,7 @@ pub enum ConfigState {
 }
 
 impl ConfigState {
-    /// Its name in the trace.
+    /// The name in the trace.
     pub fn as_str(self) -> &'static str {
         match self {
             ConfigState::Append => "append",
@@ -139,7 +137,7 @@ pub enum Handover {
 }
 
 impl Handover {
-    /// Its name in the trace.
+    /// The name in the trace.
     pub fn as_str(self) -> &'static str {
         match self {
             Handover::Begun => "begun",
@@ -156,11 +154,9 @@ pub struct ConfigEvent {
     /// Where it stands.
     pub index: u64,
     pub configuration: Configuration,
-    /// Its new state.
     pub state: ConfigState,
 }
 
-/// The kind of an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum EventKind {
     /// The node has recovered its state.
@@ -195,7 +191,6 @@ pub enum EventKind {
     Config(Box<ConfigEvent>),
 }
 
-/// The state of a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SnapshotState {
     /// The node has a durable one of its own state.
@@ -207,7 +202,7 @@ pub enum SnapshotState {
 }
 
 impl SnapshotState {
-    /// Its name in the trace.
+    /// The name in the trace.
     pub fn as_str(self) -> &'static str {
         match self {
             SnapshotState::Taken => "taken",

@@ -40,7 +40,7 @@ impl Raft {
     }
 
     /// The data that this node keeps. A removed witness stays a witness until it is a member again.
-    pub(super) fn keeping(&self) -> EntryRetention {
+    pub(super) fn retention(&self) -> EntryRetention {
         let configuration = self.configuration();
         let was_removed = !configuration.contains(self.id) && self.handed_out < self.applied;
         match self.witness() {
@@ -52,7 +52,7 @@ impl Raft {
 
     /// Whether this node may lead as far as its contents are concerned, or why not.
     pub(super) fn has_what_leading_takes(&self) -> Result<(), &'static str> {
-        let is_witness = self.keeping() != EntryRetention::Everything;
+        let is_witness = self.retention() != EntryRetention::Everything;
         // Correct rule: a leader feeds the others from its log (section 5.3 of the paper). A witness that keeps all
         // of it can do that for a while, and hands leadership on to a node that can answer clients.
         if is_witness && !self.rules.membership.witness_can_lead {
@@ -66,7 +66,7 @@ impl Raft {
 
     /// A leader's entries in the form in which this node stores them in its log.
     pub(super) fn as_kept(&self, entries: &[Entry]) -> Vec<Entry> {
-        match self.keeping() {
+        match self.retention() {
             EntryRetention::Log(Witness::LogMeta) => entries.iter().map(Entry::digest).collect(),
             EntryRetention::Everything | EntryRetention::Log(_) => entries.to_vec(),
         }
@@ -74,7 +74,7 @@ impl Raft {
 
     /// On a witness that forgets: promises all of `append` and keeps nothing. Whether this node is one.
     pub(super) fn only_promises(&mut self, append: &AppendEntries) -> bool {
-        let forgets = self.keeping() == EntryRetention::Log(Witness::VoteOnly);
+        let forgets = self.retention() == EntryRetention::Log(Witness::VoteOnly);
         if forgets {
             self.promised = self.promised.max(append.prev_index + append.entries.len() as u64);
         }
@@ -83,7 +83,8 @@ impl Raft {
 
     /// Whether this node is a witness whose last snapshot ends before `index`.
     pub(super) fn needs_state_up_to(&self, index: u64) -> bool {
-        let keeps_a_log = matches!(self.keeping(), EntryRetention::Log(Witness::LogMeta | Witness::LogFull));
+        let keeps_a_log =
+            matches!(self.retention(), EntryRetention::Log(Witness::LogMeta | Witness::LogFull));
         keeps_a_log && index > self.snapshots.index().max(self.handed_out)
     }
 
@@ -106,7 +107,7 @@ impl Raft {
     /// A witness that leads hands leadership to a voter with a state machine, as soon as one is there and has all that is
     /// committed; to another one if the last that was chosen did not take over.
     pub(super) fn hand_over_as_witness(&mut self, now: Micros) {
-        let Some(leading) = self.leading.as_ref().filter(|_| self.keeping() != EntryRetention::Everything)
+        let Some(leading) = self.leading.as_ref().filter(|_| self.retention() != EntryRetention::Everything)
         else {
             return;
         };

@@ -35,7 +35,7 @@ impl World {
         let judged = self.saw_overlaps(id, &effects.trace);
         self.judge(judged);
         self.members.saw(&effects.trace);
-        self.story.add(self.now, id, &effects.trace);
+        self.trace.add(self.now, id, &effects.trace);
         self.watch(id, &effects);
         if let Some(reason) = effects.halt {
             self.crash(id, Crash::Process);
@@ -210,7 +210,7 @@ impl World {
                 }
                 let judged = self.saw_acks(id, &write.events);
                 self.judge(judged);
-                self.story.add(now, id, &write.events);
+                self.trace.add(now, id, &write.events);
                 self.post(id, write.messages);
                 if let Some(persisted) = persisted {
                     self.step(id, Input::Persisted(persisted));
@@ -252,7 +252,7 @@ impl World {
 
     pub(super) fn post(&mut self, from: NodeId, messages: Vec<(NodeId, Message)>) {
         for (to, message) in messages {
-            if let Some(at) = self.storm_state.haunts(from, &message) {
+            if let Some(at) = self.storm_state.late_arrival(from, &message) {
                 self.schedule_at(at, SimEvent::Deliver { from, to, message });
                 continue;
             }

@@ -24,7 +24,7 @@ pub(crate) mod pool;
 mod recovery;
 mod snapshot;
 mod storms;
-mod story;
+mod trace;
 mod world;
 
 use std::fmt;
@@ -161,9 +161,9 @@ pub fn run(seed: u64, rules: &Rules, demand: Demand) -> SimReport {
 /// Plays one cluster and keeps the trace of all its nodes, in the format of docs/trace.md.
 pub fn tell(seed: u64, rules: &Rules, demand: Demand) -> (SimReport, String) {
     let mut world = world::World::new(seed, rules);
-    world.story = story::Story::told();
-    let (report, story) = world.run(demand);
-    (report, story.into_lines())
+    world.trace = trace::SimTrace::kept();
+    let (report, trace) = world.run(demand);
+    (report, trace.into_lines())
 }
 
 /// Looks for the first seed from `first` on at which `rules` break an invariant: how many were played, and
@@ -180,7 +180,7 @@ pub fn hunt(preset: &str, rules: &str, first: u64, seeds: u64) -> Option<(u64, F
     })
 }
 
-/// Those of [`UNSAFE_RULES`] that need a rare order of events. A script in `testdata/` or a fixed seed shows each.
+/// The values in [`UNSAFE_RULES`] that need a rare order of events. A script in `testdata/` or a fixed seed shows each.
 pub const NEEDS_MANY_SEEDS: &[&str] =
     &["membership=single config_requires_current_term_commit=false", "snapshot_contents=latest_config"];
 

@@ -50,7 +50,6 @@ pub(super) enum AfterDesertion {
     Restarts(u64),
 }
 
-/// Draws the next fault.
 pub(super) fn draw(random: &mut ChaCha8Rng) -> SimFault {
     // Short outages come before the followers' patience ends, long ones after it.
     let outage = if random.random_range(0..2) == 0 { 5..60 } else { 60..900 };

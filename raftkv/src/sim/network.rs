@@ -33,7 +33,6 @@ impl SimNetwork {
         *self.link(from, to) = true;
     }
 
-    /// Mends everything.
     pub(super) fn heal(&mut self) {
         self.cut.fill(false);
     }

@@ -48,7 +48,6 @@ struct Member {
     state: AppliedState,
 }
 
-/// The cluster.
 pub(crate) struct Pool {
     rules: Rules,
     first: Configuration,
@@ -81,7 +80,6 @@ impl Pool {
         Some(pool)
     }
 
-    /// How many nodes there are.
     pub(crate) fn nodes(&self) -> u16 {
         self.nodes.len() as u16
     }

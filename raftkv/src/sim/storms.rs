@@ -27,7 +27,6 @@ use crate::raft::trace::{ConfigState, EventKind, RaftEvent, Role};
 /// The theme of a seed, beside its random faults.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Storm {
-    /// Nothing special.
     #[default]
     None,
     /// Members change when leaders do, and the network divides anew at both.
@@ -119,7 +118,7 @@ pub(super) struct StormState {
     /// Something has been begun that is not over.
     busy: bool,
     /// Whose entries of this step arrive at which time, whatever becomes of its links.
-    ghosts: Option<(NodeId, Micros)>,
+    held_back: Option<(NodeId, Micros)>,
 }
 
 impl StormState {
@@ -152,18 +151,18 @@ impl StormState {
             }
             Storm::None | Storm::Members | Storm::Restarts | Storm::Leaders | Storm::Ghosts => {}
         }
-        Self { storm, random, busy: false, ghosts: None }
+        Self { storm, random, busy: false, held_back: None }
     }
 
-    /// When a message of `from` arrives that is a ghost.
-    pub(super) fn haunts(&mut self, from: NodeId, message: &Message) -> Option<Micros> {
-        let (_, until) = self.ghosts.filter(|&(ghost, _)| ghost == from && is_bulk(message))?;
+    /// When a message of `from` arrives, if the storm holds it back.
+    pub(super) fn late_arrival(&mut self, from: NodeId, message: &Message) -> Option<Micros> {
+        let (_, until) = self.held_back.filter(|&(sender, _)| sender == from && is_bulk(message))?;
         Some(Micros(until.0 + self.random.random_range(50..3_000)))
     }
 
     /// A node has sent what it had to send in this step.
     pub(super) fn has_sent(&mut self) {
-        self.ghosts = None;
+        self.held_back = None;
     }
 
     /// Nothing more is begun.
@@ -304,7 +303,7 @@ impl World {
         }
         self.storm_state.busy = true;
         let outage = self.storm_state.random.random_range(300_000..900_000);
-        self.storm_state.ghosts = Some((id, Micros(self.now.0 + outage)));
+        self.storm_state.held_back = Some((id, Micros(self.now.0 + outage)));
         self.separate(&[id]);
         self.strike(outage, StormAction::Mend);
     }

@@ -19,7 +19,7 @@ use super::network::SimNetwork;
 use super::overlap::LatestConfigs;
 use super::snapshot::AppliedState;
 use super::storms::{Storm, StormAction, StormState};
-use super::story::Story;
+use super::trace::SimTrace;
 use super::{Demand, Scenario, SimReport};
 use crate::raft::control::AdminCommand;
 use crate::raft::io::{DiskSpace, Input, Micros, NodeId, Now, ReadAsk, RequestId};
@@ -118,7 +118,7 @@ pub(super) struct World {
     /// Nodes that are no members any more are switched off.
     pub(super) tidy: bool,
     pub(super) report: SimReport,
-    pub(super) story: Story,
+    pub(super) trace: SimTrace,
 }
 
 fn draw_shape(random: &mut ChaCha8Rng, rules: &Rules) -> Scenario {
@@ -214,11 +214,11 @@ impl World {
             lull: None,
             tidy: false,
             report,
-            story: Story::default(),
+            trace: SimTrace::default(),
         }
     }
 
-    pub(super) fn run(mut self, demand: Demand) -> (SimReport, Story) {
+    pub(super) fn run(mut self, demand: Demand) -> (SimReport, SimTrace) {
         for id in self.ids() {
             self.start(id);
         }
@@ -230,7 +230,7 @@ impl World {
         if demand == Demand::Progress && self.report.finding.is_none() {
             self.demand_progress();
         }
-        (self.report, self.story)
+        (self.report, self.trace)
     }
 
     /// Plays on until `end`, a finding, or `done`.
@@ -375,7 +375,7 @@ impl World {
                 let rules = self.rules.clone();
                 let judged = self.witness.saw_start(id, &state, &raft);
                 self.latest.saw(id, &raft);
-                self.story.starts(self.now, id, &raft);
+                self.trace.starts(self.now, id, &raft);
                 let node = self.node(id);
                 node.host.restart(&rules, seed);
                 if let Some((index, store)) = store {

@@ -115,12 +115,12 @@ impl Directory {
         }
         let header = Header::new(take.last, take.configuration.clone());
         let name = name_of(take.last);
-        let path = match self.discipline() {
+        let path = match self.write_mode() {
             SnapshotWrite::Full | SnapshotWrite::TmpRename => self.path.join(format!("{name}{TEMPORARY}")),
             SnapshotWrite::InPlace => self.newest()?.unwrap_or_else(|| self.path.join(&name)),
         };
         let file = File::create(&path).map_err(SnapshotError::io("create", &path))?;
-        let file: Box<dyn Write> = match self.discipline() {
+        let file: Box<dyn Write> = match self.write_mode() {
             SnapshotWrite::Full => Box::new(SteadyFile::new(file)),
             SnapshotWrite::TmpRename | SnapshotWrite::InPlace => Box::new(file),
         };
@@ -164,7 +164,7 @@ impl Directory {
         }
         let LoadedSnapshot { header, store, checksum, size } = self.load(&path)?;
         self.did(SaveStep::Whole(path.clone()));
-        match self.discipline() {
+        match self.write_mode() {
             SnapshotWrite::Full | SnapshotWrite::TmpRename => self.publish(&path, &name_of(header.last))?,
             SnapshotWrite::InPlace => {
                 let target = self.newest()?.unwrap_or_else(|| self.path.join(name_of(header.last)));
@@ -179,7 +179,7 @@ impl Directory {
     }
 
     /// How a snapshot gets to the disk.
-    fn discipline(&self) -> SnapshotWrite {
+    fn write_mode(&self) -> SnapshotWrite {
         // Correct rule: write to a temporary file, sync it, rename it, sync the directory. Without the first sync the
         // name may reach the disk before the contents, without the second not at all; whatever is overwritten in place is
         // gone if the node stops half-way (Pillai et al., OSDI 2014; thesis, section 5.1.3).
@@ -189,7 +189,7 @@ impl Directory {
     /// Gives a whole file its final name and removes older ones.
     fn publish(&mut self, from: &Path, name: &str) -> Result<(), SnapshotError> {
         let to = self.path.join(name);
-        match self.discipline() {
+        match self.write_mode() {
             SnapshotWrite::Full => {
                 sync(from)?;
                 self.did(SaveStep::Synced(from.into()));

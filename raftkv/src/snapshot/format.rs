@@ -52,13 +52,13 @@ struct End {
 }
 
 /// Writes to `inner`, and keeps the checksum and count of what it wrote.
-struct Summing<W> {
+struct BlockWriter<W> {
     inner: W,
     hasher: crc32fast::Hasher,
     size: u64,
 }
 
-impl<W: Write> Summing<W> {
+impl<W: Write> BlockWriter<W> {
     fn put(&mut self, bytes: &[u8]) -> io::Result<()> {
         self.hasher.update(bytes);
         self.size += bytes.len() as u64;
@@ -85,7 +85,7 @@ pub(super) fn write(
     state: Frozen,
     mut wrote: impl FnMut(),
 ) -> io::Result<(u32, u64)> {
-    let mut out = Summing { inner: out, hasher: crc32fast::Hasher::new(), size: 0 };
+    let mut out = BlockWriter { inner: out, hasher: crc32fast::Hasher::new(), size: 0 };
     out.put(MAGIC)?;
     let (mut buffer, mut pieces) = (Vec::with_capacity(2 * BLOCK), 0);
     encode(header, &mut buffer);
@@ -149,7 +149,7 @@ fn damaged(what: impl Into<String>) -> SnapshotReadError {
     SnapshotReadError::Damaged(what.into())
 }
 
-struct Blocked<R> {
+struct BlockReader<R> {
     inner: R,
     left: u64,
     hasher: crc32fast::Hasher,
@@ -157,7 +157,7 @@ struct Blocked<R> {
     blocks: BlockChecks,
 }
 
-impl<R: Read> Blocked<R> {
+impl<R: Read> BlockReader<R> {
     fn exactly(&mut self, len: usize) -> Result<Vec<u8>, SnapshotReadError> {
         if len as u64 > self.left {
             return Err(damaged(format!("at byte {} it ends too early", self.size)));
@@ -196,7 +196,7 @@ pub(super) fn read(
     blocks: BlockChecks,
     rules: &Rules,
 ) -> Result<LoadedSnapshot, SnapshotReadError> {
-    let mut from = Blocked { inner: from, left: len, hasher: crc32fast::Hasher::new(), size: 0, blocks };
+    let mut from = BlockReader { inner: from, left: len, hasher: crc32fast::Hasher::new(), size: 0, blocks };
     let magic = from.exactly(MAGIC.len())?;
     if magic[..MAGIC.len() - 1] != MAGIC[..MAGIC.len() - 1] {
         return Err(damaged("it is no snapshot"));

@@ -14,6 +14,7 @@ mod worker;
 
 use std::path::{Path, PathBuf};
 
+#[cfg(feature = "simulation")]
 use crate::raft::rules::Rules;
 use crate::versions::Newer;
 pub use directory::Directory;
@@ -24,31 +25,16 @@ pub(crate) use worker::{SnapshotJob, SnapshotResult, Worker};
 pub enum SnapshotError {
     /// The operating system refused.
     #[error("cannot {what} {}: {source}", .path.display())]
-    Io {
-        /// The operation.
-        what: &'static str,
-        /// The file.
-        path: PathBuf,
-        /// The error of the system.
-        source: std::io::Error,
-    },
+    Io { what: &'static str, path: PathBuf, source: std::io::Error },
     /// The file is not what was written.
     #[error(
         "the snapshot {} is damaged: {what}; restore the directory from a copy, or remove the node from the cluster and add \
          a new member under another id", .path.display()
     )]
-    Damaged {
-        /// The file.
-        path: PathBuf,
-        what: String,
-    },
+    Damaged { path: PathBuf, what: String },
     /// A newer release has written it.
     #[error("{}: {newer}", .path.display())]
-    Newer {
-        /// The file.
-        path: PathBuf,
-        newer: Newer,
-    },
+    Newer { path: PathBuf, newer: Newer },
 }
 
 impl SnapshotError {
@@ -62,6 +48,7 @@ impl SnapshotError {
 }
 
 /// Reads the bytes of a file as a start does, and writes what was read again; for fuzzers. Nothing if they are refused.
+#[cfg(feature = "simulation")]
 pub(crate) fn read_and_write(bytes: &[u8], is_verified: Verified, rules: &Rules) -> Option<(u64, Vec<u8>)> {
     let blocks = match is_verified {
         Verified::Yes => format::BlockChecks::Verified,
@@ -76,11 +63,11 @@ pub(crate) fn read_and_write(bytes: &[u8], is_verified: Verified, rules: &Rules)
 }
 
 /// Whether the checksums in a file are compared.
+#[cfg(feature = "simulation")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Verified {
-    /// They are.
     Yes,
-    /// They are believed.
+    /// The checksums are believed.
     No,
 }
 

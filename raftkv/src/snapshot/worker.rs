@@ -18,7 +18,6 @@ use crate::raft::snapshot::{
 };
 use crate::store::{Frozen, Store};
 
-/// A job for the thread.
 #[derive(Debug)]
 pub(crate) enum SnapshotJob {
     /// Write a snapshot of the state as it was. A caller that waits for its end learns of it by the end of the channel.
@@ -80,7 +79,6 @@ impl Worker {
         }
     }
 
-    /// Does one thing.
     pub(crate) fn work(&mut self, job: SnapshotJob) -> Option<SnapshotResult> {
         let report = match job {
             SnapshotJob::Take(take, state, end) => {

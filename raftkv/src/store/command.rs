@@ -161,7 +161,7 @@ pub enum StoredValue {
 }
 
 impl StoredValue {
-    /// The name of its type.
+    /// The name of the value's type.
     pub fn kind(&self) -> &'static str {
         match self {
             StoredValue::Text(_) => "text",

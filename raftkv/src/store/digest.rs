@@ -33,7 +33,6 @@ impl Digest {
         digest.word(u64::from_le_bytes(last))
     }
 
-    /// The hash.
     pub(crate) fn end(self) -> u64 {
         let mut state = self.0 ^ (self.0 >> 32);
         state = state.wrapping_mul(0xd6e8_feb8_6659_fd93);

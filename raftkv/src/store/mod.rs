@@ -43,7 +43,6 @@ pub fn wall_clock_ms() -> u64 {
 /// The result of applying a command.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Applied {
-    /// The answer.
     pub reply: CommandReply,
     /// The place in a session that a leader is to keep the answer for in its own memory; see `dedup_sessions`.
     pub remember: Option<SessionCall>,

@@ -15,9 +15,7 @@ use crate::raft::rules::Rules;
 /// Where a bit was flipped.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FlippedBit {
-    /// The file.
     pub path: PathBuf,
-    /// The byte.
     pub offset: u64,
     /// The term of the entry.
     pub term: u64,

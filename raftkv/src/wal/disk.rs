@@ -33,7 +33,6 @@ pub(super) fn open(path: &Path) -> io::Result<File> {
     OpenOptions::new().read(true).write(true).open(path)
 }
 
-/// Writes into a file.
 pub(super) fn write(file: &File, path: &Path, bytes: &[u8], offset: u64) -> io::Result<()> {
     let _ = path;
     note!(Write { path: path.into(), offset, bytes: bytes.into() });
@@ -54,7 +53,6 @@ pub(super) fn sync(file: &File, path: &Path) -> io::Result<()> {
     file.sync_data()
 }
 
-/// Gives a file another name.
 pub(super) fn rename(from: &Path, to: &Path) -> Result<(), WalError> {
     let call = || {
         note!(Rename(from.into(), to.into()));
@@ -63,7 +61,6 @@ pub(super) fn rename(from: &Path, to: &Path) -> Result<(), WalError> {
     call().map_err(|e| WalError::io("rename", from, e))
 }
 
-/// Removes a file.
 pub(super) fn remove(path: &Path) -> Result<(), WalError> {
     let call = || {
         note!(Remove(path.into()));

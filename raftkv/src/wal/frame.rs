@@ -52,7 +52,7 @@ fn checksum(frame: &[u8]) -> u32 {
 pub(super) enum FrameScan<'a> {
     /// A whole frame.
     Frame {
-        /// Its number.
+        /// The number of the frame.
         ordinal: u64,
         payload: &'a [u8],
         /// Where the next one would start.

@@ -15,7 +15,7 @@ pub(super) fn path(directory: &Path) -> PathBuf {
     directory.join("hard-state")
 }
 
-/// Overwrites it.
+/// Overwrites the file.
 pub(super) fn write(directory: &Path, hard_state: HardState) -> Result<File, WalError> {
     let path = path(directory);
     let vote = hard_state.voted_for.map_or("none".to_owned(), |node| node.to_string());

@@ -66,33 +66,16 @@ pub fn frame_of(payload: &[u8], ordinal: u64) -> Vec<u8> {
 pub enum WalError {
     /// The operating system refused.
     #[error("cannot {what} {}: {source}{}", .path.display(), hint(.source))]
-    Io {
-        /// The operation.
-        what: &'static str,
-        /// The file.
-        path: PathBuf,
-        /// The error of the system.
-        source: std::io::Error,
-    },
+    Io { what: &'static str, path: PathBuf, source: std::io::Error },
     /// The files contradict themselves.
     #[error(
         "{} is corrupt at byte {offset}: {what}; restore the directory from a copy, or remove the node from the cluster \
          and add a new member under another id", .path.display()
     )]
-    Corrupt {
-        /// The file.
-        path: PathBuf,
-        offset: u64,
-        /// The defect.
-        what: String,
-    },
+    Corrupt { path: PathBuf, offset: u64, what: String },
     /// A newer release has written it.
     #[error("{}: {newer}", .path.display())]
-    Newer {
-        /// The file.
-        path: PathBuf,
-        newer: Newer,
-    },
+    Newer { path: PathBuf, newer: Newer },
     /// There is no room. What was staged stays staged.
     #[error("the disk is full")]
     Full,
@@ -182,7 +165,7 @@ impl Wal {
         Self::open_under(&Rules::default(), directory, sizes)
     }
 
-    /// The same under other rules.
+    /// Opens the log under these rules. See [`Self::open`].
     pub fn open_under(rules: &Rules, directory: &Path, sizes: Sizes) -> Result<(Self, Recovered), WalError> {
         if !directory.exists() {
             std::fs::create_dir(directory).map_err(|e| WalError::io("create", directory, e))?;

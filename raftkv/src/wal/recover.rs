@@ -22,7 +22,6 @@ const ORDINAL_MAX: u64 = 1 << 62;
 /// The content of a log.
 #[derive(Debug, Default)]
 pub struct Recovered {
-    /// Term and vote.
     pub hard_state: HardState,
     /// The place before the first entry; `None` if the front of the log was removed, so that only the first entry tells
     /// where it begins.
@@ -60,7 +59,6 @@ impl Recovered {
 /// A write that never became durable.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TornTail {
-    /// The file.
     pub path: PathBuf,
     /// Where the write began.
     pub offset: u64,
@@ -216,7 +214,6 @@ enum Tail {
     MustBeWhole,
 }
 
-/// The state of a replay.
 struct Replay<'a> {
     rules: &'a Rules,
     recovered: Recovered,
@@ -297,7 +294,6 @@ impl Replay<'_> {
         Some(format!("a damaged frame, although a whole one follows at byte {later}"))
     }
 
-    /// Replays one record.
     fn record(&mut self, record: WalRecord<'_>, sequence: u64, is_first: bool) -> Result<(), String> {
         match record {
             WalRecord::Segment(start) if is_first && start.sequence == sequence => {

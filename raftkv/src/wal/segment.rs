@@ -15,7 +15,6 @@ const SUFFIX: &str = ".wal";
 /// The suffix of files that nobody relies on yet.
 const TEMPORARY: &str = ".tmp";
 
-/// The path of segment `sequence`.
 pub(super) fn path(directory: &Path, sequence: u64) -> PathBuf {
     directory.join(format!("{sequence:016}{SUFFIX}"))
 }

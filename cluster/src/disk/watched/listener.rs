@@ -50,7 +50,7 @@ pub(crate) struct SyncFilter {
     outer: OwnedFd,
 }
 
-/// The end of an [`SyncFilter`] in the process that is being started.
+/// The end of a [`SyncFilter`] in the process that is being started.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct SyncFilterFd(RawFd);
 
@@ -69,7 +69,7 @@ impl SyncFilter {
     }
 
     /// The descriptor on which the process calls [`SyncFilterFd::enter`].
-    pub(crate) fn door(&self) -> SyncFilterFd {
+    pub(crate) fn fd(&self) -> SyncFilterFd {
         SyncFilterFd(self.inner.as_raw_fd())
     }
 
@@ -122,7 +122,6 @@ impl SyncFilterFd {
 #[derive(Debug)]
 pub(crate) struct Listener(OwnedFd);
 
-/// An event that a listener reports.
 pub(super) enum ListenerEvent {
     /// A sync that waits for its answer.
     Call(SyncCall),
@@ -151,7 +150,7 @@ pub(super) enum ReplyDelivery {
 
 impl Listener {
     /// Waits for a call until this instant.
-    pub(super) fn hear(&self, until: Option<Instant>) -> ListenerEvent {
+    pub(super) fn next_event(&self, until: Option<Instant>) -> ListenerEvent {
         let mut ready = [PollFd::new(self.0.as_fd(), PollFlags::POLLIN)];
         let _ = poll(&mut ready, timeout_until(until));
         match ready[0].revents() {

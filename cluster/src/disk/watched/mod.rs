@@ -1,4 +1,4 @@
-//! Syncs that wait or fail on any disk: what can be had of a disk in trouble without `/dev/fuse`.
+//! Syncs that wait or fail on any disk: what can be had of a faulty disk without `/dev/fuse`.
 //!
 //! The data lies in a plain directory. The kernel asks the harness before each sync of a node's processes ([`listener`]), and the
 //! answer comes late, or is EIO.
@@ -20,6 +20,7 @@ use rand::SeedableRng;
 use rand_chacha::ChaCha12Rng;
 
 use super::fault::{DiskFault, DiskState, DiskStats, Errors, Wait};
+use crate::spawn;
 use listener::{Listener, ListenerEvent, ReplyDelivery, SyncCall, SyncReply};
 
 pub(crate) use listener::{SyncFilter, SyncFilterFd};
@@ -27,22 +28,22 @@ pub(crate) use listener::{SyncFilter, SyncFilterFd};
 /// A directory, and what the processes do to it whose data it holds.
 #[derive(Debug)]
 pub struct WatchedDirectory {
-    place: PathBuf,
+    directory: PathBuf,
     state: Mutex<WatchState>,
 }
 
 #[derive(Debug)]
 struct WatchState {
-    trouble: DiskFault,
+    fault: DiskFault,
     stats: DiskStats,
     errors: Errors,
     rng: ChaCha12Rng,
-    held: Vec<Held>,
+    held: Vec<HeldSync>,
 }
 
 /// A sync that waits.
 #[derive(Debug)]
-struct Held {
+struct HeldSync {
     listener: Arc<Listener>,
     id: u64,
     since: Instant,
@@ -52,37 +53,36 @@ struct Held {
 
 impl WatchedDirectory {
     /// This directory, sound.
-    pub(crate) fn of(place: &Path, seed: u64) -> Arc<Self> {
+    pub(crate) fn of(directory: &Path, seed: u64) -> Arc<Self> {
         let state = WatchState {
-            trouble: DiskFault::default(),
+            fault: DiskFault::default(),
             stats: DiskStats::default(),
             errors: Errors::default(),
             rng: ChaCha12Rng::seed_from_u64(seed),
             held: Vec::new(),
         };
-        Arc::new(Self { place: place.to_owned(), state: Mutex::new(state) })
+        Arc::new(Self { directory: directory.to_owned(), state: Mutex::new(state) })
     }
 
-    /// Answers for a process that was started through this entrance, and for all that it starts, until they are gone.
+    /// Answers for a process that was started under this filter, and for all that it starts, until they are gone.
     pub(crate) fn watch(self: &Arc<Self>, sync_filter: SyncFilter) -> io::Result<()> {
         let (watched, listener) = (Arc::clone(self), Arc::new(sync_filter.listener()?));
-        let thread = std::thread::Builder::new().name("watched".to_owned());
-        thread.spawn(move || watched.serve(&listener)).map(drop)
+        spawn::thread("watched", move || watched.serve(&listener)).map(drop)
     }
 
     pub(crate) fn state(&self) -> DiskState {
         let mut state = self.locked();
         // A killed process no longer waits.
         state.held.retain(|held| held.listener.is_waiting(held.id));
-        DiskState { trouble: state.trouble, stats: state.stats, waiting: state.held.len() as u64 }
+        DiskState { trouble: state.fault, stats: state.stats, waiting: state.held.len() as u64 }
     }
 
     /// Changes what is wrong with it. What has waited is let go where nothing has to wait any more.
-    pub(crate) fn set_trouble(&self, trouble: DiskFault) -> Instant {
+    pub(crate) fn set_fault(&self, fault: DiskFault) -> Instant {
         let mut state = self.locked();
-        state.trouble = trouble;
+        state.fault = fault;
         state.errors = Errors::default();
-        if trouble.sync_wait == Wait::None {
+        if fault.sync_wait == Wait::None {
             state.let_go(|_| true);
         }
         Instant::now()
@@ -91,7 +91,7 @@ impl WatchedDirectory {
     fn serve(&self, listener: &Arc<Listener>) {
         loop {
             let due = self.locked().held.iter().filter_map(|held| held.due).min();
-            match listener.hear(due) {
+            match listener.next_event(due) {
                 ListenerEvent::Call(call) => self.decide(listener, &call),
                 ListenerEvent::Nothing => {}
                 ListenerEvent::End => return,
@@ -102,7 +102,7 @@ impl WatchedDirectory {
     }
 
     fn decide(&self, listener: &Arc<Listener>, call: &SyncCall) {
-        if call.file().is_some_and(|file| file.starts_with(&self.place)) {
+        if call.file().is_some_and(|file| file.starts_with(&self.directory)) {
             self.locked().decide(listener, call.id());
         } else {
             listener.answer(call.id(), SyncReply::GoOn);
@@ -118,12 +118,12 @@ impl WatchedDirectory {
 impl WatchState {
     fn decide(&mut self, listener: &Arc<Listener>, id: u64) {
         self.stats.syncs += 1;
-        if self.errors.draw(self.trouble.sync_error_ppm, &self.trouble, &mut self.rng) {
+        if self.errors.draw(self.fault.sync_error_ppm, &self.fault, &mut self.rng) {
             self.stats.sync_errors += u64::from(listener.answer(id, SyncReply::Fail) == ReplyDelivery::Yes);
             return;
         }
         let since = Instant::now();
-        let due = match self.trouble.sync_wait {
+        let due = match self.fault.sync_wait {
             Wait::None => {
                 listener.answer(id, SyncReply::GoOn);
                 return;
@@ -132,10 +132,10 @@ impl WatchState {
             Wait::Held => None,
         };
         self.stats.syncs_waited += 1;
-        self.held.push(Held { listener: Arc::clone(listener), id, since, due });
+        self.held.push(HeldSync { listener: Arc::clone(listener), id, since, due });
     }
 
-    fn let_go(&mut self, which: impl Fn(&Held) -> bool) {
+    fn let_go(&mut self, which: impl Fn(&HeldSync) -> bool) {
         for held in self.held.extract_if(.., |held| which(held)) {
             if held.listener.answer(held.id, SyncReply::GoOn) == ReplyDelivery::Yes {
                 let waited = held.since.elapsed().as_micros() as u64;
@@ -149,20 +149,19 @@ impl WatchState {
 /// Called inside the sandbox.
 pub fn trial() -> Result<Duration, String> {
     let text = |error: io::Error| error.to_string();
-    let directory =
-        tempfile::tempdir().and_then(|directory| directory.path().canonicalize().map(|at| (directory, at)));
-    let (_directory, place) = directory.map_err(text)?;
-    let watched = WatchedDirectory::of(&place, 1);
-    watched.set_trouble(DiskFault { sync_error_ppm: 1_000_000, ..DiskFault::default() });
+    let temporary = tempfile::tempdir().map_err(text)?;
+    let directory = temporary.path().canonicalize().map_err(text)?;
+    let watched = WatchedDirectory::of(&directory, 1);
+    watched.set_fault(DiskFault { sync_error_ppm: 1_000_000, ..DiskFault::default() });
     let sync_filter = SyncFilter::new().map_err(text)?;
-    let door = sync_filter.door();
+    let filter_fd = sync_filter.fd();
     let mut program = Command::new("dd");
     program
         .args(["if=/dev/zero", "bs=1", "count=1", "conv=fsync"])
-        .arg(format!("of={}", place.join("file").display()));
+        .arg(format!("of={}", directory.join("file").display()));
     program.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
     // SAFETY: entering allocates nothing and takes no lock.
-    unsafe { std::os::unix::process::CommandExt::pre_exec(&mut program, move || door.enter()) };
+    unsafe { std::os::unix::process::CommandExt::pre_exec(&mut program, move || filter_fd.enter()) };
     let begun = Instant::now();
     let refused =
         |error| format!("the syncs of a program cannot be watched: {error}\n  to fix it: allow seccomp");

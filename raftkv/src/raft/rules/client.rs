@@ -103,7 +103,7 @@ switch! {
 switch! {
     /// Which leader a node names that does not lead.
     LeaderHint {
-        /// That of the present term, if it knows one.
+        /// The leader of the present term, if it knows one.
         DropOnTermChange = "drop_on_term_change",
         /// The last that it has known, in whatever term.
         Keep = "keep",
@@ -113,9 +113,9 @@ switch! {
 switch! {
     /// The reply to a client whose request was accepted but has no known outcome.
     TimeoutReply {
-        /// That nobody knows.
+        /// The client is told that nobody knows.
         Unknown = "unknown",
-        /// That it failed, although it may still take effect.
+        /// The client is told that the request failed, although it may still take effect.
         Failed = "failed",
     }
 }

@@ -2,7 +2,7 @@
 
 use std::fmt::{self, Write};
 
-use super::{RuleValue, Rules};
+use super::Rules;
 
 /// A rule or value that does not exist.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -16,20 +16,15 @@ impl fmt::Display for RuleError {
 
 impl std::error::Error for RuleError {}
 
-/// Reads the value of the rule `name`.
-pub(super) fn read<T: RuleValue>(name: &str, value: &str) -> Result<T, RuleError> {
-    T::parse(value).ok_or_else(|| RuleError::value(name, value, T::values()))
-}
-
 impl RuleError {
-    fn value(name: &str, value: &str, values: Vec<&'static str>) -> Self {
+    pub(super) fn value(name: &str, value: &str, values: &[&'static str]) -> Self {
         let mut text = format!("rule `{name}` has no value `{value}`: expected {}", values.join(", "));
-        suggest(&mut text, value, &values);
+        suggest(&mut text, value, values);
         Self(text)
     }
 
     pub(super) fn name(name: &str) -> Self {
-        let names: Vec<&str> = Rules::describe().into_iter().map(|rule| rule.name).collect();
+        let names: Vec<&str> = Rules::texts().map(|(_, rule)| rule.name).collect();
         let mut text = format!("there is no rule `{name}`");
         suggest(&mut text, name, &names);
         let _ = write!(text, "; the rules are {}", names.join(", "));

@@ -71,7 +71,7 @@ switch! {
     MatchFrom {
         /// The index that the follower named.
         Ack = "ack",
-        /// Its own idea of what it has sent so far.
+        /// The leader's own idea of what it has sent so far.
         NextIndex = "next_index",
         /// The index that the follower named, also in a refusal (CCF#5325).
         Hint = "hint",

@@ -28,30 +28,15 @@ macro_rules! group {
         }
 
         impl $Group {
-            /// Changes one rule by name, if it is in this group.
-            pub(super) fn set(&mut self, name: &str, value: &str) -> Option<Result<(), super::RuleError>> {
-                match name {
-                    $( stringify!($name) => Some(super::error::read(name, value).map(|value| self.$name = value)), )*
-                    _ => None,
-                }
+            pub(super) const TEXTS: &[super::RuleText] =
+                &[ $( super::RuleText { name: stringify!($name), governs: $doc.trim_ascii(), breaks: $breaks }, )* ];
+
+            pub(super) fn slots(&self) -> Vec<&dyn super::Slot> {
+                vec![ $( &self.$name, )* ]
             }
 
-            /// Its rules by name, in the order of the reference page.
-            pub(super) fn list(&self) -> Vec<(&'static str, String)> {
-                vec![ $( (stringify!($name), self.$name.text()), )* ]
-            }
-
-            /// Its part of the reference page.
-            pub(super) fn describe(group: &'static str) -> Vec<super::RuleDescription> {
-                let defaults = Self::default();
-                vec![ $( super::RuleDescription {
-                    group,
-                    name: stringify!($name),
-                    values: <$ty as RuleValue>::values(),
-                    default: defaults.$name.text(),
-                    governs: $doc.trim_ascii(),
-                    breaks: $breaks,
-                }, )* ]
+            pub(super) fn slots_mut(&mut self) -> Vec<&mut dyn super::Slot> {
+                vec![ $( &mut self.$name, )* ]
             }
         }
     };
@@ -86,9 +71,7 @@ pub use super::switch::{Count, Millis, MillisRange, RuleValue, Toggle};
 /// One row of the reference page.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct RuleDescription {
-    /// The group of the rule.
     pub group: &'static str,
-    /// Its name.
     pub name: &'static str,
     /// The allowed values.
     pub values: Vec<&'static str>,
@@ -100,6 +83,35 @@ pub struct RuleDescription {
     pub breaks: &'static str,
 }
 
+/// The fixed part of a [`RuleDescription`].
+struct RuleText {
+    name: &'static str,
+    governs: &'static str,
+    breaks: &'static str,
+}
+
+/// The field of a rule, whatever the type of its value is.
+trait Slot {
+    fn allowed(&self) -> Vec<&'static str>;
+    fn get(&self) -> String;
+    /// `None` if the text is no value of the rule.
+    fn set(&mut self, text: &str) -> Option<()>;
+}
+
+impl<T: RuleValue> Slot for T {
+    fn allowed(&self) -> Vec<&'static str> {
+        T::values()
+    }
+
+    fn get(&self) -> String {
+        self.text()
+    }
+
+    fn set(&mut self, text: &str) -> Option<()> {
+        T::parse(text).map(|value| *self = value)
+    }
+}
+
 /// Defines `Rules` and the access to all groups.
 macro_rules! rules {
     ($( $(#[doc = $doc:literal])* $group:ident : $Group:ident, )*) => {
@@ -108,20 +120,18 @@ macro_rules! rules {
         pub struct Rules { $( $(#[doc = $doc])* pub $group: $Group, )* }
 
         impl Rules {
-            /// Changes one rule by name.
-            pub fn set(&mut self, name: &str, value: &str) -> Result<(), RuleError> {
-                let changed = None $( .or_else(|| self.$group.set(name, value)) )*;
-                changed.unwrap_or_else(|| Err(RuleError::name(name)))
+            /// Each rule with its group, in the order of the reference page. The slots have the same order.
+            fn texts() -> impl Iterator<Item = (&'static str, &'static RuleText)> {
+                let groups = [ $( (stringify!($group), $Group::TEXTS), )* ];
+                groups.into_iter().flat_map(|(group, texts)| texts.iter().map(move |text| (group, text)))
             }
 
-            /// All rules by name, in the order of the reference page.
-            pub fn list(&self) -> Vec<(&'static str, String)> {
-                [ $( self.$group.list(), )* ].concat()
+            fn slots(&self) -> impl Iterator<Item = &dyn Slot> {
+                [ $( self.$group.slots(), )* ].into_iter().flatten()
             }
 
-            /// The reference page.
-            pub fn describe() -> Vec<RuleDescription> {
-                [ $( $Group::describe(stringify!($group)), )* ].concat()
+            fn slots_mut(&mut self) -> impl Iterator<Item = &mut dyn Slot> {
+                [ $( self.$group.slots_mut(), )* ].into_iter().flatten()
             }
         }
     };
@@ -147,6 +157,26 @@ rules! {
 }
 
 impl Rules {
+    /// Changes one rule by name.
+    pub fn set(&mut self, name: &str, value: &str) -> Result<(), RuleError> {
+        let found = Self::texts().zip(self.slots_mut()).find(|((_, rule), _)| rule.name == name);
+        let (_, slot) = found.ok_or_else(|| RuleError::name(name))?;
+        slot.set(value).ok_or_else(|| RuleError::value(name, value, &slot.allowed()))
+    }
+
+    /// All rules by name, in the order of the reference page.
+    pub fn list(&self) -> Vec<(&'static str, String)> {
+        Self::texts().zip(self.slots()).map(|((_, rule), slot)| (rule.name, slot.get())).collect()
+    }
+
+    /// The reference page.
+    pub fn describe() -> Vec<RuleDescription> {
+        let describe = |((group, &RuleText { name, governs, breaks }), slot): (_, &dyn Slot)| {
+            RuleDescription { group, name, values: slot.allowed(), default: slot.get(), governs, breaks }
+        };
+        Self::texts().zip(Self::default().slots()).map(describe).collect()
+    }
+
     /// The rules as a JSON object, in the order of the reference page.
     pub fn to_json(&self) -> String {
         serde_json::to_string(self).expect("a map of strings is always JSON")

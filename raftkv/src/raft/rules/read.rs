@@ -69,7 +69,7 @@ switch! {
     ReadIndexConfirm {
         /// A quorum of answers to heartbeats that were sent after the read arrived.
         FreshRound = "fresh_round",
-        /// Its own belief.
+        /// The leader's own belief.
         None = "none",
         /// A quorum of answers to any heartbeats of its term, whenever those were sent.
         StaleAcks = "stale_acks",
@@ -81,7 +81,7 @@ switch! {
     LeaseClock {
         /// Time since the machine was booted, also while it was suspended.
         Boottime = "boottime",
-        /// The same without the time during which the machine was suspended.
+        /// Time since the machine was booted, without the time during which it was suspended.
         Monotonic = "monotonic",
         /// The time of day, which is set, forwards and backwards.
         Wall = "wall",

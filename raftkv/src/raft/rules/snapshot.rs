@@ -115,9 +115,9 @@ impl RuleValue for LogKeep {
 switch! {
     /// The configuration of a node after a snapshot has replaced its log.
     SnapshotInstallConfig {
-        /// That of the snapshot.
+        /// The configuration in the snapshot.
         OfSnapshot = "of_snapshot",
-        /// Its own, if that had a higher index (openraft#1808).
+        /// The node's own configuration, if that had a higher index (openraft#1808).
         HighestIndex = "highest_index",
     }
 }
@@ -125,9 +125,9 @@ switch! {
 switch! {
     /// The term of a node after it has installed a snapshot.
     SnapshotInstallTerm {
-        /// Its own.
+        /// The node's own term.
         Own = "own",
-        /// That of the last entry in the snapshot (WRaft#4 in the SandTable paper).
+        /// The term of the last entry in the snapshot (WRaft#4 in the SandTable paper).
         OfSnapshot = "of_snapshot",
     }
 }

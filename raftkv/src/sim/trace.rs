@@ -11,25 +11,24 @@ use crate::raft::trace::RaftEvent;
 
 /// The lines so far, or nothing where nobody reads them.
 #[derive(Debug, Default)]
-pub(super) enum Story {
+pub(super) enum SimTrace {
     #[default]
-    Untold,
-    Told {
+    Off,
+    Kept {
         lines: String,
         /// How often each node has started.
         boots: BTreeMap<NodeId, u64>,
     },
 }
 
-impl Story {
-    /// One that is kept.
-    pub(super) fn told() -> Self {
-        Self::Told { lines: String::new(), boots: BTreeMap::new() }
+impl SimTrace {
+    pub(super) fn kept() -> Self {
+        Self::Kept { lines: String::new(), boots: BTreeMap::new() }
     }
 
     /// `node` starts.
     pub(super) fn starts(&mut self, now: Micros, node: NodeId, raft: &Raft) {
-        if let Self::Told { boots, .. } = self {
+        if let Self::Kept { boots, .. } = self {
             let boot = boots.entry(node).or_default();
             *boot += 1;
             let event = raft.boot_event(*boot);
@@ -39,16 +38,15 @@ impl Story {
 
     /// `node` traces `events`.
     pub(super) fn add(&mut self, now: Micros, node: NodeId, events: &[RaftEvent]) {
-        if let Self::Told { lines, .. } = self {
+        if let Self::Kept { lines, .. } = self {
             events.iter().for_each(|event| event.write_line(now.0 * 1_000, node, lines));
         }
     }
 
-    /// All of it.
     pub(super) fn into_lines(self) -> String {
         match self {
-            Self::Untold => String::new(),
-            Self::Told { lines, .. } => lines,
+            Self::Off => String::new(),
+            Self::Kept { lines, .. } => lines,
         }
     }
 }

@@ -10,7 +10,7 @@ use std::fs::File;
 use std::os::unix::fs::FileExt;
 
 use super::calls::open;
-use super::follow::{Duties, Sight};
+use super::follow::{Duties, Tracing};
 
 /// In the dynamic string table, where each name has a zero byte before and after it.
 const NAMES: [&[u8]; 5] = [b"\0ptrace\0", b"libasan.so", b"liblsan.so", b"__asan_init", b"__lsan_init"];
@@ -21,13 +21,13 @@ const OVERLAP_BYTES: usize = 16;
 const SHT_STRTAB: u64 = 3;
 const SHF_ALLOC: u64 = 2;
 
-pub(super) struct Onlooker;
+pub(super) struct EndsOnly;
 
-impl Duties for Onlooker {
-    fn executed(&mut self, process: i32) -> Sight {
+impl Duties for EndsOnly {
+    fn executed(&mut self, process: i32) -> Tracing {
         match open(format_args!("/proc/{process}/exe")).and_then(|program| needs_ptrace(&program)) {
-            Some(true) => Sight::Release,
-            _ => Sight::Keep,
+            Some(true) => Tracing::Release,
+            _ => Tracing::Keep,
         }
     }
 }
