@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use vocabulary::event::{EventKind, EventKinds};
 
 use crate::obstacle::{self, Outlook};
+use crate::search::SearchProfile;
 
 /// The facts about a store. Begin with [`crate::system::Capabilities::facts`], and set what differs.
 #[derive(Clone, Debug, Default)]
@@ -20,7 +21,6 @@ pub struct StoreFacts {
     pub stated_port: Option<u16>,
     /// How the user has said that a leader is recognised. If no node ever answers so, a run proves nothing.
     pub leader_question: Option<LeaderQuestion>,
-    /// The state that survives a kill.
     pub keeps: Keeps,
     /// Whether nobody knows how fast it answers and recovers. The harness is more patient then.
     pub may_be_slow: bool,
@@ -44,13 +44,14 @@ pub struct StoreFacts {
     pub node_names: Option<String>,
     /// Whether clients can read and write single values.
     pub has_registers: bool,
+    pub search: SearchProfile,
 }
 
 /// The kinds of events that a store tells.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ToldEvents {
-    /// Its nodes write every such event into their traces. Only these are evidence for a verdict.
+    /// The nodes write every such event into their traces. Only these are evidence for a verdict.
     pub traced: EventKinds,
     /// The harness sees them as changes between two views of a node, so it may miss some.
     pub sampled: EventKinds,

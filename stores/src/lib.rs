@@ -19,6 +19,7 @@ pub mod printed;
 pub mod raftkv;
 pub mod registry;
 pub mod rules;
+pub mod search;
 pub mod system;
 pub mod view;
 

@@ -1,15 +1,17 @@
 //! Draws one episode: cluster, clients, and two to six faults at moments. The subject and the seed fix it.
 
+use basics::exit::Failure;
 use checker::params::Param;
 use events::moment::Moment;
 use rand::seq::{IndexedRandom, SliceRandom};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha12Rng;
-use suite::{FaultStep, Suite, WHEN, write};
+use stores::order::OrderKind;
+use suite::{FaultPlan, FaultStep, FaultUse, Suite, WHEN, write};
 
 use super::profile;
-use super::storms::{self, FAMILIES, MEMBERS, round, verb};
-use super::subject::{Faults, Subject};
+use super::storms::{self, round};
+use super::subject::{FaultSource, Subject};
 
 const FAULTS: std::ops::RangeInclusive<usize> = 2..=6;
 /// The faults of an episode last so many beats at most.
@@ -21,31 +23,34 @@ const TRIES: usize = 60;
 /// The time for each check. A history that needs longer is not worth the wait.
 const CHECK_NS: u64 = 5_000_000_000;
 
-/// A drawn suite.
+/// A drawn suite, and the text that it was read from.
 pub(super) struct Episode {
     pub(super) suite: Suite,
     pub(super) text: String,
 }
 
-/// Draws the episode of a seed, without the `banned` faults. `Err` says why no fault fits.
-pub(super) fn draw(subject: &Subject, seed: u64, banned: &[&str]) -> Result<Episode, String> {
-    if subject.faults == Faults::AsWritten {
+/// Draws the episode of a seed, without the `banned` faults.
+pub(super) fn draw(subject: &Subject, seed: u64, banned: &[&str]) -> Result<Episode, Failure> {
+    if subject.faults == FaultSource::AsWritten {
         return Ok(Episode { suite: subject.suite().clone(), text: subject.text.clone() });
     }
     let mut random = ChaCha12Rng::seed_from_u64(seed);
     let suite = subject.bases.choose(&mut random).unwrap_or(subject.suite()).clone();
     let mut draft = Draft { subject, suite, beat_ns: subject.beat_ns, random, banned: banned.to_vec() };
-    draft.shape();
-    let (steps, permanent) = match subject.faults {
-        Faults::Mix => draft.of_mix(),
-        _ => draft.of_storms(storms::in_turn(seed)).ok_or("no fault of a hunt can be done to this store")?,
+    draft.draw_cluster_and_clients();
+    let plan = match subject.faults {
+        FaultSource::Mix => draft.of_mix(),
+        _ => draft.of_storms(storms::in_turn(seed)),
     };
-    let mut suite = draft.read(&steps, permanent.as_deref())?;
-    let text = write::suite(&suite, &subject.store.word);
+    let plan = plan.ok_or_else(|| Failure::harness("no fault of a hunt can be done to this store"))?;
+    draft.suite.faults = Some(FaultPlan { repeat: TURNS, within_ns: Some(draft.beats(3.0)), ..plan });
+    let text = write::suite(&draft.suite, &subject.store.word);
+    let mut suite = subject.store.read(&text).map_err(Failure::harness)?;
     suite.checks.iter_mut().for_each(|check| check.timeout_ns = CHECK_NS);
     Ok(Episode { suite, text })
 }
 
+/// An episode while it is drawn.
 struct Draft<'a> {
     subject: &'a Subject,
     suite: Suite,
@@ -54,8 +59,21 @@ struct Draft<'a> {
     banned: Vec<&'a str>,
 }
 
-fn faults_in(steps: &[String]) -> usize {
-    steps.iter().filter(|step| verb(step) != "wait").count()
+fn faults(steps: &[FaultStep]) -> impl Iterator<Item = &FaultUse> {
+    steps.iter().filter_map(FaultStep::fault)
+}
+
+fn faults_in(steps: &[FaultStep]) -> usize {
+    faults(steps).count()
+}
+
+fn has_any(steps: &[FaultStep], names: &[&str]) -> bool {
+    faults(steps).any(|used| names.contains(&used.fault.as_str()))
+}
+
+fn changes_members(used: &FaultUse) -> bool {
+    nemesis::faults::find(&used.fault)
+        .is_some_and(|kind| (kind.needs)(&used.settings).order == Some(OrderKind::Members))
 }
 
 impl Draft<'_> {
@@ -67,10 +85,12 @@ impl Draft<'_> {
         round(beats * self.beat_ns as f64)
     }
 
-    /// Draws everything but the faults.
-    fn shape(&mut self) {
-        if self.subject.has_fast_timers && self.random.random_ratio(1, 5) {
-            self.beat_ns = profile::make_calm(&mut self.suite.system).unwrap_or(self.beat_ns);
+    fn draw_cluster_and_clients(&mut self) {
+        if let Some(timers) = self.subject.calm_timers
+            && self.random.random_ratio(1, 5)
+        {
+            profile::set_timers(&mut self.suite.system, timers);
+            self.beat_ns = timers.beat_ns;
         }
         "hunt".clone_into(&mut self.suite.name);
         (self.suite.warm_up_ns, self.suite.duration_ns) = (0, self.beats(BEATS));
@@ -83,7 +103,7 @@ impl Draft<'_> {
             .0
             .entry("keys".to_owned())
             .and_modify(|count| *count = Param::Count(keys));
-        if self.subject.faults == Faults::Mix {
+        if self.subject.faults == FaultSource::Mix {
             return;
         }
         self.suite.workload.clients = usize::from(self.suite.system.nodes) * self.pick(&[2, 3, 4]);
@@ -92,12 +112,13 @@ impl Draft<'_> {
         let rate = pace * self.pick(&[0.4, 0.6, 1.0]) * self.suite.workload.rate.unwrap_or(400.0);
         self.suite.workload.rate = Some((rate / f64::from(self.suite.system.speed)).ceil());
         let patience = self.pick(&[0.5, 1.0, 2.0, 3.0]);
-        self.suite.workload.op_timeout_ns = self.beats(patience);
-        profile::vary(&mut self.suite.system, self.suite.workload.op_timeout_ns, &mut self.random);
+        let op_timeout_ns = self.beats(patience);
+        self.suite.workload.op_timeout_ns = op_timeout_ns;
+        profile::vary(&mut self.suite.system, &self.subject.profile, op_timeout_ns, &mut self.random);
     }
 
     /// The steps and the permanent fault of a storm.
-    fn of_storms(&mut self, first: &str) -> Option<(Vec<String>, Option<String>)> {
+    fn of_storms(&mut self, first: &str) -> Option<FaultPlan> {
         // Few storms fit a store that does not tell its leader.
         let mut steps =
             [first, "$storm", "wait: write; $strike"].into_iter().find_map(|text| self.expand(text))?;
@@ -107,10 +128,11 @@ impl Draft<'_> {
             steps.extend(second);
         }
         // The families of the storm stay. Of the others, as many go as make half of all.
-        let uses = |steps: &[String], family: &[&str]| steps.iter().any(|step| family.contains(&verb(step)));
-        let mut unused: Vec<&[&str]> = FAMILIES.into_iter().filter(|family| !uses(&steps, family)).collect();
-        unused.shuffle(&mut self.random);
-        self.banned.extend(unused.into_iter().take(FAMILIES.len() / 2).flatten());
+        let mut families = storms::families();
+        let half = families.len() / 2;
+        families.retain(|family| !has_any(&steps, family));
+        families.shuffle(&mut self.random);
+        self.banned.extend(families.into_iter().take(half).flatten());
         if faults_in(&steps) < *FAULTS.end() && self.random.random() {
             steps.splice(..0, self.expand("$weather").unwrap_or_default());
         }
@@ -121,27 +143,27 @@ impl Draft<'_> {
         }
         steps.extend(self.expand("wait: 1..3T")?);
         // After a change of the members, one node may be more than a minority.
-        let can_spare_one = self.subject.fails_over && self.suite.system.nodes >= 3 && !uses(&steps, MEMBERS);
-        let permanent =
-            (can_spare_one && self.random.random_ratio(1, 4)).then(|| self.expand("$permanent")?.pop());
-        Some((steps, permanent.flatten()))
+        let can_spare_one =
+            self.subject.fails_over && self.suite.system.nodes >= 3 && !faults(&steps).any(changes_members);
+        let permanent = (can_spare_one && self.random.random_ratio(1, 4))
+            .then(|| self.expand("$permanent")?.pop()?.fault().cloned());
+        Some(FaultPlan { permanent: permanent.flatten(), ..FaultPlan::of_steps(steps) })
     }
 
     /// Steps of the grammar that the store can take.
-    fn expand(&mut self, text: &str) -> Option<Vec<String>> {
+    fn expand(&mut self, text: &str) -> Option<Vec<FaultStep>> {
+        // An earlier step may have named the actor. The first one here stands for it.
+        let text = format!("wait: write; {text}");
         (0..TRIES).find_map(|_| {
-            let steps = storms::steps(text, self.beat_ns, &mut self.random);
-            let is_allowed = faults_in(&steps) <= *FAULTS.end()
-                && steps.iter().all(|step| !self.banned.contains(&verb(step)));
-            // An earlier step may have named the actor.
-            let tried = [&["wait: write".to_owned()], &steps[..]].concat();
-            (is_allowed && self.read(&tried, None).is_ok()).then_some(steps)
+            let drawn = storms::expand(&text, self.beat_ns, &mut self.random);
+            let steps = self.subject.store.read_steps(&drawn, &self.suite.system).ok()?.split_off(1);
+            (faults_in(&steps) <= *FAULTS.end() && !has_any(&steps, &self.banned)).then_some(steps)
         })
     }
 
     /// Faults from half of the mix. Their limits stay, so an episode does no more harm than its suite allows.
-    fn of_mix(&mut self) -> (Vec<String>, Option<String>) {
-        let Some(mut plan) = self.suite.faults.clone() else { return (Vec::new(), None) };
+    fn of_mix(&mut self) -> Option<FaultPlan> {
+        let mut plan = self.suite.faults.take()?;
         plan.mix.shuffle(&mut self.random);
         plan.mix.truncate(plan.mix.len().div_ceil(2));
         let moments: Vec<Moment> = self.subject.moments().collect();
@@ -171,14 +193,6 @@ impl Draft<'_> {
                 FaultStep::Delay(self.beats(delay))
             });
         }
-        (steps.iter().map(write::step).collect(), plan.permanent.as_ref().map(write::fault))
-    }
-
-    fn read(&self, steps: &[String], permanent: Option<&str>) -> Result<Suite, String> {
-        let steps: String = steps.iter().map(|step| format!("    - {step}\n")).collect();
-        let permanent = permanent.map(|fault| format!("  permanent: {{ {fault} }}\n")).unwrap_or_default();
-        let within = units::duration_text(self.beats(3.0));
-        let faults = format!("faults:\n  repeat: {TURNS}\n  within: {within}\n{permanent}  steps:\n{steps}");
-        self.subject.store.read(&write::with_faults(&self.suite, &self.subject.store.word, &faults))
+        Some(FaultPlan { permanent: plan.permanent, ..FaultPlan::of_steps(steps) })
     }
 }

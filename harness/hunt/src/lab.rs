@@ -4,6 +4,7 @@ use std::path::PathBuf;
 use std::sync::{Mutex, PoisonError};
 use std::{fmt, fs};
 
+use basics::exit::Failure;
 use checker::verdict::Verdict;
 use judge::{Check, Judged};
 use records::plan::{Demands, Plan};
@@ -13,11 +14,11 @@ use serde::Serialize;
 use suite::Suite;
 
 /// Draws the plan of a suite that no command line names. Its run is reproduced by `replay`, and does not move `latest`.
-pub(super) fn plan(suite: Suite, seed: u64) -> Result<Plan, String> {
-    Plan::draw(suite, "", &[], seed).map_err(|failure| failure.message)
+pub(super) fn plan(suite: Suite, seed: u64) -> Result<Plan, Failure> {
+    Plan::draw(suite, "", &[], seed)
 }
 
-/// The place and the means for many runs.
+/// What the many runs of one command share.
 #[derive(Clone, Debug)]
 pub struct Lab {
     pub runner: Runner,
@@ -47,7 +48,6 @@ impl Rate {
         f64::from(self.failed) / f64::from(self.runs.max(1))
     }
 
-    /// The rate of a check in these runs.
     pub fn of<'j>(check: &str, runs: impl IntoIterator<Item = &'j Judged>) -> Self {
         let mut rate = Self::default();
         for judged in runs {
@@ -81,40 +81,22 @@ impl Lab {
         self.runner.interrupt().is_requested()
     }
 
-    /// Records and judges a plan. `text` is its suite. `Err` is a failure of the harness.
-    pub fn run(&self, plan: &Plan, text: &str, supervision: Supervision<'_>) -> Result<Judged, String> {
-        self.run_with(plan, text, supervision, &Silent)
-    }
-
-    /// The same with a listener.
-    pub(super) fn run_with(
+    /// Records and judges a plan. `text` is its suite.
+    pub(super) fn run(
         &self,
         plan: &Plan,
         text: &str,
         supervision: Supervision<'_>,
-        listener: &dyn Reporter,
-    ) -> Result<Judged, String> {
+        reporter: &dyn Reporter,
+    ) -> Result<Judged, Failure> {
         let request =
             RunRequest { version: &self.version, ..RunRequest::new(&plan.suite, text, "", plan.seed) };
-        self.runner
-            .execute_plan(&request, plan, Some(supervision), &self.out, listener)
-            .map_err(|failure| failure.message)
+        self.runner.execute_plan(&request, plan, Some(supervision), &self.out, reporter)
     }
 
-    /// Runs the plans side by side until the rate of `check` is `enough`. Their directories are removed.
+    /// Runs the plans side by side until the rate of `check` is `enough`, or until it `is_late`. Their directories are removed.
     ///
-    /// Runs count in the order of their plans. Failing runs end sooner, so the order of their ends would flatter the rate.
-    pub fn repeat(
-        &self,
-        plans: &[Plan],
-        text: &str,
-        check: &str,
-        enough: &(dyn Fn(&Rate) -> bool + Sync),
-    ) -> Result<Vec<Judged>, String> {
-        self.repeat_until(plans, text, check, enough, &|| false)
-    }
-
-    /// The same until it `is_late`. The runs that were complete by then count.
+    /// Complete runs count, in the order of their plans. Failing runs end sooner, so the order of their ends would flatter the rate.
     pub fn repeat_until(
         &self,
         plans: &[Plan],
@@ -122,7 +104,7 @@ impl Lab {
         check: &str,
         enough: &(dyn Fn(&Rate) -> bool + Sync),
         is_late: &(dyn Fn() -> bool + Sync),
-    ) -> Result<Vec<Judged>, String> {
+    ) -> Result<Vec<Judged>, Failure> {
         let done: Mutex<Vec<Option<Judged>>> = Mutex::new(vec![None; plans.len()]);
         let lock = || done.lock().unwrap_or_else(PoisonError::into_inner);
         let needed = || {
@@ -138,15 +120,15 @@ impl Lab {
             }
             // A rate does not depend on what would have ended an outage.
             let plan = &Plan { demands: Demands { confirmed_outage: false, ..plan.demands }, ..plan.clone() };
-            let judged =
-                self.run(plan, text, Supervision { is_cancelled: &is_cancelled, is_sought: &is_sought })?;
+            let supervision = Supervision { is_cancelled: &is_cancelled, is_sought: &is_sought };
+            let judged = self.run(plan, text, supervision, &Silent)?;
             discard(&judged);
             if !is_cancelled() {
                 lock()[at] = Some(judged);
             }
             Ok(())
         };
-        self.runner.in_order(self.jobs, plans, work, |_| ()).into_iter().collect::<Result<(), String>>()?;
+        self.runner.in_order(self.jobs, plans, work, |_| ()).into_iter().collect::<Result<(), Failure>>()?;
         let count = needed().unwrap_or(plans.len());
         Ok(lock().drain(..count).map_while(|judged| judged).collect())
     }
@@ -163,7 +145,7 @@ pub fn discard(judged: &Judged) {
 
 /// The violated checks of a run. Unexpected violations come first, and otherwise the order is that of the suite.
 pub fn violations(judged: &Judged) -> Vec<&Check> {
-    let mut violated: Vec<&Check> = judged.checks.iter().filter(|check| check.is_violated()).collect();
-    violated.sort_by_key(|check| !check.is_unexpected());
-    violated
+    let violated = || judged.checks.iter().filter(|check| check.is_violated());
+    let expected = violated().filter(|check| !check.is_unexpected());
+    violated().filter(|check| check.is_unexpected()).chain(expected).collect()
 }

@@ -18,7 +18,7 @@ use super::storms::round;
 pub struct Recorded {
     pub plan: Plan,
     pub judged: Judged,
-    /// Its suite file.
+    /// The text of the suite file.
     pub text: String,
     /// The target of each fault that was begun.
     targets: BTreeMap<u64, Target>,
@@ -31,15 +31,13 @@ impl Recorded {
         if dir.is_going_on() {
             return Err(named(path, io::Error::other("this run is still going on; wait for its end")));
         }
-        let judged = dir
-            .read_json("verdict.json")
+        let judged = Judged::read(&dir)
             .or_else(|_| judge::again(&dir, &JudgeLimits::default()).map(|again| again.judged))?;
-        let text = |name| fs::read_to_string(dir.file(name)).map_err(|error| named(&dir.file(name), error));
-        let targets = nemesis::ledger::all_entries(&text("ledger.jsonl")?)
-            .into_iter()
-            .map(|entry| (entry.id.0, entry.target))
-            .collect();
-        Ok(Self { plan: dir.read_json("plan.json")?, judged, text: text("suite.yaml")?, targets })
+        let mut targets = BTreeMap::new();
+        targets.extend(dir.ledger_entries()?.into_iter().map(|entry| (entry.id.0, entry.target)));
+        let (plan, file) = (dir.plan()?, dir.file("suite.yaml"));
+        let text = fs::read_to_string(&file).map_err(|error| named(&file, error))?;
+        Ok(Self { plan, judged, text, targets })
     }
 
     /// The plan with the targets of the ledger. A fault that is aimed by a role or by an actor chooses anew, because another node

@@ -32,7 +32,7 @@ pub fn is_result(path: &Path) -> bool {
 /// Writes the result of a hunt into its folder.
 pub fn save(folder: &Path, summary: &Summary) -> io::Result<()> {
     fs::create_dir_all(folder).map_err(|error| named(folder, error))?;
-    let _alone = lock(folder);
+    let _lock = lock(folder);
     let (part, all) = summary.parts.first().copied().unwrap_or((1, 1));
     let newest = folder.join(format!("hunt-{part}-of-{all}.json"));
     let mut names = (1..).map(|number| folder.join(format!("hunt-{part}-of-{all}{EARLIER}{number}.json")));
@@ -44,7 +44,7 @@ pub fn save(folder: &Path, summary: &Summary) -> io::Result<()> {
 
 /// Replaces a saved result by a more complete one. Another hunt may have given it an earlier name since.
 pub fn update(folder: &Path, saved: &Summary, summary: &Summary) -> io::Result<()> {
-    let (_alone, saved) = (lock(folder), text(saved));
+    let (_lock, saved) = (lock(folder), text(saved));
     let mut results = in_folder(folder).into_iter();
     match results.find(|file| fs::read(file).is_ok_and(|bytes| bytes == saved.as_bytes())) {
         Some(file) => files::replace(&file, text(summary).as_bytes()),
@@ -54,9 +54,21 @@ pub fn update(folder: &Path, saved: &Summary, summary: &Summary) -> io::Result<(
 
 /// The files of results that lie directly in a folder, sorted by name.
 pub fn in_folder(folder: &Path) -> Vec<PathBuf> {
-    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
-    let mut files: Vec<PathBuf> = entries.map(|entry| entry.path()).filter(|path| is_result(path)).collect();
+    let mut files = below(folder, 0);
     files.sort();
+    files
+}
+
+/// The files of results in a folder, and in its folders down to this depth.
+pub fn below(folder: &Path, depth: usize) -> Vec<PathBuf> {
+    let mut files = Vec::new();
+    for path in fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path()) {
+        if is_result(&path) {
+            files.push(path);
+        } else if depth > 0 {
+            files.extend(below(&path, depth - 1));
+        }
+    }
     files
 }
 
@@ -121,8 +133,8 @@ pub fn merge(results: &[Stored]) -> Result<Summary, Vec<String>> {
         return Ok(Summary { format: FORMAT, ..Summary::default() });
     };
     let subject = &first.summary.subject;
-    let strangers = results.iter().filter(|one| !one.is_earlier() && one.summary.subject != *subject);
-    let problems: Vec<String> = strangers
+    let of_other_subjects = results.iter().filter(|one| !one.is_earlier() && one.summary.subject != *subject);
+    let problems: Vec<String> = of_other_subjects
         .map(|Stored { file, summary }| {
             format!("{}: it is about {}, and the others are about {subject}", file.display(), summary.subject)
         })

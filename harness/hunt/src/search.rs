@@ -7,25 +7,24 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError, mpsc};
 use std::time::{Duration, Instant};
 
-use basics::exit::Exit;
+use basics::exit::{Exit, Failure};
 use basics::files::shown;
 use checker::verdict::Verdict;
 use judge::{Check, Judged, RECOVERS};
 use records::plan::Plan;
-use records::rundir::{self, RunDir};
-use records::{OutageEnd, Phase, RunEvent, RunRecord};
+use records::{Lack, OutageEnd, Phase, RunEvent, RunRecord, rundir};
 use report::Reporter;
 use runs::Supervision;
-use suite::Suite;
+use suite::{FaultPlan, Suite};
 
+use super::coverage::Coverage;
 use super::episode::{self, Episode};
-use super::exercise::Exercised;
 use super::lab::{self, Lab, Rate};
-use super::subject::{self, Faults, Subject};
+use super::subject::{self, FaultSource, Subject};
 use super::summary::{FORMAT, Finding, Summary};
 use super::tally::Finished;
 use super::true_speed::TrueSpeed;
-use super::{Failure, found, storms};
+use super::{found, run_files, storms};
 
 /// How often each suite that has failed before is tried.
 const KEPT_RUNS: usize = 3;
@@ -43,7 +42,7 @@ pub struct Kept {
     pub text: String,
 }
 
-/// The orders for one search.
+/// What one search looks at, and for how long.
 pub struct Search<'a> {
     pub subject: &'a Subject,
     pub lab: &'a Lab,
@@ -72,7 +71,7 @@ struct State {
 }
 
 struct Searching<'a> {
-    orders: &'a Search<'a>,
+    search: &'a Search<'a>,
     /// The subject at 1x.
     slowed: Subject,
     start: Instant,
@@ -81,9 +80,9 @@ struct Searching<'a> {
 
 /// Notes that an episode has healed its faults.
 #[derive(Default)]
-struct Healed(AtomicBool);
+struct HealingWatch(AtomicBool);
 
-impl Reporter for Healed {
+impl Reporter for HealingWatch {
     fn event(&self, _: &Plan, event: &RunEvent) {
         if matches!(event, RunEvent::Phase { phase: Phase::Recovery, .. }) {
             self.0.store(true, Ordering::Relaxed);
@@ -105,14 +104,14 @@ impl Search<'_> {
             reached,
             next_seed: self.seed,
             seed: Some(self.seed),
-            exercised: Some(Exercised { needs: self.subject.needs(), ..Exercised::default() }),
+            exercised: Some(Coverage { needs: self.subject.needs(), ..Coverage::default() }),
             remarks: self.subject.speed_refused.iter().cloned().collect(),
             ..Summary::default()
         };
         let mut slowed = self.subject.clone();
         slowed.set_speed(1);
         let searching = &Searching {
-            orders: self,
+            search: self,
             slowed,
             start: Instant::now(),
             state: Mutex::new(State { summary, ..State::default() }),
@@ -150,20 +149,20 @@ impl Searching<'_> {
     }
 
     fn is_over(&self) -> bool {
-        self.is_decided() || self.start.elapsed() >= self.orders.limit
+        self.is_decided() || self.start.elapsed() >= self.search.limit
     }
 
     fn work(&self) {
-        while !self.is_over() && !self.orders.lab.is_interrupted() {
-            if let Err(why) = self.episode() {
-                self.state().failure.get_or_insert(Failure::harness(why));
+        while !self.is_over() && !self.search.lab.is_interrupted() {
+            if let Err(failure) = self.run_episode() {
+                self.state().failure.get_or_insert(failure);
             }
         }
     }
 
     /// The next episode with its seed, and its file if it has one.
-    fn next(&self) -> Result<(Episode, u64, Option<String>), String> {
-        let Search { subject, kept, seed, part: (part, parts), .. } = *self.orders;
+    fn next_episode(&self) -> Result<(Episode, u64, Option<String>), Failure> {
+        let Search { subject, kept, seed, part: (part, parts), .. } = *self.search;
         let mut state = self.state();
         let number = state.begun;
         state.begun += 1;
@@ -187,18 +186,17 @@ impl Searching<'_> {
         Ok((episode::draw(subject, seed, &banned)?, seed, None))
     }
 
-    fn episode(&self) -> Result<(), String> {
-        let (Episode { suite, text }, seed, file) = self.next()?;
-        let faults = self.orders.subject.faults;
+    fn run_episode(&self) -> Result<(), Failure> {
+        let (Episode { suite, text }, seed, file) = self.next_episode()?;
+        let faults = self.search.subject.faults;
         let mut plan = lab::plan(suite, seed)?;
-        plan.demands.every_fault = faults == Faults::AsWritten && file.is_none();
+        plan.demands.every_fault = faults == FaultSource::AsWritten && file.is_none();
         // The end of the time must not hide an outage. An episode that has none ends soon after its healing.
-        let healed = Healed::default();
-        let is_cancelled = || self.is_decided() || (self.is_over() && !healed.0.load(Ordering::Relaxed));
+        let healing = HealingWatch::default();
+        let is_cancelled = || self.is_decided() || (self.is_over() && !healing.0.load(Ordering::Relaxed));
         let supervision = Supervision { is_cancelled: &is_cancelled, is_sought: &Check::is_unexpected };
-        let judged = self.orders.lab.run_with(&plan, &text, supervision, &healed)?;
-        let record =
-            RunDir::open(&judged.directory).and_then(|dir| dir.read_json::<RunRecord>("run.json")).ok();
+        let judged = self.search.lab.run(&plan, &text, supervision, &healing)?;
+        let record = run_files::record(&judged);
         // Without its record the run was killed, and its nodes may still have been writing.
         let violated: Vec<&Check> =
             judged.checks.iter().filter(|check| record.is_some() && check.is_unexpected()).collect();
@@ -209,7 +207,7 @@ impl Searching<'_> {
             _ => None,
         };
         let was_cut_off =
-            violated.is_empty() && (record.is_none() && self.is_over() || self.orders.lab.is_interrupted());
+            violated.is_empty() && (record.is_none() && self.is_over() || self.search.lab.is_interrupted());
 
         let mut state = self.state();
         if was_cut_off || !state.summary.findings.is_empty() {
@@ -218,14 +216,14 @@ impl Searching<'_> {
         }
         if let Some(why) = &judged.unavailable {
             lab::discard(&judged);
-            state.do_without(why, self.orders.subject, plan.suite.system.speed);
+            state.do_without(judged.lack.unwrap_or(Lack::Other), why, self.search.subject, &plan.suite);
             return Ok(());
         }
         Finished { suite: &plan.suite, faults, judged: &judged, record: record.as_ref() }
             .add_to(&mut state.summary);
         state.count_failure(&judged);
         if let Some(doubt) = doubt {
-            state.undecided(doubt, &judged);
+            state.add_undecided(doubt, &judged);
         } else if !violated.is_empty() {
             rundir::make_latest(&judged.directory);
             let finding = Finding {
@@ -238,9 +236,9 @@ impl Searching<'_> {
                 true_speed: TrueSpeed::untried(plan.suite.system.speed),
                 moved_to: None,
             };
-            self.found(finding, &plan.suite, &mut state.summary);
+            self.add_finding(finding, &plan.suite, &mut state.summary);
         } else if matches!(judged.exit, Exit::Harness | Exit::Inconclusive | Exit::Interrupted) {
-            state.undecided(&judged.headline, &judged);
+            state.add_undecided(&judged.headline, &judged);
         } else {
             lab::discard(&judged);
         }
@@ -248,10 +246,10 @@ impl Searching<'_> {
     }
 
     /// Why an episode that only failed to recover is no finding. `None` if it is one.
-    fn doubt_of_stall(&self, plan: &Plan, text: &str) -> Result<Option<&'static str>, String> {
+    fn doubt_of_stall(&self, plan: &Plan, text: &str) -> Result<Option<&'static str>, Failure> {
         let plans = vec![plan.clone(); STALL_RUNS];
         let runs = self
-            .orders
+            .search
             .lab
             .repeat_until(&plans, text, RECOVERS, &|rate| rate.failed > 0, &|| self.is_over())?;
         Ok(match Rate::of(RECOVERS, &runs) {
@@ -263,7 +261,7 @@ impl Searching<'_> {
         })
     }
 
-    fn found(&self, mut finding: Finding, suite: &Suite, summary: &mut Summary) {
+    fn add_finding(&self, mut finding: Finding, suite: &Suite, summary: &mut Summary) {
         if let Err(error) = self.keep(&mut finding, suite) {
             summary
                 .remarks
@@ -275,10 +273,10 @@ impl Searching<'_> {
     /// Writes the suite of a new finding to the folder.
     fn keep(&self, finding: &mut Finding, suite: &Suite) -> std::io::Result<()> {
         let Some(folder) = self
-            .orders
+            .search
             .keep_in
             .as_ref()
-            .filter(|_| finding.file.is_none() && self.orders.subject.faults != Faults::AsWritten)
+            .filter(|_| finding.file.is_none() && self.search.subject.faults != FaultSource::AsWritten)
         else {
             return Ok(());
         };
@@ -293,7 +291,7 @@ impl Searching<'_> {
             format!("`raftcheck hunt` found this with seed {}.", finding.seed),
             format!("{check}: {sentence}"),
         ];
-        found::save(&path, &comment, &suite, &self.orders.subject.store)?;
+        found::save(&path, &comment, &suite, &self.search.subject.store)?;
         finding.file = Some(path.display().to_string());
         Ok(())
     }
@@ -310,7 +308,7 @@ impl State {
         }
     }
 
-    fn undecided(&mut self, why: &str, judged: &Judged) {
+    fn add_undecided(&mut self, why: &str, judged: &Judged) {
         *self.summary.undecided.entry(why.to_owned()).or_default() += 1;
         if self.summary.undecided_runs.len() < UNDECIDED_KEPT {
             self.summary.undecided_runs.push(shown(&judged.directory));
@@ -320,25 +318,22 @@ impl State {
     }
 
     /// Goes on without the speed or the faults that an episode was refused for, if the rest suffices.
-    fn do_without(&mut self, why: &str, subject: &Subject, speed: u32) {
-        let family = match subject.faults {
-            Faults::Storms
-                if why.to_lowercase().split(|c: char| !c.is_alphabetic()).any(|word| word == "fuse") =>
-            {
-                storms::DISKS
+    fn do_without(&mut self, lack: Lack, why: &str, subject: &Subject, refused: &Suite) {
+        let (needing, speed) = (storms::faults_needing(lack), refused.system.speed);
+        let mut uses = refused.faults.iter().flat_map(FaultPlan::uses);
+        // A higher speed needs clocks and timers too, so leaving out faults does not help then.
+        let are_faults_to_blame = subject.faults == FaultSource::Storms
+            && uses.any(|used| needing.contains(&used.fault.as_str()))
+            && (lack == Lack::Disks || speed == 1);
+        if are_faults_to_blame {
+            if needing.iter().any(|fault| !self.banned.contains(fault)) {
+                self.summary.remarks.push(format!("left out {}: {why}", needing.join(", ")));
+                self.banned.extend(needing);
             }
-            _ if speed > 1 && !subject.has_given_speed => {
-                if !std::mem::replace(&mut self.is_slowed, true) {
-                    self.summary.remarks.push(subject::refusal(speed, why));
-                }
-                return;
-            }
-            Faults::Storms if why.contains("clocks") && speed == 1 => storms::CLOCKS,
-            _ => return self.failure = Some(Failure::new(Exit::Unavailable, why.to_owned())),
-        };
-        if !self.banned.contains(&family[0]) {
-            self.banned.extend(family);
-            self.summary.remarks.push(format!("left out {}: {why}", family.join(", ")));
+        } else if speed == 1 || subject.has_given_speed {
+            self.failure = Some(Failure::new(Exit::Unavailable, why));
+        } else if !std::mem::replace(&mut self.is_slowed, true) {
+            self.summary.remarks.push(subject::refusal(speed, why));
         }
     }
 }
@@ -359,20 +354,47 @@ fn sentence(check: &Check) -> Option<(String, String)> {
 mod tests {
     use super::*;
 
+    fn etcd() -> Subject {
+        Subject::of_store("etcd", &[], &suite::vocabulary()).unwrap()
+    }
+
+    /// The state after two episodes with these steps were refused. The message names what is not lacking.
+    fn refused(subject: &Subject, steps: &str, speed: u32, lack: Lack) -> State {
+        let mut suite = subject.suite().clone();
+        suite.system.speed = speed;
+        suite.faults = Some(FaultPlan::of_steps(subject.store.read_steps(steps, &suite.system).unwrap()));
+        let mut state = State::default();
+        (0..2).for_each(|_| state.do_without(lack, "no fuse, no clocks", subject, &suite));
+        state
+    }
+
     #[test]
     fn only_a_speed_that_the_hunt_chose_is_given_up() {
-        let chosen = Subject::of_store("etcd", &[], &suite::vocabulary()).unwrap();
-        let refused = |subject: &Subject, speed| {
-            let mut state = State::default();
-            (0..2)
-                .for_each(|_| state.do_without("n1 uses a timer that refuses to be scaled", subject, speed));
+        let outcome = |subject: &Subject, speed| {
+            let state = refused(subject, "kill", speed, Lack::Timers);
             (state.is_slowed, state.summary.remarks.len(), state.failure.map(|failure| failure.exit))
         };
-        assert_eq!(refused(&chosen, 5), (true, 1, None));
-        assert_eq!(refused(&chosen, 1), (false, 0, Some(Exit::Unavailable)));
+        assert_eq!(outcome(&etcd(), 5), (true, 1, None));
+        assert_eq!(outcome(&etcd(), 1), (false, 0, Some(Exit::Unavailable)));
         assert_eq!(
-            refused(&Subject { has_given_speed: true, ..chosen }, 5),
+            outcome(&Subject { has_given_speed: true, ..etcd() }, 5),
             (false, 0, Some(Exit::Unavailable))
         );
+    }
+
+    #[test]
+    fn faults_are_left_out_by_what_they_need() {
+        let outcome = |subject: &Subject, speed, lack| {
+            let state = refused(subject, "clock, power-failure", speed, lack);
+            (state.banned.join(" "), state.summary.remarks.len(), state.failure.is_some())
+        };
+        let disks = "power-failure disk-slow disk-error disk-full";
+        assert_eq!(outcome(&etcd(), 5, Lack::Disks), (disks.to_owned(), 1, false));
+        assert_eq!(outcome(&etcd(), 1, Lack::Clocks), ("clock".to_owned(), 1, false));
+        assert_eq!(outcome(&etcd(), 1, Lack::Timers), ("clock".to_owned(), 1, false));
+        assert_eq!(outcome(&etcd(), 5, Lack::Clocks), (String::new(), 1, false));
+        assert_eq!(outcome(&etcd(), 1, Lack::Descriptors), (String::new(), 0, true));
+        let of_suite = Subject { faults: FaultSource::Mix, ..etcd() };
+        assert_eq!(outcome(&of_suite, 1, Lack::Disks), (String::new(), 0, true));
     }
 }

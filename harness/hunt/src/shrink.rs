@@ -5,6 +5,8 @@
 
 use std::time::Instant;
 
+use basics::exit::Failure;
+use checker::verdict::counted;
 use runs::random_seed;
 use suite::{Suite, write};
 
@@ -13,16 +15,20 @@ use super::lab::{self, Lab, Rate};
 use super::simpler::{self, Candidate};
 use super::store::Store;
 
-/// A suite that fails less often gets more turns.
+/// A result that fails less often gets more turns.
 const GOOD_RATE: f64 = 0.8;
-/// The same before the search, whose cost grows fast as the rate falls.
+/// A suite that fails less often gets more turns before the search, whose cost grows fast as the rate falls.
 const WORKABLE_RATE: f64 = 0.4;
 
 /// Runs suites for the shrinker.
 pub trait Trials {
     /// Runs a suite at most `runs` times, until its rate is `enough`. A suite that cannot be run has no runs.
-    fn rate(&self, suite: &Suite, runs: u32, enough: &(dyn Fn(&Rate) -> bool + Sync))
-    -> Result<Rate, String>;
+    fn rate(
+        &self,
+        suite: &Suite,
+        runs: u32,
+        enough: &(dyn Fn(&Rate) -> bool + Sync),
+    ) -> Result<Rate, Failure>;
 }
 
 /// Trials on real processes. A run fails if it violates `check`.
@@ -38,16 +44,15 @@ impl Trials for RealTrials<'_> {
         suite: &Suite,
         runs: u32,
         enough: &(dyn Fn(&Rate) -> bool + Sync),
-    ) -> Result<Rate, String> {
+    ) -> Result<Rate, Failure> {
         let text = write::suite(&Suite { name: "shrink".to_owned(), ..suite.clone() }, &self.store.word);
         let Ok(suite) = self.store.read(&text) else { return Ok(Rate::default()) };
         let plans =
             (0..runs).map(|_| lab::plan(suite.clone(), random_seed())).collect::<Result<Vec<_>, _>>()?;
-        Ok(Rate::of(self.check, &self.lab.repeat(&plans, &text, self.check, enough)?))
+        Ok(Rate::of(self.check, &self.lab.repeat_until(&plans, &text, self.check, enough, &|| false)?))
     }
 }
 
-/// The result of shrinking.
 #[derive(Clone, Debug)]
 pub struct Shrunk {
     pub suite: Suite,
@@ -58,7 +63,20 @@ pub struct Shrunk {
     pub is_complete: bool,
 }
 
-/// The orders for one shrinking.
+impl Shrunk {
+    /// The measured rates, as the lines at the top of its file.
+    pub fn comment(&self, check: &str) -> Vec<String> {
+        let mut lines = vec![match self.rate.runs {
+            0 => format!("This suite has violated `{check}`. Its rate was not measured."),
+            _ => format!("This suite violated `{check}` in {} runs.", self.rate),
+        }];
+        let measured = self.without.iter().filter(|(_, rate)| rate.runs > 0);
+        lines.extend(measured.map(|(fault, rate)| format!("  {rate} without {fault}")));
+        lines
+    }
+}
+
+/// The means and the limits of one shrinking.
 pub struct Shrinker<'a> {
     pub trials: &'a dyn Trials,
     /// How many runs make a rate.
@@ -76,10 +94,10 @@ pub(super) fn clean_runs_to_refuse(share: f64) -> u32 {
 }
 
 impl Shrinker<'_> {
-    /// Shrinks a suite that has violated `check`. `None` if it does not fail again. `Err` is a failure of the harness.
-    pub fn shrink(&self, mut suite: Suite, check: &str) -> Result<Option<Shrunk>, String> {
+    /// Shrinks a suite that has violated `check`. `None` if it does not fail again.
+    pub fn shrink(&self, mut suite: Suite, check: &str) -> Result<Option<Shrunk>, Failure> {
         found::narrow_checks(&mut suite, &[check]);
-        let share = self.raise(&mut suite, WORKABLE_RATE)?.share();
+        let share = self.raise_rate(&mut suite, WORKABLE_RATE)?.share();
         if share == 0.0 {
             return Ok(None);
         }
@@ -106,7 +124,7 @@ impl Shrinker<'_> {
             self.simplify(&mut suite, changes, share)?;
         }
         let mut is_complete = !self.is_late();
-        let mut rate = self.raise(&mut suite, GOOD_RATE)?;
+        let mut rate = self.raise_rate(&mut suite, GOOD_RATE)?;
         if rate.failed == 0 && !self.interrupt.is_requested() {
             (self.tell)("the smaller suite does not fail any more, so the first one stays".to_owned());
             (suite, is_complete) = (whole, false);
@@ -132,18 +150,18 @@ impl Shrinker<'_> {
         self.interrupt.is_requested() || Instant::now() >= self.deadline
     }
 
-    fn measure(&self, suite: &Suite) -> Result<Rate, String> {
+    fn measure(&self, suite: &Suite) -> Result<Rate, Failure> {
         self.trials.rate(suite, self.runs, &|_| false)
     }
 
     /// Measures the rate, and adds turns while it is below `wanted` and the suite is short.
-    fn raise(&self, suite: &mut Suite, wanted: f64) -> Result<Rate, String> {
+    fn raise_rate(&self, suite: &mut Suite, wanted: f64) -> Result<Rate, Failure> {
         const TURNS_MAX: u32 = 16;
         const DOUBLINGS: usize = 2;
         let mut rate = self.measure(suite)?;
         (self.tell)(format!(
             "with {}, it fails in {rate} runs",
-            checker::verdict::counted(simpler::faults(suite).len() as u64, "faults")
+            counted(simpler::faults(suite).len() as u64, "faults")
         ));
         for _ in 0..DOUBLINGS {
             if rate.share() >= wanted
@@ -160,7 +178,7 @@ impl Shrinker<'_> {
     }
 
     /// Whether a suite fails `failures` times before it has had `clean` other runs.
-    fn fails(&self, suite: &Suite, failures: u32, clean: u32) -> Result<bool, String> {
+    fn fails(&self, suite: &Suite, failures: u32, clean: u32) -> Result<bool, Failure> {
         let deadline = self.deadline;
         let enough = |rate: &Rate| {
             rate.failed >= failures || rate.runs - rate.failed >= clean || Instant::now() >= deadline
@@ -169,7 +187,7 @@ impl Shrinker<'_> {
     }
 
     /// Leaves out all faults, then halves of them, and so on down to single ones.
-    fn drop_faults(&self, suite: &mut Suite, share: f64, failures: u32) -> Result<(), String> {
+    fn drop_faults(&self, suite: &mut Suite, share: f64, failures: u32) -> Result<(), Failure> {
         let count = |suite: &Suite| simpler::faults(suite).len();
         let mut size = count(suite);
         while size > 0 {
@@ -180,10 +198,7 @@ impl Shrinker<'_> {
                 // One failure may be luck, and the rate would sink with each lucky step.
                 if self.fails(&smaller, failures, clean_runs_to_refuse(share))? {
                     *suite = smaller;
-                    (self.tell)(format!(
-                        "it still fails with {}",
-                        checker::verdict::counted(count(suite) as u64, "faults")
-                    ));
+                    (self.tell)(format!("it still fails with {}", counted(count(suite) as u64, "faults")));
                 }
                 end = start;
             }
@@ -197,7 +212,7 @@ impl Shrinker<'_> {
         suite: &mut Suite,
         changes: fn(&Suite) -> Vec<Candidate>,
         share: f64,
-    ) -> Result<(), String> {
+    ) -> Result<(), Failure> {
         const FAILURES: u32 = 5;
         let kept = 0.9 * share.max(0.2);
         let clean = (f64::from(FAILURES) * (1.0 - kept) / kept).ceil() as u32;

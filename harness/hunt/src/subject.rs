@@ -1,18 +1,19 @@
 //! The subject of a hunt: a store, or the store and the faults of a suite. Its beat is measured before the first episode.
 
-use basics::exit::Exit;
-use checker::params::Params;
+use basics::exit::{Exit, Failure};
+use checker::params::{Param, Params};
 use events::moment::Moment;
-use records::rundir::RunDir;
-use records::{Phase, RunRecord};
-use runs::Supervision;
-use suite::{CheckUse, Colour, EvidenceSource, STRICT_CHECKS, Suite, Vocabulary, write};
+use runs::RunRequest;
+use stores::search::{SearchProfile, Timers};
+use suite::{CheckUse, EvidenceSource, FaultUse, STRICT_CHECKS, Suite, Vocabulary, write};
 
-use super::exercise::{DRAWN_EPISODES_MIN, Needs};
+use super::coverage::{DRAWN_EPISODES_MIN, Needs};
+use super::failover::{self, Measured};
 use super::lab::{self, Lab};
 use super::store::Store;
-use super::{Failure, profile, storms};
+use super::{profile, storms};
 
+const MILLISECOND: u64 = 1_000_000;
 const SECOND: u64 = 1_000_000_000;
 /// The highest speed that a hunt chooses by itself.
 const SPEED_MAX: u32 = 5;
@@ -21,7 +22,7 @@ const TRUE_BEAT_NS: u64 = 400_000_000;
 /// The beat of a store whose change of leaders cannot be seen.
 const USUAL_BEAT_NS: u64 = SECOND;
 const BEAT_NS_MIN: u64 = 100_000_000;
-/// The longest wait for a new leader, unless the store file states a slower failover.
+/// The longest wait for a new leader, unless the store states a slower failover.
 const FAILOVER_PATIENCE_NS: u64 = 40 * SECOND;
 /// The patience for a recovery. It is long, because episodes share the processors.
 const QUIESCE_NS_MIN: u64 = 10 * SECOND;
@@ -39,7 +40,7 @@ const WORKLOADS: [&str; 7] = [
 
 /// The origin of the faults of episodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Faults {
+pub(super) enum FaultSource {
     /// The storms, with drawn settings and sizes.
     Storms,
     /// The mix of a suite, at drawn moments.
@@ -56,15 +57,16 @@ pub struct Subject {
     pub(super) bases: Vec<Suite>,
     /// The file of a suite that runs as it is.
     pub(super) text: String,
-    pub(super) faults: Faults,
+    pub(super) faults: FaultSource,
+    pub(super) profile: SearchProfile,
     /// The sizes of clusters to draw from.
     pub(super) sizes: Vec<u16>,
     /// The time from the failure of a leader to the next one, by the clocks of the nodes. 0 until it is known.
     pub beat_ns: u64,
     /// Whether the store was seen to replace its leader.
     pub(super) fails_over: bool,
-    /// Whether the hunt has set the timers of the store.
-    pub(super) has_fast_timers: bool,
+    /// The timers for some episodes, if the hunt has given the store its fast ones.
+    pub(super) calm_timers: Option<Timers>,
     /// Whether the user or the suite asks for a higher speed. A hunt gives up only a speed that a hunt has chosen.
     pub(super) has_given_speed: bool,
     /// Why the store did not run at the speed that the hunt tried first.
@@ -89,20 +91,16 @@ impl Subject {
                 Ok((file, _)) => {
                     bases.extend(Some(file.suites[0].clone()).filter(|suite| !bases.contains(suite)))
                 }
-                Err(problems) => problem = problem.or(Some(problems.render(Colour::Plain))),
+                Err(problems) => problem = problem.or(Some(problems.to_string())),
             }
         }
-        let first = bases.first().ok_or_else(|| {
-            Failure::usage(problem.unwrap_or_default().trim_start_matches("error: ").to_owned())
-        })?;
-        let sizes = if profile::is_bundled(&first.system) {
-            vec![3, 3, 3, 4, 5, 5]
-        } else if first.system.described.is_none() {
-            vec![3, 3, 5]
-        } else {
-            vec![3]
-        };
-        let mut subject = Self { faults: Faults::Storms, sizes, ..Self::of_suite(first.clone(), "") };
+        let first = bases
+            .first()
+            .ok_or_else(|| Failure::usage(problem.unwrap_or_default().trim_start_matches("error: ")))?;
+        let mut subject = Self { faults: FaultSource::Storms, ..Self::of_suite(first.clone(), "") };
+        let profile = subject.profile;
+        subject.sizes = profile.sizes.to_vec();
+        let fast_timers = profile.fast_timers.filter(|_| !profile::has_own_times(&first.system));
         let has_traces = subject.moments().any(|moment| moment == Moment::Vote);
         for base in &mut bases {
             let strict = STRICT_CHECKS.iter().filter(|_| has_traces);
@@ -112,10 +110,14 @@ impl Subject {
                 timeout_ns: SECOND,
                 settings: Params::default(),
             }));
-            base.checks.retain(|check| profile::fits(&base.system, &check.check));
+            if let Some(rules) = &base.system.rules {
+                base.checks.retain(|used| profile.fits(&used.check, rules));
+            }
             base.quiesce_ns = base.quiesce_ns.max(QUIESCE_NS_MIN);
-            if let Some(beat_ns) = profile::make_fast(&mut base.system) {
-                (subject.beat_ns, subject.fails_over, subject.has_fast_timers) = (beat_ns, true, true);
+            if let Some(timers) = fast_timers {
+                profile::set_timers(&mut base.system, timers);
+                (subject.beat_ns, subject.fails_over) = (timers.beat_ns, true);
+                subject.calm_timers = profile.calm_timers;
             }
         }
         Ok(Self { bases, ..subject })
@@ -128,13 +130,14 @@ impl Subject {
             && suite.expect.claims().is_empty();
         Self {
             store: Store::of(&suite.system),
+            profile: suite.system.facts().search,
             sizes: vec![suite.system.nodes],
             text: text.to_owned(),
-            faults: if has_mix { Faults::Mix } else { Faults::AsWritten },
+            faults: if has_mix { FaultSource::Mix } else { FaultSource::AsWritten },
             bases: vec![suite],
             beat_ns: 0,
             fails_over: false,
-            has_fast_timers: false,
+            calm_timers: None,
             has_given_speed: false,
             speed_refused: None,
         }
@@ -165,7 +168,7 @@ impl Subject {
     /// The moments that episodes can reach.
     pub fn moments(&self) -> impl Iterator<Item = Moment> {
         let store =
-            self.store.vocabulary.system(&self.store.word).filter(|_| self.faults != Faults::AsWritten);
+            self.store.vocabulary.system(&self.store.word).filter(|_| self.faults != FaultSource::AsWritten);
         Moment::ALL
             .iter()
             .copied()
@@ -175,24 +178,23 @@ impl Subject {
     /// How many episodes fit side by side on this machine.
     pub fn usual_jobs(suite: &Suite) -> usize {
         let cores = std::thread::available_parallelism().map_or(1, usize::from);
-        (cores * if profile::is_bundled(&suite.system) { 3 } else { 1 }).min(64)
+        (cores * suite.system.facts().search.jobs_per_core).min(64)
     }
 
     /// Measures the beat, and chooses a speed unless one is given.
     pub fn calibrate(&mut self, speed: Option<u32>, lab: &Lab) -> Result<(), Failure> {
-        let system = &self.suite().system;
-        let keeps_speed = self.faults != Faults::Storms || profile::is_bundled(system);
-        let given = speed.or(keeps_speed.then_some(system.speed));
+        let keeps_speed = self.faults != FaultSource::Storms || self.profile.keeps_speed;
+        let given = speed.or(keeps_speed.then_some(self.suite().system.speed));
         let mut speed = given.unwrap_or(SPEED_MAX);
         self.has_given_speed = given.is_some_and(|given| given > 1);
-        if self.beat_ns == 0 && self.faults != Faults::AsWritten {
+        if self.beat_ns == 0 && self.faults != FaultSource::AsWritten {
             let mut measured = self.failover_ns(speed, lab);
-            if let Err(Failure { message: why, .. }) = &measured
+            if let Err(failure) = &measured
                 && given.is_none()
                 && !lab.is_interrupted()
             {
                 // This host, or this store, does not work with faster clocks.
-                self.speed_refused = Some(refusal(speed, why));
+                self.speed_refused = Some(refusal(speed, &failure.message));
                 speed = 1;
                 measured = self.failover_ns(speed, lab);
             }
@@ -214,12 +216,12 @@ impl Subject {
         let mix = self.suite().faults.iter().flat_map(|faults| &faults.mix);
         let shows_failover = self.sizes[0] > 1 && self.moments().any(|moment| moment == Moment::Elected);
         let aims_at_leader = match self.faults {
-            Faults::Storms => true,
-            Faults::Mix => self.suite().faults_against_leader().next().is_some(),
-            Faults::AsWritten => false,
+            FaultSource::Storms => true,
+            FaultSource::Mix => self.suite().faults_against_leader().next().is_some(),
+            FaultSource::AsWritten => false,
         };
         Needs {
-            episodes: if self.faults == Faults::AsWritten { 1 } else { DRAWN_EPISODES_MIN },
+            episodes: if self.faults == FaultSource::AsWritten { 1 } else { DRAWN_EPISODES_MIN },
             calls: 0,
             leader_change: aims_at_leader && shows_failover,
             faults: mix.map(|used| used.fault.clone()).collect(),
@@ -228,41 +230,36 @@ impl Subject {
 
     /// Pauses the leader once, and measures the time until another node leads. `None` if that is not seen.
     fn failover_ns(&self, speed: u32, lab: &Lab) -> Result<Option<u64>, Failure> {
-        let failed = |why: String| Failure::harness(why);
-        let stated_ns = self.suite().system.described.as_ref().map_or(0, |store| store.failover_ns);
-        let patience_ns = FAILOVER_PATIENCE_NS.max(stated_ns.saturating_mul(2));
-        let mut suite = Suite { name: "hunt".to_owned(), duration_ns: patience_ns, ..self.suite().clone() };
-        (suite.system.speed, suite.system.nodes, suite.workload.rate) = (speed, self.sizes[0], Some(20.0));
-        let steps = match self.sizes[0] >= 3 && self.moments().any(|moment| moment == Moment::Elected) {
-            true => "wait: leader, pause: { target: actor }, wait: elected",
-            false => "wait: 1ms",
-        };
-        let text = write::with_faults(
-            &suite,
-            &self.store.word,
-            &format!("faults: {{ within: {}, steps: [{steps}] }}\n", units::duration_text(patience_ns)),
-        );
-        let plan = lab::plan(self.store.read(&text).map_err(failed)?, 1).map_err(failed)?;
-        let judged = lab
-            .run(&plan, &text, Supervision { is_cancelled: &|| false, is_sought: &|_| false })
-            .map_err(failed)?;
-        let record = RunDir::open(&judged.directory).and_then(|dir| dir.read_json::<RunRecord>("run.json"));
-        if let Some(why) = &judged.unavailable {
-            lab::discard(&judged);
-            return Err(Failure::new(Exit::Unavailable, why.clone()));
-        }
-        if let Some(why) = judged.harness_failure {
-            return Err(failed(format!("{why}\n  the run is in {}", judged.directory.display())));
+        let suite = self.measuring_suite(speed);
+        let text = write::suite(&suite, &self.store.word);
+        let request = RunRequest { version: &lab.version, ..RunRequest::new(&suite, &text, "", 1) };
+        let Measured { judged, failover_ns } = failover::measure(&lab.runner, &request, &lab.out, None)?;
+        if let (Some(why), None) = (&judged.harness_failure, &judged.unavailable) {
+            return Err(Failure::harness(format!("{why}\n  the run is in {}", judged.directory.display())));
         }
         lab::discard(&judged);
-        let record = record.map_err(|error| failed(error.to_string()))?;
-        let start = |phase| record.phases.iter().find(|one| one.phase == phase).map(|one| one.at);
-        let elected = record.moments.contains_key(Moment::Elected.name());
-        Ok(start(Phase::Healing)
-            .zip(start(Phase::Faults))
-            .filter(|_| elected)
-            .map(|(end, begin)| end - begin))
+        judged.unavailable.map_or(Ok(failover_ns.ok()), |why| Err(Failure::new(Exit::Unavailable, why)))
     }
+
+    /// Where no failover can be seen, this suite has no faults. It then only shows whether the store runs at this speed.
+    fn measuring_suite(&self, speed: u32) -> Suite {
+        let mut suite = Suite { name: "hunt".to_owned(), cell: None, ..self.suite().clone() };
+        (suite.system.speed, suite.system.nodes, suite.workload.rate) = (speed, self.sizes[0], Some(20.0));
+        let stated_ns = suite.system.facts().failover_ns.unwrap_or(0);
+        let patience_ns = FAILOVER_PATIENCE_NS.max(stated_ns.saturating_mul(2));
+        let shows_failover = self.sizes[0] >= 3 && self.moments().any(|moment| moment == Moment::Elected);
+        suite.faults = shows_failover.then(|| failover::faults(pause_of_actor(), patience_ns));
+        suite.duration_ns = if shows_failover { patience_ns } else { MILLISECOND };
+        suite
+    }
+}
+
+/// A pause that lasts until the final healing.
+fn pause_of_actor() -> FaultUse {
+    let mut settings = suite::defaults(nemesis::faults::find("pause").map_or(&[], |kind| kind.settings));
+    settings.0.insert("target".to_owned(), Param::Text("actor".to_owned()));
+    settings.0.remove("for");
+    FaultUse { fault: "pause".to_owned(), weight: 1, settings }
 }
 
 /// The remark of a hunt that gives up a speed.

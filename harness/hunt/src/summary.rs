@@ -11,7 +11,7 @@ use events::moment::Moment;
 use report::cut;
 use serde::{Deserialize, Serialize};
 
-use super::exercise::{self, Exercised, add_counts};
+use super::coverage::{self, Coverage, add_counts};
 use super::true_speed::TrueSpeed;
 
 /// The version of the file.
@@ -34,7 +34,7 @@ pub struct Summary {
     pub episodes: u64,
     /// The episodes without a verdict, counted by reason.
     pub undecided: BTreeMap<String, u64>,
-    /// The directories of the first few of those.
+    /// The directories of the first few episodes without a verdict.
     pub undecided_runs: Vec<String>,
     /// Acknowledged calls.
     pub calls: u64,
@@ -53,7 +53,7 @@ pub struct Summary {
     pub seed: Option<u64>,
     /// The evidence for a pass. A result without it is never starved.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub exercised: Option<Exercised>,
+    pub exercised: Option<Coverage>,
 }
 
 /// A violation that was not expected.
@@ -68,7 +68,7 @@ pub struct Finding {
     pub directory: String,
     /// The suite of the episode.
     pub suite: String,
-    /// The file that keeps that suite.
+    /// The file that keeps the suite of the episode.
     pub file: Option<String>,
     /// What happened at 1x, if it was found at a higher speed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -119,7 +119,8 @@ impl Summary {
 
     /// Each reason why the hunt has tested too little for a pass, with its cure.
     fn starvation(&self) -> Vec<String> {
-        let reasons = self.exercised.as_ref().map(|done| done.starvation(&self.faults)).unwrap_or_default();
+        let reasons =
+            self.exercised.as_ref().map(|coverage| coverage.starvation(&self.faults)).unwrap_or_default();
         let is_empty = self.episodes == 0 || (!self.faults.is_empty() && sum(&self.faults) == 0);
         match reasons.is_empty() && is_empty {
             true => vec![
@@ -182,8 +183,8 @@ impl Summary {
         if !self.reached.is_empty() && unseen > 0 {
             let _ = write!(text, ", and {unseen} more cannot be seen in this store");
         }
-        if let Some(exercised) = self.exercised.as_ref().filter(|_| self.episodes > 0) {
-            let _ = write!(text, "\nexercised: {}", exercised.line(sum(&self.faults)));
+        if let Some(coverage) = self.exercised.as_ref().filter(|_| self.episodes > 0) {
+            let _ = write!(text, "\nexercised: {}", coverage.line(sum(&self.faults)));
         }
         text + "\n"
     }
@@ -237,7 +238,7 @@ impl Summary {
 }
 
 fn sum(counts: &BTreeMap<String, u64>) -> u64 {
-    exercise::sum(counts.values())
+    coverage::sum(counts.values())
 }
 
 fn add_new<T: PartialEq>(known: &mut Vec<T>, more: Vec<T>) {

@@ -4,45 +4,62 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use basics::exit::Exit;
+use basics::exit::{Exit, Failure};
 use rand::SeedableRng;
-use suite::{Suite, write};
+use suite::{FaultPlan, FaultStep, Problems, Suite, write};
 
-use super::exercise::{Exercised, Needs, Skipped, calls_needed};
+use super::coverage::{Coverage, Needs, Skipped, calls_needed};
 use super::lab::Rate;
 use super::results::{self, Stored};
 use super::shrink::{Shrinker, Trials, clean_runs_to_refuse};
 use super::subject::Subject;
 use super::summary::{Finding, Summary};
 use super::true_speed::TrueSpeed;
-use super::{episode, simpler, storms};
+use super::{episode, profile, simpler, storms};
 
 fn subject(store: &str, sets: &[&str]) -> Subject {
     let sets: Vec<String> = sets.iter().map(|set| (*set).to_owned()).collect();
     Subject { beat_ns: 120_000_000, ..Subject::of_store(store, &sets, &suite::vocabulary()).unwrap() }
 }
 
-fn with_steps(subject: &Subject, steps: &str) -> Result<Suite, String> {
-    let mut base = subject.suite().clone();
-    base.system.nodes = 5;
-    subject.store.read(&write::with_faults(
-        &base,
-        &subject.store.word,
-        &format!("faults: {{ steps: [{steps}] }}\n"),
-    ))
+fn with_steps(subject: &Subject, steps: &str) -> Result<Suite, Problems> {
+    let mut suite = subject.suite().clone();
+    suite.system.nodes = 5;
+    suite.faults = Some(FaultPlan::of_steps(subject.store.read_steps(steps, &suite.system)?));
+    subject.store.read(&write::suite(&suite, &subject.store.word))
 }
 
 /// A wrong step would be drawn again without a word.
 #[test]
 fn the_bundled_node_takes_every_step_of_the_grammar() {
     let (subject, mut random) = (subject("raftkv", &[]), SeedableRng::seed_from_u64(1));
-    let mut verbs = BTreeSet::new();
+    let mut drawn = BTreeSet::new();
     for _ in 0..1000 {
-        let steps = storms::steps("$weather; $storm; $aimed; $permanent", subject.beat_ns, &mut random);
-        with_steps(&subject, &steps.join(", ")).unwrap_or_else(|why| panic!("{why}"));
-        verbs.extend(steps.iter().map(|step| storms::verb(step).to_owned()));
+        let steps = storms::expand("$weather; $storm; $aimed; $permanent", subject.beat_ns, &mut random);
+        let plan = with_steps(&subject, &steps).unwrap_or_else(|why| panic!("{why}")).faults.unwrap();
+        drawn.extend(plan.steps.iter().filter_map(FaultStep::fault).map(|used| used.fault.clone()));
     }
-    assert_eq!(verbs, storms::FAMILIES.concat().into_iter().chain(["wait"]).map(str::to_owned).collect());
+    assert_eq!(drawn, storms::families().concat().into_iter().map(str::to_owned).collect());
+}
+
+#[test]
+fn drawn_rules_and_settings_can_be_taken_back() {
+    let subject = subject("raftkv", &["fsync=never"]);
+    for seed in 0..20 {
+        let mut system = subject.suite().system.clone();
+        profile::vary(&mut system, &subject.profile, 1_000_000_000, &mut SeedableRng::seed_from_u64(seed));
+        assert_ne!(system, subject.suite().system);
+        profile::reset(&mut system);
+        assert_eq!(system, subject.suite().system);
+    }
+}
+
+#[test]
+fn checks_that_count_majorities_are_left_out_under_other_rules() {
+    let counts_majorities =
+        |sets| subject("raftkv", sets).suite().checks.iter().any(|used| used.check == "election-has-quorum");
+    assert!(counts_majorities(&[]));
+    assert!(!counts_majorities(&["preset=etcd-like"]));
 }
 
 #[test]
@@ -50,7 +67,7 @@ fn episodes_of_every_store_read_back_from_their_text() {
     for system in suite::vocabulary().systems {
         let subject = subject(system.entry.name, &[]);
         for seed in 0..20 {
-            let drawn = episode::draw(&subject, seed, storms::CLOCKS).unwrap();
+            let drawn = episode::draw(&subject, seed, &["clock"]).unwrap();
             let read = subject.store.read(&drawn.text).unwrap();
             assert_eq!(
                 (&read.system, &read.workload, &read.faults),
@@ -58,7 +75,7 @@ fn episodes_of_every_store_read_back_from_their_text() {
                 "{}",
                 drawn.text
             );
-            assert_eq!(drawn.text, episode::draw(&subject, seed, storms::CLOCKS).unwrap().text);
+            assert_eq!(drawn.text, episode::draw(&subject, seed, &["clock"]).unwrap().text);
             assert!(!drawn.text.contains("- clock"), "{}", drawn.text);
         }
     }
@@ -77,7 +94,8 @@ fn rules_of_the_user_stay_and_a_duration_keeps_the_usual_timers() {
 fn all_mistakes_in_steps_are_told_at_once() {
     let said =
         with_steps(&subject("etcd", &[]), "kill: { target: actor }, wait: electd, wait: vote, wait: 5")
-            .unwrap_err();
+            .unwrap_err()
+            .to_string();
     for part in [
         "no moment comes before it",
         "did you mean `elected`",
@@ -97,7 +115,7 @@ impl Trials for Bug {
         suite: &Suite,
         runs: u32,
         enough: &(dyn Fn(&Rate) -> bool + Sync),
-    ) -> Result<Rate, String> {
+    ) -> Result<Rate, Failure> {
         let has = |name| simpler::faults(suite).iter().any(|used| used.fault == name);
         let mut rate = Rate::default();
         while rate.runs < runs && !enough(&rate) {
@@ -134,7 +152,7 @@ fn shrinking_leaves_the_faults_that_matter() {
 struct Luck;
 
 impl Trials for Luck {
-    fn rate(&self, suite: &Suite, runs: u32, _: &(dyn Fn(&Rate) -> bool + Sync)) -> Result<Rate, String> {
+    fn rate(&self, suite: &Suite, runs: u32, _: &(dyn Fn(&Rate) -> bool + Sync)) -> Result<Rate, Failure> {
         let fails = runs != 20 || !simpler::faults(suite).is_empty();
         Ok(Rate { runs, failed: if fails { runs } else { 0 }, ..Rate::default() })
     }
@@ -178,12 +196,12 @@ fn clean(seed: u64) -> Summary {
         seed: Some(seed),
         episodes: 4,
         faults: [("kill".to_owned(), 9)].into(),
-        exercised: Some(Exercised {
+        exercised: Some(Coverage {
             counting: 4,
             calls: 2000,
             leader_changes: Some(5),
             needs,
-            ..Exercised::default()
+            ..Coverage::default()
         }),
         ..Summary::default()
     }
@@ -211,7 +229,7 @@ fn merged(folder: &Path) -> Summary {
 
 #[test]
 fn a_starved_hunt_says_why_and_does_not_pass() {
-    let starved = |starve: &dyn Fn(&mut Exercised), words: &str| {
+    let starved = |starve: &dyn Fn(&mut Coverage), words: &str| {
         let mut summary = clean(1);
         starve(summary.exercised.as_mut().unwrap());
         assert_eq!(summary.exit(), Exit::Vacuous, "{words}");
@@ -219,16 +237,16 @@ fn a_starved_hunt_says_why_and_does_not_pass() {
     };
     assert!(clean(1).text().ends_with("exercised: 5 leader changes, 0 restarts, 9 faults struck\n"));
     assert_eq!(clean(1).exit(), Exit::AsExpected);
-    starved(&|done| done.counting = 2, "2 episodes tested the store, and a pass needs 3");
-    starved(&|done| done.calls = 320, "The store answered 320 calls");
-    starved(&|done| done.leader_changes = Some(0), "The leader never changed");
+    starved(&|coverage| coverage.counting = 2, "2 episodes tested the store, and a pass needs 3");
+    starved(&|coverage| coverage.calls = 320, "The store answered 320 calls");
+    starved(&|coverage| coverage.leader_changes = Some(0), "The leader never changed");
     starved(
-        &|done| done.vacuous.extend([("no fault struck".to_owned(), 13)]),
+        &|coverage| coverage.vacuous.extend([("no fault struck".to_owned(), 13)]),
         "13 of 17 episodes tested nothing",
     );
-    let never_a_clock = |done: &mut Exercised| {
-        done.needs.faults.insert("clock".to_owned());
-        done.skipped.insert("clock".to_owned(), Skipped { count: 8, why: "no way".to_owned() });
+    let never_a_clock = |coverage: &mut Coverage| {
+        coverage.needs.faults.insert("clock".to_owned());
+        coverage.skipped.insert("clock".to_owned(), Skipped { count: 8, why: "no way".to_owned() });
     };
     starved(&never_a_clock, "`clock` was skipped all 8 times: no way");
     assert_eq!(

@@ -4,6 +4,7 @@
 
 use std::time::{Duration, Instant};
 
+use basics::exit::Failure;
 use serde::{Deserialize, Serialize};
 
 use super::lab::{Lab, Rate};
@@ -11,7 +12,7 @@ use super::replay::Recorded;
 
 /// The trial ends at the first violation, or after so many runs.
 pub const RUNS: usize = 5;
-/// It takes this long at most.
+/// The trial takes this long at most.
 pub const LIMIT: Duration = Duration::from_secs(120);
 
 /// What happened at 1x.
@@ -21,7 +22,7 @@ pub struct TrueSpeed {
     pub found_at: u32,
     /// The runs at 1x that have a verdict.
     pub runs: u32,
-    /// Those of them that violated a check.
+    /// The runs at 1x that violated a check.
     pub failed: u32,
 }
 
@@ -31,8 +32,8 @@ impl TrueSpeed {
         (speed > 1).then_some(Self { found_at: speed, runs: 0, failed: 0 })
     }
 
-    /// Replays a run that violated `check` at 1x. `Err` is a failure of the harness.
-    pub fn measure(&mut self, recorded: &Recorded, check: &str, lab: &Lab) -> Result<(), String> {
+    /// Replays a run that violated `check` at 1x.
+    pub fn measure(&mut self, recorded: &Recorded, check: &str, lab: &Lab) -> Result<(), Failure> {
         let (mut plan, deadline) = (recorded.replay(), Instant::now() + LIMIT);
         plan.suite.system.speed = 1;
         // A lost write may show as a stale read this time.
@@ -46,7 +47,6 @@ impl TrueSpeed {
         Ok(())
     }
 
-    /// The result in words.
     pub(super) fn text(&self) -> String {
         let Self { found_at, runs, failed } = *self;
         let counted = checker::verdict::counted(runs.into(), "runs");

@@ -11,7 +11,7 @@ use super::model::{FaultOrder, FaultPlan, FaultUse, Suite};
 /// A fault that takes the leader out lasts at least so many failovers. One measurement is all there is, and timeouts are random.
 const MARGIN: f64 = 1.5;
 /// A run that is stretched lasts for so many of those faults. Stretching all of it would take a quarter of an hour on a slow store.
-const LENGTH: f64 = 8.0;
+const FAULTS_PER_RUN: f64 = 8.0;
 /// The rate of calls is lowered for a longer run, but not below this.
 const RATE_MIN: f64 = 40.0;
 /// A call may take this share of a failover, up to [`TIMEOUT_NS_MAX`]. A store that fails over slowly is slow at other things too.
@@ -22,7 +22,7 @@ const WRITE_ONCE: f64 = 0.4;
 /// The faults that leave the others without a word from their target.
 const OUTAGES: [&str; 4] = ["pause", "kill", "stop", "power-failure"];
 
-/// Whether it may cut the leader off, or end or pause it. Another node should take over then.
+/// Whether a fault may cut the leader off, or end or pause it. Another node should take over then.
 pub fn takes_leader_out(used: &FaultUse) -> bool {
     let has = |setting: &str, word: &str| match used.settings.0.get(setting) {
         Some(Param::Text(text)) => text == word,
@@ -32,7 +32,8 @@ pub fn takes_leader_out(used: &FaultUse) -> bool {
     has("shape", "isolate-leader") || (OUTAGES.contains(&used.fault.as_str()) && has("target", "leader"))
 }
 
-fn lasts(used: &FaultUse) -> Option<(u64, u64)> {
+/// The shortest and the longest time that a fault may last.
+fn length_ns(used: &FaultUse) -> Option<(u64, u64)> {
     match used.settings.0.get("for")? {
         Param::Range(low, high) => Some((*low, *high)),
         _ => None,
@@ -63,7 +64,7 @@ impl Suite {
         let needed = failover_ns as f64 * MARGIN;
         // If no fault knows the leader, any of them may strike it.
         let usual_of = |uses: &mut dyn Iterator<Item = &FaultUse>| {
-            uses.filter_map(lasts).map(|(low, high)| low.midpoint(high)).max()
+            uses.filter_map(length_ns).map(|(low, high)| low.midpoint(high)).max()
         };
         let usual = usual_of(&mut self.faults_against_leader())
             .or_else(|| usual_of(&mut self.faults.iter().flat_map(|faults| &faults.mix)))
@@ -71,7 +72,7 @@ impl Suite {
         let factor = (needed / usual as f64).max(1.0);
         let Some(faults) = &mut self.faults else { return factor };
         let before_ns = self.duration_ns;
-        self.duration_ns = round((needed * LENGTH).min(before_ns as f64 * factor)).max(before_ns);
+        self.duration_ns = round((needed * FAULTS_PER_RUN).min(before_ns as f64 * factor)).max(before_ns);
         stretch(faults, factor, round(needed));
         // In a long mix, the last entries would never have their turn. Such a mix has enough faults to leave the leader to chance.
         let (shortest, longest) = faults.every_ns;
@@ -102,7 +103,7 @@ fn take_turns(faults: &mut FaultPlan) {
 fn stretch(faults: &mut FaultPlan, factor: f64, needed_ns: u64) {
     let longer = |ns: u64| if factor > 1.0 { round(ns as f64 * factor) } else { ns };
     for used in &mut faults.mix {
-        let Some((low, high)) = lasts(used) else { continue };
+        let Some((low, high)) = length_ns(used) else { continue };
         let least = if takes_leader_out(used) { needed_ns } else { 0 };
         used.settings
             .0

@@ -15,6 +15,7 @@ mod entries;
 mod fields;
 mod fit;
 mod model;
+mod naming;
 mod programs;
 mod question;
 mod registries;
@@ -33,7 +34,7 @@ use std::path::Path;
 pub use bundled::built_in_systems;
 use checker::params::{Params, Setting};
 pub use claim::{Behaviour, Claim, ClaimedEvent, Degrades, Factor, Liveness, ProgressKind, RunSection, When};
-pub use decode::{STRICT_CHECKS, speed};
+pub use decode::{STRICT_CHECKS, read_lists, read_steps, speed};
 use diagnostics::Diagnostics;
 pub use diagnostics::{Colour, Diagnostic, Located, Problems, Severity, SourceSpan, SourceText};
 pub use entries::{

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use checker::params::Params;
+use checker::params::{Params, Setting};
 use cluster::network::NetworkKind;
 use events::moment::Moment;
 pub use nemesis::schedule::FaultOrder;
@@ -31,7 +31,7 @@ pub const SCRIPTED: &str = "scripted";
 /// The content of a suite file.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SuiteFile {
-    /// The question that it answers, if it says so.
+    /// The question that the file answers, if it says so.
     pub question: Option<Question>,
     /// The suite, or one for each cell of its matrix, in the order of the file; never none.
     pub suites: Vec<Suite>,
@@ -46,13 +46,12 @@ pub struct SuiteFile {
 pub struct Suite {
     /// The version of the suite format.
     pub version: u64,
-    /// The name; also that of its directory of runs.
+    /// Also the name of the directory of its runs.
     pub name: String,
     /// The cell of the matrix that this is; `None` for a suite without a matrix.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cell: Option<String>,
     pub system: SystemUse,
-    /// The workload of the clients.
     pub workload: WorkloadUse,
     /// How long the clients work before the first fault can come.
     pub warm_up_ns: u64,
@@ -60,16 +59,15 @@ pub struct Suite {
     pub duration_ns: u64,
     /// The faults; `None` for a run without any.
     pub faults: Option<FaultPlan>,
-    /// The choreography that takes their place; `None` for a run without one.
+    /// The choreography in the place of `faults`; `None` for a run without one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub script: Option<Script>,
     /// The longest that the cluster may take to acknowledge writes again after everything is healed.
     pub quiesce_ns: u64,
     /// The checks, in the order of the file.
     pub checks: Vec<CheckUse>,
-    /// Below or above what a run says too little or is too slow, in the order of the file.
+    /// The bounds beyond which a run says too little or is too slow, in the order of the file.
     pub thresholds: Vec<Threshold>,
-    /// The expected outcome.
     pub expect: Expect,
 }
 
@@ -77,16 +75,15 @@ pub struct Suite {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct SystemUse {
-    /// Its name in the registry.
+    /// The store's name in the registry.
     #[serde(rename = "use")]
     pub system: String,
     pub nodes: u16,
-    /// How many hosts beside them, for nodes that come later.
+    /// The number of further hosts, for nodes that come later.
     #[serde(default)]
     pub spares: u16,
     /// Where the nodes keep their data.
     pub data: DataPlace,
-    /// The network between the nodes and the clients.
     #[serde(default)]
     pub network: NetworkKind,
     /// The clocks of the nodes and of the run go so many times as fast as the true one.
@@ -101,11 +98,11 @@ pub struct SystemUse {
     pub settings: Params,
     /// The store file as it was read, so that a run can be repeated after the file has changed; `None` for a built-in store.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub described: Option<Box<Description>>,
+    pub(crate) described: Option<Box<Description>>,
     /// Other builds of the store, by name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub programs: BTreeMap<String, ProgramUse>,
-    /// Which nodes run one of them from the beginning.
+    /// The nodes that run one of the `programs` from the beginning.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub program: BTreeMap<NodeId, String>,
 }
@@ -120,7 +117,6 @@ pub enum DataPlace {
     Memory,
 }
 
-/// The workload of the clients.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct WorkloadUse {
@@ -176,7 +172,7 @@ pub enum FaultStep {
 }
 
 impl FaultStep {
-    /// Its fault, unless it only waits.
+    /// `None` for a step that only waits.
     pub fn fault(&self) -> Option<&FaultUse> {
         match self {
             FaultStep::Fault(used) => Some(used),
@@ -200,7 +196,7 @@ impl FaultPlan {
         }
     }
 
-    /// Every fault that it names.
+    /// The faults of the mix or of the steps, and then the permanent one.
     pub fn uses(&self) -> impl Iterator<Item = &FaultUse> {
         self.mix.iter().chain(self.steps.iter().filter_map(FaultStep::fault)).chain(&self.permanent)
     }
@@ -243,7 +239,7 @@ pub struct CheckUse {
     /// Whether the suite names it. Then it matters that there was something to judge.
     #[serde(default)]
     pub named: bool,
-    /// The most time that its judgement may take.
+    /// The most time that judging this check may take.
     pub timeout_ns: u64,
     pub settings: Params,
 }
@@ -253,13 +249,12 @@ pub struct CheckUse {
 #[serde(rename_all = "kebab-case")]
 pub struct Threshold {
     pub measure: String,
-    /// Which number of it: `count`, `max`...
+    /// The number of the measure that is bounded, such as `count` or `max`.
     pub aggregate: String,
-    /// How it compares.
     pub comparison: BoundComparison,
-    /// With what: nanoseconds for a time.
+    /// The bound. A time is in nanoseconds.
     pub value: f64,
-    /// As it was written, for reports: `max<8s`.
+    /// The threshold as it was written, for reports: `max<8s`.
     pub text: String,
 }
 
@@ -283,7 +278,6 @@ pub enum BoundComparison {
     Exactly,
 }
 
-/// The expected outcome.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Expect {
@@ -334,17 +328,14 @@ impl Suite {
         })
     }
 
-    /// How long faults are injected.
     pub fn duration(&self) -> Duration {
         Duration::from_nanos(self.duration_ns)
     }
 
-    /// How long the clients work before the first fault can come.
     pub fn warm_up(&self) -> Duration {
         Duration::from_nanos(self.warm_up_ns)
     }
 
-    /// The longest that the cluster may take to acknowledge writes again after everything is healed.
     pub fn quiesce(&self) -> Duration {
         Duration::from_nanos(self.quiesce_ns)
     }
@@ -373,24 +364,30 @@ impl SystemUse {
         built.map(|system| system.facts()).unwrap_or_default()
     }
 
+    /// The settings that the store has beside its rules.
+    pub fn known_settings(&self) -> &'static [Setting] {
+        super::built_in_systems()
+            .iter()
+            .find(|kind| kind.name == self.system)
+            .map_or(&[], |kind| kind.settings)
+    }
+
     /// Writes the files of a store that comes with raftcheck to its folder.
     pub fn unpack(&self) -> Result<(), Unavailable> {
         self.described.as_deref().map_or(Ok(()), super::shipped::unpack)
     }
 
-    /// The options for building the system.
     pub fn options(&self) -> SystemOptions {
         let mut rules = Vec::new();
-        if let Some(using) = &self.rules {
-            rules.push(("preset".to_owned(), using.preset.clone()));
-            rules.extend(using.set.iter().map(|(name, value)| (name.clone(), value.clone())));
+        if let Some(used) = &self.rules {
+            rules.push(("preset".to_owned(), used.preset.clone()));
+            rules.extend(used.set.iter().map(|(name, value)| (name.clone(), value.clone())));
         }
         SystemOptions { params: self.settings.clone(), rules }
     }
 }
 
 impl CheckUse {
-    /// The most time that its judgement may take.
     pub fn timeout(&self) -> Duration {
         Duration::from_nanos(self.timeout_ns)
     }

@@ -12,19 +12,15 @@ use super::settings;
 
 /// The whole file. `store` is the word after `use:`.
 pub fn suite(suite: &Suite, store: &str) -> String {
-    with_faults(suite, store, &suite.faults.as_ref().map(faults).unwrap_or_default())
-}
-
-/// The file with this text as its section `faults:`.
-pub fn with_faults(suite: &Suite, store: &str, faults: &str) -> String {
-    let using = &suite.workload;
+    let faults = suite.faults.as_ref().map(faults).unwrap_or_default();
+    let used = &suite.workload;
     let mut workload = vec![
-        format!("kind: {}", using.kind),
-        format!("clients: {}", using.clients),
-        using.rate.map_or_else(|| "rate: max".to_owned(), |rate| format!("rate: {rate}/s")),
-        format!("op-timeout: {}", duration_text(using.op_timeout_ns)),
+        format!("kind: {}", used.kind),
+        format!("clients: {}", used.clients),
+        used.rate.map_or_else(|| "rate: max".to_owned(), |rate| format!("rate: {rate}/s")),
+        format!("op-timeout: {}", duration_text(used.op_timeout_ns)),
     ];
-    workload.extend(changed(workloads::find(&using.kind).map_or(&[], |kind| kind.settings), &using.settings));
+    workload.extend(changed(workloads::find(&used.kind).map_or(&[], |kind| kind.settings), &used.settings));
     let checks = suite.checks.iter().map(|used| {
         let known = checker::properties::find(&used.check).map_or(&[][..], |kind| kind.settings);
         match changed(known, &used.settings) {
@@ -59,8 +55,7 @@ fn system(system: &SystemUse, store: &str) -> Vec<String> {
     lines.extend((system.network == NetworkKind::Kernel).then(|| "network: kernel".to_owned()));
     lines.extend((system.speed > 1).then(|| format!("speed: {}x", system.speed)));
     lines.extend(system.tcp_retry_ns.map(|ns| format!("tcp-retry: {}", duration_text(ns))));
-    let built_in = super::built_in_systems().iter().find(|kind| kind.name == system.system);
-    lines.extend(changed(built_in.map_or(&[], |kind| kind.settings), &system.settings));
+    lines.extend(changed(system.known_settings(), &system.settings));
     if let Some(rules) = &system.rules {
         let preset = system.described.is_none().then(|| format!("preset: {}", rules.preset));
         let rules: Vec<String> = preset
@@ -88,7 +83,7 @@ fn system(system: &SystemUse, store: &str) -> Vec<String> {
 }
 
 /// The section `faults:` of a plan of steps. It is empty if no fault is left.
-pub fn faults(plan: &FaultPlan) -> String {
+fn faults(plan: &FaultPlan) -> String {
     if plan.uses().next().is_none() {
         return String::new();
     }
@@ -118,18 +113,18 @@ pub fn fault(used: &FaultUse) -> String {
 /// The settings that differ from their defaults, and those that a reader would miss. `for` comes last.
 fn changed(known: &[Setting], params: &Params) -> Vec<String> {
     let defaults = settings::defaults(known);
-    let mut given: Vec<_> = params
-        .0
-        .iter()
-        .filter(|(name, value)| {
-            matches!(name.as_str(), "for" | "how" | "shape") || defaults.0.get(*name) != Some(value)
-        })
-        .collect();
-    let position = |name: &str| known.iter().position(|setting| setting.name == name);
-    given.sort_by_key(|(name, _)| (*name == "for", position(name)));
-    given
-        .into_iter()
-        .map(|(name, param)| format!("{name}: {}", value(param, position(name).map(|at| known[at].kind))))
+    let is_written = |name: &str, param: &Param| {
+        matches!(name, "for" | "how" | "shape") || defaults.0.get(name) != Some(param)
+    };
+    let kind_of = |name: &str| known.iter().find(|setting| setting.name == name).map(|setting| setting.kind);
+    let unknown = params.0.keys().map(String::as_str).filter(|name| kind_of(name).is_none());
+    unknown
+        .chain(known.iter().map(|setting| setting.name))
+        .filter(|name| *name != "for")
+        .chain(["for"])
+        .filter_map(|name| params.0.get(name).map(|param| (name, param)))
+        .filter(|(name, param)| is_written(name, param))
+        .map(|(name, param)| format!("{name}: {}", value(param, kind_of(name))))
         .collect()
 }
 

@@ -3,8 +3,7 @@
 use std::time::Duration;
 
 use crate::cli::amount;
-use crate::exit::Exit;
-use crate::hunt::Failure;
+use crate::exit::{Exit, Failure};
 use crate::hunt::lab::Lab;
 use crate::hunt::search::Search;
 use crate::hunt::subject::Subject;
@@ -57,10 +56,10 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         .collect();
     if values.is_empty() {
         return Err(Failure::usage(
-            "no unsafe rule value contains a text of --only; docs/detection.md lists them".to_owned(),
+            "no unsafe rule value contains a text of --only; docs/detection.md lists them",
         ));
     }
-    interrupt::watch().map_err(|error| Failure::harness(error.to_string()))?;
+    interrupt::watch()?;
     let limit = args.limit.as_secs_f64();
     let seconds = |time: f64| if time.is_finite() { format!("{time:.1}") } else { format!("> {limit}") };
     let head: String = args
@@ -109,7 +108,7 @@ fn searches(args: &Args, value: &str, checks: Checks) -> Result<Vec<(f64, String
     if checks == Checks::Clients {
         subject.judge_clients_only();
     }
-    let out = tempfile::tempdir().map_err(|error| Failure::harness(error.to_string()))?;
+    let out = tempfile::tempdir()?;
     let lab = Lab {
         runner: runner().clone(),
         out: out.path().to_owned(),
@@ -134,7 +133,7 @@ fn searches(args: &Args, value: &str, checks: Checks) -> Result<Vec<(f64, String
         };
         let summary = search.run(|_| ())?;
         if summary.interrupted {
-            return Err(Failure::new(Exit::Interrupted, String::new()));
+            return Err(Failure::new(Exit::Interrupted, ""));
         }
         found.extend(
             summary.findings.first().map(|finding| (finding.after_seconds, finding.violated[0].0.clone())),

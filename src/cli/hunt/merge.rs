@@ -1,11 +1,9 @@
 //! `raftcheck hunt --merge`: the results of the jobs of a CI matrix, as one report.
 
-use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use super::Common;
-use crate::exit::Exit;
-use crate::hunt::Failure;
+use crate::exit::{Exit, Failure};
 use crate::hunt::results::{self, Stored};
 
 /// Artifacts of a CI lie a few folders deep.
@@ -14,13 +12,13 @@ const DEPTH: usize = 3;
 pub(super) fn main(paths: &[PathBuf], common: &Common) -> Result<Exit, Failure> {
     let mut files: Vec<PathBuf> = paths
         .iter()
-        .flat_map(|path| if path.is_dir() { results_in(path, DEPTH) } else { vec![path.clone()] })
+        .flat_map(|path| if path.is_dir() { results::below(path, DEPTH) } else { vec![path.clone()] })
         .collect();
     files.sort();
     files.dedup();
     if files.is_empty() {
         let why = "these folders hold no file hunt-I-of-N.json; each hunt writes one into its --out folder";
-        return Err(Failure::usage(why.to_owned()));
+        return Err(Failure::usage(why));
     }
     let (mut stored, mut problems) = (Vec::new(), Vec::new());
     for file in files {
@@ -39,16 +37,4 @@ pub(super) fn main(paths: &[PathBuf], common: &Common) -> Result<Exit, Failure> 
             Err(Failure::usage(problems.join("\nerror: ")))
         }
     }
-}
-
-fn results_in(folder: &Path, depth: usize) -> Vec<PathBuf> {
-    let mut found = Vec::new();
-    for path in fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path()) {
-        if results::is_result(&path) {
-            found.push(path);
-        } else if depth > 0 {
-            found.extend(results_in(&path, depth - 1));
-        }
-    }
-    found
 }

@@ -10,14 +10,14 @@ use std::time::Duration;
 
 use super::run::sources::{self, Source};
 use super::{amount, carried, failure, stores};
-use crate::exit::Exit;
+use crate::exit::{Exit, Failure};
 use crate::hunt::lab::Lab;
 use crate::hunt::replay::Recorded;
 use crate::hunt::results::{self, Stored};
 use crate::hunt::search::{Kept, Search};
 use crate::hunt::subject::Subject;
 use crate::hunt::summary::{Finding, Summary};
-use crate::hunt::{Failure, found, true_speed};
+use crate::hunt::{found, true_speed};
 use crate::interrupt::runner;
 use crate::suite::{self, Replaced, Suite};
 use crate::{interrupt, runs, stdout};
@@ -99,12 +99,8 @@ fn part(text: &str) -> Result<(u64, u64), String> {
 }
 
 /// Prints the reason of a failure, unless that was done already.
-pub(super) fn exit(result: Result<Exit, Failure>) -> Exit {
+fn exit(result: Result<Exit, Failure>) -> Exit {
     result.map_err(failure::unless_interrupted).unwrap_or_else(failure::print)
-}
-
-fn failed(why: impl ToString) -> Failure {
-    Failure::harness(why.to_string())
 }
 
 impl Common {
@@ -179,7 +175,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         keep_in: Some(folder),
     };
     let mut summary = Summary { subject: key, ..with_status_line(&search)? };
-    let saved = save(&mut summary, &lab).map(|()| Exit::AsExpected).map_err(failed);
+    let saved = save(&mut summary, &lab).map(|()| Exit::AsExpected).map_err(Failure::harness);
     Ok(exit(saved).worst(report(args, &summary, &kept, &lab)))
 }
 
@@ -195,7 +191,7 @@ fn save(summary: &mut Summary, lab: &Lab) -> std::io::Result<()> {
     saved.and_then(|()| if *summary == first { Ok(()) } else { results::update(&lab.out, &first, summary) })
 }
 
-fn try_at_true_speed(finding: &mut Finding, lab: &Lab) -> Result<(), String> {
+fn try_at_true_speed(finding: &mut Finding, lab: &Lab) -> Result<(), Failure> {
     let (Some(trial), Some((check, _))) = (&mut finding.true_speed, finding.violated.first()) else {
         return Ok(());
     };
@@ -205,7 +201,7 @@ fn try_at_true_speed(finding: &mut Finding, lab: &Lab) -> Result<(), String> {
         true_speed::RUNS,
         units::duration_text(true_speed::LIMIT.as_nanos() as u64)
     );
-    let recorded = Recorded::read(Path::new(&finding.directory)).map_err(|error| error.to_string())?;
+    let recorded = Recorded::read(Path::new(&finding.directory))?;
     trial.measure(&recorded, check, lab)
 }
 

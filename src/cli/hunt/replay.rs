@@ -5,15 +5,15 @@ use std::path::{Path, PathBuf};
 use checker::verdict::counted;
 
 use super::{Common, Format};
-use crate::exit::Exit;
-use crate::hunt::Failure;
+use crate::exit::{Exit, Failure};
 use crate::hunt::lab::{Rate, violations};
 use crate::hunt::replay::Recorded;
+use crate::hunt::run_files;
 use crate::interrupt::runner;
 use crate::judge::Judged;
-use crate::records::{EndRecord, RunRecord};
+use crate::records::EndRecord;
 use crate::report::{self, OutputFormat, Reporter, Silent};
-use crate::rundir::{self, RunDir};
+use crate::rundir;
 use crate::runs::RunRequest;
 
 /// The arguments of `raftcheck replay`.
@@ -33,7 +33,7 @@ pub(in crate::cli) struct Args {
 
 /// Replays. The exit code is that of `raftcheck run` for the same runs.
 pub(in crate::cli) fn main(args: &Args) -> Result<Exit, Failure> {
-    let recorded = Recorded::read(&args.run).map_err(|error| Failure::usage(error.to_string()))?;
+    let recorded = Recorded::read(&args.run).map_err(Failure::usage)?;
     let mut plan = recorded.replay();
     plan.suite.system.speed = args.speed.unwrap_or(plan.suite.system.speed);
     let lab = args.common.lab(&plan.suite)?;
@@ -81,9 +81,9 @@ fn move_latest(replay: &Path, replayed: &Path) {
 
 /// Whether Ctrl-C has ended a run. To count only those of them that had failed already would flatter the rate.
 fn was_cut_short(judged: &Judged) -> bool {
-    let record = RunDir::open(&judged.directory).and_then(|dir| dir.read_json::<RunRecord>("run.json"));
     crate::interrupt::interrupted()
-        && !record.is_ok_and(|record| matches!(record.end, EndRecord::Complete | EndRecord::Missed))
+        && !run_files::record(judged)
+            .is_some_and(|record| matches!(record.end, EndRecord::Complete | EndRecord::Missed))
 }
 
 fn text(rates: &[(&str, Rate)], cut_short: usize) -> String {

@@ -5,14 +5,14 @@ use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 
-use super::{Common, failed};
+use super::Common;
 use crate::cli::amount;
-use crate::exit::Exit;
+use crate::exit::{Exit, Failure};
+use crate::hunt::found;
 use crate::hunt::lab::{Lab, violations};
 use crate::hunt::replay::Recorded;
 use crate::hunt::shrink::{RealTrials, Shrinker, Shrunk};
 use crate::hunt::store::Store;
-use crate::hunt::{Failure, found};
 use crate::suite::{Suite, write};
 use crate::{interrupt, shell};
 
@@ -60,6 +60,7 @@ pub(super) fn after_hunt(run: &Path, to: Option<&Path>, lab: &Lab) -> Result<(St
     Task::read(run, &options)?.carry_out(&options, lab)
 }
 
+/// A failing suite to shrink, and the file for the result.
 struct Task {
     suite: Suite,
     store: Store,
@@ -70,7 +71,7 @@ struct Task {
 impl Task {
     fn read(run: &Path, options: &Options) -> Result<Self, Failure> {
         let refuse = |why: &str| Failure::usage(format!("{}: {why}", run.display()));
-        let recorded = Recorded::read(run).map_err(|error| Failure::usage(error.to_string()))?;
+        let recorded = Recorded::read(run).map_err(Failure::usage)?;
         let violated: Vec<&str> =
             violations(&recorded.judged).iter().map(|check| check.name.as_str()).collect();
         let first = *violated
@@ -108,22 +109,13 @@ impl Task {
                 }
             },
         };
-        let Some(Shrunk { suite, rate, without, is_complete }) =
-            shrinker.shrink(suite.clone(), check).map_err(failed)?
-        else {
-            return Err(Failure::new(Exit::Inconclusive, "the violation did not come back, so it cannot be shrunk. The recorded run still proves it. Try more --runs, or hunt for another run".to_owned()));
+        let Some(shrunk) = shrinker.shrink(suite.clone(), check)? else {
+            let why = "the violation did not come back, so it cannot be shrunk. The recorded run still proves it. Try more --runs, \
+                       or hunt for another run";
+            return Err(Failure::new(Exit::Inconclusive, why));
         };
-        let mut comment = vec![match rate.runs {
-            0 => format!("This suite has violated `{check}`. Its rate was not measured."),
-            _ => format!("This suite violated `{check}` in {rate} runs."),
-        }];
-        comment.extend(
-            without
-                .iter()
-                .filter(|(_, rate)| rate.runs > 0)
-                .map(|(fault, rate)| format!("  {rate} without {fault}")),
-        );
-        let written = found::save(file, &comment, &suite, store).map_err(failed)?;
+        let written = found::save(file, &shrunk.comment(check), &shrunk.suite, store)?;
+        let Shrunk { rate, without, is_complete, .. } = shrunk;
         let mut text = format!("\n{written}\nRun it: raftcheck run {} --runs 20\n", shell::near(file));
         if !is_complete {
             text += "Not every change was tried. To go on, run that suite and shrink a run that fails.\n";

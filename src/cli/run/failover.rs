@@ -3,7 +3,6 @@
 //! Invariant: the measurement is a run like any other, with a fault that the suite has too. A violation in it is not lost.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 use checker::params::{Param, Params};
 use units::duration_text;
@@ -11,17 +10,13 @@ use units::duration_text;
 use super::sources::LoadedSuite;
 use super::{Args, Job};
 use crate::cli::carried;
-use crate::events::{Phase, RunEvent};
+use crate::hunt::failover::{self, Measured, NoFailover};
 use crate::hunt::lab;
 use crate::interrupt::runner;
 use crate::judge::{Check, Judged};
-use crate::moment::Moment;
-use crate::plan::{Demands, Plan};
-use crate::records::{FaultEvent, FaultLine, RunRecord};
-use crate::report::Reporter;
-use crate::rundir::RunDir;
-use crate::runs::{After, RunRequest, Supervision};
-use crate::suite::{FaultPlan, FaultStep, FaultUse, Suite, write};
+use crate::plan::Demands;
+use crate::runs::{After, RunRequest};
+use crate::suite::{FaultUse, Suite, write};
 
 /// The shortest wait for a new leader.
 const PATIENCE_NS_MIN: u64 = 10_000_000_000;
@@ -43,7 +38,7 @@ fn is_built_in_for_other_store(args: &Args, one: &LoadedSuite) -> bool {
 pub(super) fn fit_to_stated(args: &Args, loaded: &mut [LoadedSuite]) {
     for one in loaded.iter_mut().filter(|one| is_built_in_for_other_store(args, one)) {
         one.suite.fit_workload();
-        if let Some(failover_ns) = stated(&one.suite) {
+        if let Some(failover_ns) = stated_failover_ns(&one.suite) {
             fit(one, failover_ns);
         } else if one.suite.faults.is_some() && one.suite.system.nodes > 1 && is_unmeasurable(&one.suite) {
             eprintln!(
@@ -60,7 +55,7 @@ fn is_unmeasurable(suite: &Suite) -> bool {
     store.may_be_slow && store.leader_question.is_none() && store.converges_ns.is_none()
 }
 
-fn stated(suite: &Suite) -> Option<u64> {
+fn stated_failover_ns(suite: &Suite) -> Option<u64> {
     suite.system.facts().failover_ns
 }
 
@@ -69,7 +64,7 @@ pub(super) fn fit_to_measured(args: &Args, ready: &mut [(LoadedSuite, String)], 
     let mut known: BTreeMap<(String, u16), Option<u64>> = BTreeMap::new();
     let mut violated = Vec::new();
     for (one, version) in
-        ready.iter_mut().filter(|(one, _)| applies(args, one) && stated(&one.suite).is_none())
+        ready.iter_mut().filter(|(one, _)| applies(args, one) && stated_failover_ns(&one.suite).is_none())
     {
         let Some(fault) = fault_to_measure(&one.suite).filter(|_| !crate::interrupt::interrupted()) else {
             continue;
@@ -115,17 +110,15 @@ fn fault_to_measure(suite: &Suite) -> Option<FaultUse> {
     Some(FaultUse { fault: fault.to_owned(), weight: 1, settings })
 }
 
-/// Takes the leader out until another node leads. `Err` says why there is no time.
+/// Takes the leader out until another node leads. `Err` is the note for the user if no time could be measured.
 fn measure(args: &Args, job: &Job<'_>, fault: FaultUse, violated: &mut Vec<Judged>) -> Result<u64, String> {
     let mut suite =
         Suite { name: "failover-measurement".to_owned(), thresholds: Vec::new(), ..job.loaded.suite.clone() };
     let patience_ns = suite.quiesce_ns.max(PATIENCE_NS_MIN);
-    let steps =
-        vec![FaultStep::Wait(Moment::Leader), FaultStep::Fault(fault), FaultStep::Wait(Moment::Elected)];
-    suite.faults = Some(FaultPlan { within_ns: Some(patience_ns), ..FaultPlan::of_steps(steps) });
+    suite.faults = Some(failover::faults(fault, patience_ns));
     suite.duration_ns = 2 * patience_ns;
     suite.workload.rate = Some(suite.workload.rate.map_or(RATE_MAX, |rate| rate.min(RATE_MAX)));
-    let text = write::suite(&suite, &crate::hunt::store::Store::of(&suite.system).word);
+    let text = write::suite(&suite, &suite.system.word_and_vocabulary().0);
     let request = RunRequest {
         suite: &suite,
         text: &text,
@@ -133,77 +126,21 @@ fn measure(args: &Args, job: &Job<'_>, fault: FaultUse, violated: &mut Vec<Judge
         after: After::Stop,
         ..job.run(args)
     };
-    let watch = LeaderlessWatch::default();
-    let supervision =
-        Supervision { is_cancelled: &|| watch.is_hopeless.load(Ordering::Relaxed), is_sought: &|_| false };
-    let judged = runner()
-        .execute_plan(
-            &request,
-            &request.plan().map_err(|failure| failure.message)?,
-            Some(supervision),
-            &args.out,
-            &watch,
-        )
-        .map_err(|failure| failure.message)?;
-    let failover = match (failover_in(&judged), watch.is_hopeless.load(Ordering::Relaxed)) {
-        (Some(ns), _) => Ok(ns),
-        (None, true) => Err("no node said that it leads".to_owned()),
-        (None, false) if judged.harness_failure.is_some() || judged.unavailable.is_some() => {
-            Err(judged.headline.clone())
+    let Measured { judged, failover_ns } =
+        failover::measure(runner(), &request, &args.out, Some(PATIENCE_NS_MIN / 2))
+            .map_err(|failure| failure.to_string())?;
+    let failover_ns = failover_ns.map_err(|why| match why {
+        NoFailover::NoLeader => "no node said that it leads".to_owned(),
+        NoFailover::NoRun => judged.headline.clone(),
+        NoFailover::NoSuccessor => {
+            format!("no other node took over within {} (`recovery`)", duration_text(patience_ns))
         }
-        (None, false) => {
-            Err(format!("no other node took over within {} (`recovery`)", duration_text(patience_ns)))
-        }
-    };
+    });
     if judged.checks.iter().any(Check::is_unexpected) {
         violated.push(judged);
     } else {
         lab::discard(&judged);
         let _ = judged.directory.parent().map(std::fs::remove_dir);
     }
-    failover
-}
-
-/// The time from the fault of a run to its next leader.
-fn failover_in(judged: &Judged) -> Option<u64> {
-    let dir = RunDir::open(&judged.directory).ok()?;
-    let lines = std::fs::read_to_string(dir.file("faults.jsonl")).ok()?;
-    let struck =
-        lines.lines().find_map(|line| match serde_json::from_str::<FaultLine>(line).ok()?.event {
-            FaultEvent::Installed { effective, .. } => Some(effective),
-            _ => None,
-        })?;
-    let record: RunRecord = dir.read_json("run.json").ok()?;
-    let healing = record.phases.iter().find(|phase| phase.phase == Phase::Healing)?.at;
-    let next = record.leaders?.into_iter().find(|leader| leader.at > struck)?;
-    // Traces tell of a leader before its view does.
-    record.moments.contains_key(Moment::Elected.name()).then(|| next.at.min(healing) - struck)
-}
-
-/// Notices a measurement that cannot succeed, because the store acknowledges writes and no node says that it leads.
-#[derive(Default)]
-struct LeaderlessWatch {
-    /// When the faults began, unless a leader has been seen since.
-    waiting_since: std::sync::Mutex<Option<u64>>,
-    is_hopeless: AtomicBool,
-}
-
-impl Reporter for LeaderlessWatch {
-    fn event(&self, _: &Plan, event: &RunEvent) {
-        let Ok(mut since) = self.waiting_since.lock() else { return };
-        match event {
-            RunEvent::Phase { at, phase: Phase::Faults } => *since = Some(*at),
-            RunEvent::Progress { leader: Some(_), .. } | RunEvent::Fault { .. } => *since = None,
-            RunEvent::Progress { at, .. }
-                if since.is_some_and(|since| *at >= since + PATIENCE_NS_MIN / 2) =>
-            {
-                self.is_hopeless.store(true, Ordering::Relaxed);
-            }
-            _ => {}
-        }
-    }
-
-    fn judged(&self, _: &Judged) {}
-
-    fn finished(&self, _: &[Judged]) {}
+    failover_ns
 }

@@ -24,6 +24,7 @@ use crate::error::ControlError;
 use crate::facts::{LeaderQuestion, Speaker, StoreFacts};
 use crate::ids::{BoxFuture, NodeId};
 use crate::intern;
+use crate::search::SearchProfile;
 use crate::system::{
     Capabilities, Direct, HostCommand, NodeCommand, NodeSpec, Obstacle, Purpose, ReadMode, System,
     Unavailable, View, WriteMode,
@@ -65,31 +66,32 @@ impl Described {
     }
 
     /// The placeholders that are the same for all nodes.
-    fn of_store(&self) -> PlaceholderValues {
-        let mut names = self.settings.clone();
-        names.insert("folder".to_owned(), self.description.folder.display().to_string());
-        names
+    fn store_placeholders(&self) -> PlaceholderValues {
+        let mut values = self.settings.clone();
+        values.insert("folder".to_owned(), self.description.folder.display().to_string());
+        values
     }
 
-    /// The values of the placeholders for a node.
-    fn names(&self, node: &NodeSpec) -> PlaceholderValues {
-        let mut names = self.of_store();
-        names.extend(self.member(node.id, node.address));
-        names.insert("count".to_owned(), node.members.len().to_string());
-        names.insert("data".to_owned(), node.data_dir.display().to_string());
+    fn node_placeholders(&self, node: &NodeSpec) -> PlaceholderValues {
+        let mut values = self.store_placeholders();
+        values.extend(self.member_placeholders(node.id, node.address));
+        values.insert("count".to_owned(), node.members.len().to_string());
+        values.insert("data".to_owned(), node.data_dir.display().to_string());
         for list in &self.description.lists {
             let count = if list.of == MemberScope::First { 1 } else { node.members.len() };
             let members = node.members.iter().take(count);
             let members = members.filter(|(id, _)| list.of != MemberScope::Others || *id != node.id);
             let texts: Vec<String> = members
-                .map(|(id, address)| fill(&list.each, &self.member(*id, *address), Escaping::Plain))
+                .map(|(id, address)| {
+                    fill(&list.each, &self.member_placeholders(*id, *address), Escaping::Plain)
+                })
                 .collect();
-            names.insert(list.name.clone(), texts.join(&list.between));
+            values.insert(list.name.clone(), texts.join(&list.between));
         }
-        names
+        values
     }
 
-    fn member(&self, node: NodeId, address: IpAddr) -> PlaceholderValues {
+    fn member_placeholders(&self, node: NodeId, address: IpAddr) -> PlaceholderValues {
         let port = self.description.client.port.to_string();
         [
             ("name", self.description.first_node.name(node)),
@@ -116,14 +118,14 @@ impl Described {
 
     fn subject(&self, node: &NodeSpec) -> Subject<'_> {
         let address = SocketAddr::new(node.address, self.description.client.port);
-        Subject { store: &self.description, node: node.id, address, names: self.names(node) }
+        Subject { store: &self.description, node: node.id, address, names: self.node_placeholders(node) }
     }
 
     /// `build` and `version` run outside of the sandbox, so they get the folder by its real path.
     fn refuse_split_folder(&self) -> Result<(), Unavailable> {
         let store = &self.description;
         for (key, words) in [("build", &store.build), ("version", &store.version)] {
-            if unquotable(words, &self.of_store()).is_some() {
+            if unquotable(words, &self.store_placeholders()).is_some() {
                 return Err(Unavailable {
                     what: format!("the shell of `{key}` would split the path {:?}", store.folder),
                     fix: format!("write `.` in place of {{folder}}: `{key}` runs in that folder"),
@@ -155,8 +157,10 @@ impl Described {
         home: NodeId,
         op_timeout: Duration,
     ) -> ProgramClient {
-        let command =
-            resolve(&self.description.folder, fill_all(&self.description.client.program, &self.of_store()));
+        let command = resolve(
+            &self.description.folder,
+            fill_all(&self.description.client.program, &self.store_placeholders()),
+        );
         let port = self.description.client.port;
         ProgramClient::new(command, (port, &self.settings), members, home, op_timeout)
     }
@@ -206,12 +210,14 @@ impl System for Described {
             exercise: store.maelstrom,
             node_names: store.first_node.note().filter(|_| store.maelstrom.is_some()),
             has_registers: store.has("write") && store.has("read"),
+            // A store file may work with three nodes only.
+            search: SearchProfile { sizes: &[3], ..SearchProfile::default() },
             ..self.capabilities().facts()
         }
     }
 
     fn probe(&self) -> Result<String, Unavailable> {
-        commands::installed(&self.description, &self.of_store())
+        commands::installed(&self.description, &self.store_placeholders())
     }
 
     fn lay_out(&self, node: &NodeSpec) -> io::Result<()> {
@@ -222,16 +228,16 @@ impl System for Described {
         }
         fs::create_dir_all(own.join("tmp"))?;
         fs::create_dir_all(own.join("home"))?;
-        let names = self.names(node);
+        let values = self.node_placeholders(node);
         for file in &self.description.files {
-            let path = node.data_dir.join(fill(&file.path, &names, Escaping::Plain));
+            let path = node.data_dir.join(fill(&file.path, &values, Escaping::Plain));
             if file.written == WriteTime::Once && path.exists() {
                 continue;
             }
             if let Some(folder) = path.parent() {
                 fs::create_dir_all(folder)?;
             }
-            fs::write(&path, fill(&file.text, &names, Escaping::Plain))?;
+            fs::write(&path, fill(&file.text, &values, Escaping::Plain))?;
             // A power failure must not take these files away. The store has not written them, so it would not be to blame.
             for part in path.ancestors().take_while(|part| part.starts_with(&node.data_dir)) {
                 fs::File::open(part)?.sync_all()?;
@@ -244,8 +250,8 @@ impl System for Described {
         let description = &self.description;
         let first = !description.first_start.is_empty() && self.is_new(node);
         let words = if first { &description.first_start } else { &description.start };
-        let names = self.names(node);
-        let mut words = resolve(&self.description.folder, fill_all(words, &names));
+        let values = self.node_placeholders(node);
+        let mut words = resolve(&self.description.folder, fill_all(words, &values));
         if let Some(maelstrom) = &self.maelstrom {
             words.splice(..0, maelstrom.host_command(node));
         }
@@ -258,7 +264,7 @@ impl System for Described {
         let mut env =
             vec![("TMPDIR".into(), own.join("tmp").into()), ("HOME".into(), own.join("home").into())];
         let given = description.environment.iter();
-        env.extend(given.map(|(name, value)| (name.into(), fill(value, &names, Escaping::Plain).into())));
+        env.extend(given.map(|(name, value)| (name.into(), fill(value, &values, Escaping::Plain).into())));
         NodeCommand { program, args: words.map(Into::into).collect(), env }
     }
 
@@ -345,7 +351,7 @@ impl System for Described {
 
     fn host_command(&self, purpose: Purpose) -> Result<Option<HostCommand>, Unavailable> {
         self.refuse_split_folder()?;
-        Ok(commands::on_host(&self.description, &self.of_store(), purpose))
+        Ok(commands::on_host(&self.description, &self.store_placeholders(), purpose))
     }
 }
 

@@ -32,7 +32,6 @@ use crate::drivers::orders::{own_url, said, told};
 use crate::registry::{SystemKind, SystemOptions};
 use client::{EtcdClient, EtcdReads};
 
-/// The entry of the registry.
 pub const KIND: SystemKind = SystemKind {
     name: "etcd",
     summary: "etcd 3.4 or later as installed on this host, through its JSON gateway.",
@@ -87,8 +86,8 @@ pub struct Etcd {
     election: Duration,
     pre_vote: Option<bool>,
     observer: Http,
-    /// etcd's own numbers for its members, as far as they have told them.
-    names: Mutex<BTreeMap<u64, NodeId>>,
+    /// The members by etcd's own numbers, as far as they have told them.
+    members: Mutex<BTreeMap<u64, NodeId>>,
 }
 
 fn build(options: &SystemOptions) -> Result<Arc<dyn System>, String> {
@@ -116,7 +115,7 @@ fn build(options: &SystemOptions) -> Result<Arc<dyn System>, String> {
         Some(Param::Text(word)) => word.parse().ok(),
         _ => None,
     };
-    Ok(Arc::new(Etcd { heartbeat, election, pre_vote, observer, names: Mutex::default() }))
+    Ok(Arc::new(Etcd { heartbeat, election, pre_vote, observer, members: Mutex::default() }))
 }
 
 impl System for Etcd {
@@ -149,8 +148,8 @@ impl System for Etcd {
             .stdin(Stdio::null())
             .output()
             .map_err(|error| missing(format!("etcd is not installed ({PROGRAM} --version: {error})")))?;
-        let said = String::from_utf8_lossy(&output.stdout);
-        let version = said.lines().find_map(|line| line.strip_prefix("etcd Version:")).map(str::trim);
+        let printed = String::from_utf8_lossy(&output.stdout);
+        let version = printed.lines().find_map(|line| line.strip_prefix("etcd Version:")).map(str::trim);
         match version {
             Some(version) if gateway::speaks_v3(version) => Ok(version.to_owned()),
             Some(version) => {
@@ -230,8 +229,8 @@ impl System for Etcd {
             if answer.status != 200 {
                 return None;
             }
-            let mut names = self.names.lock().unwrap_or_else(PoisonError::into_inner);
-            Some(view(&status, node.id, &mut names))
+            let mut members = self.members.lock().unwrap_or_else(PoisonError::into_inner);
+            Some(view(&status, node.id, &mut members))
         })
     }
 
@@ -291,8 +290,8 @@ impl Etcd {
 
     /// etcd's own number for a member.
     fn number_of(&self, node: NodeId) -> Result<u64, ControlError> {
-        let names = self.names.lock().unwrap_or_else(PoisonError::into_inner);
-        let known = names.iter().find(|(_, name)| **name == node).map(|(number, _)| *number);
+        let members = self.members.lock().unwrap_or_else(PoisonError::into_inner);
+        let known = members.iter().find(|(_, name)| **name == node).map(|(number, _)| *number);
         known.ok_or_else(|| {
             let what = "has not told its number yet, and etcd knows it by no other name";
             ControlError::WrongState(format!("{node} {what}"))
@@ -301,17 +300,17 @@ impl Etcd {
 }
 
 /// Reads a status and learns the number of the member that gave it.
-fn view(status: &Json, node: NodeId, names: &mut BTreeMap<u64, NodeId>) -> View {
+fn view(status: &Json, node: NodeId, members: &mut BTreeMap<u64, NodeId>) -> View {
     let number = |name: &str| gateway::number(status.get(name));
     let own = gateway::number(status.pointer("/header/member_id")).unwrap_or(0);
-    names.insert(own, node);
+    members.insert(own, node);
     // Absent means zero: it knows of no leader, and does not say whether it stands for election.
     let leader = number("leader").filter(|leader| *leader != 0);
     let role = leader.map(|leader| if leader == own { Role::Leader } else { Role::Follower });
     View {
         role,
         term: number("raftTerm"),
-        leader: leader.and_then(|leader| names.get(&leader).copied()),
+        leader: leader.and_then(|leader| members.get(&leader).copied()),
         commit_index: number("raftIndex"),
         last_applied: number("raftAppliedIndex"),
         ..View::default()
@@ -344,19 +343,21 @@ mod tests {
 
     #[test]
     fn a_status_is_read_and_names_the_members() {
-        let mut names = BTreeMap::new();
+        let mut members = BTreeMap::new();
         let follower = json!({
             "header": { "member_id": "12", "raft_term": "3" },
             "leader": "13", "raftIndex": "9", "raftTerm": "3", "raftAppliedIndex": "8"
         });
-        let before = view(&follower, NodeId(1), &mut names);
+        let before = view(&follower, NodeId(1), &mut members);
         assert_eq!((before.role, before.leader), (Some(Role::Follower), None));
-        let leader = view(&json!({ "header": { "member_id": "13" }, "leader": "13" }), NodeId(2), &mut names);
+        let leader =
+            view(&json!({ "header": { "member_id": "13" }, "leader": "13" }), NodeId(2), &mut members);
         assert_eq!((leader.role, leader.leader), (Some(Role::Leader), Some(NodeId(2))));
-        let after = view(&follower, NodeId(1), &mut names);
+        let after = view(&follower, NodeId(1), &mut members);
         assert_eq!(after.leader, Some(NodeId(2)));
         assert_eq!((after.term, after.commit_index, after.last_applied), (Some(3), Some(9), Some(8)));
-        let lost = view(&json!({ "header": { "member_id": "12" }, "raftTerm": "4" }), NodeId(1), &mut names);
+        let lost =
+            view(&json!({ "header": { "member_id": "12" }, "raftTerm": "4" }), NodeId(1), &mut members);
         assert_eq!((lost.role, lost.leader, lost.term), (None, None, Some(4)));
     }
 
@@ -382,7 +383,7 @@ mod tests {
             heartbeat: Duration::from_millis(100),
             election: Duration::from_secs(1),
             observer: Http::for_observer(IpAddr::V4(CONTROL)),
-            names: Mutex::new([(77, NodeId(3))].into()),
+            members: Mutex::new([(77, NodeId(3))].into()),
         };
         let request = |change| etcd.request(&spec(), &Order::Members(change));
         assert_eq!(

@@ -10,6 +10,7 @@ mod edits;
 mod messages;
 mod orders;
 mod preload;
+mod search;
 mod view;
 
 use std::ffi::OsString;
@@ -27,7 +28,7 @@ use crate::ids::CONTROL;
 use crate::order::Order;
 use crate::system::{
     Bootstrap, BoxFuture, Capabilities, Direct, FileEdit, JoinMode, NodeCommand, NodeId, NodeSpec, ReadMode,
-    System, Unavailable, View,
+    StoreFacts, System, Unavailable, View,
 };
 use crate::view::ViewField;
 
@@ -66,7 +67,7 @@ pub const KIND: SystemKind = SystemKind {
 
 /// Where a node serves clients; its peers have another port.
 const CLIENT_PORT: u16 = 7001;
-/// Where it takes orders and tells its state also while it is held.
+/// Where a node takes orders and tells its state, also while it is held.
 const CONTROL_PORT: u16 = 7003;
 const PRESET: &str = "preset";
 const RESEND_AFTER: &str = "resend-after";
@@ -146,6 +147,10 @@ impl System for RaftKv {
             starts: true,
             returns: true,
         }
+    }
+
+    fn facts(&self) -> StoreFacts {
+        StoreFacts { search: search::PROFILE, ..self.capabilities().facts() }
     }
 
     fn probe(&self) -> Result<String, Unavailable> {
@@ -234,8 +239,8 @@ impl System for RaftKv {
             let answer = self.observer.send(request, Instant::now() + timeout).await.ok()?;
             let status: view::Status = serde_json::from_slice(&answer.body).ok()?;
             // 503: its core is held, and only what lies outside of that can be told.
-            let told = answer.status == 200 || (answer.status == 503 && status.names_held_threads());
-            told.then(|| view::view(&status))
+            let is_usable = answer.status == 200 || (answer.status == 503 && status.names_held_threads());
+            is_usable.then(|| view::view(&status))
         })
     }
 

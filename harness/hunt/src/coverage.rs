@@ -20,7 +20,7 @@ const SKIPS_MIN: u64 = 3;
 /// The evidence that a hunt has gathered.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Exercised {
+pub struct Coverage {
     /// The episodes that have a verdict and have tested something.
     pub counting: u64,
     /// The episodes that have a verdict and have tested nothing, counted by reason.
@@ -39,7 +39,7 @@ pub struct Exercised {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Skipped {
     pub count: u64,
-    /// The reason of the first time.
+    /// The reason of the first skip.
     pub why: String,
 }
 
@@ -75,9 +75,9 @@ pub(super) fn add_counts(mine: &mut BTreeMap<String, u64>, theirs: BTreeMap<Stri
     }
 }
 
-impl Exercised {
+impl Coverage {
     /// Adds the evidence of an episode, or of another hunt.
-    pub(super) fn add(&mut self, other: Exercised) {
+    pub(super) fn add(&mut self, other: Coverage) {
         self.counting = self.counting.saturating_add(other.counting);
         self.calls = self.calls.saturating_add(other.calls);
         self.restarts = self.restarts.saturating_add(other.restarts);

@@ -1,0 +1,19 @@
+//! Reads the files of a judged run. Invariant: a missing or damaged file is no error, because a search kills many of its runs.
+
+use judge::Judged;
+use records::rundir::RunDir;
+use records::{FaultLine, Phase, RunRecord};
+
+/// The record that a run writes at its end. A killed run has none.
+pub fn record(judged: &Judged) -> Option<RunRecord> {
+    RunDir::open(&judged.directory).and_then(|dir| dir.record()).ok()
+}
+
+pub(super) fn fault_lines(judged: &Judged) -> Vec<FaultLine> {
+    RunDir::open(&judged.directory).map(|dir| dir.fault_lines()).unwrap_or_default()
+}
+
+/// When a phase began, in nanoseconds since the start of the run.
+pub(super) fn start_of(phase: Phase, record: &RunRecord) -> Option<u64> {
+    Some(record.phases.iter().find(|one| one.phase == phase)?.at)
+}

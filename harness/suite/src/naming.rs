@@ -1,0 +1,40 @@
+//! Finds the name by which a new suite file can use the store of a suite that was read or recorded.
+//!
+//! Invariant: a described store stays as it was recorded, even if its file has changed since.
+
+use std::fs;
+use std::path::PathBuf;
+
+use stores::described::Description;
+
+use super::entries::Vocabulary;
+use super::model::SystemUse;
+use super::{is_suite, read_store, registries};
+
+impl SystemUse {
+    /// The word after `use:`, and a vocabulary that knows it. The word is a name, or the absolute path of a store file.
+    pub fn word_and_vocabulary(&self) -> (String, Vocabulary) {
+        let vocabulary = registries::vocabulary();
+        let shipped = vocabulary.system(&self.system).and_then(|known| known.description);
+        match self.described.as_deref() {
+            Some(own) if shipped.is_none_or(|shipped| shipped.folder != own.folder) => {
+                let word = file_of(own).display().to_string();
+                let vocabulary = registries::with_store(vocabulary, &word, own.clone());
+                (word, vocabulary)
+            }
+            _ => (self.system.clone(), vocabulary),
+        }
+    }
+}
+
+/// The file in the folder of a store that has its name. One that has not changed is preferred.
+fn file_of(description: &Description) -> PathBuf {
+    let folder = &description.folder;
+    let files = fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
+    files
+        .filter(|path| is_suite(path))
+        .filter_map(|path| Some((read_store("", &fs::read(&path).ok()?, folder).ok()?, path)))
+        .filter(|(store, _)| store.name == description.name)
+        .max_by_key(|(store, _)| store == description)
+        .map_or_else(|| folder.join(format!("{}.yaml", description.name)), |(_, path)| path)
+}
