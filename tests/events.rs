@@ -42,8 +42,8 @@ fn a_store_without_traces_shows_roles_exits_starts_and_its_log() {
             r#"name: kv
 members: "{{name}}={{address}}"
 start:
-  first: echo a first start; exec {node} node --id {{name}} --members {{members}} --data-dir {{data}} --bootstrap
-  again: echo back again >&2; exec {node} node --id {{name}} --members {{members}} --data-dir {{data}}
+  first: sh -c 'echo a first start; exec {node} node --id {{name}} --members {{members}} --data-dir {{data}} --bootstrap'
+  again: sh -c 'echo back again >&2; exec {node} node --id {{name}} --members {{members}} --data-dir {{data}}'
 leader: {{ get: /status, value: /role, has: leader, term: /term }}
 client: {{ port: 7001, read: {{ get: "/kv/{{key}}", value: /value }}, write: {{ put: "/kv/{{key}}", body: "{{value}}" }}, failed: 421 }}
 "#
