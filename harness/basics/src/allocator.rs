@@ -6,7 +6,7 @@
 //!   of one size at once, and glibc keeps only seven of them at hand.
 //!
 //! Invariant: the system gets the same [`padded`] layout for a block from every thread. So any thread can free or keep any block.
-//! Left out on purpose: mimalloc and jemalloc. They reserve memory in advance, which may hide the fault `memory`. They were not tried.
+//! Left out on purpose: mimalloc. A run takes more processor time with it (`docs/performance.md`), and it needs a C compiler.
 
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::cell::Cell;
