@@ -61,13 +61,7 @@ impl<'n> Fields<'n> {
     }
 
     /// The entry of this key, where there is one.
-    pub(super) fn take(&mut self, name: &'static str) -> Option<&'n MapEntry> {
-        self.allowed.push(name);
-        self.entries.iter().find(|entry| entry.key == name)
-    }
-
-    /// Like [`Self::take`], for a name that the file itself gives.
-    pub(super) fn take_any(&mut self, name: &'n str) -> Option<&'n MapEntry> {
+    pub(super) fn take(&mut self, name: &'n str) -> Option<&'n MapEntry> {
         self.allowed.push(name);
         self.entries.iter().find(|entry| entry.key == name)
     }

@@ -255,7 +255,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         let mut with = Vec::new();
         let outer = self.names.bindings.clone();
         for parameter in &procedure.takes {
-            let Some(entry) = fields.take_any(parameter) else {
+            let Some(entry) = fields.take(parameter) else {
                 let message = format!("`{name}` needs `{parameter}`");
                 let help = format!("add it to `with: {{ {parameter}: ... }}`");
                 out.push(Diagnostic::new(given.place.clone(), message).help(help));
