@@ -1,6 +1,6 @@
 //! Reads one trace while its node writes it, with the parser that judges it later.
 //!
-//! Invariant: a damaged line is passed over. Whoever follows a trace only waits for events; the judge reports the damage.
+//! Invariant: this reader skips a damaged line. The judge reads the trace again later, and reports that line.
 
 use super::parse::TraceParser;
 use super::{Trace, TraceBuilder};
