@@ -77,6 +77,30 @@ fn recovered(directory: &Path) -> Model {
     read(directory).unwrap().unwrap().into()
 }
 
+/// A single changed byte is refused, or costs the last frame if it lies there.
+#[test]
+fn one_damaged_byte_is_never_read_as_data() {
+    let script = Script::write(ROOMY);
+    let [.., last_start, end] = script.ends[..] else { panic!("the script has frames") };
+    let dir = script.directory_with(&script.bytes);
+    for (at, flip) in (0..end).flat_map(|at| [(at, 0x01), (at, 0xff)]) {
+        let mut bytes = script.bytes.clone();
+        bytes[at] ^= flip;
+        fs::write(segment::path(dir.path(), 1), &bytes).unwrap();
+        match read(dir.path()) {
+            // A wrong length can make the last frame reach behind the file, which no torn write does.
+            Err(WalError::Corrupt { offset, .. }) => {
+                assert!(at < last_start + 4 && offset as usize <= at, "byte {at}");
+            }
+            Ok(Some(found)) => {
+                assert!(at >= last_start && found.torn.is_some(), "byte {at}");
+                assert_eq!(Model::from(found), script.states[script.states.len() - 2], "byte {at}");
+            }
+            other => panic!("byte {at}: {other:?}"),
+        }
+    }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { cases: 48, ..ProptestConfig::default() })]
 
@@ -110,26 +134,6 @@ proptest! {
         wal.commit().unwrap();
         drop(wal);
         prop_assert_eq!(recovered(dir.path()), model);
-    }
-
-    /// An arbitrary single changed byte is either refused, or (in the last frame only) costs that frame.
-    #[test]
-    fn one_damaged_byte_is_never_read_as_data(at in 0..1200usize, flip in 1..=255u8) {
-        let script = Script::write(ROOMY);
-        let at = at % script.ends.last().unwrap();
-        let mut bytes = script.bytes.clone();
-        bytes[at] ^= flip;
-        let dir = script.directory_with(&bytes);
-        let last_start = script.ends[script.ends.len() - 2];
-        match read(dir.path()) {
-            Err(WalError::Corrupt { offset, .. }) => prop_assert!(at < last_start && offset as usize <= at),
-            Ok(Some(found)) => {
-                prop_assert!(at >= last_start);
-                prop_assert!(found.torn.is_some());
-                prop_assert_eq!(Model::from(found), script.states[script.states.len() - 2].clone());
-            }
-            other => prop_assert!(false, "{:?}", other),
-        }
     }
 
     /// Arbitrary bytes are refused or read, and never make it panic.
