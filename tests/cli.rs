@@ -69,12 +69,13 @@ fn the_reference_of_the_faults_is_what_the_program_says() {
         let advice = "docs/faults-reference.md is out of date: run `UPDATE=1 cargo test --workspace --test command reference_of_the_faults`";
         assert!(page == said, "{advice}");
     }
-    typed(&["list", "rules", "--markdown"]).exits(USAGE).complains("--markdown is for the faults");
+    typed(&["list", "rules", "--markdown"]).exits(USAGE).complains("--markdown is for `faults`");
 }
 
 #[test]
 fn the_example_on_a_page_is_accepted_in_a_suite() {
-    for fault in names("faults") {
+    // The bundled store has no actions.
+    for fault in names("faults").into_iter().filter(|fault| fault != "action") {
         let page = typed(&["list", "faults", &fault]).exits(0);
         let example: Vec<&str> = page.stdout.lines().filter(|line| line.starts_with("- ")).collect();
         assert!(!example.is_empty(), "{page}");

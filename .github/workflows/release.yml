@@ -19,6 +19,7 @@ jobs:
       - run: packaging/test target/packages
       - name: The same program with musl
         run: |
+          sudo apt-get install -y musl-tools
           rustup target add x86_64-unknown-linux-musl
           packaging/build target/musl musl
           packaging/test target/musl

@@ -16,6 +16,7 @@ use crate::programs::OWN;
 use crate::start::{StartAs, StartOutcome};
 use crate::system::{BoxFuture, NodeId, View};
 
+use stores::action::ActionCall;
 pub use stores::error::ControlError;
 
 /// Everything that a fault can do to a running cluster.
@@ -107,6 +108,26 @@ pub trait ClusterControl: Send + Sync {
 
     /// Asks a running node for something that it offers to its operators, and returns what it answered.
     fn order(&self, node: NodeId, order: Order) -> BoxFuture<'_, Result<String, ControlError>>;
+
+    /// Carries out an action of the store file at a running node, and returns what it answered.
+    fn act(&self, node: NodeId, call: ActionCall) -> BoxFuture<'_, Result<String, ControlError>> {
+        Box::pin(
+            async move { Err(ControlError::Unsupported(format!("{node} has no action `{}`", call.name))) },
+        )
+    }
+
+    /// The shard that a node has last named as its own.
+    fn shard(&self, _node: NodeId) -> Option<String> {
+        None
+    }
+
+    /// Says whether a node has left its cluster, or is leaving or joining it. Meanwhile each of its processes may end by itself.
+    fn set_outside(&self, _node: NodeId, _is_outside: bool) {}
+
+    /// See [`Self::set_outside`]. Only the fault that takes such a node back should start it.
+    fn is_outside(&self, _node: NodeId) -> bool {
+        false
+    }
 
     /// Replaces what is wrong with a node's disk, and returns the instant from which on it is. Requests that wait are let
     /// go if nothing has to wait any more.

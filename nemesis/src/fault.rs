@@ -139,7 +139,7 @@ impl Requirements {
             missing.push("its nodes cannot be started under rules of their own".to_owned());
         }
         if self.returns && !capabilities.returns {
-            missing.push("a member that was removed cannot come back with its old data".to_owned());
+            missing.push("a member that was removed cannot come back: a store file needs actions to remove and to add one".to_owned());
         }
         if let Some(order) = self.order.filter(|order| !capabilities.orders.contains(order)) {
             missing.push(format!("its nodes cannot be told to {order}"));

@@ -10,6 +10,7 @@
 //!
 //! Adding a fault: one file in `faults/` and one line in [`faults::registry`]. A new family also has a file in `target/`.
 
+pub mod aim;
 pub mod baseline;
 pub mod claims;
 pub mod fault;

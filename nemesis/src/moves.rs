@@ -119,6 +119,9 @@ fn bring_one_back(
     control: &dyn ClusterControl,
 ) -> BoxFuture<'_, Result<String, ControlError>> {
     Box::pin(async move {
+        if control.is_outside(node) && control.process(node) == ProcessState::Down {
+            return Ok("is no member, so it is not started".to_owned());
+        }
         let lost =
             if let AfterExit::StartWhole = after_exit { control.lost_servers(node) } else { Vec::new() };
         if !lost.is_empty() && control.process(node) != ProcessState::Down {

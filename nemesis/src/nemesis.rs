@@ -243,7 +243,9 @@ impl Nemesis {
             if !pause.is_zero() {
                 tokio::time::sleep(pause).await;
             }
-            for entry in left.iter().rev() {
+            let (last, first): (Vec<_>, Vec<_>) =
+                left.iter().rev().partition(|entry| entry.target.needs_cluster());
+            for entry in first.into_iter().chain(last) {
                 match self.undo(entry.id).await {
                     Ok(ended) => healed.ended.push((entry.id, ended)),
                     Err(error) => drop(errors.insert(entry.id, error)),

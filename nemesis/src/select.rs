@@ -81,6 +81,11 @@ impl Selector {
         }
     }
 
+    /// Whether it means this node by its name.
+    pub(crate) fn names(self, node: NodeId) -> bool {
+        self == Selector::Named(node) || matches!(self, Selector::Several(bits) if bits & bit(node) != 0)
+    }
+
     /// The capabilities that a system needs for this selection.
     pub fn needs(params: &Params) -> Requirements {
         let target = settings::text(params, "target").unwrap_or_default();

@@ -9,7 +9,6 @@ use cluster::control::{ClusterControl, ProcessState};
 use cluster::system::{NodeId, Role, View};
 
 use crate::claims::Claims;
-use crate::target::Target;
 
 /// The cluster, as far as it is known.
 #[derive(Clone, Debug)]
@@ -77,9 +76,7 @@ impl ClusterSnapshot {
 
     /// How many nodes a fault may be aimed at when nothing else goes on: a newcomer leaves with the fault that brought it.
     pub(crate) fn settled(&self) -> usize {
-        let is_new = |id| {
-            self.active.0.iter().any(|(_, target)| matches!(target, Target::Added(added) if added.node == id))
-        };
+        let is_new = |id| self.active.0.iter().any(|(_, target)| target.newcomer() == Some(id));
         self.nodes.iter().filter(|node| !is_new(node.id)).count()
     }
 
@@ -90,10 +87,18 @@ impl ClusterSnapshot {
 
     /// The nodes that say that they follow, by fresh views.
     pub fn followers(&self) -> Vec<NodeId> {
-        let follows = |node: &&NodeSnapshot| {
-            self.fresh_view(node).is_some_and(|view| view.role == Some(Role::Follower))
-        };
-        self.nodes.iter().filter(follows).map(|node| node.id).collect()
+        self.in_role(Role::Follower)
+    }
+
+    /// The nodes that say that they lead, by fresh views.
+    pub fn leaders(&self) -> Vec<NodeId> {
+        self.in_role(Role::Leader)
+    }
+
+    fn in_role(&self, role: Role) -> Vec<NodeId> {
+        let has_role =
+            |node: &&NodeSnapshot| self.fresh_view(node).is_some_and(|view| view.role == Some(role));
+        self.nodes.iter().filter(has_role).map(|node| node.id).collect()
     }
 
     /// The nodes that a fault may be aimed at: they run, and no active fault holds their process.

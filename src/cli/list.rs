@@ -24,7 +24,7 @@ pub(super) struct Args {
     topic: Option<Topic>,
     /// Show this entry in full. A suite is printed so that you can copy it
     name: Option<String>,
-    /// With `faults`: the whole reference as a Markdown page
+    /// With `faults` or `store-keys`: the whole reference as a Markdown page
     #[arg(long, conflicts_with = "name")]
     #[cfg(feature = "developer-tools")]
     markdown: bool,
@@ -72,10 +72,14 @@ struct Item {
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let vocabulary = &suite::vocabulary();
     #[cfg(feature = "developer-tools")]
-    if args.markdown && args.topic != Some(Topic::Faults) {
-        return Err(Failure::usage("--markdown is for the faults: raftcheck list faults --markdown"));
+    if args.markdown && !matches!(args.topic, Some(Topic::Faults | Topic::StoreKeys)) {
+        return Err(Failure::usage(
+            "--markdown is for `faults` and `store-keys`: raftcheck list faults --markdown",
+        ));
     }
     let text = match (args.topic, &args.name) {
+        #[cfg(feature = "developer-tools")]
+        (Some(Topic::StoreKeys), _) if args.markdown => suite::store_reference(),
         #[cfg(feature = "developer-tools")]
         _ if args.markdown => reference::faults(),
         (None, _) => TOPICS.iter().map(|topic| overview(*topic, vocabulary)).collect::<Vec<_>>().join("\n"),

@@ -117,6 +117,12 @@ enum Command {
     /// Run a program that speaks the protocol of Maelstrom, as one node
     #[command(hide = true)]
     MaelstromHost { settings: String, command: Vec<String> },
+    /// Run the services of one node
+    #[command(hide = true)]
+    NodeServices { headers: String, command: Vec<String> },
+    /// Run a program of a container image, as one node
+    #[command(hide = true)]
+    InImage { settings: String, command: Vec<String> },
     /// Run a command, and end all that it leaves behind
     #[command(hide = true)]
     Guard { command: Vec<String> },
@@ -205,6 +211,12 @@ fn carry_out(cli: Cli) -> Result<Exit, Failure> {
         Command::MaelstromHost { settings, command } => {
             outcome_of(::stores::described::maelstrom::host::run(&settings, &command))
         }
+        Command::NodeServices { headers, command } => {
+            end_node(::stores::described::services::run(&headers, &command))
+        }
+        Command::InImage { settings, command } => {
+            end_node(image::enter(&settings, &command).map(|never| match never {}))
+        }
         Command::Guard { command } => runs::guard::main(&command),
         Command::NodeEdit(args) => outcome_of(raftkv::offline::run(&args)),
         Command::Record(args) => Ok(recording::main(&args)),
@@ -220,6 +232,14 @@ fn log() {
         .with(tracing_subscriber::fmt::layer().with_writer(std::io::stderr))
         .with(filter)
         .init();
+}
+
+/// Ends a process that stands in for a node: with its exit code, or as a shell does that cannot run a command.
+fn end_node(code: std::io::Result<i32>) -> ! {
+    std::process::exit(code.unwrap_or_else(|error| {
+        eprintln!("error: {error}");
+        127
+    }))
 }
 
 /// An error of a command that gives no verdict is a failure of the harness.

@@ -21,8 +21,8 @@ pub(super) struct Args {
     /// A store file, or the name of a built-in store
     #[arg(value_name = "FILE|NAME")]
     store: PathBuf,
-    /// How many nodes to start [default: 3]
-    #[arg(long, value_parser = clap::value_parser!(u16).range(1..=9))]
+    /// How many nodes to start [default: `nodes` of the store file, or 3]
+    #[arg(long, value_parser = clap::value_parser!(u16).range(1..=suite::NODES_MAX as i64))]
     nodes: Option<u16>,
     /// Choose a setting of the store file
     #[arg(long, value_name = "NAME=VALUE")]
@@ -67,12 +67,14 @@ fn next_command(args: &Args, name: &str, vocabulary: &suite::Vocabulary) -> Opti
 /// The smallest suite of this store: its `system` is what is tried.
 fn read(args: &Args, name: &str, vocabulary: &suite::Vocabulary) -> Result<suite::Suite, Failure> {
     let text = format!(
-        "version: 1\nname: try\nsystem: {{ use: {}, nodes: {} }}\nworkload: {{ kind: register, mix: {{ read: 1, write: 1 }} }}\nduration: 1s\n",
-        serde_json::Value::from(name),
-        args.nodes.unwrap_or(NODES)
+        "version: 1\nname: try\nsystem: {{ use: {}, nodes: {NODES} }}\nworkload: {{ kind: register, mix: {{ read: 1, write: 1 }} }}\nduration: 1s\n",
+        serde_json::Value::from(name)
     );
     let read = suite::read_file_for(
-        suite::Replaced::store(name),
+        suite::Replaced {
+            nodes: args.nodes.or_else(|| vocabulary.system(name)?.facts.sizes.first().copied()),
+            ..suite::Replaced::store(name)
+        },
         "the store",
         text.as_bytes(),
         &args.set,

@@ -1,24 +1,55 @@
-# etcd through its JSON gateway, as a file to copy from. The built-in store `etcd` can also change members and move the leader.
+# etcd through its JSON gateway, as a file to copy from.
 #
 # It promises linearizable reads and writes. A read with `serializable: true` is answered from the node's own state, and may be old.
 name: etcd-gateway
 about: etcd 3.4 or later, described without Rust
 install: apt-get install -y etcd-server
-version: etcd --version
+version: "{program} --version"
 settings:
+  program: { default: etcd }
   serializable: [false, true]
   pre-vote: [true, false]
+  strict-reconfig-check: [false, true]   # true: etcd changes its members only after 5 s without any trouble
+  snapshot-count: [100, 100000]
 
 members: "{name}=http://{address}:2380"
-start: >-
-  etcd --name {name} --data-dir {data}/etcd --logger zap --pre-vote={pre-vote} --initial-cluster {members}
-  --listen-peer-urls http://{address}:2380 --initial-advertise-peer-urls http://{address}:2380
-  --listen-client-urls http://{address}:2379 --advertise-client-urls http://{address}:2379
+environment:
+  ETCD_NAME: "{name}"
+  ETCD_DATA_DIR: "{data}/etcd"
+  ETCD_LOGGER: zap
+  ETCD_PRE_VOTE: "{pre-vote}"
+  ETCD_STRICT_RECONFIG_CHECK: "{strict-reconfig-check}"
+  ETCD_SNAPSHOT_COUNT: "{snapshot-count}"
+  ETCD_INITIAL_CLUSTER: "{members}"
+  ETCD_LISTEN_PEER_URLS: http://{address}:2380
+  ETCD_INITIAL_ADVERTISE_PEER_URLS: http://{address}:2380
+  ETCD_LISTEN_CLIENT_URLS: http://{address}:2379
+  ETCD_ADVERTISE_CLIENT_URLS: http://{address}:2379
+start:
+  again: "{program}"
+  join: "{program} --initial-cluster-state existing"
 # Nodes that start at the same moment miss each other, and wait for seconds.
 start-interval: 60ms
 
 ready:  { get: /debug/vars }
-leader: { get: /debug/vars, value: /raft.status/raftState, has: StateLeader, term: /raft.status/term }
+leader: { get: /debug/vars, value: /raft.status/raftState, has: StateLeader }
+logs: etcd-raft
+status: { get: /debug/vars, term: /raft.status/term, commit: /raft.status/commit }
+membership: { post: /v3/cluster/member/list, body: "{}", value: /members, id: /ID, learner: isLearner }
+actions:
+  transfer-leader: { post: /v3/maintenance/transfer-leadership, body: '{"targetID": "{target-id}"}' }
+  # A node stands for election at once if its leader tells it to. etcd has no other way to ask for that.
+  campaign: { at: leader, post: /v3/maintenance/transfer-leadership, body: '{"targetID": "{target-id}"}' }
+  # This is `etcdctl snapshot save`. The snapshots of Raft come every `snapshot-count` entries.
+  take-snapshot: { post: /v3/maintenance/snapshot, body: "{}" }
+  add-member: { post: /v3/cluster/member/add, body: '{"peerURLs": ["http://{target-address}:2380"]}' }
+  add-learner: { post: /v3/cluster/member/add, body: '{"peerURLs": ["http://{target-address}:2380"], "isLearner": true}' }
+  promote: { post: /v3/cluster/member/promote, body: '{"ID": "{target-id}"}' }
+  remove-member: { post: /v3/cluster/member/remove, body: '{"ID": "{target-id}"}', failed: { has: unhealthy cluster } }
+  compact:
+    - { post: /v3/maintenance/status, body: "{}", take: { revision: /header/revision } }
+    - { post: /v3/kv/compaction, body: '{"revision": "{revision}", "physical": true}' }
+  defragment: { post: /v3/maintenance/defragment, body: "{}" }
 recovery: 30s
 
 client:
@@ -38,3 +69,22 @@ client:
       {"compare": [{"key": "{key:base64}", "target": "VALUE", "value": "{expected:base64}"}],
        "success": [{"request_put": {"key": "{key:base64}", "value": "{new:base64}"}}]}
     mismatch: { status: 200, lacks: '"succeeded"' }
+  # A set is the keys below a prefix. `0` follows `/`.
+  add: { with: { path: "{key}/{value}" }, post: /v3/kv/put, body: '{"key": "{path:base64}", "value": "{value:base64}"}' }
+  members:
+    with: { from: "{key}/", to: "{key}0" }
+    post: /v3/kv/range
+    body: '{"key": "{from:base64}", "range_end": "{to:base64}", "serializable": {serializable}}'
+    value: /kvs/*/value
+    decode: base64
+    missing: { status: 200, lacks: '"kvs"' }
+  change: { post: /v3/kv/put, body: '{"key": "{key:base64}", "value": "{value:base64}"}', value: /header/revision }
+  erase: { post: /v3/kv/deleterange, body: '{"key": "{key:base64}"}', value: /header/revision, missing: { status: 200, lacks: '"deleted"' } }
+  watch:
+    post: /v3/watch
+    body: '{"create_request": {"key": "{key:base64}", "start_revision": "{revision}"}}'
+    events: /result/events
+    revision: /kv/mod_revision
+    value: /kv/value
+    decode: base64
+    failed: [{ has: '"canceled"' }, { has: '"error"' }]

@@ -21,9 +21,10 @@ import (
 var (
 	id      = flag.String("id", "", "the name of this node")
 	address = flag.String("address", "", "its IP address")
-	members = flag.String("members", "", "all nodes: name=address,...")
+	members = flag.String("members", "", "all first nodes: name=address,...; none for a node that joins")
 	data    = flag.String("data", "", "its data directory")
 	reads   = flag.String("reads", "barrier", "barrier, verify or local")
+	beats   = flag.String("heartbeats", "fast", "fast or in-order")
 )
 
 // An update is a write, or a compare-and-set if Expect is not empty.
@@ -48,6 +49,11 @@ func (s *server) Apply(entry *raft.Log) any {
 	s.values[u.Key] = u.Value
 	return true
 }
+
+// An inOrder transport has no fast path for heartbeats, so the main loop of the library handles them.
+type inOrder struct{ *raft.NetworkTransport }
+
+func (inOrder) SetHeartbeatHandler(func(raft.RPC)) {}
 
 type image []byte
 
@@ -121,11 +127,40 @@ func (s *server) write(u update) (int, string) {
 	return http.StatusOK, ""
 }
 
+// admin carries out a request of an operator.
+func (s *server) admin(what string, id raft.ServerID, address raft.ServerAddress) (int, string) {
+	var done raft.Future
+	switch what {
+	case "transfer":
+		done = s.raft.LeadershipTransferToServer(id, address)
+	case "snapshot":
+		done = s.raft.Snapshot()
+	case "voter":
+		done = s.raft.AddVoter(id, address, 0, time.Second)
+	case "nonvoter":
+		done = s.raft.AddNonvoter(id, address, 0, time.Second)
+	case "remove":
+		done = s.raft.RemoveServer(id, 0, time.Second)
+	default:
+		return http.StatusNotFound, ""
+	}
+	switch err := done.Error(); {
+	case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrEnqueueTimeout), errors.Is(err, raft.ErrNothingNewToSnapshot):
+		return http.StatusMisdirectedRequest, err.Error()
+	case err != nil:
+		return http.StatusGatewayTimeout, err.Error()
+	}
+	return http.StatusOK, ""
+}
+
 func (s *server) ServeHTTP(out http.ResponseWriter, in *http.Request) {
 	key := strings.TrimPrefix(in.URL.Path, "/kv/")
 	status, text := http.StatusBadRequest, ""
 	if in.URL.Path == "/status" {
 		status, text = http.StatusOK, string(must(json.Marshal(s.raft.Stats())))
+	} else if query := in.URL.Query(); strings.HasPrefix(in.URL.Path, "/admin/") {
+		what := strings.TrimPrefix(in.URL.Path, "/admin/")
+		status, text = s.admin(what, raft.ServerID(query.Get("id")), raft.ServerAddress(query.Get("address")+":7000"))
 	} else if in.Method == http.MethodGet {
 		status, text = s.read(key)
 	} else if body, err := io.ReadAll(in.Body); err == nil {
@@ -138,14 +173,20 @@ func (s *server) ServeHTTP(out http.ResponseWriter, in *http.Request) {
 func main() {
 	flag.Parse()
 	config := raft.DefaultConfig()
-	config.LocalID, config.LogLevel = raft.ServerID(*id), "WARN"
+	config.LocalID, config.LogLevel = raft.ServerID(*id), "INFO"
+	// A node that lags needs a snapshot soon, and a removed leader waits until it is added again.
+	config.TrailingLogs, config.ShutdownOnRemove = 16, false
 	// A third of the default times, so that a run has more elections.
 	config.HeartbeatTimeout /= 3
 	config.ElectionTimeout /= 3
 	config.LeaderLeaseTimeout /= 3
 	logs := must(boltdb.NewBoltStore(*data + "/raft.db"))
 	snapshots := must(raft.NewFileSnapshotStore(*data, 2, os.Stderr))
-	transport := must(raft.NewTCPTransport(*address+":7000", nil, 3, time.Second, os.Stderr))
+	network := must(raft.NewTCPTransport(*address+":7000", nil, 3, time.Second, os.Stderr))
+	var transport raft.Transport = network
+	if *beats == "in-order" {
+		transport = inOrder{network}
+	}
 	s := &server{values: map[string]string{}}
 	s.raft = must(raft.NewRaft(config, s, logs, logs, snapshots, transport))
 	var cluster raft.Configuration
@@ -153,9 +194,11 @@ func main() {
 		name, host, _ := strings.Cut(member, "=")
 		cluster.Servers = append(cluster.Servers, raft.Server{ID: raft.ServerID(name), Address: raft.ServerAddress(host + ":7000")})
 	}
-	// A node that has state already refuses this.
-	if err := s.raft.BootstrapCluster(cluster).Error(); err != raft.ErrCantBootstrap {
-		check(err)
+	if *members != "" {
+		// A node that has state already refuses this.
+		if err := s.raft.BootstrapCluster(cluster).Error(); err != raft.ErrCantBootstrap {
+			check(err)
+		}
 	}
 	check(http.ListenAndServe(*address+":8000", s))
 }

@@ -85,6 +85,9 @@ class Client:
             self.connection = Connection(address, self.start["port"], self.start["timeout_ms"] / 1000)
         if call["op"] == "prepare":
             return self.prepare()
+        if call["op"] == "step-down":
+            answer = json.loads(self.connection.request(f"$JS.API.STREAM.LEADER.STEPDOWN.KV_{BUCKET}")[1])
+            return {"failed": answer["error"]} if "error" in answer else {"ok": None}
         if call["op"] == "read":
             return {"ok": self.read(call["key"])[0]}
         if call["op"] == "write":

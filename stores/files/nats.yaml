@@ -5,8 +5,9 @@
 name: nats
 about: A key-value bucket of NATS JetStream with three replicas
 install: apt-get install -y nats-server
-version: nats-server --version
+version: "{program} --version"
 settings:
+  program: { default: nats-server }
   reads: [leader, direct]     # direct: any replica answers, as client libraries ask for by default
 
 lists:
@@ -18,11 +19,14 @@ files:
     http: "{address}:8222"
     jetstream { store_dir: "{data}/js" }
     cluster { name: c, listen: "{address}:6222", routes: [{routes}] }
-start: nats-server -c {data}/nats.conf
+start: "{program} -c {data}/nats.conf"
 
 ready:  { get: /healthz, port: 8222 }
 # There is a leader for each stream, and another one for the cluster. This is that of the bucket.
 leader: { get: "/jsz?streams=true", port: 8222, value: /account_details/0/stream_detail/0/cluster/leader, has: "{name}" }
+logs: nats
+actions:
+  step-down: { call: step-down, target: leader }
 # The bucket is made once, when all nodes are up.
 prepare: client
 # Elections begin after 4 to 9 s, which cannot be set.

@@ -5,14 +5,19 @@
 name: openraft
 about: The example raft-kv-memstore of openraft
 install: git clone https://github.com/databendlabs/openraft && cargo install --path openraft/examples/raft-kv-memstore
-version: raft-key-value --version
+version: "{program} --version"
 settings:
+  program: { default: raft-key-value }
   reads: [linearizable_read, read]
 
-start: raft-key-value --id {number} --api-addr {address}:8000 --raft-addr {address}:7000
+start: "{program} --id {number} --api-addr {address}:8000 --raft-addr {address}:7000"
+environment: { RUST_LOG: info }
 keeps: nothing
 ready:  { get: /metrics }
 leader: { get: /metrics, value: /Ok/state, has: Leader, term: /Ok/current_term }
+logs: openraft
+# A term of openraft may have several leaders, so it is not under `status`.
+status: { get: /metrics, applied: /Ok/last_applied/index, last-index: /Ok/last_log_index }
 members: '[{number}, {"raft_addr": "{address}:7000", "data": "{address}:8000"}]'
 prepare: { post: /init, body: "[{members}]", has: '"Ok"' }
 recovery: 30s

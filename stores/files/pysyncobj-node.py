@@ -59,11 +59,16 @@ class Handler(BaseHTTPRequestHandler):
         store = self.server.store
         if self.path == "/status":
             status = store.getStatus()
-            self.answer(200, json.dumps({"leads": status["state"] == 2, "term": status["raft_term"]}))
+            numbers = {"term": status["raft_term"], "commit": status["commit_idx"]}
+            self.answer(200, json.dumps({"leads": status["state"] == 2, **numbers}))
         elif READS == "local":
             self.answer(*store.read_local(self.path))
         else:
             self.answer(*through_log(store.read, self.path))
+
+    def do_POST(self):
+        self.server.store.forceLogCompaction()
+        self.answer(200, "")
 
     def do_PUT(self):
         key, _, expected = self.path.partition("?")

@@ -6,14 +6,17 @@
 name: pysyncobj
 about: A small key-value store on PySyncObj
 install: apt-get install -y python3-pysyncobj
-# Debian's packages are for Debian's Python. Write `python3` to test a version from pip.
-version: /usr/bin/python3 -c "import pysyncobj.version as v; print(v.VERSION)"
+version: "{program} -c 'import pysyncobj.version as v; print(v.VERSION)'"
 settings:
+  program: { default: /usr/bin/python3 }   # Debian's packages are for Debian's Python. Name another one to test a version from pip
   reads: [log, local]
 
-start: /usr/bin/python3 pysyncobj-node.py {address} {others} {data} {reads}
+start: "{program} pysyncobj-node.py {address} {others} {data} {reads}"
 ready:  { get: /status }
-leader: { get: /status, value: /leads, has: "true", term: /term }
+leader: { get: /status, value: /leads, has: "true" }
+status: { get: /status, term: /term, commit: /commit }
+actions:
+  take-snapshot: { post: /snapshot }
 recovery: 30s
 
 client:

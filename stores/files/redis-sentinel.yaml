@@ -5,12 +5,13 @@
 # pause of the master: `raftcheck run pause --store redis-sentinel`.
 name: redis-sentinel
 about: Redis 7 or later, with Sentinel and asynchronous replicas
-install: apt-get install -y redis-server redis-sentinel
+install: apt-get install -y redis-server
 # Scripts that begin with `#!lua` need Redis 7.
 version: >-
-  sh -c 'redis-sentinel --version || exit;
-  if redis-server --version | grep -q "^Redis server v=[1-6][.]"; then echo "redis-sentinel needs Redis 7 or later"; exit 1; fi'
+  sh -c '{program} --version || exit;
+  if {program} --version | grep -q "^Redis server v=[1-6][.]"; then echo "redis-sentinel needs Redis 7 or later"; exit 1; fi'
 settings:
+  program: { default: redis-server }   # or valkey-server
   appendonly: ["yes", "no"]          # no: a master that restarts at once is empty, and its replicas copy that
   appendfsync: [always, everysec]
   wait: [0, 1, 2]                    # how many replicas must have an element of a set before `add` succeeds
@@ -38,18 +39,29 @@ files:
       sentinel monitor m {first} 6379 2
       sentinel down-after-milliseconds m 1000
       sentinel failover-timeout m 3000
-start:
-  # All but the first node begin as replicas, at their first start only. Later starts must not undo a failover.
-  # Without `sync`, a power failure would take that line away and leave three masters.
-  # A sentinel that is not told of the replicas needs 10 s to find them.
-  first: >-
-    sh -c 'test {address} = {first} || echo "replicaof {first} 6379" >> {data}/redis.conf; sync {data}/redis.conf;
-    for a in {all}; do test $a = {first} || echo "sentinel known-replica m $a 6379" >> {data}/sentinel.conf; done;
-    redis-sentinel {data}/sentinel.conf & exec redis-server {data}/redis.conf'
-  again: sh -c 'redis-sentinel {data}/sentinel.conf & exec redis-server {data}/redis.conf'
+services:
+  redis:
+    start:
+      # All but the first node begin as replicas, at their first start only. Later starts must not undo a failover.
+      # Without `sync`, a power failure would take that line away and leave three masters.
+      first: >-
+        sh -c 'test {address} = {first} || echo "replicaof {first} 6379" >> {data}/redis.conf; sync {data}/redis.conf;
+        exec {program} {data}/redis.conf'
+      again: "{program} {data}/redis.conf"
+  sentinel:
+    start:
+      # A sentinel that is not told of the replicas needs 10 s to find them.
+      first: >-
+        sh -c 'for a in {all}; do test $a = {first} || echo "sentinel known-replica m $a 6379" >> {data}/sentinel.conf; done;
+        exec {program} {data}/sentinel.conf --sentinel'
+      again: "{program} {data}/sentinel.conf --sentinel"
 
 ready:  { resp: PING }
 leader: { resp: ROLE, has: '"master"' }
+logs: redis
+actions:
+  take-snapshot: { resp: BGSAVE }
+  failover: { resp: SENTINEL FAILOVER m, port: 26379 }
 # The sentinels find each other after some 2 s. Before that nobody could replace a master.
 prepare: { resp: "SENTINEL CKQUORUM m", port: 26379, has: "OK {count} " }
 # A failover takes 2 to 3 s, and 30 s more if a sentinel was paused or its clock moved ("TILT mode").

@@ -6,8 +6,9 @@
 name: zookeeper
 about: Apache ZooKeeper, with a znode for each key
 install: apt-get install -y zookeeper
-version: java -XX:-UsePerfData -cp /usr/share/java/zookeeper.jar org.apache.zookeeper.Version --short
+version: java -XX:-UsePerfData -cp {program} org.apache.zookeeper.Version --short
 settings:
+  program: { default: "/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar" }   # the class path
   reads: [after-write, after-sync, local]
 
 lists:
@@ -21,17 +22,22 @@ files:
     tickTime=500
     initLimit=20
     syncLimit=4
+    snapCount=200
     admin.enableServer=false
     4lw.commands.whitelist=srvr
     {servers}
+# A follower that lags by more than 500 updates gets a snapshot.
 start: >-
-  java -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData
-  -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar
+  java -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Dzookeeper.snapshotSizeFactor=-1
+  -cp {program}
   org.apache.zookeeper.server.quorum.QuorumPeerMain {data}/zoo.cfg
 
 ready:  { line: srvr, has: "Mode: " }
 # After a pause two servers say that they lead for a moment. The epoch of the later one is higher.
 leader: { line: srvr, has: "Mode: leader", term: "Zxid:" }
+logs: zookeeper
+# It is no commit index: a new leader begins at the start of its epoch, and goes back if it is deposed at once.
+status: { line: srvr, applied: "Zxid:" }
 recovery: 20s
 startup: 60s
 

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use vocabulary::event::{EventKind, EventKinds};
 
 use crate::obstacle::{self, Outlook};
+use crate::roles::RoleFacts;
 use crate::search::SearchProfile;
 
 /// The facts about a store. Begin with [`crate::system::Capabilities::facts`], and set what differs.
@@ -45,16 +46,48 @@ pub struct StoreFacts {
     /// Whether clients can read and write single values.
     pub has_registers: bool,
     pub search: SearchProfile,
+    /// The numbers of nodes that make sense, if they are stated. The first is the default.
+    pub sizes: Vec<u16>,
+    /// Its kinds of nodes. Empty if it says nothing about their logs and actions.
+    pub roles: Vec<RoleFacts>,
+    /// The moments that its logs and its status show, and the checks that they can decide, by name.
+    pub reported_moments: Vec<&'static str>,
+    pub reported_checks: Vec<&'static str>,
+    pub limits: CallLimits,
+    /// Whether other rules are all that [`crate::system::Capabilities::starts`] allows.
+    pub starts_by_rules_only: bool,
+}
+
+/// The load that a slow store, or a slow client program, can take. `None`: no limit is stated.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+#[non_exhaustive]
+pub struct CallLimits {
+    /// The least time that a call gets.
+    pub timeout_ns: Option<u64>,
+    pub calls_per_hour: Option<u64>,
+    pub clients: Option<usize>,
+    /// The time that a client program gets to start.
+    pub start_ns: Option<u64>,
+}
+
+impl CallLimits {
+    /// The most calls in a second.
+    pub fn rate(self) -> Option<f64> {
+        self.calls_per_hour.map(|calls| calls as f64 / 3600.0)
+    }
 }
 
 /// The kinds of events that a store tells.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ToldEvents {
-    /// The nodes write every such event into their traces. Only these are evidence for a verdict.
+    /// The nodes write every such event into their traces. Only from these can a check argue that an event is missing.
     pub traced: EventKinds,
     /// The harness sees them as changes between two views of a node, so it may miss some.
     pub sampled: EventKinds,
+    /// Lines of the logs, or growing numbers in the status, show some events of these kinds.
+    pub reported: EventKinds,
 }
 
 impl ToldEvents {

@@ -3,6 +3,7 @@
 //! The seam is [`system::System`]: how a node is started, how a client speaks to it, what it says of itself and what it can
 //! be asked for. Invariant: nothing here knows the sandbox that the nodes live in, or a fault.
 
+pub mod action;
 pub mod client;
 pub mod described;
 mod drivers;
@@ -12,15 +13,18 @@ pub mod etcd;
 pub mod facts;
 pub mod ids;
 pub mod intern;
+pub mod logs;
 pub mod messages;
 pub mod obstacle;
 pub mod order;
 pub mod printed;
 pub mod raftkv;
 pub mod registry;
+pub mod roles;
 pub mod rules;
 pub mod search;
 pub mod system;
+mod told;
 pub mod view;
 
 use std::sync::Arc;

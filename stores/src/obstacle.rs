@@ -154,15 +154,15 @@ pub fn of_answer(words: &str) -> Option<(Outlook, String)> {
     let (outlook, cure) = match code {
         "301" | "302" | "303" | "307" | "308" => {
             let cure = format!(
-                "raftcheck follows no redirect. If a node that redirects has done nothing, {}. If all nodes redirect, \
-                 correct the path",
+                "if a node that redirects has done nothing, {}. With `follow: {code}` in its place, it asks the node that is named. If \
+                 all nodes redirect, correct the path",
                 refusal(code)
             );
             return Some((Outlook::MayPass, cure));
         }
         "MOVED" | "ASK" => {
             let cure = format!(
-                "another node has this key, and this one has done nothing: {}",
+                "another node has this key, and this one has done nothing: {}. With `follow` in the place of `failed`, it asks that one",
                 refusal("[MOVED, ASK]")
             );
             return Some((Outlook::MayPass, cure));

@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use serde::{Deserialize, Serialize};
 use vocabulary::event::{EventKind, EventKinds};
 
+use crate::action::ActionCall;
 use crate::client::Client;
 use crate::error::ControlError;
 use crate::facts::ToldEvents;
@@ -125,6 +126,7 @@ impl Capabilities {
         let events = ToldEvents {
             traced: kinds_if(self.trace, EventKinds::TRACED),
             sampled: kinds_if(self.roles, EventKinds::of(&[EventKind::Role])),
+            reported: EventKinds::NONE,
         };
         StoreFacts { events, has_registers: true, ..StoreFacts::default() }
     }
@@ -328,6 +330,24 @@ pub trait System: Send + Sync {
     fn cure_for_exit(&self, said: &str) -> Option<String> {
         let _ = said;
         None
+    }
+
+    /// The shard that a node has last named as its own.
+    fn shard(&self, node: NodeId) -> Option<String> {
+        let _ = node;
+        None
+    }
+
+    /// Carries out one of [`StoreFacts::actions`] at a running node. The result is as for [`System::order`].
+    fn act<'a>(
+        &'a self,
+        node: &'a NodeSpec,
+        call: &'a ActionCall,
+    ) -> BoxFuture<'a, Result<String, ControlError>> {
+        let _ = node;
+        Box::pin(async move {
+            Err(ControlError::Unsupported(format!("{} has no action `{}`", self.name(), call.name)))
+        })
     }
 
     /// Asks a running node for something, over the control link that no fault ever cuts. `Ok` is what it answered, in

@@ -11,10 +11,13 @@ const CRATES: [&str; 9] =
     ["units", "vocabulary", "checker", "workloads", "stores", "cluster", "nemesis", "raftkv", "designs"];
 
 /// The crates of `harness/`. Each uses only those before it.
-const HARNESS: [&str; 12] = [
+const HARNESS: [&str; 15] = [
     "basics",
     "events",
     "script",
+    "yaml",
+    "storefile",
+    "image",
     "suite",
     "records",
     "director",

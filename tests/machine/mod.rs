@@ -47,7 +47,7 @@ const DATA: &[Case] = &[
     ("twin", "data: empty, for: 3s", &["started"]),
 ];
 
-/// These need the controls or the file editor of the bundled node, or orders that a store file cannot describe.
+/// These need the controls or the file editor of the bundled node, or are requests to the store that the witness cannot feel.
 const NOT_FOR_STORE_FILES: &[&str] = &[
     "messages",
     "crash-at",
@@ -63,6 +63,7 @@ const NOT_FOR_STORE_FILES: &[&str] = &[
     "remove-member",
     "add-member",
     "change-members",
+    "action",
 ];
 
 #[test]

@@ -1,7 +1,10 @@
 //! A store that a file describes, from `try` to a verdict. The store is the bundled node, described as if it were somebody else's.
 
+mod image;
 mod maelstrom;
 mod paths;
+mod real;
+mod reports;
 
 use std::path::Path;
 
@@ -92,7 +95,7 @@ fn another_store_gets_disks_that_behave_like_ext4() {
     let planned =
         finish(&mut raftcheck(&["run", "disk", "--store", "etcd-gateway", "--dry-run", "--format", "json"]));
     let planned = planned.exits(0).complains("`directories: strict` is left out");
-    assert!(planned.stdout.contains("power-failure") && !planned.stdout.contains("strict"), "{planned}");
+    assert!(planned.stdout.contains("power-failure") && !planned.stdout.contains(r#""strict""#), "{planned}");
 }
 
 #[test]

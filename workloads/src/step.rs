@@ -69,6 +69,6 @@ pub fn is_write(op: &Op) -> bool {
     let reads = |step: &Value| matches!(step, Value::List(parts) if parts.last() == Some(&Value::Nil));
     match op {
         Op::Other { argument: Value::List(steps), .. } if op.name() == "txn" => !steps.iter().all(reads),
-        _ => !op.is_read() && !matches!(op.name(), "poll" | "poll-keys" | "list-offsets"),
+        _ => !op.is_read() && !matches!(op.name(), "watch" | "poll" | "poll-keys" | "list-offsets"),
     }
 }

@@ -42,6 +42,7 @@ mod term_monotonic;
 mod unique_ids;
 mod vote_once;
 mod walk;
+mod watch_order;
 
 #[cfg(test)]
 mod tests;
@@ -119,6 +120,7 @@ static REGISTRY: &[PropertyKind] = &[
     isolation::KIND,
     echoes::KIND,
     unique_ids::KIND,
+    watch_order::KIND,
     election_safety::KIND,
     vote_once::KIND,
     log_matching::KIND,

@@ -1,8 +1,10 @@
 //! [`ClusterControl`] for a running cluster.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
+use stores::action::ActionCall;
 use stores::error::ControlError;
 
 use crate::clock::{COARSE_TICK, ClockFamily, ClockSetting, ClockState};
@@ -125,6 +127,28 @@ impl ClusterControl for Cluster {
 
     fn order(&self, node: NodeId, order: Order) -> BoxFuture<'_, Result<String, ControlError>> {
         Box::pin(self.order_and_note(node, order))
+    }
+
+    fn act(&self, id: NodeId, call: ActionCall) -> BoxFuture<'_, Result<String, ControlError>> {
+        Box::pin(async move {
+            let node = self.node(id)?;
+            node.running().ok_or_else(|| ControlError::WrongState(format!("{id} is down")))?;
+            self.system.act(&node.spec(&self.nodes), &call).await
+        })
+    }
+
+    fn shard(&self, node: NodeId) -> Option<String> {
+        self.system.shard(node)
+    }
+
+    fn set_outside(&self, node: NodeId, is_outside: bool) {
+        let Ok(host) = self.node(node) else { return };
+        host.is_outside.store(is_outside, Ordering::SeqCst);
+        host.running().inspect(|process| process.set_may_end(is_outside));
+    }
+
+    fn is_outside(&self, node: NodeId) -> bool {
+        self.node(node).is_ok_and(|host| host.is_outside.load(Ordering::SeqCst))
     }
 
     fn set_clock(

@@ -7,6 +7,7 @@
 mod control;
 mod deaths;
 mod edits;
+mod lines;
 mod log_keeper;
 mod node;
 mod pace;
@@ -45,6 +46,7 @@ use crate::start::StartAs;
 use crate::switch::SwitchErrors;
 use crate::system::{Direct, NodeId, NodeSpec, System, View};
 pub use deaths::ProcessDeath;
+pub use lines::{Life, PrintedLine};
 use log_keeper::LogKeeper;
 use node::{KnownHosts, NodeHost};
 pub use pace::Pace;

@@ -6,6 +6,7 @@ use std::fs;
 use std::io;
 use std::net::IpAddr;
 use std::path::Path;
+use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
@@ -40,6 +41,9 @@ pub(super) struct NodeHost {
     /// The node's clocks, if it does not go by the host's.
     pub(super) clock: Option<NodeClock>,
     pub(super) deaths: Deaths,
+    pub(super) tail: Mutex<super::lines::LogTail>,
+    /// Whether it has left its cluster, or is leaving or joining it.
+    pub(super) is_outside: AtomicBool,
     /// The limits on the resources of its process, if there are any.
     pub(super) limited: HostLimits,
     process: Mutex<Option<Arc<NodeProcess>>>,
@@ -152,6 +156,8 @@ impl NodeHost {
             disk_blame,
             clock,
             deaths: Deaths::default(),
+            tail: Mutex::default(),
+            is_outside: AtomicBool::new(false),
             limited,
             process,
             identity,
@@ -207,9 +213,18 @@ impl NodeHost {
     /// Whether all of its process is gone. Where the kernel has ended the leader, the rest is waited for: the caller saw
     /// a node that is down.
     pub(super) async fn is_down(&self) -> bool {
-        let Some(process) = self.running() else { return true };
-        process.state() == ProcessState::Down
-            && tokio::time::timeout(super::SETTLE_LIMIT, process.exited()).await.is_ok()
+        let is_down = match self.running() {
+            Some(process) => {
+                process.state() == ProcessState::Down
+                    && tokio::time::timeout(super::SETTLE_LIMIT, process.exited()).await.is_ok()
+            }
+            None => true,
+        };
+        // Whoever asks is about to change its files.
+        if is_down {
+            self.read_logs(true);
+        }
+        is_down
     }
 
     /// The errors that its disk has given so far.

@@ -47,11 +47,13 @@ impl Cluster {
             clock: node.clock.as_ref(),
             watched: data_host.and_then(|host| host.disk.as_ref()).and_then(FaultyStorage::watched),
         };
+        node.begin_logs();
         let process = NodeProcess::spawn(&command, netns, &node.home, interposers).map_err(failed)?;
         tracing::debug!(node = %host, pid = process.id(), "started");
         if how.failpoints.iter().any(|failpoint| failpoint.action == FailpointAction::Crash) {
             process.may_crash();
         }
+        process.set_may_end(node.is_outside.load(Ordering::SeqCst));
         self.exits.started.fetch_add(1, Ordering::SeqCst);
         let errors = node.disk_errors();
         let watched = (Arc::clone(&self.nodes), host);
@@ -120,7 +122,11 @@ impl Cluster {
             return Err(ControlError::Unsupported(format!("there is no program `{program}`")));
         }
         let plain = start.is_plain() && how.members.is_none();
-        if !plain && !self.system.capabilities().starts {
+        let by_rules_only = StartOptions { rules: Vec::new(), ..start }.is_plain() && how.members.is_none();
+        if !plain
+            && (!self.system.capabilities().starts
+                || (!by_rules_only && self.system.facts().starts_by_rules_only))
+        {
             let message = format!("{} nodes cannot be started otherwise than the others", self.system.name());
             return Err(ControlError::Unsupported(message));
         }

@@ -161,6 +161,23 @@ impl Disk {
         Ok(Self { directory: directory.to_owned(), core, server, past: Mutex::default(), model })
     }
 
+    /// The names in a directory, or in the root. Like the next two, this looks past all faults.
+    pub(crate) fn peek_entries(&self, directory: Option<u64>) -> Vec<(std::ffi::OsString, u64)> {
+        lock(&self.core).store.entries(directory.unwrap_or(ROOT))
+    }
+
+    /// The size of a regular file.
+    pub(crate) fn peek_size(&self, inode: u64) -> Option<u64> {
+        match &lock(&self.core).store.inode(inode).ok()?.kind {
+            InodeKind::File(file) => Some(file.now().size()),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn peek(&self, inode: u64, offset: u64, length: u64) -> Vec<u8> {
+        lock(&self.core).store.read(inode, offset, length).unwrap_or_default()
+    }
+
     pub(crate) fn state(&self) -> DiskState {
         lock(&self.core).state()
     }

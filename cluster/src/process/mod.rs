@@ -63,6 +63,8 @@ pub struct NodeProcess {
     members: Members,
     inner: Mutex<Inner>,
     traced: Option<Arc<TracerState>>,
+    /// Whether it never starts another process.
+    is_alone: bool,
     exit: watch::Sender<Option<ExitStatus>>,
 }
 
@@ -91,6 +93,8 @@ struct Inner {
     lifted: Option<(Limits, Instant)>,
     /// How many failpoints it was told to crash at.
     crashes: u32,
+    /// Whether it is being removed from its cluster or added to it, and may end of that.
+    may_end: bool,
     /// Whether it ever answered.
     answered: bool,
 }
@@ -145,7 +149,8 @@ impl NodeProcess {
         let (exit, _) = watch::channel(None);
         let traced = tracer.as_ref().map(Tracer::state).filter(|state| state.has_seized());
         let inner = Mutex::new(Inner { ends: interposers.ends.cloned(), ..Inner::default() });
-        let process = Arc::new(Self { leader, members, inner, traced, exit });
+        let process =
+            Arc::new(Self { leader, members, inner, traced, is_alone: interposers.ends.is_none(), exit });
         if let Some((ends, to)) = tracer.as_mut().and_then(Tracer::take_ends).zip(interposers.ends.cloned()) {
             spawn::task(ends.for_each(move |end| {
                 if end.stat.id != leader {
@@ -185,7 +190,25 @@ impl NodeProcess {
     pub fn asked(&self) -> Option<NodeSignal> {
         let inner = self.lock();
         let killed = inner.reaped.is_some_and(|status| status.signal() == Some(libc::SIGKILL));
-        inner.asked.or((killed && inner.crashes > 0).then_some(NodeSignal::Kill))
+        inner
+            .asked
+            .or((killed && inner.crashes > 0).then_some(NodeSignal::Kill))
+            .or(inner.may_end.then_some(NodeSignal::Terminate))
+    }
+
+    /// While this is set, its end counts as asked for. That is not taken back after the end.
+    pub(crate) fn set_may_end(&self, may_end: bool) {
+        let mut inner = self.lock();
+        inner.may_end = may_end || (inner.may_end && inner.reaped.is_some());
+    }
+
+    /// How many of its processes have ended. `None` if that cannot be seen.
+    pub(crate) fn ended_processes(&self) -> Option<u64> {
+        if self.is_alone {
+            Some(0)
+        } else {
+            self.traced.as_ref().filter(|tracer| tracer.sees_all()).map(|tracer| tracer.ended() as u64)
+        }
     }
 
     /// Notes that the node is about to be told to kill itself at a failpoint.

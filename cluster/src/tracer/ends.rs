@@ -48,15 +48,20 @@ pub(super) fn pipe() -> io::Result<(Ends, EndReporter)> {
     Ok((Ends { pipe: read, origin }, EndReporter { pipe: write, origin }))
 }
 
+/// Whether a thread is the first one of its process. That one ends last.
+pub(super) fn is_process(thread: i32) -> bool {
+    // SAFETY: signal 0 only asks whether the thread is one of this process.
+    unsafe { libc::syscall(libc::SYS_tgkill, thread, thread, 0) == 0 }
+}
+
 impl EndReporter {
     pub(super) fn fd(&self) -> RawFd {
         self.pipe.as_raw_fd()
     }
 
-    /// Reports a thread that has ended with this wait status, if it is the first thread of its process. That one ends last.
+    /// Reports a process that has ended with this wait status, unless it has succeeded.
     pub(super) fn report(&self, zombie: i32, status: i32) {
-        // SAFETY: signal 0 only asks whether the thread is one of this process.
-        if status == 0 || unsafe { libc::syscall(libc::SYS_tgkill, zombie, zombie, 0) } != 0 {
+        if status == 0 {
             return;
         }
         let mut report = [b' '; REPORT_BYTES];

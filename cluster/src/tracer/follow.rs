@@ -84,7 +84,8 @@ impl<'a, D: Duties> Follower<'a, D> {
     /// Handles one event. `None` once no traced process is left.
     fn next(&mut self) -> Option<()> {
         let (thread, end) = peek()?;
-        if let Some(status) = end {
+        if let Some(status) = end.filter(|_| super::ends::is_process(thread)) {
+            self.state.note_end();
             self.ends.report(thread, status);
         }
         // A thread that was killed since the look stays a zombie, and is the subject of a later one.

@@ -12,6 +12,7 @@ pub(crate) struct TracerState(*const Facts);
 #[repr(C)]
 struct Facts {
     stopped: AtomicUsize,
+    ended: AtomicUsize,
     sees_all: AtomicBool,
     seized: AtomicBool,
 }
@@ -34,6 +35,15 @@ impl TracerState {
     /// How many threads a stop of their group holds. `/proc` cannot tell those from threads that the tracer stops for a moment.
     pub(crate) fn stopped(&self) -> usize {
         self.facts().stopped.load(Ordering::SeqCst)
+    }
+
+    /// How many processes have ended. An end is counted before the parent hears of it.
+    pub(crate) fn ended(&self) -> usize {
+        self.facts().ended.load(Ordering::SeqCst)
+    }
+
+    pub(super) fn note_end(&self) {
+        self.facts().ended.fetch_add(1, Ordering::SeqCst);
     }
 
     /// Whether the host let it trace the first process.

@@ -6,9 +6,17 @@
 use std::fs::{self, File, OpenOptions, Permissions};
 use std::io::{self, ErrorKind, Write};
 use std::os::unix::fs::{MetadataExt, PermissionsExt, fchown};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use nix::unistd::{AccessFlags, access};
+
+/// The directory in which raftcheck keeps what it can make again.
+pub fn cache() -> PathBuf {
+    let cache = std::env::var_os("XDG_CACHE_HOME").map(PathBuf::from).filter(|path| path.is_absolute());
+    cache
+        .unwrap_or_else(|| std::env::home_dir().unwrap_or_else(|| "/".into()).join(".cache"))
+        .join("raftcheck")
+}
 
 /// Puts these bytes in the place of a file's content. The error names the file.
 pub fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {

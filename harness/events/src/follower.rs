@@ -9,7 +9,7 @@ use checker::trace::{ConfigState, SnapshotState, Trace, TracedNode};
 use stores::system::{NodeId, Role};
 
 use crate::moment::Moment;
-use crate::{EventKind, Group, Happening, Nanos, NodeEvent};
+use crate::{EventKind, Group, Happening, Nanos, NodeEvent, Source};
 
 /// The roles of the nodes after the events so far.
 pub struct Follower<N = NodeId> {
@@ -54,10 +54,16 @@ impl<N: PartialEq> Followed<N> {
     /// The moment that this event is, if a fault can wait for it.
     pub fn moment(&self) -> Option<Moment> {
         let leads = self.role_before == Some(Role::Leader);
+        let is_traced = self.event.source == Source::Trace;
         Some(match &self.event.what {
             Happening::Boot { .. } => Moment::Restart,
+            // A log and a view may both tell of one election.
+            Happening::Role { role: Role::Leader, .. } if leads && !is_traced => return None,
             Happening::Role { role: Role::Leader, .. } => Moment::Elected,
             Happening::Role { .. } if leads => Moment::Deposed,
+            Happening::Role { role: Role::Candidate, .. } if self.event.source == Source::Log => {
+                Moment::Campaign
+            }
             Happening::Vote { to } if *to == self.event.node => Moment::Campaign,
             Happening::Vote { .. } => Moment::Vote,
             Happening::Transfer { is_told: true } => Moment::Transfer,

@@ -4,12 +4,15 @@
 //! [`Follower`] tells what an event means after those before it. Moments, conditions of steps, claims, measures and the page all
 //! go by it.
 //!
-//! Invariant: only a trace is evidence for a verdict. The other sources may miss events, so they serve for waiting and aiming.
+//! Invariant: only a trace shows that something has not happened. Logs and views may miss events, so [`checks`] judges them only
+//! by what they say.
 //! Deliberately absent: files and clocks, and a second parser: `checker::trace` reads the lines, and keeps them packed for its checks.
 
+pub mod checks;
 mod event;
 mod follower;
 pub mod moment;
+pub mod reported;
 mod sources;
 
 pub use event::{Group, Happening, NodeEvent, Source};

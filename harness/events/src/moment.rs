@@ -64,6 +64,7 @@ impl Moment {
     /// Whether the harness can see it in such a store.
     pub fn is_visible(self, store: &StoreFacts) -> bool {
         store.events.visible().has_all(Self::NEEDS[self as usize])
+            || store.reported_moments.contains(&self.name())
     }
 }
 

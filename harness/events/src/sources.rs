@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use checker::trace::{TraceStream, TracedNode};
+use checker::trace::{SnapshotState, TraceStream, TracedNode};
 use serde_json::Value as Json;
 use stores::system::{NodeId, Role, View};
 
-use crate::{Happening, Nanos, NodeEvent, Source};
+use crate::{EventKind, Happening, Nanos, NodeEvent, Source};
 
 /// Whether events keep all fields of their lines. That parses each line a second time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,7 +51,11 @@ impl TraceLines {
 
 /// Finds events by comparing the views of each node. A change between two views that is taken back is missed.
 #[derive(Default)]
-pub struct ViewChanges(BTreeMap<NodeId, Sampled>);
+pub struct ViewChanges {
+    states: BTreeMap<NodeId, Sampled>,
+    /// The commit index, the last index and the snapshot of each node.
+    indexes: BTreeMap<NodeId, [Option<u64>; 3]>,
+}
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Sampled {
@@ -63,12 +67,32 @@ enum Sampled {
 
 impl ViewChanges {
     pub fn ended(&mut self, node: NodeId) {
-        self.0.insert(node, Sampled::Ended);
+        self.states.insert(node, Sampled::Ended);
+        self.indexes.remove(&node);
+    }
+
+    /// The events that a view shows by indexes that have grown. Only what is committed is applied.
+    pub fn grown(&mut self, node: NodeId, view: &View, at: Nanos) -> Vec<NodeEvent> {
+        let now = [view.commit_index.or(view.last_applied), view.last_log_index, view.snapshot_index];
+        let before = self.indexes.insert(node, now).unwrap_or_default();
+        let [commit, last, snapshot] = [0, 1, 2]
+            .map(|field| now[field].filter(|_| before[field].is_some() && now[field] > before[field]));
+        let written = if view.role == Some(Role::Leader) { EventKind::Append } else { EventKind::Ack };
+        let events = [
+            last.map(|index| (Happening::Plain(written), index)),
+            commit.map(|index| (Happening::Commit { index, entry_term: 0, acks: Vec::new() }, index)),
+            snapshot.map(|index| (Happening::Snapshot { state: SnapshotState::Taken, index }, index)),
+        ];
+        let made = |(what, index): (Happening, u64)| {
+            let details = [("index".to_owned(), index.into())].into_iter().collect();
+            NodeEvent { term: view.term, details, ..NodeEvent::new(at, node, Source::View, what) }
+        };
+        events.into_iter().flatten().map(made).collect()
     }
 
     /// The event that a view shows. The first view after the end of a process shows a start, and the next one the role.
     pub fn viewed(&mut self, node: NodeId, view: &View, at: Nanos) -> Option<NodeEvent> {
-        let known = self.0.entry(node).or_insert(Sampled::Up(None));
+        let known = self.states.entry(node).or_insert(Sampled::Up(None));
         let (next, what) = match (*known, view.role) {
             (Sampled::Ended, _) => (None, Happening::Boot { count: view.boot }),
             (Sampled::Up(before), Some(role)) if before != Some(role) => {

@@ -7,6 +7,7 @@ use rand::seq::{IndexedRandom, SliceRandom};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha12Rng;
 use stores::order::OrderKind;
+use stores::system::StoreFacts;
 use suite::{FaultPlan, FaultStep, FaultUse, Suite, WHEN, write};
 
 use super::profile;
@@ -36,7 +37,9 @@ pub(super) fn draw(subject: &Subject, seed: u64, banned: &[&str]) -> Result<Epis
     }
     let mut random = ChaCha12Rng::seed_from_u64(seed);
     let suite = subject.bases.choose(&mut random).unwrap_or(subject.suite()).clone();
-    let mut draft = Draft { subject, suite, beat_ns: subject.beat_ns, random, banned: banned.to_vec() };
+    let facts = suite.system.facts();
+    let mut draft =
+        Draft { subject, suite, facts, beat_ns: subject.beat_ns, random, banned: banned.to_vec() };
     draft.draw_cluster_and_clients();
     let plan = match subject.faults {
         FaultSource::Mix => draft.of_mix(),
@@ -54,6 +57,7 @@ pub(super) fn draw(subject: &Subject, seed: u64, banned: &[&str]) -> Result<Epis
 struct Draft<'a> {
     subject: &'a Subject,
     suite: Suite,
+    facts: StoreFacts,
     beat_ns: u64,
     random: ChaCha12Rng,
     banned: Vec<&'a str>,
@@ -106,13 +110,16 @@ impl Draft<'_> {
         if self.subject.faults == FaultSource::Mix {
             return;
         }
-        self.suite.workload.clients = usize::from(self.suite.system.nodes) * self.pick(&[2, 3, 4]);
+        let (limits, speed) = (self.facts.limits, self.suite.system.speed);
+        let clients = self.facts.serving(self.suite.system.nodes).len() * self.pick(&[2, 3, 4]);
+        self.suite.workload.clients = clients.min(limits.clients.unwrap_or(usize::MAX));
         // The rate is bounded by the processors, so it is drawn in true time.
         let pace = self.subject.beat_ns as f64 / self.beat_ns as f64;
         let rate = pace * self.pick(&[0.4, 0.6, 1.0]) * self.suite.workload.rate.unwrap_or(400.0);
-        self.suite.workload.rate = Some((rate / f64::from(self.suite.system.speed)).ceil());
+        self.suite.workload.rate = Some((rate / f64::from(speed)).ceil());
         let patience = self.pick(&[0.5, 1.0, 2.0, 3.0]);
-        let op_timeout_ns = self.beats(patience);
+        let op_timeout_ns =
+            self.beats(patience).max(limits.timeout_ns.unwrap_or(0).saturating_mul(speed.into()));
         self.suite.workload.op_timeout_ns = op_timeout_ns;
         profile::vary(&mut self.suite.system, &self.subject.profile, op_timeout_ns, &mut self.random);
     }
@@ -132,7 +139,7 @@ impl Draft<'_> {
         let half = families.len() / 2;
         families.retain(|family| !has_any(&steps, family));
         families.shuffle(&mut self.random);
-        self.banned.extend(families.into_iter().take(half).flatten());
+        self.banned.extend(families.into_iter().take(half).flatten().filter(|fault| *fault != "action"));
         if faults_in(&steps) < *FAULTS.end() && self.random.random() {
             steps.splice(..0, self.expand("$weather").unwrap_or_default());
         }
@@ -141,13 +148,45 @@ impl Draft<'_> {
         {
             steps.extend(self.expand("$aimed").unwrap_or_default());
         }
+        if self.facts.actions().next().is_some() && self.random.random_ratio(2, 3) {
+            let action = self.expand("$acting").unwrap_or_default();
+            let at = if self.random.random() { 0 } else { steps.len() };
+            steps.splice(at..at, action);
+        }
         steps.extend(self.expand("wait: 1..3T")?);
         // After a change of the members, one node may be more than a minority.
         let can_spare_one =
-            self.subject.fails_over && self.suite.system.nodes >= 3 && !faults(&steps).any(changes_members);
+            self.subject.fails_over && self.smallest_group() >= 3 && !faults(&steps).any(changes_members);
         let permanent = (can_spare_one && self.random.random_ratio(1, 4))
             .then(|| self.expand("$permanent")?.pop()?.fault().cloned());
         Some(FaultPlan { permanent: permanent.flatten(), ..FaultPlan::of_steps(steps) })
+    }
+
+    /// The nodes of the smallest role. Nobody knows how small a shard is.
+    fn smallest_group(&self) -> u16 {
+        let (nodes, roles) = (self.suite.system.nodes, &self.facts.roles);
+        let sizes = roles
+            .iter()
+            .rev()
+            .skip(1)
+            .map(|role| role.nodes)
+            .chain([(nodes + 1).saturating_sub(self.facts.nodes_min())]);
+        sizes.min().filter(|_| roles.iter().all(|role| !role.has_shards)).unwrap_or(1)
+    }
+
+    /// The alternatives that this store has for `$action`, and for `$change` if it takes one change at a time.
+    fn in_own_words(&self) -> Vec<(&'static str, Vec<String>)> {
+        let aimed = |action: &stores::action::ActionFacts| {
+            let lasts = if action.has_undo { ", for: 0.5..2T" } else { "" };
+            let target =
+                if action.target == "any" && !action.names_target { ", target: <actor|any|all>" } else { "" };
+            format!("action: {{ name: {}{target}{lasts} }}", action.name)
+        };
+        let rejoins = self.facts.roles.iter().any(|role| role.rejoin.is_some());
+        [("action", self.facts.actions().map(aimed).collect())]
+            .into_iter()
+            .chain(rejoins.then(|| ("change", vec!["$rejoin".to_owned()])))
+            .collect()
     }
 
     /// Steps of the grammar that the store can take.
@@ -155,7 +194,7 @@ impl Draft<'_> {
         // An earlier step may have named the actor. The first one here stands for it.
         let text = format!("wait: write; {text}");
         (0..TRIES).find_map(|_| {
-            let drawn = storms::expand(&text, self.beat_ns, &mut self.random);
+            let drawn = storms::expand(&text, &self.in_own_words(), self.beat_ns, &mut self.random);
             let steps = self.subject.store.read_steps(&drawn, &self.suite.system).ok()?.split_off(1);
             (faults_in(&steps) <= *FAULTS.end() && !has_any(&steps, &self.banned)).then_some(steps)
         })

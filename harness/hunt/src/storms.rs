@@ -39,20 +39,26 @@ pub(super) fn in_turn(seed: u64) -> &'static str {
     &all[(seed % all.len() as u64) as usize]
 }
 
-/// Makes all choices in a text of the grammar, for a store with this beat. The result is a text for [`suite::read_steps`].
-pub(super) fn expand(text: &str, beat_ns: u64, random: &mut ChaCha12Rng) -> String {
+/// Makes all choices in a text of the grammar, for a store with this beat and these alternatives of its `own`.
+/// The result is a text for [`suite::read_steps`].
+pub(super) fn expand(
+    text: &str,
+    own: &[(&str, Vec<String>)],
+    beat_ns: u64,
+    random: &mut ChaCha12Rng,
+) -> String {
     let mut text = text.to_owned();
     while let Some((before, rest)) = text.find(['$', '<']).map(|at| text.split_at(at)) {
-        let (choices, after): (Vec<&str>, _) = match rest
-            .strip_prefix('<')
-            .and_then(|rest| rest.split_once('>'))
-        {
-            Some((inner, after)) => (inner.split('|').collect(), after),
-            None => {
-                let after = rest[1..].trim_start_matches(|c: char| c.is_ascii_lowercase() || c == '-');
-                (alternatives(&rest[1..rest.len() - after.len()]).iter().map(String::as_str).collect(), after)
-            }
-        };
+        let (choices, after): (Vec<&str>, _) =
+            match rest.strip_prefix('<').and_then(|rest| rest.split_once('>')) {
+                Some((inner, after)) => (inner.split('|').collect(), after),
+                None => {
+                    let after = rest[1..].trim_start_matches(|c: char| c.is_ascii_lowercase() || c == '-');
+                    let name = &rest[1..rest.len() - after.len()];
+                    let own = own.iter().find(|(known, _)| *known == name).map(|(_, texts)| &texts[..]);
+                    (own.unwrap_or_else(|| alternatives(name)).iter().map(String::as_str).collect(), after)
+                }
+            };
         text = format!("{before}{}{after}", choices.choose(random).unwrap_or(&""));
     }
     let timed: String = text

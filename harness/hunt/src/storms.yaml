@@ -14,8 +14,8 @@ family:
   - kill pause crash-at
   - power-failure disk-slow disk-error disk-full
   - clock
-  - change-members
-  - campaign transfer-leader take-snapshot
+  - change-members remove-member
+  - campaign transfer-leader take-snapshot action
 
 storm:
   # Any fault at any moment.
@@ -124,6 +124,13 @@ clock:
 rivals: ["campaign: { target: <all|others|neighbour> }"]
 order: [$rivals, "transfer-leader: { target: neighbour }", "take-snapshot: { target: <actor|all> }"]
 change: ["change-members: { target: actor, how: <remove|remove|[remove, add]|[remove, add-witness]|replace> }"]
+# A store file has `rejoin` in the place of `change`, and its own actions in the place of `action`.
+rejoin: ["remove-member: { target: <actor|neighbour>, for: 1..2T }"]
+action: ["action: { name: compact }"]
+acting:
+  - "wait: <write|leader>; $action; $soon; $action"
+  - "wait: <write|leader>; $action; $soon; $strike"
+  - "wait: <write|leader>; $absence; wait: 0.3..1T; $action; wait: healed"
 
 disorder: ["how: duplicate", "how: delay, by: 0.1..0.4T", "how: delay, share: 50%, by: 0.2..1.5T"]
 bad-votes: ["messages: { target: all, kinds: <[vote-reply]|[request-vote]|[request-vote, vote-reply, pre-vote-reply]>, $disorder }"]

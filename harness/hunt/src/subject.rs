@@ -2,6 +2,7 @@
 
 use basics::exit::{Exit, Failure};
 use checker::params::{Param, Params};
+use events::EventKinds;
 use events::moment::Moment;
 use runs::RunRequest;
 use stores::search::{SearchProfile, Timers};
@@ -28,7 +29,7 @@ const FAILOVER_PATIENCE_NS: u64 = 40 * SECOND;
 const QUIESCE_NS_MIN: u64 = 10 * SECOND;
 
 /// Each workload that the store cannot do is replaced by one that it can.
-const WORKLOADS: [&str; 7] = [
+const WORKLOADS: [&str; 8] = [
     "register",
     "register, mix: { read: 9, write: 2 }",
     "append",
@@ -36,6 +37,7 @@ const WORKLOADS: [&str; 7] = [
     "queue",
     "log",
     "transactions",
+    "watch",
 ];
 
 /// The origin of the faults of episodes.
@@ -99,9 +101,10 @@ impl Subject {
             .ok_or_else(|| Failure::usage(problem.unwrap_or_default().trim_start_matches("error: ")))?;
         let mut subject = Self { faults: FaultSource::Storms, ..Self::of_suite(first.clone(), "") };
         let profile = subject.profile;
-        subject.sizes = profile.sizes.to_vec();
+        let facts = first.system.facts();
+        subject.sizes = if facts.sizes.is_empty() { profile.sizes.to_vec() } else { facts.sizes };
         let fast_timers = profile.fast_timers.filter(|_| !profile::has_own_times(&first.system));
-        let has_traces = subject.moments().any(|moment| moment == Moment::Vote);
+        let has_traces = facts.events.traced == EventKinds::TRACED;
         for base in &mut bases {
             let strict = STRICT_CHECKS.iter().filter(|_| has_traces);
             base.checks.extend(strict.map(|name| CheckUse {
@@ -153,14 +156,13 @@ impl Subject {
         self.sizes = vec![nodes];
     }
 
-    /// Leaves out the checks of traces.
+    /// Leaves out the checks of traces, logs and status.
     pub fn judge_clients_only(&mut self) {
         for base in &mut self.bases {
             base.checks.retain(|used| {
-                self.store
-                    .vocabulary
-                    .check(&used.check)
-                    .is_some_and(|check| !matches!(check.evidence, EvidenceSource::Trace(_)))
+                self.store.vocabulary.check(&used.check).is_some_and(|check| {
+                    !matches!(check.evidence, EvidenceSource::Trace(_) | EvidenceSource::Reports(_))
+                })
             });
         }
     }
@@ -244,7 +246,11 @@ impl Subject {
     /// Where no failover can be seen, this suite has no faults. It then only shows whether the store runs at this speed.
     fn measuring_suite(&self, speed: u32) -> Suite {
         let mut suite = Suite { name: "hunt".to_owned(), cell: None, ..self.suite().clone() };
-        (suite.system.speed, suite.system.nodes, suite.workload.rate) = (speed, self.sizes[0], Some(20.0));
+        (suite.system.speed, suite.system.nodes, suite.workload.rate) = (
+            speed,
+            self.sizes[0],
+            suite.system.facts().limits.rate().map_or(Some(20.0), |most| Some(most.min(20.0))),
+        );
         let stated_ns = suite.system.facts().failover_ns.unwrap_or(0);
         let patience_ns = FAILOVER_PATIENCE_NS.max(stated_ns.saturating_mul(2));
         let shows_failover = self.sizes[0] >= 3 && self.moments().any(|moment| moment == Moment::Elected);

@@ -42,6 +42,12 @@ pub struct Summary {
     pub faults: BTreeMap<String, u64>,
     /// In how many episodes each moment happened.
     pub reached: BTreeMap<String, u64>,
+    /// In how many episodes each assertion of the store was reached that wants to be.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub assertions: BTreeMap<String, u64>,
+    /// In how many episodes the logs had a line like this, which looks like trouble.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub logged: BTreeMap<String, u64>,
     pub findings: Vec<Finding>,
     /// Limits of this hunt that the reader should know.
     pub remarks: Vec<String>,
@@ -84,6 +90,8 @@ impl Summary {
         add_counts(&mut self.undecided, other.undecided);
         add_counts(&mut self.faults, other.faults);
         add_counts(&mut self.reached, other.reached);
+        add_counts(&mut self.assertions, other.assertions);
+        add_counts(&mut self.logged, other.logged);
         // A sum that lacks the evidence of some episodes would look starved.
         self.exercised = match (self.exercised.take(), other.exercised) {
             (Some(mut mine), Some(theirs)) => {
@@ -199,15 +207,25 @@ impl Summary {
             .filter_map(|name| Some(Moment::named(&name)?.absence().to_owned()));
         let faults =
             never(&self.faults).into_iter().map(|name| format!("`{name}` was drawn and never installed"));
+        let assertions = never(&self.assertions)
+            .into_iter()
+            .map(|message| format!("the assertion \"{}\"", checker::history::visible(&message)));
         let reasons = self.undecided.iter().map(|(why, count)| format!("{count} x {why}"));
         let lists = [
             (
                 format!("Never reached in {}", counted(self.episodes, "episodes")),
-                moments.chain(faults).filter(|_| self.episodes > 0).collect(),
+                moments.chain(faults).chain(assertions).filter(|_| self.episodes > 0).collect(),
             ),
             (
                 "Episodes without a verdict".to_owned(),
                 reasons.chain(self.undecided_runs.iter().map(|run| format!("see {run}"))).collect(),
+            ),
+            (
+                "In the logs".to_owned(),
+                self.logged
+                    .iter()
+                    .map(|(line, count)| format!("{count} x {}", checker::history::visible(line)))
+                    .collect(),
             ),
             ("Parts without a result".to_owned(), self.missing.clone()),
             ("Remarks".to_owned(), self.remarks.clone()),

@@ -13,6 +13,9 @@ use super::run_files;
 use super::subject::FaultSource;
 use super::summary::Summary;
 
+/// How many kinds of trouble in the logs a hunt lists.
+const LOGGED_MAX: usize = 8;
+
 /// An episode that came to its end.
 pub(super) struct Finished<'a> {
     pub(super) suite: &'a Suite,
@@ -28,6 +31,16 @@ impl Finished<'_> {
         summary.calls += self.judged.calls.ok;
         for name in self.record.iter().flat_map(|record| record.moments.keys()) {
             summary.reached.entry(name.clone()).and_modify(|count| *count += 1);
+        }
+        for (message, is_reached) in &self.judged.exercised.assertions {
+            *summary.assertions.entry(message.clone()).or_default() += u64::from(*is_reached);
+        }
+        for line in &self.judged.exercised.logged {
+            let shape = |line: &str| line.replace(|c: char| c.is_ascii_hexdigit(), "");
+            let known = summary.logged.keys().find(|known| shape(known) == shape(line)).cloned();
+            if let Some(line) = known.or_else(|| (summary.logged.len() < LOGGED_MAX).then(|| line.clone())) {
+                *summary.logged.entry(line).or_default() += 1;
+            }
         }
         for line in run_files::fault_lines(self.judged) {
             match line.event {

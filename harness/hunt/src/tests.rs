@@ -35,10 +35,12 @@ fn the_bundled_node_takes_every_step_of_the_grammar() {
     let (subject, mut random) = (subject("raftkv", &[]), SeedableRng::seed_from_u64(1));
     let mut drawn = BTreeSet::new();
     for _ in 0..1000 {
-        let steps = storms::expand("$weather; $storm; $aimed; $permanent", subject.beat_ns, &mut random);
+        let steps = storms::expand("$weather; $storm; $aimed; $permanent", &[], subject.beat_ns, &mut random);
         let plan = with_steps(&subject, &steps).unwrap_or_else(|why| panic!("{why}")).faults.unwrap();
         drawn.extend(plan.steps.iter().filter_map(FaultStep::fault).map(|used| used.fault.clone()));
     }
+    // Only a store file gets these.
+    drawn.extend(["action", "remove-member"].map(str::to_owned));
     assert_eq!(drawn, storms::families().concat().into_iter().map(str::to_owned).collect());
 }
 
@@ -93,13 +95,13 @@ fn rules_of_the_user_stay_and_a_duration_keeps_the_usual_timers() {
 #[test]
 fn all_mistakes_in_steps_are_told_at_once() {
     let said =
-        with_steps(&subject("etcd", &[]), "kill: { target: actor }, wait: electd, wait: vote, wait: 5")
+        with_steps(&subject("etcd", &[]), "kill: { target: actor }, wait: electd, wait: rollback, wait: 5")
             .unwrap_err()
             .to_string();
     for part in [
         "no moment comes before it",
         "did you mean `elected`",
-        "does not show the moment `vote`",
+        "does not show the moment `rollback`",
         "`wait` cannot be `5`",
     ] {
         assert!(said.contains(part), "{part}: {said}");
@@ -273,7 +275,7 @@ fn short_parts_pass_together_and_a_result_without_evidence_is_not_starved() {
 fn the_moments_that_a_store_does_not_show_are_counted() {
     let reached = subject("etcd", &[]).moments().map(|moment| (moment.name().to_owned(), 1)).collect();
     let text = Summary { reached, ..clean(1) }.text();
-    assert!(text.contains("6 of 6 moments reached, and 11 more cannot be seen in this store"), "{text}");
+    assert!(text.contains("14 of 14 moments reached, and 3 more cannot be seen in this store"), "{text}");
 }
 
 #[test]

@@ -14,7 +14,7 @@ use suite::{CheckUse, Suite};
 use super::evidence::RecordedRun;
 use super::judged::Check;
 use super::limits::JudgeLimits;
-use super::{expected, undecided};
+use super::{expected, reported, undecided};
 
 /// Reads traces and history into `recorded`, and judges the checks of the suite, in its order.
 pub(super) fn judge(
@@ -27,7 +27,10 @@ pub(super) fn judge(
     let expired = || limits.timeout.is_some_and(|timeout| begun.elapsed() >= timeout);
     // The rest is for what is made of it.
     let reading = Budget { expired: &expired, memory_bytes: limits.memory / 3 * 2 };
-    let is_of_trace = |check: &CheckUse| properties::find(&check.check).is_some_and(of_trace);
+    let facts = suite.system.facts();
+    let is_reported = |check: &CheckUse| reported::decides(&check.check, &facts);
+    let is_of_trace =
+        |check: &CheckUse| properties::find(&check.check).is_some_and(of_trace) && !is_reported(check);
     let mut checks: Vec<Option<Check>> = Vec::new();
 
     let trace = recorded.read_traces(dir, &reading);
@@ -41,9 +44,23 @@ pub(super) fn judge(
     let (trace, allowance) =
         (PackedTrace::default(), Allowance { held: recorded.history.bytes(), ..allowance });
     let judged = checks.into_iter().zip(&suite.checks);
-    judged
-        .map(|(done, check)| done.unwrap_or_else(|| property(check, suite, (recorded, &trace), &allowance)))
-        .collect()
+    let of_reports = |check: &CheckUse| {
+        let (begun, verdict) = (Instant::now(), reported::verdict(check, &facts, dir, recorded)?);
+        Some(Check {
+            name: check.check.clone(),
+            expected: expected(&check.check, suite),
+            took_ms: begun.elapsed().as_millis() as u64,
+            verdict,
+        })
+    };
+    let rest = |check| {
+        if is_reported(check) {
+            of_reports(check)
+        } else {
+            Some(property(check, suite, (recorded, &trace), &allowance))
+        }
+    };
+    judged.filter_map(|(done, check)| done.or_else(|| rest(check))).collect()
 }
 
 fn of_trace(kind: &PropertyKind) -> bool {

@@ -14,11 +14,12 @@ use std::path::PathBuf;
 use checker::history::{Recording, visible};
 use checker::trace::{PackedTrace, Trace};
 use checker::verdict::{Budget, Cause};
-use lines::lines;
+pub(super) use lines::lines;
 use nemesis::target::Effect;
 use records::rundir::RunDir;
 use records::{EndRecord, FaultEvent, FaultLine, MEMORY, MemorySample, Phase, RunRecord, StoryLine};
 
+use super::reported::assertions::Assertions;
 use super::{FaultCounts, JudgeLimits};
 
 /// Everything that is judged.
@@ -34,6 +35,7 @@ pub struct RecordedRun {
     pub trace_events: usize,
     /// Why the traces were read only up to the last of these events, if the budget was over.
     pub trace_spent: Option<Cause>,
+    pub assertions: Assertions,
     pub faults: FaultsRecord,
     /// The steps of the choreography, as far as they were taken.
     pub steps: Vec<StoryLine>,
@@ -109,6 +111,7 @@ pub(super) fn read(dir: &RunDir) -> RecordedRun {
         recorded.remarks.push(format!("{} ended ({}) {why}; it said last: {said}", exit.node, exit.status));
     }
     read_faults(dir, &mut recorded);
+    recorded.assertions = Assertions::read(dir);
     recorded.steps = dir.story_lines();
     recorded.memory = Some(dir.file(MEMORY));
     recorded

@@ -39,6 +39,12 @@ pub struct Exercised {
     pub crashes: u64,
     /// The nodes that served nothing after the healing.
     pub silent: Vec<String>,
+    /// The assertions of the store that want to be reached, and whether they were.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub assertions: BTreeMap<String, bool>,
+    /// Lines of the logs that look like trouble, although no fault explains them.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub logged: Vec<String>,
 }
 
 /// Faults of one kind that were skipped for one reason.
@@ -65,6 +71,8 @@ impl Exercised {
             restarts: recorded.record.as_ref().and_then(|record| record.restarts),
             struck,
             skipped: skipped(&recorded.faults.lines),
+            assertions: recorded.assertions.reached.clone(),
+            logged: Vec::new(),
         }
     }
 
@@ -75,6 +83,7 @@ impl Exercised {
             (self.leader_changes, "leader changes"),
             (self.restarts, "restarts"),
             (Some(self.crashes), "deaths by a crash"),
+            (Some(self.logged.len() as u64), "troubles in the logs"),
         ];
         let events = events
             .into_iter()
@@ -284,6 +293,8 @@ mod tests {
     #[test]
     fn the_line_names_kinds_and_reasons() {
         let exercised = Exercised {
+            assertions: BTreeMap::new(),
+            logged: Vec::new(),
             leader_changes: Some(1),
             restarts: Some(2),
             struck: [("kill".to_owned(), 2), ("pause".to_owned(), 1)].into(),

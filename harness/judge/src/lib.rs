@@ -15,6 +15,7 @@ mod measures;
 mod processes;
 mod recovery;
 mod refusals;
+mod reported;
 
 use std::collections::BTreeSet;
 use std::io;
@@ -31,6 +32,7 @@ pub use limits::{JudgeLimits, MemoryCeiling};
 use records::plan::Plan;
 use records::rundir::RunDir;
 use records::{EndRecord, Lack, StepFailure};
+pub use reported::lanes::reported_lanes;
 use suite::{Claim, ClaimedEvent, Expect, Suite, When};
 
 /// The check that a healed cluster acknowledges writes again. Part of every run.
@@ -117,7 +119,17 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
     let lack = lack.or(unscaled.as_ref().map(|_| Lack::Timers));
     let unavailable = unavailable.or(unscaled);
     recorded.remarks.extend(recorded.record.iter().flat_map(|record| processes::remarks(suite, record)));
-    let exercised = Exercised::of(&recorded);
+    let troubles = reported::troubles(suite, dir);
+    recorded.remarks.extend(
+        troubles
+            .iter()
+            .map(reported::Trouble::remark)
+            .chain(reported::unfit_patterns(suite, dir))
+            .chain(recorded.assertions.remark()),
+    );
+    let logged =
+        troubles.into_iter().filter(|trouble| !trouble.is_excused).map(|trouble| trouble.text).collect();
+    let exercised = Exercised { logged, ..Exercised::of(&recorded) };
     let vacuous = exercised::vacuity(&plan, &recorded, &exercised);
     let untested = recovery::untested_nodes(&plan, &recorded)
         .into_iter()
@@ -276,9 +288,12 @@ fn tolerates(claims: &[Claim], name: &str) -> bool {
 /// When the first violation was complete: the last of its operations had returned.
 pub fn first_violation(checks: &[Check]) -> Option<u64> {
     let complete = |check: &Check| match &check.verdict {
-        Verdict::Violated(counterexample) => {
-            counterexample.evidence.iter().map(|evidence| evidence.end.unwrap_or(evidence.start)).max()
-        }
+        Verdict::Violated(counterexample) => counterexample
+            .evidence
+            .iter()
+            .map(|evidence| evidence.end.unwrap_or(evidence.start))
+            .max()
+            .filter(|time| *time > 0),
         _ => None,
     };
     checks.iter().filter_map(complete).min()

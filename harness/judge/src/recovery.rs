@@ -119,8 +119,14 @@ fn unread_nodes(plan: &Plan, recorded: &RecordedRun) -> Option<String> {
     if !plan.demands.every_node || suite.workload.kind == SCRIPTED || !recorded.is_whole() {
         return None;
     }
-    let mut unread: BTreeSet<String> =
-        (1..=suite.system.nodes).skip(clients).map(|node| NodeId(node).to_string()).collect();
+    let mut unread: BTreeSet<String> = suite
+        .system
+        .facts()
+        .serving(suite.system.nodes)
+        .iter()
+        .skip(clients)
+        .map(NodeId::to_string)
+        .collect();
     let mut answered = recorded.history.operations().filter(|call| call.acknowledged().is_some());
     while let Some(call) = answered.next().filter(|_| !unread.is_empty()) {
         call.node.map(|node| unread.remove(node));

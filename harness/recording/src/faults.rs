@@ -10,6 +10,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use checker::params::Params;
 use cluster::control::ClusterControl;
 use events::moment::aim;
+use nemesis::aim::{Aimer, Shot};
 use nemesis::baseline::Difference;
 use nemesis::claims::FaultId;
 use nemesis::fault::{Fault, Injection, TargetChoice};
@@ -65,6 +66,8 @@ impl Fault for Given {
 
 pub(super) struct FaultExecutor {
     pub(super) nemesis: Nemesis,
+    control: Arc<dyn ClusterControl>,
+    aimer: Mutex<Aimer>,
     clock: RunClock,
     nodes: u16,
     /// How many hosts a fault may name. A choreography can name the spare ones too.
@@ -93,7 +96,9 @@ impl FaultExecutor {
         let record = Record { file: LineFile::create(&dir.file("faults.jsonl"))?, known: BTreeMap::new() };
         let (system, is_scripted) = (&plan.suite.system, plan.suite.script.is_some());
         Ok(Self {
-            nemesis: Nemesis::new(control, Box::new(ledger))?,
+            nemesis: Nemesis::new(Arc::clone(&control), Box::new(ledger))?,
+            control,
+            aimer: Mutex::new(Aimer::new(system.facts(), plan.seed)),
             clock,
             nodes: system.nodes,
             hosts: system.nodes + if is_scripted { system.spares } else { 0 },
@@ -111,14 +116,17 @@ impl FaultExecutor {
         let FaultRequest { kind, settings, actor, recorded, random } = request;
         let entry = nemesis::faults::find(kind).ok_or_else(|| format!("no fault is called {kind}"))?;
         let settings = in_true_time(entry, aim(settings, actor, self.nodes)?, self.clock.speed());
-        let fault = (entry.build)(&settings, self.hosts.into())?;
         if self.is_ordered {
             snapshot.active.0.retain(|(_, target)| !target.is_ambient());
         }
-        let chosen = match fault.choose(&snapshot, random) {
-            TargetChoice::Target(chosen) => chosen,
-            TargetChoice::Skipped(why) => return Err(why),
+        let shot = Shot {
+            kind: entry,
+            settings: &settings,
+            hosts: self.hosts.into(),
+            shard: &|node| self.control.shard(node),
         };
+        let (fault, chosen) =
+            self.aimer.lock().unwrap_or_else(PoisonError::into_inner).aim(&shot, &snapshot, random)?;
         let is_free =
             |target: &&Target| target.processes().iter().all(|node| snapshot.obstacle(*node).is_none());
         let target = recorded.filter(is_free).cloned().unwrap_or(chosen);

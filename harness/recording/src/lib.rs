@@ -17,6 +17,7 @@ mod observation;
 mod output;
 mod planned;
 pub mod recorder;
+pub mod reporter;
 mod scripted;
 mod speed;
 mod timeline;
@@ -210,10 +211,11 @@ fn timeline(
     let suite = &plan.suite;
     let settings = DirectorSettings::of(plan);
     let workload = workload(plan)?;
-    let nodes = usize::from(suite.system.nodes);
+    let facts = cluster.system().facts();
+    let serving = facts.serving(suite.system.nodes);
     let faults = Arc::new(FaultExecutor::new(plan, cluster.clone(), dir, clock)?);
     // Clients are spread evenly, so that some are at home on every side of any partition.
-    let homes: Vec<NodeId> = (0..plan.callers()).map(|client| NodeId((client % nodes) as u16 + 1)).collect();
+    let homes: Vec<NodeId> = serving.into_iter().cycle().take(plan.callers()).collect();
     let op_timeout = match settings.background {
         Background::Clients => suite.op_timeout(),
         Background::Nobody => LAST_CLIENT_TIMEOUT,
@@ -223,8 +225,10 @@ fn timeline(
     let has_moments =
         cues.is_pending() || suite.script.as_ref().is_some_and(|script| !script.moments().is_empty());
     let asked_for = suite.script.as_ref().map_or(EventKinds::NONE, Script::events);
-    let watch = (has_moments || asked_for != EventKinds::NONE)
-        .then(|| watch::NodeWatch::new(&cluster, &clock, asked_for));
+    let awaited = (has_moments || asked_for != EventKinds::NONE).then_some(asked_for);
+    let watch = (awaited.is_some() || !facts.roles.is_empty())
+        .then(|| watch::NodeWatch::new(cluster.clone(), dir, &clock, awaited))
+        .transpose()?;
     let mut director = Director::new(settings, workload).with_cues(cues);
     if let Some(script) = &suite.script {
         director = director.playing(script, suite.system.nodes, suite.system.spares);
@@ -236,6 +240,7 @@ fn timeline(
         clock,
         director,
         plan: plan.clone(),
+        facts,
         watch,
         moments: has_moments.then(BTreeMap::new),
         scripted: scripted.transpose()?,
@@ -269,6 +274,13 @@ async fn examine(mut aftermath: Aftermath<'_>, record: &mut RunRecord) -> bool {
         return false;
     };
     let plan = aftermath.plan;
+    let judges_commits = plan.suite.checks.iter().any(|used| used.check == "commit-advances");
+    if judges_commits && record.recovered_after.is_some() && plan.permanent.is_none() {
+        record.catch_up = aftermath.catch_up().await;
+        if record.catch_up.is_none() {
+            return false;
+        }
+    }
     match record.recovered_after {
         Some(_) if plan.demands.every_node => record.silent = aftermath.call_roll(healed.at).await,
         // A permanent fault has ended by now, so a recovery would say nothing. Other suites ask for an outage.
@@ -280,7 +292,7 @@ async fn examine(mut aftermath: Aftermath<'_>, record: &mut RunRecord) -> bool {
         }
         _ => {}
     }
-    record.outage.is_some() || !record.silent.is_empty()
+    record.outage.is_some() || record.catch_up.is_some() || !record.silent.is_empty()
 }
 
 /// The processor time of this process so far, without its children.

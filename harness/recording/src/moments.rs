@@ -2,6 +2,7 @@
 //!
 //! Invariant: only moments of the fault phase count.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use director::player::ScriptEvent;
@@ -31,7 +32,11 @@ impl Timeline {
     }
 
     pub(super) fn next_watch(&self) -> Nanos {
-        if self.watch.is_none() || self.in_phase(Phase::Faults).is_none() {
+        if !self
+            .watch
+            .as_ref()
+            .is_some_and(|watch| watch.records_reports() || self.in_phase(Phase::Faults).is_some())
+        {
             return Nanos::MAX;
         }
         let pause = if self.director.awaited().next().is_some() { WATCH_OFTEN } else { WATCH_SELDOM };
@@ -44,7 +49,7 @@ impl Timeline {
         let is_due = self.watch.is_some() && (now >= self.next_watch() || self.director.wants().events);
         let Some(watch) = self.watch.as_mut().filter(|_| is_due) else { return Ok(None) };
         self.state.last_watch = now;
-        let new = watch.read(now);
+        let new = watch.read(now)?;
         let is_asked_for = |one: &&Followed| one.event.kind().is_some_and(|kind| watch.is_asked_for(kind));
         let events = new.iter().filter(is_asked_for).map(|one| one.event.clone()).collect();
         let mut end = self.tell_steps(now, ScriptEvent::Happened { events })?;
@@ -54,11 +59,29 @@ impl Timeline {
         }
         if self.director.awaited().any(|moment| moment == Moment::Leader)
             && self.leader().is_some()
-            && let Some(leader) = self.snapshot().leader()
+            && let Some(leader) = self.leader_in_turn()
         {
             end = end.or(self.moment(Moment::Leader, leader, self.clock.now())?);
         }
         Ok(end)
+    }
+
+    /// The leader of the nodes that clients call. Shards take turns.
+    fn leader_in_turn(&self) -> Option<NodeId> {
+        let mut snapshot = self.snapshot();
+        snapshot.nodes.retain(|node| self.facts.serves(node.id));
+        let group =
+            |node| (self.facts.role_of(node).map(|role| &role.name), self.cluster.system().shard(node));
+        let groups = BTreeSet::from_iter(snapshot.leaders().into_iter().map(group));
+        let turn = self
+            .moments
+            .as_ref()?
+            .get(&Moment::Leader)
+            .map_or(0, |count| *count)
+            .wrapping_add(self.plan.seed);
+        let chosen = groups.iter().nth(turn as usize % groups.len().max(1))?;
+        snapshot.nodes.retain(|node| group(node.id) == *chosen);
+        snapshot.leader()
     }
 
     /// A fault that strikes at a moment must know the leader of that moment, and a trace tells it sooner than a view.

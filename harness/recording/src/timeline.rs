@@ -10,20 +10,20 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use checker::history::{Event, EventBody, Op, Outcome, ProcessId};
-use cluster::cluster::{Cluster, NodeExited, ProcessDeath};
+use cluster::cluster::{Cluster, Life, NodeExited, ProcessDeath};
 use cluster::control::{ClusterControl, ProcessState};
 use director::player::{ActionResult, ScriptEvent};
 use director::{Director, DirectorCommand, DirectorEvent, RunEnd};
+use events::EventKind;
 use events::moment::Moment;
 use nemesis::snapshot::{ClusterSnapshot, NodeSnapshot};
-use nemesis::target::Target;
 use records::plan::Plan;
 use records::{
     DeathRecord, EndRecord, ExitRecord, Nanos, Phase, PhaseRecord, RunEvent, RunRecord,
     is_between_final_reads,
 };
 use stores::client::{Client, Completion};
-use stores::system::{NodeId, Outlook, View};
+use stores::system::{NodeId, Outlook, StoreFacts, View};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender};
 
 use super::aftermath::{Aftermath, Examples, Patience};
@@ -63,6 +63,8 @@ pub(super) enum Incoming {
     Observed {
         node: NodeId,
         asked: Instant,
+        /// Its life when it was asked.
+        life: Option<Life>,
         view: Option<Box<View>>,
         process: ProcessState,
     },
@@ -87,6 +89,7 @@ pub(super) struct Timeline {
     pub(super) director: Director,
     pub(super) history: HistoryFile,
     pub(super) plan: Plan,
+    pub(super) facts: StoreFacts,
     pub(super) faults: Arc<FaultExecutor>,
     pub(super) memory: Memory,
     pub(super) cluster: Arc<Cluster>,
@@ -99,7 +102,7 @@ pub(super) struct Timeline {
     pub(super) state: TimelineState,
     /// The runner that takes the steps of a choreography; `None` without one.
     pub(super) scripted: Option<ScriptRunner>,
-    /// `None` if nothing waits for events.
+    /// `None` if nothing waits for events, and the store reports none.
     pub(super) watch: Option<NodeWatch>,
     /// How often each moment happened during the faults; `None` if nothing waits for one.
     pub(super) moments: Option<BTreeMap<Moment, u64>>,
@@ -133,8 +136,9 @@ impl Timeline {
     pub(super) async fn run(&mut self) -> Result<RunEnd> {
         let result = self.play().await;
         self.note_last_exits().await;
-        let flushed = self.history.flush();
-        result.and_then(|end| Ok(flushed.map(|()| end)?))
+        let (flushed, now) = (self.history.flush(), self.clock.now());
+        let read = self.watch.iter_mut().try_for_each(|watch| watch.read_logs(now));
+        result.and_then(|end| read.and(Ok(flushed.map(|()| end)?)))
     }
 
     /// The record of a run that has ended like this.
@@ -172,6 +176,7 @@ impl Timeline {
             deaths: self.cluster.process_deaths().into_iter().map(death).collect(),
             may_lack_deaths: !self.cluster.sees_all_deaths(),
             unscaled_time: self.cluster.unscaled_time(),
+            log_lines: self.watch.as_ref().map_or(0, |watch| watch.log_lines),
             ..RunRecord::empty()
         }
     }
@@ -243,7 +248,10 @@ impl Timeline {
     }
 
     fn handle_incoming(&mut self, incoming: Incoming) -> Result<Option<RunEnd>> {
-        self.watch.iter_mut().for_each(|watch| watch.read_logs(self.clock.now()));
+        // A condition may compare a line with what is told next.
+        if let Some(watch) = self.watch.as_mut().filter(|watch| watch.is_asked_for(EventKind::Log)) {
+            watch.read_logs(self.clock.now())?;
+        }
         let now = self.clock.now();
         match incoming {
             Incoming::Completed { client, process, op, completion } => {
@@ -275,13 +283,17 @@ impl Timeline {
                 Ok(end.or(writer.map_or(Ok(None), |actor| self.moment(Moment::Write, actor, now))?))
             }
             Incoming::Fault(report) => self.take_report(now, report?),
-            Incoming::Observed { node, asked, view, process } => {
+            Incoming::Observed { node, asked, life, mut view, process } => {
                 if self.state.asked.get(&node) == Some(&asked) {
                     self.state.asked.remove(&node);
                 }
                 if let Some(view) = &view {
                     self.note_view(now, node, view, asked);
-                    self.watch.iter_mut().for_each(|watch| watch.viewed(node, view, now));
+                    self.watch.iter_mut().try_for_each(|watch| watch.viewed(node, view, life, now))?;
+                }
+                // For steps, `leader` is that of the nodes that clients call.
+                if let Some(view) = view.as_mut().filter(|_| !self.facts.serves(node)) {
+                    (view.role, view.leader) = (None, None);
                 }
                 let event = ScriptEvent::Seen { node, asked: self.clock.at(asked), view, process };
                 if let Some(end) = self.tell_steps(now, event)? {
@@ -292,7 +304,7 @@ impl Timeline {
             Incoming::Exited(exited) => {
                 self.note_exit(now, exited);
                 self.bring_back(exited);
-                self.watch.iter_mut().for_each(|watch| watch.exited(&exited, now));
+                self.watch.iter_mut().try_for_each(|watch| watch.exited(&exited, now))?;
                 let process = self.cluster.process(exited.node);
                 self.tell_steps(now, ScriptEvent::Process { node: exited.node, process })
             }
@@ -350,8 +362,10 @@ impl Timeline {
             && (self.director.awaited().next().is_some() || self.director.wants().events);
         let need = if awaits_views || self.in_phase(Phase::Settling).is_some() {
             Need::Waiting
-        } else if self.moments.is_some() {
-            // Moments are counted to the end of the faults, and views may show them.
+        } else if self.moments.is_some()
+            || self.facts.roles.iter().any(|role| role.judged.term || role.judged.commit)
+        {
+            // Moments are counted to the end of the faults, and views may show them. Checks want many views too.
             Need::Always
         } else {
             self.director.next_use_of_views().map_or(Need::Always, Need::From)
@@ -420,13 +434,13 @@ impl Timeline {
         self.state.asked.insert(node, asked);
         let (cluster, timeout) = (self.cluster.clone(), self.view_timeout);
         self.spawn(async move {
-            let process = cluster.process(node);
+            let (process, life) = (cluster.process(node), cluster.life(node));
             let view = match process {
                 ProcessState::Down => None,
                 _ => cluster.observe(node, timeout).await,
             };
             let view = view.map(Box::new);
-            Incoming::Observed { node, asked, view, process }
+            Incoming::Observed { node, asked, life, view, process }
         });
     }
 
@@ -440,15 +454,20 @@ impl Timeline {
             return false;
         }
         let silent_since = settling.at.max(self.state.last_completion);
-        let mut applied = None;
-        self.cluster.nodes().iter().all(|node| {
+        let mut applied = BTreeMap::new();
+        self.facts.serving(self.plan.suite.system.nodes).iter().all(|node| {
             let fresh = self.state.views.get(node).filter(|(view, asked)| {
                 let lag = if view.last_applied.is_some() { 0 } else { self.clock.span(USUAL_LAG) };
                 self.clock.at(*asked) > silent_since + lag
             });
             fresh.is_some_and(|(view, _)| {
-                let all_applied = view.last_applied == view.commit_index;
-                all_applied && *applied.get_or_insert(view.last_applied) == view.last_applied
+                let all_applied = view
+                    .last_applied
+                    .zip(view.commit_index)
+                    .is_none_or(|(applied, commit)| applied == commit);
+                let group =
+                    (self.facts.role_of(*node).map(|role| &role.name), self.cluster.system().shard(*node));
+                all_applied && *applied.entry(group).or_insert(view.last_applied) == view.last_applied
             })
         })
     }
@@ -459,10 +478,8 @@ impl Timeline {
 
     /// The nodes, and every host that a fault has made a member beside them: it may come to lead, and partitions divide it as well.
     fn nodes_and_newcomers(&self) -> Vec<NodeId> {
-        let newcomers = self.faults.nemesis.claims().0.into_iter().filter_map(|(_, target)| match target {
-            Target::Added(added) => Some(added.node),
-            _ => None,
-        });
+        let newcomers =
+            self.faults.nemesis.claims().0.into_iter().filter_map(|(_, target)| target.newcomer());
         self.cluster.nodes().into_iter().chain(newcomers).collect()
     }
 
@@ -497,7 +514,9 @@ impl Timeline {
     }
 
     fn note_view(&mut self, now: Nanos, node: NodeId, view: &View, asked: Instant) {
-        self.state.leaders.viewed(node, view, now);
+        if self.facts.serves(node) {
+            self.state.leaders.viewed(node, view, now);
+        }
         // A node that is ready, and was too slow to tell its role this time, keeps the role that it has just told.
         let says_more = |(known, asked): &(View, Instant)| {
             view.role.is_none() && known.role.is_some() && asked.elapsed() <= self.view_freshness()
@@ -514,8 +533,9 @@ impl Timeline {
 
     /// The leader in words, by the last views.
     pub(super) fn leader(&self) -> Option<String> {
-        let fresh =
-            self.state.views.iter().filter(|(_, (_, asked))| asked.elapsed() <= self.view_freshness());
+        let fresh = self.state.views.iter().filter(|(node, (_, asked))| {
+            self.facts.serves(**node) && asked.elapsed() <= self.view_freshness()
+        });
         let node = stores::view::leader(fresh.map(|(node, (view, _))| (*node, view)))?;
         let term = self.state.views.get(&node)?.0.term;
         Some(term.map_or_else(|| format!("{node} leads"), |term| format!("{node} leads term {term}")))

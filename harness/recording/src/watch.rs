@@ -1,29 +1,42 @@
 //! Gathers the events of the nodes while a run goes on: from their traces, views, processes and logs.
 //!
-//! Invariant: only whole lines are read, each once. What cannot be read is left for later. A kind of event comes from one source
-//! only: from the traces if the store has it there, and else from the views.
+//! Invariant: only whole lines are read, each once. What cannot be read is left for later. A kind of event that the traces have comes
+//! from them alone. All that the logs and views report is in `events.jsonl` before anybody acts on it.
 
 use std::fs::File;
-use std::io::{Read, Seek, SeekFrom};
+use std::io::Read;
 use std::path::PathBuf;
+use std::sync::Arc;
 
-use cluster::cluster::{Cluster, NodeExited};
+use cluster::cluster::{Cluster, Life, NodeExited};
 use cluster::control::ClusterControl;
+use events::reported::{Report, Reported};
 use events::{
-    Details, EventKind, EventKinds, Followed, Follower, Happening, Nanos, NodeEvent, Source, TraceLines,
-    ViewChanges,
+    Details, EventKind, EventKinds, Followed, Follower, Group, Happening, Nanos, NodeEvent, Source,
+    TraceLines, ViewChanges,
 };
+use records::rundir::RunDir;
+use stores::facts::ToldEvents;
 use stores::system::{NodeId, View};
 
 use super::clock::RunClock;
+use super::error::{Result, failed};
+use super::recorder::LineFile;
+use super::reporter::Reporter;
 
 /// The sources of events, and the follower of them.
 pub(super) struct NodeWatch {
-    traced: EventKinds,
+    cluster: Arc<Cluster>,
+    told: ToldEvents,
     /// The kinds that conditions of steps ask for.
     asked_for: EventKinds,
     traces: Vec<(GrowingFile, TraceLines)>,
-    logs: Vec<(GrowingFile, NodeId)>,
+    reporter: Option<Reporter>,
+    /// `None` for a store that reports nothing.
+    reports: Option<LineFile>,
+    pub(super) log_lines: u64,
+    /// The groups that lines have named, in the order of their numbers.
+    groups: Vec<String>,
     views: ViewChanges,
     /// The events since the last reading.
     new: Vec<NodeEvent>,
@@ -31,66 +44,136 @@ pub(super) struct NodeWatch {
 }
 
 impl NodeWatch {
-    /// Watches all hosts, also the spare ones. Logs are read only if they are `asked_for`.
-    pub(super) fn new(cluster: &Cluster, clock: &RunClock, asked_for: EventKinds) -> Self {
-        let traced = cluster.system().facts().events.traced;
-        let details = if asked_for == EventKinds::NONE { Details::Dropped } else { Details::Kept };
-        let (mut traces, mut logs) = (Vec::new(), Vec::new());
-        for host in cluster.nodes().into_iter().chain(cluster.spares()) {
-            let Some(trace) = cluster.spec(host).map(|spec| spec.trace_file) else { continue };
-            if asked_for.has(EventKind::Log) {
-                logs.extend(
-                    ["stdout.log", "stderr.log"]
-                        .map(|log| (GrowingFile::at(trace.with_file_name(log)), host)),
-                );
-            }
-            if traced != EventKinds::NONE {
-                let lines = TraceLines::new(host, clock.started().clock_origin, clock.speed(), details);
-                traces.push((GrowingFile::at(trace), lines));
-            }
-        }
-        let (views, follower) = Default::default();
-        Self { traced, asked_for, traces, logs, views, new: Vec::new(), follower }
+    /// Watches all hosts, also the spare ones. Traces are read only if something waits for events.
+    pub(super) fn new(
+        cluster: Arc<Cluster>,
+        dir: &RunDir,
+        clock: &RunClock,
+        asked_for: Option<EventKinds>,
+    ) -> Result<Self> {
+        let (facts, kinds) = (cluster.system().facts(), asked_for.unwrap_or_default());
+        let details = if kinds == EventKinds::NONE { Details::Dropped } else { Details::Kept };
+        let hosts = cluster
+            .nodes()
+            .into_iter()
+            .chain(cluster.spares())
+            .filter(|_| asked_for.is_some() && facts.events.traced != EventKinds::NONE);
+        let trace = |host| {
+            Some((
+                GrowingFile::at(cluster.spec(host)?.trace_file),
+                TraceLines::new(host, clock.started().clock_origin, clock.speed(), details),
+            ))
+        };
+        let reports =
+            (!facts.roles.is_empty()).then(|| LineFile::create(&dir.file(records::REPORTS))).transpose()?;
+        let reporter = (reports.is_some() || kinds.has(EventKind::Log))
+            .then(|| Reporter::new(cluster.clone()))
+            .transpose()
+            .map_err(failed)?;
+        let (traces, (log_lines, groups, views, new, follower)) =
+            (hosts.filter_map(trace).collect(), Default::default());
+        Ok(Self {
+            cluster,
+            told: facts.events,
+            asked_for: kinds,
+            traces,
+            reporter,
+            reports,
+            log_lines,
+            groups,
+            views,
+            new,
+            follower,
+        })
     }
 
     pub(super) fn is_asked_for(&self, kind: EventKind) -> bool {
         self.asked_for.has(kind)
     }
 
+    /// Whether it must be read during all of the run.
+    pub(super) fn records_reports(&self) -> bool {
+        self.reports.is_some()
+    }
+
     /// Whether changes of role are seen only as often as the nodes are asked.
     pub(super) fn needs_views(&self) -> bool {
-        !self.traced.has(EventKind::Role)
+        !self.told.traced.has(EventKind::Role)
     }
 
-    pub(super) fn viewed(&mut self, node: NodeId, view: &View, at: Nanos) {
-        let is_untraced = |event: &NodeEvent| event.kind().is_some_and(|kind| !self.traced.has(kind));
-        self.new.extend(self.views.viewed(node, view, at).filter(is_untraced));
+    fn record(&mut self, report: &Report) -> Result {
+        Ok(self.reports.as_mut().map_or(Ok(()), |file| file.json(report))?)
     }
 
-    pub(super) fn exited(&mut self, exited: &NodeExited, at: Nanos) {
+    fn add_untraced(&mut self, events: impl IntoIterator<Item = NodeEvent>) {
+        let traced = self.told.traced;
+        self.new
+            .extend(events.into_iter().filter(|event| event.kind().is_some_and(|kind| !traced.has(kind))));
+    }
+
+    /// `life` is that of the node when it was asked.
+    pub(super) fn viewed(&mut self, node: NodeId, view: &View, life: Option<Life>, at: Nanos) -> Result {
+        let (change, mut grown) = (self.views.viewed(node, view, at), self.views.grown(node, view, at));
+        grown.retain(|event| event.kind().is_some_and(|kind| self.told.reported.has(kind)));
+        self.add_untraced(change.into_iter().chain(grown));
+        let report = self.reporter.as_mut().and_then(|reporter| reporter.of_view(node, view, life, at));
+        report.map_or(Ok(()), |report| self.record(&report))
+    }
+
+    pub(super) fn exited(&mut self, exited: &NodeExited, at: Nanos) -> Result {
+        self.read_logs(at)?;
         self.views.ended(exited.node);
-        let what = Happening::Exit { status: exited.status.to_string() };
-        self.new.push(NodeEvent::new(at, exited.node, Source::Process, what));
+        let status = exited.status.to_string();
+        self.new.push(NodeEvent::new(
+            at,
+            exited.node,
+            Source::Process,
+            Happening::Exit { status: status.clone() },
+        ));
+        self.record(&Report { t: at, node: exited.node, life: None, what: Reported::Exit(status) })
     }
 
-    /// Takes note of the new lines of the logs. They have no time of their own, so this must come before whatever is told next.
-    pub(super) fn read_logs(&mut self, now: Nanos) {
-        for (log, node) in &mut self.logs {
-            log.each_new_line(&mut |line| {
-                let text = String::from_utf8_lossy(line.trim_ascii_end()).into_owned();
-                self.new.push(NodeEvent::new(now, *node, Source::Log, Happening::Line(text)));
-            });
+    /// Takes note of the new lines of the logs. They have no time of their own.
+    pub(super) fn read_logs(&mut self, now: Nanos) -> Result {
+        let lines = if self.reporter.is_some() { self.cluster.new_lines() } else { Vec::new() };
+        self.log_lines += lines.len() as u64;
+        for line in lines {
+            if self.asked_for.has(EventKind::Log) {
+                let text = String::from_utf8_lossy(line.text.trim_ascii_end()).into_owned();
+                self.new.push(NodeEvent::new(now, line.node, Source::Log, Happening::Line(text)));
+            }
+            for report in
+                self.reporter.as_mut().map(|reporter| reporter.of_line(&line, now)).unwrap_or_default()
+            {
+                self.record(&report)?;
+                let mut event = report.event();
+                if let Some((event, name)) =
+                    event.as_mut().zip(report.logged().and_then(|(event, _)| event.group.as_ref()))
+                {
+                    event.group = self.group(name);
+                }
+                self.add_untraced(event);
+            }
         }
+        Ok(())
+    }
+
+    fn group(&mut self, name: &str) -> Group {
+        let place = self.groups.iter().position(|known| known == name).unwrap_or_else(|| {
+            self.groups.push(name.to_owned());
+            self.groups.len() - 1
+        });
+        Group(u16::try_from(place + 1).unwrap_or(u16::MAX))
     }
 
     /// The events since the last call, oldest first.
-    pub(super) fn read(&mut self, now: Nanos) -> Vec<Followed> {
-        self.read_logs(now);
+    pub(super) fn read(&mut self, now: Nanos) -> Result<Vec<Followed>> {
+        self.read_logs(now)?;
         for (trace, lines) in &mut self.traces {
             trace.each_new_line(&mut |line| self.new.extend(lines.event(line)));
         }
         self.new.sort_by_key(|event| event.at);
-        self.new.drain(..).map(|event| self.follower.follow(event)).collect()
+        Ok(self.new.drain(..).map(|event| self.follower.follow(event)).collect())
     }
 }
 
@@ -113,18 +196,11 @@ impl GrowingFile {
         }
         let Some(file) = &mut self.file else { return };
         let known = self.rest.len();
-        if file.read_to_end(&mut self.rest).is_ok_and(|read| read == 0) && was_shortened(file) {
-            // A log has reached its limit. Its next lines come at its new end.
-            let _ = file.seek(SeekFrom::End(0));
-        }
+        let _ = file.read_to_end(&mut self.rest);
         let Some(end) = self.rest[known..].iter().rposition(|byte| *byte == b'\n') else { return };
         self.rest[..known + end].split(|byte| *byte == b'\n').for_each(hear);
         self.rest.drain(..=known + end);
     }
-}
-
-fn was_shortened(mut file: &File) -> bool {
-    file.metadata().is_ok_and(|now| file.stream_position().is_ok_and(|read| now.len() < read))
 }
 
 #[cfg(test)]
@@ -134,7 +210,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn whole_lines_are_read_once_also_after_the_file_was_shortened() {
+    fn whole_lines_are_read_once() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("log");
         let mut growing = GrowingFile::at(path.clone());
@@ -150,9 +226,5 @@ mod tests {
         assert!(read().is_empty());
         writeln!(file, "ee").unwrap();
         assert_eq!(read(), ["three"]);
-        file.set_len(4).unwrap();
-        assert!(read().is_empty());
-        writeln!(file, "four").unwrap();
-        assert_eq!(read(), ["four"]);
     }
 }

@@ -20,6 +20,9 @@ use stores::system::NodeId;
 /// The file of [`MemorySample`]s.
 pub const MEMORY: &str = "memory.jsonl";
 
+/// The file of [`events::reported::Report`]s.
+pub const REPORTS: &str = "events.jsonl";
+
 /// The key of the writes that final reads may need. No workload and no step should use it.
 pub const FINAL_WRITES: &str = "between-final-reads";
 
@@ -75,6 +78,30 @@ pub struct RunRecord {
     /// Which node used a timer that did not follow its clocks, and what to do. Such a run has no verdict.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unscaled_time: Option<String>,
+    /// How many lines of the nodes' logs were compared with patterns.
+    #[serde(default)]
+    pub log_lines: u64,
+    /// Whether the commit indexes moved after the healing, if that was examined.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub catch_up: Option<CatchUp>,
+}
+
+/// The time in which the nodes that lagged after the healing were watched.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CatchUp {
+    pub from: Nanos,
+    pub until: Nanos,
+    /// How many nodes have told their commit index.
+    pub examined: u64,
+    pub standing: Vec<StandingNode>,
+}
+
+/// A node whose commit index did not move, while its group went on to `highest`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StandingNode {
+    pub node: NodeId,
+    pub index: u64,
+    pub highest: u64,
 }
 
 impl RunRecord {
@@ -100,6 +127,8 @@ impl RunRecord {
             deaths: Vec::new(),
             may_lack_deaths: false,
             unscaled_time: None,
+            log_lines: 0,
+            catch_up: None,
         }
     }
 }

@@ -99,6 +99,8 @@ pub enum EvidenceSource {
     Any,
     /// These events, in the traces of the nodes.
     Trace(EventKinds),
+    /// What the nodes report in their logs, their status or their assertions. The text says what a store file needs for it.
+    Reports(&'static str),
 }
 
 #[derive(Clone, Debug)]
@@ -185,8 +187,20 @@ impl CheckEntry {
 }
 
 /// The faults that end no process.
-const KEEP_PROCESSES: [&str; 8] =
-    ["partition", "network", "flap", "connections", "pause", "starve", "clock", "disk-slow"];
+const KEEP_PROCESSES: [&str; 12] = [
+    "partition",
+    "network",
+    "flap",
+    "connections",
+    "pause",
+    "starve",
+    "clock",
+    "disk-slow",
+    "campaign",
+    "transfer-leader",
+    "take-snapshot",
+    "action",
+];
 
 impl SystemEntry {
     /// Why something that is judged from these events cannot be judged on this store, if it cannot.
@@ -196,6 +210,40 @@ impl SystemEntry {
             EventKinds::NONE => format!("`{name}` writes none"),
             _ => format!("those of `{name}` lack the events {}", needed.without(traced).names().join(", ")),
         })
+    }
+
+    /// Whether its logs or its status can decide this check.
+    pub(super) fn reports_for(&self, check: &str) -> bool {
+        self.facts.reported_checks.contains(&check)
+    }
+
+    /// Why a fault with these settings cannot be done to this store.
+    pub(super) fn lacks(&self, fault: &FaultEntry, settings: &Params) -> Vec<String> {
+        let mut lacks = (fault.needs)(settings).missing(&self.capabilities);
+        let text = |name| nemesis::settings::text(settings, name).unwrap_or_default();
+        let rules = nemesis::settings::words(settings, "rules").unwrap_or_default();
+        let more = match fault.entry.name {
+            _ if !lacks.is_empty() => None,
+            "action" if self.facts.actions().all(|action| action.name != text("name")) => {
+                Some(format!("its store file has no action `{}` of its own", text("name")))
+            }
+            "change-members" if self.facts.roles.iter().any(|role| role.rejoin.is_some()) => Some(
+                "a store file takes one change at a time: use `remove-member` and `add-member`".to_owned(),
+            ),
+            "reconfigure" => rules.into_iter().find_map(|rule| self.cannot_restart_with(rule)),
+            _ => None,
+        };
+        lacks.extend(more);
+        lacks
+    }
+
+    /// Why a restart of a described store with this `name=value` would change nothing.
+    pub(super) fn cannot_restart_with(&self, rule: &str) -> Option<String> {
+        let (description, (name, value)) = (self.description?, rule.split_once('=')?);
+        let is_setting =
+            self.rules.as_ref().is_some_and(|rules| (rules.check)(name.trim(), value.trim()).is_ok());
+        (!is_setting || !description.starts_with_setting(name.trim()))
+            .then(|| format!("its nodes are not started with a setting `{rule}`"))
     }
 
     /// Why the store cannot survive this fault, if its nodes keep nothing on disk and the fault may end them.

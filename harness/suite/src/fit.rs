@@ -5,13 +5,16 @@
 //! overlap still do not. Deliberately absent: suites of users, which mean what they say.
 
 use checker::params::Param;
+use events::moment::Moment;
 
-use super::model::{FaultOrder, FaultPlan, FaultUse, Suite};
+use super::model::{FaultOrder, FaultPlan, FaultUse, Suite, WHEN};
 
 /// A fault that takes the leader out lasts at least so many failovers. One measurement is all there is, and timeouts are random.
 const MARGIN: f64 = 1.5;
 /// A run that is stretched lasts for so many of those faults. Stretching all of it would take a quarter of an hour on a slow store.
 const FAULTS_PER_RUN: f64 = 8.0;
+/// Each kind of order in its mix adds the time of so many.
+const FAULTS_PER_ORDER: f64 = 4.0;
 /// The rate of calls is lowered for a longer run, but not below this.
 const RATE_MIN: f64 = 40.0;
 /// A call may take this share of a failover, up to [`TIMEOUT_NS_MAX`]. A store that fails over slowly is slow at other things too.
@@ -72,7 +75,12 @@ impl Suite {
         let factor = (needed / usual as f64).max(1.0);
         let Some(faults) = &mut self.faults else { return factor };
         let before_ns = self.duration_ns;
-        self.duration_ns = round((needed * FAULTS_PER_RUN).min(before_ns as f64 * factor)).max(before_ns);
+        let orders = faults.mix.iter_mut().filter_map(await_leader).count();
+        let room = FAULTS_PER_RUN + FAULTS_PER_ORDER * orders as f64;
+        self.duration_ns = round((needed * room).min(before_ns as f64 * factor)).max(before_ns);
+        if orders > 0 {
+            faults.within_ns = faults.within_ns.or(Some(round(2.0 * needed)));
+        }
         stretch(faults, factor, round(needed));
         // In a long mix, the last entries would never have their turn. Such a mix has enough faults to leave the leader to chance.
         let (shortest, longest) = faults.every_ns;
@@ -87,6 +95,14 @@ impl Suite {
         workload.op_timeout_ns = workload.op_timeout_ns.max(patience);
         factor
     }
+}
+
+/// Lets an order to the leader wait until there is one. `None` for any other fault.
+fn await_leader(used: &mut FaultUse) -> Option<()> {
+    let needs = (nemesis::faults::find(&used.fault)?.needs)(&used.settings);
+    needs.order.filter(|_| needs.roles)?;
+    used.settings.0.entry(WHEN.to_owned()).or_insert_with(|| Param::Text(Moment::Leader.name().to_owned()));
+    Some(())
 }
 
 /// Lets the faults of a mix take turns, and one that takes the leader out begin.

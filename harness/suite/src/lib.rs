@@ -5,25 +5,19 @@
 //! suite or at least one problem with a position, and never panics, whatever the bytes. Deliberately absent: serde on
 //! the way in (it stops at the first problem and forgets positions), and files.
 
+mod adapt;
 mod bundled;
-mod characters;
 mod claim;
 mod decode;
-mod diagnostics;
-mod encoding;
 mod entries;
-mod fields;
 mod fit;
 mod model;
 mod naming;
 mod programs;
 mod question;
 mod registries;
-mod scalars;
 mod schema;
 mod settings;
-mod store;
-mod tree;
 pub mod write;
 
 #[cfg(test)]
@@ -50,8 +44,9 @@ pub use programs::ProgramUse;
 pub use question::{Bilingual, Language, Question};
 pub use registries::{measures, vocabulary};
 pub use schema::schema;
-pub use store::{read_store, shipped, store_schema};
+pub use storefile::{NODES_MAX, read_store, reference as store_reference, shipped, store_schema};
 pub use units::duration_text;
+use yaml::{characters, diagnostics, encoding, fields, scalars, tree};
 
 /// Whether a YAML file that was found in a folder of suites is one. What lies beside the suites of `suites/questions` is data
 /// of the catalogue: the answers in words, and its indices (`index-*`).
@@ -104,11 +99,12 @@ pub fn read_file_for(
 ) -> Result<(SuiteFile, Vec<String>), Problems> {
     let mut notes = Vec::new();
     let adapt = |root: &mut tree::YamlNode| {
-        if let Some(nodes) = replaced.nodes {
-            store::resize(root, nodes, &mut notes);
+        let store = replaced.store.and_then(|name| vocabulary.system(name));
+        if let Some(nodes) = replaced.nodes.or_else(|| adapt::size_for(root, store?)) {
+            adapt::resize(root, nodes, &mut notes);
         }
-        if let Some(store) = replaced.store.and_then(|name| vocabulary.system(name)) {
-            notes.extend(store::adapt(root, store, replaced.workload, vocabulary));
+        if let Some(store) = store {
+            notes.extend(adapt::adapt(root, store, replaced.workload, vocabulary));
         }
     };
     let read = read_tree(file, bytes, sets, vocabulary, adapt)?;

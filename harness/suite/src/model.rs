@@ -5,6 +5,7 @@
 //! with the reading) and anything random (the plan draws it).
 
 use std::collections::BTreeMap;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -19,6 +20,8 @@ use stores::described::Description;
 use stores::registry::SystemOptions;
 pub use stores::rules::RuleUse;
 use stores::system::{NodeId, StoreFacts, System, Unavailable};
+
+pub use yaml::scalars::BoundComparison;
 
 use super::claim::Claim;
 use super::diagnostics::Problems;
@@ -258,26 +261,6 @@ pub struct Threshold {
     pub text: String,
 }
 
-/// How a measured number compares with a bound.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum BoundComparison {
-    /// `>=`
-    #[serde(rename = ">=")]
-    AtLeast,
-    /// `>`
-    #[serde(rename = ">")]
-    Above,
-    /// `<=`
-    #[serde(rename = "<=")]
-    AtMost,
-    /// `<`
-    #[serde(rename = "<")]
-    Below,
-    /// `==`
-    #[serde(rename = "==")]
-    Exactly,
-}
-
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Expect {
@@ -350,6 +333,11 @@ impl SystemUse {
     /// The store, ready to be started. Inside a sandbox, its folder gets a path that no script can split.
     pub fn build(&self) -> Result<Arc<dyn System>, String> {
         let mut description = self.described.as_deref().cloned();
+        let files = self.images();
+        for (image, file) in description.iter_mut().flat_map(Description::images_mut).zip(files) {
+            // `unpack` tells of a file that is missing.
+            image.unpacked = image::place(&file).unwrap_or_default();
+        }
         if let Some(Description { folder, .. }) = &mut description {
             *folder =
                 cluster::plain::folder(folder).map_err(|error| format!("{}: {error}", folder.display()))?;
@@ -372,9 +360,22 @@ impl SystemUse {
             .map_or(&[], |kind| kind.settings)
     }
 
-    /// Writes the files of a store that comes with raftcheck to its folder.
+    /// The files of the store's images.
+    fn images(&self) -> Vec<PathBuf> {
+        let chosen: Vec<(String, String)> = self.options().rules;
+        self.described.as_deref().map(|description| description.image_files(&chosen)).unwrap_or_default()
+    }
+
+    /// Writes the files of a store that comes with raftcheck to its folder, and unpacks its images.
     pub fn unpack(&self) -> Result<(), Unavailable> {
-        self.described.as_deref().map_or(Ok(()), super::shipped::unpack)
+        self.described.as_deref().map_or(Ok(()), super::shipped::unpack)?;
+        self.images().iter().try_for_each(|file| {
+            image::unpack(file).map_err(|error| Unavailable {
+                what: format!("the image {} cannot be unpacked: {error}", file.display()),
+                fix: "write it with `docker save -o FILE IMAGE`, or `skopeo copy docker://IMAGE oci:FOLDER`"
+                    .to_owned(),
+            })
+        })
     }
 
     pub fn options(&self) -> SystemOptions {
@@ -390,18 +391,5 @@ impl SystemUse {
 impl CheckUse {
     pub fn timeout(&self) -> Duration {
         Duration::from_nanos(self.timeout_ns)
-    }
-}
-
-impl BoundComparison {
-    /// Whether a measured number passes.
-    pub fn holds(self, measured: f64, bound: f64) -> bool {
-        match self {
-            BoundComparison::AtLeast => measured >= bound,
-            BoundComparison::Above => measured > bound,
-            BoundComparison::AtMost => measured <= bound,
-            BoundComparison::Below => measured < bound,
-            BoundComparison::Exactly => measured == bound,
-        }
     }
 }

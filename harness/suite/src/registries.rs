@@ -18,7 +18,7 @@ use super::entries::{
     CheckEntry, CountCeiling, EvidenceSource, FaultEntry, MeasureEntry, RegistryEntry, SystemEntry, Unit,
     Vocabulary, WorkloadEntry, WorseDirection,
 };
-use super::store::shipped;
+use super::shipped;
 
 /// All the words that a suite can use.
 pub fn vocabulary() -> Vocabulary {
@@ -35,7 +35,7 @@ pub(super) fn vocabulary_of(systems: &[SystemKind]) -> Vocabulary {
         systems: systems.iter().filter_map(system).collect(),
         workloads: workloads::registry().iter().map(workload).collect(),
         faults: nemesis::faults::registry().iter().map(fault).collect(),
-        checks: properties::registry().iter().map(check).collect(),
+        checks: properties::registry().iter().map(check).chain(OF_REPORTS.map(check_of_reports)).collect(),
         measures: measures(),
     }
 }
@@ -117,6 +117,26 @@ fn check(kind: &PropertyKind) -> CheckEntry {
         settings: kind.settings,
     };
     CheckEntry { entry, evidence }
+}
+
+/// The checks that only reports can decide: name, summary, and what a store file needs for it.
+const OF_REPORTS: [(&str, &str, &str); 3] = [
+    (
+        "commit-advances",
+        "After the healing, the commit index of no node stands still while its group goes on.",
+        "`commit` in its `status`",
+    ),
+    ("never", "No node prints a line that the store file forbids.", "`never` in its `logs`"),
+    (
+        "assertions",
+        "No assertion fails that the store makes with the SDK of Antithesis.",
+        "a program that uses that SDK",
+    ),
+];
+
+fn check_of_reports((name, summary, needs): (&'static str, &'static str, &'static str)) -> CheckEntry {
+    let entry = RegistryEntry { name, summary, example: format!("checks: [{name}]").into(), settings: &[] };
+    CheckEntry { entry, evidence: EvidenceSource::Reports(needs) }
 }
 
 /// The measures for thresholds, and for comparing the cells of a matrix.

@@ -178,7 +178,7 @@ fn count(min: u64, max: u64) -> Value {
 }
 
 fn node() -> Value {
-    json!({ "type": "string", "pattern": format!("^n[1-{}]$", decode::NODES_MAX) })
+    json!({ "type": "string", "pattern": "^n[1-9][0-9]?$" })
 }
 
 /// Any scalar, since the reader takes it as text.
@@ -319,13 +319,16 @@ fn faults(vocabulary: &Vocabulary) -> Value {
     weight["default"] = Value::from(1);
     let when =
         json!({ "description": "When the fault is due, it waits for this moment.", "enum": Moment::NAMES });
+    let role =
+        json!({ "description": "The role of the store file whose nodes it strikes.", "type": "string" });
     let second_names = nemesis::faults::TWO_NAMES
         .iter()
         .filter_map(|(fault, name)| Some(RegistryEntry { name, ..vocabulary.fault(fault)?.entry.clone() }));
     let entries: Vec<_> =
         vocabulary.faults.iter().map(|fault| fault.entry.clone()).chain(second_names).collect();
-    let variants =
-        entries.iter().flat_map(|entry| named(entry, [("weight", weight.clone()), ("when", when.clone())]));
+    let variants = entries.iter().flat_map(|entry| {
+        named(entry, [("weight", weight.clone()), ("when", when.clone()), ("role", role.clone())])
+    });
     let mix = json!({ "description": "The faults to draw from.", "type": "array", "minItems": 1, "items": any_of("A fault.", variants) });
     let every = json!({
         "description": "The time between two injections, and before the first.", "type": "string", "pattern": DURATION_RANGE,
@@ -335,7 +338,8 @@ fn faults(vocabulary: &Vocabulary) -> Value {
         schema
     };
     let seed = described(count(0, u64::MAX), "Fixes its random choices.");
-    let single = || entries.iter().flat_map(|entry| named(entry, [("seed", seed.clone())]));
+    let single =
+        || entries.iter().flat_map(|entry| named(entry, [("seed", seed.clone()), ("role", role.clone())]));
     let wait = any_of("A moment or a duration.", [when.clone(), duration("A time.", None)].into_iter());
     let wait = object("A wait.", Map::from_iter([("wait".to_owned(), wait)]), &["wait"]);
     let step = any_of("A fault or a wait.", single().chain([wait]));

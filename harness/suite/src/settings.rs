@@ -9,9 +9,11 @@ use std::collections::BTreeMap;
 use basics::suggest;
 use checker::params::{Param, Params, Setting, SettingType};
 
+pub(super) use yaml::words::{malformed, word};
+
 use super::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use super::fields::{Fields, items, scalar};
-use super::scalars::{self, UnitError};
+use super::scalars;
 use super::tree::{self, YamlNode, YamlValue};
 
 /// The context for reading the settings of an entry.
@@ -142,33 +144,6 @@ fn single(
     read.map_err(|error| out.push(malformed(node.place.clone(), name, text, error))).ok()
 }
 
-/// A value of the wrong form.
-pub(super) fn malformed(place: SourceSpan, name: &str, text: &str, error: UnitError) -> Diagnostic {
-    let diagnostic = Diagnostic::new(place, format!("`{name}` cannot be `{text}`")).label(error.why);
-    match error.meant {
-        Some(meant) => diagnostic.help(format!("did you mean `{meant}`?")),
-        None => diagnostic,
-    }
-}
-
-/// One of some words.
-pub(super) fn word(
-    node: &YamlNode,
-    text: &str,
-    words: &[&'static str],
-    name: &str,
-    out: &mut Diagnostics,
-) -> Option<&'static str> {
-    let found = words.iter().copied().find(|word| *word == text);
-    if found.is_none() {
-        let label = suggest::did_you_mean(text, words).unwrap_or_else(|| "unknown value".to_owned());
-        let diagnostic =
-            Diagnostic::new(node.place.clone(), format!("`{name}` cannot be `{text}`")).label(label);
-        out.push(diagnostic.help(format!("it is {}", suggest::one_of(words))));
-    }
-    found
-}
-
 /// A map from words to weights.
 fn weights(node: &YamlNode, words: &[&'static str], name: &str, out: &mut Diagnostics) -> Option<Param> {
     let before = out.len();
@@ -213,7 +188,7 @@ pub(super) fn is_node(node: &YamlNode, text: &str, scope: &Scope, out: &mut Diag
 
 /// Whether the text is the name of a node of this cluster; `others` are what else it could be.
 fn node_name(node: &YamlNode, text: &str, scope: &Scope, others: &[&str], out: &mut Diagnostics) -> bool {
-    let last = scope.nodes.unwrap_or(9);
+    let last = scope.nodes.unwrap_or(storefile::NODES_MAX as u16);
     let names: Vec<String> = (1..=last).map(|id| format!("n{id}")).collect();
     if names.iter().any(|name| name == text) {
         return true;

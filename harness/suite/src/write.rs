@@ -114,7 +114,9 @@ pub fn fault(used: &FaultUse) -> String {
 fn changed(known: &[Setting], params: &Params) -> Vec<String> {
     let defaults = settings::defaults(known);
     let is_written = |name: &str, param: &Param| {
-        matches!(name, "for" | "how" | "shape") || defaults.0.get(name) != Some(param)
+        // The store file has the default target of an action.
+        let is_of_action = params.0.contains_key("name") && matches!(name, "name" | "target");
+        is_of_action || matches!(name, "for" | "how" | "shape") || defaults.0.get(name) != Some(param)
     };
     let kind_of = |name: &str| known.iter().find(|setting| setting.name == name).map(|setting| setting.kind);
     let unknown = params.0.keys().map(String::as_str).filter(|name| kind_of(name).is_none());

@@ -26,6 +26,7 @@ impl Trial {
         }
         self.cluster.signal(killed, NodeSignal::Kill).await.map_err(|error| error.to_string())?;
         let (begun, limit) = (Instant::now(), self.facts.recovery.unwrap_or(RECOVERY));
+        self.successor(killed, begun, limit).await?;
         let update = self.first_update(&others, 10_000, limit).await.map_err(|errors| {
             self.ended(&others).unwrap_or_else(|| {
                 let cure = if others.len() == 1 {
@@ -47,6 +48,28 @@ impl Trial {
         }
         self.restart(killed).await?;
         self.reads_back(update).await
+    }
+
+    /// Waits for a new leader of the shard of a killed one. A write could succeed at another shard.
+    async fn successor(&self, killed: NodeId, begun: Instant, limit: Duration) -> Result<(), String> {
+        let is_peer = |node: &NodeId| {
+            *node != killed
+                && self.system.shard(killed).is_some()
+                && self.system.shard(*node) == self.system.shard(killed)
+        };
+        while self.nodes().any(|node| is_peer(&node)) {
+            if let Some(leader) = self.snapshot().await.leaders().into_iter().find(is_peer) {
+                say("shard", &format!("{leader} leads in the place of {killed} after {}", took(begun)));
+                break;
+            }
+            if begun.elapsed() > limit {
+                return Err(format!(
+                    "{killed} was killed, and no other node of its shard took over within {limit:?}\n  to fix it: if the store needs longer, raise `recovery:`"
+                ));
+            }
+            back_off(begun).await;
+        }
+        Ok(())
     }
 
     async fn restart(&self, node: NodeId) -> Result<(), String> {

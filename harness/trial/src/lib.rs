@@ -4,9 +4,11 @@
 //! This is the part inside the sandbox. It prints as it goes.
 //! Invariant: it passes only a store that does what its file says, and it fails none for refusing, lagging or starting slowly.
 
+mod actions;
 mod calls;
 mod failover;
 mod findings;
+mod inside;
 mod leader;
 mod pace;
 mod report;
@@ -117,8 +119,10 @@ async fn run(directory: &Path) -> Result<Exit, String> {
         format!("{} nodes answer", system_use.nodes)
     };
     say("start", &format!("{who} after {}", took(begun)));
+    let mut reporter = recording::reporter::Reporter::new(cluster.clone())?;
     let mut trial = Trial::new(cluster);
-    let mistakes = examine(&mut trial, begun).await;
+    let mut mistakes = examine(&mut trial, begun).await;
+    mistakes.extend(trial.logs(&mut reporter));
     trial.cluster.stop_all(Duration::from_millis(500)).await;
     mistakes.iter().for_each(|mistake| report::conclude("error", mistake));
     Ok(if mistakes.is_empty() { Exit::AsExpected } else { Exit::Differs })
@@ -146,12 +150,16 @@ async fn examine(trial: &mut Trial, begun: Instant) -> Vec<String> {
         return vec![format!("without any fault, {ended}")];
     }
     let mut mistakes = findings::mistakes(&evidence, trial.facts.speaker, trial.clients.lag);
+    mistakes.extend(trial.status().await);
     match leader {
         Err(mistake) => mistakes.insert(0, mistake),
         Ok(leader) if mistakes.is_empty() => {
-            let killed = leader.unwrap_or(NodeId(1));
+            let killed = leader.or(nodes.first().copied()).unwrap_or(NodeId(1));
             let others: Vec<NodeId> = nodes.into_iter().filter(|node| *node != killed).collect();
             mistakes.extend(trial.failover(killed).await.err().or_else(|| trial.ended(&others)));
+            if mistakes.is_empty() {
+                mistakes.extend(trial.actions().await);
+            }
         }
         Ok(_) => {}
     }

@@ -21,6 +21,7 @@ pub(super) enum Group {
     Lock,
     Echo,
     Ids,
+    Watch,
 }
 
 /// Some stores have only one counter.
@@ -76,7 +77,7 @@ impl Group {
     /// The groups of a store that has these functions. `transactions` is the group for `txn`.
     pub(super) fn of(functions: &[&str], transactions: Group) -> Vec<Group> {
         use Group::*;
-        let all = [Register, List, Set, Counter, Queue, Log, transactions, Lock, Echo, Ids];
+        let all = [Register, List, Set, Counter, Queue, Log, transactions, Lock, Echo, Ids, Watch];
         all.into_iter().filter(|group| functions.contains(&group.first(0).name())).collect()
     }
 
@@ -93,6 +94,7 @@ impl Group {
             Group::ListTransactions => transaction(round, &[("append", value), ("r", Value::Nil)]),
             Group::RegisterTransactions => transaction(round, &[("w", value), ("r", Value::Nil)]),
             Group::Lock => other("acquire", key("lock", round), value),
+            Group::Watch => other("change", key("watched", round), value),
             Group::Echo => other("echo", key("echo", round), Value::Text("hello".into())),
             Group::Ids => other("generate", key("ids", round), Value::Nil),
         }
@@ -109,6 +111,7 @@ impl Group {
             Group::Queue => queue(round, first).await,
             Group::Log => log(round, first).await,
             Group::ListTransactions | Group::RegisterTransactions => transactions(round, first, self).await,
+            Group::Watch => watch(round, first).await,
             Group::Lock => lock(round, first).await,
             Group::Echo => {
                 let aim = Aim::new("an echo must answer its value", VALUE);
@@ -250,6 +253,27 @@ async fn log(round: &mut Round<'_>, send: Op) {
     round.update(other("poll-keys", key.clone(), at.clone())).await;
     round.update(other("commit-offsets", key.clone(), at)).await;
     round.update(other("list-offsets", key, Value::List(vec![name]))).await;
+}
+
+async fn watch(round: &mut Round<'_>, change: Op) {
+    let (key, value_of_change) = (change.key().clone(), number(round.number, 0));
+    let Some(Reply::Value(first)) = round.update(change).await else { return };
+    let mut events = vec![Value::List(vec![first.clone(), value_of_change])];
+    let erased = round.update(other("erase", key.clone(), Value::Nil)).await;
+    if let Some(Reply::Value(revision @ Value::Int(_))) = &erased {
+        events.push(Value::List(vec![revision.clone(), Value::Nil]));
+    }
+    // An erase without an answer may have made an event too.
+    let known = if erased.is_some() { usize::MAX } else { 1 };
+    let fits = value(|seen| part_of(&items(seen)[..items(seen).len().min(known)], &events, events.len()));
+    let cure = "check that `change` and `erase` answer the revision of their event, and `events`, `revision` and `value` of `watch`";
+    round
+        .expect(
+            Aim::new("a watch must return the events from its revision on", cure),
+            other("watch", key, first),
+            fits,
+        )
+        .await;
 }
 
 fn transaction(round: i64, steps: &[(&str, Value)]) -> Op {

@@ -25,6 +25,8 @@ pub(super) const ANSWER_LIMIT: Duration = Duration::from_millis(500);
 const CALL_LIMIT: Duration = Duration::from_secs(2);
 /// How long an update may take until some node shows it, beyond `converges`.
 const LAG: Duration = Duration::from_secs(5);
+/// The first rounds have the numbers of the nodes, and the further ones begin here.
+const SECOND_CHANCE: i64 = 35;
 /// How many more rounds of calls there may be, while nodes only point to others.
 const ROUNDS_MAX: i64 = 60;
 /// How long updates may fail before the user is told why.
@@ -46,8 +48,13 @@ impl Trial {
         let facts = system.facts();
         let exercise = facts.exercise;
         let op_timeout = exercise.map_or(CALL_LIMIT, |exercise| exercise.op_timeout().max(CALL_LIMIT));
-        let all: Vec<_> =
-            cluster.members().iter().map(|(node, _)| (*node, cluster.connect(*node, op_timeout))).collect();
+        let op_timeout = op_timeout.max(Duration::from_nanos(facts.limits.timeout_ns.unwrap_or(0)));
+        let all: Vec<_> = cluster
+            .members()
+            .iter()
+            .filter(|(node, _)| facts.serves(*node))
+            .map(|(node, _)| (*node, cluster.connect(*node, op_timeout)))
+            .collect();
         let alone = |(node, usual): &(NodeId, Arc<dyn Client>)| {
             let direct = Direct { op_timeout, read_mode: Default::default(), write_mode: Default::default() };
             let alone = (facts.speaker == Speaker::Requests).then(|| cluster.connect_to(*node, direct));
@@ -65,7 +72,12 @@ impl Trial {
         Self { system, cluster, facts, clients, at_nodes, groups }
     }
 
+    /// The nodes that clients call.
     pub(super) fn nodes(&self) -> impl Iterator<Item = NodeId> {
+        self.hosts().filter(|node| self.facts.serves(*node))
+    }
+
+    pub(super) fn hosts(&self) -> impl Iterator<Item = NodeId> {
         self.cluster.members().iter().map(|(node, _)| *node)
     }
 
@@ -175,12 +187,14 @@ impl Trial {
             self.round(first.0.0.into(), first, &mut evidence, &show).await;
         }
         if is_open(&evidence) && self.first_update(&nodes, 4000, ELECTION_LIMIT).await.is_ok() {
-            for (number, first) in (10..10 + ROUNDS_MAX).zip(self.at_nodes.iter().cycle()) {
+            for (number, first) in
+                (SECOND_CHANCE..SECOND_CHANCE + ROUNDS_MAX).zip(self.at_nodes.iter().cycle())
+            {
                 // With shards, it is luck whether a key belongs to the node that is asked.
                 let is_unlucky =
                     |one: &Evidence| !one.was_right && one.errors.most_frequent().is_some_and(is_redirect);
                 if !is_open(&evidence)
-                    || (number >= 10 + nodes.len() as i64 && !evidence.iter().any(is_unlucky))
+                    || (number >= SECOND_CHANCE + nodes.len() as i64 && !evidence.iter().any(is_unlucky))
                 {
                     break;
                 }

@@ -1,5 +1,6 @@
 //! The registry: one file and one line for each kind of fault.
 
+mod action;
 mod add_member;
 mod campaign;
 mod cascade;
@@ -80,6 +81,7 @@ pub fn registry() -> &'static [FaultKind] {
         change_members::KIND,
         reconfigure::KIND,
         upgrade::KIND,
+        action::KIND,
     ]
 }
 

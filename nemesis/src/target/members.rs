@@ -10,7 +10,7 @@ use cluster::ids::list;
 use cluster::order::{MemberChange, MemberRole, Order};
 use cluster::start::{StartAs, StartOutcome};
 use cluster::system::{BoxFuture, NodeId};
-use cluster::view::Membership;
+use cluster::view::{Membership, View};
 use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, sleep};
 
@@ -27,7 +27,7 @@ const START_LIMIT: Duration = Duration::from_secs(5);
 /// Between two rounds of asking.
 const INTERVAL: Duration = Duration::from_millis(50);
 /// How long a node may take over an answer about itself.
-const LOOK_LIMIT: Duration = Duration::from_millis(250);
+pub(super) const LOOK_LIMIT: Duration = Duration::from_millis(250);
 
 /// A member that is removed for a while.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -202,12 +202,18 @@ async fn change_until(
 /// The leader and its members, once they are committed. If several nodes claim to lead, the one with the highest term is
 /// chosen. The others were deposed and do not know of later changes. A member on a spare host may lead like any other.
 async fn leader(control: &dyn ClusterControl) -> Option<(NodeId, Membership)> {
-    let runs = |host: &NodeId| control.process(*host) == ProcessState::Running;
-    let nodes: Vec<NodeId> = control.nodes().into_iter().chain(control.spares()).filter(runs).collect();
+    let hosts = [control.nodes(), control.spares()].concat();
+    let (node, view) = leader_among(&hosts, control).await?;
+    let config = view.config.filter(|config| config.committed && config.outgoing.is_empty())?;
+    Some((node, config))
+}
+
+/// The one of these hosts that leads now, with its view.
+pub(super) async fn leader_among(hosts: &[NodeId], control: &dyn ClusterControl) -> Option<(NodeId, View)> {
+    let nodes: Vec<NodeId> =
+        hosts.iter().copied().filter(|host| control.process(*host) == ProcessState::Running).collect();
     let views = together(nodes.iter().map(|node| control.look(*node, LOOK_LIMIT)).collect()).await;
     let seen = || nodes.iter().zip(&views).filter_map(|(node, view)| Some((*node, view.as_ref()?)));
     let leader = cluster::view::leader(seen())?;
-    let (node, view) = seen().find(|(node, _)| *node == leader)?;
-    let config = view.config.clone().filter(|config| config.committed && config.outgoing.is_empty())?;
-    Some((node, config))
+    seen().find(|(node, _)| *node == leader).map(|(node, view)| (node, view.clone()))
 }

@@ -3,6 +3,7 @@
 //! There is one variant for each family of faults: many faults take nodes down, and all of them are undone alike. This file only
 //! dispatches. The file of a family describes, installs, proves and undoes its faults.
 
+pub mod acted;
 pub mod armed;
 mod clocks;
 pub mod damage;
@@ -15,6 +16,7 @@ mod links;
 pub mod members;
 mod orders;
 mod processes;
+pub mod rejoined;
 pub mod restarts;
 pub mod twins;
 
@@ -24,6 +26,7 @@ use ref_cast::RefCast;
 use serde::{Deserialize, Serialize};
 
 pub use crate::outcome::{Effect, NotUndone, Undone};
+use acted::Acted;
 use armed::Armed;
 pub use clocks::Moved;
 use damage::Damaged;
@@ -38,6 +41,7 @@ pub(crate) use links::Links;
 use members::{Added, Removed};
 pub use orders::Ordered;
 use processes::{Down, Paused};
+use rejoined::Rejoined;
 use restarts::{Reconfigured, Rolled};
 use twins::Twinned;
 
@@ -79,6 +83,10 @@ pub enum Target {
     Twinned(Twinned),
     /// Nodes that are killed and whose stored data is then damaged.
     Damaged(Damaged),
+    /// Nodes that an action of the store file is about.
+    Acted(Acted),
+    /// A member that leaves or joins by the actions of the store file.
+    Rejoined(Rejoined),
 }
 
 impl Target {
@@ -101,7 +109,23 @@ impl Target {
             Target::Armed(family) => family,
             Target::Twinned(family) => family,
             Target::Damaged(family) => family,
+            Target::Acted(family) => family,
+            Target::Rejoined(family) => family,
         }
+    }
+
+    /// The spare host that is a member while the fault lasts.
+    pub fn newcomer(&self) -> Option<NodeId> {
+        match self {
+            Target::Added(added) => Some(added.node),
+            Target::Rejoined(rejoined) => rejoined.newcomer.map(|_| rejoined.node),
+            _ => None,
+        }
+    }
+
+    /// Whether only a working cluster can undo the fault.
+    pub(crate) fn needs_cluster(&self) -> bool {
+        matches!(self, Target::Acted(_) | Target::Rejoined(_))
     }
 
     /// The rule that this puts on a link.

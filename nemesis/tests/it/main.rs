@@ -1,5 +1,6 @@
 //! The faults on a model of a cluster: no processes, no network, every state deterministic.
 
+mod aim;
 mod clocks;
 mod crash;
 mod examples;

@@ -44,7 +44,7 @@ pub(super) struct Args {
     #[arg(long)]
     seed: Option<u64>,
     /// The number of nodes in every episode
-    #[arg(long, value_parser = clap::value_parser!(u16).range(1..=9))]
+    #[arg(long, value_parser = clap::value_parser!(u16).range(1..=suite::NODES_MAX as i64))]
     nodes: Option<u16>,
     /// Speed up the clocks by this factor, such as 10x. By default, stores with slow timers get up to 5x
     #[arg(long, value_parser = suite::speed)]

@@ -20,6 +20,14 @@ start: ./server --id {name} --listen {address} --peers {members} --data {data}
 ready:  { get: /status }
 leader: { get: /status, has: '"role":"leader"' }
 
+# Optional: with these, faults strike during elections and snapshots, and more checks judge your nodes.
+# `try` proposes the line for `logs` if it knows your Raft library. `raftcheck list store-keys` has all keys.
+# logs: etcd-raft
+# status: { get: /status, term: /term, commit: /commit_index }
+# actions:
+#   transfer-leader: { post: "/transfer?to={target}" }
+#   take-snapshot:   { post: /snapshot }
+
 client:
   port: 8000                                                                                                # <-
   # Headers for all requests, such as a token.

@@ -53,7 +53,7 @@ pub(super) struct Args {
     #[arg(long, value_name = "KIND", requires = "store", value_parser = workload_names())]
     workload: Option<String>,
     /// The number of nodes for the suites. A cell with its own number keeps it
-    #[arg(long, value_parser = clap::value_parser!(u16).range(1..=9))]
+    #[arg(long, value_parser = clap::value_parser!(u16).range(1..=suite::NODES_MAX as i64))]
     nodes: Option<u16>,
     /// Replace a protocol rule of the suites, or a setting of the store file
     #[arg(long, value_name = "RULE=VALUE")]

@@ -31,17 +31,30 @@ pub(super) fn arguments(op: &Op) -> impl Iterator<Item = (&'static str, Json)> {
 
 /// Whether the answer to this call has a value.
 pub(super) fn has_value(op: &Op) -> bool {
-    op.is_read() || matches!(op.name(), "dequeue" | "send" | "poll" | "txn" | "acquire" | "echo" | "generate")
+    op.is_read()
+        || matches!(
+            op.name(),
+            "dequeue"
+                | "send"
+                | "poll"
+                | "txn"
+                | "acquire"
+                | "echo"
+                | "generate"
+                | "change"
+                | "erase"
+                | "watch"
+        )
 }
 
 /// Whether "there is nothing" is a good answer to this call.
 pub(super) fn may_find_nothing(op: &Op) -> bool {
-    op.is_read() || matches!(op.name(), "dequeue" | "poll" | "delete")
+    op.is_read() || matches!(op.name(), "dequeue" | "poll" | "delete" | "erase" | "watch")
 }
 
 /// The reply of a call that took effect and answered this value. `Err` says which shape was expected.
 pub(super) fn reply(op: &Op, value: Value) -> Result<Reply, String> {
-    let wants_list = matches!(op.name(), "members" | "poll" | "txn");
+    let wants_list = matches!(op.name(), "members" | "poll" | "txn" | "watch");
     let value = match value {
         _ if !has_value(op) => return Ok(Reply::Done),
         Value::Nil if wants_list => Value::List(Vec::new()),
@@ -54,7 +67,11 @@ pub(super) fn reply(op: &Op, value: Value) -> Result<Reply, String> {
     let is_pair = |pair: &Value| matches!(items(pair), Some([Value::Int(_), _]));
     let (fits, shape) = match op.name() {
         "members" => (items(&value).is_some(), "a list"),
-        "send" | "acquire" => (matches!(value, Value::Int(_)), "a whole number"),
+        "erase" => (matches!(value, Value::Int(_) | Value::Nil), "a whole number"),
+        "watch" => {
+            (items(&value).is_some_and(|pairs| pairs.iter().all(is_pair)), "a list of [revision, value]")
+        }
+        "send" | "acquire" | "change" => (matches!(value, Value::Int(_)), "a whole number"),
         "poll" => {
             (items(&value).is_some_and(|pairs| pairs.iter().all(is_pair)), "a list of [offset, message]")
         }

@@ -3,6 +3,8 @@
 //! Invariant: a call goes on to the next node only after an answer, or a lack of one, that proves that nothing was done. If a call
 //! has several requests, it has no effect until it comes to the one that decides ([`steps`]).
 
+mod pages;
+
 use std::cmp::Ordering;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
@@ -16,8 +18,10 @@ use vocabulary::{Op, Outcome, ProcessId, Reply, Value};
 use super::answers::{self, text_of, value_of};
 use super::fill::{Escaping, PlaceholderValues, fill};
 use super::outcome::Meaning;
+use super::tls::Tls;
+use super::watch::{Watch, Watches};
 use super::wire::{Body, Caveat, Session, StoreAnswer, Wire};
-use super::{CallStep, CallTemplate, Description, steps};
+use super::{CallStep, CallTemplate, Description, RequestTemplate, Transport, steps};
 use crate::client::{Client, Completion, unclear};
 use crate::drivers::http::HttpError;
 use crate::drivers::route::Route;
@@ -34,6 +38,7 @@ pub(super) struct TemplateClient {
     route: Route,
     addresses: Vec<(NodeId, IpAddr)>,
     op_timeout: Duration,
+    watches: Watches,
 }
 
 /// How a call ended at one node.
@@ -41,6 +46,12 @@ enum Ending {
     Reply(Reply),
     /// It changed nothing, and never will. Another node may do it.
     NoEffect(String),
+    /// It changed nothing, and the answer names the node for it. With `ASK`, that node must be told `ASKING` first.
+    Redirect {
+        to: NodeId,
+        is_ask: bool,
+        why: String,
+    },
     /// It changed nothing, and no other node would.
     Refused(String),
     /// It may have changed something.
@@ -49,15 +60,23 @@ enum Ending {
 
 impl TemplateClient {
     pub(super) fn new(
-        description: Arc<Description>,
+        (description, tls): (Arc<Description>, Arc<Tls>),
         settings: PlaceholderValues,
         members: &[(NodeId, IpAddr)],
         home: NodeId,
         op_timeout: Duration,
     ) -> Self {
         let route = Route::new(members, home, description.client.port);
-        let wire = Wire::for_client(op_timeout);
-        Self { description, settings, wire, route, addresses: members.to_vec(), op_timeout }
+        let wire = Wire::for_client(op_timeout, tls);
+        Self {
+            description,
+            settings,
+            wire,
+            route,
+            addresses: members.to_vec(),
+            op_timeout,
+            watches: Watches::default(),
+        }
     }
 
     async fn perform(&self, op: &Op) -> Completion {
@@ -68,33 +87,111 @@ impl TemplateClient {
             let why = format!("{} has no `{}`", self.description.name, op.name());
             return Completion { outcome: Outcome::Failed(why), node: None };
         };
+        let open = self.open_watch(op);
+        if let (Some(watch), [step]) = (open, &call.steps[..]) {
+            let node = Some(watch.node);
+            let outcome =
+                self.watch(watch, step, op, deadline).await.map_or_else(Outcome::Failed, Outcome::Ok);
+            return Completion { outcome, node };
+        }
+        let mut is_asked = false;
         loop {
             let node = Some(call_route.node());
-            let outcome = match self.at(call_route.node(), call, op, deadline).await {
-                Ending::Reply(reply) => {
-                    call_route.succeeded();
-                    return Completion { outcome: Outcome::Ok(reply), node };
-                }
-                Ending::NoEffect(_) if call_route.go_on() => continue,
-                Ending::NoEffect(why) | Ending::Refused(why) => Outcome::Failed(why),
-                Ending::Unclear(why) => unclear(op, why),
-            };
+            let outcome =
+                match self.at((call_route.node(), std::mem::take(&mut is_asked)), call, op, deadline).await {
+                    Ending::Redirect { to, is_ask, .. } if call_route.follow(to) => {
+                        is_asked = is_ask;
+                        continue;
+                    }
+                    Ending::Reply(reply) => {
+                        call_route.succeeded();
+                        return Completion { outcome: Outcome::Ok(reply), node };
+                    }
+                    Ending::NoEffect(_) | Ending::Redirect { .. } if call_route.go_on() => continue,
+                    Ending::NoEffect(why) | Ending::Refused(why) | Ending::Redirect { why, .. } => {
+                        Outcome::Failed(why)
+                    }
+                    Ending::Unclear(why) => unclear(op, why),
+                };
             call_route.failed();
             return Completion { outcome, node };
         }
     }
 
-    /// Carries a call out at one node.
-    async fn at(&self, node: NodeId, call: &CallTemplate, op: &Op, deadline: Instant) -> Ending {
-        let address = self.addresses.iter().find(|(id, _)| *id == node).map(|(_, address)| *address);
-        let Some(address) = address else { return Ending::NoEffect(format!("{node} has no address")) };
-        let node = SocketAddr::new(address, self.description.client.port);
-        let mut values = self.settings.clone();
-        values.extend(answers::arguments(op).map(|(name, value)| (name.to_owned(), text_of(&value))));
+    fn placeholders(&self, op: &Op) -> PlaceholderValues {
+        let arguments = answers::arguments(op).map(|(name, value)| (name.to_owned(), text_of(&value)));
+        self.settings.clone().into_iter().chain(arguments).collect()
+    }
+
+    /// The stream that this call can go on with.
+    fn open_watch(&self, op: &Op) -> Option<Watch> {
+        self.watches.take(&op.key().0, watched_revision(op)?)
+    }
+
+    /// Reads the next events of a stream, and keeps it for the next call.
+    async fn watch(
+        &self,
+        mut watch: Watch,
+        step: &CallStep,
+        op: &Op,
+        deadline: Instant,
+    ) -> Result<Reply, String> {
+        let events = watch.events(step, &self.placeholders(op), deadline).await?;
+        self.watches.keep(&op.key().0, watch);
+        Ok(Reply::Value(Value::List(events)))
+    }
+
+    /// The ending of a call whose answer is a redirect that the file wants followed, to a node of the cluster.
+    fn redirect(&self, answer: &StoreAnswer) -> Option<Ending> {
+        self.description.client.follow.contains(&answer.code).then_some(())?;
+        // `http://10.77.0.2:8000/kv/x`, or `MOVED 3999 10.77.0.2:6379`.
+        let place = answer.location.as_deref().or_else(|| answer.text.split_whitespace().last())?;
+        let host = place.split_once("//").map_or(place, |(_, rest)| rest).split([':', '/']).next()?;
+        let (to, _) = self
+            .addresses
+            .iter()
+            .find(|(node, address)| address.to_string() == host || node.to_string() == host)?;
+        Some(Ending::Redirect { to: *to, is_ask: answer.code == "ASK", why: said(answer) })
+    }
+
+    /// Carries a call out at one node, to which an `ASK` may have sent it.
+    async fn at(
+        &self,
+        (id, is_asked): (NodeId, bool),
+        call: &CallTemplate,
+        op: &Op,
+        deadline: Instant,
+    ) -> Ending {
+        let address = self.addresses.iter().find(|(node, _)| *node == id).map(|(_, address)| *address);
+        let Some(address) = address else { return Ending::NoEffect(format!("{id} has no address")) };
+        let (node, mut values) =
+            (SocketAddr::new(address, self.description.of(id).client.port), self.placeholders(op));
+        if let (Some(revision), [step]) = (watched_revision(op), &call.steps[..]) {
+            fill_own(step, &mut values);
+            return match Watch::open(&self.wire, (id, node), (step, &values), revision, deadline).await {
+                Ok(watch) => {
+                    self.watch(watch, step, op, deadline).await.map_or_else(Ending::Refused, Ending::Reply)
+                }
+                Err(why) => Ending::NoEffect(why),
+            };
+        }
         let (mut session, mut done) = (Session::default(), None);
         let deciding = steps::deciding(&call.steps);
         for (at, step) in call.steps.iter().enumerate() {
             let turn = Turn { node, step, op, order: at.cmp(&deciding), deadline };
+            fill_own(step, &mut values);
+            // It holds for one command, or for one transaction.
+            if is_asked && at <= deciding && !steps::is_in_transaction(&call.steps, at) {
+                let asking = RequestTemplate {
+                    how: Transport::Resp(vec!["ASKING".to_owned()]),
+                    ..step.request.clone()
+                };
+                if let Err(HttpError::NotSent(why) | HttpError::Unclear(why)) =
+                    self.wire.ask_in(&mut session, node, &asking, &values, deadline).await
+                {
+                    return Ending::NoEffect(why);
+                }
+            }
             let answer = self.ask(&mut session, &turn, &values).await;
             // Before the last request, a transaction may be open on the connection. Such a connection is not used again.
             if at + 1 == call.steps.len() {
@@ -106,12 +203,21 @@ impl TemplateClient {
                 | (Err(HttpError::Unclear(why)), Ordering::Less) => return Ending::NoEffect(why),
                 (Err(HttpError::NotSent(why) | HttpError::Unclear(why)), _) => return Ending::Unclear(why),
             };
+            if let Some(redirect) = self.redirect(&answer).filter(|_| turn.order != Ordering::Greater) {
+                return redirect;
+            }
             match turn.order {
                 Ordering::Less => match before_the_change(step, &answer, &mut values) {
                     Some(ending) => return ending,
                     None => continue,
                 },
                 Ordering::Equal => match meant(step, &answer, op, &values) {
+                    Ending::Reply(_) if step.page.is_some() => {
+                        match self.pages(&turn, &answer, values.clone()).await {
+                            Ok(reply) => done = Some(reply),
+                            Err(why) => return Ending::NoEffect(why),
+                        }
+                    }
                     Ending::Reply(reply) => done = Some(reply),
                     other => return other,
                 },
@@ -190,6 +296,24 @@ impl Client for TemplateClient {
     }
 }
 
+/// The revision that a `watch` asks for.
+fn watched_revision(op: &Op) -> Option<i64> {
+    match op {
+        Op::Other { argument: Value::Int(revision), .. } if op.name() == "watch" => Some(*revision),
+        _ => None,
+    }
+}
+
+/// Adds the placeholders that a request makes for itself.
+pub(super) fn fill_own(step: &CallStep, values: &mut PlaceholderValues) {
+    for (name, text) in &step.with {
+        values.insert(name.clone(), fill(text, values, Escaping::Plain));
+    }
+    if let Some(paging) = &step.page {
+        values.insert("page".to_owned(), fill(&paging.first, values, Escaping::Plain));
+    }
+}
+
 /// How the answer to an early request ends the call; `None` if it goes on.
 fn before_the_change(
     step: &CallStep,
@@ -219,7 +343,11 @@ fn lets_go_on(step: &CallStep, answer: &StoreAnswer, values: &PlaceholderValues)
 }
 
 /// Takes from an answer what later requests need. `Err` says what it lacks.
-fn take(step: &CallStep, answer: &StoreAnswer, values: &mut PlaceholderValues) -> Result<(), String> {
+pub(super) fn take(
+    step: &CallStep,
+    answer: &StoreAnswer,
+    values: &mut PlaceholderValues,
+) -> Result<(), String> {
     for (name, pointer) in &step.take {
         let Some(part) = answer.part(&fill(pointer, values, Escaping::Pointer)) else {
             return Err(format!("{ANSWER_HAS_NO} {pointer}: {}", short(&answer.text)));
@@ -230,7 +358,7 @@ fn take(step: &CallStep, answer: &StoreAnswer, values: &mut PlaceholderValues) -
 }
 
 /// Whether the answer has the value that `equals` asks for.
-fn is_as_wanted(step: &CallStep, answer: &StoreAnswer, values: &PlaceholderValues) -> bool {
+pub(super) fn is_as_wanted(step: &CallStep, answer: &StoreAnswer, values: &PlaceholderValues) -> bool {
     step.equals.as_ref().is_none_or(|wanted| {
         let wanted = fill(wanted, values, Escaping::Plain);
         let number = wanted.parse().ok().map(|number| value_of(&Json::Number(number)));
@@ -285,12 +413,11 @@ fn meant(step: &CallStep, answer: &StoreAnswer, op: &Op, values: &PlaceholderVal
 }
 
 /// The value in an answer; `None` if it has no such part.
-fn found(step: &CallStep, answer: &StoreAnswer, values: &PlaceholderValues) -> Option<Value> {
+pub(super) fn found(step: &CallStep, answer: &StoreAnswer, values: &PlaceholderValues) -> Option<Value> {
     let pointer = fill(&step.value, values, Escaping::Pointer);
     if step.base64 {
         let part = if pointer.is_empty() { answer.text.trim().into() } else { answer.part(&pointer)? };
-        let Some(text) = part.as_str() else { return part.is_null().then_some(Value::Nil) };
-        return Some(values::value(&String::from_utf8(BASE64_STANDARD.decode(text).ok()?).ok()?));
+        return decoded(&part);
     }
     // Many servers end what they say with a line break.
     let text = answer.text.trim_end_matches(['\r', '\n']);
@@ -304,12 +431,21 @@ fn found(step: &CallStep, answer: &StoreAnswer, values: &PlaceholderValues) -> O
     }
 }
 
+/// A value in base64, or a list of such values.
+fn decoded(json: &Json) -> Option<Value> {
+    match json {
+        Json::Null => Some(Value::Nil),
+        Json::Array(items) => items.iter().map(decoded).collect::<Option<_>>().map(Value::List),
+        other => Some(values::value(&String::from_utf8(BASE64_STANDARD.decode(other.as_str()?).ok()?).ok()?)),
+    }
+}
+
 fn has_an_object(json: &Json) -> bool {
     json.is_object() || json.as_array().is_some_and(|items| items.iter().any(has_an_object))
 }
 
 /// The store's own words, and what its protocol says about them.
-fn said(answer: &StoreAnswer) -> String {
+pub(super) fn said(answer: &StoreAnswer) -> String {
     let (code, text) = (answer.code.as_str(), short(&answer.text));
     let words = match code {
         _ if text.starts_with(code) => text,

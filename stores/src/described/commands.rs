@@ -62,10 +62,13 @@ pub(super) fn on_host(
 
 /// Looks for the programs of a store. Its version is unknown until the command for that has run.
 pub(super) fn installed(store: &Description, settings: &PlaceholderValues) -> Result<String, Unavailable> {
-    let programs = [&store.first_start, &store.start, &store.client.program]
-        .map(|words| resolve(&store.folder, fill_all(words, settings)).into_iter().next());
-    let wrapper = store.ordinary_user.then(|| AS_ORDINARY_USER[0].to_owned());
-    match programs.into_iter().flatten().chain(wrapper).find(|program| find(program).is_none()) {
+    // The programs of an image are looked for in it, when a node starts.
+    let on_host = || store.parts().filter(|part| part.image.is_none());
+    let programs = on_host().flat_map(Description::commands).chain([&store.client.program]);
+    let programs =
+        programs.filter_map(|words| resolve(&store.folder, fill_all(words, settings)).into_iter().next());
+    let wrapper = on_host().any(|part| part.ordinary_user).then(|| AS_ORDINARY_USER[0].to_owned());
+    match programs.chain(wrapper).find(|program| find(program).is_none()) {
         Some(program) => Err(Unavailable { what: format!("{program} is not on this host"), fix: fix(store) }),
         None => Ok("version unknown".to_owned()),
     }
@@ -88,7 +91,7 @@ pub(super) fn misses_folder(store: &Description, said: &str) -> Option<String> {
     let complaints: Vec<&str> =
         said.lines().filter(|line| SIGNS.iter().any(|sign| line.to_lowercase().contains(sign))).collect();
     let command: Vec<&str> =
-        store.first_start.iter().chain(&store.start).flat_map(|word| names_in(word)).collect();
+        store.parts().flat_map(Description::commands).flatten().flat_map(|word| names_in(word)).collect();
     // `server.go:33` is the place of the complaint, not its subject.
     let is_place = |line: &str, name| {
         line.split(&format!("{name}:")).skip(1).any(|rest| rest.starts_with(char::is_numeric))

@@ -8,7 +8,7 @@ use std::net::SocketAddr;
 use reqwest::Method;
 use reqwest::header::{
     ACCEPT_ENCODING, CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, HeaderMap, HeaderName, HeaderValue,
-    TRANSFER_ENCODING,
+    LOCATION, TRANSFER_ENCODING,
 };
 use serde::de::IgnoredAny;
 
@@ -75,8 +75,9 @@ pub(super) fn answer(response: &HttpResponse) -> StoreAnswer {
         207 => Some(Caveat::Unproven("each part of the request has a status of its own")),
         _ => None,
     };
+    let location = response.headers.get(LOCATION).and_then(|value| value.to_str().ok()).map(str::to_owned);
     let good = (200..300).contains(&response.status);
-    StoreAnswer { code: response.status.to_string(), good, text, json: None, body, caveat }
+    StoreAnswer { code: response.status.to_string(), good, text, json: None, body, caveat, location }
 }
 
 fn body(response: &HttpResponse, text: &str) -> Body {

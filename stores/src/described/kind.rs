@@ -7,7 +7,6 @@ use crate::intern;
 use crate::registry::{SystemKind, SystemOptions};
 use crate::rules::{RuleBook, RuleEntry};
 use crate::system::System;
-use crate::view::ViewField;
 
 /// The only preset: the first value of each setting.
 const DEFAULT: &str = "default";
@@ -17,16 +16,16 @@ pub fn kind(description: &'static Description) -> SystemKind {
     let recovery =
         (description.recovery_ns > 0).then(|| intern::text(&format!("{}ns", description.recovery_ns)));
     let build = move |options: &SystemOptions| build(description.clone(), options);
-    let tells: &[ViewField] = match &description.leader {
-        None => &[],
-        Some(probe) if probe.term.is_empty() => &[ViewField::Role, ViewField::Leader],
-        Some(_) => &[ViewField::Role, ViewField::Leader, ViewField::Term],
-    };
+    let tells = description.tells().leak();
     SystemKind {
         name: intern::text(&description.name),
         summary: intern::text(&description.about),
         settings: &[],
-        example: intern::text(&format!("{{ use: {}, nodes: 3 }}", description.name)),
+        example: intern::text(&format!(
+            "{{ use: {}, nodes: {} }}",
+            description.name,
+            description.sizes.first().unwrap_or(&3)
+        )),
         recovery,
         rules: (!description.settings.is_empty()).then(|| &*Box::leak(Box::new(rules(description)))),
         failpoints: &[],
@@ -44,7 +43,8 @@ pub(crate) fn build(description: Description, options: &SystemOptions) -> Result
 fn rules(description: &'static Description) -> RuleBook {
     let entry = |setting: &super::StoreSetting| {
         let values: Vec<&str> = setting.values.iter().map(String::as_str).collect();
-        RuleEntry::new(&setting.name, "", &values, values.first().copied().unwrap_or_default())
+        let default = values.first().copied().unwrap_or_default();
+        RuleEntry::new(&setting.name, "", if setting.is_open { &["any text"] } else { &values }, default)
     };
     let check = move |name: &str, value: &str| {
         Described::new(description.clone(), &[(name.to_owned(), value.to_owned())]).map(|_| ())

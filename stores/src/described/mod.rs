@@ -6,33 +6,52 @@
 //!
 //! Invariant: what an answer means is said by one table ([`outcome`]), and an answer that no row fits is unknown.
 
+mod actions;
 mod answers;
 mod calls;
 mod commands;
+mod deployment;
+mod exchange;
+mod facts;
 mod fill;
 mod http;
 mod kind;
+mod launch;
 pub mod maelstrom;
+mod members;
 mod node;
+mod operator;
 pub mod outcome;
 mod probe;
 mod program;
 mod resp;
+pub mod services;
 mod shell;
 pub mod steps;
+mod tls;
+mod watch;
 mod wire;
 
 use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
+use crate::facts::CallLimits;
 pub use crate::facts::Keeps;
+use crate::logs::LogRules;
+pub use deployment::{Image, NodeRole, Restart, Service};
 pub use fill::{Placeholder, placeholders};
 pub(crate) use kind::build;
 pub use kind::kind;
 pub use node::Described;
+pub use operator::{Action, KnownAction, MembershipQuestion, OF_ACTIONS, StatusField, StatusQuestion};
 use outcome::Meanings;
 pub use shell::{is_plain_path, is_script};
+pub use tls::TLS_FILES;
+
+/// The variable that tells the SDK of Antithesis where to write, and how those files begin in the directory of a node.
+const ASSERTIONS_VARIABLE: &str = "ANTITHESIS_SDK_LOCAL_OUTPUT";
+pub const ASSERTIONS_FILES: &str = "assertions-";
 
 /// A store, as its file describes it. Texts may hold placeholders such as `{address}`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -92,6 +111,23 @@ pub struct Description {
     pub crash_is_violation: bool,
     /// How long the store needs to replace a leader that is cut off, in nanoseconds; 0: the file does not say.
     pub failover_ns: u64,
+    /// The numbers of nodes that make sense. Empty: the file does not say.
+    pub sizes: Vec<u16>,
+    /// The kinds of nodes. If there are any, all that is said about a node stands in them.
+    pub roles: Vec<NodeRole>,
+    /// The command of a node that is no first member, or was added again.
+    pub join_start: Vec<String>,
+    /// The programs of a node that has several. It has no `start` then.
+    pub services: Vec<Service>,
+    pub image: Option<Image>,
+    pub logs: LogRules,
+    pub status: Vec<StatusQuestion>,
+    pub membership: Option<MembershipQuestion>,
+    pub actions: Vec<Action>,
+    /// The kinds of events that the nodes write to `{trace}`.
+    pub trace: Vec<String>,
+    /// Whether anything needs the certificates of the run.
+    pub has_certificates: bool,
 }
 
 impl Description {
@@ -108,6 +144,9 @@ pub struct StoreSetting {
     pub name: String,
     /// The values; at least one.
     pub values: Vec<String>,
+    /// Whether it takes any other value too.
+    #[serde(default)]
+    pub is_open: bool,
 }
 
 /// A list of members: `{members}` becomes `n1=10.77.0.1,n2=10.77.0.2`.
@@ -121,6 +160,9 @@ pub struct MemberList {
     pub each: String,
     /// The text between two nodes.
     pub between: String,
+    /// The role that the members have. Empty: that of the node itself. `all`: any.
+    #[serde(default)]
+    pub role: String,
 }
 
 /// Which members are in a list.
@@ -154,7 +196,7 @@ pub enum WriteTime {
 }
 
 /// A question to one node.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Probe {
     pub request: RequestTemplate,
@@ -163,6 +205,9 @@ pub struct Probe {
     pub value: String,
     /// The text that means yes. Empty: any good answer is a yes.
     pub has: String,
+    /// A text that a yes does not have.
+    #[serde(default)]
+    pub lacks: Option<String>,
     /// Where the answer tells the term: a pointer into its JSON (`/term`), or the text before the number. Of two nodes that say
     /// that they lead, the one with the higher term counts.
     pub term: String,
@@ -175,6 +220,28 @@ pub struct RequestTemplate {
     pub how: Transport,
     /// The port; 0: that of the clients.
     pub port: u16,
+    /// Whether it travels over TLS. `None`: as the calls of clients do, if it goes to their port.
+    pub tls: Option<bool>,
+}
+
+impl RequestTemplate {
+    /// A request to the port of the clients.
+    pub fn of(how: Transport) -> Self {
+        Self { how, ..Self::default() }
+    }
+
+    /// Its texts that may have placeholders.
+    pub fn texts(&self) -> impl Iterator<Item = &String> {
+        match &self.how {
+            Transport::Http { path, body, headers, .. } => {
+                [path, body].into_iter().chain(headers.iter().map(|(_, value)| value)).collect()
+            }
+            Transport::Resp(words) | Transport::Run(words) => words.iter().collect(),
+            Transport::Line(text) | Transport::Call(text) => vec![text],
+            Transport::Client => Vec::new(),
+        }
+        .into_iter()
+    }
 }
 
 /// How a request travels.
@@ -197,6 +264,8 @@ pub enum Transport {
     Run(Vec<String>),
     /// The program that speaks for the clients is asked to `prepare`.
     Client,
+    /// That program is asked for this function of an action.
+    Call(String),
 }
 
 impl Default for Transport {
@@ -215,6 +284,13 @@ pub struct ClientDescription {
     pub program: Vec<String>,
     /// The functions of the store, with the requests of each.
     pub calls: Vec<CallTemplate>,
+    /// Variables for the program, and for the commands of probes and actions.
+    pub environment: Vec<(String, String)>,
+    /// The statuses and error words of the redirects that are followed.
+    pub follow: Vec<String>,
+    /// Whether the port speaks TLS.
+    pub tls: bool,
+    pub limits: CallLimits,
 }
 
 /// One function of the store.
@@ -245,10 +321,28 @@ pub struct CallStep {
     pub changes: bool,
     /// The smallest number that is a success. A smaller one is an unknown outcome.
     pub at_least: Option<String>,
+    /// Further placeholders, each made of others.
+    pub with: Vec<(String, String)>,
+    pub page: Option<Paging>,
+    /// Of `watch`: where a document has its events, and where an event has its revision. `value` points into an event too.
+    pub events: String,
+    pub revision: String,
+}
+
+/// How to ask for the next page of an answer.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+pub struct Paging {
+    /// The value of `{page}` in the first request.
+    pub first: String,
+    /// Where an answer has the next value. It is the last page if that is absent, empty, or the first value again.
+    pub next: String,
+    /// Where an answer says `true` unless it is the last page. Empty: `next` alone tells.
+    pub more: String,
 }
 
 /// The functions that a description can have, as histories name them. Each comes with the placeholders of its requests.
-pub const FUNCTIONS: [(&str, &[&str]); 18] = [
+pub const FUNCTIONS: [(&str, &[&str]); 21] = [
     ("read", &["key"]),
     ("write", &["key", "value"]),
     ("cas", &["key", "expected", "new"]),
@@ -267,4 +361,7 @@ pub const FUNCTIONS: [(&str, &[&str]); 18] = [
     ("fenced-write", &["key", "lock", "token", "value"]),
     ("echo", &["key", "value"]),
     ("generate", &["key"]),
+    ("change", &["key", "value"]),
+    ("erase", &["key"]),
+    ("watch", &["key", "revision"]),
 ];

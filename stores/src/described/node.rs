@@ -1,33 +1,33 @@
-//! The nodes of a described store: their files, their commands, and what they are asked.
+//! A described store as a [`System`]: the placeholders of its nodes, and its clients.
 //!
-//! Invariant: a node writes only below directories of its own, unless its program is told otherwise. It is started in one of
-//! them, and `TMPDIR` and `HOME` are two others. Nodes that share a directory by accident look like nodes that lose data.
+//! Invariant: a name that the file has chosen for a setting or a list wins over a later placeholder of raftcheck.
 
-use std::fs;
 use std::io;
 use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
 use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
 use std::time::{Duration, Instant};
 
 use super::calls::TemplateClient;
-use super::commands::{self, AS_ORDINARY_USER, resolve};
+use super::commands::{self, resolve};
 use super::fill::{Escaping, PlaceholderValues, fill, fill_all, unquotable};
 use super::maelstrom::Maelstrom;
 use super::probe::{Subject, Watcher};
-use super::program::ProgramClient;
-use super::shell::has_syntax;
-use super::{Description, MemberScope, WriteTime};
+use super::program::{Launch, ProgramClient};
+use super::tls::{self, Tls};
+use super::{Description, MemberList, MemberScope, launch};
+use crate::action::ActionCall;
 use crate::client::Client;
 use crate::edit::FileEdit;
 use crate::error::ControlError;
-use crate::facts::{LeaderQuestion, Speaker, StoreFacts};
+use crate::facts::StoreFacts;
 use crate::ids::{BoxFuture, NodeId};
 use crate::intern;
-use crate::search::SearchProfile;
+use crate::order::Order;
 use crate::system::{
-    Capabilities, Direct, HostCommand, NodeCommand, NodeSpec, Obstacle, Purpose, ReadMode, System,
-    Unavailable, View, WriteMode,
+    AfterRemoval, Capabilities, Direct, HostCommand, NodeCommand, NodeSpec, Obstacle, Purpose, ReadMode,
+    System, Unavailable, View, WriteMode,
 };
 
 /// How long one try to prepare a new cluster may take.
@@ -35,12 +35,15 @@ const PREPARE_LIMIT: Duration = Duration::from_secs(5);
 
 /// A store that a file describes.
 pub struct Described {
-    description: Arc<Description>,
+    pub(super) description: Arc<Description>,
     /// The settings that the suite has chosen, by name.
     settings: PlaceholderValues,
-    ops: &'static [&'static str],
-    watcher: Watcher,
-    maelstrom: Option<Arc<Maelstrom>>,
+    capabilities: Capabilities,
+    pub(super) watcher: Watcher,
+    pub(super) maelstrom: Option<Arc<Maelstrom>>,
+    pub(super) tls: Arc<Tls>,
+    /// How many nodes were started.
+    pub(super) starts: AtomicU64,
 }
 
 impl Described {
@@ -53,16 +56,17 @@ impl Described {
         for (name, value) in chosen {
             let choice = description.settings.iter().find(|choice| choice.name == *name);
             let choice = choice.ok_or_else(|| format!("{} has no setting `{name}`", description.name))?;
-            if !choice.values.contains(value) {
+            if !choice.is_open && !choice.values.contains(value) {
                 let values = choice.values.join(", ");
                 return Err(format!("`{name}` of {} is one of {values}, not `{value}`", description.name));
             }
             settings.insert(name.clone(), value.clone());
         }
-        let ops = intern::texts(description.client.calls.iter().map(|call| call.op.as_str()));
+        let (capabilities, tls) = (description.capabilities(), Arc::<Tls>::default());
         let maelstrom =
             description.maelstrom.map(|exercise| Arc::new(Maelstrom::new(exercise, description.first_node)));
-        Ok(Self { description: Arc::new(description), settings, ops, maelstrom, watcher: Watcher::new() })
+        let (description, watcher) = (Arc::new(description), Watcher::new(Arc::clone(&tls)));
+        Ok(Self { description, settings, capabilities, watcher, maelstrom, tls, starts: AtomicU64::new(0) })
     }
 
     /// The placeholders that are the same for all nodes.
@@ -72,53 +76,98 @@ impl Described {
         values
     }
 
-    fn node_placeholders(&self, node: &NodeSpec) -> PlaceholderValues {
-        let mut values = self.store_placeholders();
-        values.extend(self.member_placeholders(node.id, node.address));
-        values.insert("count".to_owned(), node.members.len().to_string());
+    pub(super) fn node_placeholders(&self, node: &NodeSpec) -> PlaceholderValues {
+        let mut values = self.member_placeholders(node.id, node.address);
+        values.insert("trace".to_owned(), node.trace_file.display().to_string());
+        if self.description.has_certificates {
+            values.extend(tls::placeholders(&launch::home_of(node).join("tls")));
+        }
+        values.extend(self.store_placeholders());
+        values.extend(node.start.rules.iter().cloned());
+        values.insert("count".to_owned(), self.first_members(node).count().to_string());
         values.insert("data".to_owned(), node.data_dir.display().to_string());
-        for list in &self.description.lists {
-            let count = if list.of == MemberScope::First { 1 } else { node.members.len() };
-            let members = node.members.iter().take(count);
-            let members = members.filter(|(id, _)| list.of != MemberScope::Others || *id != node.id);
-            let texts: Vec<String> = members
-                .map(|(id, address)| {
-                    fill(&list.each, &self.member_placeholders(*id, *address), Escaping::Plain)
-                })
-                .collect();
+        for list in &self.description.of(node.id).lists {
+            let text =
+                |(id, address)| fill(&list.each, &self.member_placeholders(id, address), Escaping::Plain);
+            let texts: Vec<String> = self.listed(list, node).into_iter().map(text).collect();
             values.insert(list.name.clone(), texts.join(&list.between));
         }
         values
     }
 
-    fn member_placeholders(&self, node: NodeId, address: IpAddr) -> PlaceholderValues {
-        let port = self.description.client.port.to_string();
-        [
+    /// The first members that have the role of this node.
+    pub(super) fn first_members<'n>(
+        &'n self,
+        node: &'n NodeSpec,
+    ) -> impl Iterator<Item = (NodeId, IpAddr)> + 'n {
+        let role = self.description.role_name(node.id);
+        node.members.iter().copied().filter(move |(id, _)| self.description.role_name(*id) == role)
+    }
+
+    /// The nodes of a list. A node that joins gets the present members of its role, and itself.
+    fn listed(&self, list: &MemberList, node: &NodeSpec) -> Vec<(NodeId, IpAddr)> {
+        let own = self.description.role_name(node.id);
+        let mut members: Vec<_> = match list.role.as_str() {
+            "" => self.first_members(node).collect(),
+            role => node
+                .members
+                .iter()
+                .copied()
+                .filter(|(id, _)| role == "all" || self.description.role_name(*id) == role)
+                .collect(),
+        };
+        if list.role.is_empty()
+            && self.joins(node)
+            && (self.capabilities.returns || self.watcher.roster().changed.contains_key(own))
+        {
+            let present =
+                self.watcher.roster().changed.get(own).map(|now| [&now.voters[..], &now.learners].concat());
+            let present = present.unwrap_or_else(|| members.iter().map(|(id, _)| *id).collect());
+            members =
+                node.hosts.iter().copied().filter(|(id, _)| present.contains(id) || *id == node.id).collect();
+            members.sort_by_key(|(id, _)| *id == node.id);
+        }
+        members.retain(|(id, _)| list.of != MemberScope::Others || *id != node.id);
+        members.truncate(if list.of == MemberScope::First { 1 } else { usize::MAX });
+        members
+    }
+
+    pub(super) fn member_placeholders(&self, node: NodeId, address: IpAddr) -> PlaceholderValues {
+        let own = [
             ("name", self.description.first_node.name(node)),
             ("number", node.0.to_string()),
             ("index", node.0.saturating_sub(1).to_string()),
             ("address", address.to_string()),
-            ("port", port),
-        ]
-        .map(|(name, value)| (name.to_owned(), value))
-        .into()
+            ("port", self.description.of(node).client.port.to_string()),
+            ("role", self.description.role_name(node).to_owned()),
+        ];
+        let id = self.watcher.roster().ids.get(&node).map(|id| ("id", id.clone()));
+        own.into_iter().chain(id).map(|(name, value)| (name.to_owned(), value)).collect()
     }
 
-    /// Whether a node has stored nothing yet, beside the files of the description.
-    fn is_new(&self, node: &NodeSpec) -> bool {
-        let described = |name: &Path| {
-            self.description
-                .files
-                .iter()
-                .any(|file| Path::new(&file.path).iter().next() == Some(name.as_os_str()))
-        };
-        let Ok(entries) = fs::read_dir(&node.data_dir) else { return true };
-        !entries.flatten().any(|entry| !described(Path::new(&entry.file_name())))
+    pub(super) fn subject<'a>(&'a self, node: &'a NodeSpec) -> Subject<'a> {
+        let store = self.description.of(node.id);
+        let (address, role) =
+            (SocketAddr::new(node.address, store.client.port), self.description.role_name(node.id));
+        let first_members = self.first_members(node).map(|(member, _)| member).collect();
+        Subject {
+            store,
+            node: node.id,
+            role,
+            address,
+            first_members,
+            hosts: &node.hosts,
+            names: self.node_placeholders(node),
+        }
     }
 
-    fn subject(&self, node: &NodeSpec) -> Subject<'_> {
-        let address = SocketAddr::new(node.address, self.description.client.port);
-        Subject { store: &self.description, node: node.id, address, names: self.node_placeholders(node) }
+    /// Those of these hosts that clients call.
+    fn serving(&self, hosts: &[(NodeId, IpAddr)]) -> Vec<(NodeId, IpAddr)> {
+        hosts
+            .iter()
+            .copied()
+            .filter(|(node, _)| self.description.role_of(*node).is_none_or(|role| !role.is_backstage))
+            .collect()
     }
 
     /// `build` and `version` run outside of the sandbox, so they get the folder by its real path.
@@ -135,34 +184,28 @@ impl Described {
         Ok(())
     }
 
-    /// The sandbox gives a path with special characters a second, plain one. Where it could not, no node starts: a script or a
-    /// configuration file would take the path for that of another file.
-    fn refuse_special_paths(&self, node: &NodeSpec) -> io::Result<()> {
-        let paths = [
-            (&node.data_dir, "choose another directory with --out"),
-            (&self.description.folder, "move the store file to another folder"),
-        ];
-        match paths.into_iter().find(|(path, _)| has_syntax(&path.to_string_lossy())) {
-            Some((path, cure)) => {
-                Err(io::Error::other(format!("a node could split the path {path:?}: {cure}")))
-            }
-            None => Ok(()),
-        }
-    }
-
     /// A client that speaks through the program of the description.
-    fn program_client(
+    pub(super) fn program_client(
         &self,
-        members: &[(NodeId, IpAddr)],
+        hosts: &[(NodeId, IpAddr)],
         home: NodeId,
         op_timeout: Duration,
     ) -> ProgramClient {
-        let command = resolve(
-            &self.description.folder,
-            fill_all(&self.description.client.program, &self.store_placeholders()),
-        );
-        let port = self.description.client.port;
-        ProgramClient::new(command, (port, &self.settings), members, home, op_timeout)
+        let client = &self.description.front().client;
+        let files: PlaceholderValues =
+            self.tls.of_clients().into_iter().flat_map(tls::placeholders).collect();
+        let values = files.clone().into_iter().chain(self.store_placeholders()).collect();
+        let launch = Launch {
+            command: resolve(&self.description.folder, fill_all(&client.program, &values)),
+            environment: client
+                .environment
+                .iter()
+                .map(|(name, text)| (name.clone(), fill(text, &values, Escaping::Plain)))
+                .collect(),
+            start_limit: client.limits.start_ns.map(Duration::from_nanos),
+        };
+        ProgramClient::new(launch, (client.port, &self.settings), &self.serving(hosts), home, op_timeout)
+            .with_certificates(&files)
     }
 }
 
@@ -172,48 +215,11 @@ impl System for Described {
     }
 
     fn capabilities(&self) -> Capabilities {
-        Capabilities {
-            ops: self.ops,
-            trace: false,
-            edits: false,
-            roles: self.description.leader.is_some(),
-            orders: &[],
-            write_modes: false,
-            starts: false,
-            returns: false,
-        }
+        self.capabilities
     }
 
     fn facts(&self) -> StoreFacts {
-        let store = &self.description;
-        let stated = |ns: u64| Some(ns).filter(|ns| *ns > 0);
-        StoreFacts {
-            speaker: match store.maelstrom {
-                Some(_) => Speaker::BuiltIn,
-                None if store.client.program.is_empty() => Speaker::Requests,
-                None => Speaker::Program,
-            },
-            stated_port: Some(store.client.port),
-            leader_question: store.leader.as_ref().map(|probe| LeaderQuestion {
-                is_command: matches!(probe.request.how, super::Transport::Run(_)),
-                term: probe.term.clone(),
-            }),
-            keeps: store.keeps,
-            may_be_slow: true,
-            has_stated_refusals: true,
-            needs_installing: true,
-            crash_is_violation: store.crash_is_violation,
-            converges_ns: store.converges_ns,
-            failover_ns: stated(store.failover_ns),
-            recovery: stated(store.recovery_ns).map(Duration::from_nanos),
-            isolation: store.isolation.clone(),
-            exercise: store.maelstrom,
-            node_names: store.first_node.note().filter(|_| store.maelstrom.is_some()),
-            has_registers: store.has("write") && store.has("read"),
-            // A store file may work with three nodes only.
-            search: SearchProfile { sizes: &[3], ..SearchProfile::default() },
-            ..self.capabilities().facts()
-        }
+        self.description.facts(&self.capabilities)
     }
 
     fn probe(&self) -> Result<String, Unavailable> {
@@ -221,62 +227,20 @@ impl System for Described {
     }
 
     fn lay_out(&self, node: &NodeSpec) -> io::Result<()> {
-        let own = node.data_dir.parent().unwrap_or(&node.data_dir);
-        self.refuse_special_paths(node)?;
-        if let Some(maelstrom) = &self.maelstrom {
-            maelstrom.start_services()?;
-        }
-        fs::create_dir_all(own.join("tmp"))?;
-        fs::create_dir_all(own.join("home"))?;
-        let values = self.node_placeholders(node);
-        for file in &self.description.files {
-            let path = node.data_dir.join(fill(&file.path, &values, Escaping::Plain));
-            if file.written == WriteTime::Once && path.exists() {
-                continue;
-            }
-            if let Some(folder) = path.parent() {
-                fs::create_dir_all(folder)?;
-            }
-            fs::write(&path, fill(&file.text, &values, Escaping::Plain))?;
-            // A power failure must not take these files away. The store has not written them, so it would not be to blame.
-            for part in path.ancestors().take_while(|part| part.starts_with(&node.data_dir)) {
-                fs::File::open(part)?.sync_all()?;
-            }
-        }
-        Ok(())
+        self.write_files(node)
     }
 
     fn command(&self, node: &NodeSpec) -> NodeCommand {
-        let description = &self.description;
-        let first = !description.first_start.is_empty() && self.is_new(node);
-        let words = if first { &description.first_start } else { &description.start };
-        let values = self.node_placeholders(node);
-        let mut words = resolve(&self.description.folder, fill_all(words, &values));
-        if let Some(maelstrom) = &self.maelstrom {
-            words.splice(..0, maelstrom.host_command(node));
-        }
-        if description.ordinary_user {
-            words.splice(..0, AS_ORDINARY_USER.map(str::to_owned));
-        }
-        let mut words = words.into_iter();
-        let program = words.next().unwrap_or_default().into();
-        let own = node.data_dir.parent().unwrap_or(&node.data_dir);
-        let mut env =
-            vec![("TMPDIR".into(), own.join("tmp").into()), ("HOME".into(), own.join("home").into())];
-        let given = description.environment.iter();
-        env.extend(given.map(|(name, value)| (name.into(), fill(value, &values, Escaping::Plain).into())));
-        NodeCommand { program, args: words.map(Into::into).collect(), env }
+        self.start_command(node)
     }
 
-    /// The store's own program comes after the wrappers, each of which ends with `--`.
-    fn with_program(&self, mut command: NodeCommand, program: &Path) -> NodeCommand {
-        let wrappers = usize::from(self.description.ordinary_user) + usize::from(self.maelstrom.is_some());
-        let last_end = (0..command.args.len()).filter(|at| command.args[*at] == "--").take(wrappers).last();
-        match last_end.and_then(|at| command.args.get_mut(at + 1)) {
-            Some(own) => *own = program.into(),
-            None => command.program = program.to_owned(),
-        }
-        command
+    fn with_program(&self, command: NodeCommand, program: &Path) -> NodeCommand {
+        launch::with_program(command, program)
+    }
+
+    /// Nobody knows what the process of a removed member does, so its end is no fault.
+    fn after_removal(&self) -> AfterRemoval {
+        AfterRemoval::Ends
     }
 
     fn edit(&self, _: &NodeSpec, _: &FileEdit) -> Option<NodeCommand> {
@@ -293,7 +257,8 @@ impl System for Described {
 
     fn prepare<'a>(&'a self, nodes: &'a [NodeSpec], deadline: Instant) -> BoxFuture<'a, Result<(), String>> {
         Box::pin(async move {
-            let Some(first) = nodes.first() else { return Ok(()) };
+            let is_called = |node: &&NodeSpec| !self.serving(&[(node.id, node.address)]).is_empty();
+            let Some(first) = nodes.iter().find(is_called) else { return Ok(()) };
             let members: Vec<(NodeId, IpAddr)> = nodes.iter().map(|node| (node.id, node.address)).collect();
             let program = self.program_client(&members, first.id, PREPARE_LIMIT);
             self.watcher.prepare(self.subject(first), program, deadline).await
@@ -310,14 +275,18 @@ impl System for Described {
         if !self.description.client.program.is_empty() {
             return Arc::new(self.program_client(members, home, op_timeout));
         }
-        let (description, settings) = (Arc::clone(&self.description), self.settings.clone());
-        Arc::new(TemplateClient::new(description, settings, members, home, op_timeout))
+        let (description, settings, tls) =
+            (Arc::clone(&self.description), self.settings.clone(), Arc::clone(&self.tls));
+        Arc::new(TemplateClient::new((description, tls), settings, &self.serving(members), home, op_timeout))
     }
 
     fn connect_to(&self, node: &NodeSpec, direct: Direct) -> Result<Arc<dyn Client>, ControlError> {
         if direct.read_mode != ReadMode::ByRules || direct.write_mode != WriteMode::Plain {
             let why = format!("a step cannot choose how {} reads or writes", self.description.name);
             return Err(ControlError::Unsupported(why));
+        }
+        if self.serving(&[(node.id, node.address)]).is_empty() {
+            return Err(ControlError::Unsupported(format!("clients do not call the role of {}", node.id)));
         }
         Ok(self.connect(&[(node.id, node.address)], node.id, direct.op_timeout))
     }
@@ -337,12 +306,33 @@ impl System for Described {
         })
     }
 
+    fn shard(&self, node: NodeId) -> Option<String> {
+        self.watcher.roster().shards.get(&node).cloned()
+    }
+
+    fn order<'a>(
+        &'a self,
+        node: &'a NodeSpec,
+        order: Order,
+        _: Duration,
+    ) -> BoxFuture<'a, Result<String, ControlError>> {
+        Box::pin(async move { self.obey(node, &order).await })
+    }
+
+    fn act<'a>(
+        &'a self,
+        node: &'a NodeSpec,
+        call: &'a ActionCall,
+    ) -> BoxFuture<'a, Result<String, ControlError>> {
+        Box::pin(self.act_at(node, call))
+    }
+
     fn why_unprepared(&self) -> Option<Obstacle> {
         self.watcher.why_unprepared()
     }
 
     fn why_no_leader(&self) -> Option<Obstacle> {
-        self.watcher.why_no_leader(self.description.leader.as_ref()?)
+        self.watcher.why_no_leader(self.description.front().leader.as_ref()?)
     }
 
     fn cure_for_exit(&self, said: &str) -> Option<String> {
@@ -365,13 +355,21 @@ mod tests {
 
     #[test]
     fn another_build_replaces_the_program_and_not_its_wrapper() {
-        let args = ["--map-user=1000", "--", "old", "--", "x"].map(Into::into).to_vec();
-        let command = || NodeCommand { program: "first".into(), args: args.clone(), env: Vec::new() };
-        let wrapped = store(Description { ordinary_user: true, ..Description::default() })
-            .with_program(command(), "new".as_ref());
-        assert_eq!((wrapped.program.to_str(), wrapped.args[2].to_str()), (Some("first"), Some("new")));
-        let bare = store(Description::default()).with_program(command(), "new".as_ref());
-        assert_eq!((bare.program.to_str(), bare.args), (Some("new"), args));
+        let replaced = |words: &str| {
+            let command = NodeCommand {
+                program: "first".into(),
+                args: words.split(' ').map(Into::into).collect(),
+                env: Vec::new(),
+            };
+            let command = store(Description::default()).with_program(command, "new".as_ref());
+            format!("{} {}", command.program.display(), command.args.join(" ".as_ref()).display())
+        };
+        assert_eq!(replaced("--map-user=1000 -- old -- x"), "first --map-user=1000 -- new -- x");
+        assert_eq!(
+            replaced("node-services [] -- own in-image {} -- old"),
+            "first node-services [] -- own in-image {} -- new"
+        );
+        assert_eq!(replaced("-v -- x"), "new -v -- x");
     }
 
     #[test]

@@ -5,9 +5,10 @@
 
 mod command;
 mod explain;
+mod status;
 
 use std::collections::BTreeMap;
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -15,14 +16,14 @@ use serde_json::json;
 
 use super::commands::resolve;
 use super::fill::{Escaping, PlaceholderValues, fill, fill_all};
+use super::members::Roster;
 use super::program::{NoAnswer, ProgramClient};
-use super::resp::connect;
+use super::tls::Tls;
 use super::wire::{StoreAnswer, Wire};
 use super::{Description, Probe, RequestTemplate, Transport};
 use crate::drivers::http::HttpError;
 use crate::ids::{CONTROL, NodeId};
 use crate::obstacle::{self, Obstacle, Outlook};
-use crate::view::{Role, View};
 use explain::Question;
 
 /// How old the answer of a command may be.
@@ -32,13 +33,15 @@ const PREPARE_INTERVAL: Duration = Duration::from_millis(100);
 /// How long a question may take that only explains something.
 const EXPLAIN_LIMIT: Duration = Duration::from_secs(1);
 
-type ProbeResult = Result<StoreAnswer, ProbeError>;
+pub(super) type ProbeResult = Result<StoreAnswer, ProbeError>;
 
 /// Why a probe got no answer.
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum ProbeError {
+pub(super) enum ProbeError {
     /// The probe is a command, and that or a program in it is not there.
     CannotRun(String),
+    /// Nothing of the request reached the node.
+    NotSent(String),
     Failed(String),
 }
 
@@ -46,6 +49,10 @@ enum ProbeError {
 pub(super) struct Subject<'a> {
     pub(super) store: &'a Description,
     pub(super) node: NodeId,
+    pub(super) role: &'a str,
+    /// Those that have its role.
+    pub(super) first_members: Vec<NodeId>,
+    pub(super) hosts: &'a [(NodeId, IpAddr)],
     /// Where its clients call.
     pub(super) address: SocketAddr,
     pub(super) names: PlaceholderValues,
@@ -54,6 +61,14 @@ pub(super) struct Subject<'a> {
 impl Subject<'_> {
     fn question<'a>(&'a self, key: &'static str, probe: &'a Probe) -> Question<'a> {
         Question { key, probe, node: self.node, names: &self.names }
+    }
+
+    /// A command of the file, ready to be run.
+    fn command(&self, words: &[String]) -> command::Invocation {
+        let filled =
+            |(name, text): &(String, String)| (name.clone(), fill(text, &self.names, Escaping::Plain));
+        let environment = self.store.client.environment.iter().map(filled).collect();
+        command::Invocation { words: resolve(&self.store.folder, fill_all(words, &self.names)), environment }
     }
 
     /// Where a request goes. A command goes nowhere.
@@ -74,6 +89,7 @@ pub(super) struct Watcher {
     leads: Mutex<BTreeMap<NodeId, (ProbeResult, PlaceholderValues)>>,
     /// Why the last try to prepare the cluster failed.
     unprepared: Mutex<Option<Obstacle>>,
+    roster: Mutex<Roster>,
 }
 
 /// A command, and the node that it is about.
@@ -91,51 +107,19 @@ fn locked<T>(shared: &Mutex<T>) -> MutexGuard<'_, T> {
 }
 
 impl Watcher {
-    pub(super) fn new() -> Self {
-        let wire = Wire::for_observer(CONTROL.into());
-        Self { wire, commands: Mutex::default(), leads: Mutex::default(), unprepared: Mutex::default() }
+    pub(super) fn new(tls: Arc<Tls>) -> Self {
+        let (wire, roster) = (Wire::for_observer(CONTROL.into(), tls), Mutex::default());
+        Self {
+            wire,
+            commands: Mutex::default(),
+            leads: Mutex::default(),
+            unprepared: Mutex::default(),
+            roster,
+        }
     }
 
-    /// The state that a node reports; `None` if the node does not serve.
-    pub(super) async fn look(&self, subject: Subject<'_>, timeout: Duration) -> Option<View> {
-        let deadline = Instant::now() + timeout;
-        let ready = match &subject.store.ready {
-            Some(probe) => {
-                let answer = self.ask(&subject, &probe.request, deadline).await?.ok()?;
-                if !says_yes(probe, &answer, &subject.names) {
-                    return None;
-                }
-                Some((&probe.request, answer))
-            }
-            None => {
-                connect(subject.address, Some(CONTROL.into()), deadline).await.ok()?;
-                None
-            }
-        };
-        let Some(probe) = &subject.store.leader else { return Some(View::default()) };
-        let heard = match ready {
-            // One question is enough where both are answered by it.
-            Some((request, answer)) if *request == probe.request => Some(Ok(answer)),
-            _ => self.ask(&subject, &probe.request, deadline).await,
-        };
-        // A node that serves and does not say who leads does not lead, as far as anybody knows.
-        let Some(heard) = heard else { return Some(View::default()) };
-        let Subject { node, names, .. } = subject;
-        let view = heard.as_ref().map_or_else(
-            |_| View::default(),
-            |answer| {
-                let role = if says_yes(probe, answer, &names) { Role::Leader } else { Role::Follower };
-                let term = term(&fill(&probe.term, &names, Escaping::Plain), answer);
-                View {
-                    role: Some(role),
-                    leader: (role == Role::Leader).then_some(node),
-                    term,
-                    ..View::default()
-                }
-            },
-        );
-        locked(&self.leads).insert(node, (heard, names));
-        Some(view)
+    pub(super) fn roster(&self) -> MutexGuard<'_, Roster> {
+        locked(&self.roster)
     }
 
     /// Why a node does not serve. `listens` are its sockets.
@@ -224,10 +208,8 @@ impl Watcher {
                     Ok(answer) => Err(ProbeError::Failed(answer.to_string())),
                     Err(NoAnswer::NotAsked(why) | NoAnswer::Unclear(why)) => Err(ProbeError::Failed(why)),
                 },
-                Transport::Run(words) => {
-                    let words = resolve(&subject.store.folder, fill_all(words, &subject.names));
-                    let ran = tokio::task::spawn_blocking(move || command::run(&words)).await;
-                    ran.unwrap_or_else(|error| Err(ProbeError::Failed(error.to_string())))
+                Transport::Run(_) => {
+                    self.ask_now(&subject, &probe.request, Instant::now() + command::LIMIT).await
                 }
                 _ => self.send(&subject, &probe.request, deadline).await,
             };
@@ -259,27 +241,41 @@ impl Watcher {
         deadline: Instant,
     ) -> Option<ProbeResult> {
         match &request.how {
-            Transport::Run(words) => {
-                self.last_said(subject.node, resolve(&subject.store.folder, fill_all(words, &subject.names)))
-            }
+            Transport::Run(words) => self.last_said(subject.node, subject.command(words)),
             _ => Some(self.send(subject, request, deadline).await),
         }
     }
 
+    /// Waits for the answer, also for that of a command.
+    pub(super) async fn ask_now(
+        &self,
+        subject: &Subject<'_>,
+        request: &RequestTemplate,
+        deadline: Instant,
+    ) -> ProbeResult {
+        let Transport::Run(words) = &request.how else { return self.send(subject, request, deadline).await };
+        let (invocation, limit) =
+            (subject.command(words), deadline.saturating_duration_since(Instant::now()));
+        let ran = tokio::task::spawn_blocking(move || command::run(&invocation, limit)).await;
+        ran.unwrap_or_else(|error| Err(ProbeError::Failed(error.to_string())))
+    }
+
     async fn send(&self, subject: &Subject<'_>, request: &RequestTemplate, deadline: Instant) -> ProbeResult {
-        let answer = self.wire.ask(subject.address, request, &subject.names, deadline).await;
-        answer.map_err(|(HttpError::NotSent(why) | HttpError::Unclear(why))| ProbeError::Failed(why))
+        self.wire.ask(subject.address, request, &subject.names, deadline).await.map_err(|error| match error {
+            HttpError::NotSent(why) => ProbeError::NotSent(why),
+            HttpError::Unclear(why) => ProbeError::Failed(why),
+        })
     }
 
     /// The latest answer of a command. Starts the command again if it is not running.
-    fn last_said(&self, node: NodeId, words: Vec<String>) -> Option<ProbeResult> {
-        let slot = Arc::clone(locked(&self.commands).entry((node, words.clone())).or_default());
+    fn last_said(&self, node: NodeId, invocation: command::Invocation) -> Option<ProbeResult> {
+        let slot = Arc::clone(locked(&self.commands).entry((node, invocation.words.clone())).or_default());
         let mut seen = locked(&slot);
         if !seen.running {
             let told = Arc::clone(&slot);
             let asking = std::thread::Builder::new().name("probe".to_owned());
             let asked = asking.spawn(move || {
-                let answer = command::run(&words);
+                let answer = command::run(&invocation, command::LIMIT);
                 *locked(&told) = LastAnswer { answer: Some((Instant::now(), answer)), running: false };
             });
             seen.running = asked.is_ok();
@@ -297,32 +293,29 @@ fn looked_at(probe: &Probe, answer: &StoreAnswer, names: &PlaceholderValues) -> 
     Some(part.as_str().map_or_else(|| part.to_string(), str::to_owned))
 }
 
-fn says_yes(probe: &Probe, answer: &StoreAnswer, names: &PlaceholderValues) -> bool {
-    let wanted = fill(&probe.has, names, Escaping::Plain);
-    answer.good && looked_at(probe, answer, names).is_some_and(|part| part.contains(&wanted))
+pub(super) fn says_yes(probe: &Probe, answer: &StoreAnswer, names: &PlaceholderValues) -> bool {
+    let has = |part: &str, text: &String| part.contains(&fill(text, names, Escaping::Plain));
+    let fits =
+        |part: String| has(&part, &probe.has) && !probe.lacks.as_ref().is_some_and(|lacks| has(&part, lacks));
+    answer.good && looked_at(probe, answer, names).is_some_and(fits)
 }
 
-/// The term in an answer: at a pointer into its JSON, or the number after a text, which may be hexadecimal.
-fn term(place: &str, answer: &StoreAnswer) -> Option<u64> {
-    if place.is_empty() {
-        return None;
-    }
+/// The value at a place of an answer: at a pointer into its JSON, or the word after a text. Without a place it is the first word.
+fn word(place: &str, answer: &StoreAnswer) -> Option<String> {
     if place.starts_with('/') {
-        let part = answer.part(place)?;
-        return part.as_u64().or_else(|| part.as_str()?.parse().ok());
+        return answer.part(place).filter(|part| !part.is_null()).map(|part| super::answers::text_of(&part));
     }
     let (_, rest) = answer.text.split_once(place)?;
-    let rest = rest.trim_start();
-    match rest.strip_prefix("0x") {
-        Some(hex) => {
-            let end = hex.find(|c: char| !c.is_ascii_hexdigit()).unwrap_or(hex.len());
-            u64::from_str_radix(&hex[..end], 16).ok()
-        }
-        None => {
-            let end = rest.find(|c: char| !c.is_ascii_digit()).unwrap_or(rest.len());
-            rest[..end].parse().ok()
-        }
-    }
+    rest.trim_start()
+        .split(|c: char| c.is_whitespace() || ",;".contains(c))
+        .next()
+        .filter(|word| !word.is_empty())
+        .map(str::to_owned)
+}
+
+/// The term of `leader`, which may be hexadecimal.
+fn term(place: &str, answer: &StoreAnswer) -> Option<u64> {
+    crate::logs::number(&word(place, answer).filter(|_| !place.is_empty())?)
 }
 
 #[cfg(test)]

@@ -29,9 +29,18 @@ const GRACE: Duration = Duration::from_millis(300);
 /// How much longer the first answer of a program may take. It has to start.
 const START_GRACE: Duration = Duration::from_secs(10);
 
+/// How the program is started.
+#[derive(Default)]
+pub(super) struct Launch {
+    pub(super) command: Vec<String>,
+    pub(super) environment: Vec<(String, String)>,
+    /// Takes the place of [`START_GRACE`].
+    pub(super) start_limit: Option<Duration>,
+}
+
 /// A client that a program speaks for.
 pub(super) struct ProgramClient {
-    command: Vec<String>,
+    launch: Launch,
     /// The first message to the program.
     greeting: Json,
     home: NodeId,
@@ -47,6 +56,7 @@ struct Running {
     output: BufReader<pipe::Receiver>,
     /// The first line, until it is sent.
     greeting: Option<String>,
+    start_limit: Duration,
 }
 
 impl Drop for Running {
@@ -56,12 +66,13 @@ impl Drop for Running {
 }
 
 impl Running {
-    fn start(command: &[String], greeting: &Json) -> std::io::Result<Self> {
-        let (program, arguments) = command.split_first().ok_or(std::io::ErrorKind::InvalidInput)?;
+    fn start(launch: &Launch, greeting: &Json) -> std::io::Result<Self> {
+        let (program, arguments) = launch.command.split_first().ok_or(std::io::ErrorKind::InvalidInput)?;
         let (errors, stderr) = std::io::pipe()?;
         let errors = Printed::logged(errors)?;
         let mut child = Command::new(program)
             .args(arguments)
+            .envs(launch.environment.iter().cloned())
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .stderr(stderr)
@@ -73,7 +84,14 @@ impl Running {
         let (input, output) =
             (pipe::Sender::from_owned_fd(input.into())?, pipe::Receiver::from_owned_fd(output.into())?);
         let greeting = Some(format!("{greeting}\n"));
-        Ok(Self { child: Some(child), errors, input, output: BufReader::new(output), greeting })
+        Ok(Self {
+            child: Some(child),
+            errors,
+            input,
+            output: BufReader::new(output),
+            greeting,
+            start_limit: launch.start_limit.unwrap_or(START_GRACE),
+        })
     }
 
     fn stop(&mut self) -> Option<ExitStatus> {
@@ -114,7 +132,7 @@ impl Running {
             ));
         }
         let (grace, when) = if self.greeting.is_some() {
-            (START_GRACE, format!(" {BEFORE_FIRST_ANSWER}"))
+            (self.start_limit, format!(" {BEFORE_FIRST_ANSWER}"))
         } else {
             (GRACE, String::new())
         };
@@ -137,7 +155,7 @@ impl Running {
 
 impl ProgramClient {
     pub(super) fn new(
-        command: Vec<String>,
+        launch: Launch,
         (port, settings): (u16, &PlaceholderValues),
         members: &[(NodeId, IpAddr)],
         home: NodeId,
@@ -152,15 +170,23 @@ impl ProgramClient {
             "timeout_ms": op_timeout.as_millis() as u64,
             "settings": settings,
         });
-        Self { command, greeting, home, op_timeout, running: Mutex::default() }
+        Self { launch, greeting, home, op_timeout, running: Mutex::default() }
+    }
+
+    /// Tells the program these files, if there are any.
+    pub(super) fn with_certificates(mut self, files: &PlaceholderValues) -> Self {
+        if !files.is_empty() {
+            self.greeting["tls"] = json!(files);
+        }
+        self
     }
 
     /// Asks the program once. `Err` says why nothing is known, and whether the program was asked at all.
     pub(super) async fn ask(&self, line: &Json) -> Result<Json, NoAnswer> {
         let mut slot = self.running.lock().await;
         if slot.is_none() {
-            let started = Running::start(&self.command, &self.greeting);
-            let command = self.command.first().map_or("", String::as_str);
+            let started = Running::start(&self.launch, &self.greeting);
+            let command = self.launch.command.first().map_or("", String::as_str);
             let failed =
                 |error| NoAnswer::NotAsked(format!("{CLIENT_PROGRAM} {NOT_STARTED}: {command}: {error}"));
             *slot = Some(started.map_err(failed)?);
@@ -228,7 +254,13 @@ mod tests {
 
     fn client(script: &str, timeout: Duration) -> ProgramClient {
         let program = ["sh", "-c", script].map(str::to_owned).to_vec();
-        ProgramClient::new(program, (0, &PlaceholderValues::new()), &[], NodeId(1), timeout)
+        ProgramClient::new(
+            Launch { command: program, ..Launch::default() },
+            (0, &PlaceholderValues::new()),
+            &[],
+            NodeId(1),
+            timeout,
+        )
     }
 
     async fn write(client: &ProgramClient, value: i64) -> Outcome {
@@ -283,7 +315,7 @@ mod tests {
     #[tokio::test]
     async fn a_program_that_is_not_there_did_nothing() {
         let mut client = client("", Duration::from_secs(5));
-        client.command = vec!["/nonexistent/client".to_owned()];
+        client.launch.command = vec!["/nonexistent/client".to_owned()];
         let outcome = write(&client, 1).await;
         assert!(
             matches!(&outcome, Outcome::Failed(why) if why.contains("/nonexistent/client")),

@@ -6,44 +6,17 @@
 
 mod reply;
 
-use std::net::{IpAddr, SocketAddr};
-use std::time::Instant;
+use std::net::SocketAddr;
+use std::task::{Context, Waker};
 
-use tokio::io::{AsyncWriteExt, BufReader};
-use tokio::net::{TcpSocket, TcpStream};
+use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 
-use super::wire::{Caveat, StoreAnswer};
-use crate::drivers::http::{HttpError, note_lack};
-use crate::obstacle::NO_CONNECTION_IN_TIME;
+use super::wire::{Caveat, StoreAnswer, Stream};
 use reply::Reply;
-
-/// Connects to a node until `deadline`, from this address if one is given.
-pub(super) async fn connect(
-    node: SocketAddr,
-    own: Option<IpAddr>,
-    deadline: Instant,
-) -> Result<TcpStream, HttpError> {
-    let attempt = async {
-        let socket = if node.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? };
-        if let Some(own) = own {
-            socket.bind(SocketAddr::new(own, 0))?;
-        }
-        let stream = socket.connect(node).await?;
-        stream.set_nodelay(true)?;
-        Ok(stream)
-    };
-    match tokio::time::timeout_at(deadline.into(), attempt).await {
-        Ok(connected) => connected.map_err(|error: std::io::Error| {
-            note_lack(&error);
-            HttpError::NotSent(error.to_string())
-        }),
-        Err(_) => Err(HttpError::NotSent(NO_CONNECTION_IN_TIME.to_owned())),
-    }
-}
 
 /// A connection to one node.
 pub(super) struct Connection {
-    stream: BufReader<TcpStream>,
+    stream: BufReader<Stream>,
     node: SocketAddr,
     /// The commands since `MULTI`; `None` outside of a transaction.
     queued: Option<Vec<Vec<String>>>,
@@ -51,19 +24,16 @@ pub(super) struct Connection {
 }
 
 impl Connection {
-    pub(super) fn new(stream: TcpStream, node: SocketAddr) -> Self {
+    pub(super) fn new(stream: Stream, node: SocketAddr) -> Self {
         Self { stream: BufReader::new(stream), node, queued: None, watches: false }
     }
 
     /// Whether a new call can use it: it leads to this node, which has not closed it, and nothing of an earlier call is in force.
-    pub(super) fn is_open_to(&self, node: SocketAddr) -> bool {
+    pub(super) fn is_open_to(&mut self, node: SocketAddr) -> bool {
         // Nothing may arrive between two commands: neither the end of the connection nor bytes that nobody asked for.
-        let silent = |error: std::io::Error| error.kind() == std::io::ErrorKind::WouldBlock;
-        self.node == node
-            && self.queued.is_none()
-            && !self.watches
-            && self.stream.buffer().is_empty()
-            && self.stream.get_ref().try_read(&mut [0]).is_err_and(silent)
+        let arriving = std::pin::pin!(tokio::task::coop::unconstrained(self.stream.fill_buf()));
+        let is_silent = arriving.poll(&mut Context::from_waker(Waker::noop())).is_pending();
+        self.node == node && self.queued.is_none() && !self.watches && is_silent
     }
 
     /// Sends a command and reads its reply.
@@ -75,6 +45,7 @@ impl Connection {
             command.extend_from_slice(b"\r\n");
         }
         self.stream.get_mut().write_all(&command).await.map_err(|error| error.to_string())?;
+        self.stream.get_mut().flush().await.map_err(|error| error.to_string())?;
         let reply = reply::read(&mut self.stream).await?;
         let caveat = self.follow(words, &reply);
         Ok(answer(reply, caveat))
@@ -158,7 +129,10 @@ mod tests {
     use tokio::io::AsyncReadExt;
     use tokio::net::TcpListener;
 
+    use std::time::Instant;
+
     use super::*;
+    use crate::described::wire::connect;
 
     const COMMAND: &[u8] = b"*2\r\n$3\r\nGET\r\n$3\r\nkey\r\n";
 
@@ -174,7 +148,7 @@ mod tests {
             command
         });
         let stream = connect(node, None, Instant::now() + Duration::from_secs(5)).await.unwrap();
-        let mut connection = Connection::new(stream, node);
+        let mut connection = Connection::new(Box::new(stream), node);
         assert!(connection.is_open_to(node));
         let words = ["GET".to_owned(), "key".to_owned()];
         let answer = tokio::time::timeout(Duration::from_secs(30), connection.ask(&words)).await;

@@ -16,9 +16,16 @@ fn command(step: &CallStep) -> String {
 
 /// Whether the request at this index follows a `MULTI`, so that the server only queues it.
 pub fn is_queued(steps: &[CallStep], index: usize) -> bool {
-    let is_bracket = |name: &String| matches!(name.as_str(), "MULTI" | "EXEC" | "DISCARD");
-    !is_bracket(&command(&steps[index]))
-        && steps[..index].iter().map(command).rfind(is_bracket).is_some_and(|name| name == "MULTI")
+    !is_bracket(&command(&steps[index])) && is_in_transaction(steps, index)
+}
+
+/// Whether a `MULTI` is in force before the request at this index.
+pub(super) fn is_in_transaction(steps: &[CallStep], index: usize) -> bool {
+    steps[..index].iter().map(command).rfind(|name| is_bracket(name)).is_some_and(|name| name == "MULTI")
+}
+
+fn is_bracket(name: &str) -> bool {
+    matches!(name, "MULTI" | "EXEC" | "DISCARD")
 }
 
 /// The index of the request that does the work: the one that says so, or the last. For a queued command it is that of its `EXEC`.

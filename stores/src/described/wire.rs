@@ -4,17 +4,27 @@
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
+use hyper::Response;
+use hyper::body::Incoming;
 use serde_json::Value as Json;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
+use tokio::net::{TcpSocket, TcpStream};
 
+use super::exchange::{self, Exchange};
 use super::fill::{Escaping, PlaceholderValues, fill};
-use super::resp::{Connection, connect};
+use super::resp::Connection;
+use super::tls::Tls;
 use super::{RequestTemplate, Transport, http};
-use crate::drivers::http::{Http, HttpError};
-use crate::obstacle::NO_ANSWER_IN_TIME;
+use crate::drivers::http::{Http, HttpError, HttpRequest, HttpResponse, note_lack};
+use crate::obstacle::{NO_ANSWER_IN_TIME, NO_CONNECTION_IN_TIME};
+
+/// A connection, with or without TLS.
+pub(super) type Stream = Box<dyn Duplex>;
+pub(super) trait Duplex: AsyncRead + AsyncWrite + Send + Sync + Unpin {}
+impl<T: AsyncRead + AsyncWrite + Send + Sync + Unpin> Duplex for T {}
 
 /// The longest answer to a line over TCP, in bytes.
 const LINE_ANSWER_MAX: u64 = 1 << 20;
@@ -30,6 +40,8 @@ pub(super) struct StoreAnswer {
     pub(super) json: Option<Json>,
     pub(super) body: Body,
     pub(super) caveat: Option<Caveat>,
+    /// Where a redirect of HTTP leads.
+    pub(super) location: Option<String>,
 }
 
 /// Whether the text of an answer is what the store meant to say.
@@ -62,9 +74,47 @@ impl StoreAnswer {
     /// The part at a pointer such as `/kv/value`.
     pub(super) fn part(&self, pointer: &str) -> Option<Json> {
         match &self.json {
-            Some(json) => json.pointer(pointer).cloned(),
-            None => serde_json::from_str::<Json>(&self.text).ok()?.pointer(pointer).cloned(),
+            Some(json) => point(json, pointer),
+            None => point(&serde_json::from_str(&self.text).ok()?, pointer),
         }
+    }
+}
+
+/// Follows a pointer of RFC 6901. In a list, `-1` is the last item, and `*` gives what the rest of the pointer finds in each item.
+fn point(json: &Json, pointer: &str) -> Option<Json> {
+    if let Some(part) = json.pointer(pointer) {
+        return Some(part.clone());
+    }
+    let (first, rest) = pointer.split_at(pointer.get(1..)?.find('/').map_or(pointer.len(), |at| at + 1));
+    match (first, json) {
+        ("/*", Json::Array(items)) => items.iter().map(|item| point(item, rest)).collect(),
+        ("/-1", Json::Array(items)) => point(items.last()?, rest),
+        _ if rest.is_empty() => None,
+        _ => point(json.pointer(first)?, rest),
+    }
+}
+
+/// Connects to a node until `deadline`, from this address if one is given.
+pub(super) async fn connect(
+    node: SocketAddr,
+    own: Option<IpAddr>,
+    deadline: Instant,
+) -> Result<TcpStream, HttpError> {
+    let attempt = async {
+        let socket = if node.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? };
+        if let Some(own) = own {
+            socket.bind(SocketAddr::new(own, 0))?;
+        }
+        let stream = socket.connect(node).await?;
+        stream.set_nodelay(true)?;
+        Ok(stream)
+    };
+    match tokio::time::timeout_at(deadline.into(), attempt).await {
+        Ok(connected) => connected.map_err(|error: std::io::Error| {
+            note_lack(&error);
+            HttpError::NotSent(error.to_string())
+        }),
+        Err(_) => Err(HttpError::NotSent(NO_CONNECTION_IN_TIME.to_owned())),
     }
 }
 
@@ -73,6 +123,9 @@ pub(super) struct Wire {
     http: Http,
     /// The idle connections to servers that speak RESP.
     idle: Mutex<BTreeMap<SocketAddr, Connection>>,
+    /// The idle connections of HTTP over TLS.
+    idle_https: Mutex<BTreeMap<SocketAddr, Exchange>>,
+    tls: Arc<Tls>,
     /// The address that connections come from.
     own: Option<IpAddr>,
     /// How long a node may take until it accepts a connection.
@@ -86,15 +139,29 @@ pub(super) struct Session(Vec<(SocketAddr, Connection)>);
 
 impl Wire {
     /// For the calls of one client.
-    pub(super) fn for_client(op_timeout: Duration) -> Self {
+    pub(super) fn for_client(op_timeout: Duration, tls: Arc<Tls>) -> Self {
         let http = Http::for_client(op_timeout);
-        Self { http, idle: Mutex::default(), own: None, connect_timeout: op_timeout / 2 }
+        Self {
+            http,
+            tls,
+            idle: Mutex::default(),
+            idle_https: Mutex::default(),
+            own: None,
+            connect_timeout: op_timeout / 2,
+        }
     }
 
     /// For questions over the control link, which no fault cuts.
-    pub(super) fn for_observer(own: IpAddr) -> Self {
+    pub(super) fn for_observer(own: IpAddr, tls: Arc<Tls>) -> Self {
         let http = Http::for_observer(own);
-        Self { http, idle: Mutex::default(), own: Some(own), connect_timeout: Duration::from_secs(1) }
+        Self {
+            http,
+            tls,
+            idle: Mutex::default(),
+            idle_https: Mutex::default(),
+            own: Some(own),
+            connect_timeout: Duration::from_secs(1),
+        }
     }
 
     /// Sends a request and reads the whole answer.
@@ -120,21 +187,26 @@ impl Wire {
         values: &PlaceholderValues,
         deadline: Instant,
     ) -> Result<StoreAnswer, HttpError> {
-        let node = address(node, request);
+        let (node, is_secure) = (address(node, request), request.tls == Some(true));
         match &request.how {
             Transport::Http { method, path, body, headers } => {
                 let request = http::request(node, (method, path), body, headers, values)?;
-                Ok(http::answer(&self.http.send(request, deadline).await?))
+                let response = if is_secure {
+                    self.https(node, request, deadline).await
+                } else {
+                    self.http.send(request, deadline).await
+                };
+                Ok(http::answer(&response?))
             }
             Transport::Resp(words) => {
                 let words: Vec<String> =
                     words.iter().map(|word| fill(word, values, Escaping::Plain)).collect();
-                self.resp(session, node, &words, deadline).await
+                self.resp(session, (node, is_secure), &words, deadline).await
             }
             Transport::Line(line) => {
                 let line = fill(line, values, Escaping::Plain);
                 let late = || HttpError::Unclear(NO_ANSWER_IN_TIME.to_owned());
-                let text = tokio::time::timeout_at(deadline.into(), self.line(node, &line));
+                let text = tokio::time::timeout_at(deadline.into(), self.line((node, is_secure), &line));
                 Ok(StoreAnswer {
                     good: true,
                     text: text.await.map_err(|_| late())??,
@@ -142,9 +214,66 @@ impl Wire {
                     ..StoreAnswer::default()
                 })
             }
-            Transport::Run(_) | Transport::Client => {
+            Transport::Run(_) | Transport::Client | Transport::Call(_) => {
                 Err(HttpError::NotSent("only a request to a node can be sent to one".to_owned()))
             }
+        }
+    }
+
+    /// Sends a request of HTTP on a new connection, and waits for the head of its response.
+    pub(super) async fn begin(
+        &self,
+        node: SocketAddr,
+        request: &RequestTemplate,
+        values: &PlaceholderValues,
+        deadline: Instant,
+    ) -> Result<(Exchange, Response<Incoming>), HttpError> {
+        let Transport::Http { method, path, body, headers } = &request.how else {
+            return Err(HttpError::NotSent("only HTTP has streams".to_owned()));
+        };
+        let node = address(node, request);
+        let mut exchange =
+            Exchange::over(self.open((node, request.tls == Some(true)), deadline).await?).await?;
+        let response = exchange.begin(http::request(node, (method, path), body, headers, values)?).await?;
+        Ok((exchange, response))
+    }
+
+    async fn https(
+        &self,
+        node: SocketAddr,
+        request: HttpRequest,
+        deadline: Instant,
+    ) -> Result<HttpResponse, HttpError> {
+        let mut idle = self.idle_https.lock().unwrap_or_else(PoisonError::into_inner).remove(&node);
+        let is_open = async { idle.as_mut()?.is_open().await.then_some(()) };
+        let is_open =
+            tokio::time::timeout_at(deadline.into(), is_open).await.is_ok_and(|open| open.is_some());
+        let mut exchange = match idle.filter(|_| is_open) {
+            Some(exchange) => exchange,
+            None => Exchange::over(self.open((node, true), deadline).await?).await?,
+        };
+        let whole = async { exchange::whole(exchange.begin(request).await?).await };
+        let response = tokio::time::timeout_at(deadline.into(), whole).await;
+        let response = response.map_err(|_| HttpError::Unclear(NO_ANSWER_IN_TIME.to_owned()))??;
+        self.idle_https.lock().unwrap_or_else(PoisonError::into_inner).insert(node, exchange);
+        Ok(response)
+    }
+
+    /// A new connection. Nothing of a request is sent before the handshake of TLS is over.
+    async fn open(
+        &self,
+        (node, is_secure): (SocketAddr, bool),
+        deadline: Instant,
+    ) -> Result<Stream, HttpError> {
+        let deadline = deadline.min(Instant::now() + self.connect_timeout);
+        let stream = connect(node, self.own, deadline).await?;
+        if !is_secure {
+            return Ok(Box::new(stream));
+        }
+        match tokio::time::timeout_at(deadline.into(), self.tls.secure(stream, node.ip())).await {
+            Ok(Ok(stream)) => Ok(Box::new(stream)),
+            Ok(Err(error)) => Err(HttpError::NotSent(format!("the handshake of TLS failed: {error}"))),
+            Err(_) => Err(HttpError::NotSent(NO_CONNECTION_IN_TIME.to_owned())),
         }
     }
 
@@ -169,7 +298,7 @@ impl Wire {
     async fn resp(
         &self,
         session: &mut Session,
-        node: SocketAddr,
+        (node, is_secure): (SocketAddr, bool),
         words: &[String],
         deadline: Instant,
     ) -> Result<StoreAnswer, HttpError> {
@@ -180,14 +309,11 @@ impl Wire {
                 .lock()
                 .unwrap_or_else(PoisonError::into_inner)
                 .remove(&node)
-                .filter(|idle| idle.is_open_to(node)),
+                .and_then(|mut idle| idle.is_open_to(node).then_some(idle)),
         };
         let mut connection = match open {
             Some(connection) => connection,
-            None => Connection::new(
-                connect(node, self.own, deadline.min(Instant::now() + self.connect_timeout)).await?,
-                node,
-            ),
+            None => Connection::new(self.open((node, is_secure), deadline).await?, node),
         };
         // An error drops the connection, so that a late answer is not taken for that of the next request.
         let answer = tokio::time::timeout_at(deadline.into(), connection.ask(words)).await;
@@ -197,12 +323,17 @@ impl Wire {
         Ok(answer)
     }
 
-    async fn line(&self, node: SocketAddr, line: &str) -> Result<String, HttpError> {
-        let mut stream = connect(node, self.own, Instant::now() + self.connect_timeout).await?;
+    async fn line(&self, node: (SocketAddr, bool), line: &str) -> Result<String, HttpError> {
+        let mut stream = self.open(node, Instant::now() + self.connect_timeout).await?;
         let unclear = |error: std::io::Error| HttpError::Unclear(error.to_string());
         stream.write_all(format!("{line}\n").as_bytes()).await.map_err(unclear)?;
         let mut answer = Vec::new();
-        stream.take(LINE_ANSWER_MAX).read_to_end(&mut answer).await.map_err(unclear)?;
+        stream.flush().await.map_err(unclear)?;
+        // Many servers end TLS without a word. Such an answer is as sure as one that ends with its TCP connection.
+        let read = stream.take(LINE_ANSWER_MAX).read_to_end(&mut answer).await;
+        read.err()
+            .filter(|error| error.kind() != std::io::ErrorKind::UnexpectedEof)
+            .map_or(Ok(()), |error| Err(unclear(error)))?;
         if answer.len() as u64 == LINE_ANSWER_MAX {
             return Err(HttpError::Unclear("the answer has a megabyte or more".to_owned()));
         }

@@ -19,8 +19,11 @@ use vocabulary::params::{Param, Setting, SettingType};
 
 use crate::client::Client;
 use crate::error::ControlError;
+use crate::facts::StoreFacts;
 use crate::ids::CONTROL;
+use crate::logs::{self, LogRules};
 use crate::order::{MemberChange, MemberRole, Order, OrderKind};
+use crate::roles::{JudgedStatus, RoleFacts};
 use crate::system::{
     AfterRemoval, BoxFuture, Capabilities, Direct, FileEdit, JoinMode, NodeCommand, NodeId, NodeSpec,
     ReadMode, Role, System, Unavailable, View,
@@ -138,6 +141,14 @@ impl System for Etcd {
             starts: false,
             returns: false,
         }
+    }
+
+    fn facts(&self) -> StoreFacts {
+        let logs = logs::shipped::find("etcd-raft").map(LogRules::of).unwrap_or_default();
+        let (orders, judged) =
+            (self.capabilities().orders.to_vec(), JudgedStatus { term: true, commit: true });
+        let role = RoleFacts { tells_leader: true, logs, judged, orders, ..RoleFacts::default() };
+        self.capabilities().facts().with_roles(vec![role], KIND.tells)
     }
 
     fn probe(&self) -> Result<String, Unavailable> {

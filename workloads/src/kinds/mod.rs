@@ -13,6 +13,7 @@ mod register;
 mod set;
 mod transactions;
 mod unique_ids;
+mod watch;
 
 use vocabulary::params::{Params, Setting};
 use vocabulary::{Key, Op, Value};
@@ -71,6 +72,7 @@ pub fn registry() -> &'static [WorkloadKind] {
         log::KIND,
         echo::KIND,
         unique_ids::KIND,
+        watch::KIND,
     ]
 }
 
@@ -114,6 +116,7 @@ mod tests {
             include_str!("log.rs"),
             include_str!("echo.rs"),
             include_str!("unique_ids.rs"),
+            include_str!("watch.rs"),
         ];
         for (kind, source) in registry().iter().zip(sources) {
             assert_eq!(example_in_header(source), kind.example, "{}", kind.name);

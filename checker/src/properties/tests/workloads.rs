@@ -140,3 +140,24 @@ fn an_echo_is_the_same() {
     assert_holds(&on("echoes", "echo a a; echo b ?"));
     assert_violated(&on("echoes", "echo a b"), "the echo of");
 }
+
+#[test]
+fn a_watch_may_lag_and_skips_nothing() {
+    let made = "change 1 5; erase _ 7; change 2 ?; change 3 !; change 4 12";
+    let watched = |watches: &str| on("watch-order", &format!("{made}; {watches}"));
+    assert_holds(&watched("watch 5 [[5,1],[7,_]]; watch 8 [[9,2],[12,4]]; watch 6 _; watch 1 !"));
+    assert_holds(&watched("watch 6 [[7,_],[12,4]]"));
+    for (watches, summary) in [
+        ("watch 7 [[12,4]]", "skipped an erase at revision 7"),
+        ("watch 8 [[12,4]]; watch 8 [[9,2]]", "skipped the value 2 at revision 9"),
+        ("watch 6 [[5,1],[7,_]]", "went back to revision 5"),
+        ("watch 5 [[5,1],[5,1]]", "got revision 5 twice"),
+        ("watch 5 [[7,_],[5,1]]", "got revision 5 after revision 7"),
+        ("watch 8 [[9,3]]", "which no call can have made"),
+        ("watch 8 [[9,2],[10,2]]", "has the revisions 9 and 10"),
+        ("watch 12 [[12,2]]", "revision 12 of k is the value 4 and the value 2"),
+    ] {
+        assert_violated(&watched(watches), summary);
+    }
+    assert_undecided(&watched("watch 5 _"));
+}

@@ -5,7 +5,7 @@ use std::io::{self, BufRead, BufReader};
 use std::path::Path;
 
 /// The lines of `path`, with their line feeds; none if there is no such file.
-pub(super) fn lines(path: &Path) -> impl Iterator<Item = Vec<u8>> + use<> {
+pub(crate) fn lines(path: &Path) -> impl Iterator<Item = Vec<u8>> + use<> {
     let mut reader = File::open(path).ok().map(BufReader::new);
     std::iter::from_fn(move || {
         let mut line = Vec::new();

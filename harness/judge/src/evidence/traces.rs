@@ -52,13 +52,15 @@ pub(super) fn read(dir: &RunDir, recorded: &mut RecordedRun, budget: &Budget<'_>
             Err(error) => recorded.trace_damage = Some(named(&path, error).to_string()),
         }
     }
+    let must_trace =
+        system.as_ref().is_some_and(|system| system.facts().events.traced != events::EventKinds::NONE);
     let speed = system.map_or(1, |system| system.speed);
     let read = trace::read_at_speed(clock_origin, speed.into(), sources, budget);
     if let Some(error) = read.failed.last() {
         recorded.trace_damage = Some(error.to_string());
     }
     // A store without traces has none at all. Where only some are missing, what they would have told is.
-    if !without.is_empty() && without.len() < count {
+    if !without.is_empty() && (without.len() < count || must_trace) {
         recorded.trace_damage.get_or_insert(format!("there is no trace of {}", without.join(", ")));
     }
     if let Some(cause) = &read.spent {

@@ -1,8 +1,9 @@
-//! Questions to the cluster after the history is closed: whether an outage ends, and whether every node serves.
+//! Questions to the cluster after the history is closed: whether an outage ends, and whether every node serves and catches up.
 //!
-//! Invariant: no call of this part is in the history, and `run.json` is written before it begins. So it can add a sentence to a
-//! verdict, and never a wrong answer. Ctrl-C ends it at once.
+//! Invariant: no call of this part is in the history, and `run.json` is written before it begins. So it never adds a wrong answer
+//! of a client to a verdict. Ctrl-C ends it at once.
 
+mod catch_up;
 mod outage;
 mod roll_call;
 
@@ -39,6 +40,10 @@ pub(super) struct Examples {
 impl Examples {
     /// Takes note of a call that a node has acknowledged in this phase.
     pub(super) fn acknowledged(&mut self, op: &Op, node: Option<NodeId>, phase: Option<Phase>) {
+        // Its revision may be compacted by the time of the repetition.
+        if op.name() == "watch" {
+            return;
+        }
         let is_write = workloads::is_write(op);
         if let (Some(node), Some(Phase::WarmUp)) = (node, phase)
             && (!is_write || !self.before_faults.contains_key(&node))

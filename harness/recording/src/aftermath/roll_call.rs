@@ -35,7 +35,8 @@ impl Aftermath<'_> {
     pub(crate) async fn call_roll(&mut self, healed: Nanos) -> Vec<SilentNode> {
         let recovered = self.patience.clock.instant(healed).map(|healed| healed + self.plan.suite.quiesce());
         let deadline = recovered.max(Some(Instant::now() + PATIENCE_MIN));
-        let (mut pending, mut serving) = (self.cluster.nodes(), BTreeSet::new());
+        let (mut pending, mut serving) =
+            (self.plan.suite.system.facts().serving(self.plan.suite.system.nodes), BTreeSet::new());
         loop {
             let names: Vec<String> = pending.iter().map(ToString::to_string).collect();
             let (what, asking) =

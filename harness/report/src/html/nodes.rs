@@ -73,7 +73,10 @@ pub(super) fn changes(trace: &Trace) -> Vec<Mark> {
     let leads = events::follow_trace(trace).filter(|followed| followed.moment() == Some(Moment::Elected));
     let mark = |Followed { event, .. }: Followed<TracedNode>| Mark {
         at: event.at,
-        label: format!("{} leads term {}", trace.name(event.node), event.term.unwrap_or(0)),
+        label: match event.term.unwrap_or(0) {
+            0 => format!("{} leads", trace.name(event.node)),
+            term => format!("{} leads term {term}", trace.name(event.node)),
+        },
         kind: "leader",
     };
     let mut marks: Vec<Mark> = leads.map(mark).collect();
@@ -113,7 +116,7 @@ fn down(trace: &Trace, node: TracedNode, (from, to): (u64, u64)) -> Item {
         start: from,
         end: Some(to),
         shape: BarShape::Down,
-        words: "down: its trace is silent during this time".to_owned(),
+        words: "down: it tells nothing during this time".to_owned(),
         who: clip(trace.name(node), LONG),
         ..Item::default()
     }
@@ -122,6 +125,12 @@ fn down(trace: &Trace, node: TracedNode, (from, to): (u64, u64)) -> Item {
 fn segment(trace: &Trace, stretch: &Stretch) -> Item {
     let (event, term) = (&stretch.first, stretch.first.term.unwrap_or(0));
     let (shape, label, mut words) = match stretch.role {
+        // Not every store tells its terms.
+        Role::Leader if term == 0 => (BarShape::Leader, "leads".to_owned(), "leads".to_owned()),
+        Role::Candidate if term == 0 => {
+            (BarShape::Candidate, String::new(), "stands for election".to_owned())
+        }
+        Role::Follower if term == 0 => (BarShape::Follower, String::new(), "follows".to_owned()),
         Role::Leader => (BarShape::Leader, format!("leads {term}"), format!("leads term {term}")),
         Role::Candidate => {
             (BarShape::Candidate, term.to_string(), format!("stands for election in term {term}"))
@@ -152,6 +161,7 @@ fn segment(trace: &Trace, stretch: &Stretch) -> Item {
 /// An event that helps to read the others.
 fn instant(trace: &Trace, event: &NodeEvent<TracedNode>) -> Option<Item> {
     let words = match event.what {
+        Happening::Boot { count } if event.term == Some(0) => format!("starts (start {})", count?),
         Happening::Boot { count } => format!("starts (start {}) in term {}", count?, event.term?),
         Happening::Vote { to } => format!("votes for {} in term {}", trace.name(to), event.term?),
         Happening::Truncate { from } => format!("removes its log from index {from} on"),

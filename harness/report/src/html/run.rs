@@ -50,12 +50,13 @@ struct RunData<'r> {
 pub fn page(dir: &RunDir, judgement: &Judgement) -> Page {
     let Judgement { judged, recorded, plan, room } = judgement;
     let environment = dir.read_json("env.json").unwrap_or_default();
+    let reported = recorded.trace.events.is_empty().then(|| judge::reported_lanes(dir, judged.lasted));
     let mut page = of(&RunData {
         judged,
         plan,
         recording: &recorded.history,
         room: *room,
-        trace: &recorded.trace,
+        trace: reported.as_ref().unwrap_or(&recorded.trace),
         faults: &recorded.faults.lines,
         phases: recorded.record.as_ref().map_or(&[], |record| &record.phases),
         exits: recorded.record.as_ref().map_or(&[], |record| &record.unexpected_exits),

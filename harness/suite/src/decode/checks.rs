@@ -22,7 +22,8 @@ pub(crate) const TIMEOUT: &str = "60s";
 pub const STRICT_CHECKS: [&str; 3] = ["election-has-quorum", "keeps-promises", "config-in-log"];
 const CONVERGES: &str = "converges";
 /// The checks of functions that no step calls.
-const NOT_FOR_STEPS: [&str; 6] = [CONVERGES, "delivery", "log-order", "isolation", "echoes", "unique-ids"];
+const NOT_FOR_STEPS: [&str; 7] =
+    [CONVERGES, "watch-order", "delivery", "log-order", "isolation", "echoes", "unique-ids"];
 
 pub(super) fn read(
     suite: &mut Fields<'_>,
@@ -173,10 +174,12 @@ fn all_that_fit(
     let system = system.entry?;
     let fits = |check: &&CheckEntry| match check.evidence {
         EvidenceSource::Any => true,
+        EvidenceSource::Reports(_) => system.reports_for(check.entry.name),
         EvidenceSource::Model => fits_model(check.entry.name),
         EvidenceSource::FinalReads => finish == Finish::Heal && fits_model(check.entry.name),
         EvidenceSource::Trace(needed) => {
-            system.untraced(needed).is_none() && !STRICT_CHECKS.contains(&check.entry.name)
+            (system.untraced(needed).is_none() || system.reports_for(check.entry.name))
+                && !STRICT_CHECKS.contains(&check.entry.name)
         }
     };
     let mut checks = Vec::new();
@@ -216,6 +219,10 @@ fn check(
         return None;
     };
     let misfit = match found.evidence {
+        _ if system.entry.is_some_and(|system| system.reports_for(named.name)) => None,
+        EvidenceSource::Reports(needs) => {
+            system.entry.map(|_| format!("`{}` needs a store file with {needs}", named.name))
+        }
         EvidenceSource::Trace(needed) => (system.entry.and_then(|system| system.untraced(needed)))
             .map(|why| format!("`{}` is judged from the traces of the nodes, and {why}", named.name)),
         EvidenceSource::Model | EvidenceSource::FinalReads => workload

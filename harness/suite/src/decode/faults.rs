@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use checker::params::Param;
 use events::moment::aim;
+use nemesis::aim::ROLE;
 use nemesis::fault::Spare;
 use nemesis::schedule::EVERY_NS_MIN;
 use stores::system::NodeId;
@@ -18,6 +19,8 @@ use crate::scalars;
 use crate::settings::{self, malformed};
 use crate::tree::{YamlNode, YamlValue};
 
+/// The fault of all actions that a store file has named itself.
+const ACTION: &str = "action";
 pub(crate) const WEIGHT_MAX: u64 = 1000;
 
 /// Whether the suite has a section of faults.
@@ -220,8 +223,16 @@ pub(super) fn named_fault(
     vocabulary: &Vocabulary,
     out: &mut Diagnostics,
 ) -> Option<FaultUse> {
-    let Some(found) = vocabulary.fault(named.name) else {
-        let names: Vec<&str> = vocabulary.faults.iter().map(|fault| fault.entry.name).collect();
+    let actions = || system.entry.into_iter().flat_map(|system| system.facts.actions());
+    let is_action =
+        vocabulary.fault(named.name).is_none() && actions().any(|action| action.name == named.name);
+    let Some(found) = vocabulary.fault(if is_action { ACTION } else { named.name }) else {
+        let names: Vec<&str> = vocabulary
+            .faults
+            .iter()
+            .map(|fault| fault.entry.name)
+            .chain(actions().map(|action| &*action.name))
+            .collect();
         out.push(unknown(named.place, "fault", named.name, &names));
         return None;
     };
@@ -263,16 +274,31 @@ pub(super) fn named_fault(
         Place::Choreography { .. } => (system.scope_of_hosts(), system.hosts()),
         Place::Mix | Place::Steps { .. } => (system.scope(), system.nodes),
     };
+    if fields.has(ROLE) {
+        cues.0.extend(
+            fields
+                .take(ROLE)
+                .and_then(|entry| role(&entry.value, system, out))
+                .map(|role| (ROLE.to_owned(), Param::Text(role))),
+        );
+    }
     let read = settings::read(found.entry.settings, &mut fields, &scope, out);
     fields.finish(out);
     let (weight, mut read) = (weight?, read?);
     read.params.0.extend(cues.0);
+    read.params.0.extend(is_action.then(|| ("name".to_owned(), Param::Text(named.name.to_owned()))));
+    let action = actions().find(|action| {
+        found.entry.name == ACTION && read.params.0.get("name") == Some(&Param::Text(action.name.clone()))
+    });
+    if let Some(action) = action.filter(|_| !read.places.contains_key("target")) {
+        read.params.0.insert("target".to_owned(), Param::Text(action.target.clone()));
+    }
     if let Some(system) = system.entry {
         if let Some(why) = system.loses_state(found.entry.name) {
             let message = format!("a violation after `{}` may be no bug of the store", named.name);
             out.warn(Diagnostic::new(named.place.clone(), message).label(why));
         }
-        for lack in (found.needs)(&read.params).missing(&system.capabilities) {
+        for lack in system.lacks(found, &read.params) {
             let message =
                 format!("`{}` as it stands here cannot be done to `{}`", named.name, system.entry.name);
             out.push(Diagnostic::new(named.place.clone(), message).label(lack));
@@ -300,11 +326,27 @@ pub(super) fn named_fault(
     if matches!(place, Place::Steps { .. }) && !read.places.contains_key("for") {
         read.params.0.remove("for");
     }
+    if action.is_some_and(|action| !action.has_undo) {
+        read.params.0.insert("for".to_owned(), Param::Range(0, 0));
+    }
     (out.len() == before).then(|| FaultUse {
         fault: found.entry.name.to_owned(),
         weight,
         settings: read.params,
     })
+}
+
+/// The role that a fault is limited to.
+fn role(node: &YamlNode, system: &SystemSection<'_>, out: &mut Diagnostics) -> Option<String> {
+    let name = &scalar(node, "the name of a role", out)?.text;
+    let roles: Vec<&str> =
+        system.entry?.facts.roles.iter().map(|role| &*role.name).filter(|name| !name.is_empty()).collect();
+    if roles.is_empty() {
+        out.push(Diagnostic::new(node.place.clone(), format!("`{}` has no roles", system.entry?.entry.name)));
+    } else if !roles.contains(&&**name) {
+        out.push(unknown(&node.place, "role", name, &roles));
+    }
+    Some(name.clone())
 }
 
 fn weight(node: &YamlNode, out: &mut Diagnostics) -> Option<u64> {

@@ -37,6 +37,8 @@ pub(super) use system::{NODES, NODES_MAX, SystemSection};
 pub(super) use thresholds::Bound;
 pub(super) use workload::{CLIENTS, CLIENTS_MAX, OP_TIMEOUT, RATE, RATE_MAX, Rate};
 
+pub(super) use yaml::words::{DIRECTORY_NAMES, names_a_directory};
+
 use super::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use super::entries::Vocabulary;
 use super::fields::{Fields, scalar};
@@ -231,15 +233,6 @@ fn like_a_directory(text: &str) -> String {
 }
 
 /// The rule for a name that is also used as a directory name.
-pub(super) const DIRECTORY_NAMES: &str =
-    "use at most 64 lower-case letters, digits, `-`, `_` and `.`, the first a letter or digit";
-
-pub(super) fn names_a_directory(text: &str) -> bool {
-    let plain = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || matches!(c, '-' | '_' | '.');
-    let begins_well = text.starts_with(|c: char| c.is_ascii_lowercase() || c.is_ascii_digit());
-    begins_well && text.chars().all(plain) && text.len() <= 64
-}
-
 /// A duration of the suite; it must be above 0 if it has no default.
 fn time(
     fields: &mut Fields<'_>,

@@ -6,7 +6,7 @@ use basics::suggest;
 use cluster::network::NetworkKind;
 
 use super::{misfit, programs, unknown};
-use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
+use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan, SourceText};
 use crate::entries::{RuleBook, SystemEntry, Vocabulary};
 use crate::fields::{Fields, scalar};
 use crate::model::{DataPlace, RuleUse, SystemUse};
@@ -14,9 +14,9 @@ use crate::scalars;
 use crate::settings::{self, Scope, malformed};
 use crate::tree::{YamlNode, YamlValue};
 
-/// The most nodes of a cluster.
-pub(crate) const NODES_MAX: u64 = 9;
-/// The default if the suite sets no value.
+pub(crate) use storefile::NODES_MAX;
+
+/// The default if neither the suite nor the store file sets a value.
 pub(crate) const NODES: u16 = 5;
 
 /// The readable part of the system.
@@ -65,7 +65,7 @@ pub(super) fn read<'v>(
     let mut fields = fields.at(entry.key_place.clone());
     let used = fields.require("use", "use: raftkv", out);
     system.entry = used.and_then(|used| lookup(&used.value, vocabulary, out));
-    system.nodes = nodes(&mut fields, out);
+    system.nodes = nodes(&mut fields, system.entry, out);
     let spares = spares(&mut fields, system.nodes, out);
     system.spares = spares.unwrap_or(0);
     let data = data(&mut fields, out);
@@ -129,10 +129,12 @@ fn lookup<'v>(node: &YamlNode, vocabulary: &'v Vocabulary, out: &mut Diagnostics
     found
 }
 
-fn nodes(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<u16> {
-    let Some(entry) = fields.take("nodes") else { return Some(NODES) };
+fn nodes(fields: &mut Fields<'_>, store: Option<&SystemEntry>, out: &mut Diagnostics) -> Option<u16> {
+    let Some(entry) = fields.take("nodes") else {
+        return store.and_then(|store| store.facts.sizes.first().copied()).or(Some(NODES));
+    };
     let text = &scalar(&entry.value, "a number of nodes", out)?.text;
-    match scalars::count(text, 1, NODES_MAX) {
+    match scalars::count(text, store.map_or(1, |store| store.facts.nodes_min().into()), NODES_MAX) {
         Ok(nodes) => u16::try_from(nodes).ok(),
         Err(error) => {
             out.push(malformed(entry.value.place.clone(), "nodes", text, error));
@@ -263,7 +265,15 @@ fn rule(rule_book: &RuleBook, text: &RuleText<'_>, rules: &mut RuleUse, out: &mu
     };
     match (rule_book.check)(name, value) {
         Ok(()) => {
-            rules.set.insert(name.to_owned(), value.to_owned());
+            // Nodes run in folders of their own, so a path on the command line is made absolute.
+            let is_path = known.values.is_empty()
+                && text.value_place.origin != SourceText::File
+                && (value.starts_with("./") || value.starts_with("../"));
+            let path = std::path::absolute(value).ok().filter(|_| is_path && known.form == "any text");
+            rules.set.insert(
+                name.to_owned(),
+                path.map_or_else(|| value.to_owned(), |path| path.display().to_string()),
+            );
         }
         Err(_) => {
             let values: Vec<&str> = known.values.iter().map(String::as_str).collect();

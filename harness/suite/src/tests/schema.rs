@@ -130,7 +130,7 @@ fn what_a_schema_can_refuse_is_refused() {
         ("version: 1", "version: 2"),
         ("name: partition", "nam: partition"),
         ("duration: 30s", "duration: 30"),
-        ("nodes: 5", "nodes: 10"),
+        ("nodes: 5", "nodes: 33"),
         ("kind: register", "kind: registers"),
         ("keys: 8", "keys: 0"),
         ("keys: 8", "keys: many"),

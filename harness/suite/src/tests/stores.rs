@@ -236,3 +236,52 @@ fn every_store_that_comes_with_raftcheck_is_read_and_fits_the_schema() {
     }
     assert!(invalid(&store_schema(), &yaml("name: a\nstart: b\nreddy: {}"), "store").is_some());
 }
+
+#[test]
+fn mistakes_in_logs_status_roles_and_actions_are_named() {
+    for (line, message) in [
+        ("logs: etcd_raft", "did you mean `etcd-raft`"),
+        ("logs: { events: { leader: 'won (' } }", "unclosed group"),
+        ("logs: { events: { leader: 'won (?<epoch>.)' } }", "can capture `term` or `group`"),
+        ("logs: { never: '.*' }", "it fits every line"),
+        ("logs: { files: ../x.log }", "names no log file"),
+        ("status: { get: /status }", "takes nothing from this answer"),
+        ("actions: { transfer: { post: '/to/{target-id}' } }", "needs the id of a node"),
+        ("actions: { remove: { delete: /m, returns: empty } }", "add `membership:`"),
+        ("actions: { compact: { call: compact } }", "the client has no `program`"),
+        ("roles: { a: {}, b: {} }", "the role `a` has no `nodes`"),
+        ("roles: { a: { nodes: 3, ready: { get: / } }, b: {} }", "has no `port`"),
+        ("nodes: 3\nroles: { a: { nodes: 3 }, b: {} }", "leave none for the role `b`"),
+        ("services: { db: ./db }", "`start` or `services`, not both"),
+        ("nodes: 33", "from 1 to 32"),
+    ] {
+        let said = wrong("client:", &format!("{line}\nclient:"));
+        assert!(said.contains(message), "{line}: {said}");
+    }
+}
+
+#[test]
+fn a_role_inherits_the_probes_only_if_clients_call_it() {
+    let text = MY_KV.replace(
+        "client:",
+        "roles: { meta: { nodes: 2, start: './meta {members} {db-first}' }, db: {} }\nclient:",
+    );
+    let store = read_store("my-kv.yaml", text.as_bytes(), Path::new("/here"))
+        .unwrap_or_else(|problems| panic!("{problems}"));
+    let [meta, db] = [0, 1].map(|at| &store.roles[at].description);
+    assert_eq!((store.sizes.as_slice(), meta.leader.is_some(), db.leader.is_some()), (&[5][..], false, true));
+    assert_eq!(
+        (meta.start[0].as_str(), db.start[0].as_str(), meta.client.port, db.client.port),
+        ("./meta", "./kv", 0, 8000)
+    );
+}
+
+#[test]
+fn the_reference_of_the_keys_is_current() {
+    let page =
+        std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/store-keys.md"));
+    assert!(
+        page.is_ok_and(|page| page == crate::store_reference()),
+        "raftcheck list store-keys --markdown > docs/store-keys.md"
+    );
+}

@@ -64,22 +64,27 @@ fn every_example_is_read_and_its_own() {
         let suite = accept(&source(fitting.expect("each store takes one of these workloads").1));
         assert_eq!(suite.system.system, system.entry.name);
     }
-    let of_redis = format!("{head}system: {{ use: redis-sentinel }}\n");
-    let head = format!("{head}system: {{ use: raftkv }}\n");
+    let on = |store| format!("{head}system: {{ use: {store} }}\n");
     let doing = |workload: &WorkloadEntry| {
-        format!(
-            "{}{}",
-            if workload.entry.name == "append" { &head } else { &of_redis },
-            workload.entry.example
-        )
+        let store = match workload.entry.name {
+            "append" => "raftkv",
+            "watch" => "etcd-gateway",
+            _ => "redis-sentinel",
+        };
+        format!("{}{}", on(store), workload.entry.example)
     };
     for workload in &words.workloads {
         assert_eq!(accept(&doing(workload)).workload.kind, workload.entry.name);
     }
-    let head = format!("{head}workload: {{ kind: register }}\n");
+    let head = format!("{}workload: {{ kind: register }}\n", on("raftkv"));
     for fault in &words.faults {
         // A twin needs a host, an upgrade another program.
-        let head = head.replace("use: raftkv", "use: raftkv, spares: 1, programs: { old: sh }");
+        let store = if fault.entry.name == "action" {
+            "etcd-gateway"
+        } else {
+            "raftkv, spares: 1, programs: { old: sh }"
+        };
+        let head = head.replace("raftkv", store);
         let example = fault.entry.example.lines().map(|line| format!("    {line}\n")).collect::<String>();
         let suite = accept(&format!("{head}faults:\n  every: 3s\n  mix:\n{example}"));
         assert!(
@@ -91,6 +96,12 @@ fn every_example_is_read_and_its_own() {
             [workload.checks, workload.optional_checks].concat().contains(&check.entry.name)
         };
         let head = words.workloads.iter().find(fits).map_or_else(|| head.clone(), doing);
+        // No built-in store has `never`. The tests of the command have a store with it.
+        let head = match check.entry.name {
+            "never" => continue,
+            "commit-advances" | "assertions" => head.replace("raftkv", "etcd-gateway"),
+            _ => head,
+        };
         let suite = accept(&format!("{head}{}\n", check.entry.example));
         assert!(suite.checks.iter().any(|used| used.check == check.entry.name), "{}", check.entry.example);
     }
@@ -119,7 +130,12 @@ fn defaults_and_listed_values_are_accepted() {
              faults: {{ every: 3s, mix: [{}] }}\n",
             fault.entry.name
         );
-        accept(&source.replace("use: raftkv", "use: raftkv, spares: 1, programs: { old: /bin/true }"));
+        let store = if fault.entry.name == "action" {
+            "etcd-gateway"
+        } else {
+            "raftkv, spares: 1, programs: { old: /bin/true }"
+        };
+        accept(&source.replace("raftkv", store));
     }
 }
 
@@ -127,7 +143,9 @@ fn defaults_and_listed_values_are_accepted() {
 #[test]
 fn every_fault_is_used_by_a_suite_and_those_for_any_process_by_one_of_etcd() {
     let mut found = Vec::new();
-    for folder in ["suites", "suites/broken", "suites/reads", "suites/upgrade", "suites/etcd"] {
+    for folder in
+        ["suites", "suites/broken", "suites/reads", "suites/upgrade", "suites/etcd", "suites/stores"]
+    {
         let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(folder);
         let files = fs::read_dir(&folder).expect("the suites can be listed");
         found.extend(files.map(|file| file.expect("a suite").path()).filter(|path| is_suite(path)));
@@ -148,7 +166,7 @@ fn every_fault_is_used_by_a_suite_and_those_for_any_process_by_one_of_etcd() {
         ["upgrade", "disk-error", "disk-full", "disk-flip", "disk-damage", "data-damage", "twin"];
     for kind in nemesis::faults::registry() {
         assert!(used.contains(kind.name), "no suite uses {}", kind.name);
-        let fits = (kind.needs)(&crate::defaults(kind.settings)).missing(&etcd.capabilities);
+        let fits = etcd.lacks(words.fault(kind.name).expect("a fault"), &crate::defaults(kind.settings));
         if fits.is_empty() && !unsafe_by_nature.contains(&kind.name) {
             assert!(of_etcd.contains(kind.name), "no suite of etcd uses {}", kind.name);
         }

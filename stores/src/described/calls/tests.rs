@@ -14,7 +14,7 @@ const DONE: Outcome = Outcome::Ok(Reply::Done);
 fn resp(command: &str) -> CallStep {
     let failed = vec![code("READONLY"), has("WRONGTYPE")];
     let how = Transport::Resp(command.split(' ').map(str::to_owned).collect());
-    let request = RequestTemplate { how, port: 0 };
+    let request = RequestTemplate::of(how);
     CallStep { request, meanings: Meanings { failed, ..Meanings::default() }, ..CallStep::default() }
 }
 
@@ -25,7 +25,7 @@ fn http(method: &str) -> CallStep {
         body: String::new(),
         headers: Vec::new(),
     };
-    CallStep { request: RequestTemplate { how, port: 0 }, ..CallStep::default() }
+    CallStep { request: RequestTemplate::of(how), ..CallStep::default() }
 }
 
 fn code(code: &str) -> Pattern {
@@ -75,10 +75,13 @@ async fn serve(
         requests
     });
     let calls = vec![CallTemplate { op: op.name().to_owned(), steps }];
-    let client = ClientDescription { port: node.port(), program: Vec::new(), calls };
+    let client = ClientDescription { port: node.port(), calls, ..ClientDescription::default() };
     let store = Arc::new(Description { client, ..Description::default() });
     let members = [(NodeId(1), node.ip())];
-    (TemplateClient::new(store, [].into(), &members, NodeId(1), Duration::from_secs(30)), server)
+    (
+        TemplateClient::new((store, Arc::default()), [].into(), &members, NodeId(1), Duration::from_secs(30)),
+        server,
+    )
 }
 
 fn lines(replies: &[&str]) -> Vec<String> {
@@ -178,10 +181,8 @@ async fn a_body_without_a_length_counts_only_if_the_node_lives_on() {
 
 #[tokio::test]
 async fn a_line_that_a_dying_node_does_not_answer_is_unknown() {
-    let step = CallStep {
-        request: RequestTemplate { how: Transport::Line("put".into()), port: 0 },
-        ..CallStep::default()
-    };
+    let step =
+        CallStep { request: RequestTemplate::of(Transport::Line("put".into())), ..CallStep::default() };
     let (client, _) = serve(&write(), vec![step], vec![vec![String::new()]]).await;
     assert!(matches!(client.perform(&write()).await.outcome, Outcome::Unknown(_)));
 }
@@ -246,4 +247,75 @@ async fn take_and_equals_hold_from_the_change_on() {
     let job = whole(r#"{"a/b": 9}"#);
     assert_eq!(by_http(write(), steps(), &[&job, &whole("9")]).await, DONE);
     assert!(matches!(by_http(write(), steps(), &[&job, &whole("8")]).await, Outcome::Unknown(_)));
+}
+
+#[tokio::test]
+async fn a_set_in_pages_is_read_until_two_passes_agree() {
+    let page = Some(crate::described::Paging { first: "0".into(), next: "/0".into(), more: String::new() });
+    let step = CallStep { value: "/1".into(), page, ..resp("SSCAN {key} {page}") };
+    let reply = |cursor: u8, element: u8| format!("*2\r\n$1\r\n{cursor}\r\n*1\r\n$1\r\n{element}");
+    // The first pass has missed an element on its first page.
+    let replies = [reply(7, 3), reply(0, 3), reply(7, 1), reply(0, 3), reply(7, 1), reply(0, 3)];
+    let members = Op::Members { key: Key::new("s") };
+    let both = Outcome::Ok(Reply::Value(Value::List(vec![Value::Int(1), Value::Int(3)])));
+    assert_eq!(by_resp(members.clone(), [step.clone()], &replies.each_ref().map(String::as_str)).await, both);
+    assert!(matches!(by_resp(members, [step], &[&replies[0], "-LOADING"]).await, Outcome::Failed(_)));
+}
+
+#[tokio::test]
+async fn a_redirect_is_followed_to_a_node_of_the_cluster_and_nowhere_else() {
+    let ask = |address: &str| lines(&[&format!("-ASK 5 {address}:1")]);
+    for (address, is_followed) in [("127.0.0.3", true), ("127.0.0.9", false)] {
+        let (mut client, _first) = serve(&write(), vec![resp("SET {key} {value}")], vec![ask(address)]).await;
+        let port = client.description.client.port;
+        let third = TcpListener::bind(("127.0.0.3", port)).await.unwrap();
+        let mut store = Description::clone(&client.description);
+        store.client.follow = vec!["ASK".to_owned()];
+        store.client.calls[0].steps[0].meanings.failed.push(code("ASK"));
+        let members = [1, 2, 3].map(|number| (NodeId(number.into()), [127, 0, 0, number].into()));
+        client = TemplateClient::new(
+            (Arc::new(store), Arc::default()),
+            [].into(),
+            &members,
+            NodeId(1),
+            Duration::from_secs(30),
+        );
+        let first_request = async {
+            let (mut stream, _) = third.accept().await.unwrap();
+            let mut request = [0; 64];
+            let length = stream.read(&mut request).await.unwrap();
+            stream.write_all(b"+OK\r\n").await.unwrap();
+            if stream.read(&mut [0; 64]).await.is_ok() {
+                let _ = stream.write_all(b"+OK\r\n").await;
+            }
+            String::from_utf8_lossy(&request[..length]).into_owned()
+        };
+        let (done, request) = tokio::join!(async move { client.perform(&write()).await }, first_request);
+        assert_eq!(
+            (done.outcome, done.node, request.contains("ASKING")),
+            (DONE, Some(NodeId(3)), is_followed)
+        );
+    }
+}
+
+#[tokio::test]
+async fn a_watch_goes_on_with_its_stream_and_repairs_nothing() {
+    let step =
+        CallStep { events: "/events".into(), revision: "/at".into(), value: "/value".into(), ..http("GET") };
+    let watch = |from| Op::Other { key: Key::new("k"), function: "watch".into(), argument: Value::Int(from) };
+    let stream =
+        "HTTP/1.1 200 OK\r\n\r\n{}\ndata: {\"events\": [{\"at\": \"7\", \"value\": 1}, {\"at\": 4}]}\n{\"ev";
+    let (client, _server) = serve(&watch(5), vec![step], vec![vec![stream.to_owned(), String::new()]]).await;
+    let event = |at, value| Value::List(vec![Value::Int(at), value]);
+    let nothing = Outcome::Ok(Reply::Value(Value::List(Vec::new())));
+    // The server takes one connection only, so later calls that get an answer have used the first stream.
+    let mut outcome = nothing.clone();
+    while outcome == nothing {
+        outcome = client.perform(&watch(5)).await.outcome;
+    }
+    assert_eq!(
+        outcome,
+        Outcome::Ok(Reply::Value(Value::List(vec![event(7, Value::Int(1)), event(4, Value::Nil)])))
+    );
+    assert_eq!(client.perform(&watch(5)).await.outcome, nothing);
 }

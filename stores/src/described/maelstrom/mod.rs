@@ -96,7 +96,7 @@ impl Exercise {
             Self::TxnListAppend | Self::TxnRwRegister => &["txn"],
         };
         let calls = functions.iter().map(|op| CallTemplate { op: (*op).to_owned(), steps: Vec::new() });
-        ClientDescription { port: CLIENT_PORT, program: Vec::new(), calls: calls.collect() }
+        ClientDescription { port: CLIENT_PORT, calls: calls.collect(), ..ClientDescription::default() }
     }
 
     /// The entries of the `workload` that the exercise asks for, as a suite writes them.

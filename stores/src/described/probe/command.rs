@@ -12,21 +12,26 @@ use crate::described::wire::StoreAnswer;
 use crate::obstacle::excerpt;
 use crate::printed::Printed;
 
-/// How long a command may take.
-const LIMIT: Duration = Duration::from_secs(30);
+/// How long the command of a probe may take.
+pub(super) const LIMIT: Duration = Duration::from_secs(30);
 /// How long the rest of its output may take after its end.
 const OUTPUT_LIMIT: Duration = Duration::from_secs(1);
 
+pub(super) struct Invocation {
+    pub(super) words: Vec<String>,
+    pub(super) environment: Vec<(String, String)>,
+}
+
 /// Runs a command. It answers if it ends well, in time.
-pub(super) fn run(words: &[String]) -> ProbeResult {
-    let (status, text, errors) =
-        outputs(words).map_err(|error| ProbeError::CannotRun(format!("cannot be started: {error}")))?;
+pub(super) fn run(invocation: &Invocation, limit: Duration) -> ProbeResult {
+    let (status, text, errors) = outputs(invocation, limit)
+        .map_err(|error| ProbeError::CannotRun(format!("cannot be started: {error}")))?;
     let how = match status {
         Some(status) if status.success() => {
             return Ok(StoreAnswer { good: true, text, ..StoreAnswer::default() });
         }
         Some(status) => format!("failed ({status})"),
-        None => format!("did not end within {LIMIT:?}"),
+        None => format!("did not end within {limit:.1?}"),
     };
     errors.wait(OUTPUT_LIMIT);
     let mut lines: Vec<&str> = text.lines().filter(|line| !line.trim().is_empty()).rev().take(3).collect();
@@ -44,7 +49,10 @@ pub(super) fn run(words: &[String]) -> ProbeResult {
 }
 
 /// The exit status, unless it came too late, the standard output, and the standard error.
-fn outputs(words: &[String]) -> io::Result<(Option<ExitStatus>, String, Printed)> {
+fn outputs(
+    Invocation { words, environment }: &Invocation,
+    limit: Duration,
+) -> io::Result<(Option<ExitStatus>, String, Printed)> {
     let (program, arguments) = words.split_first().ok_or(io::ErrorKind::InvalidInput)?;
     let ((output, stdout), (errors, stderr)) = (io::pipe()?, io::pipe()?);
     let errors = Printed::read(errors)?;
@@ -55,9 +63,10 @@ fn outputs(words: &[String]) -> io::Result<(Option<ExitStatus>, String, Printed)
         let _ = output.take(1 << 20).read_to_end(&mut text);
         sender.send(String::from_utf8_lossy(&text).into_owned())
     })?;
-    let deadline = Instant::now() + LIMIT;
+    let deadline = Instant::now() + limit;
     let mut child = Command::new(program)
         .args(arguments)
+        .envs(environment.iter().cloned())
         .stdin(Stdio::null())
         .stdout(stdout)
         .stderr(stderr)
@@ -83,6 +92,10 @@ fn wait(child: &mut Child, deadline: Instant) -> io::Result<Option<ExitStatus>> 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn run(words: &[String]) -> ProbeResult {
+        super::run(&Invocation { words: words.to_vec(), environment: Vec::new() }, LIMIT)
+    }
 
     #[test]
     fn a_command_answers_if_it_ends_well_and_otherwise_says_how_it_failed() {

@@ -30,7 +30,7 @@ impl Question<'_> {
             (Err(ProbeError::Failed(why)), Transport::Client) => {
                 format!("`{key}` did not succeed: {}", excerpt(why))
             }
-            (Err(ProbeError::Failed(why)), _) => {
+            (Err(ProbeError::Failed(why) | ProbeError::NotSent(why)), _) => {
                 format!("{node} did not answer `{request}` of `{key}`: {}", excerpt(why))
             }
             (Ok(answer), how) => {
@@ -72,7 +72,9 @@ impl Question<'_> {
             (Err(ProbeError::Failed(why)), Transport::Client) => {
                 obstacle::of_program(why).unwrap_or_else(unknown)
             }
-            (Err(ProbeError::Failed(why)), _) => obstacle::of_answer(why).map_or_else(unknown, known),
+            (Err(ProbeError::Failed(why) | ProbeError::NotSent(why)), _) => {
+                obstacle::of_answer(why).map_or_else(unknown, known)
+            }
             (Ok(answer), _) if answer.good => {
                 return self.lacks_text(cause, looked_at(self.probe, answer, self.names));
             }
@@ -137,7 +139,7 @@ impl Question<'_> {
             }
             Transport::Resp(words) | Transport::Run(words) => fill_all(words, self.names).join(" "),
             Transport::Line(line) => fill(line, self.names, Escaping::Plain),
-            Transport::Client => String::new(),
+            Transport::Client | Transport::Call(_) => String::new(),
         })
     }
 }
@@ -162,6 +164,7 @@ mod tests {
 
     fn obstacle(has: &str, status: u16, text: &str) -> Obstacle {
         let probe = Probe {
+            lacks: None,
             request: RequestTemplate::default(),
             value: String::new(),
             has: has.to_owned(),

@@ -313,7 +313,9 @@ impl<'r, 'n> Reader<'r, 'n> {
             nodes: self.system.hosts(),
             points: entry.map_or(&[], |entry| entry.failpoints),
             tells: entry.map_or(Function::ALL, |entry| &entry.tells),
-            events: entry.map_or(EventKinds::of(EventKind::ALL), |entry| entry.facts.events.visible()),
+            events: entry.map_or(EventKinds::of(EventKind::ALL), |entry| {
+                entry.facts.events.visible().and(entry.facts.events.reported)
+            }),
             system: entry.map_or("the system", |entry| entry.entry.name),
         }
     }
@@ -359,7 +361,11 @@ impl<'r, 'n> Reader<'r, 'n> {
             None => None,
             Some(entry) => Some(args::duration(&entry.value, "within", out)?),
         };
-        let verb = reader_of(given.verb)(self, &given, &mut fields, out);
+        let verb = if verbs().contains(&given.verb) {
+            reader_of(given.verb)(self, &given, &mut fields, out)
+        } else {
+            self.action(&given, out)
+        };
         fields.finish(out);
         self.set_label(label.as_deref(), verb.as_ref(), &given, out);
         let verb = verb.filter(|_| out.len() == before)?;
@@ -370,7 +376,12 @@ impl<'r, 'n> Reader<'r, 'n> {
 
     /// The one key of a step that is its verb.
     fn verb(&self, node: &'n YamlNode, entries: &'n [MapEntry], out: &mut Diagnostics) -> Option<Given<'n>> {
-        let all = verbs();
+        // An action of the store file is a verb only where no other one is: its name may be that of an argument.
+        let has_verb = entries.iter().any(|entry| verbs().contains(&verb_name(&entry.key)));
+        let actions =
+            self.system.entry.into_iter().flat_map(|system| system.facts.actions()).filter(|_| !has_verb);
+        let all: Vec<&str> =
+            verbs().into_iter().chain(actions.map(|action| stores::intern::text(&action.name))).collect();
         let is_verb = |entry: &&MapEntry| all.contains(&verb_name(&entry.key));
         let mut found = entries.iter().filter(is_verb);
         match (found.next(), found.next()) {
@@ -422,7 +433,9 @@ impl<'r, 'n> Reader<'r, 'n> {
         given: &Given<'_>,
         out: &mut Diagnostics,
     ) {
-        let needs = matches!(verb, Some(Verb::Fault { .. }))
+        let mut actions = self.system.entry.into_iter().flat_map(|system| system.facts.actions());
+        let has_no_end = actions.any(|action| action.name == given.verb && !action.has_undo);
+        let needs = matches!(verb, Some(Verb::Fault { .. })) && !has_no_end
             || matches!(given.verb, "hold-messages" | "record-messages");
         match label {
             None if needs => {

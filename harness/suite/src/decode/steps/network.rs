@@ -12,7 +12,7 @@ use super::args::{NODES, count, duration, part, possible, required, split};
 use super::{Given, Reader};
 use crate::diagnostics::{Diagnostic, Diagnostics};
 use crate::fields::{Fields, items, scalar};
-use crate::tree::{YamlNode, YamlValue};
+use crate::tree::{MapEntry, Quoting, YamlNode, YamlScalar, YamlValue};
 
 impl<'r, 'n> Reader<'r, 'n> {
     pub(super) fn cut(
@@ -130,6 +130,25 @@ impl<'r, 'n> Reader<'r, 'n> {
         out: &mut Diagnostics,
     ) -> Option<Verb> {
         let named = named(given.value, "fault", "fault: { kill: { target: n1 } }", out)?;
+        self.fault_named(named, out)
+    }
+
+    /// An action of the store file: `compact: n1`, or with the settings of its fault.
+    pub(super) fn action(&mut self, given: &Given<'n>, out: &mut Diagnostics) -> Option<Verb> {
+        let entry =
+            |key: &str, value| MapEntry { key: key.to_owned(), key_place: given.place.clone(), value };
+        let mut entries = match &given.value.value {
+            YamlValue::Map(entries) => entries.clone(),
+            YamlValue::Null => Vec::new(),
+            _ => vec![entry("target", given.value.clone())],
+        };
+        let name = YamlValue::Scalar(YamlScalar { text: given.verb.to_owned(), style: Quoting::Quoted });
+        entries.insert(0, entry("name", YamlNode { place: given.place.clone(), value: name }));
+        let settings = YamlNode { place: given.value.place.clone(), value: YamlValue::Map(entries) };
+        self.fault_named(Named { name: "action", place: given.place, settings: Some(&settings) }, out)
+    }
+
+    fn fault_named(&mut self, named: Named<'_>, out: &mut Diagnostics) -> Option<Verb> {
         if let Some(YamlValue::Map(entries)) = named.settings.map(|settings| &settings.value)
             && let Some(entry) = entries.iter().find(|entry| entry.key == "for")
         {

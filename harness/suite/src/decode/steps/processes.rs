@@ -113,7 +113,11 @@ impl<'r, 'n> Reader<'r, 'n> {
     }
 
     fn can_start_otherwise(&self, given: &Given<'_>, out: &mut Diagnostics) -> Option<()> {
-        let Some(system) = self.system.entry.filter(|system| !system.capabilities.starts) else {
+        let Some(system) = self
+            .system
+            .entry
+            .filter(|system| !system.capabilities.starts || system.facts.starts_by_rules_only)
+        else {
             return Some(());
         };
         let message = format!("`{}` nodes cannot be started otherwise than before", system.entry.name);

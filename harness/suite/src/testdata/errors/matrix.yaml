@@ -26,6 +26,6 @@ matrix:
     expect: { violates: linearizable, stalls: { for: 2 } }
   - cell: fourth
     values: { rate: 100/s, clents: 1 }
-    nodes: 30
+    nodes: 90
     expects: safe
     expect: { stalls: { within: 2s }, degrades: { measure: latency.p9, control: thrid, at-least: 2 }, behaviour: { never: elect, node: n9 } }

@@ -1,6 +1,6 @@
 version: 1
 name: partition
-system: { use: raftkv, nodes: 12, rules: { preset: production } }
+system: { use: raftkv, nodes: 42, rules: { preset: production } }
 workload: { kind: register, clients: 0, rate: 400/s }
 duration: 30s
 faults:

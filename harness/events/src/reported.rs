@@ -1,0 +1,101 @@
+//! What the nodes of a run have reported in their logs and their status: the lines of `events.jsonl`.
+//!
+//! Invariant: this is a stored format. The reports of one node are in the order in which they were read.
+
+use checker::trace::{ConfigState, SnapshotState};
+use serde::{Deserialize, Serialize};
+use stores::logs::{Finding, LogEvent, LoggedEvent};
+use stores::system::{NodeId, Role};
+
+use crate::{EventKind, Happening, Nanos, NodeEvent, Source};
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Report {
+    /// When the harness read it. It has happened before that.
+    pub t: Nanos,
+    pub node: NodeId,
+    /// Two reports with the same life are of one process, which has forgotten nothing between them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub life: Option<(u64, u64)>,
+    #[serde(flatten)]
+    pub what: Reported,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Reported {
+    Line(LogLine),
+    /// A view that differs from the one before, or confirms it for the first time.
+    Status(Status),
+    /// The node has ended, in this way.
+    Exit(String),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LogLine {
+    pub finding: Finding,
+    /// Only the lines of one file are in order.
+    pub file: u64,
+    /// Whether a fault gave the node a reason to give up.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_excused: bool,
+    /// The line, or its beginning.
+    pub text: String,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Status {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub role: Option<Role>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub term: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub commit: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub shard: Option<String>,
+}
+
+impl Report {
+    /// The event of a line, with the line.
+    pub fn logged(&self) -> Option<(&LoggedEvent, &LogLine)> {
+        match &self.what {
+            Reported::Line(line @ LogLine { finding: Finding::Event(event), .. }) => Some((event, line)),
+            _ => None,
+        }
+    }
+
+    /// The event of a line that the store itself has printed, and no other program of its node.
+    pub fn event(&self) -> Option<NodeEvent> {
+        let (event, line) = self.logged().filter(|(event, _)| event.set == 0)?;
+        let (index, role) = (event.index.unwrap_or(0), |role| Happening::Role { role, votes: Vec::new() });
+        let (what, state) = match event.ev {
+            LogEvent::Leader => (role(Role::Leader), None),
+            LogEvent::Follower => (role(Role::Follower), None),
+            LogEvent::Candidate => (role(Role::Candidate), None),
+            LogEvent::Vote | LogEvent::SavedVote => {
+                // The store's own name for a node means nothing here, unless it is ours.
+                let to = event.to.as_deref().and_then(|to| to.trim_start_matches('n').parse().ok());
+                (Happening::Vote { to: NodeId(to.unwrap_or(0)) }, None)
+            }
+            LogEvent::Transfer => (Happening::Transfer { is_told: true }, Some("told")),
+            LogEvent::Commit => (Happening::Commit { index, entry_term: 0, acks: Vec::new() }, None),
+            LogEvent::Truncate => (Happening::Truncate { from: index }, None),
+            LogEvent::Config => (Happening::Config(ConfigState::Append), Some("append")),
+            LogEvent::Snapshot => (Happening::Snapshot { state: SnapshotState::Taken, index }, Some("taken")),
+            LogEvent::Install => {
+                (Happening::Snapshot { state: SnapshotState::Installed, index }, Some("installed"))
+            }
+            LogEvent::GotVote => return None,
+            other => (Happening::Plain(other.kind()), None),
+        };
+        let mut made = NodeEvent { term: event.term, ..NodeEvent::new(self.t, self.node, Source::Log, what) };
+        let index_name = if event.ev.kind() == EventKind::Truncate { "from" } else { "index" };
+        let texts = [("state", state), ("to", event.to.as_deref()), ("text", Some(&line.text))];
+        made.details
+            .extend(texts.into_iter().filter_map(|(name, text)| Some((name.to_owned(), text?.into()))));
+        made.details.extend(event.index.map(|index| (index_name.to_owned(), index.into())));
+        Some(made)
+    }
+}

@@ -1,0 +1,156 @@
+//! The verdicts and remarks that rest on what the nodes have reported in their logs, their status and their assertions.
+//!
+//! Invariant: a check that had nothing to examine is no pass. It is left out, with a remark, or undecided if the suite names it.
+
+pub(super) mod assertions;
+pub(super) mod lanes;
+
+use std::collections::BTreeMap;
+
+use checker::history::visible;
+use checker::properties;
+use checker::verdict::{Coverage, Evidence, Verdict};
+use events::checks::{evidence, is_forbidden};
+use events::reported::{Report, Reported};
+use records::rundir::RunDir;
+use records::{CatchUp, REPORTS};
+use stores::system::StoreFacts;
+use suite::{CheckUse, Suite};
+
+use super::evidence::{RecordedRun, lines};
+use super::{undecided, violated};
+
+/// How many lines are shown as evidence, and how many kinds of line get a remark.
+const SHOWN_MAX: usize = 4;
+
+pub(super) fn reports(dir: &RunDir) -> impl Iterator<Item = Report> + use<> {
+    // A cut last line is a report less, no more.
+    lines(&dir.file(REPORTS)).filter_map(|line| serde_json::from_slice(&line).ok())
+}
+
+/// Whether a check is judged here. Traces come first.
+pub(super) fn decides(check: &str, facts: &StoreFacts) -> bool {
+    facts.reported_checks.contains(&check)
+        && properties::find(check).is_none_or(|kind| !facts.events.traced.has_all(kind.events()))
+}
+
+/// `None` if the check is left out.
+pub(super) fn verdict(
+    check: &CheckUse,
+    facts: &StoreFacts,
+    dir: &RunDir,
+    recorded: &RecordedRun,
+) -> Option<Verdict> {
+    let verdict = match check.check.as_str() {
+        "never" => never(dir, recorded),
+        "assertions" => recorded.assertions.verdict(),
+        // A node that a fault still keeps out need not catch up.
+        "commit-advances" => commit_advances(
+            recorded
+                .record
+                .as_ref()
+                .and_then(|record| record.catch_up.as_ref())
+                .filter(|_| recorded.faults.left.is_empty()),
+        ),
+        name => events::checks::judge(name, facts, &|| Box::new(reports(dir)))?,
+    };
+    match verdict {
+        Verdict::Holds(Coverage { examined: 0, unit, .. }) => {
+            check.named.then(|| undecided(format!("there were no {unit}")))
+        }
+        verdict => Some(verdict),
+    }
+}
+
+fn holds(examined: u64, unit: &str) -> Verdict {
+    Verdict::Holds(Coverage { examined, unit: unit.to_owned(), power: None })
+}
+
+fn never(dir: &RunDir, recorded: &RecordedRun) -> Verdict {
+    let found: Vec<Evidence> =
+        reports(dir).filter(is_forbidden).take(SHOWN_MAX).map(|report| evidence(&report)).collect();
+    match found.first() {
+        Some(first) => {
+            violated(format!("{} printed a line that its store file lists under `never`", first.who), found)
+        }
+        None => holds(recorded.record.as_ref().map_or(0, |record| record.log_lines), "lines of the logs"),
+    }
+}
+
+fn commit_advances(catch_up: Option<&CatchUp>) -> Verdict {
+    let Some(CatchUp { from, until, examined, standing }) = catch_up else {
+        return holds(0, "nodes that could be asked after the healing");
+    };
+    let Some(first) = standing.first() else { return holds(*examined, "nodes") };
+    let item = |one: &records::StandingNode| Evidence {
+        start: *from,
+        end: Some(*until),
+        who: one.node.to_string(),
+        what: format!(
+            "reports the commit index {} all the time, while its group goes on to {}",
+            one.index, one.highest
+        ),
+    };
+    let seconds = until.saturating_sub(*from) / 1_000_000_000;
+    let summary =
+        format!("the commit index of {} stood still for {seconds} s after everything was healed", first.node);
+    violated(summary, standing.iter().map(item).collect())
+}
+
+/// Lines of one kind that look like trouble, and violate no check.
+pub(super) struct Trouble {
+    first: Evidence,
+    /// The first of them, safe for a terminal.
+    pub(super) text: String,
+    pub(super) is_excused: bool,
+    count: u64,
+}
+
+impl Trouble {
+    pub(super) fn remark(&self) -> String {
+        let more =
+            if self.count > 1 { format!(", and {} more like it", self.count - 1) } else { String::new() };
+        let cause = if self.is_excused { ", perhaps because of a fault" } else { "" };
+        format!(
+            "{} logged at {:.1} s{cause}{more}: {}",
+            self.first.who,
+            self.first.start as f64 / 1e9,
+            self.text
+        )
+    }
+}
+
+/// The first kinds of trouble. Those that no fault explains come first.
+pub(super) fn troubles(suite: &Suite, dir: &RunDir) -> Vec<Trouble> {
+    let judges_never = suite.checks.iter().any(|check| check.check == "never");
+    let mut kinds: BTreeMap<_, Trouble> = BTreeMap::new();
+    for report in
+        reports(dir).filter(|report| report.logged().is_none() && !(judges_never && is_forbidden(report)))
+    {
+        let Reported::Line(line) = &report.what else { continue };
+        let first = || Trouble {
+            first: evidence(&report),
+            text: visible(&line.text).to_string(),
+            is_excused: line.is_excused,
+            count: 0,
+        };
+        kinds
+            .entry((line.is_excused, line.text.replace(|c: char| c.is_ascii_hexdigit(), "")))
+            .or_insert_with(first)
+            .count += 1;
+    }
+    let mut kinds: Vec<Trouble> = kinds.into_values().collect();
+    kinds.sort_by_key(|trouble| (trouble.is_excused, trouble.first.start));
+    kinds.truncate(SHOWN_MAX);
+    kinds
+}
+
+/// A remark on a store whose patterns have found no event.
+pub(super) fn unfit_patterns(suite: &Suite, dir: &RunDir) -> Option<String> {
+    let has_patterns = dir.file(REPORTS).exists()
+        && suite.system.facts().roles.iter().any(|role| role.logs.events().next().is_some());
+    (has_patterns && reports(dir).all(|report| report.logged().is_none())).then(|| {
+        "no line of the logs fitted an event of `logs`. `raftcheck try` shows what the patterns find"
+            .to_owned()
+    })
+}

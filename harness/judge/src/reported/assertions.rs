@@ -1,0 +1,131 @@
+//! The assertions that a store makes about itself with the SDK of Antithesis.
+//!
+//! Invariant: only a line that was hit proves anything. `hit: false` just announces an assertion.
+//! Reference: "Fallback SDK" in the documentation of Antithesis.
+
+use std::collections::BTreeMap;
+use std::fs;
+
+use checker::history::visible;
+use checker::verdict::{Evidence, Verdict};
+use records::rundir::RunDir;
+use serde::Deserialize;
+use serde_json::Value as Json;
+use stores::described::ASSERTIONS_FILES;
+
+use super::{SHOWN_MAX, holds};
+use crate::evidence::lines;
+use crate::violated;
+
+/// The most characters of the details of an assertion.
+const DETAILS_MAX: usize = 300;
+
+#[derive(Deserialize)]
+struct Line {
+    antithesis_assert: Assertion,
+}
+
+#[derive(Deserialize)]
+struct Assertion {
+    assert_type: String,
+    hit: bool,
+    must_hit: bool,
+    condition: bool,
+    message: String,
+    #[serde(default)]
+    location: Json,
+    #[serde(default)]
+    details: Json,
+}
+
+/// The assertions of all nodes of a run.
+#[derive(Default)]
+pub struct Assertions {
+    /// How many were hit, and could have failed.
+    examined: u64,
+    /// The message and the evidence of the first ones that have failed. Their lines have no times.
+    failed: Vec<(String, Evidence)>,
+    /// Each assertion that wants to be reached, and whether it was.
+    pub reached: BTreeMap<String, bool>,
+}
+
+impl Assertions {
+    pub(crate) fn read(dir: &RunDir) -> Self {
+        let mut all = Self::default();
+        for (node, directory) in dir.node_dirs().unwrap_or_default() {
+            let files = fs::read_dir(directory).into_iter().flatten().flatten();
+            let mut files: Vec<_> = files
+                .filter(|file| file.file_name().to_string_lossy().starts_with(ASSERTIONS_FILES))
+                .map(|file| file.path())
+                .collect();
+            files.sort();
+            for line in files.iter().flat_map(|file| lines(file)) {
+                serde_json::from_slice(&line)
+                    .into_iter()
+                    .for_each(|line: Line| all.add(&node, line.antithesis_assert));
+            }
+        }
+        all
+    }
+
+    fn add(&mut self, node: &str, assertion: Assertion) {
+        let Assertion { assert_type, hit, must_hit, condition, message, location, details } = assertion;
+        let (has_failed, is_reached) = match assert_type.as_str() {
+            "always" => (hit && !condition, hit),
+            "sometimes" => (false, hit && condition),
+            "reachability" => (hit && !must_hit, hit),
+            _ => return,
+        };
+        self.examined +=
+            u64::from(hit && assert_type == "always" || !must_hit && assert_type == "reachability");
+        if must_hit {
+            *self.reached.entry(message.clone()).or_default() |= is_reached;
+        }
+        if has_failed && self.failed.len() < SHOWN_MAX {
+            let place = location["file"]
+                .as_str()
+                .map(|file| format!(" at {file}:{}", location["begin_line"]))
+                .unwrap_or_default();
+            let details = if details.is_null() { String::new() } else { format!(", with {details}") };
+            let what = format!(
+                "fails its assertion \"{message}\"{place}{}",
+                &details[..details.floor_char_boundary(DETAILS_MAX)]
+            );
+            self.failed.push((
+                message,
+                Evidence { start: 0, end: None, who: node.to_owned(), what: visible(&what).to_string() },
+            ));
+        }
+    }
+
+    pub(super) fn verdict(&self) -> Verdict {
+        match self.failed.first() {
+            Some((message, _)) => violated(
+                format!("an assertion of the store has failed: {}", visible(message)),
+                self.failed.iter().map(|(_, item)| item.clone()).collect(),
+            ),
+            None => holds(self.examined, "assertions of the store"),
+        }
+    }
+
+    /// A remark on the assertions that want to be reached, and were not.
+    pub(crate) fn remark(&self) -> Option<String> {
+        let never: Vec<String> = self
+            .reached
+            .iter()
+            .filter(|(_, is_reached)| !**is_reached)
+            .map(|(message, _)| format!("\"{}\"", visible(message)))
+            .collect();
+        let more = if never.len() > SHOWN_MAX {
+            format!(" and {} more", never.len() - SHOWN_MAX)
+        } else {
+            String::new()
+        };
+        (!never.is_empty()).then(|| {
+            format!(
+                "assertions that were never reached: {}{more}",
+                never[..never.len().min(SHOWN_MAX)].join(", ")
+            )
+        })
+    }
+}

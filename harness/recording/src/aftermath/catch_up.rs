@@ -1,0 +1,88 @@
+//! Whether the commit index of each node of a healed cluster moves: the evidence of `commit-advances`.
+//!
+//! Invariant: a node is named only if it has answered with one and the same index all the time, in one life, while writes moved its
+//! group on. A slow node is never named, because any step counts. Some stores pass a commit on only with the next write.
+
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+use cluster::cluster::Life;
+use cluster::control::{ClusterControl, ProcessState};
+use records::{CatchUp, StandingNode};
+use stores::system::{NodeId, StoreFacts};
+
+use super::{Aftermath, PROCESS, RETRY_AFTER};
+
+/// The least time that a node gets. Leaders and TCP both wait for many seconds before they try a silent peer again.
+const PATIENCE_MIN: Duration = Duration::from_secs(30);
+const LOOK_LIMIT: Duration = Duration::from_secs(1);
+/// The group must have moved on in so many rounds.
+const ADVANCES_MIN: u32 = 20;
+
+/// A node's commit index, its life, and the highest index in its group.
+type Round = BTreeMap<NodeId, (u64, Option<Life>, u64)>;
+
+impl Aftermath<'_> {
+    /// `None` if the user ends the run first.
+    pub(crate) async fn catch_up(&mut self) -> Option<CatchUp> {
+        let (facts, begun) = (self.cluster.system().facts(), (Instant::now(), self.patience.clock.now()));
+        let patience = PATIENCE_MIN.max(self.plan.suite.quiesce() / self.patience.clock.speed());
+        let mut behind = self
+            .patience
+            .with("asking for the commit indexes", round(self.cluster.clone(), facts.clone()))
+            .await?;
+        let examined = behind.len() as u64;
+        behind.retain(|_, (own, _, highest)| own < highest);
+        let mut advances: BTreeMap<NodeId, u32> = BTreeMap::new();
+        let home = facts.serving(self.plan.suite.system.nodes).first().copied().unwrap_or(NodeId(1));
+        let client = self.cluster.connect(home, LOOK_LIMIT.max(self.plan.suite.op_timeout()));
+        while !behind.is_empty() && begun.0.elapsed() < patience {
+            let what = format!(
+                "waiting until the commit index of {} moves",
+                stores::ids::list(&Vec::from_iter(behind.keys().copied()))
+            );
+            let next = async {
+                if let Some(write) = &self.examples.write {
+                    client.call(PROCESS, write).await;
+                }
+                tokio::time::sleep(RETRY_AFTER).await;
+                round(self.cluster.clone(), facts.clone()).await
+            };
+            let now = self.patience.with(&what, next).await?;
+            behind.retain(|node, (own, life, highest)| {
+                let Some((new, new_life, new_highest)) = now.get(node) else { return false };
+                *advances.entry(*node).or_default() += u32::from(new_highest > highest);
+                *highest = *new_highest.max(highest);
+                (new, new_life) == (own, life)
+            });
+        }
+        behind.retain(|node, _| advances.get(node).is_some_and(|count| *count >= ADVANCES_MIN));
+        let standing = behind
+            .into_iter()
+            .map(|(node, (index, _, highest))| StandingNode { node, index, highest })
+            .collect();
+        Some(CatchUp { from: begun.1, until: self.patience.clock.now(), examined, standing })
+    }
+}
+
+/// Asks each node that runs and is a member.
+async fn round(cluster: std::sync::Arc<cluster::cluster::Cluster>, facts: StoreFacts) -> Round {
+    let mut views = Vec::new();
+    let is_asked = |node: &NodeId| {
+        cluster.process(*node) == ProcessState::Running
+            && facts.role_of(*node).is_some_and(|role| role.judged.commit)
+    };
+    for node in cluster.nodes().into_iter().filter(is_asked) {
+        views.extend(cluster.observe(node, LOOK_LIMIT).await.map(|view| (node, view)));
+    }
+    let group = |node: NodeId| (facts.role_of(node).map(|role| &role.name), cluster.system().shard(node));
+    let of_node = |(node, view): &(NodeId, stores::system::View)| {
+        let peers = || views.iter().filter(|(other, _)| group(*other) == group(*node)).map(|(_, view)| view);
+        let is_member = peers()
+            .filter_map(|view| view.config.as_ref())
+            .all(|members| members.voters.contains(node) || members.learners.contains(node));
+        let highest = peers().filter_map(|view| view.commit_index).max()?;
+        Some((*node, (view.commit_index.filter(|_| is_member)?, cluster.life(*node), highest)))
+    };
+    views.iter().filter_map(of_node).collect()
+}

@@ -1,0 +1,211 @@
+//! `status:`, `membership:` and `actions:` of a store file.
+
+use stores::action::Asked;
+use stores::described::{
+    Action, CallStep, Description, KnownAction, MembershipQuestion, OF_ACTIONS, StatusField, StatusQuestion,
+    Transport, placeholders,
+};
+use yaml::diagnostics::{Diagnostic, Diagnostics};
+use yaml::fields::{Fields, items};
+use yaml::tree::{MapEntry, YamlNode, YamlValue};
+
+use super::calls::{Purpose, step, step_in};
+use super::known::{KnownNames, can_be_a_name};
+use super::requests::{self, pointer, request};
+use super::rows::Row;
+use super::values::{choice, entries, text, time};
+
+/// How long an action may take if its file does not say.
+const WITHIN_NS: u64 = 5_000_000_000;
+
+/// One request with its fields, or a list of them.
+pub(crate) fn status(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Vec<StatusQuestion> {
+    let (mut known, mut questions) = (known.clone(), Vec::<StatusQuestion>::new());
+    for item in items(node) {
+        let Some(mut fields) = Fields::of(item, "`status`", out) else { continue };
+        let (request, mut found) = (request(&mut fields, &known, out), Vec::new());
+        for (field, key, _) in StatusField::ALL {
+            let Some(place) = text(&mut fields, key, &known, out) else { continue };
+            if questions.iter().flat_map(|question| &question.fields).any(|(other, _)| *other == field) {
+                out.push(Diagnostic::new(
+                    item.place.clone(),
+                    format!("an earlier request of `status` has `{key}` too"),
+                ));
+            }
+            known = known.and((field == StatusField::Id).then_some("id"));
+            found.push((field, place));
+        }
+        let before = out.len();
+        fields.finish(out);
+        if found.is_empty() && out.len() == before {
+            let help = "say where its answer has something, such as `term: /term` or `commit: /commit_index`";
+            out.push(
+                Diagnostic::new(item.place.clone(), "`status` takes nothing from this answer").help(help),
+            );
+        }
+        questions.extend(request.map(|request| StatusQuestion { request, fields: found }));
+    }
+    questions
+}
+
+pub(crate) fn membership(
+    node: &YamlNode,
+    known: &KnownNames,
+    out: &mut Diagnostics,
+) -> Option<MembershipQuestion> {
+    let mut fields = Fields::of(node, "`membership`", out)?;
+    let request = request(&mut fields, known, out);
+    let [value, id] = ["value", "id"]
+        .map(|key| fields.take(key).and_then(|entry| pointer(&entry.value, known, out)).unwrap_or_default());
+    let learner = text(&mut fields, "learner", known, out).unwrap_or_default();
+    fields.finish(out);
+    Some(MembershipQuestion { request: request?, value, learner, id })
+}
+
+/// The actions of a node whose other keys are read. `refusals` are the rows under `client`.
+pub(crate) fn actions(
+    fields: &mut Fields<'_>,
+    part: &Description,
+    known: &KnownNames,
+    refusals: &[Row],
+    out: &mut Diagnostics,
+) -> Vec<Action> {
+    let has_ids = part.membership.as_ref().is_some_and(|question| !question.id.is_empty())
+        || part
+            .status
+            .iter()
+            .flat_map(|question| &question.fields)
+            .any(|(field, _)| *field == StatusField::Id);
+    let known = known.and(OF_ACTIONS);
+    let mut actions: Vec<Action> = Vec::new();
+    for entry in entries(fields, "actions", "actions: { compact: { post: /compact } }", out) {
+        let Some(action) = action(entry, &known, refusals, out) else { continue };
+        let mut refuse = |message: String, help: &str| {
+            out.push(Diagnostic::new(entry.key_place.clone(), message).help(help))
+        };
+        let (name, kind) = (&entry.key, KnownAction::named(&entry.key));
+        if !can_be_a_name(name) {
+            refuse(
+                format!("an action cannot be called `{name}`"),
+                "use lower-case letters, digits, `-` and `_`",
+            );
+        }
+        if let Some(other) =
+            actions.iter().find(|other| kind.is_some() && KnownAction::named(&other.name) == kind)
+        {
+            refuse(format!("`{name}` and `{}` are one action", other.name), "keep one of them");
+        }
+        if !has_ids && names(&action).any(|name| name == "id" || name == "target-id") {
+            refuse(
+                format!("`{name}` needs the id of a node, and nothing tells it"),
+                "add `id: /pointer` to `status` or to `membership`",
+            );
+        }
+        let needs_leader =
+            action.at == Asked::Leader || kind.is_some_and(|kind| kind.usually_at() == Asked::Leader);
+        if part.leader.is_none() && (needs_leader || action.target != "any") {
+            refuse(format!("`{name}` needs to know who leads"), "add `leader:` to the file");
+        }
+        let calls_program = action
+            .steps
+            .iter()
+            .chain(&action.undo)
+            .any(|step| matches!(step.request.how, Transport::Call(_)));
+        if calls_program && part.client.program.is_empty() {
+            refuse(
+                format!("`{name}` has a `call`, and the client has no `program`"),
+                "write a request, or `run` a command",
+            );
+        }
+        let has_join =
+            !part.join_start.is_empty() || part.services.iter().any(|service| !service.join_start.is_empty());
+        if kind == Some(KnownAction::Remove)
+            && !action.returns_with_data.unwrap_or(!has_join)
+            && part.membership.is_none()
+        {
+            let help = "add `membership:`. If a member can come back with its data, write `returns: with-data` instead";
+            refuse(
+                format!("after `{name}` the node loses its data, so raftcheck must see that it is no member"),
+                help,
+            );
+        }
+        actions.push(action);
+    }
+    actions
+}
+
+/// The placeholders in the texts of an action.
+fn names(action: &Action) -> impl Iterator<Item = &str> {
+    let of_steps = action
+        .steps
+        .iter()
+        .chain(&action.undo)
+        .flat_map(|step| step.request.texts().chain(step.with.iter().map(|(_, text)| text)));
+    let of_done = action
+        .done
+        .iter()
+        .flat_map(|probe| probe.request.texts().chain([&probe.has, &probe.value]).chain(&probe.lacks));
+    of_steps.chain(of_done).flat_map(|text| placeholders(text).map(|found| found.name))
+}
+
+/// One request with the keys of the action, a list of requests, or the keys with the requests under `do`.
+fn action(entry: &MapEntry, known: &KnownNames, refusals: &[Row], out: &mut Diagnostics) -> Option<Action> {
+    let (owner, kind) = (format!("`{}`", entry.key), KnownAction::named(&entry.key));
+    let purpose = Purpose::Action(&entry.key);
+    let list = |node: &YamlNode, known: &KnownNames, out: &mut Diagnostics| {
+        let (mut known, mut steps) = (known.clone(), Vec::<CallStep>::new());
+        for item in items(node) {
+            steps.push(step(item, purpose, &mut known, refusals, out)?);
+        }
+        if steps.is_empty() {
+            out.push(Diagnostic::new(node.place.clone(), format!("{owner} has no request")));
+        }
+        Some((steps, known))
+    };
+    let (mut fields, steps) = match &entry.value.value {
+        YamlValue::Map(_) => {
+            let mut fields = Fields::of(&entry.value, owner.clone(), out)?;
+            let steps = match fields.take("do") {
+                Some(steps) => list(&steps.value, known, out),
+                None => {
+                    let mut known = known.clone();
+                    step_in(&mut fields, purpose, &mut known, refusals, out).map(|step| (vec![step], known))
+                }
+            };
+            (fields, steps)
+        }
+        _ => (Fields::none(owner.clone(), entry.key_place.clone()), list(&entry.value, known, out)),
+    };
+    let at = choice(&mut fields, "at", &[("leader", Asked::Leader), ("target", Asked::Target)], out);
+    let with_taken = steps.as_ref().map_or(known, |(_, known)| known);
+    let done = fields.take("done").and_then(|entry| requests::probe(&entry.value, "done", with_taken, out));
+    let within_ns = Some(time(&mut fields, "within", out)).filter(|ns| *ns > 0).unwrap_or(WITHIN_NS);
+    let (mut target, mut undo, mut returns_with_data) = (None, None, None);
+    match kind {
+        None => {
+            target =
+                choice(&mut fields, "target", &["any", "leader", "follower"].map(|word| (word, word)), out);
+            undo = fields.take("undo").and_then(|entry| list(&entry.value, known, out));
+        }
+        Some(KnownAction::Remove) => {
+            returns_with_data = choice(&mut fields, "returns", &[("with-data", true), ("empty", false)], out)
+        }
+        Some(_) => {}
+    }
+    fields.finish(out);
+    let mut action = Action {
+        name: entry.key.clone(),
+        at: at.or(kind.map(KnownAction::usually_at)).unwrap_or(Asked::Target),
+        target: target.unwrap_or("any").to_owned(),
+        steps: steps?.0,
+        done,
+        undo: undo.map(|(steps, _)| steps).unwrap_or_default(),
+        within_ns,
+        names_target: false,
+        returns_with_data,
+    };
+    let names_target = names(&action).any(|name| name.starts_with("target") || name == "id");
+    action.names_target =
+        names_target || action.steps.iter().any(|step| matches!(step.request.how, Transport::Call(_)));
+    Some(action)
+}

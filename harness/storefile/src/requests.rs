@@ -1,0 +1,223 @@
+//! Requests of a store file: `{ get: /status }`, `{ resp: PING }`, `{ line: srvr }`, `{ run: status --json }`.
+
+use stores::described::{Probe, RequestTemplate, Transport};
+
+use super::KnownNames;
+use super::values::{flag, pairs, split, text, words};
+use yaml::diagnostics::{Diagnostic, Diagnostics};
+use yaml::fields::{Fields, scalar};
+use yaml::scalars;
+use yaml::tree::{YamlNode, YamlValue};
+use yaml::words::malformed;
+
+/// The methods of HTTP, as keys.
+const METHODS: [&str; 5] = ["get", "put", "post", "delete", "patch"];
+const EXAMPLE: &str = "write for example `{ get: /status }`, `{ resp: PING }`, `{ line: ruok, port: 2181 }` or `{ run: ./status }`";
+
+/// The request among the keys of a map.
+pub(crate) fn request(
+    fields: &mut Fields<'_>,
+    known: &KnownNames,
+    out: &mut Diagnostics,
+) -> Option<RequestTemplate> {
+    let before = out.len();
+    let mut found = Vec::new();
+    for method in METHODS {
+        if let Some(entry) = fields.take(method) {
+            let path = path(&entry.value, known, out).unwrap_or_default();
+            let (body, headers) = (String::new(), Vec::new());
+            found.push((entry, Transport::Http { method: method.to_uppercase(), path, body, headers }));
+        }
+    }
+    if let Some(entry) = fields.take("resp") {
+        found.push((entry, resp(&entry.value, known, out)));
+    }
+    if let Some(entry) = fields.take("line") {
+        let line = scalar(&entry.value, "a line", out).map(|scalar| scalar.text.clone()).unwrap_or_default();
+        known.check_sent(&line, &entry.value.place, out);
+        found.push((entry, Transport::Line(line)));
+    }
+    if let Some(entry) = fields.take("run") {
+        found.push((entry, Transport::Run(words(&entry.value, known, out))));
+    }
+    if let Some(entry) = fields.has("call").then(|| fields.take("call")).flatten() {
+        let function =
+            scalar(&entry.value, "a function of the client program", out).map(|scalar| scalar.text.clone());
+        found.push((entry, Transport::Call(function.unwrap_or_default())));
+    }
+    let body = fields.take("body").and_then(|entry| {
+        let text = match entry.value.value {
+            YamlValue::Null => String::new(),
+            _ => scalar(&entry.value, "the body of the request, as text", out)?.text.clone(),
+        };
+        known.check_sent(&text, &entry.value.place, out);
+        Some(text)
+    });
+    let headers = headers(fields, known, out);
+    let port = fields.take("port").and_then(|entry| port(&entry.value, out));
+    let tls = flag(fields, "tls", out);
+    if found.len() > 1 {
+        let (first, second) = (found[0].0, found[1].0);
+        let message = format!("`{}` and `{}` are two requests", first.key, second.key);
+        out.push(
+            Diagnostic::new(second.key_place.clone(), message).also(first.key_place.clone(), "the first"),
+        );
+        return None;
+    }
+    let Some((entry, mut how)) = found.pop() else {
+        if out.len() == before {
+            let message = format!("{} has no request", fields.owner());
+            out.push(Diagnostic::new(fields.place().clone(), message).help(EXAMPLE));
+        }
+        return None;
+    };
+    if let Transport::Http { body: text, headers: list, .. } = &mut how {
+        (*text, *list) = (body.unwrap_or_default(), headers);
+    } else if body.is_some() || !headers.is_empty() {
+        let message = format!("`{}` sends no `body` and no `headers`", entry.key);
+        out.push(Diagnostic::new(entry.key_place.clone(), message).help("leave them out: they are for HTTP"));
+    }
+    Some(RequestTemplate { how, port: port.unwrap_or(0), tls })
+}
+
+/// Whether a request goes to a port of the node.
+pub(crate) fn is_sent(request: &RequestTemplate) -> bool {
+    matches!(request.how, Transport::Http { .. } | Transport::Resp(_) | Transport::Line(_))
+}
+
+fn path(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Option<String> {
+    let path = scalar(node, "a path such as `/kv/{key}`", out)?.text.clone();
+    if !path.starts_with('/') {
+        let message = format!("the path `{path}` does not begin with `/`");
+        out.push(
+            Diagnostic::new(node.place.clone(), message).help("the address and the port are added to it"),
+        );
+    }
+    if path.contains('#') {
+        out.push(
+            Diagnostic::new(node.place.clone(), "a path ends at `#`, and the rest is not sent")
+                .help("write `%23`"),
+        );
+    }
+    known.check_sent(&path, &node.place, out);
+    Some(path)
+}
+
+/// One command of Redis.
+pub(crate) fn resp(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Transport {
+    let words = split(node, out);
+    words.iter().for_each(|word| known.check_sent(word, &node.place, out));
+    Transport::Resp(words)
+}
+
+/// `headers: { Authorization: Bearer abc }`.
+pub(crate) fn headers(
+    fields: &mut Fields<'_>,
+    known: &KnownNames,
+    out: &mut Diagnostics,
+) -> Vec<(String, String)> {
+    pairs(fields, "headers", out, |entry, text, out| {
+        if entry.key.is_empty()
+            || !entry.key.chars().all(|c| c.is_ascii_alphanumeric() || "!#$%&'*+-.^_`|~".contains(c))
+        {
+            let message = format!("`{}` cannot name a header", entry.key);
+            out.push(
+                Diagnostic::new(entry.key_place.clone(), message)
+                    .help("use letters, digits and `-`, and no placeholder"),
+            );
+        }
+        if text.contains(['\r', '\n']) {
+            let help = "write it on one line, or begin it with `>-`";
+            out.push(
+                Diagnostic::new(entry.value.place.clone(), "a header cannot have a line break").help(help),
+            );
+        }
+        known.check_sent(text, &entry.value.place, out);
+        text.split(' ').for_each(|word| known.refuse_bare_variable(word, &entry.value.place, out));
+    })
+}
+
+/// A pointer into JSON: `/kv/value`.
+pub(crate) fn pointer(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Option<String> {
+    let text = scalar(node, "a pointer into JSON such as `/kv/value`", out)?.text.clone();
+    known.check_sent(&text, &node.place, out);
+    let has_index = |step: &str| {
+        step.strip_suffix(']')
+            .and_then(|step| step.rsplit_once('['))
+            .is_some_and(|(_, index)| index.parse::<usize>().is_ok())
+    };
+    if !text.starts_with('/') || text.split(['/', '.']).any(has_index) {
+        let steps: Vec<&str> = text
+            .trim_start_matches(['$', '#'])
+            .split(['/', '.', '[', ']'])
+            .filter(|step| !step.is_empty())
+            .collect();
+        let help = match steps.join("/") {
+            steps if steps.is_empty() => "leave it out to get the whole answer".to_owned(),
+            steps => format!("did you mean `/{steps}`?"),
+        };
+        out.push(Diagnostic::new(node.place.clone(), format!("`{text}` is no pointer into JSON")).help(help));
+    }
+    Some(text)
+}
+
+/// Gives an HTTP request the headers of `client`, except those that it has itself.
+pub(crate) fn add_headers(request: &mut RequestTemplate, shared: &[(String, String)]) {
+    let Transport::Http { headers, .. } = &mut request.how else { return };
+    for header in shared {
+        if !headers.iter().any(|(own, _)| own.eq_ignore_ascii_case(&header.0)) {
+            headers.push(header.clone());
+        }
+    }
+}
+
+pub(crate) fn port(node: &YamlNode, out: &mut Diagnostics) -> Option<u16> {
+    let text = &scalar(node, "the number of a port", out)?.text;
+    match scalars::count(text, 1, u16::MAX.into()) {
+        Ok(port) => u16::try_from(port).ok(),
+        Err(error) => {
+            out.push(malformed(node.place.clone(), "port", text, error));
+            None
+        }
+    }
+}
+
+/// `ready: { get: /health }`, `leader: { get: /status, has: '"leader"', term: /term }`.
+pub(crate) fn probe(node: &YamlNode, name: &str, known: &KnownNames, out: &mut Diagnostics) -> Option<Probe> {
+    let mut fields = Fields::of(node, format!("`{name}`"), out)?;
+    let request = request(&mut fields, known, out);
+    // An empty pointer is the whole answer.
+    let is_empty = |node: &YamlNode| matches!(&node.value, YamlValue::Scalar(text) if text.text.is_empty());
+    let value = fields.take("value").filter(|entry| !is_empty(&entry.value));
+    let value = value.and_then(|entry| pointer(&entry.value, known, out));
+    let [has, lacks] = ["has", "lacks"].map(|key| text(&mut fields, key, known, out));
+    let term = (name != "done").then(|| text(&mut fields, "term", known, out)).flatten();
+    if request.as_ref().is_some_and(|request| matches!(request.how, Transport::Call(_))) && name != "done" {
+        out.push(
+            Diagnostic::new(node.place.clone(), format!("`{name}` cannot `call` the client program"))
+                .help(EXAMPLE),
+        );
+    }
+    if name == "leader" && has.is_none() && lacks.is_none() {
+        let message = "`leader` does not name the text in a leader's answer";
+        out.push(
+            Diagnostic::new(node.place.clone(), message).help("add for example `has: '\"role\":\"leader\"'`"),
+        );
+    }
+    fields.finish(out);
+    Some(Probe {
+        request: request?,
+        value: value.unwrap_or_default(),
+        has: has.unwrap_or_default(),
+        lacks,
+        term: term.unwrap_or_default(),
+    })
+}
+
+/// `prepare: { post: /init, body: '...' }`, or `prepare: client`.
+pub(crate) fn prepare(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Option<Probe> {
+    if matches!(&node.value, YamlValue::Scalar(text) if text.text == "client") {
+        return Some(Probe { request: RequestTemplate::of(Transport::Client), ..Probe::default() });
+    }
+    probe(node, "prepare", known, out)
+}

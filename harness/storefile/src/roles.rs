@@ -1,0 +1,150 @@
+//! `nodes:` and `roles:` of a store file.
+//!
+//! Invariant: each role is read as if the file had only that kind of node. Its keys lie over those at the top that it inherits.
+
+use basics::suggest;
+use yaml::diagnostics::{Diagnostic, Diagnostics};
+use yaml::fields::{Fields, items, scalar};
+use yaml::tree::{MapEntry, YamlNode, YamlValue};
+
+use super::known::can_be_a_name;
+use super::requests::port;
+use super::values::{count, entries};
+
+/// The most nodes of a cluster.
+pub const NODES_MAX: u64 = 32;
+
+/// The keys about a node that every role inherits, and those that only the roles of the clients inherit.
+const FOR_ALL: [&str; 8] = ["members", "lists", "start", "services", "image", "files", "environment", "user"];
+const FOR_CALLED: [&str; 7] = ["ready", "leader", "prepare", "status", "membership", "logs", "actions"];
+/// Maps whose entries add up.
+const MERGED: [&str; 4] = ["lists", "files", "environment", "actions"];
+
+/// A role, with all keys that hold for its nodes.
+pub(crate) struct RoleKeys {
+    pub(crate) name: String,
+    /// `None`: the rest.
+    pub(crate) nodes: Option<u16>,
+    pub(crate) port: Option<u16>,
+    pub(crate) is_backstage: bool,
+    pub(crate) keys: YamlNode,
+}
+
+/// The roles of a file. `called` is `role` of its client.
+pub(crate) fn read(
+    store: &mut Fields<'_>,
+    called: Option<&YamlNode>,
+    out: &mut Diagnostics,
+) -> Vec<RoleKeys> {
+    let given = entries(store, "roles", "roles: { meta: { nodes: 3, start: ... }, db: { start: ... } }", out);
+    let names: Vec<&str> = given.iter().map(|role| role.key.as_str()).collect();
+    let called: Vec<&str> = match called {
+        Some(called) => items(called).iter().filter_map(|item| named(item, &names, out)).collect(),
+        None => names.last().copied().into_iter().collect(),
+    };
+    if given.is_empty() {
+        return Vec::new();
+    }
+    let inherited: Vec<&MapEntry> =
+        FOR_ALL.iter().chain(&FOR_CALLED).filter_map(|key| store.take(key)).collect();
+    let role = |(at, role): (usize, &MapEntry)| {
+        if !can_be_a_name(&role.key) || ["all", "members", "others", "first"].contains(&role.key.as_str()) {
+            let help = "use lower-case letters, digits, `-` and `_`, and none of `all`, `members`, `others` and `first`";
+            out.push(
+                Diagnostic::new(role.key_place.clone(), format!("a role cannot be called `{}`", role.key))
+                    .help(help),
+            );
+        }
+        let mut fields =
+            Fields::of(&role.value, format!("the role `{}`", role.key), out)?.at(role.key_place.clone());
+        let nodes = if at + 1 == given.len() {
+            fields.take("nodes")
+        } else {
+            fields.require("nodes", "nodes: 3", out)
+        };
+        let is_backstage = !called.contains(&role.key.as_str());
+        let inherits = |entry: &&&MapEntry| !is_backstage || FOR_ALL.contains(&entry.key.as_str());
+        Some(RoleKeys {
+            name: role.key.clone(),
+            nodes: nodes
+                .and_then(|entry| count(&entry.value, "nodes", NODES_MAX, out))
+                .map(|nodes| nodes as u16),
+            port: fields.take("port").and_then(|entry| port(&entry.value, out)),
+            is_backstage,
+            keys: YamlNode {
+                place: role.key_place.clone(),
+                value: merged(&role.value, inherited.iter().filter(inherits).copied()),
+            },
+        })
+    };
+    given.iter().enumerate().filter_map(role).collect()
+}
+
+/// The name of one of these roles.
+pub(crate) fn named<'n>(node: &'n YamlNode, names: &[&str], out: &mut Diagnostics) -> Option<&'n str> {
+    let name = scalar(node, "the name of a role", out)?.text.as_str();
+    if !names.contains(&name) {
+        let help = if names.is_empty() {
+            "the file has no `roles`".to_owned()
+        } else {
+            format!("it is {}", suggest::one_of(names))
+        };
+        out.push(Diagnostic::new(node.place.clone(), format!("there is no role `{name}`")).help(help));
+    }
+    Some(name)
+}
+
+fn merged<'n>(role: &YamlNode, inherited: impl Iterator<Item = &'n MapEntry>) -> YamlValue {
+    let mut all = if let YamlValue::Map(own) = &role.value { own.clone() } else { Vec::new() };
+    let is_command = |entry: &MapEntry| entry.key == "start" || entry.key == "services";
+    let has_command = all.iter().any(is_command);
+    for entry in inherited.filter(|entry| !(has_command && is_command(entry))) {
+        match (
+            all.iter_mut().find(|own| own.key == entry.key).map(|own| &mut own.value.value),
+            &entry.value.value,
+        ) {
+            (None, _) => all.push(entry.clone()),
+            (Some(YamlValue::Map(own)), YamlValue::Map(more)) if MERGED.contains(&entry.key.as_str()) => {
+                let new: Vec<MapEntry> =
+                    more.iter().filter(|one| own.iter().all(|own| own.key != one.key)).cloned().collect();
+                own.extend(new);
+            }
+            _ => {}
+        }
+    }
+    YamlValue::Map(all)
+}
+
+/// The sizes of clusters that make sense. Without `nodes`, that is the sum of the roles.
+pub(crate) fn sizes(store: &mut Fields<'_>, roles: &[RoleKeys], out: &mut Diagnostics) -> Vec<u16> {
+    let fixed: u16 = roles.iter().rev().skip(1).filter_map(|role| role.nodes).fold(0, u16::saturating_add);
+    let sum = roles.last().and_then(|last| last.nodes).map(|nodes| fixed.saturating_add(nodes));
+    let Some(entry) = store.take("nodes") else {
+        let sum = sum.or(roles.last().map(|_| fixed.saturating_add(3)));
+        if let Some((sum, last)) = sum.zip(roles.last()).filter(|(sum, _)| u64::from(*sum) > NODES_MAX) {
+            out.push(Diagnostic::new(
+                last.keys.place.clone(),
+                format!("the roles have {sum} nodes, and a cluster has at most {NODES_MAX}"),
+            ));
+        }
+        return Vec::from_iter(sum);
+    };
+    let mut sizes = Vec::new();
+    for item in items(&entry.value) {
+        let Some(size) = count(item, "nodes", NODES_MAX, out).map(|size| size as u16) else { continue };
+        if let Some(last) = roles.last().filter(|_| size <= fixed) {
+            out.push(Diagnostic::new(
+                item.place.clone(),
+                format!("{size} nodes leave none for the role `{}`", last.name),
+            ));
+        } else if let Some(sum) = sum.filter(|sum| sizes.is_empty() && *sum != size) {
+            let message = format!("the roles have {sum} nodes together, not {size}");
+            out.push(
+                Diagnostic::new(item.place.clone(), message)
+                    .help("leave `nodes` out of the last role: it then gets the rest"),
+            );
+        }
+        sizes.push(size);
+    }
+    sizes
+}

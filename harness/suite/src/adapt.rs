@@ -1,0 +1,351 @@
+//! A suite that was written for another store, made to fit this one: `raftcheck run partition --store my-kv.yaml`.
+//!
+//! Invariant: nothing is left out silently; every change is a sentence for the user. What is left out is what the store cannot
+//! do (faults and calls that it lacks) and what was said about the other store: its rules, its bounds, the checks of its traces.
+//! Deliberately absent: suites of steps and matrices. Their point is one store.
+
+use events::moment::{ACTOR_TARGETS, Moment};
+
+use crate::decode::{self, SystemSection};
+use crate::diagnostics::{Diagnostics, SourceSpan};
+use crate::entries::{SystemEntry, Vocabulary, WorkloadEntry};
+use crate::model::WHEN;
+use crate::tree::{self, MapEntry, Quoting, YamlNode, YamlScalar, YamlValue};
+use crate::{scalars, settings};
+
+/// The keys of `system` that say nothing about the store itself.
+const KEPT: [&str; 6] = ["speed", "tcp-retry", "nodes", "spares", "data", "network"];
+/// The keys of `workload` that say nothing about the operations.
+const CLIENTS: [&str; 3] = ["clients", "rate", "op-timeout"];
+/// The settings of faults that a small cluster cannot have, each with the nodes that it needs.
+const NEEDS_NODES: [(&str, &str, u16); 8] = [
+    ("shape", "ring", 4),
+    ("shape", "bridge", 3),
+    ("shape", "majority", 3),
+    ("target", "minority", 3),
+    ("shape", "isolate-leader", 2),
+    ("shape", "isolate", 2),
+    ("shape", "one-way", 2),
+    ("shape", "split", 2),
+];
+
+/// Changes the tree of a suite so that it runs on this store, with the workload `kind` if one is named. Returns the changes.
+pub(crate) fn adapt(
+    root: &mut YamlNode,
+    store: &SystemEntry,
+    kind: Option<&str>,
+    vocabulary: &Vocabulary,
+) -> Vec<String> {
+    let mut notes = Vec::new();
+    let name = store.file.as_deref().unwrap_or(store.entry.name);
+    let YamlValue::Map(suite) = &mut root.value else { return notes };
+    for (key, why) in [
+        ("checks", "all checks that fit are made"),
+        ("thresholds", "the usual bounds apply"),
+        ("quiesce", ""),
+    ] {
+        let before = suite.len();
+        suite.retain(|entry| entry.key != key);
+        if suite.len() < before && !why.is_empty() {
+            notes.push(format!("`{key}` was written for another store: {why}"));
+        }
+    }
+    if let Some(system) = suite.iter_mut().find(|entry| entry.key == "system")
+        && let YamlValue::Map(entries) = &mut system.value.value
+    {
+        entries.retain(|entry| KEPT.contains(&entry.key.as_str()));
+        let place = system.key_place.clone();
+        entries.insert(
+            0,
+            MapEntry { key: "use".to_owned(), key_place: place.clone(), value: text(name, &place) },
+        );
+    }
+    if let Some(workload) = suite.iter_mut().find(|entry| entry.key == "workload") {
+        calls(&mut workload.value, store, kind, vocabulary, &workload.key_place, &mut notes);
+        keep_limits(&mut workload.value, store, &workload.key_place, &mut notes);
+    }
+    notes.extend(store.facts.node_names.clone());
+    faults(suite, store, vocabulary, &mut notes);
+    notes.dedup();
+    notes
+}
+
+/// The number of nodes that the store file asks for, unless the suite has one of its sizes.
+pub(crate) fn size_for(root: &YamlNode, store: &SystemEntry) -> Option<u16> {
+    let own = entry(root, "system").and_then(|system| scalar_at(system, "nodes")?.parse().ok());
+    store.facts.sizes.first().copied().filter(|_| own.is_none_or(|own| !store.facts.sizes.contains(&own)))
+}
+
+fn entry<'n>(map: &'n YamlNode, key: &str) -> Option<&'n YamlNode> {
+    let YamlValue::Map(entries) = &map.value else { return None };
+    entries.iter().find(|entry| entry.key == key).map(|entry| &entry.value)
+}
+
+fn scalar_at<'n>(map: &'n YamlNode, key: &str) -> Option<&'n str> {
+    if let YamlValue::Scalar(scalar) = &entry(map, key)?.value { Some(&scalar.text) } else { None }
+}
+
+/// Lowers the load of a workload to the limits of the store file.
+fn keep_limits(workload: &mut YamlNode, store: &SystemEntry, place: &SourceSpan, notes: &mut Vec<String>) {
+    let (limits, own) = (store.facts.limits, |key| scalar_at(workload, key));
+    let timeout = limits.timeout_ns.filter(|least| {
+        own("op-timeout").and_then(|own| scalars::duration(own).ok()).is_none_or(|own| own < *least)
+    });
+    let rate = limits
+        .rate()
+        .filter(|most| own("rate").and_then(|own| scalars::rate(own).ok()).is_none_or(|own| own > *most));
+    let clients = limits
+        .clients
+        .filter(|most| own("clients").and_then(|own| own.parse().ok()).is_none_or(|own: usize| own > *most));
+    let changes = [
+        ("op-timeout", timeout.map(units::duration_text)),
+        ("rate", rate.map(|rate| format!("{rate}/s"))),
+        ("clients", clients.map(|clients| clients.to_string())),
+    ];
+    let YamlValue::Map(entries) = &mut workload.value else { return };
+    for (key, value) in changes.into_iter().filter_map(|(key, value)| Some((key, value?))) {
+        entries.retain(|entry| entry.key != key);
+        entries.push(MapEntry { key: key.to_owned(), key_place: place.clone(), value: text(&value, place) });
+        notes.push(format!("`{key}` is {value}, by the `limits` of {}", store.entry.name));
+    }
+}
+
+/// Turns the rules of a `reconfigure` into settings of the store that have the same names, and drops the others.
+fn translate_rules(fault: &mut YamlNode, store: &SystemEntry, notes: &mut Vec<String>) {
+    let YamlValue::Map(named) = &mut fault.value else { return };
+    let Some(YamlValue::Map(entries)) =
+        named.first_mut().filter(|_| store.description.is_some()).map(|entry| &mut entry.value.value)
+    else {
+        return;
+    };
+    let Some(YamlValue::List(rules)) =
+        entries.iter_mut().find(|entry| entry.key == "rules").map(|entry| &mut entry.value.value)
+    else {
+        return;
+    };
+    let translated = |rule: &YamlNode| {
+        let YamlValue::Scalar(rule_text) = &rule.value else { return None };
+        let dashed = rule_text.text.replace('_', "-");
+        let spellings =
+            [rule_text.text.clone(), dashed.replace("=off", "=false").replace("=on", "=true"), dashed];
+        spellings.into_iter().find(|one| store.cannot_restart_with(one).is_none())
+    };
+    let kept: Vec<String> = rules.iter().filter_map(translated).collect();
+    if let Some(place) = rules.first().map(|rule| rule.place.clone()).filter(|_| !kept.is_empty()) {
+        notes.push(format!("`reconfigure` restarts nodes with `{}`", kept.join(", ")));
+        *rules = kept.iter().map(|rule| text(rule, &place)).collect();
+    }
+}
+
+/// Gives the system of a suite so many nodes. A cell that has its own number keeps it.
+pub(crate) fn resize(root: &mut YamlNode, nodes: u16, notes: &mut Vec<String>) {
+    for (key, word, needed) in NEEDS_NODES {
+        if nodes < needed && drop_word(root, key, word) > 0 {
+            notes.push(format!("the {key} `{word}` is left out: it needs {needed} nodes"));
+        }
+    }
+    if let YamlValue::Map(suite) = &mut root.value
+        && let Some(system) = suite.iter_mut().find(|entry| entry.key == "system")
+        && let YamlValue::Map(entries) = &mut system.value.value
+    {
+        let key_place = system.key_place.clone();
+        entries.retain(|entry| entry.key != "nodes");
+        entries.push(MapEntry {
+            key: "nodes".to_owned(),
+            value: text(&nodes.to_string(), &key_place),
+            key_place,
+        });
+    }
+}
+
+/// Removes a word from each list under `key` that has another one, and from each mix the faults that have only this word, if the
+/// mix has another fault. Returns how often it was removed.
+fn drop_word(node: &mut YamlNode, key: &str, word: &str) -> usize {
+    let is_word = |item: &YamlNode| matches!(&item.value, YamlValue::Scalar(scalar) if scalar.text == word);
+    let has_only_word = |fault: &YamlNode| match setting(fault, key) {
+        Some(YamlNode { value: YamlValue::List(items), .. }) => items.iter().all(is_word),
+        other => other.is_some_and(is_word),
+    };
+    let in_entry = |entry: &mut MapEntry| {
+        let dropped = match &mut entry.value.value {
+            YamlValue::List(items) if entry.key == key && items.len() > 1 => {
+                items.extract_if(.., |item| is_word(item)).count()
+            }
+            YamlValue::List(faults) if entry.key == "mix" && !faults.iter().all(has_only_word) => {
+                faults.extract_if(.., |fault| has_only_word(fault)).count()
+            }
+            _ => 0,
+        };
+        dropped + drop_word(&mut entry.value, key, word)
+    };
+    match &mut node.value {
+        YamlValue::Map(entries) => entries.iter_mut().map(in_entry).sum(),
+        YamlValue::List(items) => items.iter_mut().map(|item| drop_word(item, key, word)).sum(),
+        _ => 0,
+    }
+}
+
+/// The value of one setting of a fault.
+fn setting<'n>(fault: &'n YamlNode, key: &str) -> Option<&'n YamlNode> {
+    let YamlValue::Map(named) = &fault.value else { return None };
+    entry(&named.first()?.value, key)
+}
+
+/// Replaces the workload if the user names another one, or if the store does not have its functions.
+fn calls(
+    workload: &mut YamlNode,
+    store: &SystemEntry,
+    kind: Option<&str>,
+    vocabulary: &Vocabulary,
+    place: &SourceSpan,
+    notes: &mut Vec<String>,
+) {
+    let YamlValue::Map(entries) = &mut workload.value else { return };
+    let wanted = match (kind, store.facts.exercise) {
+        (Some(kind), _) => format!("kind: {kind}"),
+        (None, Some(exercise)) => format!("{}, rate: {}", exercise.workload(), exercise.rate()),
+        (None, None) => match substitute(entries, store, vocabulary) {
+            Some(wanted) => wanted,
+            None => return,
+        },
+    };
+    let Some(mut read) = tree::parse(&format!("{{ {wanted} }}"), &mut Diagnostics::default()) else { return };
+    move_to(&mut read, place);
+    let YamlValue::Map(new) = read.value else { return };
+    entries.retain(|entry| {
+        CLIENTS.contains(&entry.key.as_str()) && new.iter().all(|other| other.key != entry.key)
+    });
+    entries.extend(new);
+    notes.push(format!("the workload for {} is `{wanted}`", store.entry.name));
+}
+
+/// The entries of a workload that the store can perform. `None` if it can perform the given one, or none at all.
+fn substitute(given: &[MapEntry], store: &SystemEntry, vocabulary: &Vocabulary) -> Option<String> {
+    let has = |function: &&str| store.capabilities.ops.contains(function);
+    let fits = |workload: &WorkloadEntry| {
+        (workload.functions)(&settings::defaults(workload.entry.settings)).iter().all(has)
+    };
+    let YamlValue::Scalar(kind) = &given.iter().find(|entry| entry.key == "kind")?.value.value else {
+        return None;
+    };
+    // Only sets, counters and logs have a check for stores that agree in the end.
+    let is_eventual = store.facts.converges_ns.is_some();
+    let is_judged =
+        |workload: &WorkloadEntry| !is_eventual || !matches!(workload.entry.name, "register" | "append");
+    if vocabulary.workload(&kind.text).is_none_or(|given| fits(given) && is_judged(given)) {
+        return None;
+    }
+    if !is_eventual && ["read", "write"].iter().all(has) && !has(&"cas") {
+        return Some("kind: register, mix: { read: 5, write: 4 }".to_owned());
+    }
+    match vocabulary.workloads.iter().find(|workload| fits(workload) && is_judged(workload)) {
+        Some(workload) => Some(format!("kind: {}", workload.entry.name)),
+        None => has(&"acquire").then(|| "kind: lock, writes: plain".to_owned()),
+    }
+}
+
+/// Lets a part that the suite file does not have point at a place that it has.
+fn move_to(node: &mut YamlNode, place: &SourceSpan) {
+    node.place = place.clone();
+    if let YamlValue::Map(entries) = &mut node.value {
+        for entry in entries {
+            entry.key_place = place.clone();
+            move_to(&mut entry.value, place);
+        }
+    }
+}
+
+/// Leaves faults out that cannot be done to the store.
+fn faults(suite: &mut Vec<MapEntry>, store: &SystemEntry, vocabulary: &Vocabulary, notes: &mut Vec<String>) {
+    let Some(faults) = suite.iter_mut().find(|entry| entry.key == "faults") else { return };
+    let YamlValue::Map(entries) = &mut faults.value.value else { return };
+    let Some(mix) = entries.iter_mut().find(|entry| entry.key == "mix") else { return };
+    let YamlValue::List(items) = &mut mix.value.value else { return };
+    if !store.capabilities.roles {
+        notes.push(format!("{} does not tell which node leads: faults strike any node", store.entry.name));
+        items.iter_mut().for_each(strike_any);
+    }
+    for item in items.iter_mut() {
+        drop_unseen_moment(item, store, notes);
+        use_journal(item, notes);
+        translate_rules(item, store, notes);
+    }
+    items.retain(|item| {
+        // The suite reader reports mistakes in the fault itself.
+        let used = decode::fault(item, &SystemSection::default(), vocabulary, &mut Diagnostics::default());
+        let Some((kind, used)) = used.and_then(|used| Some((vocabulary.fault(&used.fault)?, used))) else {
+            return true;
+        };
+        let needs = (kind.needs)(&used.settings);
+        let mut lacks = store.lacks(kind, &used.settings);
+        if needs.programs {
+            lacks.push("the programs of the suite are builds of another store".to_owned());
+        }
+        lacks.extend(store.loses_state(&used.fault));
+        if let Some(why) = lacks.first() {
+            notes.push(format!("`{}` is left out: {why}", used.fault));
+        }
+        lacks.is_empty()
+    });
+    if items.is_empty() {
+        notes.push("no fault of the suite is left: its clients work undisturbed".to_owned());
+        suite.retain(|entry| entry.key != "faults");
+    }
+}
+
+/// Removes `when` from a fault if the store does not show that moment.
+fn drop_unseen_moment(fault: &mut YamlNode, store: &SystemEntry, notes: &mut Vec<String>) {
+    let YamlValue::Map(named) = &mut fault.value else { return };
+    let Some(YamlValue::Map(entries)) = named.first_mut().map(|entry| &mut entry.value.value) else { return };
+    let word = |entry: &MapEntry| match &entry.value.value {
+        YamlValue::Scalar(word) => word.text.clone(),
+        _ => String::new(),
+    };
+    let moment = entries.iter().find(|entry| entry.key == WHEN).and_then(|entry| Moment::named(&word(entry)));
+    let Some(moment) = moment.filter(|moment| !moment.is_visible(&store.facts)) else { return };
+    entries.retain(|entry| entry.key != WHEN && !ACTOR_TARGETS.contains(&word(entry).as_str()));
+    notes.push(format!(
+        "`when: {}` is left out: {} does not show that moment",
+        moment.name(),
+        store.entry.name
+    ));
+}
+
+/// Removes `directories: strict` from a fault. It makes all disks of the run lose files that ext4 and XFS would keep.
+fn use_journal(fault: &mut YamlNode, notes: &mut Vec<String>) {
+    let YamlValue::Map(entries) = &mut fault.value else { return };
+    let is_strict = |entry: &MapEntry| {
+        entry.key == "directories"
+            && matches!(&entry.value.value, YamlValue::Scalar(word) if word.text == "strict")
+    };
+    if let Some(at) = entries.iter().position(is_strict) {
+        entries.remove(at);
+        notes.push("`directories: strict` is left out: it demands more syncs than ext4 and XFS do. To test that, name your store in the suite".to_owned());
+    }
+    entries.iter_mut().for_each(|entry| use_journal(&mut entry.value, notes));
+}
+
+/// Aims a fault at any node where it would need to know who leads.
+fn strike_any(node: &mut YamlNode) {
+    const OF_ROLES: [&str; 3] = ["leader", "follower", "isolate-leader"];
+    match &mut node.value {
+        YamlValue::Map(entries) => entries.iter_mut().for_each(|entry| strike_any(&mut entry.value)),
+        YamlValue::List(items) => {
+            let needs_role = |item: &YamlNode| matches!(&item.value, YamlValue::Scalar(word) if OF_ROLES.contains(&word.text.as_str()));
+            if !items.iter().all(needs_role) {
+                items.retain(|item| !needs_role(item));
+            }
+            items.iter_mut().for_each(strike_any);
+        }
+        YamlValue::Scalar(word) if matches!(word.text.as_str(), "leader" | "follower") => {
+            "any".clone_into(&mut word.text)
+        }
+        YamlValue::Scalar(word) if word.text == "isolate-leader" => "isolate".clone_into(&mut word.text),
+        YamlValue::Scalar(_) | YamlValue::Null => {}
+    }
+}
+
+fn text(text: &str, place: &SourceSpan) -> YamlNode {
+    let scalar = YamlScalar { text: text.to_owned(), style: Quoting::Plain };
+    YamlNode { place: place.clone(), value: YamlValue::Scalar(scalar) }
+}

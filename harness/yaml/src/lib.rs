@@ -1,0 +1,12 @@
+//! YAML in which every value knows its place, and mistakes that are shown there. Suites and store files are read with it.
+//!
+//! Order: bytes -> text ([`encoding`]) -> tree ([`tree`]) -> keys ([`fields`]) -> values ([`scalars`], [`words`]).
+//! Invariant: each step reports into one list of [`diagnostics`], goes on as far as it can, and never panics.
+
+pub mod characters;
+pub mod diagnostics;
+pub mod encoding;
+pub mod fields;
+pub mod scalars;
+pub mod tree;
+pub mod words;

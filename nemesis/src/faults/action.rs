@@ -1,0 +1,61 @@
+//! Carries out an action that the store file describes, such as a compaction or a switchover.
+//!
+//! ```yaml
+//! - action: { name: compact, target: any }
+//! ```
+//!
+//! You can write the name of the action in the place of the fault: `- compact: { target: any }`. The store file has the default of
+//! `target`. If the action has an `undo`, that is carried out when the fault ends. Otherwise the fault is over at once.
+//!
+//! You see the answer of the store. The fault is skipped if the store refuses.
+
+use rand::Rng;
+use vocabulary::params::{Params, Setting, SettingType};
+
+use crate::fault::{Fault, FaultKind, TargetChoice};
+use crate::select::Selector;
+use crate::settings::{self, FOR, TARGET};
+use crate::snapshot::ClusterSnapshot;
+use crate::target::Target;
+use crate::target::acted::Acted;
+
+pub(crate) const KIND: FaultKind = FaultKind {
+    name: "action",
+    summary: "Carries out an action of the store file, and its `undo` at the end.",
+    source: include_str!("action.rs"),
+    settings: &[
+        Setting {
+            name: "name",
+            kind: SettingType::Text,
+            default: Some("compact"),
+            doc: "The name of the action in the store file.",
+        },
+        Setting { doc: "The node or nodes that the action is about.", ..TARGET },
+        FOR,
+    ],
+    needs: Selector::needs,
+    build,
+};
+
+struct Action {
+    name: String,
+    selector: Selector,
+}
+
+fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
+    Ok(Box::new(Action {
+        name: settings::text(params, "name")?.to_owned(),
+        selector: Selector::read(params, nodes)?,
+    }))
+}
+
+impl Fault for Action {
+    fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
+        let is_open = |target: &Target| matches!(target, Target::Acted(acted) if acted.name == self.name && acted.has_undo);
+        if let Some((id, _)) = snapshot.active.0.iter().find(|(_, target)| is_open(target)) {
+            return TargetChoice::Skipped(format!("the `{}` of {id} is not undone yet", self.name));
+        }
+        let acted = |targets| Target::Acted(Acted { name: self.name.clone(), targets, ..Acted::default() });
+        TargetChoice::of(self.selector.select(snapshot, rng).map(acted))
+    }
+}

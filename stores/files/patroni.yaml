@@ -1,0 +1,79 @@
+# PostgreSQL under Patroni, as in production: three nodes run etcd, and the others a database each.
+#
+# With `synchronous: on`, Patroni promotes only a standby that has every acknowledged commit. With `off`, a failover may lose commits
+# ("Replication modes" in its manual). A deposed primary answers reads until it notices, so a read also commits a row unless `reads: plain`.
+name: patroni
+about: PostgreSQL with Patroni, and etcd on nodes of its own
+install: apt-get install -y postgresql patroni python3-etcd python3-psycopg2 etcd-server
+version: sh -c '{program} --version && {postgres}/postgres --version'
+settings:
+  program: { default: patroni }
+  postgres: { default: /usr/lib/postgresql/15/bin }
+  synchronous: ["on", "off"]
+  reads: [write, plain]
+
+nodes: [6, 5]
+user: ordinary
+roles:
+  etcd:
+    nodes: 3
+    port: 2379
+    members: "{name}=http://{address}:2380"
+    start: >-
+      etcd --name {name} --data-dir {data}/etcd --logger zap --pre-vote --initial-cluster {members}
+      --listen-peer-urls http://{address}:2380 --initial-advertise-peer-urls http://{address}:2380
+      --listen-client-urls http://{address}:2379 --advertise-client-urls http://{address}:2379
+    leader: { get: /debug/vars, value: /raft.status/raftState, has: StateLeader, term: /raft.status/term }
+    logs: etcd-raft
+  db:
+    lists:
+      dcs: { of: etcd, each: "{address}:2379" }
+    files:
+      patroni.yml: |
+        scope: pg
+        name: {name}
+        restapi: { listen: "{address}:8008", connect_address: "{address}:8008" }
+        etcd3: { hosts: "{dcs}" }
+        bootstrap:
+          dcs:
+            ttl: 20
+            loop_wait: 2
+            retry_timeout: 5
+            synchronous_mode: {synchronous}
+            synchronous_mode_strict: {synchronous}
+            postgresql:
+              use_pg_rewind: true
+              parameters: { shared_buffers: 16MB, unix_socket_directories: "", wal_log_hints: "on", wal_keep_size: 64MB, deadlock_timeout: 50ms }
+          initdb: [data-checksums, { wal-segsize: "1" }]
+        postgresql:
+          listen: "{address}:5432"
+          connect_address: "{address}:5432"
+          bin_dir: {postgres}
+          data_dir: {data}/pg
+          pg_hba: [host all all 10.0.0.0/8 trust, host replication all 10.0.0.0/8 trust]
+          authentication: { superuser: { username: postgres }, replication: { username: replicator } }
+          basebackup: { checkpoint: fast }
+        watchdog: { mode: "off" }
+    # Patroni ends if it cannot go on, and relies on its service manager then.
+    services:
+      patroni: { start: "{program} {data}/patroni.yml", restart: on-failure }
+    ready:  { get: /health, port: 8008 }
+    leader: { get: /primary, port: 8008, has: '"running"', term: /timeline }
+    # The tables are made once all standbys stream.
+    prepare: client
+    logs: postgresql
+    actions:
+      # With `synchronous: on`, Patroni refuses every candidate but the synchronous standby.
+      transfer-leader: { post: /switchover, port: 8008, body: '{"leader": "{name}", "candidate": "{target}"}', within: 30s }
+      checkpoint: { call: checkpoint, within: 15s }
+
+startup: 3m
+failover: 25s
+recovery: 90s
+isolation: serializable
+
+client:
+  port: 5432
+  program: /usr/bin/python3 patroni-client.py
+  calls: [read, write, cas, append, txn]
+  limits: { op-timeout: 3s, rate: 60/s, clients: 6 }

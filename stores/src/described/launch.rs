@@ -1,0 +1,203 @@
+//! The files and the command of a node of a described store.
+//!
+//! Invariant: a node writes only below directories of its own, unless its program is told otherwise. It is started in one of
+//! them, and `TMPDIR` and `HOME` are two others. Nodes that share a directory by accident look like nodes that lose data.
+
+use std::ffi::OsString;
+use std::fs;
+use std::io;
+use std::path::Path;
+use std::sync::atomic::Ordering;
+
+use super::commands::{AS_ORDINARY_USER, resolve};
+use super::fill::{Escaping, PlaceholderValues, fill, fill_all};
+use super::node::Described;
+use super::shell::has_syntax;
+use super::{ASSERTIONS_FILES, ASSERTIONS_VARIABLE, WriteTime, services};
+use crate::system::{JoinMode, NodeCommand, NodeSpec};
+
+/// The hidden command that runs a program inside an image.
+const IN_IMAGE: &str = "in-image";
+/// The first arguments of the programs that start another one. Their own arguments end with `--`.
+const WRAPPERS: [&str; 4] = [services::COMMAND, IN_IMAGE, "maelstrom-host", AS_ORDINARY_USER[1]];
+
+/// The directory of a node, in which its data directory lies.
+pub(super) fn home_of(node: &NodeSpec) -> &Path {
+    node.data_dir.parent().unwrap_or(&node.data_dir)
+}
+
+fn this_program() -> String {
+    std::env::current_exe().map_or_else(|_| "raftcheck".to_owned(), |path| path.display().to_string())
+}
+
+/// The command with another program in the place of the store's own, which comes after all wrappers.
+pub(super) fn with_program(mut command: NodeCommand, program: &Path) -> NodeCommand {
+    let mut own = None;
+    loop {
+        let first = own.map_or(0, |own| own + 1);
+        let is_wrapper =
+            command.args.get(first).is_some_and(|word| WRAPPERS.iter().any(|wrapper| word == wrapper));
+        match command.args.iter().skip(first).position(|word| word == "--").filter(|_| is_wrapper) {
+            Some(end) => own = Some(first + end + 1),
+            None => break,
+        }
+    }
+    match own.and_then(|own| command.args.get_mut(own)) {
+        Some(own) => *own = program.into(),
+        None => command.program = program.to_owned(),
+    }
+    command
+}
+
+impl Described {
+    /// Whether a node has stored nothing yet, beside the files of the description.
+    fn is_new(&self, node: &NodeSpec) -> bool {
+        let files = &self.description.of(node.id).files;
+        let described =
+            |name: OsString| files.iter().any(|file| Path::new(&file.path).iter().next() == Some(&name));
+        let Ok(entries) = fs::read_dir(&node.data_dir) else { return true };
+        entries.flatten().all(|entry| described(entry.file_name()))
+    }
+
+    /// Whether a node is no first member, or was added again.
+    pub(super) fn joins(&self, node: &NodeSpec) -> bool {
+        node.start.entry == JoinMode::Joins || self.watcher.roster().joiners.contains(&node.id)
+    }
+
+    /// The sandbox gives a path with special characters a second, plain one. Where it could not, no node starts: a script or a
+    /// configuration file would take the path for that of another file.
+    fn refuse_special_paths(&self, node: &NodeSpec) -> io::Result<()> {
+        let paths = [
+            (&node.data_dir, "choose another directory with --out"),
+            (&self.description.folder, "move the store file to another folder"),
+        ];
+        match paths.into_iter().find(|(path, _)| has_syntax(&path.to_string_lossy())) {
+            Some((path, cure)) => {
+                Err(io::Error::other(format!("a node could split the path {path:?}: {cure}")))
+            }
+            None => Ok(()),
+        }
+    }
+
+    pub(super) fn write_files(&self, node: &NodeSpec) -> io::Result<()> {
+        let home = home_of(node);
+        self.refuse_special_paths(node)?;
+        if let Some(maelstrom) = &self.maelstrom {
+            maelstrom.start_services()?;
+        }
+        fs::create_dir_all(home.join("tmp"))?;
+        fs::create_dir_all(home.join("home"))?;
+        if self.description.has_certificates {
+            let run = home.ancestors().nth(2).unwrap_or(home);
+            self.tls.lay_out(
+                &home.join("tls"),
+                (&node.id.to_string(), node.address),
+                &run.join("client-tls"),
+            )?;
+        }
+        let values = self.node_placeholders(node);
+        for file in &self.description.of(node.id).files {
+            let path = node.data_dir.join(fill(&file.path, &values, Escaping::Plain));
+            if file.written == WriteTime::Once && path.exists() {
+                continue;
+            }
+            if let Some(folder) = path.parent() {
+                fs::create_dir_all(folder)?;
+            }
+            fs::write(&path, fill(&file.text, &values, Escaping::Plain))?;
+            // A power failure must not take these files away. The store has not written them, so it would not be to blame.
+            for part in path.ancestors().take_while(|part| part.starts_with(&node.data_dir)) {
+                fs::File::open(part)?.sync_all()?;
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn start_command(&self, node: &NodeSpec) -> NodeCommand {
+        let (part, home, values) =
+            (self.description.of(node.id), home_of(node), self.node_placeholders(node));
+        let filled = |variables: &[(String, String)]| -> Vec<(String, String)> {
+            variables
+                .iter()
+                .map(|(name, value)| (name.clone(), fill(value, &values, Escaping::Plain)))
+                .collect()
+        };
+        let mut words = Vec::new();
+        if part.services.is_empty() {
+            words = self.program(
+                node,
+                [&part.join_start, &part.first_start, &part.start],
+                &part.environment,
+                &values,
+            );
+        } else {
+            let mut headers = Vec::new();
+            for service in &part.services {
+                let starts = [&service.join_start, &service.first_start, &service.start];
+                let own = self.program(
+                    node,
+                    starts,
+                    &[&part.environment[..], &service.environment].concat(),
+                    &values,
+                );
+                let (name, environment) = (service.name.clone(), filled(&service.environment));
+                headers.push(services::Header {
+                    name,
+                    restart: service.restart,
+                    environment,
+                    words: own.len(),
+                });
+                words.extend(own);
+            }
+            let headers = serde_json::to_string(&headers).unwrap_or_default();
+            words.splice(..0, [this_program(), services::COMMAND.to_owned(), headers, "--".to_owned()]);
+        }
+        // Each start empties its file of assertions.
+        let assertions =
+            format!("{ASSERTIONS_FILES}{}.jsonl", self.starts.fetch_add(1, Ordering::Relaxed) + 1);
+        let paths = [("TMPDIR", "tmp"), ("HOME", "home"), (ASSERTIONS_VARIABLE, &assertions)];
+        let mut env: Vec<(OsString, OsString)> =
+            paths.map(|(name, path)| (name.into(), home.join(path).into())).into();
+        env.extend(filled(&part.environment).into_iter().map(|(name, value)| (name.into(), value.into())));
+        let mut words = words.into_iter();
+        NodeCommand {
+            program: words.next().unwrap_or_default().into(),
+            args: words.map(Into::into).collect(),
+            env,
+        }
+    }
+
+    /// The command of one program of a node, with its wrappers. `environment` has the variables that the file sets for it.
+    fn program(
+        &self,
+        node: &NodeSpec,
+        [join, first, again]: [&Vec<String>; 3],
+        environment: &[(String, String)],
+        values: &PlaceholderValues,
+    ) -> Vec<String> {
+        let (part, folder) = (self.description.of(node.id), &self.description.folder);
+        let words = match () {
+            () if !join.is_empty() && self.joins(node) => join,
+            () if !first.is_empty() && self.is_new(node) => first,
+            () => again,
+        };
+        let mut words = fill_all(words, values);
+        if let Some(image) = &part.image {
+            let user = if image.user.is_empty() && part.ordinary_user { "1000" } else { &image.user };
+            let own: Vec<&str> = environment.iter().map(|(name, _)| name.as_str()).collect();
+            let settings = serde_json::json!({
+                "unpacked": image.unpacked, "user": user, "data": node.data_dir, "shared": [folder, home_of(node)], "own_variables": own,
+            });
+            words.splice(..0, [this_program(), IN_IMAGE.to_owned(), settings.to_string(), "--".to_owned()]);
+            return words;
+        }
+        let mut words = resolve(folder, words);
+        if let Some(maelstrom) = &self.maelstrom {
+            words.splice(..0, maelstrom.host_command(node));
+        }
+        if part.ordinary_user {
+            words.splice(..0, AS_ORDINARY_USER.map(str::to_owned));
+        }
+        words
+    }
+}

@@ -1,0 +1,140 @@
+//! The parts of a description that look into a node and give it orders: `status`, `membership` and `actions`.
+
+use serde::{Deserialize, Serialize};
+
+use super::{CallStep, Probe, RequestTemplate};
+use crate::action::Asked;
+use crate::order::OrderKind;
+use crate::view::ViewField;
+
+/// One request of `status`, and where its answer has each field.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+pub struct StatusQuestion {
+    pub request: RequestTemplate,
+    /// A place is a pointer into JSON, or the text before the value.
+    pub fields: Vec<(StatusField, String)>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum StatusField {
+    Id,
+    Group,
+    Term,
+    Commit,
+    Applied,
+    LastIndex,
+    Snapshot,
+}
+
+impl StatusField {
+    /// Each field with its key and its meaning. `id` is first, because the places of the others may name it.
+    pub const ALL: [(StatusField, &str, &str); 7] = [
+        (Self::Id, "id", "The name that the store has for the node. It fills {id} and {target-id}."),
+        (Self::Group, "group", "The shard of the node. Each shard has a leader of its own."),
+        (Self::Term, "term", "The term of the node. It must never fall while the node runs."),
+        (
+            Self::Commit,
+            "commit",
+            "The commit index. It must never fall while the node runs, and all nodes of a group must reach it.",
+        ),
+        (Self::Applied, "applied", "The last applied index. No check judges it."),
+        (Self::LastIndex, "last-index", "The last index of the log. No check judges it."),
+        (Self::Snapshot, "snapshot", "The index of the latest snapshot. No check judges it."),
+    ];
+
+    pub(super) fn in_views(self) -> Option<ViewField> {
+        Some(match self {
+            Self::Id | Self::Group => return None,
+            Self::Term => ViewField::Term,
+            Self::Commit => ViewField::CommitIndex,
+            Self::Applied => ViewField::LastApplied,
+            Self::LastIndex => ViewField::LastLogIndex,
+            Self::Snapshot => ViewField::SnapshotIndex,
+        })
+    }
+}
+
+/// The request that lists the members.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+pub struct MembershipQuestion {
+    pub request: RequestTemplate,
+    /// Where the list is in the answer. Empty: it is the whole answer.
+    pub value: String,
+    /// A text that only the entry of a learner has.
+    pub learner: String,
+    /// Where an entry has the name that the store has for its member.
+    pub id: String,
+}
+
+/// The names that mean something to raftcheck.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum KnownAction {
+    Transfer,
+    Snapshot,
+    Campaign,
+    Add,
+    AddLearner,
+    Promote,
+    Remove,
+}
+
+impl KnownAction {
+    /// Each action with its name, its short name and its meaning.
+    pub const ALL: [(KnownAction, &str, &str, &str); 7] = [
+        (Self::Transfer, "transfer-leader", "transfer", "Makes the target the leader."),
+        (Self::Snapshot, "take-snapshot", "snapshot", "Makes the target take a snapshot."),
+        (Self::Campaign, "campaign", "campaign", "Makes the target stand for election."),
+        (Self::Add, "add-member", "add", "Adds the target as a voter."),
+        (Self::AddLearner, "add-learner", "add-learner", "Adds the target as a learner."),
+        (Self::Promote, "promote", "promote", "Makes a learner a voter."),
+        (Self::Remove, "remove-member", "remove", "Removes the target from the members."),
+    ];
+
+    pub fn named(name: &str) -> Option<Self> {
+        Self::ALL.iter().find(|(_, long, short, _)| [*long, *short].contains(&name)).map(|(known, ..)| *known)
+    }
+
+    pub(in crate::described) fn order(self) -> OrderKind {
+        match self {
+            Self::Transfer => OrderKind::Transfer,
+            Self::Snapshot => OrderKind::Snapshot,
+            Self::Campaign => OrderKind::Campaign,
+            Self::Add | Self::AddLearner | Self::Promote | Self::Remove => OrderKind::Members,
+        }
+    }
+
+    /// Who is asked, unless the file says otherwise.
+    pub fn usually_at(self) -> Asked {
+        if matches!(self, Self::Snapshot | Self::Campaign) { Asked::Target } else { Asked::Leader }
+    }
+}
+
+/// Something that an operator can ask of the store.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct Action {
+    pub name: String,
+    pub at: Asked,
+    /// The target of its fault, unless a suite names another one.
+    pub target: String,
+    pub steps: Vec<CallStep>,
+    /// A question that is repeated until the action is complete.
+    pub done: Option<Probe>,
+    /// The requests that take it back.
+    pub undo: Vec<CallStep>,
+    /// How long it may take, with `done`.
+    pub within_ns: u64,
+    /// Whether any of its texts has a placeholder of the target.
+    pub names_target: bool,
+    /// Of `remove-member`: whether the member keeps its data when it is added again. `None`: unless there is a `join`.
+    pub returns_with_data: Option<bool>,
+}
+
+/// The placeholders of an action, beside those of the node that is asked.
+pub const OF_ACTIONS: [&str; 7] =
+    ["id", "target", "target-name", "target-address", "target-number", "target-index", "target-id"];

@@ -1,0 +1,77 @@
+//! The kinds of nodes in a cluster.
+//!
+//! Invariant: roles get their nodes in the order of the file, and the last role has all the rest, also the spare hosts.
+
+use crate::action::{ActionFacts, Rejoin};
+use crate::facts::StoreFacts;
+use crate::ids::NodeId;
+use crate::logs::LogRules;
+use crate::order::OrderKind;
+use crate::view::ViewField;
+
+/// The facts about one kind of node. A store file without `roles` has one, without a name.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct RoleFacts {
+    pub name: String,
+    pub nodes: u16,
+    /// Whether clients leave its nodes alone.
+    pub is_backstage: bool,
+    pub tells_leader: bool,
+    /// Whether its nodes tell which shard they belong to.
+    pub has_shards: bool,
+    pub logs: LogRules,
+    /// The fields that its `status` names.
+    pub fields: Vec<ViewField>,
+    pub judged: JudgedStatus,
+    pub orders: Vec<OrderKind>,
+    pub actions: Vec<ActionFacts>,
+    /// `None` unless members can be removed and added.
+    pub rejoin: Option<Rejoin>,
+}
+
+/// The fields of a view that are evidence. The store file has stated their meaning, and each answer belongs to its question.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct JudgedStatus {
+    pub term: bool,
+    pub commit: bool,
+}
+
+/// The place of a node's role among roles of these sizes.
+pub(crate) fn place_of(sizes: impl Iterator<Item = u16>, node: NodeId) -> usize {
+    let (mut last, mut place) = (0_u16, 0);
+    for (at, size) in sizes.enumerate() {
+        (last, place) = (last.saturating_add(size), at);
+        if node.0 <= last {
+            break;
+        }
+    }
+    place
+}
+
+impl StoreFacts {
+    /// `None` for a store that says nothing about its nodes.
+    pub fn role_of(&self, node: NodeId) -> Option<&RoleFacts> {
+        self.roles.get(place_of(self.roles.iter().map(|role| role.nodes), node))
+    }
+
+    /// Whether clients call this node.
+    pub fn serves(&self, node: NodeId) -> bool {
+        self.role_of(node).is_none_or(|role| !role.is_backstage)
+    }
+
+    /// The nodes that clients call, in a cluster of this size.
+    pub fn serving(&self, nodes: u16) -> Vec<NodeId> {
+        (1..=nodes).map(NodeId).filter(|node| self.serves(*node)).collect()
+    }
+
+    /// The smallest cluster in which each role has a node.
+    pub fn nodes_min(&self) -> u16 {
+        self.roles.iter().rev().skip(1).fold(1, |sum, role| sum.saturating_add(role.nodes))
+    }
+
+    pub fn actions(&self) -> impl Iterator<Item = &ActionFacts> {
+        self.roles.iter().flat_map(|role| &role.actions)
+    }
+}

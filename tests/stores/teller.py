@@ -1,0 +1,57 @@
+"""A node that echoes, and tells of a Raft that it does not have. `bug` makes its reports break one rule."""
+
+import json
+import os
+import sys
+import time
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+
+NAME, ADDRESS, DATA, BUG, TRACE = sys.argv[1:]
+LEADS = NAME == "n1" or (NAME == "n2" and BUG == "two-leaders")
+LOG = open(f"{DATA}/{os.getpid()}.log", "a", buffering=1)  # noqa: SIM115
+asked = 0
+
+
+def assertion(kind, message, condition):
+    line = {"assert_type": kind, "message": message, "condition": condition, "hit": True, "must_hit": True}
+    with open(os.environ["ANTITHESIS_SDK_LOCAL_OUTPUT"], "a") as file:
+        print(json.dumps({"antithesis_assert": line}), file=file)
+
+
+class Handler(BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True
+
+    def do_GET(self):
+        global asked
+        asked += 1
+        commit = int(time.time() * 100)
+        if NAME == "n3" and BUG == "commit-falls":
+            commit -= asked % 2 * 100_000
+        if NAME == "n3" and BUG == "commit-stands":
+            commit = 1
+        self.answer(json.dumps({"leads": LEADS, "term": 2, "commit": commit}))
+
+    def do_POST(self):
+        if self.path.startswith("/mark/"):
+            open(f"{DATA}/{self.path[6:]}", "w").close()
+        self.answer(self.rfile.read(int(self.headers["Content-Length"])).decode())
+        if self.path == "/crash":
+            os._exit(3)
+
+    def answer(self, text):
+        self.wfile.write(f"HTTP/1.1 200 OK\r\nContent-Length: {len(text)}\r\n\r\n{text}".encode())
+
+    def log_message(self, *_):
+        pass
+
+
+# Each start begins with a lower term and another vote than the one before ended with. A correct node may do that.
+print(f"process {os.getpid()}\nin term 1\nin term 2\nvoted for {os.getpid()} in 3\nin term 3", file=LOG)
+print({"term-falls": "in term 2", "votes-twice": "voted for nobody in 3", "forbidden": "CORRUPT index"}.get(BUG, "BUG: harmless"), file=LOG)
+assertion("always", "the log is sorted", BUG != "assertion")
+assertion("sometimes", "a snapshot is sent", False)
+with open(TRACE, "a") as trace:
+    role = "leader" if LEADS or BUG == "traced-leaders" else "follower"
+    print(json.dumps({"t": time.clock_gettime_ns(time.CLOCK_MONOTONIC_RAW), "n": NAME, "term": 2, "ev": "role", "role": role, "votes": []}), file=trace)
+ThreadingHTTPServer((ADDRESS, 8000), Handler).serve_forever()
