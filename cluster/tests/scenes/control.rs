@@ -142,11 +142,13 @@ fn failpoints(directory: &Path) {
         let Some((cluster, mut exits)) = manual(directory, &rules).await else { return };
         elect(&cluster, N1).await;
 
+        until(&cluster, N2, "the empty entry is durable", |view| view.durable_index == Some(1)).await;
         tell(&cluster, N2, Order::Fsync(Fsync::Hold)).await;
         assert_eq!(call(&cluster, N1, &write("x", 1), ReadMode::ByRules).await, Outcome::Ok(Reply::Done));
-        let held =
-            until(&cluster, N2, "its syncs are held", |view| view.is_held_at("before_fsync") == Some(true))
-                .await;
+        let held = until(&cluster, N2, "its syncs are held", |view| {
+            view.is_held_at("before_fsync") == Some(true) && view.last_log_index == Some(2)
+        })
+        .await;
         assert!(held.role.is_some() && held.durable_index < held.last_log_index, "{held:#?}");
         tell(&cluster, N2, Order::Fsync(Fsync::Release)).await;
         until(&cluster, N2, "everything is durable", |view| view.durable_index == Some(2)).await;
