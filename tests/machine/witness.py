@@ -70,7 +70,9 @@ def try_disk(file: int) -> None:
 
 
 def try_resources() -> None:
-    os.close(os.dup(1))
+    # The descriptor is kept: a call that was open when the limit came leaves a free number behind.
+    if "EMFILE" not in felt:
+        os.dup(1)
     mmap.mmap(-1, 64 << 20, flags=mmap.MAP_PRIVATE).close()
 
 
