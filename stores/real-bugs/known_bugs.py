@@ -1,0 +1,130 @@
+"""Reads bugs.toml, and tells which bug a group of findings shows."""
+
+import re
+import tomllib
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+PATTERNS = ("weight", "symptom", "point", "workload")
+SOURCES = ("apt", "conda-forge", "pip")
+
+
+@dataclass(frozen=True)
+class Group:
+    """The findings of one hunt that have one cause."""
+
+    id: str
+    weight: str
+    symptom: str
+    needs: tuple[str, ...]
+    point: str
+    workload: str
+    seconds: float
+    directory: str
+
+    @staticmethod
+    def of(finding: dict[str, Any]) -> "Group":
+        cause = finding["cause"]
+        return Group(
+            id=cause["id"],
+            weight=cause["weight"],
+            symptom=cause["symptom"],
+            needs=tuple(cause["needs"]),
+            point=cause.get("point") or "",
+            workload=cause.get("workload") or "",
+            seconds=float(cause["first_after_seconds"]),
+            directory=finding["directory"],
+        )
+
+
+@dataclass(frozen=True)
+class Matcher:
+    patterns: dict[str, re.Pattern[str]]
+    needs: frozenset[str]
+    may_need: frozenset[str]
+
+    def matches(self, group: Group) -> bool:
+        if not self.needs <= set(group.needs) <= self.needs | self.may_need:
+            return False
+        return all(pattern.search(getattr(group, field)) for field, pattern in self.patterns.items())
+
+
+@dataclass(frozen=True)
+class Subject:
+    """One version of a store."""
+
+    store: str
+    version: str
+    source: str
+    packages: list[str]
+    program: str = ""
+
+    @property
+    def name(self) -> str:
+        return f"{self.store}-{self.version}"
+
+
+@dataclass(frozen=True)
+class Bug:
+    store: str
+    versions: list[str]
+    what: str
+    trigger: str
+    matchers: list[Matcher]
+    mended: str = ""
+    report: str = ""
+    by_design: bool = False
+
+
+@dataclass(frozen=True)
+class Catalogue:
+    subjects: list[Subject]
+    bugs: list[Bug]
+
+    def bug_of(self, subject: Subject, group: Group) -> Bug | None:
+        """The first bug that matches, so that one group never counts as two bugs."""
+        for bug in self.bugs:
+            concerned = bug.store == subject.store and subject.version in (*bug.versions, bug.mended)
+            if concerned and any(matcher.matches(group) for matcher in bug.matchers):
+                return bug
+        return None
+
+
+def parse_matcher(table: dict[str, Any]) -> Matcher:
+    if unknown := table.keys() - {*PATTERNS, "needs", "may_need"}:
+        raise ValueError(f"a matcher has the unknown key {min(unknown)}")
+    if not isinstance(table.get("needs"), list) or not table.keys() & {"weight", "symptom"}:
+        raise ValueError(f"the matcher {table} must have the list `needs`, and `weight` or `symptom`")
+    patterns = {field: re.compile(table[field]) for field in PATTERNS if field in table}
+    return Matcher(patterns, frozenset(table["needs"]), frozenset(table.get("may_need", [])))
+
+
+def parse(text: str) -> Catalogue:
+    """Raises ValueError if the text has a mistake."""
+    document = tomllib.loads(text)
+    try:
+        subjects = [Subject(**table) for table in document["subject"]]
+        bugs = []
+        for table in document["bug"]:
+            matchers = [parse_matcher(matcher) for matcher in table.pop("match", [])]
+            bugs.append(Bug(matchers=matchers, **table))
+    except (KeyError, TypeError, re.error) as error:
+        raise ValueError(f"{type(error).__name__}: {error}") from error
+    names = [subject.name for subject in subjects]
+    for subject in subjects:
+        if subject.source not in SOURCES or not subject.packages:
+            raise ValueError(f"{subject.name} must have packages from one of {', '.join(SOURCES)}")
+        if names.count(subject.name) > 1:
+            raise ValueError(f"{subject.name} is listed twice")
+    for bug in bugs:
+        if bug.mended in bug.versions:
+            raise ValueError(f"{bug.store} {bug.mended} both has and mends a bug: {bug.what}")
+        for version in filter(None, (*bug.versions, bug.mended)):
+            if f"{bug.store}-{version}" not in names:
+                raise ValueError(f"{bug.store} {version} is no subject, but a bug names it: {bug.what}")
+    return Catalogue(subjects, bugs)
+
+
+def load() -> Catalogue:
+    return parse(Path(__file__).with_name("bugs.toml").read_text())

@@ -1,0 +1,172 @@
+#!/usr/bin/env python3
+"""Scores `raftcheck hunt` on the real bugs of bugs.toml, and prints a table in Markdown.
+
+Each hunt is blind: it gets the shipped store file and the program to test, and nothing about a bug.
+The exit code is 1 if a mended version shows its bug. With --install-only, it is 1 if a subject cannot be installed.
+"""
+
+import argparse
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import known_bugs
+from known_bugs import Group, Subject
+from table import Result, Score
+
+
+class Failed(Exception):
+    """A command could not do its work."""
+
+
+def last_line(text: str) -> str:
+    lines = [line.strip() for line in text.splitlines() if line.strip()] or ["no message"]
+    return next((line for line in reversed(lines) if line.lower().startswith("error")), lines[-1])
+
+
+def output(*command: str | Path) -> str:
+    try:
+        done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+    except OSError as error:
+        raise Failed(f"{command[0]}: {error.strerror}") from error
+    if done.returncode:
+        raise Failed(f"{command[0]}: {last_line(done.stderr or done.stdout)}")
+    return done.stdout
+
+
+def version_of(subject: Subject, package: str, prefix: Path) -> str:
+    """The installed version without the suffixes of its packager. It is empty if the package is missing."""
+    try:
+        if subject.source == "apt":
+            answer = output("dpkg-query", "-W", "-f", "${db:Status-Status} ${Version}", package)
+            found = re.match(r"installed (?:\d+:)?([\d.]+)", answer)
+            return found[1] if found else ""
+        if subject.source == "pip":
+            program = "import importlib.metadata, sys; print(importlib.metadata.version(sys.argv[1]))"
+            return output(prefix / "bin/python", "-c", program, package).strip()
+    except Failed:
+        return ""
+    records = (json.loads(path.read_text()) for path in prefix.glob(f"conda-meta/{package}-*.json"))
+    return next((str(record["version"]) for record in records if record["name"] == package), "")
+
+
+def install(subject: Subject, prefix: Path) -> str:
+    """Installs what is missing. Returns a warning if the version is not the expected one."""
+    main, *others = subject.packages
+    if missing := [package for package in subject.packages if not version_of(subject, package, prefix)]:
+        prefix.parent.mkdir(parents=True, exist_ok=True)
+        pinned = [f"{main}=={subject.version}", *others]
+        if subject.source == "apt":
+            sudo = ["sudo"] if os.geteuid() else []
+            output(*sudo, "env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "install", "-y", *missing)
+        elif subject.source == "pip":
+            output(sys.executable, "-m", "venv", prefix)
+            output(prefix / "bin/python", "-m", "pip", "install", *pinned)
+        else:
+            output("micromamba", "create", "-y", "-p", prefix, "--override-channels", "-c", "conda-forge", *pinned)
+    version = version_of(subject, main, prefix)
+    return "" if version == subject.version else f"{main} is {version or 'missing'}, not {subject.version}"
+
+
+def settings(subject: Subject, prefix: Path) -> list[str]:
+    return ["--set", f"program={subject.program.replace('{prefix}', str(prefix))}"] if subject.program else []
+
+
+def hunt(raftcheck: str, time: str, subject: Subject, prefix: Path, folder: Path, warning: str) -> None:
+    """Replaces the folder with a new hunt. notes.json says what the result of raftcheck cannot."""
+
+    def note(problem: str) -> None:
+        (folder / "notes.json").write_text(json.dumps({"problem": problem, "warning": warning}))
+
+    if folder.exists():
+        shutil.rmtree(folder)
+    folder.mkdir(parents=True)
+    note("no verdict: the hunt has not ended")
+    command = [raftcheck, "hunt", subject.store, "--keep-going", "--for", time, "--format", "json"]
+    command += ["--out", str(folder / "out"), "--found", str(folder / "found"), *settings(subject, prefix)]
+    environment = dict(os.environ)
+    if subject.source == "conda-forge":
+        # A store file takes the store's tools from PATH, such as valkey-cli.
+        environment["PATH"] = os.pathsep.join([str(prefix / "bin"), *os.get_exec_path()])
+    with (folder / "hunt.log").open("w") as log:
+        code = subprocess.call(command, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=log, env=environment)
+    words = last_line((folder / "hunt.log").read_text(errors="replace"))
+    note("" if code in (0, 1) else f"no verdict: exit code {code}, {words}")
+
+
+def read(folder: Path) -> Result:
+    notes_file, result_file = folder / "notes.json", folder / "out/hunt-1-of-1.json"
+    try:
+        notes = json.loads(notes_file.read_text()) if notes_file.exists() else {}
+        warning = notes.get("warning", "")
+        if notes.get("problem") or not result_file.exists():
+            return Result(problem=notes.get("problem") or "no result", warning=warning)
+        result = json.loads(result_file.read_text())
+        groups = [Group.of(finding) for finding in result["findings"]]
+        return Result(groups, result["episodes"], result["seconds"], warning=warning)
+    except (OSError, ValueError, KeyError, TypeError) as error:
+        return Result(problem=f"the result in {folder} cannot be read ({type(error).__name__}: {error})")
+
+
+def parser() -> argparse.ArgumentParser:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    add = parser.add_argument
+    add("--raftcheck", default="raftcheck", metavar="PATH", help="the program that hunts (default: %(default)s)")
+    add("--for", dest="time", default="10m", help="how long to hunt each subject (default: %(default)s)")
+    add("--only", nargs="+", action="extend", metavar="NAME", help="stores or subjects, such as nats or nats-2.9.10")
+    work = "where programs and results go (default: %(default)s)"
+    add("--work", type=Path, default=Path("raftcheck-runs/real-bugs"), metavar="DIR", help=work)
+    mode = parser.add_mutually_exclusive_group()
+    mode.add_argument("--install-only", action="store_true", help="install the subjects, and hunt nothing")
+    mode.add_argument("--results-only", action="store_true", help="print the table of the results in the work folder")
+    return parser
+
+
+def main(arguments: list[str]) -> int:
+    usage = parser()
+    options = usage.parse_args(arguments)
+    try:
+        known = known_bugs.load()
+    except ValueError as error:
+        usage.error(f"bugs.toml: {error}")
+    for name in options.only or []:
+        if not any(name in (subject.name, subject.store) for subject in known.subjects):
+            usage.error(f"{name} is no subject. Choose from {', '.join(subject.name for subject in known.subjects)}")
+    if not (options.install_only or options.results_only or shutil.which(options.raftcheck)):
+        usage.error(f"{options.raftcheck} is no program. Name one with --raftcheck")
+
+    work = options.work.resolve()
+    results = {}
+    for subject in known.subjects:
+        if options.only and not {subject.name, subject.store} & set(options.only):
+            continue
+        prefix, folder = work / "programs" / subject.name, work / "hunts" / subject.name
+        if not options.results_only:
+            try:
+                warning = install(subject, prefix)
+            except Failed as error:
+                results[subject.name] = Result(problem=f"cannot be installed: {error}")
+                print(f"{subject.name}: {results[subject.name].problem}", file=sys.stderr)
+                continue
+            print(f"{subject.name}: {warning or 'installed'}", *settings(subject, prefix), file=sys.stderr)
+            if options.install_only:
+                continue
+            print(f"{subject.name}: hunting for {options.time}", file=sys.stderr)
+            hunt(options.raftcheck, options.time, subject, prefix, folder, warning)
+        results[subject.name] = read(folder)
+    if options.install_only:
+        return 1 if results else 0
+    score = Score(known, results)
+    print(score.markdown())
+    return 1 if score.still_there() else 0
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main(sys.argv[1:]))
+    except KeyboardInterrupt:
+        sys.exit(130)

@@ -1,0 +1,149 @@
+"""Tests score.py on made-up results: python3 -m unittest discover stores/real-bugs"""
+
+import contextlib
+import io
+import json
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+from typing import Any
+from unittest import mock
+
+import known_bugs
+import score
+from known_bugs import Group
+from table import Result, Score
+
+TEXT = """
+subject = [
+  { store = "kv", version = "1", source = "pip", packages = ["kv"], program = "{prefix}/bin/kv" },
+  { store = "kv", version = "2", source = "pip", packages = ["kv"] },
+]
+[[bug]]
+store = "kv"
+versions = ["1"]
+mended = "2"
+what = "Lost."
+trigger = "a crash"
+report = "https://example.org/team/kv/issues/7"
+match = [{ symptom = '^lost-commits$', point = 'log', needs = ["kill"], may_need = ["pause"] }]
+[[bug]]
+store = "kv"
+versions = ["1", "2"]
+what = "Weak."
+trigger = "a kill"
+by_design = true
+match = [{ weight = 'wrong-answer', needs = ["kill"] }]
+[[bug]]
+store = "kv"
+versions = ["1"]
+what = "Hidden."
+trigger = "luck"
+"""
+KNOWN = known_bugs.parse(TEXT)
+
+
+def finding(**changes: object) -> dict[str, Any]:
+    cause = {"id": "lost", "weight": "wrong-answer", "symptom": "lost-commits", "needs": ["kill"], "point": "write log"}
+    return {"directory": "runs/1", "cause": {**cause, "workload": "register", "first_after_seconds": 75, **changes}}
+
+
+def group(**changes: object) -> Group:
+    return Group.of(finding(**changes))
+
+
+class Matching(unittest.TestCase):
+    def what(self, **changes: object) -> str | None:
+        bug = KNOWN.bug_of(KNOWN.subjects[0], group(**changes))
+        return bug.what if bug else None
+
+    def test_a_group_counts_for_the_first_bug_that_matches(self) -> None:
+        self.assertEqual(self.what(), "Lost.")
+        self.assertEqual(self.what(point=None), "Weak.")
+
+    def test_a_cause_needs_all_required_events_and_no_others(self) -> None:
+        self.assertEqual(self.what(needs=["pause", "kill"]), "Lost.")
+        for needs in [[], ["pause"], ["kill", "disk-error"]]:
+            self.assertIsNone(self.what(needs=needs))
+
+    def test_mistakes_in_the_catalogue_are_refused(self) -> None:
+        for right, wrong in [("point =", "piont ="), ('mended = "2"', 'mended = "3"'), ("'log'", "'('"), ("what", "x")]:
+            with self.subTest(wrong), self.assertRaises(ValueError):
+                known_bugs.parse(TEXT.replace(right, wrong))
+
+    def test_the_shipped_catalogue_names_shipped_stores(self) -> None:
+        for subject in known_bugs.load().subjects:
+            self.assertTrue((Path(__file__).resolve().parents[1] / f"files/{subject.store}.yaml").exists())
+
+
+class Table(unittest.TestCase):
+    def test_rows_and_totals(self) -> None:
+        groups = [group(), group(first_after_seconds=90), group(id="odd", needs=[], point=None)]
+        old, new = Result(groups, 40, 600), Result([group(point=None, first_after_seconds=3)], 1, 30)
+        scored = Score(KNOWN, {"kv-1": old, "kv-2": new})
+        self.assertFalse(scored.still_there())
+        for line in [
+            "| kv 1 | Lost. | kill at `write log` | 1 min 15 s | 2: gone | [kv#7](https://example.org/team/kv/issues/7) |",
+            "| kv 1, 2 | Weak. | kill | 1: not found; 2: 3 s | - | by design |",
+            "| kv 1 | Hidden. | luck | not found | - | no report known |",
+            "* kv-1: `odd` (wrong-answer; no fault), in `runs/1`",
+            "* kv-1: hunted for 10 min, 40 episodes, 3 groups",
+            "* Bugs found that are not by design: 1 of 2, in 1 store",
+            "* Wrong answers or lost writes among them: 1",
+            "* The most groups for one bug in one hunt: 2",
+        ]:
+            self.assertIn(line, scored.markdown().splitlines())
+
+    def test_a_bug_is_gone_only_if_it_was_found_and_the_mended_version_has_a_verdict(self) -> None:
+        for old, new, words in [
+            (Result([group()]), Result(problem="no result"), "-"),
+            (Result(), Result(), "2: not found"),
+            (Result(), Result([group()]), "2: STILL THERE"),
+        ]:
+            self.assertEqual(Score(KNOWN, {"kv-1": old, "kv-2": new}).mended(KNOWN.bugs[0]), words)
+
+
+class Command(unittest.TestCase):
+    def setUp(self) -> None:
+        self.work = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.enterContext(mock.patch("known_bugs.load", return_value=KNOWN))
+        self.install = self.enterContext(mock.patch("score.install", return_value=""))
+
+    def run_score(self, *arguments: str, code: int = 1) -> tuple[int, str]:
+        """Runs the command with a raftcheck that saves one finding and ends with `code`."""
+        raftcheck = self.work / "raftcheck"
+        result = json.dumps({"episodes": 2, "seconds": 5, "findings": [finding()]})
+        raftcheck.write_text(
+            f"#!{sys.executable}\nimport pathlib, sys\n"
+            "out = pathlib.Path(sys.argv[sys.argv.index('--out') + 1])\nout.mkdir()\n"
+            f"(out / 'hunt-1-of-1.json').write_text({result!r})\nsys.exit({code})\n"
+        )
+        raftcheck.chmod(0o755)
+        with contextlib.redirect_stdout(io.StringIO()) as text, contextlib.redirect_stderr(io.StringIO()):
+            return score.main(["--work", str(self.work), "--raftcheck", str(raftcheck), *arguments]), text.getvalue()
+
+    def test_results_are_kept_and_missing_ones_are_named(self) -> None:
+        self.install.return_value = "kv is 1.1, not 1"
+        self.run_score("--only", "kv-1")
+        code, text = self.run_score("--results-only")
+        self.assertEqual(code, 0)
+        self.assertIn("* kv-1: hunted for 5 s, 2 episodes, 1 group (kv is 1.1, not 1)\n* kv-2: no result", text)
+
+    def test_a_failed_installation_stops_no_other_hunt(self) -> None:
+        self.install.side_effect = [score.Failed("no such version"), ""]
+        code, text = self.run_score()
+        self.assertEqual(code, 1)
+        self.assertIn("* kv-1: cannot be installed: no such version", text)
+        self.assertIn("| not hunted | 2: STILL THERE |", text)
+
+    def test_a_hunt_without_a_verdict_replaces_the_old_result_and_counts_for_nothing(self) -> None:
+        self.run_score()
+        self.run_score(code=70)
+        code, text = self.run_score("--results-only")
+        self.assertEqual(code, 0)
+        self.assertIn("* kv-2: no verdict: exit code 70", text)
+
+
+if __name__ == "__main__":
+    unittest.main()
