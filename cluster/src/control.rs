@@ -11,6 +11,7 @@ use crate::edit::{DataEdit, FileEdit};
 use crate::limits::{LimitState, Limits};
 pub use crate::links::{Connections, Endpoint, Link, LinkRule, LinkStats, Shaping};
 use crate::order::Order;
+use crate::points::{Strike, Trap};
 pub use crate::process_state::{NodeSignal, ProcessState};
 use crate::programs::OWN;
 use crate::start::{StartAs, StartOutcome};
@@ -114,6 +115,16 @@ pub trait ClusterControl: Send + Sync {
         Box::pin(
             async move { Err(ControlError::Unsupported(format!("{node} has no action `{}`", call.name))) },
         )
+    }
+
+    /// Strikes nodes at crash points from now on, also in their later starts.
+    fn set_trap(&self, _trap: &Trap) -> Result<(), ControlError> {
+        Err(ControlError::Unsupported("this cluster has no crash points".to_owned()))
+    }
+
+    /// Takes a trap away, and returns its strikes. The nodes that it has ended are started again by then.
+    fn remove_trap<'a>(&'a self, _trap: &'a Trap) -> BoxFuture<'a, Vec<Strike>> {
+        Box::pin(async { Vec::new() })
     }
 
     /// The shard that a node has last named as its own.

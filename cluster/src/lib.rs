@@ -4,12 +4,14 @@
 //! the run and dies with it. Knows nothing of suites, faults or verdicts.
 
 pub mod bridge;
+mod calls;
 pub mod clock;
 pub mod cluster;
 pub mod control;
 mod data;
 pub mod disk;
 pub mod hosts;
+mod last_words;
 pub mod limits;
 mod links;
 mod log_limit;
@@ -18,6 +20,7 @@ mod looks;
 mod netlink;
 pub mod network;
 pub mod plain;
+pub mod points;
 pub mod process;
 mod process_state;
 mod procfs;

@@ -6,8 +6,8 @@ use std::path::Path;
 
 /// How many lines of each file an error message shows.
 pub(crate) const TAIL_LINES: usize = 12;
-/// How much of a file is looked at for them.
-const TAIL_BYTES: u64 = 16 << 10;
+/// How much of a file is looked at for them. The stacks of all threads may follow the reason of an end.
+const TAIL_BYTES: u64 = 256 << 10;
 
 /// The last lines of a file, each indented and under its name; empty if there is nothing to show.
 pub(crate) fn last_lines(path: &Path, count: usize) -> String {

@@ -133,7 +133,12 @@ fn bring_one_back(
             (ProcessState::Running, _) => Ok("was running"),
             (ProcessState::Paused, _) => control.signal(node, NodeSignal::Resume).await.map(|()| "resumed"),
             (ProcessState::Down, AfterExit::Start | AfterExit::StartWhole) => {
-                control.start(node).await.map(|()| "started")
+                match control.start(node).await {
+                    Err(ControlError::WrongState(_)) if control.process(node) == ProcessState::Running => {
+                        Ok("was started meanwhile")
+                    }
+                    started => started.map(|()| "started"),
+                }
             }
             (ProcessState::Down, AfterExit::Leave) => {
                 Ok("is gone; it was paused, not ended, so it is not started")

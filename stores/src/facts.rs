@@ -54,6 +54,8 @@ pub struct StoreFacts {
     pub reported_moments: Vec<&'static str>,
     pub reported_checks: Vec<&'static str>,
     pub limits: CallLimits,
+    /// Whether a node with an empty data directory gets another command. After a crash in that one, nobody knows which is right.
+    pub has_first_command: bool,
     /// Whether other rules are all that [`crate::system::Capabilities::starts`] allows.
     pub starts_by_rules_only: bool,
 }

@@ -14,6 +14,7 @@ use crate::edit::{DataEdit, FileEdit};
 use crate::limits::{LimitError, LimitState, Limits};
 use crate::links::{Link, LinkRule, LinkStats};
 use crate::order::{FailpointAction, Order};
+use crate::points::{Strike, Trap};
 use crate::process::NodeProcess;
 use crate::process_state::{NodeSignal, ProcessState};
 use crate::programs::OWN;
@@ -135,6 +136,14 @@ impl ClusterControl for Cluster {
             node.running().ok_or_else(|| ControlError::WrongState(format!("{id} is down")))?;
             self.system.act(&node.spec(&self.nodes), &call).await
         })
+    }
+
+    fn set_trap(&self, trap: &Trap) -> Result<(), ControlError> {
+        self.set_trap_now(trap)
+    }
+
+    fn remove_trap<'a>(&'a self, trap: &'a Trap) -> BoxFuture<'a, Vec<Strike>> {
+        Box::pin(self.take_trap_away(trap))
     }
 
     fn shard(&self, node: NodeId) -> Option<String> {

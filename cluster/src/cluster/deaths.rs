@@ -80,7 +80,8 @@ pub(super) async fn note_deaths(
     let Some(host) = nodes.iter().find(|host| host.host() == node) else { return };
     while let Some(end) = ends.recv().await {
         let is_ending = process.was_ending(end.at);
-        let of_a_fault = host.disk_errors_to_blame(errors_before) > 0 || process.may_end_of_limits();
+        let of_a_fault = host.disk_errors_to_blame(errors_before) + process.errors_to_blame() > 0
+            || process.may_end_of_limits();
         if let Some(signal) = end.status.signal() {
             let is_crash = CRASHES.contains(&signal);
             let signal = Signal::try_from(signal).map_or(format!("signal {signal}"), |name| name.to_string());

@@ -5,6 +5,7 @@
 //! every detail of a store is behind [`System`].
 
 mod control;
+mod copies;
 mod deaths;
 mod edits;
 mod lines;
@@ -13,13 +14,14 @@ mod node;
 mod pace;
 mod ready;
 mod starting;
+mod strikes;
 
 use std::fs;
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::process::ExitStatus;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex, Weak};
 use std::time::{Duration, Instant};
 
 use nix::mount::{MntFlags, umount2};
@@ -36,6 +38,7 @@ use crate::hosts::Hosts;
 use crate::limits::Limits;
 use crate::looks;
 use crate::network::{Network, NetworkKind};
+use crate::points::PointBook;
 use crate::process::children;
 pub use crate::process_state::Answered;
 use crate::process_state::NodeSignal;
@@ -211,6 +214,17 @@ pub struct Cluster {
     members: Vec<(NodeId, IpAddr)>,
     programs: Programs,
     exits: Reporter,
+    /// `None` if crash points are not watched.
+    points: Option<Arc<PointBook>>,
+    traps: Mutex<Vec<strikes::SetTrap>>,
+    this: Weak<Self>,
+}
+
+/// Whether the changes that nodes make to their files are followed. That costs a little for each write.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CrashPoints {
+    Unwatched,
+    Watched,
 }
 
 /// Where ended processes are reported, until the run itself ends them.
@@ -251,9 +265,20 @@ impl Cluster {
         options: ClusterOptions,
         watcher: Option<StartWatcher<'_>>,
     ) -> Result<(Arc<Self>, mpsc::UnboundedReceiver<NodeExited>), StartError> {
-        let deadline = Instant::now() + options.ready_timeout;
+        let (cluster, exits) = Self::build(pace, &options, CrashPoints::Unwatched)?;
+        cluster.launch(options.ready_timeout, None, watcher).await?;
+        Ok((cluster, exits))
+    }
+
+    /// Makes the hosts, and starts no node yet. See [`Self::start`].
+    pub fn build(
+        pace: Pace,
+        options: &ClusterOptions,
+        points: CrashPoints,
+    ) -> Result<(Arc<Self>, mpsc::UnboundedReceiver<NodeExited>), StartError> {
         let (exits, exits_receiver) = mpsc::unbounded_channel();
-        let cluster = Self::prepare(&options, exits)?;
+        let mut cluster = Self::prepare(options, exits)?;
+        cluster.points = (points == CrashPoints::Watched).then(PointBook::new);
         if let Err(error) = pace.set_tcp_timers(&cluster.hosts) {
             tracing::warn!("TCP keeps its usual timers, so healed links come back late: {error}");
         }
@@ -261,14 +286,32 @@ impl Cluster {
             let raw = if cluster.system.capabilities().trace { RawClock::True } else { RawClock::Faster };
             NodeClock::speed_up(cluster.nodes.iter().filter_map(|node| node.clock.as_ref()), pace.speed, raw);
         }
-        for (position, node) in cluster.nodes[..cluster.members.len()].iter().enumerate() {
-            if position > 0 {
-                tokio::time::sleep(cluster.system.start_interval()).await;
-            }
-            cluster.spawn(node, &StartAs::default())?;
+        let shared = Arc::new_cyclic(|this| {
+            cluster.this = this.clone();
+            cluster
+        });
+        Ok((shared, exits_receiver))
+    }
+
+    /// Starts the nodes of a cluster that was built, and waits until it is usable. With `files`, it is a copy of a prepared one.
+    pub async fn launch(
+        &self,
+        timeout: Duration,
+        files: Option<&Path>,
+        watcher: Option<StartWatcher<'_>>,
+    ) -> Result<(), StartError> {
+        if let Some(folder) = files {
+            let failed = |error| StartError::Prepare(format!("the copy of {}", folder.display()), error);
+            self.load_files(folder).map_err(failed)?;
         }
-        cluster.become_usable(deadline, options.ready_timeout, watcher).await?;
-        Ok((Arc::new(cluster), exits_receiver))
+        let deadline = Instant::now() + timeout;
+        for (position, node) in self.initial().iter().enumerate() {
+            if position > 0 {
+                tokio::time::sleep(self.system.start_interval()).await;
+            }
+            self.spawn(node, &StartAs::default())?;
+        }
+        self.become_usable((deadline, timeout), files.is_none(), watcher).await
     }
 
     fn prepare(
@@ -304,7 +347,8 @@ impl Cluster {
         tasks.extend(remembers.then(|| spawn::task(remember_disks(Arc::clone(&nodes)))));
         let exits = Reporter { sender: exits, stopping: Arc::default(), started: Arc::default() };
         let (system, programs) = (Arc::clone(&options.system), options.programs.clone());
-        Ok(Self { system, tasks, logs, nodes, network, hosts, members, programs, exits })
+        let (points, traps, this) = Default::default();
+        Ok(Self { system, tasks, logs, nodes, network, hosts, members, programs, exits, points, traps, this })
     }
 
     /// All members of the initial cluster with their addresses.
@@ -404,6 +448,11 @@ impl Cluster {
         self.node(node).map(NodeHost::last_output).unwrap_or_default()
     }
 
+    /// The one line that says best why a node has ended.
+    pub fn last_words(&self, node: NodeId) -> Option<String> {
+        self.node(node).ok()?.last_words()
+    }
+
     /// Writes all frames between the hosts to this file from now on, but for those of the harness itself.
     pub fn capture(&self, path: &Path) -> std::io::Result<()> {
         self.network.capture(path)
@@ -412,6 +461,7 @@ impl Cluster {
     /// Ends all nodes: SIGTERM, and SIGKILL for those that still exist after `grace`. None of it is reported.
     pub async fn stop_all(&self, grace: Duration) {
         self.exits.stopping.store(true, Ordering::SeqCst);
+        self.take_all_traps_away();
         let running: Vec<_> = self.nodes.iter().filter_map(NodeHost::running).collect();
         for disk in self.nodes.iter().filter_map(|node| node.disk.as_ref()) {
             // Any can be made sound.

@@ -48,6 +48,8 @@ pub(super) struct NodeHost {
     pub(super) limited: HostLimits,
     process: Mutex<Option<Arc<NodeProcess>>>,
     identity: Mutex<StartIdentity>,
+    /// How much it had printed before its last start.
+    printed_before: Mutex<[u64; 2]>,
     /// Held while the node is started or its files are edited.
     pub(super) changing: tokio::sync::Mutex<()>,
 }
@@ -161,6 +163,7 @@ impl NodeHost {
             limited,
             process,
             identity,
+            printed_before: Mutex::default(),
             changing,
         })
     }
@@ -255,6 +258,17 @@ impl NodeHost {
     pub(super) fn last_output(&self) -> String {
         let tail = |path: &Path| logs::last_lines(path, logs::TAIL_LINES);
         [tail(&self.home.stdout), tail(&self.home.stderr)].concat()
+    }
+
+    pub(super) fn note_start(&self) {
+        *self.printed_before.lock().unwrap_or_else(PoisonError::into_inner) = self.printed();
+    }
+
+    /// The line since its last start that says best why it ends.
+    pub(super) fn last_words(&self) -> Option<String> {
+        let [stdout, stderr] = *self.printed_before.lock().unwrap_or_else(PoisonError::into_inner);
+        let since = |path: &Path, offset| logs::lines_since(path, offset, usize::MAX);
+        crate::last_words::of(&[since(&self.home.stdout, stdout), since(&self.home.stderr, stderr)])
     }
 
     /// How much it has printed so far.

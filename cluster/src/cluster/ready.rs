@@ -62,14 +62,14 @@ impl Cluster {
     /// that waits for it.
     pub(super) async fn become_usable(
         &self,
-        deadline: Instant,
-        timeout: Duration,
+        (deadline, timeout): (Instant, Duration),
+        prepares: bool,
         watcher: Option<StartWatcher<'_>>,
     ) -> Result<(), StartError> {
         let ready = async {
             self.all_ready(deadline, timeout, Delay::new(watcher)).await?;
             self.initial().iter().filter_map(NodeHost::running).for_each(|process| process.has_answered());
-            self.prepared(deadline, Delay::new(watcher)).await
+            if prepares { self.prepared(deadline, Delay::new(watcher)).await } else { Ok(()) }
         };
         tokio::select! {
             biased;
@@ -84,13 +84,18 @@ impl Cluster {
         Some(format!("{node} ended ({status})\n{}", self.after_exit(node, status)).trim_end().to_owned())
     }
 
-    fn initial(&self) -> &[NodeHost] {
+    pub(super) fn initial(&self) -> &[NodeHost] {
         &self.nodes[..self.members.len()]
     }
 
     async fn first_exit(&self) -> (NodeId, ExitStatus) {
         loop {
-            let ended = |node: &NodeHost| Some((node.host(), node.lock().as_ref()?.exit_status()?));
+            let ended = |node: &NodeHost| {
+                let process = node.lock().clone()?;
+                let status = process.exit_status()?;
+                // A trap starts its victims again.
+                (process.asked().is_none() && process.errors_to_blame() == 0).then_some((node.host(), status))
+            };
             if let Some(ended) = self.initial().iter().find_map(ended) {
                 return ended;
             }

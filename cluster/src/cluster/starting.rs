@@ -2,13 +2,14 @@
 
 use std::process::ExitStatus;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use stores::error::ControlError;
 
 use crate::disk::FaultyStorage;
 use crate::order::FailpointAction;
+use crate::points::LifeWatch;
 use crate::process::{Interposers, NodeProcess};
 use crate::process_state::ProcessState;
 use crate::spawn;
@@ -42,12 +43,19 @@ impl Cluster {
         // A twin may use the data of another host.
         let data_host = self.nodes.iter().find(|other| other.data_dir() == spec.data_dir);
         let (ends, failed_processes) = tokio::sync::mpsc::unbounded_channel();
+        let is_recovering = Arc::new(AtomicBool::new(node.lock().is_some()));
+        let points = self
+            .points
+            .clone()
+            .map(|book| LifeWatch::new(book, host, spec.data_dir.clone(), Arc::clone(&is_recovering)));
         let interposers = Interposers {
+            points: points.as_ref(),
             ends: (!self.system.is_one_process()).then_some(&ends),
             clock: node.clock.as_ref(),
             watched: data_host.and_then(|host| host.disk.as_ref()).and_then(FaultyStorage::watched),
         };
         node.begin_logs();
+        node.note_start();
         let process = NodeProcess::spawn(&command, netns, &node.home, interposers).map_err(failed)?;
         tracing::debug!(node = %host, pid = process.id(), "started");
         if how.failpoints.iter().any(|failpoint| failpoint.action == FailpointAction::Crash) {
@@ -64,6 +72,15 @@ impl Cluster {
             failed_processes,
         ));
         spawn::task(report_exit(watched, errors, Arc::clone(&process), self.exits.clone()));
+        if points.is_some() && is_recovering.load(Ordering::Relaxed) {
+            let (system, process) = (Arc::clone(&self.system), Arc::clone(&process));
+            spawn::task(async move {
+                tokio::select! {
+                    _ = first_answer(system, spec) => is_recovering.store(false, Ordering::Relaxed),
+                    _ = process.exited() => {}
+                }
+            });
+        }
         *node.lock() = Some(process);
         Ok(())
     }
@@ -170,7 +187,8 @@ async fn report_exit(
 ) {
     let status = process.exited().await;
     let host = nodes.iter().find(|one| one.host() == node);
-    let disk_errors = host.map_or(0, |host| host.disk_errors_to_blame(errors_before));
+    let disk_errors =
+        host.map_or(0, |host| host.disk_errors_to_blame(errors_before)) + process.errors_to_blame();
     if !exits.stopping.load(Ordering::SeqCst) {
         // Nobody listens any more at the end of a run.
         let (asked, answered, limits) = (process.asked(), process.answered(), process.limits());

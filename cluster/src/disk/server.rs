@@ -158,7 +158,7 @@ fn wait(core: &Shared, device: &File, end: &OwnedFd) -> Heard {
 }
 
 /// How long to wait for what is due then.
-pub(super) fn timeout_until(due: Option<Instant>) -> PollTimeout {
+pub(crate) fn timeout_until(due: Option<Instant>) -> PollTimeout {
     due.map_or(PollTimeout::NONE, |due| {
         let left = due.saturating_duration_since(Instant::now());
         // Rounded up, or the last millisecond would be spent asking.

@@ -15,7 +15,7 @@ use std::process::{Command, Stdio};
 use nix::sys::signal::SigSet;
 
 use super::members::Mark;
-use crate::disk::watched;
+use crate::calls::FilterFd;
 use crate::hosts::Netns;
 use crate::system::NodeCommand;
 use crate::tracer::TracerSocket;
@@ -35,7 +35,7 @@ pub struct ProcessHome {
 #[derive(Clone, Copy)]
 pub(super) struct PreExecHooks {
     pub(super) mark: Mark,
-    pub(super) watched: Option<watched::SyncFilterFd>,
+    pub(super) filter: Option<FilterFd>,
     pub(super) tracer: Option<TracerSocket>,
 }
 
@@ -80,7 +80,7 @@ pub(super) fn prepare(
             libc::setrlimit(libc::RLIMIT_CORE, &raw const no_dump);
         }
         hooks.mark.take()?;
-        hooks.watched.map_or(Ok(()), watched::SyncFilterFd::enter)?;
+        hooks.filter.map_or(Ok(()), FilterFd::enter)?;
         hooks.tracer.map_or(Ok(()), TracerSocket::enter)
     };
     // SAFETY: the closure allocates nothing and takes no lock.

@@ -19,10 +19,12 @@ use std::time::{Duration, Instant};
 use tokio::io::unix::AsyncFd;
 use tokio::sync::{mpsc, watch};
 
+use crate::calls::{Hearers, Hearing};
 use crate::clock::NodeClock;
-use crate::disk::watched::{SyncFilter, WatchedDirectory};
+use crate::disk::watched::WatchedDirectory;
 use crate::hosts::Netns;
 use crate::limits::values::Limits;
+use crate::points::LifeWatch;
 use crate::process_state::{Answered, NodeSignal, ProcessState};
 use crate::procfs::{self, Stat};
 use crate::spawn;
@@ -51,6 +53,8 @@ pub struct Interposers<'a> {
     pub clock: Option<&'a NodeClock>,
     /// The node's data directory, if what it does there is watched.
     pub watched: Option<&'a Arc<WatchedDirectory>>,
+    /// Its crash points, if they are watched.
+    pub points: Option<&'a LifeWatch>,
     /// Where the processes that fail are reported, but for the first. For this the node runs under a tracer, if the host allows it.
     pub ends: Option<&'a mpsc::UnboundedSender<ProcessEnd>>,
 }
@@ -95,6 +99,8 @@ struct Inner {
     crashes: u32,
     /// Whether it is being removed from its cluster or added to it, and may end of that.
     may_end: bool,
+    /// How many of its calls failed at crash points, and since when no more will.
+    errors: (u64, Option<Instant>),
     /// Whether it ever answered.
     answered: bool,
 }
@@ -124,20 +130,18 @@ impl NodeProcess {
             (None, Some(_)) => Tracer::ends_only()?,
             (None, None) => None,
         };
-        let sync_filter = interposers.watched.map(|_| SyncFilter::new()).transpose()?;
+        let hearing = Hearers { watched: interposers.watched.cloned(), points: interposers.points.cloned() }
+            .listen()?;
         let hooks = PreExecHooks {
             mark,
-            watched: sync_filter.as_ref().map(SyncFilter::fd),
+            filter: hearing.as_ref().map(Hearing::fd),
             tracer: tracer.as_ref().and_then(Tracer::socket),
         };
         let mut child = prepare(command, netns, home, hooks)?.spawn()?;
         tracer.iter_mut().for_each(Tracer::close_socket);
         let leader = child.id() as i32;
-        let watched = interposers
-            .watched
-            .zip(sync_filter)
-            .map_or(Ok(()), |(watched, sync_filter)| watched.watch(sync_filter));
-        let found = watched.and_then(|()| Ok((open_pidfd(leader)?, Members::new(leader, mark, netns)?)));
+        let heard = hearing.map_or(Ok(()), Hearing::confirm);
+        let found = heard.and_then(|()| Ok((open_pidfd(leader)?, Members::new(leader, mark, netns)?)));
         let (pidfd, members) = match found {
             Ok(found) => found,
             Err(error) => {
@@ -220,6 +224,22 @@ impl NodeProcess {
     pub(crate) fn may_not_crash(&self) {
         let mut inner = self.lock();
         inner.crashes = inner.crashes.saturating_sub(1);
+    }
+
+    /// Notes that one of its calls is about to fail at a crash point.
+    pub(crate) fn note_error(&self) {
+        let mut inner = self.lock();
+        inner.errors = (inner.errors.0 + 1, None);
+    }
+
+    pub(crate) fn note_errors_over(&self) {
+        self.lock().errors.1 = Some(Instant::now());
+    }
+
+    /// How many errors at crash points it may end of at this moment.
+    pub(crate) fn errors_to_blame(&self) -> u64 {
+        let (count, over) = self.lock().errors;
+        if over.is_some_and(|since| since.elapsed() > LATE_END) { 0 } else { count }
     }
 
     pub(crate) fn has_answered(&self) {

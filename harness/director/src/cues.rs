@@ -36,6 +36,8 @@ pub struct Cues {
     within: Nanos,
     has_steps: bool,
     pub(super) permanent: Option<u64>,
+    /// Whether a fault ends soon after the store has got over it.
+    pub(super) ends_early: bool,
 }
 
 impl Cues {

@@ -267,6 +267,9 @@ impl Director {
             }
             DirectorEvent::Moment { moment, actor, at } => {
                 if self.phases.phase() == Phase::Faults && at >= self.phases.since() {
+                    if self.cues.ends_early {
+                        self.phases.reacted(moment, at);
+                    }
                     self.cues.happened(moment, actor, self.phases.lasted(at.min(now)));
                     self.hear(now, ScriptEvent::Moment { moment, actor, at }, actions);
                 }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use events::moment::Moment;
 use records::{Nanos, Phase};
 
 use super::{DirectorCommand, DirectorSettings, FaultTime};
@@ -29,6 +30,8 @@ pub(super) struct Phases {
     asked: BTreeMap<u64, Nanos>,
     /// When each fault in force has to end.
     ends: BTreeMap<u64, Nanos>,
+    /// When each fault began that the store has not got over, and whether a node was elected since.
+    unanswered: BTreeMap<u64, (Nanos, bool)>,
 }
 
 impl Phases {
@@ -44,6 +47,7 @@ impl Phases {
             pending,
             asked: BTreeMap::new(),
             ends: BTreeMap::new(),
+            unanswered: BTreeMap::new(),
         }
     }
 
@@ -114,7 +118,21 @@ impl Phases {
     pub(super) fn installed(&mut self, now: Nanos, id: u64) {
         if let Some(lasts) = self.asked.remove(&id) {
             self.ends.insert(id, now.saturating_add(lasts));
+            self.unanswered.insert(id, (now, false));
         }
+    }
+
+    /// Shortens the faults during which a leader was elected, and then a write acknowledged. They stay a quarter longer, because an
+    /// old leader does its harm only now.
+    pub(super) fn reacted(&mut self, moment: Moment, at: Nanos) {
+        self.unanswered.retain(|id, (since, has_elected)| {
+            *has_elected |= moment == Moment::Elected && at > *since;
+            let is_over = *has_elected && moment == Moment::Write;
+            if let Some(end) = self.ends.get_mut(id).filter(|_| is_over) {
+                *end = (*end).min(at.saturating_add(at.saturating_sub(*since) / 4));
+            }
+            !is_over
+        });
     }
 
     /// When the current phase began.

@@ -31,13 +31,19 @@ impl DirectorSettings {
         let patience = |ns: u64| ns.saturating_mul(suite.system.speed.into());
         let calls = suite.workload.rate.map_or(CALLS_MAX, |rate| (rate as u64).clamp(1, CALLS_MAX));
         let alone = suite.workload.kind == SCRIPTED;
+        let after_strikes = plan
+            .first_start_faults()
+            .next()
+            .map_or(0, |_| plan.first_start_delay_ns().saturating_add(suite.quiesce_ns));
         Self {
             clients: if alone { 1 } else { suite.workload.clients },
             rate: if alone { Some(LAST_CLIENT_RATE) } else { suite.workload.rate },
             warm_up: suite.warm_up_ns,
             // Where elections begin by steps only, nothing is acknowledged before the first of them.
             warm_up_calls: if suite.script.is_some() { 0 } else { calls },
-            warm_up_limit: suite.warm_up_ns.saturating_add(patience(WARM_UP_LIMIT_NS)),
+            warm_up_limit: suite
+                .warm_up_ns
+                .saturating_add(patience(WARM_UP_LIMIT_NS.saturating_add(after_strikes))),
             // Steps end by themselves.
             duration: if suite.script.is_some() { u64::MAX / 4 } else { suite.duration_ns },
             faults: faults.map(time_of).collect(),
@@ -65,13 +71,15 @@ impl Cues {
         let Some(faults) = &plan.suite.faults else { return Cues::default() };
         let mut cues =
             Cues::new(faults.within_ns.unwrap_or(WITHIN_NS), plan.permanent.as_ref().map(|fault| fault.id.0));
+        cues.ends_early = faults.ends_early;
         if plan.has_steps() {
-            let mut times = plan.faults.iter().map(time_of);
+            let mut planned = plan.faults.iter();
+            let is_timed = |fault: &&Planned| plan.first_start_faults().all(|first| first.id != fault.id);
             cues.set_steps(
                 faults
                     .all_steps()
                     .filter_map(|step| match step {
-                        FaultStep::Fault(_) => times.next().map(Cue::Fault),
+                        FaultStep::Fault(_) => planned.next().filter(is_timed).map(time_of).map(Cue::Fault),
                         FaultStep::Delay(ns) => Some(Cue::Delay(*ns)),
                         FaultStep::Wait(moment) => Some(Cue::Wait(*moment)),
                     })

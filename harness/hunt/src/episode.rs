@@ -1,4 +1,4 @@
-//! Draws one episode: cluster, clients, and two to six faults at moments. The subject and the seed fix it.
+//! Draws one episode: cluster, clients, and two to six faults at moments. The subject, the seed and the guide fix it.
 
 use basics::exit::Failure;
 use checker::params::Param;
@@ -6,13 +6,16 @@ use events::moment::Moment;
 use rand::seq::{IndexedRandom, SliceRandom};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha12Rng;
+use records::Stage;
 use stores::order::OrderKind;
 use stores::system::StoreFacts;
 use suite::{FaultPlan, FaultStep, FaultUse, Suite, WHEN, write};
 
-use super::profile;
+use super::memory::Memory;
 use super::storms::{self, round};
 use super::subject::{FaultSource, Subject};
+use super::traps::TrapChoice;
+use super::{cause, profile};
 
 const FAULTS: std::ops::RangeInclusive<usize> = 2..=6;
 /// The faults of an episode last so many beats at most.
@@ -21,6 +24,10 @@ const BEATS: f64 = 12.0;
 const TURNS: u32 = 4;
 /// How often a text of the grammar is drawn until the store can take it.
 const TRIES: usize = 60;
+/// Of so many draws, the one with the most new pairs of a moment and a fault is taken.
+const CANDIDATES: u64 = 3;
+/// From this beat on, the faults of half of the episodes end when the store has got over them.
+const SLOW_BEAT_NS: u64 = 500_000_000;
 /// The time for each check. A history that needs longer is not worth the wait.
 const CHECK_NS: u64 = 5_000_000_000;
 
@@ -30,27 +37,62 @@ pub(super) struct Episode {
     pub(super) text: String,
 }
 
-/// Draws the episode of a seed, without the `banned` faults.
-pub(super) fn draw(subject: &Subject, seed: u64, banned: &[&str]) -> Result<Episode, Failure> {
+/// What the hunt so far says about the next episode.
+#[derive(Default)]
+pub(super) struct Guide {
+    /// Faults, actions and settings to do without.
+    pub(super) banned: Vec<String>,
+    /// Workloads to do without, if there are others.
+    pub(super) avoided: Vec<String>,
+    /// If there is one, the episode is about its crash points.
+    pub(super) trap: Option<TrapChoice>,
+    pub(super) memory: Memory,
+}
+
+/// Draws the episode of a seed. `None` if no fault is left that can be done to the store.
+pub(super) fn draw(subject: &Subject, seed: u64, guide: &Guide) -> Result<Option<Episode>, Failure> {
     if subject.faults == FaultSource::AsWritten {
-        return Ok(Episode { suite: subject.suite().clone(), text: subject.text.clone() });
+        return Ok(Some(Episode { suite: subject.suite().clone(), text: subject.text.clone() }));
     }
+    let count = if guide.trap.is_some() || guide.memory.pairs.is_empty() { 1 } else { CANDIDATES };
+    let candidates = (0..count).rev().filter_map(|stream| draft(subject, (seed, stream), guide));
+    let news = |suite: &Suite| suite.faults.as_ref().map_or(0, |plan| guide.memory.news_in(plan));
+    candidates.max_by_key(news).map(|suite| Episode::of(&suite, subject)).transpose()
+}
+
+impl Episode {
+    /// Writes a suite, and reads it as a user's suite is read.
+    pub(super) fn of(suite: &Suite, subject: &Subject) -> Result<Self, Failure> {
+        let text = write::suite(suite, &subject.store.word);
+        let mut suite = subject.store.read(&text).map_err(Failure::harness)?;
+        suite.checks.iter_mut().for_each(|check| check.timeout_ns = CHECK_NS);
+        Ok(Self { suite, text })
+    }
+}
+
+fn draft(subject: &Subject, (seed, stream): (u64, u64), guide: &Guide) -> Option<Suite> {
     let mut random = ChaCha12Rng::seed_from_u64(seed);
-    let suite = subject.bases.choose(&mut random).unwrap_or(subject.suite()).clone();
-    let facts = suite.system.facts();
-    let mut draft =
-        Draft { subject, suite, facts, beat_ns: subject.beat_ns, random, banned: banned.to_vec() };
+    random.set_stream(stream);
+    let is_wanted = |base: &&Suite| !guide.avoided.contains(&cause::workload_of(base, subject));
+    let wanted: Vec<&Suite> = subject.bases.iter().filter(is_wanted).collect();
+    let suite = wanted.choose(&mut random).copied().or_else(|| subject.bases.choose(&mut random))?.clone();
+    let (facts, banned) = (suite.system.facts(), guide.banned.iter().map(String::as_str).collect());
+    let mut draft = Draft { subject, suite, facts, beat_ns: subject.beat_ns, random, banned };
     draft.draw_cluster_and_clients();
-    let plan = match subject.faults {
-        FaultSource::Mix => draft.of_mix(),
-        _ => draft.of_storms(storms::in_turn(seed)),
+    let mut plan = match subject.faults {
+        FaultSource::Mix => draft.of_mix()?,
+        _ => guide
+            .trap
+            .as_ref()
+            .and_then(|trap| draft.of_trap(trap))
+            .or_else(|| draft.of_storms(storms::in_turn(seed)))?,
     };
-    let plan = plan.ok_or_else(|| Failure::harness("no fault of a hunt can be done to this store"))?;
-    draft.suite.faults = Some(FaultPlan { repeat: TURNS, within_ns: Some(draft.beats(3.0)), ..plan });
-    let text = write::suite(&draft.suite, &subject.store.word);
-    let mut suite = subject.store.read(&text).map_err(Failure::harness)?;
-    suite.checks.iter_mut().for_each(|check| check.timeout_ns = CHECK_NS);
-    Ok(Episode { suite, text })
+    draft.add_upgrades(&mut plan.steps);
+    let is_first_start = guide.trap.as_ref().is_some_and(|trap| trap.stage == Stage::FirstStart);
+    plan.repeat = if is_first_start { 1 } else { TURNS };
+    plan.within_ns = Some(draft.beats(3.0));
+    plan.ends_early = draft.beat_ns >= SLOW_BEAT_NS && draft.random.random();
+    Some(Suite { faults: Some(plan), ..draft.suite })
 }
 
 /// An episode while it is drawn.
@@ -72,7 +114,8 @@ fn faults_in(steps: &[FaultStep]) -> usize {
 }
 
 fn has_any(steps: &[FaultStep], names: &[&str]) -> bool {
-    faults(steps).any(|used| names.contains(&used.fault.as_str()))
+    let action = |used| nemesis::settings::text(used, "name").unwrap_or_default();
+    faults(steps).any(|used| names.contains(&used.fault.as_str()) || names.contains(&action(&used.settings)))
 }
 
 fn changes_members(used: &FaultUse) -> bool {
@@ -98,7 +141,15 @@ impl Draft<'_> {
         }
         "hunt".clone_into(&mut self.suite.name);
         (self.suite.warm_up_ns, self.suite.duration_ns) = (0, self.beats(BEATS));
-        self.suite.system.nodes = self.pick(&self.subject.sizes);
+        let nodes = self.pick(&self.subject.sizes);
+        self.subject.set_size(&mut self.suite.system, nodes);
+        for (name, values) in &self.subject.varied {
+            let value = values[1..].choose(&mut self.random).filter(|_| self.random.random());
+            let value = value.filter(|value| !self.banned.contains(&&*format!("{name}={value}")));
+            if let Some((rules, value)) = self.suite.system.rules.as_mut().zip(value) {
+                rules.set.insert(name.clone(), value.clone());
+            }
+        }
         self.suite.system.tcp_retry_ns = Some(self.beats(0.1)).filter(|ns| *ns < 200_000_000);
         let keys = self.pick(&[1, 2, 4]);
         self.suite
@@ -118,10 +169,39 @@ impl Draft<'_> {
         let rate = pace * self.pick(&[0.4, 0.6, 1.0]) * self.suite.workload.rate.unwrap_or(400.0);
         self.suite.workload.rate = Some((rate / f64::from(speed)).ceil());
         let patience = self.pick(&[0.5, 1.0, 2.0, 3.0]);
-        let op_timeout_ns =
-            self.beats(patience).max(limits.timeout_ns.unwrap_or(0).saturating_mul(speed.into()));
+        let least_ns = limits.timeout_ns.unwrap_or(0).max(round(3.0 * self.subject.call_ns as f64));
+        let op_timeout_ns = self.beats(patience).max(least_ns.saturating_mul(speed.into()));
+        self.suite.quiesce_ns = self.suite.quiesce_ns.max(op_timeout_ns).max(self.beats(3.0));
         self.suite.workload.op_timeout_ns = op_timeout_ns;
         profile::vary(&mut self.suite.system, &self.subject.profile, op_timeout_ns, &mut self.random);
+    }
+
+    /// A trap, and steps that make the nodes come to its points.
+    fn of_trap(&mut self, trap: &TrapChoice) -> Option<FaultPlan> {
+        let beat_ns = self.beat_ns as f64;
+        let step = trap.step(|beats| round(beats * beat_ns), &mut self.random);
+        let mut steps = self.subject.store.read_steps(&step, &self.suite.system).ok()?;
+        let has_actions = self.facts.actions().next().is_some();
+        let stirring = match trap.stage {
+            Stage::FirstStart => "wait: write; wait: 0.3T",
+            Stage::Recovery if trap.is_together => "$all-restart",
+            Stage::Recovery => "<$restart|$restart|$stirring; $restart>",
+            Stage::Run if has_actions => "<$stirring|$operating>; <$stirring|$operating|$operating>",
+            Stage::Run => "$stirring; $stirring",
+        };
+        steps.extend(self.expand(stirring).or_else(|| self.expand("wait: 3T"))?);
+        Some(FaultPlan::of_steps(steps))
+    }
+
+    /// Spreads the upgrades of all nodes among the steps. One that is skipped comes again in the next turn.
+    fn add_upgrades(&mut self, steps: &mut Vec<FaultStep>) {
+        let (nodes, length) = (usize::from(self.suite.system.nodes), steps.len());
+        for node in (1..=nodes).rev().filter(|_| self.subject.upgrades()) {
+            let upgrade = self
+                .expand(&format!("upgrade: {{ target: n{node}, back: false, for: 0.01T }}; wait: 0.3..1T"));
+            let at = length * node / nodes;
+            steps.splice(at..at, upgrade.unwrap_or_default());
+        }
     }
 
     /// The steps and the permanent fault of a storm.
@@ -203,6 +283,8 @@ impl Draft<'_> {
     /// Faults from half of the mix. Their limits stay, so an episode does no more harm than its suite allows.
     fn of_mix(&mut self) -> Option<FaultPlan> {
         let mut plan = self.suite.faults.take()?;
+        plan.mix.retain(|used| !self.banned.contains(&used.fault.as_str()));
+        plan.mix.first()?;
         plan.mix.shuffle(&mut self.random);
         plan.mix.truncate(plan.mix.len().div_ceil(2));
         let moments: Vec<Moment> = self.subject.moments().collect();

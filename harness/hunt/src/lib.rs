@@ -3,18 +3,27 @@
 //! An *episode* is a short suite with drawn `faults: steps`. Invariant: every episode and every result is the text of an ordinary
 //! suite, and goes through the ordinary reader and judge. Nothing here decides a verdict, and nothing here knows a bug.
 
+pub mod accepted;
+pub mod calibration;
+pub mod cause;
 mod coverage;
 mod episode;
 pub mod failover;
+pub mod finding;
 pub mod found;
+mod groups;
 pub mod lab;
+mod load;
+pub mod memory;
 mod profile;
+mod progress;
 pub mod replay;
 pub mod results;
 pub mod run_files;
 pub mod search;
 pub mod shrink;
 mod simpler;
+mod steering;
 pub mod store;
 mod storms;
 pub mod subject;
@@ -22,6 +31,7 @@ pub mod summary;
 mod tally;
 #[cfg(test)]
 mod tests;
+mod traps;
 pub mod true_speed;
 
 pub use basics::exit::Failure;

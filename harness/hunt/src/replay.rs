@@ -44,7 +44,7 @@ impl Recorded {
     /// may lead this time.
     pub fn replay(&self) -> Plan {
         // The recorded command may work only in the folder where it was typed.
-        let mut plan = Plan { command: String::new(), ..self.plan.clone() };
+        let mut plan = Plan { command: String::new(), copy: None, ..self.plan.clone() };
         if !plan.has_steps() {
             plan.faults.retain(|fault| self.targets.contains_key(&fault.id.0));
         }

@@ -13,6 +13,7 @@ use basics::exit::Exit;
 use basics::files::named;
 use basics::{files, shell};
 
+use super::memory::Memory;
 use super::summary::{FORMAT, Summary};
 
 const EARLIER: &str = ".earlier-";
@@ -70,6 +71,19 @@ pub fn below(folder: &Path, depth: usize) -> Vec<PathBuf> {
         }
     }
     files
+}
+
+/// What the hunts of this subject have tried whose results lie in this folder. The newest pace counts.
+pub fn memory(folder: &Path, subject: &str) -> Memory {
+    let mut files = below(folder, 1);
+    files.sort_by_key(|file| file.metadata().and_then(|file| file.modified()).ok());
+    let mut memory = Memory::default();
+    for stored in
+        files.iter().filter_map(|file| Stored::read(file).ok()).filter(|one| one.summary.subject == subject)
+    {
+        memory.add(stored.summary.memory);
+    }
+    memory
 }
 
 /// Hunts may end side by side. Where a file system has no locks, a result is still worth writing.
@@ -158,6 +172,7 @@ pub fn merge(results: &[Stored]) -> Result<Summary, Vec<String>> {
         }
         all.remarks.extend(one.reminder());
     }
+    all.regroup();
     all.missing = all.missing_parts();
     Ok(all)
 }

@@ -1,7 +1,8 @@
-//! The search: episodes side by side, until one is violated or the time is over.
+//! The search: episodes side by side, until the time is over. Unless it keeps going, it ends at its first finding.
 //!
 //! Invariant: an episode that was cut off counts only if its closed files prove a violation.
 
+use std::fs;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError, mpsc};
@@ -11,29 +12,36 @@ use basics::exit::{Exit, Failure};
 use basics::files::shown;
 use checker::verdict::Verdict;
 use judge::{Check, Judged, RECOVERS};
-use records::plan::Plan;
+use records::plan::{Plan, StartCopy};
 use records::{Lack, OutageEnd, Phase, RunEvent, RunRecord, rundir};
 use report::Reporter;
 use runs::Supervision;
-use suite::{FaultPlan, Suite};
+use suite::Suite;
 
+use super::accepted::Accepted;
+use super::calibration::FirstRun;
+use super::cause::Violated;
 use super::coverage::Coverage;
-use super::episode::{self, Episode};
+use super::episode::{self, Episode, Guide};
+use super::finding::Finding;
 use super::lab::{self, Lab, Rate};
-use super::subject::{self, FaultSource, Subject};
-use super::summary::{FORMAT, Finding, Summary};
+use super::load::{self, Load};
+use super::memory::Memory;
+use super::progress::State;
+use super::subject::{FaultSource, Subject};
+use super::summary::{FORMAT, KeptGoing, Summary};
 use super::tally::Finished;
 use super::true_speed::TrueSpeed;
-use super::{found, run_files, storms};
+use super::{found, run_files};
 
 /// How often each suite that has failed before is tried.
 const KEPT_RUNS: usize = 3;
 /// A cluster may also stall because the machine is busy. So a stall that waiting has ended counts only if it comes back in one of so many more runs.
 const STALL_RUNS: usize = 3;
-/// So many directories of episodes without a verdict stay.
-const UNDECIDED_KEPT: usize = 5;
-/// The search gives up after so many failures of the harness in a row.
-const FAILURES_MAX: u32 = 8;
+/// The most episodes for each processor, while it has time to spare.
+const JOBS_PER_CORE_MAX: usize = 5;
+/// One storm in so many is watched for new crash points.
+const WATCHED_EVERY: u64 = 4;
 
 /// A suite that has failed before.
 pub struct Kept {
@@ -46,6 +54,8 @@ pub struct Kept {
 pub struct Search<'a> {
     pub subject: &'a Subject,
     pub lab: &'a Lab,
+    /// The limit counts from here.
+    pub start: Instant,
     pub limit: Duration,
     /// The seed of the first episode. The others count up from it.
     pub seed: u64,
@@ -53,29 +63,22 @@ pub struct Search<'a> {
     pub part: (u64, u64),
     /// The suites to try first.
     pub kept: &'a [Kept],
-    /// The folder for the suite of a finding.
+    /// The folder for the suites of findings.
     pub keep_in: Option<PathBuf>,
-}
-
-#[derive(Default)]
-struct State {
-    summary: Summary,
-    /// How many episodes have begun.
-    begun: usize,
-    /// The faults that this host cannot do.
-    banned: Vec<&'static str>,
-    /// Whether an episode was refused for the speed that the hunt chose.
-    is_slowed: bool,
-    failures_in_a_row: u32,
-    failure: Option<Failure>,
+    /// With this, the search goes on after a finding.
+    pub keep_going: Option<&'a Accepted>,
+    /// What earlier hunts have tried.
+    pub memory: Memory,
+    /// Whether it runs more episodes than the lab's jobs, while the processors have time for them.
+    pub fills_host: bool,
 }
 
 struct Searching<'a> {
     search: &'a Search<'a>,
     /// The subject at 1x.
     slowed: Subject,
-    start: Instant,
     state: Mutex<State>,
+    load: Mutex<Load>,
 }
 
 /// Notes that an episode has healed its faults.
@@ -97,35 +100,29 @@ impl Reporter for HealingWatch {
 impl Search<'_> {
     /// Searches. `progress` hears the state a few times a second. `Err` if no episode can be run.
     pub fn run(&self, mut progress: impl FnMut(&Summary)) -> Result<Summary, Failure> {
-        let reached = self.subject.moments().map(|moment| (moment.name().to_owned(), 0)).collect();
-        let summary = Summary {
-            format: FORMAT,
-            parts: vec![self.part],
-            reached,
-            next_seed: self.seed,
-            seed: Some(self.seed),
-            exercised: Some(Coverage { needs: self.subject.needs(), ..Coverage::default() }),
-            remarks: self.subject.speed_refused.iter().cloned().collect(),
-            ..Summary::default()
-        };
         let mut slowed = self.subject.clone();
         slowed.set_speed(1);
-        let searching = &Searching {
-            search: self,
-            slowed,
-            start: Instant::now(),
-            state: Mutex::new(State { summary, ..State::default() }),
-        };
+        let state = State { summary: self.empty_summary(), memory: self.memory.clone(), ..State::default() };
+        let searching =
+            &Searching { search: self, slowed, state: Mutex::new(state), load: Mutex::new(Load::from_now()) };
+        if let Some(first) = &self.subject.first_run {
+            searching.take_first_run(first)?;
+        }
         let summary = || Summary {
-            seconds: searching.start.elapsed().as_secs_f64(),
+            seconds: self.start.elapsed().as_secs_f64(),
             interrupted: self.lab.is_interrupted(),
             ..searching.state().summary.clone()
         };
+        let most = if self.fills_host {
+            self.lab.jobs.max((load::cores() * JOBS_PER_CORE_MAX).min(128))
+        } else {
+            self.lab.jobs
+        };
         std::thread::scope(|scope| {
             let (working, all_done) = mpsc::channel::<()>();
-            for working in vec![working; self.lab.jobs] {
+            for (number, working) in vec![working; most].into_iter().enumerate() {
                 scope.spawn(move || {
-                    searching.work();
+                    searching.work(number >= self.lab.jobs);
                     drop(working);
                 });
             }
@@ -133,8 +130,87 @@ impl Search<'_> {
                 progress(&summary());
             }
         });
-        let summary = summary();
-        searching.state().failure.take().filter(|_| summary.findings.is_empty()).map_or(Ok(summary), Err)
+        let mut summary = summary();
+        let mut state = searching.state();
+        for finding in state.findings.iter().filter(|finding| !state.is_example(&finding.directory)) {
+            let _ = fs::remove_dir_all(&finding.directory);
+        }
+        self.conclude(&mut summary);
+        match state.failure.take() {
+            Some(failure) if summary.findings.is_empty() => return Err(failure),
+            Some(failure) => summary.remarks.push(format!("the hunt ended early: {}", failure.message)),
+            None => {}
+        }
+        Ok(summary)
+    }
+
+    fn empty_summary(&self) -> Summary {
+        let kept_going = self.keep_going.map(|accepted| KeptGoing {
+            accepted: Vec::new(),
+            file: accepted.file.display().to_string(),
+            ids: accepted.ids(),
+        });
+        let without = (!self.subject.without.is_empty())
+            .then(|| format!("--without left out {}", self.subject.without.join(", ")));
+        Summary {
+            format: FORMAT,
+            parts: vec![self.part],
+            reached: self.subject.moments().map(|moment| (moment.name().to_owned(), 0)).collect(),
+            next_seed: self.seed,
+            seed: Some(self.seed),
+            exercised: Some(Coverage { needs: self.subject.needs(), ..Coverage::default() }),
+            remarks: self.subject.speed_refused.iter().cloned().chain(without).collect(),
+            memory: Memory { pace: self.subject.pace.clone(), ..Memory::default() },
+            kept_going,
+            ..Summary::default()
+        }
+    }
+
+    /// Keeps the suite of each group, and sets the accepted ones aside.
+    fn conclude(&self, summary: &mut Summary) {
+        for group in &mut summary.findings {
+            let cause = group.cause.as_ref().zip(self.keep_going);
+            group.reason = cause.and_then(|(cause, accepted)| accepted.reason(&cause.id)).map(str::to_owned);
+            if let Err(error) = self.keep(group) {
+                summary
+                    .remarks
+                    .push(format!("the suite could not be kept, and is in the run directory only: {error}"));
+            }
+        }
+        summary.findings.first().inspect(|worst| rundir::make_latest(worst.directory()));
+        if let Some(kept_going) = &mut summary.kept_going {
+            kept_going.accepted = summary.findings.extract_if(.., |group| group.reason.is_some()).collect();
+        }
+    }
+
+    /// Writes the suite of a new finding to the folder. That of a group has its id as its name, and is written once.
+    fn keep(&self, finding: &mut Finding) -> std::io::Result<()> {
+        let is_new = finding.file.is_none() && self.subject.faults != FaultSource::AsWritten;
+        let (Some(folder), Some((check, sentence))) =
+            (self.keep_in.as_ref().filter(|_| is_new), finding.violated.first())
+        else {
+            return Ok(());
+        };
+        let name = format!("{check}-{}", finding.seed);
+        let path = match finding.cause.as_ref().filter(|_| self.keep_going.is_some()) {
+            Some(cause) => folder.join(format!("{}.yaml", cause.id)),
+            None => found::free_file(folder, &name),
+        };
+        if path.symlink_metadata().is_ok() {
+            return Ok(());
+        }
+        let mut suite = Suite { name, ..rundir::RunDir::open(finding.directory())?.plan()?.suite };
+        found::narrow_checks(
+            &mut suite,
+            &finding.violated.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>(),
+        );
+        let comment = [
+            format!("`raftcheck hunt` found this with seed {}.", finding.seed),
+            format!("{check}: {sentence}"),
+        ];
+        found::save(&path, &comment, &suite, &self.subject.store)?;
+        finding.file = Some(path.display().to_string());
+        Ok(())
     }
 }
 
@@ -145,64 +221,109 @@ impl Searching<'_> {
 
     fn is_decided(&self) -> bool {
         let state = self.state();
-        !state.summary.findings.is_empty() || state.failure.is_some()
+        (self.search.keep_going.is_none() && !state.findings.is_empty()) || state.failure.is_some()
     }
 
     fn is_over(&self) -> bool {
-        self.is_decided() || self.start.elapsed() >= self.search.limit
+        self.is_decided() || self.search.start.elapsed() >= self.search.limit
     }
 
-    fn work(&self) {
+    /// Runs episodes. An extra worker does so only while the host has room.
+    fn work(&self, is_extra: bool) {
         while !self.is_over() && !self.search.lab.is_interrupted() {
-            if let Err(failure) = self.run_episode() {
+            if is_extra && !self.load.lock().unwrap_or_else(PoisonError::into_inner).admits() {
+                std::thread::sleep(Duration::from_millis(100));
+            } else if let Err(failure) = self.run_episode() {
                 self.state().failure.get_or_insert(failure);
             }
         }
     }
 
-    /// The next episode with its seed, and its file if it has one.
+    /// The next episode with its seed, and its file if it has one. Kept suites come first, and then up to every second is a follow-up.
     fn next_episode(&self) -> Result<(Episode, u64, Option<String>), Failure> {
         let Search { subject, kept, seed, part: (part, parts), .. } = *self.search;
         let mut state = self.state();
-        let number = state.begun;
+        let (number, is_slowed) = (state.begun, state.is_slowed);
         state.begun += 1;
-        let Some(drawn) = number.checked_sub(kept.len() * KEPT_RUNS) else {
+        let at_usable_speed = |mut suite: Suite| {
+            suite.system.speed = if is_slowed { 1 } else { suite.system.speed };
+            suite
+        };
+        let own_seed = seed.wrapping_add(number as u64);
+        if number < kept.len() * KEPT_RUNS {
             let Kept { file, suite, text } = &kept[number % kept.len()];
-            let mut suite = suite.clone();
-            if state.is_slowed {
-                suite.system.speed = 1;
-            }
             return Ok((
-                Episode { suite, text: text.clone() },
-                seed.wrapping_add(number as u64),
+                Episode { suite: at_usable_speed(suite.clone()), text: text.clone() },
+                own_seed,
                 Some(file.clone()),
             ));
-        };
-        let round = seed.wrapping_add(drawn as u64 * parts);
-        state.summary.next_seed = round.wrapping_add(parts);
-        let (seed, banned) = (round.wrapping_add(part - 1), state.banned.clone());
-        let subject = if state.is_slowed { &self.slowed } else { subject };
+        }
+        if let Some(suite) = number.is_multiple_of(2).then(|| state.next_follow_up()).flatten()
+            && let Ok(episode) = Episode::of(&at_usable_speed(suite), subject)
+        {
+            return Ok((episode, own_seed, None));
+        }
+        let round = seed.wrapping_add(state.drawn * parts);
+        (state.drawn, state.summary.next_seed) = (state.drawn + 1, round.wrapping_add(parts));
+        let seed = round.wrapping_add(part - 1);
+        let guides = [
+            state.guide(subject, seed, (part, parts)),
+            Guide { banned: state.left_out(subject), ..Guide::default() },
+        ];
         drop(state);
-        Ok((episode::draw(subject, seed, &banned)?, seed, None))
+        let subject = if is_slowed { &self.slowed } else { subject };
+        let drawn = guides.iter().find_map(|guide| episode::draw(subject, seed, guide).transpose());
+        let nothing_left = || {
+            Failure::usage(
+                "no fault is left that a hunt can do to this store. Leave out fewer with --without",
+            )
+        };
+        Ok((drawn.ok_or_else(nothing_left)??, seed, None))
     }
 
     fn run_episode(&self) -> Result<(), Failure> {
         let (Episode { suite, text }, seed, file) = self.next_episode()?;
-        let faults = self.search.subject.faults;
+        let subject = self.search.subject;
         let mut plan = lab::plan(suite, seed)?;
-        plan.demands.every_fault = faults == FaultSource::AsWritten && file.is_none();
+        plan.demands.every_fault = subject.faults == FaultSource::AsWritten && file.is_none();
+        plan.demands.crash_points = subject.faults == FaultSource::Storms
+            && (seed.is_multiple_of(WATCHED_EVERY) || self.state().memory.points.is_empty());
+        let fits_copy = file.is_none()
+            && plan.suite.system.nodes == subject.sizes[0]
+            && plan.first_start_faults().next().is_none();
+        plan.copy =
+            subject.copy.as_ref().filter(|_| fits_copy).map(|copy| StartCopy::Use(copy.path().to_owned()));
         // The end of the time must not hide an outage. An episode that has none ends soon after its healing.
         let healing = HealingWatch::default();
         let is_cancelled = || self.is_decided() || (self.is_over() && !healing.0.load(Ordering::Relaxed));
         let supervision = Supervision { is_cancelled: &is_cancelled, is_sought: &Check::is_unexpected };
         let judged = self.search.lab.run(&plan, &text, supervision, &healing)?;
-        let record = run_files::record(&judged);
+        self.take(&plan, text, file, &judged)
+    }
+
+    /// The run of the calibration is an episode only if it has a violation. Its crash points count in any case.
+    fn take_first_run(&self, FirstRun { plan, text, judged }: &FirstRun) -> Result<(), Failure> {
+        if judged.checks.iter().any(Check::is_unexpected) {
+            return self.take(plan, text.clone(), None, judged);
+        }
+        if let Some(record) = run_files::record(judged) {
+            self.state().remember(Memory::of_run(plan, &record, &[]));
+        }
+        lab::discard(judged);
+        Ok(())
+    }
+
+    /// Adds an episode to the result.
+    fn take(&self, plan: &Plan, text: String, file: Option<String>, judged: &Judged) -> Result<(), Failure> {
+        let (subject, record) = (self.search.subject, run_files::record(judged));
         // Without its record the run was killed, and its nodes may still have been writing.
-        let violated: Vec<&Check> =
-            judged.checks.iter().filter(|check| record.is_some() && check.is_unexpected()).collect();
+        let run = record.as_ref().map(|record| Violated { subject, plan, judged, record });
+        let mut violated: Vec<&Check> =
+            judged.checks.iter().filter(|check| run.is_some() && check.is_unexpected()).collect();
+        violated.sort_by_key(|check| run.as_ref().map(|run| run.weight(check)));
         let doubt = match violated[..] {
             [only] if only.name == RECOVERS && !record.as_ref().is_some_and(is_lasting) => {
-                self.doubt_of_stall(&plan, &text)?
+                self.doubt_of_stall(plan, &text)?
             }
             _ => None,
         };
@@ -210,37 +331,44 @@ impl Searching<'_> {
             violated.is_empty() && (record.is_none() && self.is_over() || self.search.lab.is_interrupted());
 
         let mut state = self.state();
-        if was_cut_off || !state.summary.findings.is_empty() {
-            lab::discard(&judged);
+        if was_cut_off || (self.search.keep_going.is_none() && !state.findings.is_empty()) {
+            lab::discard(judged);
             return Ok(());
         }
         if let Some(why) = &judged.unavailable {
-            lab::discard(&judged);
-            state.do_without(judged.lack.unwrap_or(Lack::Other), why, self.search.subject, &plan.suite);
+            lab::discard(judged);
+            state.do_without(judged.lack.unwrap_or(Lack::Other), why, subject, &plan.suite);
             return Ok(());
         }
-        Finished { suite: &plan.suite, faults, judged: &judged, record: record.as_ref() }
+        Finished { suite: &plan.suite, faults: subject.faults, judged, record: record.as_ref() }
             .add_to(&mut state.summary);
-        state.count_failure(&judged);
+        if let Some(record) = record.as_ref().filter(|_| subject.faults != FaultSource::AsWritten) {
+            state.remember(Memory::of_run(plan, record, &run_files::fault_lines(judged)));
+        }
+        if violated.is_empty() {
+            state.count_failure(judged);
+        }
         if let Some(doubt) = doubt {
-            state.add_undecided(doubt, &judged);
+            state.add_undecided(doubt, judged);
         } else if !violated.is_empty() {
-            rundir::make_latest(&judged.directory);
+            let after_seconds = self.search.start.elapsed().as_secs_f64();
             let finding = Finding {
                 violated: violated.iter().filter_map(|check| sentence(check)).collect(),
-                seed,
-                after_seconds: self.start.elapsed().as_secs_f64(),
+                seed: plan.seed,
+                after_seconds,
                 directory: shown(&judged.directory),
                 suite: text,
                 file,
                 true_speed: TrueSpeed::untried(plan.suite.system.speed),
+                cause: run.and_then(|run| run.cause(&violated, after_seconds)),
+                reason: None,
                 moved_to: None,
             };
-            self.add_finding(finding, &plan.suite, &mut state.summary);
+            state.add_finding(finding, plan.suite.clone(), subject);
         } else if matches!(judged.exit, Exit::Harness | Exit::Inconclusive | Exit::Interrupted) {
-            state.add_undecided(&judged.headline, &judged);
+            state.add_undecided(&judged.headline, judged);
         } else {
-            lab::discard(&judged);
+            lab::discard(judged);
         }
         Ok(())
     }
@@ -260,82 +388,6 @@ impl Searching<'_> {
             _ => Some("the cluster recovered too late once, and that did not come back"),
         })
     }
-
-    fn add_finding(&self, mut finding: Finding, suite: &Suite, summary: &mut Summary) {
-        if let Err(error) = self.keep(&mut finding, suite) {
-            summary
-                .remarks
-                .push(format!("the suite could not be kept, and is in the run directory only: {error}"));
-        }
-        summary.findings.push(finding);
-    }
-
-    /// Writes the suite of a new finding to the folder.
-    fn keep(&self, finding: &mut Finding, suite: &Suite) -> std::io::Result<()> {
-        let Some(folder) = self
-            .search
-            .keep_in
-            .as_ref()
-            .filter(|_| finding.file.is_none() && self.search.subject.faults != FaultSource::AsWritten)
-        else {
-            return Ok(());
-        };
-        let (check, sentence) = &finding.violated[0];
-        let mut suite = Suite { name: format!("{check}-{}", finding.seed), ..suite.clone() };
-        found::narrow_checks(
-            &mut suite,
-            &finding.violated.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>(),
-        );
-        let path = found::free_file(folder, &suite.name);
-        let comment = [
-            format!("`raftcheck hunt` found this with seed {}.", finding.seed),
-            format!("{check}: {sentence}"),
-        ];
-        found::save(&path, &comment, &suite, &self.search.subject.store)?;
-        finding.file = Some(path.display().to_string());
-        Ok(())
-    }
-}
-
-impl State {
-    fn count_failure(&mut self, judged: &Judged) {
-        self.failures_in_a_row = judged.harness_failure.as_ref().map_or(0, |_| self.failures_in_a_row + 1);
-        if let Some(why) = judged.harness_failure.as_ref().filter(|_| self.failures_in_a_row >= FAILURES_MAX)
-        {
-            self.failure = Some(Failure::harness(format!(
-                "{FAILURES_MAX} episodes in a row could not be run. The last one said: {why}"
-            )));
-        }
-    }
-
-    fn add_undecided(&mut self, why: &str, judged: &Judged) {
-        *self.summary.undecided.entry(why.to_owned()).or_default() += 1;
-        if self.summary.undecided_runs.len() < UNDECIDED_KEPT {
-            self.summary.undecided_runs.push(shown(&judged.directory));
-        } else {
-            lab::discard(judged);
-        }
-    }
-
-    /// Goes on without the speed or the faults that an episode was refused for, if the rest suffices.
-    fn do_without(&mut self, lack: Lack, why: &str, subject: &Subject, refused: &Suite) {
-        let (needing, speed) = (storms::faults_needing(lack), refused.system.speed);
-        let mut uses = refused.faults.iter().flat_map(FaultPlan::uses);
-        // A higher speed needs clocks and timers too, so leaving out faults does not help then.
-        let are_faults_to_blame = subject.faults == FaultSource::Storms
-            && uses.any(|used| needing.contains(&used.fault.as_str()))
-            && (lack == Lack::Disks || speed == 1);
-        if are_faults_to_blame {
-            if needing.iter().any(|fault| !self.banned.contains(fault)) {
-                self.summary.remarks.push(format!("left out {}: {why}", needing.join(", ")));
-                self.banned.extend(needing);
-            }
-        } else if speed == 1 || subject.has_given_speed {
-            self.failure = Some(Failure::new(Exit::Unavailable, why));
-        } else if !std::mem::replace(&mut self.is_slowed, true) {
-            self.summary.remarks.push(subject::refusal(speed, why));
-        }
-    }
 }
 
 /// Whether the run had an outage that waiting did not end. A busy host does not explain that.
@@ -347,54 +399,5 @@ fn sentence(check: &Check) -> Option<(String, String)> {
     match &check.verdict {
         Verdict::Violated(found) => Some((check.name.clone(), found.summary.clone())),
         _ => None,
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn etcd() -> Subject {
-        Subject::of_store("etcd", &[], &suite::vocabulary()).unwrap()
-    }
-
-    /// The state after two episodes with these steps were refused. The message names what is not lacking.
-    fn refused(subject: &Subject, steps: &str, speed: u32, lack: Lack) -> State {
-        let mut suite = subject.suite().clone();
-        suite.system.speed = speed;
-        suite.faults = Some(FaultPlan::of_steps(subject.store.read_steps(steps, &suite.system).unwrap()));
-        let mut state = State::default();
-        (0..2).for_each(|_| state.do_without(lack, "no fuse, no clocks", subject, &suite));
-        state
-    }
-
-    #[test]
-    fn only_a_speed_that_the_hunt_chose_is_given_up() {
-        let outcome = |subject: &Subject, speed| {
-            let state = refused(subject, "kill", speed, Lack::Timers);
-            (state.is_slowed, state.summary.remarks.len(), state.failure.map(|failure| failure.exit))
-        };
-        assert_eq!(outcome(&etcd(), 5), (true, 1, None));
-        assert_eq!(outcome(&etcd(), 1), (false, 0, Some(Exit::Unavailable)));
-        assert_eq!(
-            outcome(&Subject { has_given_speed: true, ..etcd() }, 5),
-            (false, 0, Some(Exit::Unavailable))
-        );
-    }
-
-    #[test]
-    fn faults_are_left_out_by_what_they_need() {
-        let outcome = |subject: &Subject, speed, lack| {
-            let state = refused(subject, "clock, power-failure", speed, lack);
-            (state.banned.join(" "), state.summary.remarks.len(), state.failure.is_some())
-        };
-        let disks = "power-failure disk-slow disk-error disk-full";
-        assert_eq!(outcome(&etcd(), 5, Lack::Disks), (disks.to_owned(), 1, false));
-        assert_eq!(outcome(&etcd(), 1, Lack::Clocks), ("clock".to_owned(), 1, false));
-        assert_eq!(outcome(&etcd(), 1, Lack::Timers), ("clock".to_owned(), 1, false));
-        assert_eq!(outcome(&etcd(), 5, Lack::Clocks), (String::new(), 1, false));
-        assert_eq!(outcome(&etcd(), 1, Lack::Descriptors), (String::new(), 0, true));
-        let of_suite = Subject { faults: FaultSource::Mix, ..etcd() };
-        assert_eq!(outcome(&of_suite, 1, Lack::Disks), (String::new(), 0, true));
     }
 }

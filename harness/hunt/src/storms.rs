@@ -2,6 +2,7 @@
 
 use std::sync::LazyLock;
 
+use checker::params::Params;
 use rand::RngExt;
 use rand::seq::IndexedRandom;
 use rand_chacha::ChaCha12Rng;
@@ -19,17 +20,20 @@ pub(super) fn families() -> Vec<Vec<&'static str>> {
     alternatives("family").iter().map(|names| names.split_whitespace().collect()).collect()
 }
 
+/// Whether a fault with these settings cannot be done while this is lacking.
+pub(super) fn is_needing(fault: &str, settings: &Params, lack: Lack) -> bool {
+    let needs = nemesis::faults::find(fault).map(|kind| (kind.needs)(settings)).unwrap_or_default();
+    match lack {
+        Lack::Disks => needs.disk.is_some(),
+        Lack::Clocks | Lack::Timers => needs.clocks,
+        _ => false,
+    }
+}
+
 /// The faults of the grammar that cannot be done while this is lacking.
 pub(super) fn faults_needing(lack: Lack) -> Vec<&'static str> {
     let kinds = families().into_iter().flatten().filter_map(nemesis::faults::find);
-    let needing = kinds.filter(|kind| {
-        let needs = (kind.needs)(&suite::defaults(kind.settings));
-        match lack {
-            Lack::Disks => needs.disk.is_some(),
-            Lack::Clocks | Lack::Timers => needs.clocks,
-            _ => false,
-        }
-    });
+    let needing = kinds.filter(|kind| is_needing(kind.name, &suite::defaults(kind.settings), lack));
     needing.map(|kind| kind.name).collect()
 }
 

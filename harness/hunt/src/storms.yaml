@@ -49,6 +49,8 @@ storm:
   - "$bad-entries; wait: leader; $depose; wait: <elected|healed>; <$strike|>"
   # One slow link keeps old answers on their way while the leader is cut off.
   - "wait: leader; network: { target: actor, peer: neighbour, direction: <incoming|both>, delay: 0.5..2T, for: 3..5T }; wait: 0..1T; <$cut|$pause|$lose-rest>"
+  # One link stays cut through many elections.
+  - "network: { target: n1, peer: n2, loss: 100% }; wait: leader; <wait: 2..3T|$depose; wait: elected; wait: 1..2T>"
   # A node falls behind and needs a snapshot.
   - "<$bad-snapshots|$bad-snapshots|>; wait: <leader|ack>; $absence; wait: 0.5..1T; take-snapshot: { target: others }; wait: <install|healed>; <$strike|$depose>"
   - "$echoes; wait: ack; $absence; wait: 0.5..1T; take-snapshot: { target: others }; wait: install"
@@ -60,6 +62,16 @@ storm:
   - "$serving; $split; $change; wait: config; $change; wait: config; $change"
   - "$serving; $isolate; wait: 0.1..0.4T; $change; wait: elected; wait: commit; take-snapshot: { target: all }; wait: install"
   - "wait: leader; $change; wait: 0.2..0.5T; $change; wait: config; $soon; <$cut|$crash|$outage>"
+
+# What goes on while a trap waits for crash points.
+stirring:
+  - "wait: write; wait: 1..2T"
+  - "wait: leader; $isolate; wait: healed; wait: 0.5T"
+  - "wait: write; take-snapshot: { target: all }; wait: 0.5..1T"
+  - "wait: ack; $isolate; wait: 0.5..1T; take-snapshot: { target: others }; wait: healed; wait: 0.5T"
+operating: ["wait: write; $action; wait: 0.3..1T"]
+restart: ["wait: <write|leader>; kill: { target: actor, limit: none, for: <0.01|0.5..2>T }; wait: restart; wait: 0.5..1T"]
+all-restart: ["wait: write; kill: { target: all, limit: none, for: 0.01T }; wait: restart; wait: 1T"]
 
 # A state of the cluster for the whole episode.
 weather: [$latency, $latency, $slow-disks, $bad-entries, $bad-votes, $bad-snapshots]

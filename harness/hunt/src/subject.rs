@@ -1,30 +1,26 @@
-//! The subject of a hunt: a store, or the store and the faults of a suite. Its beat is measured before the first episode.
+//! The subject of a hunt: a store, or the store and the faults of a suite.
 
-use basics::exit::{Exit, Failure};
-use checker::params::{Param, Params};
+use std::path::Path;
+use std::sync::Arc;
+
+use basics::exit::Failure;
+use basics::suggest::one_of;
+use checker::params::Params;
 use events::EventKinds;
 use events::moment::Moment;
-use runs::RunRequest;
 use stores::search::{SearchProfile, Timers};
-use suite::{CheckUse, EvidenceSource, FaultUse, STRICT_CHECKS, Suite, Vocabulary, write};
+use stores::system::NodeId;
+use suite::{CheckUse, EvidenceSource, ProgramUse, STRICT_CHECKS, Suite, SystemUse, Vocabulary};
+use tempfile::TempDir;
 
+use super::calibration::{FirstRun, Pace};
 use super::coverage::{DRAWN_EPISODES_MIN, Needs};
-use super::failover::{self, Measured};
-use super::lab::{self, Lab};
 use super::store::Store;
-use super::{profile, storms};
+use super::{load, profile, storms};
 
-const MILLISECOND: u64 = 1_000_000;
 const SECOND: u64 = 1_000_000_000;
-/// The highest speed that a hunt chooses by itself.
-const SPEED_MAX: u32 = 5;
-/// A higher speed is chosen only while a beat keeps this true length. Processes need their time to start and to work.
-const TRUE_BEAT_NS: u64 = 400_000_000;
-/// The beat of a store whose change of leaders cannot be seen.
-const USUAL_BEAT_NS: u64 = SECOND;
-const BEAT_NS_MIN: u64 = 100_000_000;
-/// The longest wait for a new leader, unless the store states a slower failover.
-const FAILOVER_PATIENCE_NS: u64 = 40 * SECOND;
+/// The name of the program that a rolling upgrade begins with.
+const OLD: &str = "old";
 /// The patience for a recovery. It is long, because episodes share the processors.
 const QUIESCE_NS_MIN: u64 = 10 * SECOND;
 
@@ -73,6 +69,16 @@ pub struct Subject {
     pub(super) has_given_speed: bool,
     /// Why the store did not run at the speed that the hunt tried first.
     pub(super) speed_refused: Option<String>,
+    /// The usual time of a call, in true time. 0 if it was not measured.
+    pub(super) call_ns: u64,
+    pub(super) pace: Option<Pace>,
+    pub(super) first_run: Option<FirstRun>,
+    /// The files of a prepared cluster of the first size, if episodes begin with them.
+    pub(super) copy: Option<Arc<TempDir>>,
+    /// The faults and actions that the user leaves out.
+    pub(super) without: Vec<String>,
+    /// The settings that each episode draws, with their values. The first value is the default.
+    pub(super) varied: Vec<(String, Vec<String>)>,
 }
 
 impl Subject {
@@ -143,6 +149,12 @@ impl Subject {
             calm_timers: None,
             has_given_speed: false,
             speed_refused: None,
+            call_ns: 0,
+            pace: None,
+            first_run: None,
+            copy: None,
+            without: Vec::new(),
+            varied: Vec::new(),
         }
     }
 
@@ -179,34 +191,114 @@ impl Subject {
 
     /// How many episodes fit side by side on this machine.
     pub fn usual_jobs(suite: &Suite) -> usize {
-        let cores = std::thread::available_parallelism().map_or(1, usize::from);
-        (cores * suite.system.facts().search.jobs_per_core).min(64)
+        (load::cores() * suite.system.facts().search.jobs_per_core).min(64)
     }
 
-    /// Measures the beat, and chooses a speed unless one is given.
-    pub fn calibrate(&mut self, speed: Option<u32>, lab: &Lab) -> Result<(), Failure> {
-        let keeps_speed = self.faults != FaultSource::Storms || self.profile.keeps_speed;
-        let given = speed.or(keeps_speed.then_some(self.suite().system.speed));
-        let mut speed = given.unwrap_or(SPEED_MAX);
-        self.has_given_speed = given.is_some_and(|given| given > 1);
-        if self.beat_ns == 0 && self.faults != FaultSource::AsWritten {
-            let mut measured = self.failover_ns(speed, lab);
-            if let Err(failure) = &measured
-                && given.is_none()
-                && !lab.is_interrupted()
-            {
-                // This host, or this store, does not work with faster clocks.
-                self.speed_refused = Some(refusal(speed, &failure.message));
-                speed = 1;
-                measured = self.failover_ns(speed, lab);
+    /// Leaves these faults and actions out of every episode.
+    pub fn leave_out(&mut self, names: &[String]) -> Result<(), Failure> {
+        let facts = self.suite().system.facts();
+        let mut known: Vec<&str> = match self.faults {
+            FaultSource::Storms => {
+                [storms::families().concat(), facts.actions().map(|action| &*action.name).collect()].concat()
             }
-            let measured = measured?;
-            self.fails_over = measured.is_some();
-            self.beat_ns = storms::round(measured.unwrap_or(USUAL_BEAT_NS).max(BEAT_NS_MIN) as f64);
+            FaultSource::Mix => {
+                self.suite().faults.iter().flat_map(|plan| &plan.mix).map(|used| &*used.fault).collect()
+            }
+            FaultSource::AsWritten => Vec::new(),
+        };
+        known.sort_unstable();
+        known.dedup();
+        match names.iter().find(|name| !known.contains(&name.as_str())) {
+            Some(_) if known.is_empty() => {
+                Err(Failure::usage("this suite runs as it is, so --without cannot change it"))
+            }
+            Some(name) => Err(Failure::usage(format!(
+                "this hunt draws no fault `{}`. --without takes {}",
+                name.escape_debug(),
+                one_of(&known)
+            ))),
+            None => {
+                self.without = names.to_vec();
+                Ok(())
+            }
         }
-        let speed = given.unwrap_or((self.beat_ns / TRUE_BEAT_NS).clamp(1, speed.into()) as u32);
-        self.set_speed(speed);
+    }
+
+    /// Lets each episode draw these settings of the store.
+    pub fn vary(&mut self, names: &[String]) -> Result<(), Failure> {
+        let book = self.store.vocabulary.system(&self.store.word).and_then(|store| store.rules.as_ref());
+        let is_set =
+            |name: &String| self.suite().system.rules.iter().any(|rules| rules.set.contains_key(name));
+        let free: Vec<_> = book
+            .iter()
+            .flat_map(|book| &book.rules)
+            .filter(|rule| rule.values.len() > 1 && !is_set(&rule.name))
+            .collect();
+        let mut varied = Vec::new();
+        for name in names {
+            let Some(rule) =
+                free.iter().find(|rule| rule.name == *name && self.faults == FaultSource::Storms)
+            else {
+                let known: Vec<&str> = free.iter().map(|rule| &*rule.name).collect();
+                let advice = match self.faults {
+                    FaultSource::Storms if known.is_empty() => {
+                        "the store has no setting with a list of values".to_owned()
+                    }
+                    FaultSource::Storms => format!("name {}, and do not --set it", one_of(&known)),
+                    _ => "hunt a store, not a suite".to_owned(),
+                };
+                return Err(Failure::usage(format!("`{}` cannot be varied: {advice}", name.escape_debug())));
+            };
+            let others = rule.values.iter().filter(|value| **value != rule.default);
+            varied.push((name.clone(), [&rule.default].into_iter().chain(others).cloned().collect()));
+        }
+        self.varied = varied;
         Ok(())
+    }
+
+    /// The varied settings of an episode that are no defaults, each as `name=value`.
+    pub(super) fn varied_in<'s>(&'s self, suite: &'s Suite) -> impl Iterator<Item = String> + 's {
+        self.varied
+            .iter()
+            .filter_map(|(name, _)| Some(format!("{name}={}", suite.system.rules.as_ref()?.set.get(name)?)))
+    }
+
+    /// Gives some of those their defaults.
+    pub(super) fn reset_varied(&self, suite: &mut Suite, is_reset: impl Fn(&str) -> bool) {
+        let is_varied = |name: &String| self.varied.iter().any(|(varied, _)| varied == name);
+        for rules in suite.system.rules.iter_mut() {
+            rules.set.retain(|name, value| !is_varied(name) || !is_reset(&format!("{name}={value}")));
+        }
+    }
+
+    /// Lets each episode begin with this older program, and upgrade its nodes one by one.
+    pub fn upgrade_from(&mut self, program: &Path) -> Result<(), Failure> {
+        if self.faults != FaultSource::Storms {
+            return Err(Failure::usage(
+                "--upgrade-from is for a store. A suite has its own `programs`, and the fault `upgrade`",
+            ));
+        }
+        let path =
+            if program.components().count() > 1 { std::path::absolute(program)? } else { program.to_owned() };
+        for base in &mut self.bases {
+            base.system.programs.insert(OLD.to_owned(), ProgramUse { path: path.clone(), get: None });
+        }
+        Ok(())
+    }
+
+    pub(super) fn has_failpoints(&self) -> bool {
+        self.store.vocabulary.system(&self.store.word).is_some_and(|store| !store.failpoints.is_empty())
+    }
+
+    pub(super) fn upgrades(&self) -> bool {
+        self.faults == FaultSource::Storms && !self.suite().system.programs.is_empty()
+    }
+
+    pub(super) fn set_size(&self, system: &mut SystemUse, nodes: u16) {
+        system.nodes = nodes;
+        if self.upgrades() {
+            system.program = (1..=nodes).map(|node| (NodeId(node), OLD.to_owned())).collect();
+        }
     }
 
     pub(super) fn set_speed(&mut self, speed: u32) {
@@ -226,52 +318,10 @@ impl Subject {
             episodes: if self.faults == FaultSource::AsWritten { 1 } else { DRAWN_EPISODES_MIN },
             calls: 0,
             leader_change: aims_at_leader && shows_failover,
-            faults: mix.map(|used| used.fault.clone()).collect(),
+            faults: mix
+                .map(|used| used.fault.clone())
+                .filter(|fault| !self.without.contains(fault))
+                .collect(),
         }
     }
-
-    /// Pauses the leader once, and measures the time until another node leads. `None` if that is not seen.
-    fn failover_ns(&self, speed: u32, lab: &Lab) -> Result<Option<u64>, Failure> {
-        let suite = self.measuring_suite(speed);
-        let text = write::suite(&suite, &self.store.word);
-        let request = RunRequest { version: &lab.version, ..RunRequest::new(&suite, &text, "", 1) };
-        let Measured { judged, failover_ns } = failover::measure(&lab.runner, &request, &lab.out, None)?;
-        if let (Some(why), None) = (&judged.harness_failure, &judged.unavailable) {
-            return Err(Failure::harness(format!("{why}\n  the run is in {}", judged.directory.display())));
-        }
-        lab::discard(&judged);
-        judged.unavailable.map_or(Ok(failover_ns.ok()), |why| Err(Failure::new(Exit::Unavailable, why)))
-    }
-
-    /// Where no failover can be seen, this suite has no faults. It then only shows whether the store runs at this speed.
-    fn measuring_suite(&self, speed: u32) -> Suite {
-        let mut suite = Suite { name: "hunt".to_owned(), cell: None, ..self.suite().clone() };
-        (suite.system.speed, suite.system.nodes, suite.workload.rate) = (
-            speed,
-            self.sizes[0],
-            suite.system.facts().limits.rate().map_or(Some(20.0), |most| Some(most.min(20.0))),
-        );
-        let stated_ns = suite.system.facts().failover_ns.unwrap_or(0);
-        let patience_ns = FAILOVER_PATIENCE_NS.max(stated_ns.saturating_mul(2));
-        let shows_failover = self.sizes[0] >= 3 && self.moments().any(|moment| moment == Moment::Elected);
-        suite.faults = shows_failover.then(|| failover::faults(pause_of_actor(), patience_ns));
-        suite.duration_ns = if shows_failover { patience_ns } else { MILLISECOND };
-        suite
-    }
-}
-
-/// A pause that lasts until the final healing.
-fn pause_of_actor() -> FaultUse {
-    let mut settings = suite::defaults(nemesis::faults::find("pause").map_or(&[], |kind| kind.settings));
-    settings.0.insert("target".to_owned(), Param::Text("actor".to_owned()));
-    settings.0.remove("for");
-    FaultUse { fault: "pause".to_owned(), weight: 1, settings }
-}
-
-/// The remark of a hunt that gives up a speed.
-pub(super) fn refusal(speed: u32, why: &str) -> String {
-    format!(
-        "the hunt went on at 1x, because a run at {speed}x said: {}",
-        why.lines().next().unwrap_or_default()
-    )
 }

@@ -2,20 +2,20 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
-use std::path::{Path, PathBuf};
 
 use basics::exit::Exit;
-use basics::shell;
 use checker::verdict::counted;
 use events::moment::Moment;
-use report::cut;
 use serde::{Deserialize, Serialize};
 
 use super::coverage::{self, Coverage, add_counts};
-use super::true_speed::TrueSpeed;
+use super::finding::Finding;
+use super::memory::Memory;
+use super::{accepted, groups};
 
 /// The version of the file.
 pub const FORMAT: u32 = 1;
+const UNSTRUCK_SHOWN: usize = 12;
 
 /// The result of a hunt.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -48,7 +48,13 @@ pub struct Summary {
     /// In how many episodes the logs had a line like this, which looks like trouble.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub logged: BTreeMap<String, u64>,
+    /// The findings that fail the hunt.
     pub findings: Vec<Finding>,
+    /// `None` if the hunt was to stop at its first finding. Otherwise each finding stands for a group.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub kept_going: Option<KeptGoing>,
+    #[serde(default, skip_serializing_if = "Memory::is_empty")]
+    pub memory: Memory,
     /// Limits of this hunt that the reader should know.
     pub remarks: Vec<String>,
     pub interrupted: bool,
@@ -62,26 +68,32 @@ pub struct Summary {
     pub exercised: Option<Coverage>,
 }
 
-/// A violation that was not expected.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Finding {
-    /// The violated checks, each with its sentence.
-    pub violated: Vec<(String, String)>,
-    pub seed: u64,
-    /// From the start of the search to the verdict, in true seconds.
-    pub after_seconds: f64,
-    /// The run directory.
-    pub directory: String,
-    /// The suite of the episode.
-    pub suite: String,
-    /// The file that keeps the suite of the episode.
-    pub file: Option<String>,
-    /// What happened at 1x, if it was found at a higher speed.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub true_speed: Option<TrueSpeed>,
-    /// Where the reader of a stored result has found the run directory.
-    #[serde(skip)]
-    pub moved_to: Option<PathBuf>,
+/// The part of a result that only `--keep-going` has.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct KeptGoing {
+    /// The groups that the file accepts. They fail nothing.
+    pub accepted: Vec<Finding>,
+    /// That file, and the ids in it.
+    pub file: String,
+    pub ids: Vec<String>,
+}
+
+impl KeptGoing {
+    fn lines(&self) -> Vec<String> {
+        let line = |group: &Finding| {
+            let (cause, reason) = (group.cause.as_ref()?, group.reason.as_deref()?);
+            Some(checker::history::visible(&format!("{} x {}: {reason}", cause.count, cause.id)).into_owned())
+        };
+        self.accepted.iter().filter_map(line).collect()
+    }
+
+    /// The accepted ids that no group has.
+    fn unseen(&self) -> Vec<String> {
+        let seen = || self.accepted.iter().filter_map(|group| group.cause.as_ref());
+        let unseen = self.ids.iter().filter(|id| !seen().any(|cause| accepted::covers(id, &cause.id)));
+        unseen.map(|id| checker::history::visible(id).into_owned()).collect()
+    }
 }
 
 impl Summary {
@@ -108,6 +120,13 @@ impl Summary {
         self.interrupted |= other.interrupted;
         self.next_seed = self.next_seed.max(other.next_seed);
         add_new(&mut self.parts, other.parts);
+        self.memory.add(other.memory);
+        if let Some(theirs) = other.kept_going {
+            let mine = self.kept_going.get_or_insert_default();
+            mine.accepted = groups::of([std::mem::take(&mut mine.accepted), theirs.accepted].concat());
+            mine.file = theirs.file;
+            add_new(&mut mine.ids, theirs.ids);
+        }
         self.add_findings(other.findings);
         self.undecided_runs.extend(other.undecided_runs);
         add_new(&mut self.remarks, other.remarks);
@@ -122,6 +141,13 @@ impl Summary {
             if !self.findings.iter().any(is_same) {
                 self.findings.push(finding);
             }
+        }
+    }
+
+    /// Joins the groups of several parts that have one cause.
+    pub(super) fn regroup(&mut self) {
+        if self.kept_going.is_some() {
+            self.findings = groups::of(std::mem::take(&mut self.findings));
         }
     }
 
@@ -179,22 +205,42 @@ impl Summary {
                 self.reached.len()
             );
         }
+        if let Some(points) = self.memory.line() {
+            let _ = write!(line, "; {points}");
+        }
         line
     }
 
     /// The report for people.
     pub fn text(&self) -> String {
-        let findings: String = self.findings.iter().map(Finding::text).collect();
-        let mut text =
-            format!("{findings}{}{}\n{}: {}", self.lists(), self.verdict(), self.subject, self.line());
-        let unseen = Moment::ALL.len().saturating_sub(self.reached.len());
-        if !self.reached.is_empty() && unseen > 0 {
-            let _ = write!(text, ", and {unseen} more cannot be seen in this store");
+        let Self { subject, reached, .. } = self;
+        let (mut line, unseen) = (self.line(), Moment::ALL.len().saturating_sub(reached.len()));
+        if !reached.is_empty() && unseen > 0 {
+            line = line.replacen(
+                " moments reached",
+                &format!(" moments reached, and {unseen} more cannot be seen in this store"),
+                1,
+            );
         }
+        let mut text =
+            format!("{}{}{}\n{subject}: {line}", self.findings_text(), self.lists(), self.verdict());
         if let Some(coverage) = self.exercised.as_ref().filter(|_| self.episodes > 0) {
             let _ = write!(text, "\nexercised: {}", coverage.line(sum(&self.faults)));
         }
         text + "\n"
+    }
+
+    fn findings_text(&self) -> String {
+        let Some(kept_going) = self.kept_going.as_ref().filter(|_| !self.findings.is_empty()) else {
+            return self.findings.iter().map(Finding::text).collect();
+        };
+        let entries: String =
+            self.findings.iter().zip(1..).map(|(group, number)| group.entry(number)).collect();
+        format!(
+            "{entries}For the folder RUN of a page, `raftcheck replay RUN --runs 20` tells how often it fails.\n\
+             To accept a finding, add the line `ID: your reason` to {}\n\n",
+            kept_going.file
+        )
     }
 
     /// What the reader should know beside the findings.
@@ -211,7 +257,16 @@ impl Summary {
             .into_iter()
             .map(|message| format!("the assertion \"{}\"", checker::history::visible(&message)));
         let reasons = self.undecided.iter().map(|(why, count)| format!("{count} x {why}"));
+        let kept_going = self.kept_going.clone().unwrap_or_default();
+        let mut unstruck = self.memory.unstruck_points();
+        if unstruck.len() > UNSTRUCK_SHOWN {
+            let more = unstruck.split_off(UNSTRUCK_SHOWN).len();
+            unstruck.push(format!("and {more} more, which `memory` in the JSON result names"));
+        }
         let lists = [
+            ("Accepted".to_owned(), kept_going.lines()),
+            ("Accepted, and not found this time".to_owned(), kept_going.unseen()),
+            ("Crash points that were not struck".to_owned(), unstruck),
             (
                 format!("Never reached in {}", counted(self.episodes, "episodes")),
                 moments.chain(faults).chain(assertions).filter(|_| self.episodes > 0).collect(),
@@ -241,8 +296,17 @@ impl Summary {
         text
     }
 
-    fn verdict(&self) -> &'static str {
-        match self.exit() {
+    fn verdict(&self) -> String {
+        let verdict = match self.exit() {
+            Exit::Differs if self.kept_going.is_some() => {
+                return format!(
+                    "FAIL  found {} of violations",
+                    counted(self.findings.len() as u64, "groups")
+                );
+            }
+            Exit::AsExpected if self.kept_going.as_ref().is_some_and(|part| !part.accepted.is_empty()) => {
+                "PASS  only accepted violations found"
+            }
             Exit::Differs => "FAIL  found a violation",
             Exit::Interrupted => "INTERRUPTED  no violation so far",
             Exit::Inconclusive if !self.missing.is_empty() => "INCONCLUSIVE  a part is missing",
@@ -251,7 +315,8 @@ impl Summary {
             }
             Exit::Vacuous => "VACUOUS  the hunt was starved, so it says nothing about the store",
             _ => "PASS  no violation found",
-        }
+        };
+        verdict.to_owned()
     }
 }
 
@@ -264,34 +329,5 @@ fn add_new<T: PartialEq>(known: &mut Vec<T>, more: Vec<T>) {
         if !known.contains(&one) {
             known.push(one);
         }
-    }
-}
-
-impl Finding {
-    fn text(&self) -> String {
-        let mut text = format!("Found after {:.1} s, with seed {}:\n", self.after_seconds, self.seed);
-        for (check, sentence) in &self.violated {
-            let _ = writeln!(text, "  {check}: {}", cut::lines(sentence));
-        }
-        if let Some(true_speed) = &self.true_speed {
-            let _ = writeln!(text, "  {}", true_speed.text());
-        }
-        text.push('\n');
-        let from_faults = self.suite.lines().skip_while(|line| *line != "faults:").enumerate();
-        for (_, line) in from_faults.take_while(|(number, line)| *number == 0 || line.starts_with(' ')) {
-            let _ = writeln!(text, "  {line}");
-        }
-        let directory = self.moved_to.as_deref().unwrap_or(Path::new(&self.directory));
-        let run = shell::path(directory);
-        let _ = writeln!(text, "\n  page       {}/report.html", directory.display());
-        if let Some(file) = &self.file {
-            let _ = writeln!(text, "  suite      {file}");
-        }
-        if self.true_speed.is_some() {
-            let _ = writeln!(text, "  at 1x      raftcheck replay {run} --runs 20 --speed 1x");
-        }
-        format!(
-            "{text}  how often  raftcheck replay {run} --runs 20\n  why        raftcheck shrink {run}\n\n"
-        )
     }
 }

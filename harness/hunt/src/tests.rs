@@ -9,17 +9,25 @@ use rand::SeedableRng;
 use suite::{FaultPlan, FaultStep, Problems, Suite, write};
 
 use super::coverage::{Coverage, Needs, Skipped, calls_needed};
+use super::episode::{Episode, Guide};
+use super::finding::Finding;
 use super::lab::Rate;
 use super::results::{self, Stored};
 use super::shrink::{Shrinker, Trials, clean_runs_to_refuse};
 use super::subject::Subject;
-use super::summary::{Finding, Summary};
+use super::summary::Summary;
 use super::true_speed::TrueSpeed;
 use super::{episode, profile, simpler, storms};
 
 fn subject(store: &str, sets: &[&str]) -> Subject {
     let sets: Vec<String> = sets.iter().map(|set| (*set).to_owned()).collect();
     Subject { beat_ns: 120_000_000, ..Subject::of_store(store, &sets, &suite::vocabulary()).unwrap() }
+}
+
+fn drawn_without(subject: &Subject, seed: u64, banned: &[&str]) -> Episode {
+    let guide =
+        Guide { banned: banned.iter().map(|fault| (*fault).to_owned()).collect(), ..Guide::default() };
+    episode::draw(subject, seed, &guide).unwrap().unwrap()
 }
 
 fn with_steps(subject: &Subject, steps: &str) -> Result<Suite, Problems> {
@@ -35,7 +43,12 @@ fn the_bundled_node_takes_every_step_of_the_grammar() {
     let (subject, mut random) = (subject("raftkv", &[]), SeedableRng::seed_from_u64(1));
     let mut drawn = BTreeSet::new();
     for _ in 0..1000 {
-        let steps = storms::expand("$weather; $storm; $aimed; $permanent", &[], subject.beat_ns, &mut random);
+        let steps = storms::expand(
+            "$weather; $storm; $aimed; $stirring; $restart; $all-restart; $permanent",
+            &[],
+            subject.beat_ns,
+            &mut random,
+        );
         let plan = with_steps(&subject, &steps).unwrap_or_else(|why| panic!("{why}")).faults.unwrap();
         drawn.extend(plan.steps.iter().filter_map(FaultStep::fault).map(|used| used.fault.clone()));
     }
@@ -69,7 +82,7 @@ fn episodes_of_every_store_read_back_from_their_text() {
     for system in suite::vocabulary().systems {
         let subject = subject(system.entry.name, &[]);
         for seed in 0..20 {
-            let drawn = episode::draw(&subject, seed, &["clock"]).unwrap();
+            let drawn = drawn_without(&subject, seed, &["clock"]);
             let read = subject.store.read(&drawn.text).unwrap();
             assert_eq!(
                 (&read.system, &read.workload, &read.faults),
@@ -77,7 +90,7 @@ fn episodes_of_every_store_read_back_from_their_text() {
                 "{}",
                 drawn.text
             );
-            assert_eq!(drawn.text, episode::draw(&subject, seed, &["clock"]).unwrap().text);
+            assert_eq!(drawn.text, drawn_without(&subject, seed, &["clock"]).text);
             assert!(!drawn.text.contains("- clock"), "{}", drawn.text);
         }
     }
@@ -87,7 +100,7 @@ fn episodes_of_every_store_read_back_from_their_text() {
 fn rules_of_the_user_stay_and_a_duration_keeps_the_usual_timers() {
     let subject = subject("raftkv", &["read_mode=lease", "lease_duration=120ms"]);
     for seed in 0..20 {
-        let rules = episode::draw(&subject, seed, &[]).unwrap().suite.system.rules.unwrap().set;
+        let rules = drawn_without(&subject, seed, &[]).suite.system.rules.unwrap().set;
         assert_eq!((rules["read_mode"].as_str(), rules.get("election_timeout")), ("lease", None));
     }
 }
@@ -218,6 +231,8 @@ fn failed(subject: &str, directory: &str) -> Summary {
         suite: String::new(),
         file: None,
         true_speed: None,
+        cause: None,
+        reason: None,
         moved_to: None,
     };
     Summary { subject: subject.to_owned(), findings: vec![finding], ..clean(1) }

@@ -51,7 +51,7 @@ impl TrueSpeed {
         let Self { found_at, runs, failed } = *self;
         let counted = checker::verdict::counted(runs.into(), "runs");
         let result = match (runs, failed) {
-            (0, _) => "No run at 1x came to a verdict, so it may be an effect of the speed".to_owned(),
+            (0, _) => "It was not seen at 1x, so it may be an effect of the speed".to_owned(),
             (_, 0) => format!(
                 "At 1x it did not come again in {counted}. It may be an effect of the speed, or only rare"
             ),

@@ -38,7 +38,7 @@ use suite::{Claim, ClaimedEvent, Expect, Suite, When};
 /// The check that a healed cluster acknowledges writes again. Part of every run.
 pub const RECOVERS: &str = "recovers";
 /// The check that no node ends by itself. Part of every run.
-const NODES_STAY_UP: &str = "nodes-stay-up";
+pub const NODES_STAY_UP: &str = "nodes-stay-up";
 
 /// A judged run with what it was judged from.
 pub struct Judgement {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use checker::history::{Recording, visible};
 use checker::verdict::{Coverage, Evidence, Verdict};
 use records::plan::Plan;
-use records::{EndRecord, Nanos, Outage, OutageEnd, Phase, is_between_final_reads};
+use records::{EndRecord, Nanos, Outage, OutageEnd, Phase, StrikeRecord, is_between_final_reads};
 use stores::system::NodeId;
 use suite::{SCRIPTED, Suite};
 
@@ -42,8 +42,19 @@ pub(super) fn always(suite: &Suite, recorded: &RecordedRun) -> Vec<Check> {
         };
         checks.push(check(RECOVERS, verdict));
     }
+    if let Some(why) = &record.unformed {
+        let why = visible(&why[..why.floor_char_boundary(ANSWER_LENGTH_MAX)]);
+        let summary = format!("the cluster never came up after a strike in its first start: {why}");
+        checks.push(check(RECOVERS, violated(summary, record.strikes.iter().map(of_strike).collect())));
+    }
     checks.push(check(NODES_STAY_UP, processes::stay_up(suite, record)));
     checks
+}
+
+fn of_strike(strike: &StrikeRecord) -> Evidence {
+    let what =
+        format!("{} {} `{}`", strike.how.event(&strike.point), strike.side.word(), visible(&strike.point));
+    Evidence { start: strike.at, end: Some(strike.at), who: stores::ids::list(&strike.nodes), what }
 }
 
 /// No write was acknowledged after everything was healed. That says something only if one was tried once the cluster had

@@ -10,12 +10,14 @@ mod descriptors;
 mod error;
 mod executor;
 mod faults;
+mod first_start;
 mod leaders;
 mod memory;
 mod moments;
 mod observation;
 mod output;
 mod planned;
+mod points;
 pub mod recorder;
 pub mod reporter;
 mod scripted;
@@ -46,7 +48,7 @@ use memory::Memory;
 use nix::sys::resource::{UsageWho, getrusage};
 use nix::sys::time::TimeValLike;
 use recorder::HistoryFile;
-use records::plan::{Packets, Plan};
+use records::plan::{Packets, Plan, StartCopy};
 use records::rundir::RunDir;
 use records::{EndRecord, Lack, Phase, RunEvent, RunRecord};
 use script::model::Script;
@@ -64,6 +66,8 @@ pub const READY_TIMEOUT: Duration = Duration::from_secs(20);
 const LAST_CLIENT_TIMEOUT: Duration = Duration::from_millis(250);
 /// How long the nodes may take to end at the end of a run.
 const STOP_GRACE: Duration = Duration::from_millis(500);
+/// How long they may take before their files are copied for other runs.
+const COPY_GRACE: Duration = Duration::from_secs(10);
 
 /// The arguments of the hidden command.
 #[derive(Clone, Debug, clap::Args)]
@@ -128,7 +132,12 @@ async fn run(args: &Args, outside: u32) -> Result {
     let options = cluster_options(&plan, &dir)?;
     let pace =
         Pace { speed: clock.speed(), tcp_retry: plan.suite.system.tcp_retry_ns.map(Duration::from_nanos) };
-    let (cluster, exits) = Cluster::start_at(pace, options).await?;
+    let (cluster, exits) = Cluster::build(pace, &options, points::watch(&plan)?)?;
+    let faults = Arc::new(FaultExecutor::new(&plan, cluster.clone(), &dir, clock)?);
+    first_start::begin(&plan, &cluster, &faults).await?;
+    if let Some(record) = start(&plan, &cluster, options.ready_timeout, clock).await? {
+        return end_at_start(&record, &cluster, &dir, clock).await;
+    }
     if plan.packets == Packets::Captured {
         let file = dir.path().join("network.pcapng");
         cluster
@@ -137,13 +146,19 @@ async fn run(args: &Args, outside: u32) -> Result {
     }
     forward_exits(exits, sender.clone());
 
-    let mut timeline = timeline(&plan, &dir, cluster.clone(), clock, incoming, sender)?;
+    let mut timeline = timeline(&plan, &dir, (cluster.clone(), faults), clock, incoming, sender)?;
     let result = timeline.run().await;
     let mut record = timeline.run_record(result.clone().map_or(EndRecord::Failed, EndRecord::from));
+    let is_cold = result == Ok(RunEnd::NeverWarm);
+    if is_cold && !record.strikes.is_empty() {
+        let error = timeline.warm_up_errors().most_frequent().unwrap_or("no answer");
+        (record.end, record.unformed) =
+            (EndRecord::Complete, Some(format!("most calls ended with: {error}")));
+    }
     let mut written = dir.write_record(&record);
     // The nodes must still run for this.
     let cold =
-        (result == Ok(RunEnd::NeverWarm)).then(|| cold::never_warm(timeline.warm_up_errors(), &cluster));
+        (is_cold && record.unformed.is_none()).then(|| cold::never_warm(timeline.warm_up_errors(), &cluster));
     let aftermath = timeline.into_aftermath(&plan);
     match result {
         Ok(RunEnd::Complete) if args.keep_running => keep(&cluster, outside).await?,
@@ -162,6 +177,37 @@ async fn run(args: &Args, outside: u32) -> Result {
         tracing::warn!("the packet switch had troubles: {troubles:?}");
     }
     output::event(&RunEvent::Finished { at: clock.now(), interrupted: end == RunEnd::Interrupted });
+    Ok(())
+}
+
+/// Starts the nodes. Returns the record of a run that is over with that.
+async fn start(
+    plan: &Plan,
+    cluster: &Cluster,
+    limit: Duration,
+    clock: RunClock,
+) -> Result<Option<RunRecord>> {
+    let limit = limit + Duration::from_nanos(plan.first_start_delay_ns());
+    let files = match &plan.copy {
+        Some(StartCopy::Use(folder)) => Some(folder.as_path()),
+        _ => None,
+    };
+    if let Err(error) = cluster.launch(limit, files, None).await {
+        return first_start::record_of(&error, cluster, clock).map(Some).ok_or_else(|| error.into());
+    }
+    let Some(StartCopy::Make(folder)) = &plan.copy else { return Ok(None) };
+    cluster.stop_all(COPY_GRACE).await;
+    cluster.save_files(folder)?;
+    Ok(Some(RunRecord::empty()))
+}
+
+/// Ends a run in which no client has called.
+async fn end_at_start(record: &RunRecord, cluster: &Cluster, dir: &RunDir, clock: RunClock) -> Result {
+    HistoryFile::create(&dir.file("history.jsonl"))?.flush()?;
+    dir.write_record(record)?;
+    cluster.stop_all(STOP_GRACE).await;
+    cluster.save_disks()?;
+    output::event(&RunEvent::Finished { at: clock.now(), interrupted: false });
     Ok(())
 }
 
@@ -203,7 +249,7 @@ fn cluster_options(plan: &Plan, dir: &RunDir) -> Result<ClusterOptions> {
 fn timeline(
     plan: &Plan,
     dir: &RunDir,
-    cluster: Arc<Cluster>,
+    (cluster, faults): (Arc<Cluster>, Arc<FaultExecutor>),
     clock: RunClock,
     incoming: UnboundedReceiver<Incoming>,
     sender: UnboundedSender<Incoming>,
@@ -213,7 +259,6 @@ fn timeline(
     let workload = workload(plan)?;
     let facts = cluster.system().facts();
     let serving = facts.serving(suite.system.nodes);
-    let faults = Arc::new(FaultExecutor::new(plan, cluster.clone(), dir, clock)?);
     // Clients are spread evenly, so that some are at home on every side of any partition.
     let homes: Vec<NodeId> = serving.into_iter().cycle().take(plan.callers()).collect();
     let op_timeout = match settings.background {

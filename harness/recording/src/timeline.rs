@@ -177,7 +177,7 @@ impl Timeline {
             may_lack_deaths: !self.cluster.sees_all_deaths(),
             unscaled_time: self.cluster.unscaled_time(),
             log_lines: self.watch.as_ref().map_or(0, |watch| watch.log_lines),
-            ..RunRecord::empty()
+            ..super::points::record(&self.cluster, self.clock)
         }
     }
 
@@ -275,7 +275,9 @@ impl Timeline {
                 self.record(&Event { time: now, process, node, body })?;
                 if self.state.phases.last().is_some_and(|record| record.phase == Phase::WarmUp) {
                     self.state.warm_up_errors.note(&op, &outcome);
-                    if self.state.warm_up_errors.are_steadily(Outlook::Lasting) {
+                    if self.state.warm_up_errors.are_steadily(Outlook::Lasting)
+                        && self.cluster.strikes().is_empty()
+                    {
                         return Ok(Some(RunEnd::NeverWarm));
                     }
                 }
@@ -344,6 +346,10 @@ impl Timeline {
             DirectorCommand::Heal => self.heal(),
             DirectorCommand::Script(command) => self.step_command(command)?,
             DirectorCommand::Enter(phase) => {
+                if phase == Phase::Faults {
+                    self.cluster.end_first_start();
+                    self.plan.first_start_faults().for_each(|fault| self.undo(fault.id.0));
+                }
                 self.state.phases.push(PhaseRecord { phase, at: now, events: self.history.events() });
                 output::event(&RunEvent::Phase { at: now, phase });
             }
@@ -584,8 +590,8 @@ impl Timeline {
             return;
         }
         let (node, status) = (exited.node.to_string(), exited.status.to_string());
-        let last = self.cluster.last_output(exited.node);
-        let record = ExitRecord { node: node.clone(), at: now, status: status.clone(), last };
+        let (last, words) = (self.cluster.last_output(exited.node), self.cluster.last_words(exited.node));
+        let record = ExitRecord { node: node.clone(), at: now, status: status.clone(), last, words };
         if ended_of_a_fault(&exited) {
             self.state.excused_exits.push(record);
         } else {

@@ -11,6 +11,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use checker::history::Op;
+pub use cluster::points::{Blow, Side, Stage, without_numbers};
 pub use events::Nanos;
 use nemesis::target::Effect;
 pub use run_event::{CallCounts, Lack, Phase, RunEvent};
@@ -84,6 +85,33 @@ pub struct RunRecord {
     /// Whether the commit indexes moved after the healing, if that was examined.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub catch_up: Option<CatchUp>,
+    /// The crash points that the nodes came to, if they were watched.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub points: Vec<PointRecord>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub strikes: Vec<StrikeRecord>,
+    /// How it showed that the cluster never came up, after a strike in its first start.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unformed: Option<String>,
+}
+
+/// How often the nodes came to a crash point in one stage.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PointRecord {
+    pub point: String,
+    pub stage: Stage,
+    pub passes: u64,
+}
+
+/// A strike at a crash point.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StrikeRecord {
+    pub at: Nanos,
+    pub point: String,
+    pub stage: Stage,
+    pub nodes: Vec<NodeId>,
+    pub how: Blow,
+    pub side: Side,
 }
 
 /// The time in which the nodes that lagged after the healing were watched.
@@ -129,6 +157,9 @@ impl RunRecord {
             unscaled_time: None,
             log_lines: 0,
             catch_up: None,
+            points: Vec::new(),
+            strikes: Vec::new(),
+            unformed: None,
         }
     }
 }
@@ -229,6 +260,9 @@ pub struct ExitRecord {
     pub status: String,
     /// The last lines that it printed.
     pub last: String,
+    /// The one line that says best why it ended.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub words: Option<String>,
 }
 
 /// One line of `faults.jsonl`.

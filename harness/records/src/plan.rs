@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use basics::exit::Failure;
 use basics::{files, shell};
@@ -54,6 +54,18 @@ pub struct Plan {
     /// The evidence that the run must gather, beside the thresholds of its suite.
     #[serde(default)]
     pub demands: Demands,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub copy: Option<StartCopy>,
+}
+
+/// A folder with the data of a cluster that was started and prepared, and has served no client. It only saves time.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum StartCopy {
+    /// The run makes it, and does nothing else.
+    Make(PathBuf),
+    /// The nodes begin with it.
+    Use(PathBuf),
 }
 
 /// The evidence that a run must gather. A search demands less of one episode than a gate does of its only run.
@@ -68,6 +80,9 @@ pub struct Demands {
     pub every_fault: bool,
     /// The run is vacuous if the leader never changed.
     pub leader_change: bool,
+    /// The record lists the crash points, also if no fault needs them.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub crash_points: bool,
 }
 
 /// Whether the packets on the network are written down.
@@ -138,6 +153,7 @@ impl Plan {
             streams,
             packets: Packets::default(),
             demands: Demands { confirmed_outage: true, ..Demands::default() },
+            copy: None,
         })
     }
 
@@ -156,6 +172,32 @@ impl Plan {
     /// Whether the faults follow one another as steps.
     pub fn has_steps(&self) -> bool {
         self.suite.faults.as_ref().is_some_and(|faults| !faults.steps.is_empty())
+    }
+
+    /// The faults that begin before the cluster does.
+    pub fn first_start_faults(&self) -> impl Iterator<Item = &Planned> {
+        self.faults.iter().filter(|fault| nemesis::faults::strikes_first_start(&fault.kind, &fault.params))
+    }
+
+    /// The time that those faults may add to the start.
+    pub fn first_start_delay_ns(&self) -> u64 {
+        const RESTART_NS: u64 = 2_000_000_000;
+        let delay = |fault: &Planned| {
+            let number = |name| match fault.params.0.get(name) {
+                Some(Param::Count(number) | Param::Duration(number)) => *number,
+                _ => 0,
+            };
+            number("strikes")
+                .saturating_mul(RESTART_NS.saturating_add(number("together")).saturating_add(number("down")))
+        };
+        self.first_start_faults().map(delay).fold(0, u64::saturating_add)
+    }
+
+    /// Whether a fault waits for an operation on a file.
+    pub fn strikes_at_files(&self) -> bool {
+        let steps = self.suite.script.as_ref().map(Script::faults).unwrap_or_default();
+        let mut uses = self.suite.faults.iter().flat_map(|faults| faults.uses()).chain(steps);
+        uses.any(|one| nemesis::faults::strikes_at_files(&one.fault, &one.settings))
     }
 
     /// The disks that the faults need; `None` if a plain directory does.

@@ -160,6 +160,9 @@ pub struct FaultPlan {
     /// A fault that stays while the rest of the cluster must recover.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub permanent: Option<FaultUse>,
+    /// Whether a step's fault ends before its time, once a new leader has acknowledged a write.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub ends_early: bool,
 }
 
 /// One entry of `faults: steps`.
@@ -196,6 +199,7 @@ impl FaultPlan {
             repeat: 1,
             within_ns: None,
             permanent: None,
+            ends_early: false,
         }
     }
 

@@ -358,6 +358,13 @@ fn faults(vocabulary: &Vocabulary) -> Value {
             json!({ "description": "Faults and waits in order.", "type": "array", "minItems": 1, "items": step }),
         ),
         ("repeat", described(count(1, decode::REPEAT_MAX), "How often the steps are taken.")),
+        (
+            "end",
+            described(
+                words(["in-time", "after-failover"].into_iter()),
+                "Whether the faults of steps end early, once a new leader has acknowledged a write.",
+            ),
+        ),
         ("within", duration("The longest wait for a moment.", Some("1s"))),
         ("permanent", any_of("A fault that stays while the rest of the cluster must recover.", single())),
     ];

@@ -91,6 +91,7 @@ fn faults(plan: &FaultPlan) -> String {
     lines.extend(plan.steps.iter().map(|one| format!("  - {}", step(one))));
     lines.extend((plan.repeat > 1).then(|| format!("repeat: {}", plan.repeat)));
     lines.extend(plan.within_ns.map(|ns| format!("within: {}", duration_text(ns))));
+    lines.extend(plan.ends_early.then(|| "end: after-failover".to_owned()));
     lines.extend(plan.permanent.as_ref().map(|used| format!("permanent: {}", map([fault(used)]))));
     lines.join("\n  ") + "\n"
 }

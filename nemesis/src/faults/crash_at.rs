@@ -1,22 +1,26 @@
-//! Makes nodes kill themselves at a chosen point in their code, and starts them again when the fault ends.
+//! Strikes nodes at a chosen point: a change of one of their files, or a failpoint in the code of the bundled node.
 //!
 //! ```yaml
 //! - crash-at: { target: leader, point: [after_local_append, before_fsync, mid_apply], for: 500ms..2s }
 //! ```
 //!
-//! The hardest moments for a crash are short, so `kill` rarely hits them. Here the node sends itself SIGKILL at a
-//! [failpoint](raftkv.md#failpoints), after `skip` passes. Each time, one `point` is drawn. Some points need a leader, a
-//! snapshot or a change of members.
+//! The hardest moments for a crash are short, so `kill` rarely hits them. In any program, a `point` is an operation on a file, such as
+//! `rename snap.tmp`. [crash-points.md](crash-points.md) explains the names, and the settings from `how` to `during`.
 //!
-//! You see which nodes crashed. If none reached the point, the fault had no effect.
+//! The bundled node also has [failpoints](raftkv.md#failpoints), at which it sends itself SIGKILL. Each time, one of them is drawn. The
+//! node is started again when the fault ends.
+//!
+//! You see which nodes were struck, and where. If none reached the point, the fault had no effect.
 
+use cluster::cluster::FailingDisk;
 use cluster::order::{Failpoint, FailpointAction, OrderKind};
+use cluster::points::{self, Blow, Side, Stage, Trap};
 use rand::Rng;
 use rand::seq::IndexedRandom;
 use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
-use crate::select::{Limit, Selector, take_out};
+use crate::select::{Limit, Selector, choose_within, take_out};
 use crate::settings::{self, FOR, LIMIT, TARGET};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
@@ -49,21 +53,57 @@ pub const POINTS: &[&str] = &[
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "crash-at",
-    summary: "Makes nodes kill themselves at a chosen point in their code.",
+    summary: "Strikes nodes at a chosen operation on a file, or at a point in their code.",
     source: include_str!("crash_at.rs"),
     settings: &[
         TARGET,
         Setting {
             name: "point",
-            kind: SettingType::List(&SettingType::Word(POINTS)),
+            kind: SettingType::List(&SettingType::Text),
             default: Some("before_fsync"),
-            doc: "The failpoint. From a list, one is drawn each time.",
+            doc: "Operations on files, `any` for all of them, or failpoints.",
         },
         Setting {
             name: "skip",
             kind: SettingType::Count { min: 0, max: 1_000_000 },
             default: Some("0"),
             doc: "How often the node passes the point before it crashes.",
+        },
+        Setting {
+            name: "how",
+            kind: SettingType::Word(&Blow::WORDS),
+            default: Some("kill"),
+            doc: "What happens at an operation on a file.",
+        },
+        Setting {
+            name: "side",
+            kind: SettingType::Word(&["before", "after"]),
+            default: Some("before"),
+            doc: "Whether the operation is carried out first.",
+        },
+        Setting {
+            name: "strikes",
+            kind: SettingType::Count { min: 1, max: 1000 },
+            default: Some("1"),
+            doc: "How often it strikes, each time at another point.",
+        },
+        Setting {
+            name: "together",
+            kind: SettingType::Duration,
+            default: Some("0s"),
+            doc: "How long the first node waits at the point for the other targets. With `0s`, it is struck alone.",
+        },
+        Setting {
+            name: "down",
+            kind: SettingType::Duration,
+            default: Some("100ms"),
+            doc: "How long a struck node stays down, or its call is held.",
+        },
+        Setting {
+            name: "during",
+            kind: SettingType::Word(&["any", "first-start", "recovery", "run"]),
+            default: Some("any"),
+            doc: "The part of a node's life in which the points count.",
         },
         FOR,
         LIMIT,
@@ -75,27 +115,99 @@ pub(crate) const KIND: FaultKind = FaultKind {
 struct CrashAt {
     selector: Selector,
     limit: Limit,
-    points: Vec<String>,
-    skip: u64,
+    /// It has no nodes yet. Failpoints use only its `points` and its `skip`.
+    trap: Trap,
+    is_at_files: bool,
+}
+
+/// Whether a fault strikes at operations on files, which must be watched for that.
+pub fn strikes_at_files(fault: &str, params: &Params) -> bool {
+    let points = settings::words(params, "point").unwrap_or_default();
+    fault == KIND.name && points.iter().any(|point| points::is_pattern(point) == Ok(true))
+}
+
+/// Whether a fault begins before the cluster does.
+pub fn strikes_first_start(fault: &str, params: &Params) -> bool {
+    fault == KIND.name && settings::text(params, "during") == Ok(Stage::FirstStart.word())
 }
 
 fn needs(params: &Params) -> Requirements {
-    Requirements { order: Some(OrderKind::Failpoint), ..Selector::needs(params) }
+    let is_at_files = strikes_at_files(KIND.name, params);
+    let loses_power = is_at_files && settings::text(params, "how") == Ok(Blow::PowerFailure.word());
+    Requirements {
+        order: (!is_at_files).then_some(OrderKind::Failpoint),
+        disk: loses_power.then(FailingDisk::default),
+        bad_lines: loses_power,
+        ..Selector::needs(params)
+    }
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
-    let points: Vec<String> = settings::words(params, "point")?.into_iter().map(str::to_owned).collect();
-    if points.is_empty() {
+    let (trap, is_at_files) = (trap(params)?, strikes_at_files(KIND.name, params));
+    if trap.points.is_empty() {
         return Err("`point` is an empty list".to_owned());
     }
+    for point in &trap.points {
+        match (points::is_pattern(point)?, POINTS.contains(&point.as_str())) {
+            (false, false) => {
+                let (point, advice) = (point.escape_debug(), points::advice());
+                return Err(format!(
+                    "`point` cannot be `{point}`: {advice}. The bundled node also has {}",
+                    POINTS.join(", ")
+                ));
+            }
+            (false, true) if is_at_files => {
+                return Err("`point` has failpoints and files: make two faults of it".to_owned());
+            }
+            _ => {}
+        }
+    }
+    let is_plain = (trap.blow, trap.side, trap.strikes, trap.together_ms, trap.stage)
+        == (Blow::Kill, Side::Before, 1, 0, None);
+    if !is_at_files && !is_plain {
+        return Err("this `point` is a failpoint, which only kills. `how`, `side`, `strikes`, `together` and `during` are for files".to_owned());
+    }
+    if (trap.blow, trap.side) == (Blow::Error, Side::After) {
+        return Err("`side` cannot be `after`: a call that fails is not carried out".to_owned());
+    }
     let (selector, limit) = (Selector::read(params, nodes)?, Limit::read(params)?);
-    Ok(Box::new(CrashAt { selector, limit, points, skip: settings::count(params, "skip")? }))
+    if trap.stage == Some(Stage::FirstStart)
+        && matches!(selector, Selector::Leader | Selector::Follower | Selector::Healed)
+    {
+        return Err(
+            "this `target` is not known before the first start: write `all`, `any` or the name of a node"
+                .to_owned(),
+        );
+    }
+    Ok(Box::new(CrashAt { selector, limit, trap, is_at_files }))
+}
+
+/// A plan of an earlier release has only `point` and `skip`.
+fn trap(params: &Params) -> Result<Trap, String> {
+    let word = |name| settings::text(params, name).unwrap_or_default();
+    let millis =
+        |name| settings::duration(params, name).map_or(0, |time| time.as_nanos().div_ceil(1_000_000) as u64);
+    Ok(Trap {
+        nodes: Vec::new(),
+        points: settings::words(params, "point")?.into_iter().map(str::to_owned).collect(),
+        blow: Blow::ALL.into_iter().find(|blow| blow.word() == word("how")).unwrap_or(Blow::Kill),
+        side: if word("side") == Side::After.word() { Side::After } else { Side::Before },
+        stage: Stage::ALL.into_iter().find(|stage| stage.word() == word("during")),
+        skip: settings::count(params, "skip")?,
+        strikes: settings::count(params, "strikes").unwrap_or(1),
+        together_ms: millis("together"),
+        down_ms: millis("down"),
+    })
 }
 
 impl Fault for CrashAt {
     fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
-        let point = self.points.choose(rng).cloned().unwrap_or_default();
-        let failpoint = Failpoint { skip: self.skip, ..Failpoint::new(point, FailpointAction::Crash) };
+        if self.is_at_files {
+            let target = |nodes| Target::Trapped(Trap { nodes, ..self.trap.clone() });
+            return choose_within((self.selector, self.limit), snapshot, rng, target);
+        }
+        let point = self.trap.points.choose(rng).cloned().unwrap_or_default();
+        let failpoint = Failpoint { skip: self.trap.skip, ..Failpoint::new(point, FailpointAction::Crash) };
         let nodes = take_out(self.selector, self.limit, snapshot, rng);
         TargetChoice::of(nodes.map(|nodes| Target::Armed(Armed { nodes, failpoint })))
     }

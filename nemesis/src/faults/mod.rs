@@ -38,7 +38,7 @@ mod truncate_log;
 mod twin;
 mod upgrade;
 
-pub use crash_at::POINTS;
+pub use crash_at::{POINTS, strikes_at_files, strikes_first_start};
 
 use crate::fault::FaultKind;
 

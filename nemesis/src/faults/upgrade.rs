@@ -6,6 +6,7 @@
 //!
 //! Nodes of two releases then run together, on each other's data. `programs` in `system` [names the
 //! builds](suites.md#several-builds-of-the-store). Each node changes to a random other one, so this is a downgrade for some.
+//! With `back: false` they keep the new build, as in a rolling upgrade.
 //!
 //! You see the old and the new program, and that the nodes answered. A node that refused shows its error.
 
@@ -13,7 +14,7 @@ use cluster::programs::OWN;
 use cluster::system::NodeId;
 use rand::Rng;
 use rand::seq::SliceRandom;
-use vocabulary::params::Params;
+use vocabulary::params::{Param, Params, Setting, SettingType};
 
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::{Limit, Selector, choose_within};
@@ -26,7 +27,17 @@ pub(crate) const KIND: FaultKind = FaultKind {
     name: "upgrade",
     summary: "Restarts nodes with another build of the store, and with their old build at the end.",
     source: include_str!("upgrade.rs"),
-    settings: &[TARGET, FOR, LIMIT],
+    settings: &[
+        TARGET,
+        Setting {
+            name: "back",
+            kind: SettingType::Flag,
+            default: Some("true"),
+            doc: "Whether the nodes get their old build again when the fault ends.",
+        },
+        FOR,
+        LIMIT,
+    ],
     needs,
     build,
 };
@@ -34,6 +45,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
 struct Upgrade {
     selector: Selector,
     limit: Limit,
+    stays: bool,
 }
 
 fn needs(params: &Params) -> Requirements {
@@ -41,7 +53,8 @@ fn needs(params: &Params) -> Requirements {
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
-    Ok(Box::new(Upgrade { selector: Selector::read(params, nodes)?, limit: Limit::read(params)? }))
+    let stays = params.0.get("back") == Some(&Param::Flag(false));
+    Ok(Box::new(Upgrade { selector: Selector::read(params, nodes)?, limit: Limit::read(params)?, stays }))
 }
 
 impl Fault for Upgrade {
@@ -57,7 +70,7 @@ impl Fault for Upgrade {
             // Another one for at least one of them.
             let is_other = |program: &&String| before.iter().any(|(_, runs)| runs != *program);
             let by = programs.iter().find(is_other).cloned().unwrap_or_else(|| OWN.to_owned());
-            let program = Some(Replaced { by, before });
+            let program = Some(Replaced { by, before, stays: self.stays });
             Target::Reconfigured(Reconfigured { nodes, rules: Vec::new(), before: Vec::new(), program })
         })
     }

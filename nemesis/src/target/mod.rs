@@ -18,9 +18,11 @@ mod orders;
 mod processes;
 pub mod rejoined;
 pub mod restarts;
+mod trapped;
 pub mod twins;
 
 use cluster::control::{ClusterControl, Link, LinkRule};
+use cluster::points::Trap;
 use cluster::system::{BoxFuture, NodeId};
 use ref_cast::RefCast;
 use serde::{Deserialize, Serialize};
@@ -87,6 +89,8 @@ pub enum Target {
     Acted(Acted),
     /// A member that leaves or joins by the actions of the store file.
     Rejoined(Rejoined),
+    /// Nodes that are struck at the crash points of their files.
+    Trapped(Trap),
 }
 
 impl Target {
@@ -111,6 +115,7 @@ impl Target {
             Target::Damaged(family) => family,
             Target::Acted(family) => family,
             Target::Rejoined(family) => family,
+            Target::Trapped(family) => family,
         }
     }
 
@@ -139,11 +144,11 @@ impl Target {
         self.family().processes()
     }
 
-    /// Whether the fault only changes the surroundings of its nodes: their clocks, or the speed of their disks. A fault of
-    /// another family may strike these nodes meanwhile.
+    /// Whether the fault only changes the surroundings of its nodes: their clocks, the speed of their disks, or a trap that waits
+    /// for them. A fault of another family may strike these nodes meanwhile.
     pub fn is_ambient(&self) -> bool {
         match self {
-            Target::Clocks(_) => true,
+            Target::Clocks(_) | Target::Trapped(_) => true,
             Target::DiskTroubled(disks) => disks.is_only_slow(),
             _ => false,
         }

@@ -66,6 +66,9 @@ pub struct Replaced {
     pub by: String,
     /// The earlier program of each node.
     pub before: Vec<(NodeId, String)>,
+    /// Whether the nodes keep the new one.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub stays: bool,
 }
 
 impl Reconfigured {
@@ -148,7 +151,7 @@ impl Family for Reconfigured {
         let rules: Vec<String> = self.rules.iter().map(|(name, value)| format!("{name}={value}")).collect();
         match &self.program {
             None => format!("{nodes} under {}", rules.join(" ")),
-            Some(Replaced { by, before }) => {
+            Some(Replaced { by, before, .. }) => {
                 let before: BTreeSet<&str> = before.iter().map(|(_, program)| program.as_str()).collect();
                 let before: Vec<&str> = before.into_iter().collect();
                 format!("{nodes} from {} to {by}", before.join(" "))
@@ -174,6 +177,9 @@ impl Family for Reconfigured {
     }
 
     fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
+        if self.program.as_ref().is_some_and(|program| program.stays) {
+            return Box::pin(bring_back(&self.nodes, AfterExit::Start, control));
+        }
         Box::pin(restore_rules(self, control))
     }
 }

@@ -115,7 +115,7 @@ fn searches(args: &Args, value: &str, checks: Checks) -> Result<Vec<(f64, String
         jobs: args.jobs.unwrap_or_else(|| Subject::usual_jobs(subject.suite())),
         version: env!("CARGO_PKG_VERSION").to_owned(),
     };
-    subject.calibrate(None, &lab)?;
+    subject.calibrate(None, None, &lab)?;
     let mut found = Vec::new();
     for done in 0..args.searches {
         // If half of the searches have failed, the median and the worst time are known.
@@ -130,6 +130,10 @@ fn searches(args: &Args, value: &str, checks: Checks) -> Result<Vec<(f64, String
             part: (1, 1),
             kept: &[],
             keep_in: None,
+            start: std::time::Instant::now(),
+            keep_going: None,
+            memory: Default::default(),
+            fills_host: args.jobs.is_none(),
         };
         let summary = search.run(|_| ())?;
         if summary.interrupted {

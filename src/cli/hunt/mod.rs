@@ -6,17 +6,19 @@ pub(super) mod shrink;
 
 use std::io::IsTerminal;
 use std::path::{Path, PathBuf};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use super::run::sources::{self, Source};
 use super::{amount, carried, failure, stores};
 use crate::exit::{Exit, Failure};
+use crate::hunt::accepted::Accepted;
+use crate::hunt::finding::Finding;
 use crate::hunt::lab::Lab;
 use crate::hunt::replay::Recorded;
 use crate::hunt::results::{self, Stored};
 use crate::hunt::search::{Kept, Search};
 use crate::hunt::subject::Subject;
-use crate::hunt::summary::{Finding, Summary};
+use crate::hunt::summary::Summary;
 use crate::hunt::{found, true_speed};
 use crate::interrupt::runner;
 use crate::suite::{self, Replaced, Suite};
@@ -31,6 +33,18 @@ pub(super) struct Args {
     /// How long to search
     #[arg(long = "for", value_name = "TIME", default_value = "10m", value_parser = amount::duration)]
     limit: Duration,
+    /// Use the whole time, and list the findings by their causes. Accepted findings fail nothing
+    #[arg(long, conflicts_with = "shrink")]
+    keep_going: bool,
+    /// Leave out these faults or actions, such as power-failure,clock
+    #[arg(long, value_name = "FAULT", value_delimiter = ',')]
+    without: Vec<String>,
+    /// Let each episode draw these settings of the store
+    #[arg(long, value_name = "SETTING", value_delimiter = ',')]
+    vary: Vec<String>,
+    /// Begin each episode with this older program of the store, and upgrade the nodes one by one
+    #[arg(long, value_name = "PROGRAM")]
+    upgrade_from: Option<PathBuf>,
     /// Replace a protocol rule, or a setting of the store file
     #[arg(long, value_name = "RULE=VALUE")]
     set: Vec<String>,
@@ -67,6 +81,9 @@ pub(super) struct Args {
     /// Do not try those suites first
     #[arg(long)]
     no_found: bool,
+    /// Do not use what the earlier hunts in the --out folder have measured and tried
+    #[arg(long)]
+    forget: bool,
     #[command(flatten)]
     common: Common,
 }
@@ -74,7 +91,7 @@ pub(super) struct Args {
 /// The options of all three commands.
 #[derive(Clone, Debug, clap::Args)]
 struct Common {
-    /// How many runs go on side by side. By default each core gets one, or three with the bundled node
+    /// How many runs go on side by side. By default each core gets one, or three with the bundled node. A hunt adds more while cores are idle
     #[arg(long, value_parser = super::jobs)]
     jobs: Option<usize>,
     /// Where run directories go
@@ -137,7 +154,11 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     if args.clients_only {
         subject.judge_clients_only();
     }
+    subject.leave_out(&args.without)?;
+    subject.vary(&args.vary)?;
+    args.upgrade_from.iter().try_for_each(|program| subject.upgrade_from(program))?;
     let folder = args.found.join(&key);
+    let accepted = args.keep_going.then(|| Accepted::read(&folder)).transpose()?;
     let files: Vec<Source> =
         found::files(&folder).into_iter().filter(|_| !args.no_found).map(Source::File).collect();
     let kept = sources::load(&files, &[], None, Replaced::default())?;
@@ -156,7 +177,9 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         eprintln!("note: this build is not optimised, so it hunts slowly. Build it with --release");
     }
     kept.iter().for_each(|one| eprintln!("first: {}", one.file));
-    subject.calibrate(args.speed, &lab)?;
+    let start = Instant::now();
+    let memory = if args.forget { Default::default() } else { results::memory(&lab.out, &key) };
+    subject.calibrate(args.speed, memory.pace.as_ref(), &lab)?;
     if subject.beat_ns > 0 {
         eprintln!(
             "faults go by a beat of {}, and time runs at {}x",
@@ -173,6 +196,10 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         part: args.part,
         kept: &kept,
         keep_in: Some(folder),
+        start,
+        keep_going: accepted.as_ref(),
+        memory,
+        fills_host: args.common.jobs.is_none(),
     };
     let mut summary = Summary { subject: key, ..with_status_line(&search)? };
     let saved = save(&mut summary, &lab).map(|()| Exit::AsExpected).map_err(Failure::harness);
@@ -183,7 +210,9 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
 fn save(summary: &mut Summary, lab: &Lab) -> std::io::Result<()> {
     let first = summary.clone();
     let saved = results::save(&lab.out, &first);
-    if let Some(Err(why)) = summary.findings.first_mut().map(|finding| try_at_true_speed(finding, lab)) {
+    // A hunt that keeps going has tried that within its time.
+    let untried = summary.findings.first_mut().filter(|_| first.kept_going.is_none());
+    if let Some(Err(why)) = untried.map(|finding| try_at_true_speed(finding, lab)) {
         summary.remarks.push(format!("the finding could not be tried at 1x: {why}"));
     }
     let stored = results::in_folder(&lab.out).into_iter().filter_map(|file| Stored::read(&file).ok());
@@ -266,11 +295,18 @@ fn with_status_line(search: &Search<'_>) -> Result<Summary, Failure> {
     const CLEAR: &str = "\r\x1b[K";
     let (is_terminal, mut minutes) = (std::io::stderr().is_terminal(), 1.0);
     let result = search.run(|summary| {
+        let groups = summary.findings.len() as u64;
+        let found = if groups > 0 {
+            format!("; {} found", checker::verdict::counted(groups, "groups"))
+        } else {
+            String::new()
+        };
         if is_terminal {
-            eprint!("{CLEAR}{}", summary.line());
+            // A line that wraps cannot be cleared.
+            eprint!("{CLEAR}\x1b[?7l{}{found}\x1b[?7h", summary.line());
         } else if summary.seconds >= 60.0 * minutes {
             minutes += 1.0;
-            eprintln!("{}", summary.line());
+            eprintln!("{}{found}", summary.line());
         }
     });
     if is_terminal {

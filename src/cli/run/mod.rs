@@ -13,6 +13,7 @@ use basics::exit::{Exit, Failure};
 use basics::shell;
 use clap::builder::PossibleValuesParser;
 use cluster::network::NetworkKind;
+use hunt::accepted::Accepted;
 use hunt::found;
 use judge::{Check, Judged};
 use records::plan::{Demands, Packets};
@@ -186,8 +187,16 @@ fn found_before(args: &Args, loaded: &[LoadedSuite]) -> Result<Vec<LoadedSuite>,
                 .map(|title| found::key(&one.suite.system.system, title.as_deref(), &args.set))
         })
         .collect();
-    let files: Vec<_> =
-        keys.iter().flat_map(|key| found::files(&args.found.join(key))).map(sources::Source::File).collect();
+    let mut files = Vec::new();
+    for folder in keys.iter().map(|key| args.found.join(key)) {
+        let accepted = Accepted::read(&folder)?;
+        files.extend(
+            found::files(&folder)
+                .into_iter()
+                .filter(|file| !accepted.has_suite(file))
+                .map(sources::Source::File),
+        );
+    }
     let mut kept = sources::load(&files, &[], None, Replaced::default())?;
     for one in &mut kept {
         one.is_found = true;
@@ -268,6 +277,7 @@ impl Job<'_> {
             // A kept suite has all faults of its episode, also those that were skipped then.
             every_fault: !is_kept(args, self.loaded),
             leader_change: failover::applies(args, self.loaded),
+            crash_points: false,
         };
         if *is_found {
             return RunRequest {

@@ -137,6 +137,10 @@ impl Description {
             limits: self.client.limits,
             reported_checks: vec!["assertions"],
             starts_by_rules_only: true,
+            has_first_command: self.parts().any(|part| {
+                !part.first_start.is_empty()
+                    || part.services.iter().any(|service| !service.first_start.is_empty())
+            }),
             ..capabilities.facts()
         };
         facts.events.traced =

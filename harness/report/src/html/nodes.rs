@@ -241,8 +241,13 @@ mod tests {
     #[test]
     fn a_node_that_ended_by_itself_is_down_to_the_end() {
         let two = trace(&[(10, BOOT), (20, LEADS), (30, FSYNC), (90, FSYNC)]);
-        let exit =
-            |at| ExitRecord { node: "n1".to_owned(), at, status: "signal 6".to_owned(), last: String::new() };
+        let exit = |at| ExitRecord {
+            node: "n1".to_owned(),
+            at,
+            status: "signal 6".to_owned(),
+            last: String::new(),
+            words: None,
+        };
         assert_eq!(spans(&roles(&two, &[exit(50)])).len(), 2, "it said more after that");
         let one = trace(&[(10, BOOT), (20, LEADS)]);
         assert_eq!(spans(&roles(&one, &[exit(50)]))[1], (BarShape::Leader, 20, Some(50)));

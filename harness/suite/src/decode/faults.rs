@@ -61,8 +61,12 @@ pub(super) fn read(
         Some(entry) => {
             let repeat =
                 moments::number(&mut fields, "repeat", (1, moments::REPEAT_MAX), out).unwrap_or(1) as u32;
-            steps(&entry.value, system, vocabulary, out)
-                .map(|steps| FaultPlan { repeat, ..FaultPlan::of_steps(steps) })
+            let ends_early = fields.take("end").is_some_and(|entry| ends_early(&entry.value, out));
+            steps(&entry.value, system, vocabulary, out).map(|steps| FaultPlan {
+                repeat,
+                ends_early,
+                ..FaultPlan::of_steps(steps)
+            })
         }
         None => {
             faults.every =
@@ -159,6 +163,14 @@ fn order(node: &YamlNode, out: &mut Diagnostics) -> Option<FaultOrder> {
             None
         }
     }
+}
+
+fn ends_early(node: &YamlNode, out: &mut Diagnostics) -> bool {
+    let word = scalar(node, "`in-time` or `after-failover`", out).map(|word| word.text.as_str());
+    if let Some(other) = word.filter(|word| !["in-time", "after-failover"].contains(word)) {
+        out.push(unknown(&node.place, "end", other, &["in-time", "after-failover"]));
+    }
+    word == Some("after-failover")
 }
 
 fn mix_of(
@@ -322,6 +334,15 @@ pub(super) fn named_fault(
         hosts.map(|nodes| (found.build)(&aim(&read.params, Some(NodeId(1)), nodes)?, usize::from(nodes)))
     {
         out.push(misfit(&why, &read, named.place));
+    }
+    if nemesis::faults::strikes_first_start(found.entry.name, &read.params)
+        && (!matches!(place, Place::Steps { .. }) || needs_actor || read.places.contains_key("for"))
+    {
+        let message = "a fault of the first start begins before the nodes do, and ends with the warm-up";
+        let help = "put it into `faults: steps`, without `for` and without an actor";
+        out.push(
+            Diagnostic::new(read.places.get("during").unwrap_or(named.place).clone(), message).help(help),
+        );
     }
     if matches!(place, Place::Steps { .. }) && !read.places.contains_key("for") {
         read.params.0.remove("for");

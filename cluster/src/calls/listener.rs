@@ -1,34 +1,37 @@
-//! The kernel's side of watched syncs: the filter that hands them over, and the descriptor by which they are answered.
+//! The kernel's side of handed-over calls: installing a filter, and the descriptor by which its calls are answered.
 //!
 //! The first process of a node installs the filter between fork and exec and sends its listener to the harness. Whatever the node
 //! starts has the same filter and the same listener.
 //!
-//! Invariants: a call is answered once, and a sync that goes on is carried out by the kernel, for the very process that asked;
-//! the listener says that it has ended once nobody is left whose syncs it could hear of. Where the kernel can (5.19 and later), a call
+//! Invariants: a call is answered once, and a call that goes on is carried out by the kernel, for the very process that asked;
+//! the listener says that it has ended once nobody is left whose calls it could hear of. Where the kernel can (5.19 and later), a call
 //! that was heard of waits as for a disk: only a signal that kills gets it out.
 //! Reference: seccomp(2), seccomp_unotify(2).
 
-use std::fs;
 use std::io::{self, IoSliceMut};
 use std::os::fd::{AsFd, AsRawFd, FromRawFd, OwnedFd, RawFd};
-use std::path::PathBuf;
 use std::time::Instant;
 
+use nix::errno::Errno;
 use nix::poll::{PollFd, PollFlags, poll};
 use nix::sys::socket::{
     AddressFamily, ControlMessageOwned, MsgFlags, SockFlag, SockType, recvmsg, socketpair,
 };
 
-use super::super::server::timeout_until;
+use crate::disk::timeout_until;
 use crate::seccomp::{
     self, AND, ARCHITECTURE, EQUAL, LOAD_ARCHITECTURE, LOAD_CALL, RETURN, argument, call, jump, op,
 };
 
+/// SECCOMP_IOCTL_NOTIF_SET_FLAGS and SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP.
+const SET_FLAGS: u32 = 0x4008_2104;
+const WAKE_ON_SAME_PROCESSOR: u64 = 1;
+
 const HAND_OVER: u8 = 10;
 const ALLOW: u8 = 11;
 
-/// `sync` names no file and cannot fail, and `sync_file_range` promises nothing: both go on unseen.
-static FILTER: [libc::sock_filter; 12] = [
+/// Hands over syncs only. `sync` names no file and cannot fail, and `sync_file_range` promises nothing: both go on unseen.
+pub(super) static SYNCS: [libc::sock_filter; 12] = [
     LOAD_ARCHITECTURE,
     jump(EQUAL, ARCHITECTURE, 0, ALLOW - 2),
     LOAD_CALL,
@@ -44,15 +47,15 @@ static FILTER: [libc::sock_filter; 12] = [
     op(RETURN, libc::SECCOMP_RET_ALLOW),
 ];
 
-/// Brings a process that is about to be started under the filter.
-pub(crate) struct SyncFilter {
-    inner: OwnedFd,
-    outer: OwnedFd,
+/// Brings a process that is about to be started under a filter.
+pub(super) struct CallFilter {
+    socket: OwnedFd,
+    program: &'static [libc::sock_filter],
 }
 
-/// The end of a [`SyncFilter`] in the process that is being started.
+/// The end of a [`CallFilter`] in the process that is being started.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct SyncFilterFd(RawFd);
+pub(crate) struct FilterFd(RawFd, &'static [libc::sock_filter]);
 
 /// A byte with a descriptor, as sendmsg(2) wants it.
 #[repr(C)]
@@ -61,41 +64,49 @@ struct Rights {
     descriptor: RawFd,
 }
 
-impl SyncFilter {
-    pub(crate) fn new() -> io::Result<Self> {
+impl CallFilter {
+    /// Also returns the socket for [`Listener::receive`].
+    pub(super) fn new(program: &'static [libc::sock_filter]) -> io::Result<(Self, OwnedFd)> {
         let kind = (AddressFamily::Unix, SockType::SeqPacket, SockFlag::SOCK_CLOEXEC);
-        let (inner, outer) = socketpair(kind.0, kind.1, None, kind.2)?;
-        Ok(Self { inner, outer })
+        let (socket, outer) = socketpair(kind.0, kind.1, None, kind.2)?;
+        Ok((Self { socket, program }, outer))
     }
 
-    /// The descriptor on which the process calls [`SyncFilterFd::enter`].
-    pub(crate) fn fd(&self) -> SyncFilterFd {
-        SyncFilterFd(self.inner.as_raw_fd())
+    /// The descriptor on which the process calls [`FilterFd::enter`].
+    pub(super) fn fd(&self) -> FilterFd {
+        FilterFd(self.socket.as_raw_fd(), self.program)
     }
+}
 
-    /// The listener, once the process has been started.
-    pub(crate) fn listener(self) -> io::Result<Listener> {
+impl Listener {
+    /// Waits for the listener of the process, or until its filter is dropped.
+    pub(super) fn receive(socket: OwnedFd) -> io::Result<Self> {
         let mut byte = [0];
         let mut bytes = [IoSliceMut::new(&mut byte)];
         let mut space = nix::cmsg_space!(RawFd);
+        while poll(&mut [PollFd::new(socket.as_fd(), PollFlags::POLLIN)], timeout_until(None))
+            == Err(Errno::EINTR)
+        {}
         let flags = MsgFlags::MSG_DONTWAIT | MsgFlags::MSG_CMSG_CLOEXEC;
-        let message = recvmsg::<()>(self.outer.as_raw_fd(), &mut bytes, Some(&mut space), flags)?;
+        let message = recvmsg::<()>(socket.as_raw_fd(), &mut bytes, Some(&mut space), flags)?;
         let rights = message.cmsgs()?.find_map(|message| match message {
             ControlMessageOwned::ScmRights(descriptors) => descriptors.first().copied(),
             _ => None,
         });
         let descriptor = rights.ok_or(io::ErrorKind::NotFound)?;
+        // SAFETY: the call takes a number. A kernel before 6.6 refuses it, and is only slower then.
+        unsafe { libc::ioctl(descriptor, SET_FLAGS as _, WAKE_ON_SAME_PROCESSOR) };
         // SAFETY: the descriptor is new and belongs to nobody else.
         Ok(Listener(unsafe { OwnedFd::from_raw_fd(descriptor) }))
     }
 }
 
-impl SyncFilterFd {
+impl FilterFd {
     /// Puts the calling process, and all that it starts, under the filter. Called between fork and exec: async-signal-safe.
     pub(crate) fn enter(self) -> io::Result<()> {
         let listens = libc::SECCOMP_FILTER_FLAG_NEW_LISTENER;
-        let listener = seccomp::install(&FILTER, listens | libc::SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV)
-            .or_else(|_| seccomp::install(&FILTER, listens))?;
+        let listener = seccomp::install(self.1, listens | libc::SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV)
+            .or_else(|_| seccomp::install(self.1, listens))?;
         // SAFETY: all zeroes are valid headers; the pointers are valid for the call, and the lengths are those of what they point to.
         // The listener is closed by exec.
         unsafe {
@@ -118,22 +129,22 @@ impl SyncFilterFd {
     }
 }
 
-/// Hears of the syncs of a node's processes.
+/// Hears of the calls of a node's processes.
 #[derive(Debug)]
 pub(crate) struct Listener(OwnedFd);
 
 pub(super) enum ListenerEvent {
-    /// A sync that waits for its answer.
-    Call(SyncCall),
+    /// A call that waits for its answer.
+    Call(Call),
     /// Nothing until now.
     Nothing,
     /// Nobody is left.
     End,
 }
 
-/// The reply to a process that wants to sync.
+/// The reply to a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum SyncReply {
+pub(crate) enum Reply {
     /// The kernel carries it out.
     GoOn,
     /// EIO, and nothing is done.
@@ -142,7 +153,7 @@ pub(super) enum SyncReply {
 
 /// Whether anybody got an answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum ReplyDelivery {
+pub(crate) enum ReplyDelivery {
     Yes,
     /// The calling process has been killed.
     Nobody,
@@ -164,19 +175,19 @@ impl Listener {
     }
 
     /// The next call; `None` if its process is gone.
-    fn call(&self) -> Option<SyncCall> {
+    fn call(&self) -> Option<Call> {
         // SAFETY: all zeroes are valid, and what the kernel wants to see; the pointer is valid for the call.
         unsafe {
             let mut call: libc::seccomp_notif = std::mem::zeroed();
             let heard = libc::ioctl(self.0.as_raw_fd(), libc::SECCOMP_IOCTL_NOTIF_RECV, &raw mut call) == 0;
-            heard.then_some(SyncCall(call))
+            heard.then_some(Call(call))
         }
     }
 
-    pub(super) fn answer(&self, id: u64, answer: SyncReply) -> ReplyDelivery {
+    pub(crate) fn answer(&self, id: u64, answer: Reply) -> ReplyDelivery {
         let (error, flags) = match answer {
-            SyncReply::GoOn => (0, libc::SECCOMP_USER_NOTIF_FLAG_CONTINUE as u32),
-            SyncReply::Fail => (-libc::EIO, 0),
+            Reply::GoOn => (0, libc::SECCOMP_USER_NOTIF_FLAG_CONTINUE as u32),
+            Reply::Fail => (-libc::EIO, 0),
         };
         let mut answer = libc::seccomp_notif_resp { id, val: 0, error, flags };
         // SAFETY: the pointer is valid for the call.
@@ -186,7 +197,7 @@ impl Listener {
     }
 
     /// Whether the process of this call still waits.
-    pub(super) fn is_waiting(&self, id: u64) -> bool {
+    pub(crate) fn is_waiting(&self, id: u64) -> bool {
         // SAFETY: the pointer is valid for the call.
         undisturbed(|| unsafe {
             libc::ioctl(self.0.as_raw_fd(), libc::SECCOMP_IOCTL_NOTIF_ID_VALID, &raw const id)
@@ -205,44 +216,23 @@ fn undisturbed(mut call: impl FnMut() -> libc::c_int) -> bool {
     }
 }
 
-/// A sync that a process wants.
-pub(super) struct SyncCall(libc::seccomp_notif);
+/// A system call that a thread wants to make.
+pub(crate) struct Call(libc::seccomp_notif);
 
-impl SyncCall {
-    pub(super) fn id(&self) -> u64 {
+impl Call {
+    pub(crate) fn id(&self) -> u64 {
         self.0.id
     }
 
-    /// The file or directory that is to be synced, as far as that can be told.
-    pub(super) fn file(&self) -> Option<PathBuf> {
-        let (process, first) = (self.0.pid, self.0.data.args[0]);
-        if libc::c_long::from(self.0.data.nr) == libc::SYS_msync {
-            let maps = fs::read_to_string(format!("/proc/{process}/maps")).ok()?;
-            return maps.lines().find_map(|line| mapped(line, first));
-        }
-        fs::read_link(format!("/proc/{process}/fd/{}", first as RawFd)).ok()
+    pub(crate) fn thread(&self) -> i32 {
+        self.0.pid as i32
     }
-}
 
-/// The file of a line of `/proc/<pid>/maps`, if the address lies in it.
-fn mapped(line: &str, address: u64) -> Option<PathBuf> {
-    let (range, rest) = line.split_once(' ')?;
-    let (first, end) = range.split_once('-')?;
-    let number = |text| u64::from_str_radix(text, 16).ok();
-    let inside = (number(first)?..number(end)?).contains(&address);
-    inside.then(|| rest.find('/').map(|at| rest[at..].into())).flatten()
-}
+    pub(super) fn number(&self) -> libc::c_long {
+        self.0.data.nr.into()
+    }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_file_of_a_mapping_is_found_by_any_address_in_it() {
-        let line = "7f0000001000-7f0000003000 rw-s 00000000 08:01 1234        /data/a b";
-        assert_eq!(mapped(line, 0x7f00_0000_1000), Some("/data/a b".into()));
-        assert_eq!(mapped(line, 0x7f00_0000_2fff), Some("/data/a b".into()));
-        assert_eq!(mapped(line, 0x7f00_0000_3000), None);
-        assert_eq!(mapped("7f0000001000-7f0000003000 rw-p 00000000 00:00 0 ", 0x7f00_0000_1000), None);
+    pub(super) fn arguments(&self) -> [u64; 6] {
+        self.0.data.args
     }
 }

@@ -1,14 +1,12 @@
 //! Syncs that wait or fail on any disk: what can be had of a faulty disk without `/dev/fuse`.
 //!
-//! The data lies in a plain directory. The kernel asks the harness before each sync of a node's processes ([`listener`]), and the
+//! The data lies in a plain directory. The kernel asks the harness before each sync of a node's processes, and the
 //! answer comes late, or is EIO.
 //!
 //! Invariants: a sync of a file elsewhere goes on at once; one that waits has its effect when it is let go, not before.
 //! Deliberately lacks everything that needs a disk which knows what is durable. A sync that failed was not carried out, and its
 //! pages stay as they were, so that a later one does make them durable. Not seen are writes that sync by themselves (`O_SYNC`,
 //! `O_DSYNC`) and those of io_uring.
-
-mod listener;
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -20,10 +18,8 @@ use rand::SeedableRng;
 use rand_chacha::ChaCha12Rng;
 
 use super::fault::{DiskFault, DiskState, DiskStats, Errors, Wait};
-use crate::spawn;
-use listener::{Listener, ListenerEvent, ReplyDelivery, SyncCall, SyncReply};
-
-pub(crate) use listener::{SyncFilter, SyncFilterFd};
+use crate::calls::{Call, FileCall, Hearers, Listener, Reply, ReplyDelivery};
+use crate::points::Operation;
 
 /// A directory, and what the processes do to it whose data it holds.
 #[derive(Debug)]
@@ -64,12 +60,6 @@ impl WatchedDirectory {
         Arc::new(Self { directory: directory.to_owned(), state: Mutex::new(state) })
     }
 
-    /// Answers for a process that was started under this filter, and for all that it starts, until they are gone.
-    pub(crate) fn watch(self: &Arc<Self>, sync_filter: SyncFilter) -> io::Result<()> {
-        let (watched, listener) = (Arc::clone(self), Arc::new(sync_filter.listener()?));
-        spawn::thread("watched", move || watched.serve(&listener)).map(drop)
-    }
-
     pub(crate) fn state(&self) -> DiskState {
         let mut state = self.locked();
         // A killed process no longer waits.
@@ -88,25 +78,23 @@ impl WatchedDirectory {
         Instant::now()
     }
 
-    fn serve(&self, listener: &Arc<Listener>) {
-        loop {
-            let due = self.locked().held.iter().filter_map(|held| held.due).min();
-            match listener.next_event(due) {
-                ListenerEvent::Call(call) => self.decide(listener, &call),
-                ListenerEvent::Nothing => {}
-                ListenerEvent::End => return,
-            }
-            let now = Instant::now();
-            self.locked().let_go(|held| held.due.is_some_and(|due| due <= now));
-        }
+    /// When the next waiting sync is due.
+    pub(crate) fn next_due(&self) -> Option<Instant> {
+        self.locked().held.iter().filter_map(|held| held.due).min()
     }
 
-    fn decide(&self, listener: &Arc<Listener>, call: &SyncCall) {
-        if call.file().is_some_and(|file| file.starts_with(&self.directory)) {
+    pub(crate) fn answer_due(&self) {
+        let now = Instant::now();
+        self.locked().let_go(|held| held.due.is_some_and(|due| due <= now));
+    }
+
+    /// True if the call is a sync in this directory. It is then answered, now or later.
+    pub(crate) fn takes(&self, listener: &Arc<Listener>, call: &Call, file: &FileCall) -> bool {
+        let is_ours = file.operation == Operation::Sync && file.path.starts_with(&self.directory);
+        if is_ours {
             self.locked().decide(listener, call.id());
-        } else {
-            listener.answer(call.id(), SyncReply::GoOn);
         }
+        is_ours
     }
 
     fn locked(&self) -> MutexGuard<'_, WatchState> {
@@ -119,13 +107,13 @@ impl WatchState {
     fn decide(&mut self, listener: &Arc<Listener>, id: u64) {
         self.stats.syncs += 1;
         if self.errors.draw(self.fault.sync_error_ppm, &self.fault, &mut self.rng) {
-            self.stats.sync_errors += u64::from(listener.answer(id, SyncReply::Fail) == ReplyDelivery::Yes);
+            self.stats.sync_errors += u64::from(listener.answer(id, Reply::Fail) == ReplyDelivery::Yes);
             return;
         }
         let since = Instant::now();
         let due = match self.fault.sync_wait {
             Wait::None => {
-                listener.answer(id, SyncReply::GoOn);
+                listener.answer(id, Reply::GoOn);
                 return;
             }
             Wait::For(us) => Some(since + Duration::from_micros(us.into())),
@@ -137,7 +125,7 @@ impl WatchState {
 
     fn let_go(&mut self, which: impl Fn(&HeldSync) -> bool) {
         for held in self.held.extract_if(.., |held| which(held)) {
-            if held.listener.answer(held.id, SyncReply::GoOn) == ReplyDelivery::Yes {
+            if held.listener.answer(held.id, Reply::GoOn) == ReplyDelivery::Yes {
                 let waited = held.since.elapsed().as_micros() as u64;
                 self.stats.waited_max_us = self.stats.waited_max_us.max(waited);
             }
@@ -153,8 +141,9 @@ pub fn trial() -> Result<Duration, String> {
     let directory = temporary.path().canonicalize().map_err(text)?;
     let watched = WatchedDirectory::of(&directory, 1);
     watched.set_fault(DiskFault { sync_error_ppm: 1_000_000, ..DiskFault::default() });
-    let sync_filter = SyncFilter::new().map_err(text)?;
-    let filter_fd = sync_filter.fd();
+    let hearers = Hearers { watched: Some(Arc::clone(&watched)), points: None };
+    let hearing = hearers.listen().map_err(text)?.ok_or("nobody listens")?;
+    let filter_fd = hearing.fd();
     let mut program = Command::new("dd");
     program
         .args(["if=/dev/zero", "bs=1", "count=1", "conv=fsync"])
@@ -166,7 +155,7 @@ pub fn trial() -> Result<Duration, String> {
     let refused =
         |error| format!("the syncs of a program cannot be watched: {error}\n  to fix it: allow seccomp");
     let mut program = program.spawn().map_err(refused)?;
-    watched.watch(sync_filter).map_err(refused)?;
+    hearing.confirm().map_err(refused)?;
     let ended = program.wait().map_err(text)?;
     match (watched.state().stats.sync_errors, ended.success()) {
         (1.., false) => Ok(begun.elapsed()),

@@ -1,0 +1,44 @@
+//! The data of a prepared cluster as a copy, from which other clusters begin.
+
+use std::io;
+use std::os::unix::process::CommandExt;
+use std::path::Path;
+use std::process::{Command, Stdio};
+
+use super::Cluster;
+
+impl Cluster {
+    /// Copies the data of all nodes into a folder. They must have been stopped.
+    pub fn save_files(&self, folder: &Path) -> io::Result<()> {
+        self.initial()
+            .iter()
+            .try_for_each(|node| copy(node.data_dir(), &folder.join(node.host().to_string())))
+    }
+
+    /// Gives the nodes the data of [`Self::save_files`], before their first start.
+    pub(super) fn load_files(&self, folder: &Path) -> io::Result<()> {
+        for node in self.initial() {
+            copy(&folder.join(node.host().to_string()), node.data_dir())?;
+            node.disk.iter().for_each(|disk| disk.make_durable());
+        }
+        Ok(())
+    }
+}
+
+/// Empty folders, modes and holes must stay: some stores check them.
+fn copy(from: &Path, to: &Path) -> io::Result<()> {
+    std::fs::create_dir_all(to)?;
+    let mut cp = Command::new("cp");
+    let output = cp
+        .arg("-RPp")
+        .arg("--")
+        .arg(from.join("."))
+        .arg(to)
+        .stdin(Stdio::null())
+        .process_group(0)
+        .output()?;
+    match output.status.success() {
+        true => Ok(()),
+        false => Err(io::Error::other(String::from_utf8_lossy(&output.stderr).trim().to_owned())),
+    }
+}

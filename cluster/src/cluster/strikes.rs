@@ -1,0 +1,257 @@
+//! Strikes the nodes that a trap has caught at a crash point, and starts them again.
+//!
+//! Invariant: a strike is noted only with what was really done. A trap starts only the processes that it has ended, and has done
+//! that when it is taken away.
+
+use std::collections::BTreeMap;
+use std::sync::atomic::Ordering;
+use std::sync::{Arc, PoisonError};
+use std::time::{Duration, Instant};
+
+use stores::error::ControlError;
+use tokio::sync::mpsc::UnboundedReceiver;
+use tokio::sync::oneshot;
+
+use super::Cluster;
+use super::node::NodeHost;
+use super::starting::first_answer;
+use crate::control::ClusterControl;
+use crate::disk::{DiskEdit, Survival};
+use crate::points::{Arrival, Blow, Side, Stage, Strike, Trap};
+use crate::process::{NodeProcess, ThrottleState};
+use crate::process_state::NodeSignal;
+use crate::spawn;
+use crate::system::NodeId;
+
+/// Between two looks at the nodes that have got an error.
+const LOOK_INTERVAL: Duration = Duration::from_millis(20);
+/// How long the next strike of a running cluster waits for the victims of the last one.
+const RETURN_LIMIT: Duration = Duration::from_secs(10);
+
+/// A trap that is set, and the strikes that it will have made.
+pub(super) type SetTrap = (Trap, oneshot::Receiver<Vec<Strike>>);
+
+/// The task of one trap.
+struct Striker {
+    cluster: Arc<Cluster>,
+    trap: Trap,
+    arrivals: UnboundedReceiver<Arrival>,
+    /// The processes that have got an error, and may end of it.
+    erred: Vec<(NodeId, Arc<NodeProcess>)>,
+}
+
+/// A process that waits at the point.
+type Caught = (Arrival, Arc<NodeProcess>);
+
+impl Cluster {
+    /// How often the nodes have passed each point. Empty unless points are watched.
+    pub fn passes(&self) -> BTreeMap<(String, Stage), u64> {
+        self.points.as_ref().map(|book| book.passes()).unwrap_or_default()
+    }
+
+    /// All strikes at points, oldest first.
+    pub fn strikes(&self) -> Vec<Strike> {
+        self.points.as_ref().map(|book| book.strikes()).unwrap_or_default()
+    }
+
+    /// Says that the new cluster has answered its first calls.
+    pub fn end_first_start(&self) {
+        self.points.iter().for_each(|book| book.end_first_start());
+    }
+
+    pub(super) fn set_trap_now(&self, trap: &Trap) -> Result<(), ControlError> {
+        let unwatched = || ControlError::Unsupported("the files of these nodes are not watched".to_owned());
+        let (book, cluster) = self.points.as_ref().zip(self.this.upgrade()).ok_or_else(unwatched)?;
+        let striker =
+            Striker { cluster, trap: trap.clone(), arrivals: book.set(trap.clone()), erred: Vec::new() };
+        let (tell, strikes) = oneshot::channel();
+        spawn::task(async move { drop(tell.send(striker.run().await)) });
+        self.traps.lock().unwrap_or_else(PoisonError::into_inner).push((trap.clone(), strikes));
+        Ok(())
+    }
+
+    pub(super) async fn take_trap_away(&self, trap: &Trap) -> Vec<Strike> {
+        self.points.iter().for_each(|book| book.take_away(trap));
+        let set = {
+            let mut traps = self.traps.lock().unwrap_or_else(PoisonError::into_inner);
+            traps.iter().position(|(set, _)| set == trap).map(|at| traps.remove(at))
+        };
+        match set {
+            Some((_, strikes)) => strikes.await.unwrap_or_default(),
+            None => Vec::new(),
+        }
+    }
+
+    pub(super) fn take_all_traps_away(&self) {
+        for (trap, _) in self.traps.lock().unwrap_or_else(PoisonError::into_inner).drain(..) {
+            self.points.iter().for_each(|book| book.take_away(&trap));
+        }
+    }
+}
+
+impl Striker {
+    async fn run(mut self) -> Vec<Strike> {
+        let mut strikes = Vec::new();
+        while let Some(first) = self.next_arrival().await {
+            let caught = self.gather(first).await;
+            let strike = self.strike(caught).await;
+            let victims = strike.as_ref().map(|strike| strike.nodes.clone()).unwrap_or_default();
+            if let Some((strike, book)) = strike.zip(self.cluster.points.as_ref()) {
+                book.note(strike.clone());
+                strikes.push(strike);
+            }
+            let has_more = (strikes.len() as u64) < self.trap.strikes;
+            // Clients need a cluster that works between two strikes. In other stages the next point may come at once.
+            let rests = self.trap.stage == Some(Stage::Run);
+            if matches!(self.trap.blow, Blow::Kill | Blow::PowerFailure) {
+                self.wait(Duration::from_millis(self.trap.down_ms)).await;
+                self.set_open(has_more && !rests);
+                for node in &victims {
+                    self.start(*node).await;
+                }
+            } else {
+                self.set_open(has_more && !rests);
+            }
+            if has_more && rests {
+                self.rest(&victims).await;
+                self.set_open(true);
+            }
+        }
+        self.start_those_that_gave_up().await;
+        self.erred.iter().for_each(|(_, process)| process.note_errors_over());
+        strikes
+    }
+
+    fn set_open(&self, is_open: bool) {
+        self.cluster.points.iter().for_each(|book| book.set_open(&self.trap, is_open));
+    }
+
+    /// `None` when the trap is taken away.
+    async fn next_arrival(&mut self) -> Option<Arrival> {
+        loop {
+            match tokio::time::timeout(LOOK_INTERVAL, self.arrivals.recv()).await {
+                Ok(arrival) => return arrival,
+                Err(_) => self.start_those_that_gave_up().await,
+            }
+        }
+    }
+
+    /// Waits while the trap is shut, unless it is taken away.
+    async fn wait(&mut self, time: Duration) {
+        let _ = tokio::time::timeout(time, self.arrivals.recv()).await;
+    }
+
+    /// Waits until these nodes are ready again, and then for as long as they were down.
+    async fn rest(&mut self, nodes: &[NodeId]) {
+        let cluster = Arc::clone(&self.cluster);
+        let ready = async {
+            for spec in nodes.iter().filter_map(|node| cluster.spec(*node)) {
+                first_answer(Arc::clone(&cluster.system), spec).await;
+            }
+        };
+        tokio::select! {
+            _ = tokio::time::timeout(RETURN_LIMIT, ready) => {}
+            _ = self.next_arrival() => {}
+        }
+        self.wait(Duration::from_millis(self.trap.down_ms)).await;
+    }
+
+    /// The first call, and those of the other nodes that come to the same point in time.
+    async fn gather(&mut self, first: Arrival) -> Vec<Caught> {
+        let deadline = tokio::time::Instant::now() + Duration::from_millis(self.trap.together_ms);
+        let mut arrived = vec![first];
+        while arrived.len() < self.trap.nodes.len()
+            && let Ok(Some(next)) = tokio::time::timeout_at(deadline, self.arrivals.recv()).await
+        {
+            arrived.push(next);
+        }
+        self.set_open(false);
+        arrived.extend(std::iter::from_fn(|| self.arrivals.try_recv().ok()));
+        let is_member = |host: &&NodeHost| !host.is_outside.load(Ordering::SeqCst);
+        let with_process = |arrival: Arrival| {
+            let process = self.cluster.node(arrival.node).ok().filter(is_member)?.running()?;
+            arrival.call.is_waiting().then_some((arrival, process))
+        };
+        arrived.into_iter().filter_map(with_process).collect()
+    }
+
+    /// `None` if no process was there to be struck.
+    async fn strike(&mut self, caught: Vec<Caught>) -> Option<Strike> {
+        let (point, stage) = caught.first().map(|(first, _)| (first.point.clone(), first.stage))?;
+        let Trap { blow, side, .. } = self.trap;
+        let mut ready = Vec::new();
+        for (arrival, process) in caught {
+            if side == Side::Before || arrival.call.finish_and_stop().await {
+                ready.push((arrival, process));
+            } else {
+                let _ = process.hold(ThrottleState::Going);
+            }
+        }
+        let mut strike =
+            Strike { at: Instant::now(), point, stage, nodes: Vec::new(), blow, side, losses: Vec::new() };
+        match blow {
+            // All get their signal before any is waited for.
+            Blow::Kill | Blow::PowerFailure => {
+                ready.retain(|(_, process)| process.signal(NodeSignal::Kill).unwrap_or(false))
+            }
+            Blow::Error => {
+                ready.iter().for_each(|(_, process)| process.note_error());
+                ready.retain(|(arrival, _)| arrival.call.fail());
+                self.erred.extend(ready.iter().map(|(arrival, process)| (arrival.node, Arc::clone(process))));
+            }
+            Blow::Hold => self.wait(Duration::from_millis(self.trap.down_ms)).await,
+        }
+        for (arrival, process) in &ready {
+            match blow {
+                Blow::Kill | Blow::PowerFailure => self.bury(arrival.node, process, &mut strike).await,
+                Blow::Hold if side == Side::After => drop(process.hold(ThrottleState::Going)),
+                Blow::Error | Blow::Hold => {}
+            }
+            strike.nodes.push(arrival.node);
+        }
+        strike.nodes.sort_unstable();
+        if blow == Blow::PowerFailure && strike.losses.is_empty() {
+            strike.blow = Blow::Kill;
+        }
+        (!strike.nodes.is_empty()).then_some(strike)
+    }
+
+    /// Waits until a killed process is gone, and takes its unsynced data if the power fails.
+    async fn bury(&self, node: NodeId, process: &NodeProcess, strike: &mut Strike) {
+        let disk = self.cluster.node(node).ok().and_then(|host| host.disk.as_ref());
+        let failing = disk.and_then(|disk| disk.fail_waiting());
+        let _ = tokio::time::timeout(super::SETTLE_LIMIT, process.exited()).await;
+        drop(failing);
+        if strike.blow == Blow::PowerFailure {
+            match self
+                .cluster
+                .edit_disk(node, DiskEdit::PowerFailure { survival: Survival::Nothing }, 0)
+                .await
+            {
+                Ok(lost) => strike.losses.push(format!("{node}: {lost}")),
+                Err(error) => tracing::warn!("{node} was killed at a point, and kept its power: {error}"),
+            }
+        }
+    }
+
+    async fn start_those_that_gave_up(&mut self) {
+        while let Some(at) = self.erred.iter().position(|(_, process)| process.exit_status().is_some()) {
+            let (node, process) = self.erred.remove(at);
+            // Another fault may have killed it, and wants it down.
+            if process.asked().is_none() {
+                self.start(node).await;
+            }
+        }
+    }
+
+    async fn start(&self, node: NodeId) {
+        if self.cluster.is_outside(node) {
+            return;
+        }
+        match self.cluster.start_again(node).await {
+            // Somebody else has started it, or the run is over.
+            Ok(()) | Err(ControlError::WrongState(_)) => {}
+            Err(error) => tracing::warn!("{node} could not be started after a strike: {error}"),
+        }
+    }
+}

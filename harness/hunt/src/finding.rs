@@ -1,0 +1,105 @@
+//! A finding of a hunt, and its text.
+
+use std::fmt::Write;
+use std::path::{Path, PathBuf};
+
+use basics::shell;
+use checker::history::visible;
+use checker::verdict::counted;
+use report::cut;
+use serde::{Deserialize, Serialize};
+
+use super::cause::Cause;
+use super::true_speed::TrueSpeed;
+
+/// A violation that was not expected. It may be the simplest example of a group.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Finding {
+    /// The violated checks, each with its sentence. The worst comes first.
+    pub violated: Vec<(String, String)>,
+    pub seed: u64,
+    /// From the start of the search to the verdict, in true seconds.
+    pub after_seconds: f64,
+    /// The run directory.
+    pub directory: String,
+    /// The suite of the episode.
+    pub suite: String,
+    /// The file that keeps the suite of the episode.
+    pub file: Option<String>,
+    /// What happened at 1x, if it was found at a higher speed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub true_speed: Option<TrueSpeed>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cause: Option<Cause>,
+    /// The reason for which it is accepted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reason: Option<String>,
+    /// Where the reader of a stored result has found the run directory.
+    #[serde(skip)]
+    pub moved_to: Option<PathBuf>,
+}
+
+impl Finding {
+    pub fn directory(&self) -> &Path {
+        self.moved_to.as_deref().unwrap_or(Path::new(&self.directory))
+    }
+
+    /// The only finding of a hunt, with its steps and what to do next.
+    pub(super) fn text(&self) -> String {
+        let mut text = format!(
+            "Found after {:.1} s, with seed {}:\n{}\n",
+            self.after_seconds,
+            self.seed,
+            self.what(usize::MAX)
+        );
+        let from_faults = self.suite.lines().skip_while(|line| *line != "faults:").enumerate();
+        for (_, line) in from_faults.take_while(|(number, line)| *number == 0 || line.starts_with(' ')) {
+            let _ = writeln!(text, "  {}", cut::lines(line));
+        }
+        let run = shell::path(self.directory());
+        let _ = write!(text, "\n{}", self.files());
+        if self.true_speed.is_some() {
+            let _ = writeln!(text, "  at 1x      raftcheck replay {run} --runs 20 --speed 1x");
+        }
+        format!(
+            "{text}  how often  raftcheck replay {run} --runs 20\n  why        raftcheck shrink {run}\n\n"
+        )
+    }
+
+    /// One entry of a list of groups.
+    pub(super) fn entry(&self, number: usize) -> String {
+        let Some(cause) = &self.cause else { return self.text() };
+        let times = if cause.count == 1 { "once".to_owned() } else { counted(cause.count, "times") };
+        format!(
+            "{number}. {} ({times}, first after {:.0} s)\n{}  id         {}\n{}\n",
+            cause.weight.text(),
+            cause.first_after_seconds,
+            self.what(1),
+            visible(&cause.id),
+            self.files()
+        )
+    }
+
+    /// The sentences of so many checks, the last words of a node, and the events before.
+    fn what(&self, checks: usize) -> String {
+        let mut lines: Vec<String> = self
+            .violated
+            .iter()
+            .take(checks)
+            .map(|(check, sentence)| format!("{check}: {}", cut::lines(sentence)))
+            .collect();
+        if let Some(cause) = &self.cause {
+            let is_quoted =
+                cause.is_telling && self.violated.iter().all(|(check, _)| *check != cause.symptom);
+            lines.extend(is_quoted.then(|| format!("The store said: {}", visible(&cause.symptom))));
+            lines.push(cause.sentence());
+        }
+        lines.extend(self.true_speed.as_ref().map(TrueSpeed::text));
+        lines.iter().map(|line| format!("  {line}\n")).collect()
+    }
+
+    fn files(&self) -> String {
+        let suite = self.file.as_ref().map(|file| format!("  suite      {file}\n")).unwrap_or_default();
+        format!("  page       {}/report.html\n{suite}", self.directory().display())
+    }
+}

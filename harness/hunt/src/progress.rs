@@ -1,0 +1,212 @@
+//! What a search knows so far, and what follows from that for its next episode. It starts no run.
+
+use std::collections::VecDeque;
+
+use basics::exit::{Exit, Failure};
+use basics::files::shown;
+use judge::Judged;
+use rand::{RngExt, SeedableRng};
+use rand_chacha::ChaCha12Rng;
+use records::{Lack, Stage};
+use suite::{FaultPlan, Suite};
+
+use super::episode::Guide;
+use super::finding::Finding;
+use super::memory::Memory;
+use super::subject::{FaultSource, Subject};
+use super::summary::Summary;
+use super::traps::Traps;
+use super::{calibration, groups, lab, steering, storms};
+
+/// So many directories of episodes without a verdict stay.
+const UNDECIDED_KEPT: usize = 5;
+/// The search gives up after so many failures of the harness in a row.
+const FAILURES_MAX: u32 = 8;
+/// How often each simpler suite is tried.
+const TRIES: usize = 2;
+/// The share of the episodes that are about crash points: usually, while some were not struck, and if storms have failpoints.
+const TRAP_SHARE: f64 = 0.35;
+const TRAP_SHARE_WITH_NEWS: f64 = 0.6;
+const TRAP_SHARE_BESIDE_FAILPOINTS: f64 = 0.1;
+/// Keeps the draws of the guide apart from those of the episode.
+const GUIDE_SEED: u64 = 0x67_7569_6465;
+
+#[derive(Default)]
+pub(super) struct State {
+    /// Its findings are the groups.
+    pub(super) summary: Summary,
+    /// Every finding by itself.
+    pub(super) findings: Vec<Finding>,
+    /// The memory of earlier hunts and of this one.
+    pub(super) memory: Memory,
+    /// Simpler suites, each with the directory of the finding that it comes from.
+    pub(super) follow_ups: VecDeque<(String, Suite)>,
+    /// How many episodes have begun, and how many of them were drawn.
+    pub(super) begun: usize,
+    pub(super) drawn: u64,
+    /// The faults that this host cannot do.
+    pub(super) banned: Vec<&'static str>,
+    /// Whether an episode was refused for the speed that the hunt chose.
+    pub(super) is_slowed: bool,
+    pub(super) failures_in_a_row: u32,
+    pub(super) failure: Option<Failure>,
+}
+
+impl State {
+    /// What the episodes so far say about the one of this seed.
+    pub(super) fn guide(&self, subject: &Subject, seed: u64, part: (u64, u64)) -> Guide {
+        let random = &mut ChaCha12Rng::seed_from_u64(seed ^ GUIDE_SEED);
+        let avoided = steering::avoid(&self.summary.findings, &self.findings, self.summary.episodes, random);
+        let banned = [self.left_out(subject), avoided.faults].concat();
+        let stages = &Stage::ALL[usize::from(subject.suite().system.facts().has_first_command)..];
+        let traps = Traps {
+            all: &self.memory,
+            own: &self.summary.memory,
+            stages,
+            banned: &banned,
+            avoided: &avoided.points,
+            part,
+        };
+        let share = match () {
+            () if subject.faults != FaultSource::Storms => 0.0,
+            () if subject.has_failpoints() => TRAP_SHARE_BESIDE_FAILPOINTS,
+            () if traps.have_news() => TRAP_SHARE_WITH_NEWS,
+            () => TRAP_SHARE,
+        };
+        let trap = random.random_bool(share).then(|| traps.choose(random)).flatten();
+        let memory = Memory {
+            pairs: self.memory.pairs.clone(),
+            missed_pairs: self.memory.missed_pairs.clone(),
+            ..Memory::default()
+        };
+        Guide { banned, avoided: avoided.workloads, trap, memory }
+    }
+
+    /// The faults that the user or the host leaves out.
+    pub(super) fn left_out(&self, subject: &Subject) -> Vec<String> {
+        self.banned.iter().map(|fault| (*fault).to_owned()).chain(subject.without.iter().cloned()).collect()
+    }
+
+    pub(super) fn remember(&mut self, memory: Memory) {
+        self.memory.add(memory.clone());
+        self.summary.memory.add(memory);
+    }
+
+    /// Adds a finding to its group. If it is the simplest one there, simpler suites will be tried.
+    pub(super) fn add_finding(&mut self, finding: Finding, suite: Suite, subject: &Subject) {
+        self.findings.push(finding.clone());
+        self.summary.findings = groups::of(self.findings.clone());
+        let Some(cause) = finding.cause.as_ref().filter(|_| self.is_example(&finding.directory)) else {
+            return;
+        };
+        if suite.faults.as_ref().is_none_or(|plan| !plan.steps.is_empty())
+            && subject.faults != FaultSource::AsWritten
+        {
+            let simpler = steering::simpler(&suite, cause, subject);
+            let tries = simpler.iter().cycle().take(simpler.len() * TRIES);
+            self.follow_ups.extend(tries.map(|suite| (finding.directory.clone(), suite.clone())));
+        }
+    }
+
+    pub(super) fn is_example(&self, directory: &str) -> bool {
+        self.summary.findings.iter().any(|group| group.directory == directory)
+    }
+
+    /// The next simpler suite of a finding that is still the example of its group. Groups take turns.
+    pub(super) fn next_follow_up(&mut self) -> Option<Suite> {
+        let mut waiting = std::mem::take(&mut self.follow_ups);
+        waiting.retain(|(origin, _)| self.is_example(origin));
+        let (origin, suite) = waiting.pop_front()?;
+        waiting.make_contiguous().sort_by_key(|(other, _)| *other == origin);
+        self.follow_ups = waiting;
+        Some(suite)
+    }
+
+    pub(super) fn count_failure(&mut self, judged: &Judged) {
+        self.failures_in_a_row = judged.harness_failure.as_ref().map_or(0, |_| self.failures_in_a_row + 1);
+        if let Some(why) = judged.harness_failure.as_ref().filter(|_| self.failures_in_a_row >= FAILURES_MAX)
+        {
+            self.failure = Some(Failure::harness(format!(
+                "{FAILURES_MAX} episodes in a row could not be run. The last one said: {why}"
+            )));
+        }
+    }
+
+    pub(super) fn add_undecided(&mut self, why: &str, judged: &Judged) {
+        *self.summary.undecided.entry(why.to_owned()).or_default() += 1;
+        if self.summary.undecided_runs.len() < UNDECIDED_KEPT {
+            self.summary.undecided_runs.push(shown(&judged.directory));
+        } else {
+            lab::discard(judged);
+        }
+    }
+
+    /// Goes on without the speed or the faults that an episode was refused for, if the rest suffices.
+    pub(super) fn do_without(&mut self, lack: Lack, why: &str, subject: &Subject, refused: &Suite) {
+        let (needing, speed) = (storms::faults_needing(lack), refused.system.speed);
+        let mut uses = refused.faults.iter().flat_map(FaultPlan::uses);
+        // A higher speed needs clocks and timers too, so leaving out faults does not help then.
+        let are_faults_to_blame = subject.faults == FaultSource::Storms
+            && uses.any(|used| storms::is_needing(&used.fault, &used.settings, lack))
+            && (lack == Lack::Disks || speed == 1);
+        if are_faults_to_blame {
+            if needing.iter().any(|fault| !self.banned.contains(fault)) {
+                self.summary.remarks.push(format!("left out {}: {why}", needing.join(", ")));
+                self.banned.extend(needing);
+            }
+        } else if speed == 1 || subject.has_given_speed {
+            self.failure = Some(Failure::new(Exit::Unavailable, why));
+        } else if !std::mem::replace(&mut self.is_slowed, true) {
+            self.summary.remarks.push(calibration::refusal(speed, why));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn etcd() -> Subject {
+        Subject::of_store("etcd", &[], &suite::vocabulary()).unwrap()
+    }
+
+    /// The state after two episodes with these steps were refused. The message names what is not lacking.
+    fn refused(subject: &Subject, steps: &str, speed: u32, lack: Lack) -> State {
+        let mut suite = subject.suite().clone();
+        suite.system.speed = speed;
+        suite.faults = Some(FaultPlan::of_steps(subject.store.read_steps(steps, &suite.system).unwrap()));
+        let mut state = State::default();
+        (0..2).for_each(|_| state.do_without(lack, "no fuse, no clocks", subject, &suite));
+        state
+    }
+
+    #[test]
+    fn only_a_speed_that_the_hunt_chose_is_given_up() {
+        let outcome = |subject: &Subject, speed| {
+            let state = refused(subject, "kill", speed, Lack::Timers);
+            (state.is_slowed, state.summary.remarks.len(), state.failure.map(|failure| failure.exit))
+        };
+        assert_eq!(outcome(&etcd(), 5), (true, 1, None));
+        assert_eq!(outcome(&etcd(), 1), (false, 0, Some(Exit::Unavailable)));
+        assert_eq!(
+            outcome(&Subject { has_given_speed: true, ..etcd() }, 5),
+            (false, 0, Some(Exit::Unavailable))
+        );
+    }
+
+    #[test]
+    fn faults_are_left_out_by_what_they_need() {
+        let outcome = |subject: &Subject, speed, lack| {
+            let state = refused(subject, "clock, power-failure", speed, lack);
+            (state.banned.join(" "), state.summary.remarks.len(), state.failure.is_some())
+        };
+        let disks = "power-failure disk-slow disk-error disk-full";
+        assert_eq!(outcome(&etcd(), 5, Lack::Disks), (disks.to_owned(), 1, false));
+        assert_eq!(outcome(&etcd(), 1, Lack::Clocks), ("clock".to_owned(), 1, false));
+        assert_eq!(outcome(&etcd(), 1, Lack::Timers), ("clock".to_owned(), 1, false));
+        assert_eq!(outcome(&etcd(), 5, Lack::Clocks), (String::new(), 1, false));
+        assert_eq!(outcome(&etcd(), 1, Lack::Descriptors), (String::new(), 0, true));
+        let of_suite = Subject { faults: FaultSource::Mix, ..etcd() };
+        assert_eq!(outcome(&of_suite, 1, Lack::Disks), (String::new(), 0, true));
+    }
+}

@@ -1,0 +1,33 @@
+//! The crash points of a run: whether they are watched, and their part of the record.
+
+use cluster::cluster::{Cluster, CrashPoints};
+use records::plan::Plan;
+use records::{Lack, PointRecord, RunRecord, StrikeRecord};
+
+use super::clock::RunClock;
+use super::error::{RecordingError, Result};
+
+/// A run that only wants to learn the points does without them where the host refuses.
+pub(super) fn watch(plan: &Plan) -> Result<CrashPoints> {
+    let is_needed = plan.strikes_at_files();
+    match (is_needed || plan.demands.crash_points).then(cluster::disk::watched::trial) {
+        Some(Ok(_)) => Ok(CrashPoints::Watched),
+        Some(Err(why)) if is_needed => Err(RecordingError::Lacks(Lack::Other, why)),
+        _ => Ok(CrashPoints::Unwatched),
+    }
+}
+
+/// A record with nothing but the points and the strikes.
+pub(super) fn record(cluster: &Cluster, clock: RunClock) -> RunRecord {
+    let points =
+        cluster.passes().into_iter().map(|((point, stage), passes)| PointRecord { point, stage, passes });
+    let strikes = cluster.strikes().into_iter().map(|strike| StrikeRecord {
+        at: clock.at(strike.at),
+        point: strike.point,
+        stage: strike.stage,
+        nodes: strike.nodes,
+        how: strike.blow,
+        side: strike.side,
+    });
+    RunRecord { points: points.collect(), strikes: strikes.collect(), ..RunRecord::empty() }
+}

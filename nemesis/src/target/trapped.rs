@@ -1,0 +1,72 @@
+//! Nodes that are struck at the crash points of their files.
+//!
+//! The cluster strikes, and starts its victims again. In steps, other faults may meet the same nodes meanwhile: they bring about
+//! the recoveries, snapshots and actions that have the rare points.
+
+use cluster::control::{ClusterControl, ProcessState};
+use cluster::ids::list;
+use cluster::points::{Blow, Strike, Trap};
+use cluster::system::{BoxFuture, NodeId};
+
+use super::family::{Before, Family, Undoing};
+use crate::moves::{AfterExit, bring_back};
+use crate::outcome::{Effect, Injection, Undone};
+
+impl Family for Trap {
+    fn describe(&self) -> String {
+        let points = match &self.points[..] {
+            [one] => format!("`{}`", one.escape_debug()),
+            many => format!("{} points", many.len()),
+        };
+        format!("{}: {} {} {points}", list(&self.nodes), self.blow.word(), self.side.word())
+    }
+
+    fn processes(&self) -> &[NodeId] {
+        &self.nodes
+    }
+
+    fn takes_out(&self) -> usize {
+        if self.together_ms > 0 { self.nodes.len() } else { 1 }
+    }
+
+    fn install<'a>(&'a self, control: &'a dyn ClusterControl) -> BoxFuture<'a, Injection> {
+        Box::pin(async {
+            match control.set_trap(self) {
+                Ok(()) => Injection::installed(format!(
+                    "the kernel asks before each change of a file of {}",
+                    list(&self.nodes)
+                )),
+                Err(error) => Injection::Skipped(error.to_string()),
+            }
+        })
+    }
+
+    /// Undoing knows better if there were strikes.
+    fn effect(&self, _: &Before, _: &dyn ClusterControl) -> Effect {
+        Effect::None(
+            "no node came to such a point; `points` in run.json lists those that they came to".to_owned(),
+        )
+    }
+
+    fn undo<'a>(&'a self, control: &'a dyn ClusterControl) -> Undoing<'a> {
+        Box::pin(async {
+            let strikes = control.remove_trap(self).await;
+            // An error may have ended one server of a node, and not the node.
+            let has_erred = |node: &NodeId| {
+                strikes.iter().any(|strike| strike.blow == Blow::Error && strike.nodes.contains(node))
+            };
+            let mut erred = self.nodes.clone();
+            erred.retain(|node| has_erred(node) && control.process(*node) == ProcessState::Running);
+            bring_back(&erred, AfterExit::StartWhole, control).await?;
+            let said: Vec<String> = strikes.iter().map(in_words).collect();
+            let effect = (!said.is_empty()).then(|| Effect::Seen(said.join("; ")));
+            Ok(Undone { effect, ..Undone::new("the calls go on") })
+        })
+    }
+}
+
+fn in_words(strike: &Strike) -> String {
+    let Strike { point, nodes, blow, side, losses, .. } = strike;
+    let losses = if losses.is_empty() { String::new() } else { format!(" ({})", losses.join(", ")) };
+    format!("{} of {} {} `{point}`{losses}", blow.event(point), list(nodes), side.word())
+}
