@@ -21,6 +21,7 @@ mod menu;
 mod networks;
 mod nothing_left;
 mod outputs;
+mod points;
 mod releases;
 mod runs;
 mod side_by_side;

@@ -123,9 +123,16 @@ impl FileCall {
     /// The change that the call will make. `None` if it only opens a file, or will fail. This asks the file system.
     pub(crate) fn change(&self) -> Option<Operation> {
         if !self.is_by_name {
-            return Some(self.operation);
+            // The kernel adds this to the path of a file that has no name any more.
+            return (!self.path.as_os_str().as_encoded_bytes().ends_with(b" (deleted)"))
+                .then_some(self.operation);
         }
         match (self.operation, self.path.symlink_metadata().is_ok()) {
+            (Operation::Remove, _)
+                if fs::read_dir(&self.path).is_ok_and(|mut entries| entries.next().is_some()) =>
+            {
+                None
+            }
             (Operation::Create, true) => self.empties.then_some(Operation::Truncate),
             (Operation::Create | Operation::MakeDirectory, exists) => (!exists).then_some(self.operation),
             (_, exists) => exists.then_some(self.operation),

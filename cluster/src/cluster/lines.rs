@@ -170,10 +170,9 @@ impl NodeHost {
         // The life must be the same before the oldest new byte and after the newest one.
         let life =
             std::mem::replace(&mut tail.life, before).filter(|life| Some(*life) == self.life(tail.starts));
-        let may_give_up = self
-            .lock()
-            .as_ref()
-            .is_some_and(|process| process.may_end_of_limits() || process.asked().is_some());
+        let may_give_up = self.lock().as_ref().is_some_and(|process| {
+            process.may_end_of_limits() || process.errors_to_blame() > 0 || process.asked().is_some()
+        });
         let is_excused = may_give_up || self.disk_errors_to_blame(0) > 0;
         tail.files.retain(|id, _| logs.iter().any(|log| log.id == *id));
         for log in &logs {

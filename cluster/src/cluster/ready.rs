@@ -69,13 +69,22 @@ impl Cluster {
         let ready = async {
             self.all_ready(deadline, timeout, Delay::new(watcher)).await?;
             self.initial().iter().filter_map(NodeHost::running).for_each(|process| process.has_answered());
-            if prepares { self.prepared(deadline, Delay::new(watcher)).await } else { Ok(()) }
+            if prepares {
+                self.prepared(self.after_strikes(deadline, timeout), Delay::new(watcher)).await
+            } else {
+                Ok(())
+            }
         };
         tokio::select! {
             biased;
             (node, status) = self.first_exit() => Err(StartError::Exited(node, status, self.after_exit(node, status))),
             ready = ready => ready,
         }
+    }
+
+    /// The time for the start begins anew with each strike.
+    fn after_strikes(&self, deadline: Instant, timeout: Duration) -> Instant {
+        self.strikes().last().map_or(deadline, |last| deadline.max(last.at + timeout))
     }
 
     /// How a node has ended, with its last words and what to do. `None` while it runs.
@@ -135,7 +144,7 @@ impl Cluster {
                 Ok(_) => tokio::time::sleep(READY_INTERVAL).await,
                 Err(_) => {}
             }
-            let left = deadline.saturating_duration_since(Instant::now());
+            let left = self.after_strikes(deadline, timeout).saturating_duration_since(Instant::now());
             if left.is_zero() {
                 let why = self.why_unready(node).await.map(|why| format!("  {why}\n")).unwrap_or_default();
                 return Err(StartError::Silent(node, timeout, why + &self.last_output(node)));

@@ -86,7 +86,7 @@ pub fn without_numbers(text: &str) -> String {
         let word = piece.trim_end_matches(|c: char| !c.is_ascii_alphanumeric());
         let stem = word.trim_end_matches(|c: char| c.is_ascii_digit());
         let is_hex = word.chars().all(|c| c.is_ascii_hexdigit()) && (word.len() > 5 || stem != word);
-        if is_hex || stem.contains(|c: char| c.is_ascii_digit()) || looks_random(stem) {
+        if is_hex || stem.contains(|c: char| c.is_ascii_digit()) || looks_random(word) {
             plain.push('#');
         } else {
             plain.push_str(stem);
@@ -99,10 +99,12 @@ pub fn without_numbers(text: &str) -> String {
 
 /// Whether letters change their case more often than those of `currentEpoch` or `IOException`.
 fn looks_random(word: &str) -> bool {
-    let humps =
-        word.as_bytes().windows(2).filter(|two| two[0].is_ascii_lowercase() && two[1].is_ascii_uppercase());
-    let has_long_run = word.split(|c: char| c.is_ascii_uppercase()).any(|run| run.len() >= 4);
-    word.len() >= 6 && humps.count() > 0 && !has_long_run
+    let runs: Vec<&str> = word.split(|c: char| c.is_ascii_uppercase()).collect();
+    let has_hump = runs[..runs.len() - 1].iter().any(|run| !run.is_empty());
+    let is_like_words = runs.iter().all(|run| run.len() != 1)
+        && runs.iter().any(|run| run.len() >= 3)
+        && !word.ends_with(char::is_uppercase);
+    word.len() >= 6 && has_hump && !is_like_words
 }
 
 #[cfg(test)]
@@ -116,7 +118,7 @@ mod tests {
             ("version-2/log.10000000a", "version-#/log.#"),
             ("snap/db.tmp.123456", "snap/db.tmp.#"),
             ("seg12/currentEpoch.tmp", "seg#/currentEpoch.tmp"),
-            ("S-R3F-xYzAbCdE/tav.idx", "S-#-#/tav.idx"),
+            ("S-R3F-xYzAbCdE/UfshgCjW.XNgjsnU7", "S-#-#/#.#"),
             ("é\u{1b}[1", "é?[#"),
         ] {
             assert_eq!(without_numbers(path), plain);

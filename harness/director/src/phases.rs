@@ -202,3 +202,21 @@ impl Phases {
         limit.into_iter().chain(start).chain(end).min()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_fault_ends_early_only_after_an_election_and_then_a_write() {
+        let mut phases = Phases::new(&crate::tests::settings());
+        phases.ask(FaultTime { id: 7, at: 0, lasts: 1000 });
+        phases.installed(100, 7);
+        for (moment, at, end) in
+            [(Moment::Write, 200, 1100), (Moment::Elected, 300, 1100), (Moment::Write, 500, 600)]
+        {
+            phases.reacted(moment, at);
+            assert_eq!(phases.ends[&7], end);
+        }
+    }
+}

@@ -26,7 +26,7 @@ impl Workload for Writes {
     }
 }
 
-fn settings() -> DirectorSettings {
+pub(super) fn settings() -> DirectorSettings {
     DirectorSettings {
         clients: 2,
         rate: Some(100.0),

@@ -83,6 +83,9 @@ pub struct Cause {
     pub faults: u64,
     /// The crash point of the last strike before the violation.
     pub point: Option<String>,
+    /// The points of all strikes before it, the likeliest culprit first.
+    #[serde(skip)]
+    pub suspects: Vec<String>,
     pub workloads: BTreeSet<String>,
     pub count: u64,
     /// From the start of the hunt to the first finding of the group, in true seconds.
@@ -164,20 +167,28 @@ impl Violated<'_> {
         let Verdict::Violated(found) = &check.verdict else { return None };
         let first_exit = self.record.unexpected_exits.first().filter(|_| exit.is_some());
         let until = first_exit.map(|exit| exit.at).or(judge::first_violation(std::slice::from_ref(check)));
-        let strikes: Vec<&StrikeRecord> = self
+        let mut strikes: Vec<&StrikeRecord> = self
             .record
             .strikes
             .iter()
             .filter(|strike| until.is_none_or(|until| strike.at <= until))
             .collect();
-        let is_victim = |strike: &&&StrikeRecord| {
-            first_exit.is_none_or(|exit| strike.nodes.iter().any(|node| node.to_string() == exit.node))
-        };
-        let last = strikes.iter().rfind(is_victim).or(strikes.last());
+        let unready = self.record.unformed.as_ref().and_then(|unformed| Some(unformed.node?.to_string()));
+        let victim = first_exit.map(|exit| exit.node.clone()).or(unready);
+        // The likeliest culprit comes first: the last strike of the node that failed.
+        strikes.reverse();
+        strikes.sort_by_key(|strike| {
+            victim.as_ref().is_some_and(|victim| strike.nodes.iter().all(|node| node.to_string() != *victim))
+        });
+        let last = strikes.first();
+        let among =
+            if strikes.len() > 1 { format!(" (one of {} strikes)", strikes.len()) } else { String::new() };
         let mut events = self.events(until.unwrap_or(u64::MAX));
         let faults = (events.len() + strikes.len()) as u64;
         events.extend(
-            last.map(|strike| (event_named(fault_of(strike.how)).to_owned(), self.of_strike(strike))),
+            last.map(|strike| {
+                (event_named(fault_of(strike.how)).to_owned(), self.of_strike(strike) + &among)
+            }),
         );
         events.extend(self.subject.varied_in(&self.plan.suite).map(|set| (set.clone(), format!("`{set}`"))));
         let events: BTreeMap<String, String> = events.into_iter().collect();
@@ -194,6 +205,7 @@ impl Violated<'_> {
             events,
             faults,
             point: last.map(|strike| strike.point.clone()),
+            suspects: strikes.iter().map(|strike| strike.point.clone()).collect(),
             workloads: [workload_of(&self.plan.suite, self.subject)].into(),
             count: 1,
             first_after_seconds: after_seconds,

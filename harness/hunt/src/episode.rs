@@ -88,8 +88,12 @@ fn draft(subject: &Subject, (seed, stream): (u64, u64), guide: &Guide) -> Option
             .or_else(|| draft.of_storms(storms::in_turn(seed)))?,
     };
     draft.add_upgrades(&mut plan.steps);
-    let is_first_start = guide.trap.as_ref().is_some_and(|trap| trap.stage == Stage::FirstStart);
-    plan.repeat = if is_first_start { 1 } else { TURNS };
+    plan.repeat = match guide.trap.as_ref().map(|trap| trap.stage) {
+        None => TURNS,
+        Some(Stage::FirstStart) => 1,
+        // A strike cuts a snapshot or a recovery short, so each needs one of its own.
+        Some(_) => 3 * TURNS,
+    };
     plan.within_ns = Some(draft.beats(3.0));
     plan.ends_early = draft.beat_ns >= SLOW_BEAT_NS && draft.random.random();
     Some(Suite { faults: Some(plan), ..draft.suite })

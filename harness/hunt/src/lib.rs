@@ -12,6 +12,8 @@ pub mod failover;
 pub mod finding;
 pub mod found;
 mod groups;
+#[cfg(test)]
+mod keep_going_tests;
 pub mod lab;
 mod load;
 pub mod memory;

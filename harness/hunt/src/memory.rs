@@ -4,7 +4,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use checker::params::Param;
 use records::plan::Plan;
 use records::{FaultEvent, FaultLine, RunRecord, Stage};
 use serde::{Deserialize, Serialize};
@@ -76,11 +75,10 @@ impl Memory {
                 let way = way(strike.stage, strike.how.word(), strike.side.word(), is_together);
                 *memory.point(&strike.point).struck.entry(way).or_default() += 1;
             }
-            let had_strikes_left =
-                settings.0.get("strikes") != Some(&Param::Count(record.strikes.len() as u64));
+            // A strike on the way may have kept the nodes from the other points.
             let stage = nemesis::settings::text(settings, "during").unwrap_or_default();
             for point in nemesis::settings::words(settings, "point").unwrap_or_default() {
-                if had_strikes_left && record.strikes.iter().all(|strike| strike.point != point) {
+                if record.strikes.is_empty() {
                     memory.point(point).missed.insert(stage.to_owned(), 1);
                 }
             }

@@ -239,7 +239,7 @@ impl Searching<'_> {
         }
     }
 
-    /// The next episode with its seed, and its file if it has one. Kept suites come first, and then up to every second is a follow-up.
+    /// The next episode with its seed, and its file if it has one. Kept suites come first.
     fn next_episode(&self) -> Result<(Episode, u64, Option<String>), Failure> {
         let Search { subject, kept, seed, part: (part, parts), .. } = *self.search;
         let mut state = self.state();
@@ -258,7 +258,9 @@ impl Searching<'_> {
                 Some(file.clone()),
             ));
         }
-        if let Some(suite) = number.is_multiple_of(2).then(|| state.next_follow_up()).flatten()
+        // New bugs matter most at first, and their causes at the end.
+        let every = if self.search.start.elapsed() < self.search.limit / 2 { 3 } else { 2 };
+        if let Some(suite) = number.is_multiple_of(every).then(|| state.next_follow_up()).flatten()
             && let Ok(episode) = Episode::of(&at_usable_speed(suite), subject)
         {
             return Ok((episode, own_seed, None));

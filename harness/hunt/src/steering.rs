@@ -62,11 +62,15 @@ pub(super) fn simpler(suite: &Suite, cause: &Cause, subject: &Subject) -> Vec<Su
     };
     let events: Vec<&str> = cause.events.keys().map(String::as_str).collect();
     let mut suites = Vec::new();
-    if let Some(point) = &cause.point {
-        let narrowed = at_one_point(suite, point);
-        suites.extend([retain(&narrowed, is_trap), narrowed]);
-    } else if !events.is_empty() {
-        suites.push(with(&|_| false));
+    match &cause.suspects[..] {
+        [] => suites.extend((!events.is_empty()).then(|| with(&|_| false))),
+        [_] => suites
+            .extend([retain(&at_points(suite, &cause.suspects), is_trap), at_points(suite, &cause.suspects)]),
+        // The culprit is most often the last strike. Otherwise it is in one of the halves.
+        many => {
+            let (late, early) = many.split_at(many.len() / 2);
+            suites.extend([&many[..1], late, early].map(|points| at_points(suite, points)));
+        }
     }
     if events.len() > 1 {
         suites.extend(events.iter().map(|only| with(&|event| event == *only)));
@@ -102,14 +106,16 @@ fn retain(suite: &Suite, keeps: impl Fn(&FaultUse) -> bool) -> Suite {
     suite
 }
 
-fn at_one_point(suite: &Suite, point: &str) -> Suite {
+fn at_points(suite: &Suite, points: &[String]) -> Suite {
     let mut suite = suite.clone();
     for step in suite.faults.iter_mut().flat_map(|plan| &mut plan.steps) {
         if let FaultStep::Fault(used) = step
             && is_trap(used)
         {
-            used.settings.0.insert("point".to_owned(), Param::List(vec![Param::Text(point.to_owned())]));
-            used.settings.0.insert("strikes".to_owned(), Param::Count(1));
+            used.settings
+                .0
+                .insert("point".to_owned(), Param::List(points.iter().cloned().map(Param::Text).collect()));
+            used.settings.0.insert("strikes".to_owned(), Param::Count(points.len() as u64));
         }
     }
     suite

@@ -65,9 +65,10 @@ storm:
 
 # What goes on while a trap waits for crash points.
 stirring:
-  - "wait: write; wait: 1..2T"
+  - "wait: write; wait: 0.5..1T"
   - "wait: leader; $isolate; wait: healed; wait: 0.5T"
-  - "wait: write; take-snapshot: { target: all }; wait: 0.5..1T"
+  - "wait: write; take-snapshot: { target: all }; wait: 0.3..0.6T"
+  - "wait: write; take-snapshot: { target: all }; wait: 0.3..0.6T; take-snapshot: { target: all }; wait: 0.3..0.6T"
   - "wait: ack; $isolate; wait: 0.5..1T; take-snapshot: { target: others }; wait: healed; wait: 0.5T"
 operating: ["wait: write; $action; wait: 0.3..1T"]
 restart: ["wait: <write|leader>; kill: { target: actor, limit: none, for: <0.01|0.5..2>T }; wait: restart; wait: 0.5..1T"]

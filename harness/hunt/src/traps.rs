@@ -12,17 +12,17 @@ use super::coverage::sum;
 use super::memory::{self, Memory, PointMemory};
 
 /// The strikes of one episode. A start of the cluster costs more than a strike.
-const STRIKES: usize = 8;
+const STRIKES: usize = 16;
 /// A trap waits for more points than it strikes, because not every episode comes to each.
-const POINTS: usize = 24;
+const POINTS: usize = 40;
 /// It waits for no point that is worth so much less than the best one. Frequent points would use up the strikes.
 const WORTH_SHARE_MIN: f64 = 0.3;
 
 /// A blow, its side, whether all nodes get it at once, and how likely it is to come first. Ordinary events do.
 const WAYS: [(Blow, Side, bool, f64); 10] = [
-    (Blow::Kill, Side::Before, false, 4.0),
+    (Blow::Kill, Side::Before, false, 3.0),
     (Blow::Kill, Side::After, true, 3.0),
-    (Blow::Kill, Side::Before, true, 1.5),
+    (Blow::Kill, Side::Before, true, 3.0),
     (Blow::Kill, Side::After, false, 0.5),
     (Blow::PowerFailure, Side::After, true, 1.5),
     (Blow::PowerFailure, Side::Before, true, 1.0),
@@ -70,14 +70,20 @@ impl Traps<'_> {
             let way = memory::way(stage, blow.word(), side.word(), is_together);
             let in_stage =
                 self.all.known_points().filter(|(_, point)| point.passes.contains_key(stage.word()));
-            let mut points: Vec<_> =
-                in_stage.map(|(name, point)| (self.worth(name, point, stage, &way), name)).collect();
+            let mut points: Vec<_> = in_stage
+                .map(|(name, point)| {
+                    (
+                        self.worth(name, point, stage, &way) * if is_halfway(name, side) { 2.5 } else { 1.0 },
+                        name,
+                    )
+                })
+                .collect();
             points.shuffle(random);
             points.sort_by(|one, other| other.0.total_cmp(&one.0));
             let best = points.first().map_or(0.0, |(worth, _)| *worth);
             points.retain(|(worth, _)| *worth >= best * WORTH_SHARE_MIN && is_allowed(blow));
             points.truncate(POINTS);
-            let worth = weight * points.iter().take(STRIKES).map(|(worth, _)| worth).sum::<f64>();
+            let worth = weight * best * (points.len().min(STRIKES) as f64).sqrt();
             let points = points.into_iter().map(|(_, name)| name.clone()).collect();
             choices.push((worth * worth, TrapChoice { stage, blow, side, is_together, points }));
         }
@@ -90,9 +96,16 @@ impl Traps<'_> {
         let struck = sum(in_stage.map(|(_, count)| count));
         let missed = point.missed.get(stage.word()).map_or(0, |missed| missed / struck.saturating_add(2));
         let is_new_here = self.own.points.get(name).is_none_or(|point| point.struck.is_empty());
+        let passes = |stage: Stage| point.passes.get(stage.word()).copied().unwrap_or(0);
         let factors = [
             (is_new_here, 2.0),
             (struck == 0, 2.0),
+            // A node came to it in this stage by chance.
+            (
+                passes(stage) < 2
+                    || (stage == Stage::Recovery && passes(stage).saturating_mul(10) < passes(Stage::Run)),
+                0.1,
+            ),
             (self.avoided.contains(name), 0.02),
             (
                 name.bytes().fold(0_u64, |hash, byte| hash.wrapping_mul(31).wrapping_add(byte.into()))
@@ -103,6 +116,16 @@ impl Traps<'_> {
         ];
         let factor: f64 = factors.iter().filter(|(applies, _)| *applies).map(|(_, factor)| factor).product();
         factor * fading(point.struck.get(way).copied().unwrap_or(0)) * fading(missed)
+    }
+}
+
+/// Whether a file is empty here, or one step of replacing it is done. Few stores expect that at their start.
+fn is_halfway(point: &str, side: Side) -> bool {
+    match side {
+        Side::Before => point.ends_with(" following create") || point.ends_with(" following truncate"),
+        Side::After => {
+            ["create ", "truncate ", "rename "].iter().any(|operation| point.starts_with(operation))
+        }
     }
 }
 

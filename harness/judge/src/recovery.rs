@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use checker::history::{Recording, visible};
 use checker::verdict::{Coverage, Evidence, Verdict};
 use records::plan::Plan;
-use records::{EndRecord, Nanos, Outage, OutageEnd, Phase, StrikeRecord, is_between_final_reads};
+use records::{EndRecord, Nanos, Outage, OutageEnd, Phase, StrikeRecord, Unformed, is_between_final_reads};
 use stores::system::NodeId;
 use suite::{SCRIPTED, Suite};
 
@@ -42,7 +42,7 @@ pub(super) fn always(suite: &Suite, recorded: &RecordedRun) -> Vec<Check> {
         };
         checks.push(check(RECOVERS, verdict));
     }
-    if let Some(why) = &record.unformed {
+    if let Some(Unformed { why, .. }) = &record.unformed {
         let why = visible(&why[..why.floor_char_boundary(ANSWER_LENGTH_MAX)]);
         let summary = format!("the cluster never came up after a strike in its first start: {why}");
         checks.push(check(RECOVERS, violated(summary, record.strikes.iter().map(of_strike).collect())));

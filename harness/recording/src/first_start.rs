@@ -9,7 +9,7 @@ use cluster::control::{ClusterControl, ProcessState};
 use nemesis::claims::FaultId;
 use nemesis::snapshot::{ClusterSnapshot, NodeSnapshot};
 use records::plan::Plan;
-use records::{ExitRecord, RunRecord};
+use records::{ExitRecord, RunRecord, Unformed};
 
 use super::clock::RunClock;
 use super::error::Result;
@@ -64,8 +64,11 @@ pub(super) fn record_of(error: &StartError, cluster: &Cluster, clock: RunClock) 
             Some(RunRecord { unexpected_exits: vec![exit], ..record })
         }
         StartError::Silent(node, waited, _) => {
-            let why = format!("{node} did not say within {} s that it is ready", waited.as_secs());
-            Some(RunRecord { unformed: Some(why), ..record })
+            let why = format!(
+                "{node} did not say that it is ready within {} s of the last strike",
+                waited.as_secs()
+            );
+            Some(RunRecord { unformed: Some(Unformed { node: Some(*node), why }), ..record })
         }
         // A request of `prepare` that was cut off may not be one that can be repeated.
         StartError::Unprepared(_) | StartError::Prepare(..) | StartError::Spawn(..) => None,

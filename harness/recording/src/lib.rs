@@ -50,7 +50,7 @@ use nix::sys::time::TimeValLike;
 use recorder::HistoryFile;
 use records::plan::{Packets, Plan, StartCopy};
 use records::rundir::RunDir;
-use records::{EndRecord, Lack, Phase, RunEvent, RunRecord};
+use records::{EndRecord, Lack, Phase, RunEvent, RunRecord, Unformed};
 use script::model::Script;
 use scripted::ScriptRunner;
 use stores::system::NodeId;
@@ -152,8 +152,8 @@ async fn run(args: &Args, outside: u32) -> Result {
     let is_cold = result == Ok(RunEnd::NeverWarm);
     if is_cold && !record.strikes.is_empty() {
         let error = timeline.warm_up_errors().most_frequent().unwrap_or("no answer");
-        (record.end, record.unformed) =
-            (EndRecord::Complete, Some(format!("most calls ended with: {error}")));
+        record.unformed = Some(Unformed { node: None, why: format!("most calls ended with: {error}") });
+        record.end = EndRecord::Complete;
     }
     let mut written = dir.write_record(&record);
     // The nodes must still run for this.
@@ -187,7 +187,11 @@ async fn start(
     limit: Duration,
     clock: RunClock,
 ) -> Result<Option<RunRecord>> {
-    let limit = limit + Duration::from_nanos(plan.first_start_delay_ns());
+    // A node may be restarted before the cluster is up, and each of its lines must get the right life.
+    let facts = cluster.system().facts();
+    for (node, _) in cluster.members() {
+        facts.role_of(*node).iter().for_each(|role| cluster.follow_logs(*node, &role.logs.files));
+    }
     let files = match &plan.copy {
         Some(StartCopy::Use(folder)) => Some(folder.as_path()),
         _ => None,

@@ -90,9 +90,16 @@ pub struct RunRecord {
     pub points: Vec<PointRecord>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub strikes: Vec<StrikeRecord>,
-    /// How it showed that the cluster never came up, after a strike in its first start.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub unformed: Option<String>,
+    pub unformed: Option<Unformed>,
+}
+
+/// A cluster that never came up, after a strike in its first start.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Unformed {
+    /// The first node that was not ready, if there was one.
+    pub node: Option<NodeId>,
+    pub why: String,
 }
 
 /// How often the nodes came to a crash point in one stage.

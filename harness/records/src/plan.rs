@@ -179,7 +179,7 @@ impl Plan {
         self.faults.iter().filter(|fault| nemesis::faults::strikes_first_start(&fault.kind, &fault.params))
     }
 
-    /// The time that those faults may add to the start.
+    /// The time that those faults may add to the warm-up.
     pub fn first_start_delay_ns(&self) -> u64 {
         const RESTART_NS: u64 = 2_000_000_000;
         let delay = |fault: &Planned| {

@@ -1,0 +1,166 @@
+//! Tests of groups, memory and steering, without processes.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use rand::SeedableRng;
+use records::Stage;
+use suite::FaultStep;
+
+use super::accepted::covers;
+use super::cause::{Cause, Weight};
+use super::episode::{self, Guide};
+use super::finding::Finding;
+use super::memory::{Memory, PointMemory};
+use super::subject::Subject;
+use super::traps::Traps;
+use super::{groups, steering};
+
+fn finding(symptom: &str, events: &[&str], workload: &str) -> Finding {
+    let is_telling = symptom != "wrong-value";
+    let mut cause = Cause {
+        id: String::new(),
+        weight: if is_telling { Weight::NodeDown } else { Weight::WrongAnswer },
+        symptom: symptom.to_owned(),
+        is_telling,
+        events: events.iter().map(|event| ((*event).to_owned(), String::new())).collect(),
+        needs: events.iter().map(|event| (*event).to_owned()).collect(),
+        faults: events.len() as u64,
+        point: None,
+        suspects: Vec::new(),
+        workloads: [workload.to_owned()].into(),
+        count: 1,
+        first_after_seconds: 1.0,
+    };
+    cause.name();
+    let finding =
+        serde_json::json!({ "violated": [], "seed": 1, "after_seconds": 1.0, "directory": "", "suite": "" });
+    Finding { cause: Some(cause), ..serde_json::from_value(finding).unwrap() }
+}
+
+fn counts(groups: &[Finding]) -> Vec<String> {
+    groups
+        .iter()
+        .filter_map(|group| group.cause.as_ref())
+        .map(|cause| format!("{} {}", cause.count, cause.id))
+        .collect()
+}
+
+#[test]
+fn findings_are_grouped_by_last_words_or_by_the_events_that_they_share() {
+    let groups = groups::of(vec![
+        finding("panic: index #", &["kill", "clock"], "set"),
+        finding("wrong-value", &["network", "clock"], "set"),
+        finding("wrong-value", &["power-failure", "pause"], "set"),
+        finding("wrong-value", &["network", "pause"], "set"),
+        finding("wrong-value", &["power-failure"], "set"),
+        finding("wrong-value", &["kill"], "cas"),
+        finding("wrong-value", &[], "cas"),
+        finding("panic: index #", &["network"], "cas"),
+    ]);
+    let expected =
+        ["2 wrong-value+no-fault", "2 wrong-value+power-failure", "2 wrong-value+network", "2 panic-index"];
+    assert_eq!(counts(&groups), expected);
+    assert_eq!(counts(&groups::of(groups)), expected);
+}
+
+#[test]
+fn an_accepted_id_covers_no_finding_that_does_without_its_events() {
+    assert!(covers("wrong-value+kill", "wrong-value+clock+kill") && covers("panic-index", "panic-index"));
+    for id in ["wrong-value+network", "wrong-value+no-fault", "recovers+kill"] {
+        assert!(!covers("wrong-value+kill", id) && !covers("wrong-value", id), "{id}");
+    }
+}
+
+#[test]
+fn a_frequent_finding_is_avoided_most_of_the_time_and_a_rare_one_seldom() {
+    let findings = vec![finding("wrong-value", &["power-failure"], "set"); 5];
+    let (groups, random) = (groups::of(findings.clone()), &mut SeedableRng::seed_from_u64(1));
+    let mut avoided = |episodes| {
+        (0..100)
+            .filter(|_| steering::avoid(&groups, &findings, episodes, random).faults == ["power-failure"])
+            .count()
+    };
+    assert!((80..100).contains(&avoided(10)) && avoided(1000) < 15);
+}
+
+fn subject() -> Subject {
+    Subject {
+        beat_ns: 1_000_000_000,
+        ..Subject::of_store("etcd-gateway", &[], &suite::vocabulary()).unwrap()
+    }
+}
+
+fn steps(subject: &Subject, seed: u64, guide: &Guide) -> Vec<String> {
+    let suite = episode::draw(subject, seed, guide).unwrap().unwrap().suite;
+    suite.faults.unwrap().steps.iter().filter_map(FaultStep::fault).map(suite::write::fault).collect()
+}
+
+#[test]
+fn points_that_were_not_struck_come_first_and_parts_share_them_out() {
+    let mut memory = Memory::default();
+    for number in 0..20 {
+        let passes = [("run".to_owned(), 5)].into();
+        let struck = (number < 10).then(|| ("run kill before".to_owned(), 1)).into_iter().collect();
+        memory.points.insert(
+            format!("sync {}", char::from(b'g' + number)),
+            PointMemory { passes, struck, ..PointMemory::default() },
+        );
+    }
+    let armed = |part| {
+        let (stages, avoided) = (&[Stage::Run], &BTreeSet::new());
+        let traps = Traps {
+            all: &memory,
+            own: &memory,
+            stages,
+            banned: &["power-failure".to_owned()],
+            avoided,
+            part,
+        };
+        let guide = Guide { trap: traps.choose(&mut SeedableRng::seed_from_u64(1)), ..Guide::default() };
+        let trap = steps(&subject(), 1, &guide).swap_remove(0);
+        assert!(!trap.contains("power-failure"), "{trap}");
+        memory
+            .points
+            .keys()
+            .filter(|point| trap.contains(&format!("\"{point}\"")))
+            .cloned()
+            .collect::<BTreeSet<_>>()
+    };
+    let unstruck = BTreeSet::from_iter(memory.unstruck_points());
+    assert_eq!(
+        (armed((1, 1)), memory.line().unwrap().as_str()),
+        (unstruck.clone(), "10 of 20 crash points struck")
+    );
+    assert!(armed((1, 2)).is_disjoint(&armed((2, 2))));
+    assert_eq!(&armed((1, 2)) | &armed((2, 2)), unstruck);
+}
+
+#[test]
+fn episodes_vary_the_named_settings_upgrade_every_node_and_leave_out_actions() {
+    let mut subject = subject();
+    subject.vary(&["pre-vote".to_owned()]).unwrap();
+    subject.upgrade_from(Path::new("etcd")).unwrap();
+    assert!(
+        subject.vary(&["program".to_owned()]).is_err() && subject.leave_out(&["compcat".to_owned()]).is_err()
+    );
+    let guide = Guide { banned: vec!["compact".to_owned()], ..Guide::default() };
+    let mut drawn = BTreeSet::new();
+    for seed in 0..20 {
+        let suite = episode::draw(&subject, seed, &guide).unwrap().unwrap().suite;
+        drawn.insert(subject.varied_in(&suite).collect::<String>());
+        let steps = steps(&subject, seed, &guide);
+        assert_eq!(
+            steps.iter().filter(|step| step.starts_with("upgrade")).count(),
+            suite.system.program.len()
+        );
+        assert!(suite.system.program.len() == 3 && !steps.concat().contains("compact"), "{steps:?}");
+    }
+    assert_eq!(drawn, [String::new(), "pre-vote=false".to_owned()].into());
+}
+
+#[test]
+fn a_store_whose_beat_is_longer_than_its_recovery_can_be_hunted() {
+    let subject = Subject { beat_ns: 60_000_000_000, ..subject() };
+    assert!((0..10).all(|seed| !steps(&subject, seed, &Guide::default()).is_empty()));
+}

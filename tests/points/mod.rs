@@ -1,0 +1,187 @@
+//! Crash points in a program that knows nothing of them, and hunts that go on after a finding.
+//!
+//! The node says in its log what it has felt (`keeper.py`), so the strikes are not taken on trust.
+
+use std::collections::BTreeSet;
+use std::fs;
+
+use serde_json::Value;
+
+use crate::support::{self, Done, Place, finish, lacks_fuse, raftcheck, slot};
+
+const STORE: &str = "name: keeper
+user: ordinary
+settings: { bug: [none, in-place, slow-start] }
+start: python3 keeper.py {address} {data} ../../../registers {bug}
+startup: 60s
+client:
+  port: 8000
+  read: { get: \"/{key}\", missing: 404 }
+  write: { put: \"/{key}\", body: \"{value}\" }
+";
+
+fn place() -> Place {
+    let place = Place::new();
+    place.write("keeper.py", include_str!("keeper.py"));
+    place.write("keeper.yaml", STORE);
+    place
+}
+
+fn run(place: &Place, steps: &str, arguments: &[&str]) -> Done {
+    let suite = format!(
+        "version: 1
+name: points
+system: {{ use: {}/keeper.yaml, nodes: 3 }}
+workload: {{ kind: register, clients: 3, rate: 40/s, mix: {{ read: 1, write: 1 }} }}
+duration: 20s
+faults: {{ within: 10s, steps: [{steps}] }}
+quiesce: 30s
+",
+        place.path().display()
+    );
+    place.run(&suite, arguments)
+}
+
+fn log(place: &Place, node: u8) -> Vec<String> {
+    let log = fs::read_to_string(place.only_run().join(format!("nodes/n{node}/stdout.log"))).unwrap();
+    log.lines().map(str::to_owned).collect()
+}
+
+/// The number that a node was about to rename when it was killed, and what it found at its second start.
+fn around_the_kill(place: &Place, node: u8) -> (u64, String) {
+    let log = log(place, node);
+    let second = log.iter().rposition(|line| line.starts_with("found")).filter(|at| *at > 0);
+    let second = second.unwrap_or_else(|| panic!("n{node} was not restarted: {log:?}"));
+    let number = log[second - 1].strip_prefix("renaming ").unwrap_or_else(|| panic!("{log:?}"));
+    (number.parse().unwrap(), log[second].clone())
+}
+
+#[test]
+fn each_blow_strikes_exactly_at_its_point() {
+    let place = place();
+    let at = |more| format!("crash-at: {{ point: rename snap.tmp, skip: 2, {more} }}");
+    let steps = ["target: n1", "target: n2, side: after", "target: n3, how: error"].map(at).join(", ");
+    run(&place, &format!("{steps}, wait: 3s"), &[]).exits(0);
+    let (number, found) = around_the_kill(&place, 1);
+    assert_eq!(found, format!("found tmp='{number}' snap='{}'", number - 1));
+    let (number, found) = around_the_kill(&place, 2);
+    assert_eq!(found, format!("found tmp=None snap='{number}'"));
+    assert_eq!(log(&place, 3).iter().filter(|line| *line == "errno 5").count(), 1);
+}
+
+#[test]
+fn all_nodes_are_struck_at_one_point_and_a_call_can_be_held() {
+    let place = place();
+    let all = "crash-at: { target: all, point: rename snap.tmp, side: after, together: 10s, for: 3s }";
+    let hold = "crash-at: { target: n2, point: sync, how: hold, down: 600ms }";
+    run(&place, &format!("{all}, wait: healed, {hold}, wait: 3s"), &[]).exits(0);
+    for node in 1..=3 {
+        let (number, found) = around_the_kill(&place, node);
+        assert_eq!(found, format!("found tmp=None snap='{number}'"));
+    }
+    let strikes = support::json(&place.only_run().join("run.json"))["strikes"].take();
+    assert_eq!(strikes[0]["nodes"].as_array().map(Vec::len), Some(3), "{strikes}");
+    assert!(log(&place, 2).contains(&"slow".to_owned()));
+}
+
+#[test]
+fn a_power_failure_at_a_point_loses_the_write_before_it() {
+    if lacks_fuse("a power failure at a crash point") {
+        return;
+    }
+    let place = place();
+    let at = |more| format!("crash-at: {{ point: sync snap.tmp, {more} }}");
+    run(&place, &format!("{}, {}, wait: 3s", at("target: n1, how: power-failure"), at("target: n2")), &[])
+        .exits(0);
+    let has_draft = |node| {
+        let log = log(&place, node);
+        let mut lives = log.split(|line| line.starts_with("found")).skip(1);
+        let renamed = lives.next().unwrap().iter().filter(|line| line.starts_with("renaming")).count();
+        assert!(lives.next().is_some(), "n{node} was not restarted");
+        log.iter().any(|line| line.starts_with(&format!("found tmp='{}'", renamed + 1)))
+    };
+    assert_eq!((has_draft(1), has_draft(2)), (false, true));
+}
+
+#[test]
+fn a_node_that_cannot_start_after_a_strike_in_its_first_start_is_a_violation() {
+    let every_point = "crash-at: { target: all, point: any, strikes: 5, during: first-start }, wait: write";
+    let sound = place();
+    run(&sound, every_point, &[]).exits(0);
+    assert!(
+        (1..=3).any(|node| log(&sound, node).iter().filter(|line| line.starts_with("found")).count() > 1)
+    );
+    let window = "crash-at: { target: n2, point: write identity, during: first-start }";
+    run(&place(), window, &["--set", "bug=in-place"])
+        .exits(1)
+        .prints("nodes-stay-up")
+        .prints("identity is empty");
+}
+
+#[test]
+fn mistakes_in_a_point_are_told_with_their_place() {
+    for (settings, words) in [
+        ("point: renmae snap.tmp", "such as `rename snap.tmp`"),
+        ("point: sync, how: error, side: after", "a call that fails is not carried out"),
+        ("point: sync, during: first-start, for: 1s", "begins before the nodes do"),
+    ] {
+        run(&place(), &format!("crash-at: {{ {settings} }}"), &[])
+            .exits(64)
+            .complains(words)
+            .complains(":6:");
+    }
+}
+
+fn command(place: &Place, line: &str) -> Done {
+    let _slot = slot();
+    finish(raftcheck(&line.split(' ').collect::<Vec<_>>()).current_dir(place.path()))
+}
+
+fn ids(groups: &Value) -> BTreeSet<String> {
+    groups.as_array().unwrap().iter().map(|group| group["cause"]["id"].as_str().unwrap().to_owned()).collect()
+}
+
+#[test]
+fn a_hunt_that_keeps_going_lists_each_bug_once_and_passes_with_accepted_ones() {
+    let place = place();
+    let hunt = "hunt keeper.yaml --set bug=in-place --keep-going --jobs 3 --without power-failure,disk-error,disk-full,clock";
+    let both = ["fatal-epoch-is-empty-in-process", "fatal-identity-is-empty-in-process"].map(str::to_owned);
+    // Each hunt goes on where the last one has stopped, so a busy host only needs more of them.
+    let found =
+        (0..8).map(|_| command(&place, &format!("{hunt} --for 15s --format json"))).find_map(|done| {
+            let result: Value = serde_json::from_str(&done.stdout).unwrap_or_else(|_| panic!("{done}"));
+            (result["findings"].as_array()?.len() >= 2).then_some(result)
+        });
+    let found = found.expect("both bugs are found");
+    assert_eq!(ids(&found["findings"]), both.clone().into(), "{found:#}");
+    let merged = command(&place, "hunt --merge raftcheck-runs")
+        .exits(1)
+        .prints("found 2 groups")
+        .prints("crash points struck");
+    merged.prints("in the first start").prints("during a recovery");
+
+    let folder = "raftcheck-found/keeper+bug=in-place";
+    place.write(&format!("{folder}/accepted.txt"), &both[0]);
+    command(&place, hunt).exits(64).complains("accepted.txt:1");
+    let accepted =
+        format!("# Known.\r\n{}: soon\r\n{}: later\r\nwrong-value+kill: mended\r\n", both[0], both[1]);
+    place.write(&format!("{folder}/accepted.txt"), accepted);
+    let again = command(&place, &format!("{hunt} --for 15s")).prints(&format!("x {}: soon", both[0]));
+    assert!(matches!(again.code(), 0 | 4), "{again}");
+    again.prints("not found this time:\n  wrong-value+kill");
+    let gate = command(&place, "run partition --store keeper.yaml --set bug=in-place --dry-run").exits(0);
+    assert!(!gate.stderr.contains("has failed in a hunt"), "{gate}");
+}
+
+#[test]
+fn episodes_of_a_store_that_starts_slowly_begin_with_a_copy_of_its_files() {
+    let place = place();
+    let hunt = "hunt keeper.yaml --set bug=slow-start --speed 1x --jobs 1 --without crash-at,power-failure --for 1ms";
+    command(&place, hunt).exits(4);
+    let pace = support::json(&place.path().join("raftcheck-runs/hunt-1-of-1.json"))["memory"]["pace"].take();
+    assert!(pace["start_ns"].as_u64() > Some(10_000_000_000), "the copy has not helped: {pace}");
+    let left = fs::read_dir(place.path().join("raftcheck-runs")).unwrap().flatten();
+    assert!(
+        left.map(|entry| entry.file_name()).all(|name| !name.to_string_lossy().starts_with("start-copy"))
+    );
+}
