@@ -32,7 +32,7 @@ class Group:
             symptom=cause["symptom"],
             needs=tuple(cause["needs"]),
             point=cause.get("point") or "",
-            workload=cause.get("workload") or "",
+            workload="; ".join(cause["workloads"]),
             seconds=float(cause["first_after_seconds"]),
             directory=finding["directory"],
         )

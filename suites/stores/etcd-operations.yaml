@@ -1,5 +1,5 @@
 # etcd while an operator works on it: its members and leaders change, and it is compacted and defragmented.
-# A watch of etcd 3.4.23 skips the event of a key that was erased at the revision of a compaction (github.com/etcd-io/etcd/issues/19179).
+# A watch of etcd 3.4.23 skips the event of a key that was erased at the revision of a compaction (github.com/etcd-io/etcd/issues/18089).
 version: 1
 name: etcd-operations
 system: { use: etcd-gateway, nodes: 3 }

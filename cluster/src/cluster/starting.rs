@@ -197,8 +197,10 @@ async fn report_exit(
 }
 
 pub(super) async fn first_answer(system: Arc<dyn System>, spec: NodeSpec) -> NodeId {
+    let begun = Instant::now();
     while system.observe(&spec, READY_ANSWER_LIMIT).await.is_none() {
-        tokio::time::sleep(READY_INTERVAL).await;
+        // Questions cost a slow node the time that it needs to start.
+        tokio::time::sleep((begun.elapsed() / 20).clamp(READY_INTERVAL, 10 * READY_INTERVAL)).await;
     }
     spec.id
 }

@@ -394,7 +394,7 @@ impl Searching<'_> {
 
 /// Whether the run had an outage that waiting did not end. A busy host does not explain that.
 fn is_lasting(record: &RunRecord) -> bool {
-    record.outage.is_some_and(|outage| outage.end != OutageEnd::Waiting)
+    record.unformed.is_some() || record.outage.is_some_and(|outage| outage.end != OutageEnd::Waiting)
 }
 
 fn sentence(check: &Check) -> Option<(String, String)> {

@@ -187,6 +187,8 @@ async fn start(
     limit: Duration,
     clock: RunClock,
 ) -> Result<Option<RunRecord>> {
+    // A cluster that is struck gets its time for recovery too, so a busy host does not explain its silence.
+    let limit = limit + plan.first_start_faults().next().map_or(Duration::ZERO, |_| plan.suite.quiesce());
     // A node may be restarted before the cluster is up, and each of its lines must get the right life.
     let facts = cluster.system().facts();
     for (node, _) in cluster.members() {

@@ -22,6 +22,7 @@ use super::report::{say, took};
 use super::store::{ANSWER_LIMIT, ELECTION_LIMIT, Trial};
 
 const RETRY_AFTER: Duration = Duration::from_millis(500);
+const ELECTION_TRIES: u64 = 3;
 
 impl Trial {
     /// The faults that the actions make possible, each with its name for the user.
@@ -93,6 +94,7 @@ impl Trial {
         let (mut aimer, mut random) = (Aimer::new(self.facts.clone(), 0), ChaCha12Rng::seed_from_u64(1));
         let shot = Shot { kind, settings, hosts: control.nodes().len(), shard: &|node| control.shard(node) };
         let deadline = Instant::now() + self.facts.recovery.unwrap_or_default().max(ELECTION_LIMIT);
+        let is_election = matches!(kind.name, "transfer-leader" | "campaign");
         for id in (1..).map(FaultId) {
             let begun = Instant::now();
             let why = match aimer.aim(&shot, &self.snapshot().await, &mut random) {
@@ -101,6 +103,11 @@ impl Trial {
                     nemesis.begin(id, kind.name, target.clone()).map_err(|error| error.to_string())?;
                     match nemesis.inject(id, fault.as_ref()).await.map_err(|error| error.to_string())? {
                         Injection::Skipped(why) => why,
+                        // A successor that has just restarted may lose its election.
+                        Injection::Indeterminate(why) if is_election && id.0 < ELECTION_TRIES => {
+                            nemesis.undo(id).await.map_err(|error| error.to_string())?;
+                            why
+                        }
                         Injection::Indeterminate(why) => return Err(why),
                         Injection::Installed(installed) => {
                             let what = if kind.name == "action" {
