@@ -77,8 +77,13 @@ class Score:
         # A hunt that misses the bug where it is says nothing about the mended version.
         return f"{bug.mended}: {'gone' if self.groups(bug, *bug.versions) else 'not found'}"
 
+    def sought(self, bug: Bug) -> list[str]:
+        """The versions that have the bug, and whose hunt has a verdict."""
+        return [version for version in bug.versions if self.hunted(bug.store, version)]
+
     def row(self, bug: Bug) -> str:
-        versions = [version for version in bug.versions if self.hunted(bug.store, version)]
+        """For a bug that a hunt has shown, if only in the mended version."""
+        versions = self.sought(bug)
         times = {v: duration(groups[0].seconds) for v in versions if (groups := self.groups(bug, v))}
         if not times:
             time = "not found" if versions else "not hunted"
@@ -86,10 +91,15 @@ class Score:
             time = times[versions[0]]
         else:
             time = "; ".join(f"{version}: {times.get(version, 'not found')}" for version in versions)
-        found = self.groups(bug, *versions)
+        first, *_ = self.groups(bug, *versions) or self.groups(bug, bug.mended)
         store = f"{bug.store} {', '.join(versions or bug.versions)}"
-        cells = [store, bug.what, needs(found[0]) if found else bug.trigger, time, self.mended(bug), report(bug)]
+        cells = [store, bug.what, needs(first), time, self.mended(bug), report(bug)]
         return "| " + " | ".join(cell.replace("|", "\\|") for cell in cells) + " |"
+
+    def missed(self, bug: Bug) -> str:
+        versions = self.sought(bug)
+        store = f"{bug.store} {', '.join(versions or bug.versions)}{'' if versions else ', not hunted'}"
+        return f"* {store}: {bug.what} ({report(bug)})"
 
     def untraced(self) -> list[str]:
         return [
@@ -108,7 +118,7 @@ class Score:
 
     def totals(self) -> list[str]:
         real = [bug for bug in self.bugs if not bug.by_design]
-        sought = [bug for bug in real if any(self.hunted(bug.store, version) for version in bug.versions)]
+        sought = [bug for bug in real if self.sought(bug)]
         found = [bug for bug in sought if self.groups(bug, *bug.versions)]
         wrong = [bug for bug in found if any(g.weight == "wrong-answer" for g in self.groups(bug, *bug.versions))]
         stores = counted(len({bug.store for bug in found}), "store")
@@ -120,8 +130,14 @@ class Score:
         ]
 
     def markdown(self) -> str:
-        parts = ["\n".join([HEAD, *map(self.row, self.bugs)])]
-        for title, lines in [("Not traced", self.untraced()), ("Hunts", self.hunts()), ("Totals", self.totals())]:
+        shown = [bug for bug in self.bugs if self.groups(bug, *self.named(bug))]
+        parts = ["\n".join([HEAD, *map(self.row, shown)])] if shown else []
+        for title, lines in [
+            ("Not found", [self.missed(bug) for bug in self.bugs if bug not in shown]),
+            ("Not traced", self.untraced()),
+            ("Hunts", self.hunts()),
+            ("Totals", self.totals()),
+        ]:
             if lines:
-                parts += [f"## {title}", "\n".join(lines)]
+                parts += [f"### {title}", "\n".join(lines)]
         return "\n\n".join(parts)

@@ -46,7 +46,7 @@ KNOWN = known_bugs.parse(TEXT)
 
 def finding(**changes: object) -> dict[str, Any]:
     cause = {"id": "lost", "weight": "wrong-answer", "symptom": "lost-commits", "needs": ["kill"], "point": "write log"}
-    return {"directory": "runs/1", "cause": {**cause, "workload": "register", "first_after_seconds": 75, **changes}}
+    return {"directory": "runs/1", "cause": {**cause, "workloads": ["set", "cas"], "first_after_seconds": 75, **changes}}
 
 
 def group(**changes: object) -> Group:
@@ -67,6 +67,11 @@ class Matching(unittest.TestCase):
         for needs in [[], ["pause"], ["kill", "disk-error"]]:
             self.assertIsNone(self.what(needs=needs))
 
+    def test_a_matcher_searches_all_workloads_of_a_group(self) -> None:
+        matcher = known_bugs.parse_matcher({"weight": "wrong", "workload": "cas", "needs": ["kill"]})
+        self.assertTrue(matcher.matches(group()))
+        self.assertFalse(matcher.matches(group(workloads=["set"])))
+
     def test_mistakes_in_the_catalogue_are_refused(self) -> None:
         for right, wrong in [("point =", "piont ="), ('mended = "2"', 'mended = "3"'), ("'log'", "'('"), ("what", "x")]:
             with self.subTest(wrong), self.assertRaises(ValueError):
@@ -86,7 +91,8 @@ class Table(unittest.TestCase):
         for line in [
             "| kv 1 | Lost. | kill at `write log` | 1 min 15 s | 2: gone | [kv#7](https://example.org/team/kv/issues/7) |",
             "| kv 1, 2 | Weak. | kill | 1: not found; 2: 3 s | - | by design |",
-            "| kv 1 | Hidden. | luck | not found | - | no report known |",
+            "### Not found",
+            "* kv 1: Hidden. (no report known)",
             "* kv-1: `odd` (wrong-answer; no fault), in `runs/1`",
             "* kv-1: hunted for 10 min, 40 episodes, 3 groups",
             "* Bugs found that are not by design: 1 of 2, in 1 store",
@@ -136,6 +142,7 @@ class Command(unittest.TestCase):
         self.assertEqual(code, 1)
         self.assertIn("* kv-1: cannot be installed: no such version", text)
         self.assertIn("| not hunted | 2: STILL THERE |", text)
+        self.assertIn("* kv 1, not hunted: Hidden.", text)
 
     def test_a_hunt_without_a_verdict_replaces_the_old_result_and_counts_for_nothing(self) -> None:
         self.run_score()
