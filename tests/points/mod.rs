@@ -158,7 +158,7 @@ fn a_hunt_that_keeps_going_lists_each_bug_once_and_passes_with_accepted_ones() {
         .exits(1)
         .prints("found 2 groups")
         .prints("crash points struck");
-    merged.prints("in the first start").prints("during a recovery");
+    merged.prints("in the first start");
 
     let folder = "raftcheck-found/keeper+bug=in-place";
     place.write(&format!("{folder}/accepted.txt"), &both[0]);

@@ -9,9 +9,22 @@ use std::os::unix::fs::FileExt;
 use std::path::{Component, Path, PathBuf};
 use std::sync::LazyLock;
 
-use super::Call;
-use crate::points::Operation;
+use super::listener::Call;
 use crate::seccomp::{ARCHITECTURE, EQUAL, LOAD_ARCHITECTURE, LOAD_CALL, RETURN, argument, jump, op};
+
+/// A change of a file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Operation {
+    Create,
+    Write,
+    Sync,
+    Truncate,
+    Allocate,
+    Rename,
+    Link,
+    Remove,
+    MakeDirectory,
+}
 
 /// How a call names its file.
 #[derive(Clone, Copy)]

@@ -10,15 +10,14 @@
 
 use std::io::{self, IoSliceMut};
 use std::os::fd::{AsFd, AsRawFd, FromRawFd, OwnedFd, RawFd};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use nix::errno::Errno;
-use nix::poll::{PollFd, PollFlags, poll};
+use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::socket::{
     AddressFamily, ControlMessageOwned, MsgFlags, SockFlag, SockType, recvmsg, socketpair,
 };
 
-use crate::disk::timeout_until;
 use crate::seccomp::{
     self, AND, ARCHITECTURE, EQUAL, LOAD_ARCHITECTURE, LOAD_CALL, RETURN, argument, call, jump, op,
 };
@@ -235,4 +234,14 @@ impl Call {
     pub(super) fn arguments(&self) -> [u64; 6] {
         self.0.data.args
     }
+}
+
+/// How long to wait for what is due then.
+pub(crate) fn timeout_until(due: Option<Instant>) -> PollTimeout {
+    due.map_or(PollTimeout::NONE, |due| {
+        let left = due.saturating_duration_since(Instant::now());
+        // Rounded up, or the last millisecond would be spent asking.
+        let left = left + Duration::from_micros(999);
+        PollTimeout::try_from(left.as_millis().min(60_000) as i32).unwrap_or(PollTimeout::ZERO)
+    })
 }

@@ -8,18 +8,27 @@ mod listener;
 
 use std::io;
 use std::sync::{Arc, mpsc};
+use std::time::Instant;
 
-use crate::disk::watched::WatchedDirectory;
-use crate::points::LifeWatch;
 use crate::spawn;
-pub(crate) use files::FileCall;
-pub(crate) use listener::{Call, FilterFd, Listener, Reply, ReplyDelivery};
+pub(crate) use files::{FileCall, Operation};
+pub(crate) use listener::{Call, FilterFd, Listener, Reply, ReplyDelivery, timeout_until};
 use listener::{CallFilter, ListenerEvent};
 
-/// Those who hear of the calls of one start of a node.
-pub(crate) struct Hearers {
-    pub(crate) watched: Option<Arc<WatchedDirectory>>,
-    pub(crate) points: Option<LifeWatch>,
+/// Somebody who hears of the calls of one start of a node.
+pub(crate) trait Hearer: Send {
+    /// Whether it wants to hear of every change of a file, and not only of syncs.
+    fn wants_all(&self) -> bool {
+        false
+    }
+
+    /// True if it answers this call, now or later.
+    fn takes(&mut self, listener: &Arc<Listener>, call: &Call, file: &FileCall) -> bool;
+
+    /// Answers the calls that are due. Returns when the next one is.
+    fn answer_due(&self) -> Option<Instant> {
+        None
+    }
 }
 
 /// A thread that waits for a process to be started under the filter.
@@ -28,44 +37,35 @@ pub(crate) struct Hearing {
     has_listener: mpsc::Receiver<io::Result<()>>,
 }
 
-impl Hearers {
-    /// Begins to listen, until the process and all that it starts are gone. `None` if nobody wants to hear.
-    pub(crate) fn listen(self) -> io::Result<Option<Hearing>> {
-        let program = match (&self.points, &self.watched) {
-            (Some(_), _) => files::filter(),
-            (None, Some(_)) => &listener::SYNCS,
-            (None, None) => return Ok(None),
-        };
-        let (filter, socket) = CallFilter::new(program)?;
-        let (tell, has_listener) = mpsc::channel();
-        spawn::thread("calls", move || match Listener::receive(socket) {
-            Ok(listener) => {
-                let _ = tell.send(Ok(()));
-                self.serve(&Arc::new(listener));
-            }
-            Err(error) => drop(tell.send(Err(error))),
-        })?;
-        Ok(Some(Hearing { filter, has_listener }))
+/// Begins to listen, until the process and all that it starts are gone. The first hearer has the first say. `None` without any.
+pub(crate) fn listen(hearers: Vec<Box<dyn Hearer>>) -> io::Result<Option<Hearing>> {
+    if hearers.is_empty() {
+        return Ok(None);
     }
-
-    fn serve(mut self, listener: &Arc<Listener>) {
-        loop {
-            match listener.next_event(self.watched.as_ref().and_then(|watched| watched.next_due())) {
-                ListenerEvent::Call(call) => self.decide(listener, &call),
-                ListenerEvent::Nothing => {}
-                ListenerEvent::End => return,
-            }
-            self.watched.iter().for_each(|watched| watched.answer_due());
+    let wants_all = hearers.iter().any(|hearer| hearer.wants_all());
+    let (filter, socket) = CallFilter::new(if wants_all { files::filter() } else { &listener::SYNCS })?;
+    let (tell, has_listener) = mpsc::channel();
+    spawn::thread("calls", move || match Listener::receive(socket) {
+        Ok(listener) => {
+            let _ = tell.send(Ok(()));
+            serve(hearers, &Arc::new(listener));
         }
-    }
+        Err(error) => drop(tell.send(Err(error))),
+    })?;
+    Ok(Some(Hearing { filter, has_listener }))
+}
 
-    fn decide(&mut self, listener: &Arc<Listener>, call: &Call) {
-        let is_taken = FileCall::of(call).is_some_and(|file| {
-            self.points.as_mut().is_some_and(|points| points.takes(listener, call, &file))
-                || self.watched.as_ref().is_some_and(|watched| watched.takes(listener, call, &file))
-        });
-        if !is_taken {
-            listener.answer(call.id(), Reply::GoOn);
+fn serve(mut hearers: Vec<Box<dyn Hearer>>, listener: &Arc<Listener>) {
+    loop {
+        match listener.next_event(hearers.iter().filter_map(|hearer| hearer.answer_due()).min()) {
+            ListenerEvent::Call(call) => {
+                let is_taken = |file| hearers.iter_mut().any(|hearer| hearer.takes(listener, &call, &file));
+                if !FileCall::of(&call).is_some_and(is_taken) {
+                    listener.answer(call.id(), Reply::GoOn);
+                }
+            }
+            ListenerEvent::Nothing => {}
+            ListenerEvent::End => return,
         }
     }
 }

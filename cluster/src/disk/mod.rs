@@ -48,7 +48,6 @@ pub use content::{Lost, Survival};
 pub use fault::{DiskFault, DiskState, DiskStats, Wait};
 pub(crate) use killed::FailPendingIo;
 pub use names::Metadata;
-pub(crate) use server::timeout_until;
 pub(crate) use storage::FaultyStorage;
 
 use serve::{Core, ReleaseMode};

@@ -18,12 +18,13 @@ use std::time::{Duration, Instant};
 use nix::errno::Errno;
 use nix::fcntl::OFlag;
 use nix::mount::{MntFlags, MsFlags, mount, umount2};
-use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
+use nix::poll::{PollFd, PollFlags, poll};
 use nix::unistd::pipe2;
 
 use super::polling::Polling;
 use super::serve::Core;
 use super::wire::{FuseRequest, REQUEST_MAX};
+use crate::calls::timeout_until;
 use crate::spawn;
 
 const DEVICE: &str = "/dev/fuse";
@@ -155,14 +156,4 @@ fn wait(core: &Shared, device: &File, end: &OwnedFd) -> Heard {
         [PollFd::new(device.as_fd(), PollFlags::POLLIN), PollFd::new(end.as_fd(), PollFlags::POLLIN)];
     let _ = poll(&mut fds, timeout);
     if fds[1].any().unwrap_or(true) { Heard::End } else { Heard::Nothing }
-}
-
-/// How long to wait for what is due then.
-pub(crate) fn timeout_until(due: Option<Instant>) -> PollTimeout {
-    due.map_or(PollTimeout::NONE, |due| {
-        let left = due.saturating_duration_since(Instant::now());
-        // Rounded up, or the last millisecond would be spent asking.
-        let left = left + Duration::from_micros(999);
-        PollTimeout::try_from(left.as_millis().min(60_000) as i32).unwrap_or(PollTimeout::ZERO)
-    })
 }

@@ -18,8 +18,7 @@ use rand::SeedableRng;
 use rand_chacha::ChaCha12Rng;
 
 use super::fault::{DiskFault, DiskState, DiskStats, Errors, Wait};
-use crate::calls::{Call, FileCall, Hearers, Listener, Reply, ReplyDelivery};
-use crate::points::Operation;
+use crate::calls::{self, Call, FileCall, Hearer, Listener, Operation, Reply, ReplyDelivery};
 
 /// A directory, and what the processes do to it whose data it holds.
 #[derive(Debug)]
@@ -78,18 +77,14 @@ impl WatchedDirectory {
         Instant::now()
     }
 
-    /// When the next waiting sync is due.
-    pub(crate) fn next_due(&self) -> Option<Instant> {
-        self.locked().held.iter().filter_map(|held| held.due).min()
+    fn locked(&self) -> MutexGuard<'_, WatchState> {
+        // A panic can leave no more than a count or a sync behind.
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
+}
 
-    pub(crate) fn answer_due(&self) {
-        let now = Instant::now();
-        self.locked().let_go(|held| held.due.is_some_and(|due| due <= now));
-    }
-
-    /// True if the call is a sync in this directory. It is then answered, now or later.
-    pub(crate) fn takes(&self, listener: &Arc<Listener>, call: &Call, file: &FileCall) -> bool {
+impl Hearer for Arc<WatchedDirectory> {
+    fn takes(&mut self, listener: &Arc<Listener>, call: &Call, file: &FileCall) -> bool {
         let is_ours = file.operation == Operation::Sync && file.path.starts_with(&self.directory);
         if is_ours {
             self.locked().decide(listener, call.id());
@@ -97,9 +92,10 @@ impl WatchedDirectory {
         is_ours
     }
 
-    fn locked(&self) -> MutexGuard<'_, WatchState> {
-        // A panic can leave no more than a count or a sync behind.
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    fn answer_due(&self) -> Option<Instant> {
+        let (mut state, now) = (self.locked(), Instant::now());
+        state.let_go(|held| held.due.is_some_and(|due| due <= now));
+        state.held.iter().filter_map(|held| held.due).min()
     }
 }
 
@@ -141,8 +137,8 @@ pub fn trial() -> Result<Duration, String> {
     let directory = temporary.path().canonicalize().map_err(text)?;
     let watched = WatchedDirectory::of(&directory, 1);
     watched.set_fault(DiskFault { sync_error_ppm: 1_000_000, ..DiskFault::default() });
-    let hearers = Hearers { watched: Some(Arc::clone(&watched)), points: None };
-    let hearing = hearers.listen().map_err(text)?.ok_or("nobody listens")?;
+    let hearing =
+        calls::listen(vec![Box::new(Arc::clone(&watched))]).map_err(text)?.ok_or("nobody listens")?;
     let filter_fd = hearing.fd();
     let mut program = Command::new("dd");
     program

@@ -15,10 +15,9 @@ use std::time::Instant;
 use serde::{Deserialize, Serialize};
 use tokio::sync::mpsc;
 
-use crate::calls::{Call, FileCall, Listener};
+use crate::calls::{Call, FileCall, Hearer, Listener, Operation};
 use crate::system::NodeId;
 pub(crate) use held::HeldCall;
-pub(crate) use name::Operation;
 pub use name::{ANY, advice, is_pattern, without_numbers};
 
 /// A store with more points than these has random names for its files.
@@ -259,9 +258,15 @@ impl LifeWatch {
     ) -> Self {
         Self { book, node, data, is_recovering, last: HashMap::new() }
     }
+}
 
-    /// Counts a call. True if a trap has caught it, and will answer it.
-    pub(crate) fn takes(&mut self, listener: &Arc<Listener>, call: &Call, file: &FileCall) -> bool {
+impl Hearer for LifeWatch {
+    fn wants_all(&self) -> bool {
+        true
+    }
+
+    /// Counts a call, and hands it to a trap that catches it.
+    fn takes(&mut self, listener: &Arc<Listener>, call: &Call, file: &FileCall) -> bool {
         let Ok(path) = file.path.strip_prefix(&self.data) else { return false };
         let Some(operation) = file.change() else { return false };
         if self.last.len() >= FILES_MAX {

@@ -2,6 +2,8 @@
 //!
 //! Invariant: a name has nothing that differs between runs or nodes, and nothing that acts on a terminal.
 
+use crate::calls::Operation;
+
 /// The pattern that fits every point.
 pub const ANY: &str = "any";
 const FOLLOWING: &str = " following ";
@@ -9,20 +11,7 @@ const FOLLOWING: &str = " following ";
 const OPEN: &str = "open";
 const PATH_LENGTH_MAX: usize = 160;
 
-/// A change of a file.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Operation {
-    Create,
-    Write,
-    Sync,
-    Truncate,
-    Allocate,
-    Rename,
-    Link,
-    Remove,
-    MakeDirectory,
-}
-
+/// In the order of [`Operation`].
 const WORDS: [&str; 9] =
     ["create", "write", "sync", "truncate", "allocate", "rename", "link", "remove", "mkdir"];
 

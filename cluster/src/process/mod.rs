@@ -19,7 +19,7 @@ use std::time::{Duration, Instant};
 use tokio::io::unix::AsyncFd;
 use tokio::sync::{mpsc, watch};
 
-use crate::calls::{Hearers, Hearing};
+use crate::calls::{self, Hearer, Hearing};
 use crate::clock::NodeClock;
 use crate::disk::watched::WatchedDirectory;
 use crate::hosts::Netns;
@@ -130,8 +130,9 @@ impl NodeProcess {
             (None, Some(_)) => Tracer::ends_only()?,
             (None, None) => None,
         };
-        let hearing = Hearers { watched: interposers.watched.cloned(), points: interposers.points.cloned() }
-            .listen()?;
+        let points = interposers.points.map(|points| Box::new(points.clone()) as Box<dyn Hearer>);
+        let watched = interposers.watched.map(|watched| Box::new(Arc::clone(watched)) as Box<dyn Hearer>);
+        let hearing = calls::listen(points.into_iter().chain(watched).collect())?;
         let hooks = PreExecHooks {
             mark,
             filter: hearing.as_ref().map(Hearing::fd),

@@ -185,11 +185,12 @@ impl Violated<'_> {
             if strikes.len() > 1 { format!(" (one of {} strikes)", strikes.len()) } else { String::new() };
         let mut events = self.events(until.unwrap_or(u64::MAX));
         let faults = (events.len() + strikes.len()) as u64;
-        events.extend(
-            last.map(|strike| {
-                (event_named(fault_of(strike.how)).to_owned(), self.of_strike(strike) + &among)
-            }),
-        );
+        if let Some(strike) = last {
+            let event = event_named(fault_of(strike.how)).to_owned();
+            let by_clock =
+                events.iter().rfind(|(other, _)| *other == event).map(|(_, words)| format!("{words}, and "));
+            events.push((event, by_clock.unwrap_or_default() + &self.of_strike(strike) + &among));
+        }
         events.extend(self.subject.varied_in(&self.plan.suite).map(|set| (set.clone(), format!("`{set}`"))));
         let events: BTreeMap<String, String> = events.into_iter().collect();
         let (symptom, is_telling) = match first_exit {

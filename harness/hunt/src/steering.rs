@@ -72,6 +72,9 @@ pub(super) fn simpler(suite: &Suite, cause: &Cause, subject: &Subject) -> Vec<Su
             suites.extend([&many[..1], late, early].map(|points| at_points(suite, points)));
         }
     }
+    if !cause.suspects.is_empty() && cause.faults > cause.suspects.len() as u64 {
+        suites.push(retain(suite, |used| !is_trap(used)));
+    }
     if events.len() > 1 {
         suites.extend(events.iter().map(|only| with(&|event| event == *only)));
     }

@@ -9,7 +9,7 @@ use cluster::control::{ClusterControl, ProcessState};
 use nemesis::claims::FaultId;
 use nemesis::snapshot::{ClusterSnapshot, NodeSnapshot};
 use records::plan::Plan;
-use records::{ExitRecord, RunRecord, Unformed};
+use records::{Blow, ExitRecord, RunRecord, Unformed};
 
 use super::clock::RunClock;
 use super::error::Result;
@@ -63,7 +63,7 @@ pub(super) fn record_of(error: &StartError, cluster: &Cluster, clock: RunClock) 
             };
             Some(RunRecord { unexpected_exits: vec![exit], ..record })
         }
-        StartError::Silent(node, waited, _) => {
+        StartError::Silent(node, waited, _) if must_come_up(&record) => {
             let why = format!(
                 "{node} did not say that it is ready within {} s of the last strike",
                 waited.as_secs()
@@ -71,6 +71,14 @@ pub(super) fn record_of(error: &StartError, cluster: &Cluster, clock: RunClock) 
             Some(RunRecord { unformed: Some(Unformed { node: Some(*node), why }), ..record })
         }
         // A request of `prepare` that was cut off may not be one that can be repeated.
-        StartError::Unprepared(_) | StartError::Prepare(..) | StartError::Spawn(..) => None,
+        StartError::Unprepared(_)
+        | StartError::Silent(..)
+        | StartError::Prepare(..)
+        | StartError::Spawn(..) => None,
     }
+}
+
+/// Whether a cluster is to blame if it does not come up after these strikes. After an error, a node may wait for its operator.
+pub(super) fn must_come_up(record: &RunRecord) -> bool {
+    !record.strikes.is_empty() && record.strikes.iter().all(|strike| strike.how != Blow::Error)
 }

@@ -150,7 +150,7 @@ async fn run(args: &Args, outside: u32) -> Result {
     let result = timeline.run().await;
     let mut record = timeline.run_record(result.clone().map_or(EndRecord::Failed, EndRecord::from));
     let is_cold = result == Ok(RunEnd::NeverWarm);
-    if is_cold && !record.strikes.is_empty() {
+    if is_cold && first_start::must_come_up(&record) {
         let error = timeline.warm_up_errors().most_frequent().unwrap_or("no answer");
         record.unformed = Some(Unformed { node: None, why: format!("most calls ended with: {error}") });
         record.end = EndRecord::Complete;

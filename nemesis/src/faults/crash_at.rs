@@ -184,19 +184,23 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
 
 /// A plan of an earlier release has only `point` and `skip`.
 fn trap(params: &Params) -> Result<Trap, String> {
-    let word = |name| settings::text(params, name).unwrap_or_default();
-    let millis =
-        |name| settings::duration(params, name).map_or(0, |time| time.as_nanos().div_ceil(1_000_000) as u64);
+    let is_given = |name: &&str| params.0.contains_key(*name);
+    let word = |name| Some(name).filter(is_given).map(|name| settings::text(params, name)).transpose();
+    let millis = |name| {
+        let time = Some(name).filter(is_given).map(|name| settings::duration(params, name)).transpose();
+        time.map(|time| time.unwrap_or_default().as_nanos().div_ceil(1_000_000) as u64)
+    };
+    let (how, during) = (word("how")?, word("during")?);
     Ok(Trap {
         nodes: Vec::new(),
         points: settings::words(params, "point")?.into_iter().map(str::to_owned).collect(),
-        blow: Blow::ALL.into_iter().find(|blow| blow.word() == word("how")).unwrap_or(Blow::Kill),
-        side: if word("side") == Side::After.word() { Side::After } else { Side::Before },
-        stage: Stage::ALL.into_iter().find(|stage| stage.word() == word("during")),
+        blow: Blow::ALL.into_iter().find(|blow| Some(blow.word()) == how).unwrap_or(Blow::Kill),
+        side: if word("side")? == Some(Side::After.word()) { Side::After } else { Side::Before },
+        stage: Stage::ALL.into_iter().find(|stage| Some(stage.word()) == during),
         skip: settings::count(params, "skip")?,
-        strikes: settings::count(params, "strikes").unwrap_or(1),
-        together_ms: millis("together"),
-        down_ms: millis("down"),
+        strikes: if is_given(&"strikes") { settings::count(params, "strikes")? } else { 1 },
+        together_ms: millis("together")?,
+        down_ms: millis("down")?,
     })
 }
 

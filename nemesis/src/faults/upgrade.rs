@@ -6,7 +6,7 @@
 //!
 //! Nodes of two releases then run together, on each other's data. `programs` in `system` [names the
 //! builds](suites.md#several-builds-of-the-store). Each node changes to a random other one, so this is a downgrade for some.
-//! With `back: false` they keep the new build, as in a rolling upgrade.
+//! With `back: false` they change to the store's own build and keep it, as in a rolling upgrade.
 //!
 //! You see the old and the new program, and that the nodes answered. A node that refused shows its error.
 
@@ -53,7 +53,11 @@ fn needs(params: &Params) -> Requirements {
 }
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
-    let stays = params.0.get("back") == Some(&Param::Flag(false));
+    let stays = match params.0.get("back") {
+        None => false,
+        Some(Param::Flag(back)) => !back,
+        Some(_) => return Err("`back` is `true` or `false`".to_owned()),
+    };
     Ok(Box::new(Upgrade { selector: Selector::read(params, nodes)?, limit: Limit::read(params)?, stays }))
 }
 
@@ -63,8 +67,9 @@ impl Fault for Upgrade {
             return TargetChoice::Skipped("the suite names no other program".to_owned());
         }
         let mut programs = snapshot.programs.clone();
+        programs.retain(|program| !self.stays || program == OWN);
         programs.shuffle(rng);
-        choose_within((self.selector, self.limit), snapshot, rng, |nodes| {
+        let choice = choose_within((self.selector, self.limit), snapshot, rng, |nodes| {
             let chosen = snapshot.nodes.iter().filter(|node| nodes.contains(&node.id));
             let before: Vec<(NodeId, String)> = chosen.map(|node| (node.id, node.program.clone())).collect();
             // Another one for at least one of them.
@@ -72,6 +77,13 @@ impl Fault for Upgrade {
             let by = programs.iter().find(is_other).cloned().unwrap_or_else(|| OWN.to_owned());
             let program = Some(Replaced { by, before, stays: self.stays });
             Target::Reconfigured(Reconfigured { nodes, rules: Vec::new(), before: Vec::new(), program })
-        })
+        });
+        let is_done = |node: &NodeId| snapshot.nodes.iter().any(|one| one.id == *node && one.program == OWN);
+        match &choice {
+            TargetChoice::Target(target) if self.stays && target.processes().iter().all(is_done) => {
+                TargetChoice::Skipped("its nodes are upgraded already".to_owned())
+            }
+            _ => choice,
+        }
     }
 }

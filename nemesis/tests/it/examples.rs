@@ -102,13 +102,15 @@ fn params_of_the_wrong_type_are_refused_without_a_panic() {
         let (_, good) = read(&format!("{}: {{}}", kind.name));
         for setting in kind.settings.iter().filter(|setting| setting.name != "for") {
             let mut wrong = good.clone();
-            wrong.0.insert(setting.name.to_owned(), Param::Flag(true));
+            wrong.0.insert(setting.name.to_owned(), Param::Weights(Default::default()));
             let why =
                 (kind.build)(&wrong, 3).err().unwrap_or_else(|| panic!("{}: {}", kind.name, setting.name));
             assert!(why.contains(setting.name), "{why}");
             wrong.0.remove(setting.name);
-            // Programs that were written for 0.1.0 do not know `peer`.
-            assert_eq!((kind.build)(&wrong, 3).is_ok(), setting.name == "peer");
+            // Programs that were written for 0.1.0 do not know the later settings.
+            let is_later = matches!(setting.name, "peer" | "back")
+                || (kind.name == "crash-at" && !["target", "point", "skip", "limit"].contains(&setting.name));
+            assert_eq!((kind.build)(&wrong, 3).is_ok(), is_later);
         }
         assert!(for_range(&Default::default()).is_err());
     }

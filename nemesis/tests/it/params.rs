@@ -70,6 +70,7 @@ fn convert(kind: &SettingType, value: &Value) -> Param {
             assert!(words.contains(&text.as_str()), "{text} is none of {words:?}");
             Param::Text(text.clone())
         }
+        (SettingType::Flag, Value::Bool(flag)) => Param::Flag(*flag),
         (SettingType::Target | SettingType::Text, Value::String(text)) => Param::Text(text.clone()),
         (SettingType::List(of), Value::Array(items)) => {
             Param::List(items.iter().map(|item| convert(of, item)).collect())
