@@ -71,6 +71,9 @@ class Registers(http.server.BaseHTTPRequestHandler):
         self.answer(404) if value is None else self.answer(200, value)
 
     def do_PUT(self):
+        if BUG == "crash":
+            say("panic: no write is known")
+            os._exit(3)
         draft = f"{REGISTERS}/{ADDRESS}-{threading.get_ident()}"
         length = int(self.headers["content-length"])
         value = self.rfile.read(length)

@@ -11,7 +11,7 @@ use crate::support::{self, Done, Place, finish, lacks_fuse, raftcheck, slot};
 
 const STORE: &str = "name: keeper
 user: ordinary
-settings: { bug: [none, in-place, slow-start] }
+settings: { bug: [none, in-place, slow-start, crash] }
 start: python3 keeper.py {address} {data} ../../../registers {bug}
 startup: 60s
 client:
@@ -184,4 +184,10 @@ fn episodes_of_a_store_that_starts_slowly_begin_with_a_copy_of_its_files() {
     assert!(
         left.map(|entry| entry.file_name()).all(|name| !name.to_string_lossy().starts_with("start-copy"))
     );
+}
+
+#[test]
+fn a_crash_during_the_calibration_is_a_finding_that_needs_no_fault() {
+    let hunt = command(&place(), "hunt keeper.yaml --set bug=crash --speed 1x --jobs 1").exits(1);
+    hunt.prints("The store said: panic: no write is known").prints("No fault was needed");
 }

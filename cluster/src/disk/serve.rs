@@ -20,6 +20,9 @@ use super::fault::{DiskFault, DiskState, DiskStats, Errors, Wait};
 use super::store::{DiskStore, Existing, FileCreator, InodeKind, SyncKind};
 use super::wire::{Attributes, DirEntry, FuseReply, FuseRequest, SetAttributes, entries, op};
 
+/// FUSE_WRITE_CACHE: the kernel writes a page back that a program has changed through a mapping.
+const WRITE_CACHE: u32 = 1;
+
 /// A disk in use.
 pub(super) struct Core {
     pub(super) store: DiskStore,
@@ -169,7 +172,7 @@ impl Core {
     }
 
     fn serve(&mut self, request: FuseRequest<'_>) -> Result<Outcome> {
-        if self.fault.read_only && op::CHANGES.contains(&request.opcode) {
+        if self.fault.read_only && op::CHANGES.contains(&request.opcode) && request.opcode != op::WRITE {
             self.stats.read_only += 1;
             return Err(Errno::EROFS);
         }
@@ -379,13 +382,20 @@ impl Core {
         let body = &mut request.body;
         body.skip(8)?;
         let (offset, size) = (body.u64()?, body.u32()?);
-        body.skip(20)?;
+        // A real disk refuses a mapped page when the program first touches it. Refused now, it would be lost without a word.
+        let is_of_mapping = body.u32()? & WRITE_CACHE != 0;
+        body.skip(16)?;
         let data = body.take(size as usize)?;
+        if self.fault.read_only && !is_of_mapping {
+            self.stats.read_only += 1;
+            return Err(Errno::EROFS);
+        }
         self.stats.writes += 1;
         if self.fails(self.fault.write_error_ppm) {
             self.stats.write_errors += 1;
             return Err(Errno::EIO);
         }
+        self.store.set_full(self.fault.full && !is_of_mapping);
         let done = if size > 0 && chance_if(self.fault.flip_ppm, &mut self.rng) {
             let mut wrong = data.to_vec();
             let at = self.rng.random_range(0..wrong.len());
@@ -395,6 +405,7 @@ impl Core {
         } else {
             self.store.write(request.node, offset, data, now)
         };
+        self.store.set_full(self.fault.full);
         self.with_space(done)?;
         Ok(FuseReply::default().u32(size).zeros(4))
     }
@@ -460,5 +471,41 @@ fn type_bits(kind: &InodeKind) -> u32 {
         InodeKind::Directory => libc::S_IFDIR,
         InodeKind::Link(_) => libc::S_IFLNK,
         InodeKind::Special(bits, _) => *bits,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use rand::SeedableRng;
+
+    use super::super::Metadata;
+    use super::super::content::File;
+    use super::super::store::ROOT;
+    use super::*;
+
+    #[test]
+    fn a_full_or_read_only_disk_takes_the_pages_of_a_mapping() {
+        let full = DiskFault { full: true, ..DiskFault::default() };
+        for (fault, refusal) in [(full, libc::ENOSPC), (DiskFault { read_only: true, ..full }, libc::EROFS)] {
+            let creator = FileCreator { owner: (0, 0), now: SystemTime::UNIX_EPOCH };
+            let mut store = DiskStore::new(Metadata::Journal, 1 << 20, creator);
+            let file =
+                store.make(ROOT, "a".as_ref(), InodeKind::File(File::default()), 0o600, creator).unwrap();
+            let mut core = Core::new(store, ChaCha12Rng::seed_from_u64(1));
+            core.set_fault(fault);
+            let mut error_of = |page: u64, flags: u32| {
+                let head = [
+                    [81, op::WRITE].map(u32::to_ne_bytes).concat(),
+                    [1, file].map(u64::to_ne_bytes).concat(),
+                ];
+                let body = [
+                    [0, page * PAGE].map(u64::to_ne_bytes).concat(),
+                    [1, flags].map(u32::to_ne_bytes).concat(),
+                ];
+                let request = [head.concat(), vec![0; 16], body.concat(), vec![0; 17]].concat();
+                -i32::from_ne_bytes(core.answer(&request).unwrap()[4..8].try_into().unwrap())
+            };
+            assert_eq!([error_of(0, WRITE_CACHE), error_of(1, 0)], [0, refusal]);
+        }
     }
 }

@@ -11,7 +11,7 @@ pub(super) fn of(mut findings: Vec<Finding>) -> Vec<Finding> {
         let size = finding
             .cause
             .as_ref()
-            .map(|cause| (cause.events.len(), finding.true_speed.is_some(), cause.faults));
+            .map(|cause| (cause.events.len(), rarity(cause), finding.true_speed.is_some(), cause.faults));
         (size, (finding.after_seconds * 1e3) as u64)
     });
     let mut groups: Vec<Finding> = Vec::new();
@@ -30,6 +30,11 @@ pub(super) fn of(mut findings: Vec<Finding>) -> Vec<Finding> {
         group.cause.as_ref().map(|cause| (cause.weight, (cause.first_after_seconds * 1e3) as u64))
     });
     groups
+}
+
+/// A bug that a kill shows is worse than one that needs a disk to fail, so that is its example.
+fn rarity(cause: &Cause) -> [bool; 2] {
+    ["disk-error", "power-failure"].map(|event| cause.events.contains_key(event))
 }
 
 impl Cause {

@@ -199,7 +199,10 @@ impl Search<'_> {
         if path.symlink_metadata().is_ok() {
             return Ok(());
         }
-        let mut suite = Suite { name, ..rundir::RunDir::open(finding.directory())?.plan()?.suite };
+        let mut suite = Suite {
+            name,
+            ..self.subject.store.read(&finding.suite).map_err(|why| std::io::Error::other(why.to_string()))?
+        };
         found::narrow_checks(
             &mut suite,
             &finding.violated.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>(),

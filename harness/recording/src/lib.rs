@@ -50,7 +50,7 @@ use nix::sys::time::TimeValLike;
 use recorder::HistoryFile;
 use records::plan::{Packets, Plan, StartCopy};
 use records::rundir::RunDir;
-use records::{EndRecord, Lack, Phase, RunEvent, RunRecord, Unformed};
+use records::{EndRecord, Lack, Outage, OutageEnd, Phase, RunEvent, RunRecord, Unformed};
 use script::model::Script;
 use scripted::ScriptRunner;
 use stores::system::NodeId;
@@ -334,12 +334,11 @@ async fn examine(mut aftermath: Aftermath<'_>, record: &mut RunRecord) -> bool {
     }
     match record.recovered_after {
         Some(_) if plan.demands.every_node => record.silent = aftermath.call_roll(healed.at).await,
-        // A permanent fault has ended by now, so a recovery would say nothing. Other suites ask for an outage.
-        None if plan.demands.confirmed_outage
-            && plan.permanent.is_none()
-            && plan.suite.expect == Expect::Safe =>
-        {
-            record.outage = aftermath.confirm_outage().await;
+        // Other suites ask for an outage.
+        None if plan.demands.confirmed_outage && plan.suite.expect == Expect::Safe => {
+            // A permanent fault has ended by now, so a recovery says nothing.
+            let tells = |outage: &Outage| plan.permanent.is_none() || outage.end != OutageEnd::Waiting;
+            record.outage = aftermath.confirm_outage().await.filter(tells);
         }
         _ => {}
     }
