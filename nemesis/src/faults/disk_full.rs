@@ -6,6 +6,7 @@
 //!
 //! A full disk refuses new pages with ENOSPC. You can still read, overwrite, sync and remove data. A read-only disk refuses
 //! every change with EROFS, as after a failure of its journal. A node may stop, and is then restarted.
+//! Pages that a program changes through `mmap` are never refused.
 //!
 //! You see how many requests were refused.
 

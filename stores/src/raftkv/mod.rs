@@ -150,7 +150,7 @@ impl System for RaftKv {
     }
 
     fn facts(&self) -> StoreFacts {
-        StoreFacts { search: search::PROFILE, ..self.capabilities().facts() }
+        StoreFacts { search: search::PROFILE, has_first_command: true, ..self.capabilities().facts() }
     }
 
     fn probe(&self) -> Result<String, Unavailable> {

@@ -310,6 +310,13 @@ pub(super) fn named_fault(
             let message = format!("a violation after `{}` may be no bug of the store", named.name);
             out.warn(Diagnostic::new(named.place.clone(), message).label(why));
         }
+        if system.facts.has_first_command
+            && nemesis::faults::strikes_first_start(found.entry.name, &read.params)
+        {
+            let message = "a violation after a strike in the first start may be no bug of the store";
+            let why = "its first start has a command of its own, and a struck node does not get that again";
+            out.warn(Diagnostic::new(named.place.clone(), message).label(why));
+        }
         for lack in system.lacks(found, &read.params) {
             let message =
                 format!("`{}` as it stands here cannot be done to `{}`", named.name, system.entry.name);
