@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 
 from known_bugs import Bug, Catalogue, Group
 
-HEAD = """| store | bug | needs | first found after | mended version | report |
+HEAD = """| store | bug | its example came after | first found after | mended version | report |
 |---|---|---|---|---|---|"""
 
 
