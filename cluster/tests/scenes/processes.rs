@@ -155,7 +155,11 @@ fn a_pause_stops_every_process(directory: &Path) {
         assert_eq!(stopped, 4, "{:?}", others());
         cluster.signal(N1, NodeSignal::Resume).await.unwrap();
         assert_eq!(cluster.process(N1), ProcessState::Running);
-        assert!(others().iter().all(|(_, _, state)| !is_stopped(*state)), "{:?}", others());
+        // The tracer holds the shell for a moment at each signal that tells it of a child that goes on.
+        while others().iter().any(|(_, _, state)| is_stopped(*state)) {
+            assert!(started.elapsed() < Duration::from_secs(10), "{:?}", others());
+            tokio::task::yield_now().await;
+        }
     });
 }
 
