@@ -60,7 +60,15 @@ pub(super) fn judge(
             Some(property(check, suite, (recorded, &trace), &allowance))
         }
     };
-    judged.filter_map(|(done, check)| done.or_else(|| rest(check))).collect()
+    let is_unasked =
+        recorded.assertions.are_made() && suite.checks.iter().all(|check| check.check != "assertions");
+    let assertions = is_unasked.then(|| Check {
+        name: "assertions".to_owned(),
+        expected: expected("assertions", suite),
+        took_ms: 0,
+        verdict: recorded.assertions.verdict(),
+    });
+    judged.filter_map(|(done, check)| done.or_else(|| rest(check))).chain(assertions).collect()
 }
 
 fn of_trace(kind: &PropertyKind) -> bool {

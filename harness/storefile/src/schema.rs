@@ -210,7 +210,7 @@ pub(crate) fn of_list() -> Vec<Key> {
     vec![
         key(
             "of",
-            text(),
+            json!({ "anyOf": [words(&["members", "others", "first"]), text()] }),
             "`members`, `others` or `first` of the node's own role, the name of a role, or `all`.",
         ),
         key("each", text(), "The text for one node. The default is {address}."),

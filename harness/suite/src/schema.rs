@@ -133,6 +133,10 @@ fn settings_of(settings: &[Setting]) -> (Map<String, Value>, Vec<&'static str>) 
 
 fn setting(setting: &Setting) -> Value {
     let mut schema = kind(setting.kind);
+    // Editors offer the failpoints, and take any operation on a file.
+    if setting.name == "point" {
+        schema = json!({ "anyOf": [kind(SettingType::List(&SettingType::Word(nemesis::faults::POINTS))), schema] });
+    }
     schema["description"] = Value::from(format!("{} It is {}.", setting.doc, describe(setting.kind)));
     with_default(schema, setting.default)
 }

@@ -50,6 +50,11 @@ pub struct Assertions {
 }
 
 impl Assertions {
+    /// Whether the store has made any that could fail.
+    pub(crate) fn are_made(&self) -> bool {
+        self.examined > 0 || !self.failed.is_empty()
+    }
+
     pub(crate) fn read(dir: &RunDir) -> Self {
         let mut all = Self::default();
         for (node, directory) in dir.node_dirs().unwrap_or_default() {
@@ -98,7 +103,7 @@ impl Assertions {
         }
     }
 
-    pub(super) fn verdict(&self) -> Verdict {
+    pub(crate) fn verdict(&self) -> Verdict {
         match self.failed.first() {
             Some((message, _)) => violated(
                 format!("an assertion of the store has failed: {}", visible(message)),

@@ -174,7 +174,10 @@ fn all_that_fit(
     let system = system.entry?;
     let fits = |check: &&CheckEntry| match check.evidence {
         EvidenceSource::Any => true,
-        EvidenceSource::Reports(_) => system.reports_for(check.entry.name),
+        // The judge adds `assertions` to every run in which the store makes some.
+        EvidenceSource::Reports(_) => {
+            check.entry.name != "assertions" && system.reports_for(check.entry.name)
+        }
         EvidenceSource::Model => fits_model(check.entry.name),
         EvidenceSource::FinalReads => finish == Finish::Heal && fits_model(check.entry.name),
         EvidenceSource::Trace(needed) => {
