@@ -50,12 +50,7 @@ pub fn read_store(file: &str, bytes: &[u8], folder: &Path) -> Result<Description
         store(&root, folder, &KnownNames::nothing(&source), &mut out)
     });
     match read {
-        Some(mut description) if out.is_empty() => {
-            // A plan shows the lists, and that of a file without `{first}` has the released ones only.
-            let is_needed = source.contains("{first") || !description.roles.is_empty();
-            description.lists.retain(|list| is_needed || list.name != "first");
-            Ok(description)
-        }
+        Some(description) if out.is_empty() => Ok(description),
         _ => {
             if out.is_empty() {
                 out.push(Diagnostic::new(SourceSpan::file(0..0), "the store file cannot be read"));

@@ -100,7 +100,7 @@ pub(crate) fn lists(
         role: role.to_owned(),
     };
     let scopes =
-        [("members", MemberScope::Members), ("first", MemberScope::First), ("others", MemberScope::Others)];
+        [("members", MemberScope::Members), ("others", MemberScope::Others), ("first", MemberScope::First)];
     let each = each_member(fields, &known, out);
     let mut lists: Vec<MemberList> =
         scopes.iter().map(|(name, of)| list(name, (*of, ""), &each, ",")).collect();
@@ -108,7 +108,7 @@ pub(crate) fn lists(
         let Some(mut fields) = Fields::of(&role.keys, "a role", out) else { continue };
         let each = each_member(&mut fields, &known, out);
         lists.extend(
-            scopes[..2]
+            [scopes[0], scopes[2]]
                 .iter()
                 .map(|(name, of)| list(&format!("{}-{name}", role.name), (*of, &role.name), &each, ",")),
         );
