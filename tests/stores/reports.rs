@@ -4,7 +4,8 @@ use serde_json::Value;
 
 use crate::support::{Done, Place, finish, json, json_lines, raftcheck, slot, verdict};
 
-const NODE: &str = "python3 teller.py {name} {address} {data} {bug} {trace}";
+/// A launcher such as that of pyenv ends processes of its own, and the first lines would then have no life.
+const NODE: &str = "/usr/bin/python3 teller.py {name} {address} {data} {bug} {trace}";
 
 const STORE: &str = r#"name: teller
 settings:
