@@ -5,7 +5,7 @@ const MESSAGES: usize = 8;
 const LENGTH_MAX: usize = 300;
 
 /// The reason among the last lines of some streams. The later stream wins a tie.
-pub(crate) fn of(streams: &[Vec<String>]) -> Option<String> {
+pub fn of(streams: &[Vec<String>]) -> Option<String> {
     let messages = streams.iter().flat_map(|lines| {
         let mut messages = messages(lines);
         messages.split_off(messages.len().saturating_sub(MESSAGES))
@@ -51,7 +51,8 @@ fn of_json(line: &str) -> Option<String> {
     Some(fields.collect::<Vec<_>>().join(": ")).filter(|text| !text.is_empty())
 }
 
-fn rank(message: &str) -> u8 {
+/// How alarming a message is, from 0 to 5.
+pub fn rank(message: &str) -> u8 {
     let lower = message.to_lowercase();
     let has = |words: &[&str]| words.iter().any(|word| lower.contains(word));
     let first = message.split(':').next().unwrap_or_default();

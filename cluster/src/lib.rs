@@ -11,7 +11,7 @@ pub mod control;
 mod data;
 pub mod disk;
 pub mod hosts;
-mod last_words;
+pub mod last_words;
 pub mod limits;
 mod links;
 mod log_limit;
@@ -30,6 +30,7 @@ mod seccomp;
 mod spawn;
 pub mod start;
 pub mod switch;
+pub mod timed_log;
 mod tracer;
 
 pub use stores::{client, edit, ids, messages, order, system, view};

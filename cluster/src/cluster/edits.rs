@@ -10,6 +10,7 @@ use crate::data;
 use crate::disk::{DiskEdit, DiskEditError};
 use crate::edit::{DataEdit, FileEdit};
 use crate::system::NodeId;
+use crate::timed_log::LineKind;
 
 use super::Cluster;
 use super::node::NodeHost;
@@ -31,7 +32,10 @@ impl Cluster {
             // The memory of its kernel is gone as well: what sockets had not sent yet never arrives.
             self.network.lost_power(id)?;
         }
-        disk.edit(edit, seed).map_err(|error| match error {
+        let mut losses = Vec::new();
+        let proof = disk.edit(edit, seed, &mut losses);
+        node.mark(LineKind::Lost, &losses);
+        proof.map_err(|error| match error {
             DiskEditError::NoDisk(why) => ControlError::Unsupported(why.to_owned()),
             DiskEditError::Nothing(why) => ControlError::WrongState(why),
             DiskEditError::Mount(_) => ControlError::Failed(error.to_string()),

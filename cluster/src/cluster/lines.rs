@@ -7,14 +7,20 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;
 use std::fs::{self, File};
+use std::io;
 use std::os::unix::fs::{FileExt, MetadataExt};
 use std::path::{Path, PathBuf};
-use std::sync::{MutexGuard, PoisonError};
+use std::sync::{Arc, MutexGuard, PoisonError};
+use std::time::Instant;
 
 use super::Cluster;
 use super::node::NodeHost;
 use crate::disk::{Disk, FaultyStorage};
+use crate::points::PointBook;
+use crate::process::NodeProcess;
+use crate::process_state::NodeSignal;
 use crate::system::NodeId;
+use crate::timed_log::{LineKind, TIMED_LOG, TimedLog};
 
 /// A longer line is dropped.
 const LINE_BYTES_MAX: usize = 1 << 20;
@@ -41,11 +47,13 @@ pub struct PrintedLine {
 pub(super) struct LogTail {
     /// The patterns of its log files. `None` while nobody follows its logs.
     patterns: Option<Vec<String>>,
+    timed: Option<TimedLog>,
     pub(super) starts: u64,
     /// The life at the last reading.
     life: Option<Life>,
     /// Whether the node has ended, and everything is read.
     is_closed: bool,
+    is_end_marked: bool,
     files: BTreeMap<u64, Position>,
     /// The first lines of all log files so far. A new file that begins with one of them is a copy.
     beginnings: BTreeSet<Vec<u8>>,
@@ -164,7 +172,7 @@ impl NodeHost {
     /// Reads what has come since the last reading. `is_last`: the node is gone.
     pub(super) fn read_logs(&self, is_last: bool) {
         let mut tail = self.tail();
-        let Some(patterns) = tail.patterns.clone().filter(|_| !tail.is_closed) else { return };
+        let Some(patterns) = tail.read_patterns().filter(|_| !tail.is_closed) else { return };
         let before = self.life(tail.starts);
         let logs = self.logs(&patterns);
         // The life must be the same before the oldest new byte and after the newest one.
@@ -176,7 +184,9 @@ impl NodeHost {
         let is_excused = may_give_up || self.disk_errors_to_blame(0) > 0;
         tail.files.retain(|id, _| logs.iter().any(|log| log.id == *id));
         for log in &logs {
-            let lines = tail.take(log);
+            let mut lines = tail.take(log);
+            tail.write_timed(log.id, &lines, is_last);
+            lines.retain(|_| tail.patterns.is_some());
             tail.unread.extend(lines.into_iter().map(|text| PrintedLine {
                 node: self.host(),
                 life,
@@ -188,13 +198,42 @@ impl NodeHost {
         tail.is_closed = is_last;
     }
 
+    /// Writes lines of the harness into the timed log.
+    pub(super) fn mark(&self, kind: LineKind, lines: &[impl AsRef<[u8]>]) {
+        self.mark_at(Instant::now(), kind, lines);
+    }
+
+    pub(super) fn mark_at(&self, at: Instant, kind: LineKind, lines: &[impl AsRef<[u8]>]) {
+        self.tail().timed.iter_mut().for_each(|timed| timed.write(at, kind, lines));
+    }
+
+    /// Writes the last lines of a process that has ended into the timed log, and then its end. Only the first call does that.
+    pub(super) fn mark_end(&self, process: &Arc<NodeProcess>, points: Option<&PointBook>) {
+        let is_latest = self.lock().as_ref().is_some_and(|latest| Arc::ptr_eq(latest, process));
+        let Some(status) = process.exit_status().filter(|_| is_latest) else { return };
+        if std::mem::replace(&mut self.tail().is_end_marked, true) {
+            return;
+        }
+        self.read_logs(true);
+        for (at, point) in points.map(|points| points.take_last(self.host())).unwrap_or_default() {
+            self.mark_at(at, LineKind::Point, &[point]);
+        }
+        let how = match process.asked() {
+            Some(NodeSignal::Kill) => "killed".to_owned(),
+            Some(_) => format!("stopped, {status}"),
+            None => format!("by itself, {status}"),
+        };
+        self.mark(LineKind::End, &[how]);
+    }
+
     /// Notes that the node is about to start. What its files have by now is of earlier lives, or of faults.
     pub(super) fn begin_logs(&self) {
         self.read_logs(true);
+        self.mark(LineKind::Start, &[""]);
         let mut tail = self.tail();
         tail.starts += 1;
-        (tail.life, tail.is_closed) = (Some((tail.starts, 0)), false);
-        if let Some(patterns) = tail.patterns.clone() {
+        (tail.life, tail.is_closed, tail.is_end_marked) = (Some((tail.starts, 0)), false, false);
+        if let Some(patterns) = tail.read_patterns() {
             tail.files = self
                 .logs(&patterns)
                 .iter()
@@ -205,6 +244,21 @@ impl NodeHost {
 }
 
 impl LogTail {
+    /// The patterns of the log files. `None` if nothing is read at all.
+    fn read_patterns(&self) -> Option<Vec<String>> {
+        self.patterns.clone().or(self.timed.as_ref().map(|_| Vec::new()))
+    }
+
+    /// At the end of a node, a line that is not whole is written too: it may be its last words.
+    fn write_timed(&mut self, file: u64, lines: &[Vec<u8>], is_last: bool) {
+        let Some(timed) = &mut self.timed else { return };
+        let kind = [LineKind::Out, LineKind::Err].get(file as usize).copied().unwrap_or(LineKind::File);
+        timed.write(Instant::now(), kind, lines);
+        if let Some(at) = self.files.get(&file).filter(|at| is_last && !at.rest.is_empty()) {
+            timed.write(Instant::now(), kind, &[&at.rest]);
+        }
+    }
+
     /// The whole lines of a log that were not read yet. A line that a kill has cut off never becomes whole.
     fn take(&mut self, log: &Log<'_>) -> Vec<Vec<u8>> {
         let at = self.files.entry(log.id).or_default();
@@ -231,6 +285,17 @@ impl Cluster {
     /// Follows the logs of a host from their beginning on, with the log files of these patterns. Call it before any node has ended.
     pub fn follow_logs(&self, node: NodeId, files: &[String]) {
         self.node(node).iter().for_each(|host| host.tail().patterns = Some(files.to_vec()));
+    }
+
+    /// Writes a timed log for each host, by a clock that starts at `origin`. Call it before the first start, and call
+    /// [`Self::follow_logs`] before that too, or never.
+    pub fn time_logs(&self, origin: Instant, speed: u32) -> io::Result<()> {
+        for host in self.nodes.iter() {
+            let path = host.home.directory.join(TIMED_LOG);
+            host.tail().timed = Some(TimedLog::create(&path, host.host(), origin, speed)?);
+        }
+        crate::spawn::task(super::log_keeper::read_often(self.this.clone()));
+        Ok(())
     }
 
     /// The lines that have come since the last call, host by host.

@@ -1,21 +1,36 @@
-//! Keeps the logs of all nodes within their limit while the cluster runs.
+//! Keeps the logs of all nodes read and within their limit while the cluster runs.
 //!
 //! Invariant: the event loop never waits for a log to be copied.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::Duration;
 
+use super::Cluster;
 use super::node::NodeHost;
 use crate::log_limit::LimitedLog;
+use crate::timed_log::TIMED_LOG;
 
 const LOOK_INTERVAL: Duration = Duration::from_millis(250);
+/// How exact the times of a timed log are, on a host that is not busy.
+const READ_INTERVAL: Duration = Duration::from_millis(5);
+
+/// Reads the new lines of all nodes, as long as the cluster exists.
+pub(super) async fn read_often(cluster: Weak<Cluster>) {
+    while let Some(nodes) = cluster.upgrade().map(|cluster| Arc::clone(&cluster.nodes)) {
+        nodes.iter().for_each(|node| node.read_logs(false));
+        drop(nodes);
+        tokio::time::sleep(READ_INTERVAL).await;
+    }
+}
 
 #[derive(Clone, Debug)]
 pub(super) struct LogKeeper(Arc<Mutex<Vec<LimitedLog>>>);
 
 impl LogKeeper {
     pub(super) fn of(nodes: &[NodeHost]) -> Self {
-        let paths = nodes.iter().flat_map(|node| [node.home.stdout.clone(), node.home.stderr.clone()]);
+        let paths = nodes.iter().flat_map(|NodeHost { home, .. }| {
+            [home.stdout.clone(), home.stderr.clone(), home.directory.join(TIMED_LOG)]
+        });
         Self(Arc::new(Mutex::new(paths.map(LimitedLog::new).collect())))
     }
 

@@ -48,6 +48,7 @@ use crate::spawn;
 use crate::start::StartAs;
 use crate::switch::SwitchErrors;
 use crate::system::{Direct, NodeId, NodeSpec, System, View};
+use crate::timed_log::LineKind;
 pub use deaths::ProcessDeath;
 pub use lines::{Life, PrintedLine};
 use log_keeper::LogKeeper;
@@ -462,6 +463,10 @@ impl Cluster {
     pub async fn stop_all(&self, grace: Duration) {
         self.exits.stopping.store(true, Ordering::SeqCst);
         self.take_all_traps_away();
+        for node in self.nodes.iter() {
+            node.read_logs(false);
+            node.mark(LineKind::Over, &[""]);
+        }
         let running: Vec<_> = self.nodes.iter().filter_map(NodeHost::running).collect();
         for disk in self.nodes.iter().filter_map(|node| node.disk.as_ref()) {
             // Any can be made sound.
@@ -486,6 +491,7 @@ impl Cluster {
         for process in &running {
             let _ = tokio::time::timeout(SETTLE_LIMIT, process.exited()).await;
         }
+        self.nodes.iter().for_each(|node| node.read_logs(false));
         self.logs.shorten().await;
         if let Err(error) = self.network.flush_capture() {
             tracing::warn!("the last packets are missing in the capture: {error}");

@@ -9,7 +9,7 @@ use stores::error::ControlError;
 
 use crate::disk::FaultyStorage;
 use crate::order::FailpointAction;
-use crate::points::LifeWatch;
+use crate::points::{LifeWatch, PointBook};
 use crate::process::{Interposers, NodeProcess};
 use crate::process_state::ProcessState;
 use crate::spawn;
@@ -54,6 +54,7 @@ impl Cluster {
             clock: node.clock.as_ref(),
             watched: data_host.and_then(|host| host.disk.as_ref()).and_then(FaultyStorage::watched),
         };
+        node.lock().clone().iter().for_each(|last| node.mark_end(last, self.points.as_deref()));
         node.begin_logs();
         node.note_start();
         let process = NodeProcess::spawn(&command, netns, &node.home, interposers).map_err(failed)?;
@@ -71,7 +72,13 @@ impl Cluster {
             Arc::clone(&process),
             failed_processes,
         ));
-        spawn::task(report_exit(watched, errors, Arc::clone(&process), self.exits.clone()));
+        spawn::task(report_exit(
+            watched,
+            errors,
+            Arc::clone(&process),
+            self.exits.clone(),
+            self.points.clone(),
+        ));
         if points.is_some() && is_recovering.load(Ordering::Relaxed) {
             let (system, process) = (Arc::clone(&self.system), Arc::clone(&process));
             spawn::task(async move {
@@ -184,9 +191,11 @@ async fn report_exit(
     errors_before: u64,
     process: Arc<NodeProcess>,
     exits: Reporter,
+    points: Option<Arc<PointBook>>,
 ) {
     let status = process.exited().await;
     let host = nodes.iter().find(|one| one.host() == node);
+    host.iter().for_each(|host| host.mark_end(&process, points.as_deref()));
     let disk_errors =
         host.map_or(0, |host| host.disk_errors_to_blame(errors_before)) + process.errors_to_blame();
     if !exits.stopping.load(Ordering::SeqCst) {

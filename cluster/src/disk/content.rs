@@ -88,6 +88,31 @@ impl FileContent {
         })
     }
 
+    /// From the first to the last byte before `end` in which the two differ.
+    pub(crate) fn differing(&self, other: &Self, end: u64) -> Option<std::ops::Range<u64>> {
+        let is_shared = |number: &u64| match (self.pages.get(number), other.pages.get(number)) {
+            (Some(one), Some(other)) => Arc::ptr_eq(one, other),
+            _ => false,
+        };
+        let numbers: BTreeSet<u64> = self
+            .pages
+            .keys()
+            .chain(other.pages.keys())
+            .copied()
+            .filter(|number| !is_shared(number))
+            .collect();
+        let mut places = numbers.into_iter().flat_map(|number| {
+            let (one, other) = (self.page(number), other.page(number));
+            let differs = move |place: &u64| one[*place as usize] != other[*place as usize];
+            (0..PAGE)
+                .filter(differs)
+                .map(move |place| number * PAGE + place)
+                .filter(move |place| *place < end)
+        });
+        let first = places.next()?;
+        Some(first..places.next_back().unwrap_or(first) + 1)
+    }
+
     pub(crate) fn size(&self) -> u64 {
         self.size
     }

@@ -21,6 +21,7 @@
 mod content;
 mod fault;
 mod killed;
+mod losses;
 mod names;
 mod polling;
 mod serve;
@@ -125,7 +126,7 @@ pub fn trial(directory: &Path, rounds: usize) -> Result<DiskTrial, String> {
     drop(file);
     let begun = Instant::now();
     let edit = DiskEdit::PowerFailure { survival: Survival::Nothing };
-    disk.edit(&edit, 1).map_err(|error| error.to_string())?;
+    disk.edit(&edit, 1, &mut Vec::new()).map_err(|error| error.to_string())?;
     let power_failure = begun.elapsed();
     let left = fs::read(&path).map_err(text)?;
     disk.unplug();
@@ -230,14 +231,19 @@ impl Disk {
         REMEMBER_EVERY
     }
 
-    /// Edits the disk of a node that is down, with fresh caches afterwards. Returns the proof.
-    pub(crate) fn edit(&self, edit: &DiskEdit, seed: u64) -> Result<String, DiskEditError> {
+    /// Edits the disk of a node that is down, with fresh caches afterwards. Returns the proof, and adds to `losses`.
+    pub(crate) fn edit(
+        &self,
+        edit: &DiskEdit,
+        seed: u64,
+        losses: &mut Vec<String>,
+    ) -> Result<String, DiskEditError> {
         let mut server = self.server();
         drop(server.take());
         let proof = {
             let mut core = lock(&self.core);
             core.unplugged();
-            self.change(&mut core.store, edit, &mut ChaCha12Rng::seed_from_u64(seed))
+            self.change(&mut core.store, edit, &mut ChaCha12Rng::seed_from_u64(seed), losses)
         };
         *server = Some(Server::start(&self.core, &self.directory).map_err(DiskEditError::Mount)?);
         proof
@@ -248,6 +254,7 @@ impl Disk {
         store: &mut DiskStore,
         edit: &DiskEdit,
         rng: &mut dyn Rng,
+        losses: &mut Vec<String>,
     ) -> Result<String, DiskEditError> {
         if !matches!(edit, DiskEdit::PowerFailure { .. }) {
             // A program that was merely killed loses nothing that it wrote.
@@ -255,7 +262,11 @@ impl Disk {
             store.sync_all();
         }
         match edit {
-            DiskEdit::PowerFailure { survival } => Ok(store.power_failure(*survival, rng).to_string()),
+            DiskEdit::PowerFailure { survival } => {
+                let (lost, words) = store.power_failure(*survival, rng);
+                *losses = words;
+                Ok(losses::proof(lost, losses))
+            }
             DiskEdit::Rollback { age_ms } => self.roll_back(store, Duration::from_millis(*age_ms)),
             DiskEdit::Wipe => {
                 let files = store.files().len();

@@ -83,14 +83,14 @@ impl NameTable {
         self.settle(chosen);
     }
 
-    /// Goes back to what is durable, and to what survives beside it.
+    /// Goes back to what is durable, and to what survives beside it. Returns the lost transactions.
     pub(crate) fn power_failure(
         &mut self,
         model: Metadata,
         survival: Survival,
         rng: &mut dyn Rng,
         lost: &mut Lost,
-    ) {
+    ) -> Vec<Vec<NameChange>> {
         let all = self.pending.len();
         if let Survival::Some { keep_ppm, .. } = survival {
             match model {
@@ -106,8 +106,8 @@ impl NameTable {
         }
         lost.names += self.pending.len() as u64;
         lost.names_kept += (all - self.pending.len()) as u64;
-        self.pending.clear();
         self.now = self.durable.clone();
+        std::mem::take(&mut self.pending)
     }
 
     /// The directories and files that can be reached from `root`, each with the number of its names.

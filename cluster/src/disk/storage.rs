@@ -54,9 +54,14 @@ impl FaultyStorage {
     }
 
     /// Edits it while its node is down. Returns the proof.
-    pub(crate) fn edit(&self, edit: &DiskEdit, seed: u64) -> Result<String, DiskEditError> {
+    pub(crate) fn edit(
+        &self,
+        edit: &DiskEdit,
+        seed: u64,
+        losses: &mut Vec<String>,
+    ) -> Result<String, DiskEditError> {
         match self {
-            FaultyStorage::Disk(disk) => disk.edit(edit, seed),
+            FaultyStorage::Disk(disk) => disk.edit(edit, seed, losses),
             FaultyStorage::Watched(_) => Err(DiskEditError::NoDisk(ONLY_SYNCS)),
         }
     }

@@ -15,6 +15,7 @@ use nix::errno::Errno;
 use rand::Rng;
 
 use super::content::{File, FileContent, Lost, PAGE, Survival};
+use super::losses;
 use super::names::{Metadata, NameChange, NameTable};
 
 /// The number of the root directory, as FUSE wants it.
@@ -466,18 +467,37 @@ impl DiskStore {
     }
 
     /// Goes back to what is durable, and to what survives beside it. The kernel has forgotten all its references.
-    pub(crate) fn power_failure(&mut self, survival: Survival, rng: &mut dyn Rng) -> Lost {
-        let mut lost = Lost::default();
-        self.names.power_failure(self.model, survival, rng, &mut lost);
+    /// Returns the numbers of the losses, and each one in words.
+    pub(crate) fn power_failure(&mut self, survival: Survival, rng: &mut dyn Rng) -> (Lost, Vec<String>) {
+        let (mut lost, mut paths) = (Lost::default(), self.all_paths());
+        let transactions = self.names.power_failure(self.model, survival, rng, &mut lost);
+        paths.extend(self.all_paths());
+        let mut words: Vec<String> =
+            transactions.iter().filter_map(|one| losses::of_names(one, &paths)).collect();
         // Files without a name now are lost with it, and their pages are not worth a mention.
         self.forget_unreachable();
-        for inode in self.inodes.values_mut() {
+        for (number, inode) in &mut self.inodes {
             if let InodeKind::File(file) = &mut inode.kind {
+                let seen = file.now().clone();
                 file.power_failure(survival, rng, &mut lost);
+                words.extend(paths.get(number).and_then(|path| losses::of_file(path, &seen, file.now())));
             }
         }
         self.count_pages();
-        lost
+        (lost, words)
+    }
+
+    fn all_paths(&self) -> losses::Paths {
+        let (mut paths, mut left) =
+            (losses::Paths::from([(ROOT, PathBuf::new())]), vec![(PathBuf::new(), ROOT)]);
+        while let Some((path, directory)) = left.pop() {
+            for (name, number) in self.names.entries(directory) {
+                if paths.insert(number, path.join(name)).is_none() {
+                    left.push((path.join(name), number));
+                }
+            }
+        }
+        paths
     }
 
     /// Updates the store after the kernel has released everything. Files without a name are removed.

@@ -242,7 +242,7 @@ impl Twin {
 
     /// Checks what a power failure left against all that it may leave, and goes on from there.
     fn power_failure(&mut self, survival: Survival, seed: u64) {
-        let lost = self.store.power_failure(survival, &mut ChaCha12Rng::seed_from_u64(seed));
+        let (lost, _) = self.store.power_failure(survival, &mut ChaCha12Rng::seed_from_u64(seed));
         let names = self.names_of_store();
         match survival {
             Survival::Nothing => assert_eq!(names, self.names[0]),
@@ -315,7 +315,7 @@ proptest! {
         twin.store.unmounted();
         twin.store.sync_all();
         twin.same_as_now();
-        let lost = twin.store.power_failure(Survival::Nothing, &mut ChaCha12Rng::seed_from_u64(seed));
+        let (lost, _) = twin.store.power_failure(Survival::Nothing, &mut ChaCha12Rng::seed_from_u64(seed));
         prop_assert_eq!(lost, Lost::default());
         twin.same_as_now();
     }
@@ -330,7 +330,38 @@ fn names(store: &DiskStore, directory: u64) -> Vec<String> {
 }
 
 fn fail(store: &mut DiskStore) -> Lost {
-    store.power_failure(Survival::Nothing, &mut ChaCha12Rng::seed_from_u64(1))
+    store.power_failure(Survival::Nothing, &mut ChaCha12Rng::seed_from_u64(1)).0
+}
+
+#[test]
+fn a_power_failure_names_its_losses() {
+    let mut store = DiskStore::new(Metadata::Journal, 1 << 20, MAKER);
+    let folder = store.make(ROOT, OsStr::new("wal"), InodeKind::Directory, 0o755, MAKER).unwrap();
+    let [log, _, fixed, cut, same] =
+        ["log", "db.tmp", "fixed", "cut", "same"].map(|name| make(&mut store, folder, name));
+    let empty = make(&mut store, ROOT, "meta");
+    for file in [log, fixed, cut, same] {
+        store.write(file, 0, &[1; 5000], UNIX_EPOCH).unwrap();
+        store.sync(file, SyncKind::Full).unwrap();
+    }
+    store.write(log, 5000, &[2; 100], UNIX_EPOCH).unwrap();
+    store.write(fixed, 4090, &[2; 10], UNIX_EPOCH).unwrap();
+    store.truncate(cut, 10, UNIX_EPOCH).unwrap();
+    store.write(same, 0, &[1; 10], UNIX_EPOCH).unwrap();
+    store.write(empty, 0, b"abc", UNIX_EPOCH).unwrap();
+    let (from, to) = ((folder, OsStr::new("db.tmp")), (ROOT, OsStr::new("db")));
+    store.rename(from, to, Existing::Replace, UNIX_EPOCH).unwrap();
+    let (_, losses) = store.power_failure(Survival::Nothing, &mut ChaCha12Rng::seed_from_u64(1));
+    assert_eq!(
+        losses,
+        [
+            "rename wal/db.tmp -> db",
+            "bytes 5000..5100 of wal/log, which ends at 5000",
+            "bytes 4090..4100 of wal/fixed",
+            "the cut of wal/cut from 5000 to 10 bytes",
+            "all 3 bytes of meta"
+        ]
+    );
 }
 
 #[test]

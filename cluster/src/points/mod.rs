@@ -6,7 +6,7 @@
 mod held;
 mod name;
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -24,6 +24,8 @@ pub use name::{ANY, advice, is_pattern, without_numbers};
 const POINTS_MAX: usize = 1000;
 /// The last operation is kept for so many files.
 const FILES_MAX: usize = 10_000;
+/// How many of the last points of a node are kept.
+const LAST_POINTS: usize = 4;
 
 /// What happens to a node at a point.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -143,6 +145,7 @@ struct Pages {
     passes: BTreeMap<(String, Stage), u64>,
     traps: Vec<SetTrap>,
     strikes: Vec<Strike>,
+    last: BTreeMap<NodeId, VecDeque<(Instant, String)>>,
 }
 
 #[derive(Debug)]
@@ -194,8 +197,8 @@ impl SetTrap {
 
 impl PointBook {
     pub(crate) fn new() -> Arc<Self> {
-        let (passes, traps, strikes) = Default::default();
-        Arc::new(Self(Mutex::new(Pages { is_first_start: true, passes, traps, strikes })))
+        let (passes, traps, strikes, last) = Default::default();
+        Arc::new(Self(Mutex::new(Pages { is_first_start: true, passes, traps, strikes, last })))
     }
 
     /// Sets a trap. The receiver gets the calls that it catches, and ends when the trap is taken away.
@@ -231,6 +234,11 @@ impl PointBook {
 
     pub(crate) fn passes(&self) -> BTreeMap<(String, Stage), u64> {
         self.pages().passes.clone()
+    }
+
+    /// The last points that a node has come to, oldest first.
+    pub(crate) fn take_last(&self, node: NodeId) -> VecDeque<(Instant, String)> {
+        self.pages().last.remove(&node).unwrap_or_default()
     }
 
     fn pages(&self) -> MutexGuard<'_, Pages> {
@@ -284,6 +292,13 @@ impl Hearer for LifeWatch {
             *pages.passes.entry(key).or_default() += 1;
         }
         let node = self.node;
+        let last = pages.last.entry(node).or_default();
+        if last.back().is_some_and(|(_, known)| *known == point) {
+            last.pop_back();
+        } else if last.len() == LAST_POINTS {
+            last.pop_front();
+        }
+        last.push_back((Instant::now(), point.clone()));
         let catching = pages.traps.iter_mut().find_map(|set| set.catches(node, &point, stage).then_some(set));
         let Some(set) = catching else { return false };
         // If nobody listens any more, the dropped call goes on.

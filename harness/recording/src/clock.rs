@@ -43,6 +43,10 @@ impl RunClock {
         self.origin.checked_add(Duration::from_nanos(at.div_ceil(self.speed.into())))
     }
 
+    pub(super) fn origin(&self) -> Instant {
+        self.origin
+    }
+
     /// The start in the clocks of others.
     pub(super) fn started(&self) -> Started {
         self.started

@@ -23,6 +23,7 @@ pub mod reporter;
 mod scripted;
 mod speed;
 mod timeline;
+mod traffic;
 mod watch;
 
 use std::collections::BTreeMap;
@@ -36,12 +37,13 @@ use clock::RunClock;
 pub use clock::raw_now;
 use cluster::clock::NodeClock;
 use cluster::cluster::{ClockSource, Cluster, ClusterOptions, FailingDisk, Medium, Pace};
+use cluster::control::ClusterControl;
 use cluster::network::NetworkKind;
 use cluster::sandbox::{self, Entered};
 use director::player::LastClient;
 use director::{Background, Cues, Director, DirectorSettings, RunEnd};
 use error::{RecordingError, Result, failed};
-use events::EventKinds;
+use events::{EventKind, EventKinds};
 use executor::StepExecutor;
 use faults::FaultExecutor;
 use memory::Memory;
@@ -189,11 +191,7 @@ async fn start(
 ) -> Result<Option<RunRecord>> {
     // A cluster that is struck gets its time for recovery too, so a busy host does not explain its silence.
     let limit = limit + plan.first_start_faults().next().map_or(Duration::ZERO, |_| plan.suite.quiesce());
-    // A node may be restarted before the cluster is up, and each of its lines must get the right life.
-    let facts = cluster.system().facts();
-    for (node, _) in cluster.members() {
-        facts.role_of(*node).iter().for_each(|role| cluster.follow_logs(*node, &role.logs.files));
-    }
+    follow_logs(plan, cluster, clock)?;
     let files = match &plan.copy {
         Some(StartCopy::Use(folder)) => Some(folder.as_path()),
         _ => None,
@@ -205,6 +203,19 @@ async fn start(
     cluster.stop_all(COPY_GRACE).await;
     cluster.save_files(folder)?;
     Ok(Some(RunRecord::empty()))
+}
+
+/// Call this before the first start: a node may be restarted before the cluster is up, and each line must get the right life.
+fn follow_logs(plan: &Plan, cluster: &Cluster, clock: RunClock) -> Result {
+    let facts = cluster.system().facts();
+    let steps_read_lines =
+        plan.suite.script.as_ref().is_some_and(|script| script.events().has(EventKind::Log));
+    if steps_read_lines || !facts.roles.is_empty() {
+        for host in cluster.nodes().into_iter().chain(cluster.spares()) {
+            cluster.follow_logs(host, facts.role_of(host).map_or(&[], |role| &role.logs.files));
+        }
+    }
+    Ok(cluster.time_logs(clock.origin(), clock.speed())?)
 }
 
 /// Ends a run in which no client has called.
@@ -298,6 +309,7 @@ fn timeline(
         history: HistoryFile::create(&dir.file("history.jsonl"))?,
         faults,
         memory: Memory::create(dir, clock.speed())?,
+        traffic: traffic::Traffic::create(dir, &cluster, clock.speed())?,
         cluster,
         clients,
         homes,

@@ -36,6 +36,7 @@ use super::observation::{self, Need};
 use super::output;
 use super::planned::FaultReport;
 use super::scripted::{ScriptRunner, StepCall};
+use super::traffic::Traffic;
 use super::watch::NodeWatch;
 use crate::error::{Result, failed};
 use crate::recorder::HistoryFile;
@@ -92,6 +93,7 @@ pub(super) struct Timeline {
     pub(super) facts: StoreFacts,
     pub(super) faults: Arc<FaultExecutor>,
     pub(super) memory: Memory,
+    pub(super) traffic: Traffic,
     pub(super) cluster: Arc<Cluster>,
     pub(super) clients: Vec<Arc<dyn Client>>,
     pub(super) homes: Vec<NodeId>,
@@ -404,6 +406,7 @@ impl Timeline {
     fn look_around(&mut self) -> Result {
         let now = self.clock.now();
         self.memory.sample(now, &self.cluster)?;
+        self.traffic.sample(now, &self.cluster)?;
         let wants = self.director.wants();
         for node in wants.nodes {
             self.observe(node);

@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 
 use checker::history::Op;
 pub use cluster::points::{Blow, Side, Stage, without_numbers};
+pub use cluster::{last_words, timed_log};
 pub use events::Nanos;
 use nemesis::target::Effect;
 pub use run_event::{CallCounts, Lack, Phase, RunEvent};
@@ -20,6 +21,9 @@ use stores::system::NodeId;
 
 /// The file of [`MemorySample`]s.
 pub const MEMORY: &str = "memory.jsonl";
+
+/// The file of [`TrafficSample`]s.
+pub const TRAFFIC: &str = "traffic.jsonl";
 
 /// The file of [`events::reported::Report`]s.
 pub const REPORTS: &str = "events.jsonl";
@@ -396,6 +400,22 @@ pub struct MemorySample {
     pub t: Nanos,
     /// The resident set of each node that had a process, in bytes.
     pub resident: BTreeMap<String, u64>,
+}
+
+/// The frames between the nodes since the sample before.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TrafficSample {
+    pub t: Nanos,
+    /// A link without a frame is not among them.
+    pub links: Vec<LinkTraffic>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LinkTraffic {
+    pub from: NodeId,
+    pub to: NodeId,
+    pub passed: u64,
+    pub dropped: u64,
 }
 
 /// Whether a call is one of the writes between final reads: these say nothing about how soon a healed cluster takes writes.

@@ -19,7 +19,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize, Serializer};
 
 use crate::plan::Plan;
-use crate::{FaultLine, RunRecord, Started, StoryLine};
+use crate::{FaultLine, RunRecord, Started, StoryLine, TrafficSample};
 
 /// The file of the [`Plan`]. A directory that has it is a run directory.
 pub const PLAN: &str = "plan.json";
@@ -191,6 +191,16 @@ impl RunDir {
     /// The lines of `steps.jsonl`, as far as they can be read.
     pub fn story_lines(&self) -> Vec<StoryLine> {
         self.lines("steps.jsonl")
+    }
+
+    /// The lines of `traffic.jsonl`, as far as they can be read. Older runs have none.
+    pub fn traffic(&self) -> Vec<TrafficSample> {
+        self.lines(crate::TRAFFIC)
+    }
+
+    /// The lines of `events.jsonl`, as far as they can be read.
+    pub fn reports(&self) -> Vec<events::reported::Report> {
+        self.lines(crate::REPORTS)
     }
 
     /// Every fault that the ledger has ever held, in order. The reader of plans has the code for targets already.
