@@ -21,13 +21,18 @@ mod menu;
 mod networks;
 mod nothing_left;
 mod outputs;
+mod pages;
 mod points;
 mod releases;
 mod runs;
+mod shrink;
 mod side_by_side;
 mod steps;
 mod stores;
+mod story;
 mod support;
+mod terminal;
+mod up;
 
 /// Cargo does not find the files of this folder by itself.
 #[test]

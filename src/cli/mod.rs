@@ -11,12 +11,14 @@ mod check;
 mod child;
 mod demo;
 mod doctor;
+mod explain;
 mod failure;
 mod generate;
 mod hunt;
 mod init;
 mod list;
 mod model;
+mod overview;
 #[cfg(feature = "developer-tools")]
 mod reference;
 mod run;
@@ -24,6 +26,7 @@ mod selftest;
 mod stores;
 mod summary;
 mod try_store;
+mod up;
 
 use std::path::{Path, PathBuf};
 
@@ -70,6 +73,12 @@ enum Command {
     Run(run::Args),
     /// Search for violations with many short episodes of random faults
     Hunt(hunt::Args),
+    /// Start a cluster, and break it by hand or from your own tests
+    Up(up::Args),
+    /// Tell the story of a violation: faults, leaders, calls and log lines
+    Explain(explain::Args),
+    /// Write one page for a folder of runs, or a bug report for a run
+    Report(overview::Args),
     /// Run the plan of a recorded run again, and count how often it fails the same way
     Replay(hunt::replay::Args),
     /// Reduce a failed run to the smallest suite that still fails
@@ -183,6 +192,9 @@ fn carry_out(cli: Cli) -> Result<Exit, Failure> {
         Command::Hunt(args) => hunt::main(&args).map_err(failure::unless_interrupted),
         Command::Replay(args) => hunt::replay::main(&args).map_err(failure::unless_interrupted),
         Command::Shrink(args) => hunt::shrink::main(&args).map_err(failure::unless_interrupted),
+        Command::Up(args) => up::main(&args),
+        Command::Explain(args) => explain::main(&args),
+        Command::Report(args) => overview::main(&args),
         Command::Check(args) => check::main(&args),
         Command::Generate(args) => generate::main(&args),
         Command::Demo(args) => demo::main(&args),
