@@ -1,10 +1,110 @@
-//! `raftcheck explain`.
+//! `raftcheck explain`: the story of a violation in the terminal, and as a draft of a bug report.
+
+use std::io::IsTerminal;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use basics::exit::{Exit, Failure};
+use basics::{shell, stdout};
+use judge::{JudgeLimits, Judgement};
+use records::rundir::{LATEST, PLAN, RunDir};
+use report::Style;
+use report::story::{self, Focus, Story};
 
 #[derive(Clone, Debug, clap::Args)]
-pub(super) struct Args {}
+pub(super) struct Args {
+    /// The directory of a run
+    run: PathBuf,
+    /// The violated check to tell of [default: the first one]
+    #[arg(long, value_name = "NAME")]
+    check: Option<String>,
+    /// Begin at this time of the run, such as 2.5s
+    #[arg(long, value_name = "TIME", value_parser = time)]
+    from: Option<Duration>,
+    /// End at this time of the run [default: at the violation]
+    #[arg(long, value_name = "TIME", value_parser = time)]
+    to: Option<Duration>,
+    /// Show the log of this node alone. You can repeat it
+    #[arg(long, value_name = "NODE")]
+    node: Vec<String>,
+    /// The most lines to print
+    #[arg(long, default_value_t = 40, value_parser = clap::value_parser!(u32).range(10..=1_000_000))]
+    lines: u32,
+}
 
-pub(super) fn main(_: &Args) -> Result<Exit, Failure> {
-    Err(Failure::usage("this build has no `explain`"))
+/// A duration, or seconds as the story prints them.
+fn time(text: &str) -> Result<Duration, String> {
+    let seconds = text.strip_suffix('s').unwrap_or(text).parse().ok();
+    seconds
+        .and_then(|seconds| Duration::try_from_secs_f64(seconds).ok())
+        .map_or_else(|| super::amount::duration(text).map_err(|error| error.to_string()), Ok)
+}
+
+/// Prints the story. The exit code does not depend on the verdict.
+pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
+    if args.from.zip(args.to).is_some_and(|(from, to)| from > to) {
+        return Err(Failure::usage("--from lies after --to"));
+    }
+    let (dir, judgement) = read(&args.run)?;
+    let story = match &args.check {
+        None => Story::read(&dir, &judgement),
+        Some(name) => {
+            let violated: Vec<_> =
+                judgement.judged.checks.iter().filter(|check| check.is_violated()).collect();
+            let check = violated.iter().find(|check| check.name == *name).ok_or_else(|| {
+                let names: Vec<&str> = violated.iter().map(|check| &*check.name).collect();
+                let others = if names.is_empty() {
+                    "nor any other check".to_owned()
+                } else {
+                    format!("but {}", names.join(", "))
+                };
+                Failure::usage(format!("this run did not violate `{name}`, {others}"))
+            })?;
+            Story::of_check(&dir, &judgement, Some(check))
+        }
+    };
+    let nodes: Vec<&str> = story.nodes.iter().map(|node| &*node.name).collect();
+    if let Some(node) = args.node.iter().find(|node| !nodes.contains(&node.as_str())) {
+        return Err(Failure::usage(format!("this run has no node `{node}`, but {}", nodes.join(", "))));
+    }
+    let nanos = |time: Duration| u64::try_from(time.as_nanos()).unwrap_or(u64::MAX);
+    let from = args.from.map(nanos);
+    // Whoever begins after the violation wants to see what followed it.
+    let is_after = from.zip(story.violation.as_ref()).is_some_and(|(from, violation)| from > violation.end());
+    let to = args.to.map(nanos).or(is_after.then_some(u64::MAX));
+    let focus = Focus { from, to, nodes: args.node.clone(), lines: args.lines as usize, width: width() };
+    stdout::print(&story.text(&focus, Style::of(&std::io::stdout())));
+    Ok(Exit::AsExpected)
+}
+
+/// The draft of a bug report about a run.
+pub(super) fn draft(run: &Path) -> Result<String, Failure> {
+    let (dir, judgement) = read(run)?;
+    story::draft(&dir, &judgement)
+        .ok_or_else(|| Failure::usage(format!("{}: this run has no violation to report", run.display())))
+}
+
+fn read(path: &Path) -> Result<(RunDir, Judgement), Failure> {
+    let failed = |why: String| Failure::usage(format!("{}: {why}", path.display()));
+    if !path.join(PLAN).is_file() && path.is_dir() {
+        let latest = path.join(LATEST);
+        return Err(failed(match latest.join(PLAN).is_file() {
+            true => format!("this is a folder of runs. Its latest one is {}", shell::path(&latest)),
+            false => format!("this is no run directory, because it has no {PLAN}"),
+        }));
+    }
+    let dir = RunDir::open(path).map_err(|error| failed(error.to_string()))?;
+    if dir.is_going_on() {
+        return Err(failed("this run is still going on; wait for its end".to_owned()));
+    }
+    let judgement = judge::again(&dir, &JudgeLimits::default()).map_err(|error| failed(error.to_string()))?;
+    Ok((dir, judgement))
+}
+
+fn width() -> usize {
+    let mut size = libc::winsize { ws_row: 0, ws_col: 0, ws_xpixel: 0, ws_ypixel: 0 };
+    // SAFETY: TIOCGWINSZ writes one winsize to a valid place.
+    let is_known =
+        std::io::stdout().is_terminal() && unsafe { libc::ioctl(1, libc::TIOCGWINSZ, &mut size) } == 0;
+    if is_known && size.ws_col > 0 { size.ws_col.into() } else { Focus::default().width }
 }

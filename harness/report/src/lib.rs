@@ -7,6 +7,7 @@ pub mod html;
 mod human;
 mod json;
 mod junit;
+pub mod story;
 mod style;
 
 use basics::exit::Exit;

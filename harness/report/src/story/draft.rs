@@ -1,0 +1,109 @@
+//! A bug report for the maintainers of a store, in Markdown.
+//!
+//! Invariant: each text of the store or its user stands in a code block or is escaped. A rate is given only if it was measured.
+
+use std::fs;
+
+use checker::history::visible;
+use judge::Judgement;
+use records::rundir::RunDir;
+use serde_json::Value as Json;
+
+use super::{Focus, Story, Violation};
+use crate::{Style, cut};
+
+/// `None` if no check was violated.
+pub fn draft(dir: &RunDir, judgement: &Judgement) -> Option<String> {
+    let story = Story::read(dir, judgement);
+    let Violation { check, summary, .. } = story.violation.as_ref()?;
+    let environment: Json = dir.read_json("env.json").unwrap_or_default();
+    let fact = |name: &str| escaped(environment[name].as_str().unwrap_or("not known"));
+    let speed = match judgement.plan.suite.system.speed {
+        1 => String::new(),
+        speed => format!("\n* The clocks of all nodes ran {speed} times as fast as true time."),
+    };
+    let mut text = story.text(&Focus { width: 110, lines: 45, ..Focus::default() }, Style::Plain);
+    text = text.replace(" See more with --lines, --from, --to or --node.", "");
+    let parts = [
+        format!("# {}", escaped(&cut::to(160, summary))),
+        format!(
+            "## Version\n\n* {}\n* Linux {} on {}, tested with raftcheck {}{speed}",
+            escaped(&story.subject),
+            fact("kernel"),
+            fact("machine"),
+            fact("raftcheck")
+        ),
+        format!("## What was promised\n\n{}: {}", escaped(check), escaped(promise(check))),
+        format!("## What happened\n\n{}\n\n{}", escaped(&cut::lines(summary)), block("text", &text)),
+        format!("## How to reproduce it\n\n{}", reproduction(dir)),
+    ];
+    Some(parts.join("\n\n") + "\n")
+}
+
+fn promise(check: &str) -> &str {
+    match check {
+        judge::RECOVERS => "once the faults are over, the cluster acknowledges writes again",
+        judge::NODES_STAY_UP => "a node starts after a crash, and does not end unless a fault ends it",
+        _ => checker::properties::find(check).map_or("the suite names this check", |kind| kind.summary),
+    }
+}
+
+fn reproduction(dir: &RunDir) -> String {
+    let rate = |file: &str| {
+        let result: Json = dir.read_json(file).ok()?;
+        let (failed, runs) = (result["failed"].as_u64()?, result["runs"].as_u64().filter(|runs| *runs > 0)?);
+        Some(format!("It failed in {failed} of {runs} new runs."))
+    };
+    let suite = |file: &str| {
+        fs::read(dir.file(file)).ok().map(|bytes| block("yaml", &String::from_utf8_lossy(&bytes)))
+    };
+    let (about, rate, suite, command) = match suite("shrunk.yaml") {
+        Some(suite) => {
+            ("This is the smallest suite that was found.", rate("shrunk.json"), suite, "run RUN/shrunk.yaml")
+        }
+        None => (
+            "This suite was not shrunk, so not each of its faults may be needed.",
+            rate("replayed.json"),
+            suite("suite.yaml").unwrap_or_default(),
+            "replay RUN",
+        ),
+    };
+    let rate = rate.unwrap_or_else(|| "How often it fails was not measured.".to_owned());
+    format!(
+        "{about} {rate}\n\n{suite}\n\nThe run directory has the history, the logs and the files of each node. With it as RUN:\n\n{}",
+        block("console", &format!("$ raftcheck {command} --runs 20"))
+    )
+}
+
+/// A code block that no line of the text can end.
+fn block(language: &str, text: &str) -> String {
+    let longest = text.split(|one| one != '`').map(str::len).max().unwrap_or(0);
+    let (fence, lines) = ("`".repeat(longest.max(2) + 1), text.lines().map(visible).collect::<Vec<_>>());
+    format!("{fence}{language}\n{}\n{fence}", lines.join("\n"))
+}
+
+/// A text that stays text in a line of Markdown, and mentions nobody.
+fn escaped(text: &str) -> String {
+    let mut plain = String::new();
+    for one in visible(text).chars() {
+        match one {
+            '@' => plain.push_str("@&#8203;"),
+            '\\' | '`' | '*' | '_' | '[' | ']' | '<' | '#' | '&' | '|' | '~' | '$' => {
+                plain.extend(['\\', one])
+            }
+            _ => plain.push(one),
+        }
+    }
+    plain
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn texts_stay_text() {
+        assert_eq!(block("text", "a\n````\n\x1b"), "`````text\na\n````\n\\u{1b}\n`````");
+        assert_eq!(escaped("<b> [a](b) @all\n# x"), "\\<b> \\[a\\](b) @&#8203;all\\\\n\\# x");
+    }
+}

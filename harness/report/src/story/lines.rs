@@ -1,0 +1,166 @@
+//! The lines of all timed logs, each with its weight.
+//!
+//! Invariant: memory and time are bounded. Of long logs, the lines near the violation and all marks of the harness are read.
+
+use std::collections::{BTreeMap, HashMap, HashSet};
+use std::fs::File;
+use std::io::{BufRead, BufReader};
+
+use events::reported::{Report, Reported};
+use records::Nanos;
+use records::rundir::RunDir;
+use records::timed_log::{self, TIMED_LOG};
+use stores::logs::{Finding, LogEvent, without_colours};
+
+use super::usual::Usual;
+use super::{LineKind, message};
+
+/// The most printed lines of a story.
+const LINES_MAX: usize = 40_000;
+/// Reports keep so many bytes of a line, at least.
+const KEY_BYTES: usize = 200;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Line {
+    pub at: Nanos,
+    pub node: String,
+    pub kind: LineKind,
+    /// As it was printed, without colours.
+    pub text: String,
+    pub weight: Weight,
+    /// The text without the stamps of its logger.
+    pub message: String,
+    pub(super) shape: String,
+    /// Whether clean runs do not print it.
+    pub(super) is_unusual: bool,
+    /// Whether it only tells of an election.
+    pub(super) is_of_roles: bool,
+}
+
+/// How much a line matters, from least to most.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Weight {
+    /// Clean runs print it too, or it is part of a stack trace.
+    Usual,
+    Unusual,
+    /// It fits a pattern of `events`.
+    Event,
+    /// A warning or an error that clean runs do not print.
+    Warning,
+    /// A panic, a failed assertion, a line of `never`.
+    Alarm,
+    /// The harness wrote it.
+    Mark,
+}
+
+impl Line {
+    /// Whether it marks the end of a node that nobody had asked to end.
+    pub fn is_own_end(&self) -> bool {
+        self.kind == LineKind::End && self.text.starts_with("by itself")
+    }
+}
+
+pub(super) struct Logs {
+    pub(super) lines: Vec<Line>,
+    pub(super) left_out: u64,
+    pub(super) are_timed: bool,
+}
+
+/// Hands over the node, time, kind and text of each line up to the end of the run, as long as `take` returns true.
+pub(super) fn each_timed(dir: &RunDir, take: &mut dyn FnMut(&str, Nanos, LineKind, &[u8]) -> bool) {
+    for (node, folder) in dir.node_dirs().unwrap_or_default() {
+        let Ok(mut file) = File::open(folder.join(TIMED_LOG)).map(BufReader::new) else { continue };
+        let mut line = Vec::new();
+        while file.read_until(b'\n', &mut line).is_ok_and(|length| length > 0) {
+            match timed_log::parse(line.strip_suffix(b"\n").unwrap_or(&line)) {
+                Some((_, LineKind::Over, _)) => break,
+                Some((at, kind, text)) if !take(&node, at, kind, text) => return,
+                _ => line.clear(),
+            }
+        }
+    }
+}
+
+pub(super) fn plain(text: &[u8]) -> String {
+    String::from_utf8_lossy(without_colours(text).trim_ascii_end()).into_owned()
+}
+
+/// Lines before `calm_until` came without a fault. Of long logs, those nearest to `around` are kept.
+pub(super) fn read(dir: &RunDir, reports: &[Report], (calm_until, around): (Nanos, Nanos)) -> Logs {
+    // What follows the violation cannot be its cause.
+    let distance = |at: Nanos| if at <= around { around - at } else { (at - around).saturating_mul(8) };
+    let mut distances = Vec::new();
+    each_timed(dir, &mut |_, at, kind, _| {
+        distances.push(if kind.is_printed() { distance(at) } else { 0 });
+        true
+    });
+    let (total, mut lines) = (distances.len(), Vec::new());
+    let reach = if total > LINES_MAX { *distances.select_nth_unstable(LINES_MAX).1 } else { Nanos::MAX };
+    // A flood may have one time for more lines than are wanted.
+    let mut at_reach = LINES_MAX.saturating_sub(distances.iter().filter(|one| **one < reach).count());
+    each_timed(dir, &mut |node, at, kind, text| {
+        let is_last = kind.is_printed() && distance(at) == reach && at_reach > 0;
+        at_reach -= usize::from(is_last);
+        if !kind.is_printed() || distance(at) < reach || is_last {
+            lines.push(line(node, at, kind, plain(text)));
+        }
+        true
+    });
+    let left_out = total.saturating_sub(lines.len()) as u64;
+    let reported = reported(reports);
+    // Lines that fit a pattern are few, and are kept however far away they are.
+    let is_missing = |report: &&Report| total == 0 || distance(report.t) > reach;
+    for report in reports.iter().filter(is_missing) {
+        if let Reported::Line(logged) = &report.what
+            && (total == 0 || !matches!(logged.finding, Finding::Event(_)))
+        {
+            lines.push(line(&report.node.to_string(), report.t, LineKind::Err, logged.text.clone()));
+        }
+    }
+    lines.sort_by_key(|line| line.at);
+    weigh(&mut lines, &reported, &Usual::of(dir), calm_until);
+    Logs { lines, left_out, are_timed: total > 0 }
+}
+
+fn line(node: &str, at: Nanos, kind: LineKind, text: String) -> Line {
+    let message = if kind.is_printed() { message::of(&text) } else { text.clone() };
+    let (shape, node) = (message::shape(&message), node.to_owned());
+    Line { at, node, kind, text, weight: Weight::Mark, message, shape, is_unusual: false, is_of_roles: false }
+}
+
+fn key(text: &str) -> &str {
+    let text = text.trim();
+    &text[..text.floor_char_boundary(KEY_BYTES)]
+}
+
+/// What the patterns of the store file have found in each text. Trouble comes after an event, and replaces it.
+fn reported(reports: &[Report]) -> HashMap<&str, &Finding> {
+    let lines = reports.iter().filter_map(|report| match &report.what {
+        Reported::Line(line) => Some((key(&line.text), &line.finding)),
+        _ => None,
+    });
+    lines.collect()
+}
+
+fn weigh(lines: &mut [Line], reported: &HashMap<&str, &Finding>, usual: &Usual, calm_until: Nanos) {
+    let calm: HashSet<String> =
+        lines.iter().filter(|line| line.at < calm_until).map(|line| line.shape.clone()).collect();
+    let mut alarms: BTreeMap<String, u8> = BTreeMap::new();
+    for line in lines.iter_mut().filter(|line| line.kind.is_printed()) {
+        let is_frame = line.text.is_empty() || message::is_frame(&line.text);
+        line.is_unusual = !is_frame && !calm.contains(&line.shape) && !usual.has(&line.shape);
+        let alarm = *alarms.entry(line.shape.clone()).or_insert_with(|| message::alarm(&line.message));
+        line.weight = match reported.get(key(&line.text)) {
+            Some(Finding::Event(event)) => {
+                line.is_of_roles = event.ev <= LogEvent::GotVote;
+                Weight::Event
+            }
+            Some(_) => Weight::Alarm,
+            None if !line.is_unusual => Weight::Usual,
+            // An exception may be no more than a lost connection.
+            None if alarm >= 2 && alarm != 3 => Weight::Alarm,
+            None if alarm >= 1 => Weight::Warning,
+            None => Weight::Unusual,
+        };
+    }
+}

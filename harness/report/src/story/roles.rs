@@ -1,0 +1,152 @@
+//! The roles and terms of the nodes over time, and what their status said at the moments that matter.
+//!
+//! Invariant: a node is down exactly between the marks of its timed log. Without those, it is down from the last thing that it told.
+
+use std::collections::BTreeMap;
+
+use events::StretchEnd;
+use events::reported::{Report, Reported, Status};
+use judge::Judgement;
+use records::Nanos;
+use records::rundir::RunDir;
+use stores::system::{NodeId, Role};
+
+use super::LineKind;
+use super::lines::Line;
+use super::rows::{NEEDED, Row, RowKind};
+
+pub struct NodeStory {
+    pub name: String,
+    /// In order, and without overlap. In a gap the node is up, and its role is not known.
+    pub spans: Vec<RoleSpan>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct RoleSpan {
+    pub from: Nanos,
+    pub to: Nanos,
+    pub state: NodeState,
+    /// `None` if the store does not tell.
+    pub term: Option<u64>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum NodeState {
+    Leader,
+    Candidate,
+    Follower,
+    Down,
+}
+
+pub(super) fn nodes(dir: &RunDir, judgement: &Judgement, lines: &[Line], end: Nanos) -> Vec<NodeStory> {
+    let traced = &judgement.recorded.trace;
+    let reported = traced.events.is_empty().then(|| judge::reported_lanes(dir, end));
+    let trace = reported.as_ref().unwrap_or(traced);
+    let size = judgement.plan.suite.system.nodes;
+    let mut nodes: BTreeMap<String, Vec<RoleSpan>> =
+        (1..=size).map(|node| (NodeId(node).to_string(), Vec::new())).collect();
+    let is_timed = lines.iter().any(|line| line.kind == LineKind::Start);
+    // Of a node with several groups, the lane shows the first one.
+    let mut groups = BTreeMap::new();
+    for stretch in events::stretches(trace) {
+        let (name, from) = (trace.name(stretch.first.node), stretch.first.at);
+        if *groups.entry(name).or_insert(stretch.first.group) != stretch.first.group {
+            continue;
+        }
+        let state = match stretch.role {
+            Role::Leader => NodeState::Leader,
+            Role::Candidate | Role::PreCandidate => NodeState::Candidate,
+            _ => NodeState::Follower,
+        };
+        let (to, restart) = match stretch.end {
+            StretchEnd::Restarted(at) if !is_timed => (stretch.last_at, Some(at)),
+            StretchEnd::Changed(at) | StretchEnd::Restarted(at) => (at, None),
+            StretchEnd::Open => (end.max(from), None),
+        };
+        let spans = nodes.entry(name.to_owned()).or_default();
+        spans.push(RoleSpan { from, to, state, term: stretch.first.term.filter(|term| *term > 0) });
+        spans.extend(restart.map(|at| RoleSpan { from: to, to: at, state: NodeState::Down, term: None }));
+    }
+    for (name, from, to) in down_times(lines, end) {
+        let spans = nodes.entry(name.to_owned()).or_default();
+        // A role ends with its process. What was read of it later is of that process too.
+        spans.retain(|span| !(from..to).contains(&span.from));
+        spans.iter_mut().filter(|span| span.from < from).for_each(|span| span.to = span.to.min(from));
+        spans.push(RoleSpan { from, to, state: NodeState::Down, term: None });
+    }
+    let mut nodes: Vec<NodeStory> =
+        nodes.into_iter().map(|(name, spans)| NodeStory { name, spans }).collect();
+    for node in &mut nodes {
+        node.spans.retain(|span| span.from < span.to);
+        node.spans.sort_by_key(|span| span.from);
+    }
+    nodes.sort_by(|one, other| (one.name.len(), &one.name).cmp(&(other.name.len(), &other.name)));
+    nodes
+}
+
+fn down_times(lines: &[Line], end: Nanos) -> Vec<(&str, Nanos, Nanos)> {
+    let (mut since, mut times) = (BTreeMap::new(), Vec::new());
+    for line in lines {
+        match line.kind {
+            LineKind::End if line.at < end => drop(since.insert(line.node.as_str(), line.at)),
+            LineKind::Start => {
+                times.extend(since.remove(&*line.node).map(|from| (&*line.node, from, line.at)))
+            }
+            _ => {}
+        }
+    }
+    times.into_iter().chain(since.into_iter().map(|(node, from)| (node, from, end))).collect()
+}
+
+fn numbers(status: &Status) -> String {
+    let parts = [("term", status.term), ("commit", status.commit)];
+    let parts: Vec<String> =
+        parts.iter().filter_map(|(name, value)| Some(format!("{name} {}", (*value)?))).collect();
+    parts.join(", ")
+}
+
+/// The nodes whose term or commit index was lower after a restart.
+pub(super) fn setbacks(reports: &[Report]) -> Vec<Row> {
+    let mut last: BTreeMap<NodeId, (&Status, bool)> = BTreeMap::new();
+    let mut rows = Vec::new();
+    for report in reports {
+        match &report.what {
+            Reported::Exit(_) => {
+                last.get_mut(&report.node).into_iter().for_each(|(_, has_ended)| *has_ended = true)
+            }
+            Reported::Status(now) => {
+                let fell = |had: Option<u64>, has: Option<u64>| has.is_some() && has < had;
+                if let Some((had, true)) = last.insert(report.node, (now, false))
+                    && (fell(had.term, now.term) || fell(had.commit, now.commit))
+                {
+                    let text = format!("is back with {}; it had {}", numbers(now), numbers(had));
+                    // Many stores learn their commit index anew at each start.
+                    let score = if fell(had.term, now.term) { 62 } else { 42 };
+                    rows.push(Row::new(report.t, RowKind::Fact, &report.node.to_string(), text, score));
+                }
+            }
+            _ => {}
+        }
+    }
+    rows
+}
+
+/// What each node said of itself last, up to this time.
+pub(super) fn last_states(reports: &[Report], at: Nanos) -> Vec<Row> {
+    let mut last = BTreeMap::new();
+    for report in reports.iter().filter(|report| report.t <= at) {
+        match &report.what {
+            Reported::Status(status) => drop(last.insert(report.node, (report.t, status))),
+            Reported::Exit(_) => drop(last.remove(&report.node)),
+            _ => {}
+        }
+    }
+    let row = |(node, (since, status)): (NodeId, (Nanos, &Status))| {
+        let role = status.role.map(|role| format!("{role:?}").to_lowercase());
+        let said: Vec<String> =
+            role.into_iter().chain([numbers(status)]).filter(|part| !part.is_empty()).collect();
+        let text = format!("says {}, unchanged since {}", said.join(", "), super::seconds(since));
+        Row::new(at, RowKind::Fact, &node.to_string(), text, NEEDED - 10)
+    };
+    last.into_iter().map(row).collect()
+}

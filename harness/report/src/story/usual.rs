@@ -1,0 +1,89 @@
+//! The shapes of the lines that a store prints in runs without a violation. They are kept in the cache, for each version of a store.
+//!
+//! Invariant: a run with a violation gets its own copy, so its story is the same on any machine. Trouble with the cache changes no run.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::PathBuf;
+
+use basics::exit::Exit;
+use basics::files;
+use judge::Judgement;
+use records::rundir::RunDir;
+use serde::{Deserialize, Serialize};
+
+use super::{lines, message};
+
+const FILE: &str = "usual-lines.json";
+/// More runs than these teach little, and cost time.
+const RUNS_MAX: u32 = 40;
+/// A store that prints more shapes has random words in its lines.
+const SHAPES_MAX: usize = 5_000;
+/// Only so many lines of a run are looked at.
+const LINES_MAX: usize = 30_000;
+
+#[derive(Default, Serialize, Deserialize)]
+pub(super) struct Usual {
+    runs: u32,
+    /// In how many of the runs each shape was printed.
+    shapes: BTreeMap<String, u32>,
+}
+
+impl Usual {
+    /// What was known when the run was recorded, or else what is known here.
+    pub(super) fn of(dir: &RunDir) -> Self {
+        dir.read_json(FILE).ok().or_else(|| Self::cached(&place(dir)?)).unwrap_or_default()
+    }
+
+    fn cached(path: &std::path::Path) -> Option<Self> {
+        serde_json::from_slice(&fs::read(path).ok()?).ok()
+    }
+
+    /// Whether more than one clean run in five has printed it.
+    pub(super) fn has(&self, shape: &str) -> bool {
+        self.shapes.get(shape).is_some_and(|runs| runs.saturating_mul(5) > self.runs)
+    }
+}
+
+fn place(dir: &RunDir) -> Option<PathBuf> {
+    let environment: serde_json::Value = dir.read_json("env.json").ok()?;
+    let verdict = judge::Judged::read(dir).ok()?;
+    let store = verdict.cluster.split_once(" of ")?.1;
+    let name = format!("{store}-{}", environment["system"].as_str()?);
+    let name: String =
+        name.chars().filter(|one| one.is_ascii_alphanumeric() || "-.".contains(*one)).take(120).collect();
+    Some(files::cache().join("usual-lines").join(name + ".json"))
+}
+
+/// Learns from a clean run, and gives a run with a violation what was learnt.
+pub fn learn(dir: &RunDir, judgement: &Judgement) {
+    let Some(path) = place(dir) else { return };
+    let (mut usual, judged) = (Usual::cached(&path).unwrap_or_default(), &judgement.judged);
+    if judged.checks.iter().any(judge::Check::is_violated) {
+        if usual.runs > 0 {
+            let _ = dir.write_json(FILE, &usual);
+        }
+        return;
+    }
+    if usual.runs >= RUNS_MAX || judged.exit != Exit::AsExpected {
+        return;
+    }
+    let (mut shapes, mut count) = (BTreeSet::new(), 0);
+    lines::each_timed(dir, &mut |_, _, kind, text| {
+        count += 1;
+        shapes.extend(kind.is_printed().then(|| message::shape(&message::of(&lines::plain(text)))));
+        count < LINES_MAX
+    });
+    usual.runs += 1;
+    for shape in shapes {
+        if usual.shapes.len() < SHAPES_MAX || usual.shapes.contains_key(&shape) {
+            *usual.shapes.entry(shape).or_default() += 1;
+        }
+    }
+    // Of two runs that end together, one may be forgotten.
+    if let Some(bytes) =
+        path.parent().and_then(|folder| fs::create_dir_all(folder).ok()).and(serde_json::to_vec(&usual).ok())
+    {
+        let _ = files::replace(&path, &bytes);
+    }
+}
