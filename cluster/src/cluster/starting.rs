@@ -54,7 +54,8 @@ impl Cluster {
             clock: node.clock.as_ref(),
             watched: data_host.and_then(|host| host.disk.as_ref()).and_then(FaultyStorage::watched),
         };
-        node.lock().clone().iter().for_each(|last| node.mark_end(last, self.points.as_deref()));
+        let last = node.lock().clone();
+        last.iter().for_each(|last| node.mark_end(last, self.points.as_deref()));
         node.begin_logs();
         node.note_start();
         let process = NodeProcess::spawn(&command, netns, &node.home, interposers).map_err(failed)?;

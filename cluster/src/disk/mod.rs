@@ -92,7 +92,7 @@ pub enum DiskEdit {
 pub fn available() -> Result<(), String> {
     server::open_device().map(drop).map_err(|error| {
         let fix = match error.kind() {
-            io::ErrorKind::PermissionDenied => "sudo chmod 666 /dev/fuse",
+            io::ErrorKind::PermissionDenied => "sudo setfacl -m \"u:$USER:rw\" /dev/fuse",
             _ => "sudo modprobe fuse; inside a container, start it with `--device /dev/fuse`",
         };
         format!("this host does not let this user open /dev/fuse ({error}), on which disks that fail are built\n  to fix it: {fix}")
