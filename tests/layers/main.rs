@@ -69,7 +69,7 @@ fn the_workspace_has_the_crates_that_the_page_names() {
     let manifest = read(&root().join("Cargo.toml"));
     let members = manifest.lines().find(|line| line.starts_with("members")).expect("members");
     let named: BTreeSet<&str> = members.split('"').skip(1).step_by(2).collect();
-    assert_eq!(named, CRATES.into_iter().chain(["harness/*"]).collect());
+    assert_eq!(named, CRATES.into_iter().chain(["harness/*", "clients/rust"]).collect());
     let page = read(&root().join("docs/architecture.md"));
     for folder in CRATES {
         assert!(page.contains(&format!("\n{folder}/")), "docs/architecture.md does not name {folder}/");

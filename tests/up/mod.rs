@@ -1,1 +1,126 @@
-//! Tests of up.
+//! `raftcheck up`, and commands beside a run. `clients/test` tests the Python package and the Rust crate on a real store.
+
+use std::fs::File;
+use std::io::{BufRead, BufReader, Write};
+use std::os::unix::fs::PermissionsExt;
+use std::os::unix::net::UnixStream;
+use std::process::Command;
+
+use raftcheck_client::{Cluster, json};
+
+use crate::support::{self, DEADLINE, Done, Live, Place, check, finish, raftcheck, slot, until, verdict};
+
+/// Sessions of other tests have their sockets elsewhere.
+fn up(place: &Place, arguments: &[&str]) -> Command {
+    let mut command = raftcheck(&["up"]);
+    command
+        .args(arguments)
+        .current_dir(place.path())
+        .env("TMPDIR", place.path())
+        .env_remove("RAFTCHECK_SOCKET");
+    command
+}
+
+fn typed(place: &Place, lines: &str, arguments: &[&str]) -> Done {
+    let input = File::open(place.write("typed", lines)).expect("open");
+    finish(up(place, &["--out", "runs"]).args(arguments).stdin(input))
+}
+
+#[test]
+fn a_session_finds_a_stale_read_and_its_suite_finds_it_again() {
+    let (place, _slot) = (Place::new(), slot());
+    let lines = "kil n1\npower-loss n1\nassert role(n1) = down\nlet old = leader\nput x 1\nisolate old\n\
+                 wait leader() != old\nput x 2 at=leader\nget x at=old\n";
+    let sets = ["--set", "read_mode=local", "--set", "check_quorum=off", "--save", "stale.yaml"];
+    let done = typed(&place, lines, &sets).exits(1).prints("linearizable");
+    done.complains("did you mean `kill`").complains("with --disks").complains("it does not hold");
+    check(&place.only_run()).exits(1);
+    finish(raftcheck(&["run", "stale.yaml"]).current_dir(place.path())).exits(1).prints("linearizable");
+}
+
+#[test]
+fn a_session_without_a_call_is_no_pass() {
+    let (place, _slot) = (Place::new(), slot());
+    typed(&place, "status\n!echo at $RAFTCHECK_NODES\n", &["--nodes", "1"])
+        .exits(4)
+        .prints("at 10.77.0.1:7001");
+    check(&place.only_run()).exits(4);
+}
+
+#[test]
+fn the_exit_code_of_a_command_is_a_check() {
+    let _slot = slot();
+    let place = Place::new();
+    typed(&place, "", &["--", "./absent"]).exits(64).complains("nothing was started");
+    let connects = "exec 3<>/dev/tcp/$RAFTCHECK_N1/$RAFTCHECK_PORT && exit 7";
+    typed(&place, "", &["--nodes", "1", "--", "bash", "-c", connects]).exits(1).prints("exit code 7");
+    check(&place.only_run()).exits(1);
+
+    // The command outlasts the suite, and the run waits for it.
+    let place = Place::new();
+    let suite = "version: 1\nname: s\nsystem: { use: raftkv, nodes: 1 }\nworkload: { kind: register }\nwarm-up: 0s\n\
+                 duration: 1h\nthresholds: { ops_ok: [count>=10000] }\n";
+    let waits = "until grep -q settling events; do sleep 0.05; done";
+    let mut run = place
+        .command(suite, &["--for", "200ms", "--clients", "2", "--format", "jsonl", "--", "sh", "-c", waits]);
+    let events = File::create(place.path().join("events")).expect("create");
+    assert!(
+        support::ended(&mut run.current_dir(place.path()).stdout(events).spawn().expect("spawn")).success()
+    );
+    let judged = support::json(&place.only_run().join("verdict.json"));
+    assert_eq!(verdict(&judged, "command"), "holds");
+    let reproduce = judged["reproduce"].as_str().expect("a line");
+    assert!(
+        reproduce.contains("--for 200ms --clients 2") && reproduce.ends_with(&format!("-- sh -c '{waits}'"))
+    );
+}
+
+#[test]
+fn recorded_calls_are_judged_and_those_of_a_lost_connection_are_unknown() {
+    let (place, _slot) = (Place::new(), slot());
+    finish(&mut up(&place, &["--do", "status"])).exits(64).complains("no cluster of yours is up");
+    let mut live = Live::start(&mut up(&place, &["--no-prompt", "--nodes", "1", "--out", "runs"]));
+    live.wait_for("the steps", |event| event["event"] == "step");
+    let mut folders = std::fs::read_dir(place.path()).expect("list").flatten().map(|entry| entry.path());
+    let folder = folders.find(|folder| folder.join("socket").exists()).expect("a socket");
+    assert_eq!(folder.metadata().expect("mode").permissions().mode() & 0o777, 0o700);
+
+    let mut lost = BufReader::new(UnixStream::connect(folder.join("socket")).expect("connect"));
+    for (line, is_ok) in [
+        ("nonsense", false),
+        (r#"{"op":"complete","call":9,"type":"ok"}"#, false),
+        (r#"{"op":"invoke","f":"write","key":"x","value":1.5}"#, false),
+        (r#"{"op":"invoke","f":"write","key":"x","value":1}"#, true),
+    ] {
+        let mut reply = String::new();
+        writeln!(lost.get_mut(), "{line}").and_then(|()| lost.read_line(&mut reply)).expect("a reply");
+        assert!(reply.contains(&format!("\"ok\":{is_ok}")), "{line}: {reply}");
+    }
+    drop(lost);
+    let history = place.only_run().join("history.jsonl");
+    let is_unknown = || std::fs::read_to_string(&history).ok()?.contains("its program is gone").then_some(());
+    until(DEADLINE, is_unknown).expect("the lost call is recorded");
+
+    let cluster = Cluster::connect_to(folder.join("socket")).expect("connect");
+    let read = |value: Option<&str>| {
+        cluster.invoke("read", "x", ()).and_then(|call| call.saw(value)).expect("recorded")
+    };
+    assert!(cluster.invoke("read", "x", ()).expect("recorded").ok().is_err(), "a read has to tell its value");
+    read(Some("1"));
+    read(None);
+    assert_eq!(cluster.leader().expect("a leader").address(), "10.77.0.1:7001");
+    assert_eq!(cluster.request(&json!({ "op": "status" })).expect("status")["leader"], "n1");
+    finish(&mut up(&place, &["--do", "start n1"])).exits(2);
+    finish(&mut up(&place, &["--do", "put y 1", "--do", "quit"])).exits(0).prints("ok");
+    live.finish().0.exits(1);
+    assert_eq!(verdict(&support::json(&place.only_run().join("verdict.json")), "linearizable"), "violated");
+    assert!(!folder.exists());
+}
+
+#[test]
+fn a_write_that_a_program_has_not_recorded_is_no_violation() {
+    let (place, _slot) = (Place::new(), slot());
+    let write = r#"exec 3<>/dev/tcp/10.77.0.1/7001; printf "PUT /kv/x HTTP/1.0\r\nContent-Length: 1\r\n\r\n2" >&3; head -1 <&3"#;
+    let done = typed(&place, &format!("put x 1\n!bash -c '{write}'\nget x\n"), &["--nodes", "1"]);
+    done.exits(2).prints("recorded call");
+}

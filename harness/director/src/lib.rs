@@ -115,6 +115,8 @@ pub enum DirectorEvent {
     Converged,
     /// Something that a choreography waits for, or may.
     Script(ScriptEvent),
+    /// The command that the final reads wait for has ended.
+    Released,
     /// A time that was asked for has come.
     Due,
     /// The user wants it to end.
@@ -179,6 +181,8 @@ pub struct Director {
     calls: CallCounts,
     cues: Cues,
     player: Option<(Player, Finish)>,
+    /// Whether the final reads wait for [`DirectorEvent::Released`].
+    is_held: bool,
 }
 
 impl Director {
@@ -195,6 +199,7 @@ impl Director {
             clients,
             calls: CallCounts::default(),
             player: None,
+            is_held: false,
             cues: Cues::default(),
         }
     }
@@ -208,6 +213,25 @@ impl Director {
         };
         self.player = Some((Player::new(script, nodes, spares, first), script.finish));
         self
+    }
+
+    /// Takes more steps after those of the choreography, until [`ScriptEvent::Closed`].
+    pub fn stay_open(&mut self) {
+        self.player.iter_mut().for_each(|(player, _)| player.stay_open());
+    }
+
+    /// Lets the final reads wait for [`DirectorEvent::Released`].
+    pub fn hold(&mut self) {
+        self.is_held = true;
+    }
+
+    /// Whether the run does nothing but wait for that.
+    pub fn is_holding(&self) -> bool {
+        self.is_held && self.phases.phase() == Phase::Settling
+    }
+
+    pub fn is_interrupted(&self) -> bool {
+        self.phases.interrupted()
     }
 
     /// Adds the faults that wait for moments.
@@ -227,7 +251,7 @@ impl Director {
         match (&self.player, self.phases.phase()) {
             (Some((player, _)), Phase::Faults) => player.wants(),
             // Whether the nodes agree.
-            (Some((player, _)), Phase::Settling) => player.everybody(),
+            (Some((player, _)), Phase::Settling) if !self.is_held => player.everybody(),
             _ => WatchList::default(),
         }
     }
@@ -287,7 +311,8 @@ impl Director {
             },
             DirectorEvent::Converged if matches!(self.settings.final_reads, FinalReadMode::AtEachNode(_)) => {
             }
-            DirectorEvent::Converged if self.phases.phase() == Phase::Settling => {
+            DirectorEvent::Released => self.is_held = false,
+            DirectorEvent::Converged if self.phases.phase() == Phase::Settling && !self.is_held => {
                 self.enter(now, Phase::FinalReads, actions);
             }
             DirectorEvent::Due if self.steps_began() => self.play(now, actions, Player::tick),
@@ -300,7 +325,7 @@ impl Director {
 
     /// When to come back with [`DirectorEvent::Due`] if nothing else happens.
     pub fn next_due(&self, now: Nanos) -> Option<Nanos> {
-        let phase = self.phases.next_due(&self.settings);
+        let phase = self.phases.next_due(&self.settings).filter(|_| !self.is_holding());
         let call = if self.clients_work() { self.clients.next_due() } else { None };
         let playing = self.player.as_ref().filter(|_| self.phases.phase() == Phase::Faults);
         let step = playing.and_then(|(player, _)| player.next_due(now));
@@ -451,7 +476,7 @@ impl Director {
                 // The final reads should see every node.
                 actions.extend(self.cues.permanent.map(|id| DirectorCommand::Undo { id }));
             }
-            Phase::Settling if self.phases.lasted(now) >= self.settings.settle_limit => {
+            Phase::Settling if !self.is_held && self.phases.lasted(now) >= self.settings.settle_limit => {
                 self.enter(now, Phase::FinalReads, actions);
             }
             Phase::FinalReads

@@ -8,6 +8,7 @@ mod claims;
 mod evidence;
 mod exercised;
 mod expectation;
+mod guests;
 mod implied;
 mod judged;
 mod limits;
@@ -39,6 +40,8 @@ use suite::{Claim, ClaimedEvent, Expect, Suite, When};
 pub const RECOVERS: &str = "recovers";
 /// The check that no node ends by itself. Part of every run.
 pub const NODES_STAY_UP: &str = "nodes-stay-up";
+/// The check that the command beside a run ends with exit code 0.
+pub const COMMAND: &str = "command";
 
 /// A judged run with what it was judged from.
 pub struct Judgement {
@@ -112,6 +115,8 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
     let mut checks = checks::judge(suite, dir, &mut recorded, limits);
     checks.extend(claims::judge(suite, dir, &recorded));
     checks.extend(recovery::always(suite, &recorded));
+    let of_guests = guests::amend(suite, &recorded, &mut checks);
+    recorded.remarks.extend(of_guests);
     if unscaled.is_some() {
         // The harness has set the clocks of a node against its timers. No real machine does that.
         checks.clear();
@@ -130,7 +135,8 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
     let logged =
         troubles.into_iter().filter(|trouble| !trouble.is_excused).map(|trouble| trouble.text).collect();
     let exercised = Exercised { logged, ..Exercised::of(&recorded) };
-    let vacuous = exercised::vacuity(&plan, &recorded, &exercised);
+    let vacuous =
+        exercised::vacuity(&plan, &recorded, &exercised).or_else(|| guests::vacuity(suite, &recorded));
     let untested = recovery::untested_nodes(&plan, &recorded)
         .into_iter()
         .chain(exercised::untested_faults(&plan, &recorded));
@@ -230,21 +236,25 @@ fn missed_in_words(plan: &Plan, missed: &StepFailure) -> String {
 /// anew where that is possible. A run on a medium that is read only can be judged anyway. A verdict that these limits
 /// were too small for does not take the place of one that was complete.
 pub fn again(dir: &RunDir, limits: &JudgeLimits) -> io::Result<Judgement> {
-    let before = Judged::read(dir).ok();
-    let was_complete = before.as_ref().is_some_and(|judged| !ran_out(judged));
-    let recorder = before.map_or_else(RecorderExit::default, |judged| RecorderExit {
-        killed_by_user: judged.killed_by_user,
-        failure: judged.harness_failure,
-        unavailable: judged.unavailable,
-        lack: judged.lack,
-    });
-    let Judgement { mut judged, recorded, plan, room } = verdicts(dir, recorder, limits)?;
+    let was_complete = Judged::read(dir).is_ok_and(|judged| !ran_out(&judged));
+    let Judgement { mut judged, recorded, plan, room } = look(dir, limits)?;
     if was_complete && ran_out(&judged) {
         judged.remarks.push("verdict.json keeps the earlier verdict, which was complete".to_owned());
     } else if let Err(error) = judged.write(dir) {
         judged.remarks.push(format!("the verdict could not be written: {error}"));
     }
     Ok(Judgement { judged, recorded, plan, room })
+}
+
+/// Like [`again`], and writes nothing.
+pub fn look(dir: &RunDir, limits: &JudgeLimits) -> io::Result<Judgement> {
+    let recorder = Judged::read(dir).ok().map_or_else(RecorderExit::default, |judged| RecorderExit {
+        killed_by_user: judged.killed_by_user,
+        failure: judged.harness_failure,
+        unavailable: judged.unavailable,
+        lack: judged.lack,
+    });
+    verdicts(dir, recorder, limits)
 }
 
 /// Whether time or memory were not enough for some check.

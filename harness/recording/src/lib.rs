@@ -11,6 +11,7 @@ mod error;
 mod executor;
 mod faults;
 mod first_start;
+mod guests;
 mod leaders;
 mod memory;
 mod moments;
@@ -46,6 +47,7 @@ use error::{RecordingError, Result, failed};
 use events::{EventKind, EventKinds};
 use executor::StepExecutor;
 use faults::FaultExecutor;
+use guests::{GuestArgs, Guests};
 use memory::Memory;
 use nix::sys::resource::{UsageWho, getrusage};
 use nix::sys::time::TimeValLike;
@@ -82,6 +84,8 @@ pub struct Args {
     /// Keep the nodes until Ctrl-C once everything is done
     #[arg(long)]
     keep_running: bool,
+    #[command(flatten)]
+    guests: GuestArgs,
 }
 
 /// Carries out the plan of a run directory. What goes wrong is told as an event; the exit code is 0 if the run
@@ -131,11 +135,15 @@ async fn run(args: &Args, outside: u32) -> Result {
     dir.write_started(&clock.started())?;
     output::event(&RunEvent::Phase { at: 0, phase: Phase::Starting });
 
-    let options = cluster_options(&plan, &dir)?;
+    let options = cluster_options(&plan, &dir, &args.guests)?;
     let pace =
         Pace { speed: clock.speed(), tcp_retry: plan.suite.system.tcp_retry_ns.map(Duration::from_nanos) };
     let (cluster, exits) = Cluster::build(pace, &options, points::watch(&plan)?)?;
     let faults = Arc::new(FaultExecutor::new(&plan, cluster.clone(), &dir, clock)?);
+    if args.guests.live {
+        // Any later step may ask for a line.
+        follow_logs(&cluster);
+    }
     first_start::begin(&plan, &cluster, &faults).await?;
     if let Some(record) = start(&plan, &cluster, options.ready_timeout, clock).await? {
         return end_at_start(&record, &cluster, &dir, clock).await;
@@ -148,8 +156,11 @@ async fn run(args: &Args, outside: u32) -> Result {
     }
     forward_exits(exits, sender.clone());
 
-    let mut timeline = timeline(&plan, &dir, (cluster.clone(), faults), clock, incoming, sender)?;
+    let guests = Guests::admit(&args.guests, (&plan, &dir), &cluster, &sender)?;
+    let mut timeline = timeline((&plan, &dir), (cluster.clone(), faults), clock, guests, (sender, incoming))?;
     let result = timeline.run().await;
+    let steps_written =
+        timeline.guests.iter().try_for_each(|guests| guests.write_steps(clock.now(), &plan, &dir));
     let mut record = timeline.run_record(result.clone().map_or(EndRecord::Failed, EndRecord::from));
     let is_cold = result == Ok(RunEnd::NeverWarm);
     if is_cold && first_start::must_come_up(&record) {
@@ -173,6 +184,7 @@ async fn run(args: &Args, outside: u32) -> Result {
     let end = result?;
     cold.map(failed).map_or(Ok(()), Err)?;
     written?;
+    steps_written?;
     saved?;
     let troubles = cluster.troubles();
     if troubles != cluster::switch::SwitchErrors::default() {
@@ -191,7 +203,7 @@ async fn start(
 ) -> Result<Option<RunRecord>> {
     // A cluster that is struck gets its time for recovery too, so a busy host does not explain its silence.
     let limit = limit + plan.first_start_faults().next().map_or(Duration::ZERO, |_| plan.suite.quiesce());
-    follow_logs(plan, cluster, clock)?;
+    prepare_logs(plan, cluster, clock)?;
     let files = match &plan.copy {
         Some(StartCopy::Use(folder)) => Some(folder.as_path()),
         _ => None,
@@ -206,16 +218,20 @@ async fn start(
 }
 
 /// Call this before the first start: a node may be restarted before the cluster is up, and each line must get the right life.
-fn follow_logs(plan: &Plan, cluster: &Cluster, clock: RunClock) -> Result {
-    let facts = cluster.system().facts();
+fn prepare_logs(plan: &Plan, cluster: &Cluster, clock: RunClock) -> Result {
     let steps_read_lines =
         plan.suite.script.as_ref().is_some_and(|script| script.events().has(EventKind::Log));
-    if steps_read_lines || !facts.roles.is_empty() {
-        for host in cluster.nodes().into_iter().chain(cluster.spares()) {
-            cluster.follow_logs(host, facts.role_of(host).map_or(&[], |role| &role.logs.files));
-        }
+    if steps_read_lines || !cluster.system().facts().roles.is_empty() {
+        follow_logs(cluster);
     }
     Ok(cluster.time_logs(clock.origin(), clock.speed())?)
+}
+
+fn follow_logs(cluster: &Cluster) {
+    let facts = cluster.system().facts();
+    for host in cluster.nodes().into_iter().chain(cluster.spares()) {
+        cluster.follow_logs(host, facts.role_of(host).map_or(&[], |role| &role.logs.files));
+    }
 }
 
 /// Ends a run in which no client has called.
@@ -229,10 +245,11 @@ async fn end_at_start(record: &RunRecord, cluster: &Cluster, dir: &RunDir, clock
 }
 
 /// The cluster that a plan needs, if this host can make it.
-fn cluster_options(plan: &Plan, dir: &RunDir) -> Result<ClusterOptions> {
+fn cluster_options(plan: &Plan, dir: &RunDir, guests: &GuestArgs) -> Result<ClusterOptions> {
     let lacks = |lack| move |why| RecordingError::Lacks(lack, why);
-    let medium = plan.disk().map(FailingDisk::medium).transpose().map_err(lacks(Lack::Disks))?;
-    let clocks = clocks(&plan.suite);
+    let disk = plan.disk().or_else(|| guests.disks.then(FailingDisk::default));
+    let medium = disk.map(FailingDisk::medium).transpose().map_err(lacks(Lack::Disks))?;
+    let clocks = if guests.clocks { ClockSource::PerNode } else { clocks(&plan.suite) };
     if clocks == ClockSource::PerNode {
         let why = |why| format!("this host does not let nodes have clocks of their own: {why}");
         NodeClock::trial().map_err(why).map_err(lacks(Lack::Clocks))?;
@@ -264,14 +281,14 @@ fn cluster_options(plan: &Plan, dir: &RunDir) -> Result<ClusterOptions> {
 }
 
 fn timeline(
-    plan: &Plan,
-    dir: &RunDir,
+    (plan, dir): (&Plan, &RunDir),
     (cluster, faults): (Arc<Cluster>, Arc<FaultExecutor>),
     clock: RunClock,
-    incoming: UnboundedReceiver<Incoming>,
-    sender: UnboundedSender<Incoming>,
+    guests: Option<Guests>,
+    (sender, incoming): (UnboundedSender<Incoming>, UnboundedReceiver<Incoming>),
 ) -> Result<Timeline> {
     let suite = &plan.suite;
+    let is_live = guests.as_ref().is_some_and(|guests| guests.record().is_live);
     let settings = DirectorSettings::of(plan);
     let workload = workload(plan)?;
     let facts = cluster.system().facts();
@@ -280,13 +297,18 @@ fn timeline(
     let homes: Vec<NodeId> = serving.into_iter().cycle().take(plan.callers()).collect();
     let op_timeout = match settings.background {
         Background::Clients => suite.op_timeout(),
+        Background::Nobody if facts.may_be_slow => suite.op_timeout().max(LAST_CLIENT_TIMEOUT),
         Background::Nobody => LAST_CLIENT_TIMEOUT,
     };
     let clients = homes.iter().map(|home| cluster.connect(*home, op_timeout)).collect();
     let cues = Cues::of(plan);
-    let has_moments =
-        cues.is_pending() || suite.script.as_ref().is_some_and(|script| !script.moments().is_empty());
-    let asked_for = suite.script.as_ref().map_or(EventKinds::NONE, Script::events);
+    let has_moments = is_live
+        || cues.is_pending()
+        || suite.script.as_ref().is_some_and(|script| !script.moments().is_empty());
+    let asked_for = match is_live {
+        true => EventKinds::of(EventKind::ALL),
+        false => suite.script.as_ref().map_or(EventKinds::NONE, Script::events),
+    };
     let awaited = (has_moments || asked_for != EventKinds::NONE).then_some(asked_for);
     let watch = (awaited.is_some() || !facts.roles.is_empty())
         .then(|| watch::NodeWatch::new(cluster.clone(), dir, &clock, awaited))
@@ -294,6 +316,12 @@ fn timeline(
     let mut director = Director::new(settings, workload).with_cues(cues);
     if let Some(script) = &suite.script {
         director = director.playing(script, suite.system.nodes, suite.system.spares);
+    }
+    if is_live {
+        director.stay_open();
+    }
+    if guests.as_ref().is_some_and(Guests::has_command) {
+        director.hold();
     }
     let scripted = suite.script.is_some().then(|| {
         ScriptRunner::new(StepExecutor::new(cluster.clone(), faults.clone(), plan.streams.faults), dir)
@@ -306,6 +334,7 @@ fn timeline(
         watch,
         moments: has_moments.then(BTreeMap::new),
         scripted: scripted.transpose()?,
+        guests,
         history: HistoryFile::create(&dir.file("history.jsonl"))?,
         faults,
         memory: Memory::create(dir, clock.speed())?,

@@ -140,7 +140,12 @@ impl Timeline {
                 Ok(())
             }
             ScriptCommand::Invoke(call) => self.invoke(call),
+            ScriptCommand::Settled(missed) => {
+                self.step_settled(missed);
+                Ok(())
+            }
             ScriptCommand::Tell(line) => {
+                self.guests.iter_mut().for_each(|guests| guests.hear_story(&line));
                 output::event(&RunEvent::Step { at: line.t, text: line.text() });
                 self.scripted.as_mut().map_or(Ok(()), |scripted| Ok(scripted.story.json(&line)?))
             }

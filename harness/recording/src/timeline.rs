@@ -30,6 +30,7 @@ use super::aftermath::{Aftermath, Examples, Patience};
 use super::clock::RunClock;
 use super::cold::CallErrors;
 use super::faults::FaultExecutor;
+use super::guests::{GuestEvent, Guests};
 use super::leaders::LeaderWatch;
 use super::memory::Memory;
 use super::observation::{self, Need};
@@ -80,6 +81,7 @@ pub(super) enum Incoming {
         completion: Completion,
     },
     Exited(NodeExited),
+    Guest(GuestEvent),
     /// The user wants it to end.
     Interrupted,
 }
@@ -104,6 +106,8 @@ pub(super) struct Timeline {
     pub(super) state: TimelineState,
     /// The runner that takes the steps of a choreography; `None` without one.
     pub(super) scripted: Option<ScriptRunner>,
+    /// `None` for a run without a socket.
+    pub(super) guests: Option<Guests>,
     /// `None` if nothing waits for events, and the store reports none.
     pub(super) watch: Option<NodeWatch>,
     /// How often each moment happened during the faults; `None` if nothing waits for one.
@@ -179,6 +183,7 @@ impl Timeline {
             may_lack_deaths: !self.cluster.sees_all_deaths(),
             unscaled_time: self.cluster.unscaled_time(),
             log_lines: self.watch.as_ref().map_or(0, |watch| watch.log_lines),
+            guests: self.guests.as_ref().map(Guests::record),
             ..super::points::record(&self.cluster, self.clock)
         }
     }
@@ -314,6 +319,7 @@ impl Timeline {
             }
             Incoming::Executed { ticket, result } => self.executed(now, ticket, result),
             Incoming::Answered { call, completion } => self.answered(now, call, completion),
+            Incoming::Guest(event) => self.hear_guest(now, event),
             Incoming::Interrupted => self.handle_at(now, DirectorEvent::Interrupted),
         }
     }
@@ -360,6 +366,10 @@ impl Timeline {
         Ok(None)
     }
 
+    pub(super) fn phase(&self) -> Phase {
+        self.state.phases.last().map_or(Phase::Starting, |last| last.phase)
+    }
+
     /// When a phase began, if the run is in that phase.
     pub(super) fn in_phase(&self, phase: Phase) -> Option<Nanos> {
         self.state.phases.last().filter(|last| last.phase == phase).map(|last| last.at)
@@ -368,7 +378,7 @@ impl Timeline {
     fn next_observation(&self) -> Nanos {
         let awaits_views = self.watch.as_ref().is_some_and(NodeWatch::needs_views)
             && (self.director.awaited().next().is_some() || self.director.wants().events);
-        let need = if awaits_views || self.in_phase(Phase::Settling).is_some() {
+        let need = if awaits_views || (self.phase() == Phase::Settling && !self.director.is_holding()) {
             Need::Waiting
         } else if self.moments.is_some()
             || self.facts.roles.iter().any(|role| role.judged.term || role.judged.commit)

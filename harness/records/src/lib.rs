@@ -3,6 +3,7 @@
 //! Invariant: these types are a stored format (`docs/compatibility.md`). A new field needs a default. Histories and traces have
 //! their types in `checker`, and the ledger has its types in `nemesis`.
 
+pub mod guests;
 pub mod plan;
 mod run_event;
 pub mod rundir;
@@ -96,6 +97,8 @@ pub struct RunRecord {
     pub strikes: Vec<StrikeRecord>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unformed: Option<Unformed>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub guests: Option<guests::GuestRecord>,
 }
 
 /// A cluster that never came up, after a strike in its first start.
@@ -171,6 +174,7 @@ impl RunRecord {
             points: Vec::new(),
             strikes: Vec::new(),
             unformed: None,
+            guests: None,
         }
     }
 }

@@ -35,6 +35,9 @@ pub struct Plan {
     pub suite: Suite,
     /// The command that asked for it, without its seed, as a shell reads it: "raftcheck run suites/kill.yaml". It may be empty.
     pub command: String,
+    /// The words after the `--` of that command: the program that ran beside the faults. A replay does not run it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub beside: Option<String>,
     /// The suite file as messages name it; none for a suite that was asked for in another way.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub file: Option<String>,
@@ -146,6 +149,7 @@ impl Plan {
             format: crate::rundir::FORMAT,
             seed,
             command: command.to_owned(),
+            beside: None,
             file: None,
             overrides: overrides.to_vec(),
             suite,
@@ -218,7 +222,8 @@ impl Plan {
     /// The command that draws and runs the same plan again. It can be pasted into a shell.
     pub fn reproduce(&self) -> String {
         let sets: String = self.overrides.iter().map(|set| format!(" --set {}", shell::quote(set))).collect();
-        format!("REPRODUCE WITH: {} --seed {}{sets}", self.command, self.seed)
+        let beside = self.beside.as_ref().map(|words| format!(" -- {words}")).unwrap_or_default();
+        format!("REPRODUCE WITH: {} --seed {}{sets}{beside}", self.command, self.seed)
     }
 }
 

@@ -5,7 +5,7 @@
 //! heal or to judge end at the first.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use nix::sys::signal::{SigSet, Signal, kill};
@@ -18,6 +18,7 @@ pub struct Interrupt(Arc<Shared>);
 #[derive(Debug, Default)]
 struct Shared {
     requests: AtomicUsize,
+    child_has_ctrl_c: AtomicBool,
     /// The children by their process ids, each with what the first request becomes.
     children: Mutex<BTreeMap<i32, Signal>>,
 }
@@ -42,11 +43,18 @@ impl Interrupt {
         signals.thread_block()?;
         let interrupt = self.clone();
         std::thread::spawn(move || {
-            while signals.wait().is_ok() {
-                interrupt.request();
+            while let Ok(signal) = signals.wait() {
+                if signal != Signal::SIGINT || !interrupt.0.child_has_ctrl_c.load(Ordering::SeqCst) {
+                    interrupt.request();
+                }
             }
         });
         Ok(())
+    }
+
+    /// Says whether SIGINT is meant for a child that has the terminal, and so is no request.
+    pub fn leave_ctrl_c_to_child(&self, is_left: bool) {
+        self.0.child_has_ctrl_c.store(is_left, Ordering::SeqCst);
     }
 
     pub fn is_requested(&self) -> bool {

@@ -34,8 +34,8 @@ use judge::{ControlRun, Judged};
 use records::plan::{self, Demands, Packets, Plan};
 use records::rundir::RunDir;
 use report::Reporter;
-pub use session::After;
 use session::Session;
+pub use session::{After, Guests};
 use suite::Suite;
 pub use supervision::Supervision;
 
@@ -58,6 +58,7 @@ pub struct RunRequest<'a> {
     pub after: After,
     /// The run of the cell that this cell is compared with.
     pub control: Option<&'a Judged>,
+    pub guests: Option<Guests<'a>>,
 }
 
 impl<'a> RunRequest<'a> {
@@ -75,12 +76,20 @@ impl<'a> RunRequest<'a> {
             demands: Demands::default(),
             after: After::Stop,
             control: None,
+            guests: None,
         }
     }
 
     pub fn plan(&self) -> Result<Plan, Failure> {
         let plan = Plan::draw(self.suite.clone(), &self.command, self.overrides, self.seed)?;
-        Ok(Plan { file: self.file.map(str::to_owned), packets: self.packets, demands: self.demands, ..plan })
+        let beside = self.guests.and_then(|guests| guests.command_text());
+        Ok(Plan {
+            beside,
+            file: self.file.map(str::to_owned),
+            packets: self.packets,
+            demands: self.demands,
+            ..plan
+        })
     }
 
     fn measures_of_control(&self) -> Option<ControlRun> {

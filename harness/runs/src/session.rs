@@ -41,6 +41,39 @@ pub enum After {
     Keep,
 }
 
+/// People and programs that take part in a run, over a socket.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Guests<'a> {
+    /// Where the run makes its socket. The directory must exist.
+    pub socket: Option<&'a Path>,
+    /// Whether they give more steps, after those of the suite.
+    pub is_live: bool,
+    /// Whether those steps may let disks fail, and move clocks.
+    pub has_disks: bool,
+    pub has_clocks: bool,
+    /// The command that the caller runs beside the faults, if any. The run waits until it is told the exit code.
+    pub command: &'a [OsString],
+}
+
+impl Guests<'_> {
+    /// The command as a shell reads it.
+    pub(super) fn command_text(&self) -> Option<String> {
+        let words: Vec<String> = self.command.iter().map(basics::shell::quote).collect();
+        (!words.is_empty()).then(|| words.join(" "))
+    }
+
+    /// The arguments of the recording process.
+    fn arguments(self) -> Vec<OsString> {
+        let flags = [(self.is_live, "--live"), (self.has_disks, "--disks"), (self.has_clocks, "--clocks")];
+        let flags = flags.into_iter().filter(|(is_set, _)| *is_set).map(|(_, flag)| flag.into());
+        let socket = self.socket.into_iter().flat_map(|socket| ["--socket".into(), socket.into()]);
+        flags
+            .chain(socket)
+            .chain(self.command_text().map(|text| format!("--command={text}").into()))
+            .collect()
+    }
+}
+
 impl Session<'_> {
     /// Carries the run out and judges it.
     pub(super) fn run(&self, out: &Path, reporter: &dyn Reporter) -> io::Result<Judged> {
@@ -54,7 +87,13 @@ impl Session<'_> {
         exit.killed_by_user =
             status.signal() == Some(Signal::SIGKILL as i32) && self.runner.interrupt.is_urgent();
         exit.failure = exit.failure.or_else(|| lost(status).filter(|_| !exit.killed_by_user));
+        if self.request.guests.is_some_and(|guests| guests.is_live)
+            && let Err(error) = resolved::write(&dir)
+        {
+            tracing::warn!("the steps of the session are missing from a file: {error}");
+        }
         let mut judgement = judge::judge(&dir, exit, &JudgeLimits::default())?;
+        report::story::learn(&dir, &judgement);
         if self.supervision.is_some() && judgement.judged.first_violation.is_none() {
             return Ok(judgement.judged);
         }
@@ -90,6 +129,7 @@ impl Session<'_> {
             .arg(dir.path())
             .args(["--parent".to_owned(), std::process::id().to_string()])
             .args((self.request.after == After::Keep).then_some("--keep-running"))
+            .args(self.request.guests.map(Guests::arguments).unwrap_or_default())
             .stdin(Stdio::null())
             .stdout(Stdio::piped())
             .stderr(log)

@@ -1,7 +1,7 @@
 //! A suite that was written for another store, made to fit this one: `raftcheck run partition --store my-kv.yaml`.
 //!
-//! Invariant: nothing is left out silently; every change is a sentence for the user. What is left out is what the store cannot
-//! do (faults and calls that it lacks) and what was said about the other store: its rules, its bounds, the checks of its traces.
+//! Invariant: each fault or call that the store lacks is a sentence for the user. What was said about the other store goes without
+//! a word: its rules, its bounds and its checks. The run then makes all checks that fit.
 //! Deliberately absent: suites of steps and matrices. Their point is one store.
 
 use events::moment::{ACTOR_TARGETS, Moment};
@@ -39,17 +39,7 @@ pub(crate) fn adapt(
     let mut notes = Vec::new();
     let name = store.file.as_deref().unwrap_or(store.entry.name);
     let YamlValue::Map(suite) = &mut root.value else { return notes };
-    for (key, why) in [
-        ("checks", "all checks that fit are made"),
-        ("thresholds", "the usual bounds apply"),
-        ("quiesce", ""),
-    ] {
-        let before = suite.len();
-        suite.retain(|entry| entry.key != key);
-        if suite.len() < before && !why.is_empty() {
-            notes.push(format!("`{key}` was written for another store: {why}"));
-        }
-    }
+    suite.retain(|entry| !["checks", "thresholds", "quiesce"].contains(&entry.key.as_str()));
     if let Some(system) = suite.iter_mut().find(|entry| entry.key == "system")
         && let YamlValue::Map(entries) = &mut system.value.value
     {

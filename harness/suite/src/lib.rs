@@ -11,6 +11,7 @@ mod claim;
 mod decode;
 mod entries;
 mod fit;
+pub mod live;
 mod model;
 mod naming;
 mod programs;

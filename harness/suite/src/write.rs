@@ -48,7 +48,7 @@ pub fn suite(suite: &Suite, store: &str) -> String {
     .join("\n")
 }
 
-fn system(system: &SystemUse, store: &str) -> Vec<String> {
+pub(crate) fn system(system: &SystemUse, store: &str) -> Vec<String> {
     let mut lines = vec![format!("use: {}", word(store)), format!("nodes: {}", system.nodes)];
     lines.extend((system.spares > 0).then(|| format!("spares: {}", system.spares)));
     lines.extend((system.data == DataPlace::Memory).then(|| "data: memory".to_owned()));
@@ -152,13 +152,13 @@ fn value(param: &Param, kind: Option<SettingType>) -> String {
 }
 
 /// A text, in quotes if YAML needs them.
-fn word(text: &str) -> String {
+pub(crate) fn word(text: &str) -> String {
     let is_plain = text.chars().all(|c| c.is_ascii_alphanumeric() || "-_./=".contains(c))
         && !matches!(text, "" | "-" | "null");
     if is_plain { text.to_owned() } else { serde_json::Value::from(text).to_string() }
 }
 
-fn map(entries: impl IntoIterator<Item = String>) -> String {
+pub(crate) fn map(entries: impl IntoIterator<Item = String>) -> String {
     let entries = entries.into_iter().collect::<Vec<_>>().join(", ");
     if entries.is_empty() { "{}".to_owned() } else { format!("{{ {entries} }}") }
 }

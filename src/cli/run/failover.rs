@@ -8,6 +8,7 @@ use checker::params::{Param, Params};
 use units::duration_text;
 
 use super::sources::LoadedSuite;
+use super::waiting::Waiting;
 use super::{Args, Job};
 use crate::cli::carried;
 use crate::hunt::failover::{self, Measured, NoFailover};
@@ -39,7 +40,7 @@ pub(super) fn fit_to_stated(args: &Args, loaded: &mut [LoadedSuite]) {
     for one in loaded.iter_mut().filter(|one| is_built_in_for_other_store(args, one)) {
         one.suite.fit_workload();
         if let Some(failover_ns) = stated_failover_ns(&one.suite) {
-            fit(one, failover_ns);
+            fit(args, one, failover_ns);
         } else if one.suite.faults.is_some() && one.suite.system.nodes > 1 && is_unmeasurable(&one.suite) {
             eprintln!(
                 "note: {}: without `leader:`, no failover can be measured. If yours takes over a second, state it: `failover: 5s`",
@@ -71,30 +72,29 @@ pub(super) fn fit_to_measured(args: &Args, ready: &mut [(LoadedSuite, String)], 
         };
         let failover = *known.entry((fault.fault.clone(), one.suite.system.nodes)).or_insert_with(|| {
             let store = &one.suite.system.system;
-            eprintln!(
-                "note: measuring how long {store} needs to replace its leader, with one `{}`",
-                fault.fault
-            );
+            let waiting = Waiting::for_the(format!("measuring how long {store} needs to replace its leader"));
             let measured = measure(args, &Job { loaded: one, version, seed }, fault, &mut violated);
+            drop(waiting);
             measured.inspect_err(|why| eprintln!("note: the faults keep their lengths: {why}")).ok()
         });
         if let Some(failover_ns) = failover {
-            fit(one, failover_ns);
+            fit(args, one, failover_ns);
         }
     }
     violated
 }
 
-fn fit(one: &mut LoadedSuite, failover_ns: u64) {
+/// Says so only if the faults have changed.
+fn fit(args: &Args, one: &mut LoadedSuite, failover_ns: u64) {
     let factor = one.suite.fit_to_failover(failover_ns);
-    let changed = match factor > 1.0 {
-        true => format!(
-            "faults last {factor:.1} times as long, and the run takes {}",
+    one.suite.duration_ns = args.duration_ns.unwrap_or(one.suite.duration_ns);
+    if factor > 1.0 {
+        eprintln!(
+            "note: a failover takes {:.1} s, so faults last {factor:.1} times as long, for {}",
+            failover_ns as f64 / 1e9,
             duration_text(one.suite.duration_ns)
-        ),
-        false => "the faults are long enough".to_owned(),
-    };
-    eprintln!("note: {}: a failover takes {:.1} s, so {changed}", one.file, failover_ns as f64 / 1e9);
+        );
+    }
 }
 
 /// The fault of the suite whose failover takes longest, without an end. A store notices a kill sooner than silence.
@@ -124,6 +124,7 @@ fn measure(args: &Args, job: &Job<'_>, fault: FaultUse, violated: &mut Vec<Judge
         text: &text,
         demands: Demands::default(),
         after: After::Stop,
+        guests: None,
         ..job.run(args)
     };
     let Measured { judged, failover_ns } =

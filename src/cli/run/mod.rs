@@ -3,9 +3,12 @@
 mod cells;
 mod dry;
 mod failover;
+mod load;
 pub(super) mod sources;
+pub(super) mod waiting;
 
 use std::collections::BTreeSet;
+use std::ffi::OsString;
 use std::path::PathBuf;
 use std::sync::Mutex;
 
@@ -18,10 +21,13 @@ use hunt::found;
 use judge::{Check, Judged};
 use records::plan::{Demands, Packets};
 use report::{NotRun, Reporter};
-use runs::{After, RunRequest, random_seed};
+use runs::{After, Guests, RunRequest, random_seed};
 use sources::LoadedSuite;
 use suite::Replaced;
+use waiting::Waiting;
 
+use super::up::host::Host;
+use super::up::program;
 use super::{Output, failure};
 use crate::interrupt;
 use crate::interrupt::runner;
@@ -30,14 +36,20 @@ use crate::interrupt::runner;
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
     /// Suite files, directories to search for them, or built-in suites (see `raftcheck list suites`)
-    #[arg(required = true, value_name = "FILE|DIR|NAME")]
+    #[arg(required_unless_present = "command", value_name = "FILE|DIR|NAME")]
     paths: Vec<PathBuf>,
     /// The seed of the first run; random if not given
     #[arg(long)]
     seed: Option<u64>,
     /// How often to run each suite, each time with the next seed
-    #[arg(long, default_value = "1", value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
+    #[arg(long, alias = "repeat", value_name = "N", default_value = "1", value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
     runs: u64,
+    /// How long the faults of each run go on, such as 10s
+    #[arg(long = "for", value_name = "DURATION", value_parser = load::duration)]
+    duration_ns: Option<u64>,
+    /// How many clients call at once
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=workloads::CLIENTS_MAX as u64))]
+    clients: Option<u64>,
     /// How many runs go on side by side
     #[arg(long, default_value = "1", value_parser = clap::value_parser!(u64).range(1..=64))]
     jobs: u64,
@@ -56,8 +68,8 @@ pub(super) struct Args {
     /// The number of nodes for the suites. A cell with its own number keeps it
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=suite::NODES_MAX as i64))]
     nodes: Option<u16>,
-    /// Replace a protocol rule of the suites, or a setting of the store file
-    #[arg(long, value_name = "RULE=VALUE")]
+    /// Replace a setting of the store (see `raftcheck list rules` for the bundled one)
+    #[arg(long, alias = "rule", value_name = "NAME=VALUE")]
     set: Vec<String>,
     /// Check the suites, list their runs, and start nothing. --format json adds the plan of each run
     #[arg(long, conflicts_with = "keep_running")]
@@ -82,6 +94,9 @@ pub(super) struct Args {
     keep_running: bool,
     #[command(flatten)]
     output: Output,
+    /// Run this beside the faults, in the clients' network. Its exit code is a check
+    #[arg(last = true, value_name = "COMMAND")]
+    command: Vec<OsString>,
 }
 
 fn workload_names() -> PossibleValuesParser {
@@ -114,7 +129,9 @@ struct Job<'a> {
 }
 
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
+    let args = &with_suites_after_dashes(args.clone());
     let loaded = wanted(args)?;
+    program::must_exist(&args.command)?;
     let first = args.seed.unwrap_or_else(random_seed);
     if args.dry_run {
         return dry::main(args, &loaded, first);
@@ -146,6 +163,14 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     Ok(exit.worst(failure::exit_of(args.output.write_junit(&judged, &not_run))))
 }
 
+/// `--` also lets the name of a suite begin with a dash. So the words after it are suites if none comes before, or if all are some.
+fn with_suites_after_dashes(mut args: Args) -> Args {
+    if args.paths.is_empty() || args.command.iter().all(|word| sources::names_suites(word.as_ref())) {
+        args.paths.extend(args.command.drain(..).map(PathBuf::from));
+    }
+    args
+}
+
 /// The suites and cells that are asked for, if the other arguments fit them.
 fn wanted(args: &Args) -> Result<Vec<LoadedSuite>, Failure> {
     let replaced = Replaced { workload: args.workload.as_deref(), nodes: args.nodes, store: None };
@@ -169,6 +194,7 @@ fn wanted(args: &Args) -> Result<Vec<LoadedSuite>, Failure> {
             "--keep-running leaves one cluster running: give it one suite or cell, and one run",
         ));
     }
+    loaded.iter_mut().try_for_each(|one| load::replace(args, one))?;
     failover::fit_to_stated(args, &mut loaded);
     loaded.splice(..0, found_before(args, &loaded)?);
     Ok(loaded)
@@ -225,7 +251,10 @@ fn probe(loaded: Vec<LoadedSuite>) -> (Vec<(LoadedSuite, String)>, Vec<NotRun>) 
     let mut ready = Vec::new();
     let mut not_run = Vec::new();
     for one in loaded {
-        match runner().probe(&one.suite, &one.file) {
+        let waiting = Waiting::for_the(format!("preparing {}", one.suite.system.system));
+        let probed = runner().probe(&one.suite, &one.file);
+        drop(waiting);
+        match probed {
             Ok(version) => ready.push((one, version)),
             Err(failure) => not_run.push(NotRun {
                 suite: one.suite.title(),
@@ -247,7 +276,13 @@ fn carry_out(args: &Args, jobs: &[Job<'_>], reporter: &dyn Reporter) -> (Vec<Jud
         let work = |_, number: &usize, _: &dyn Fn(String)| {
             let job = &jobs[*number];
             let run = RunRequest { control: cells::control(jobs, *number, &judged), ..job.run(args) };
-            let done = runner().execute(&run, &args.out, reporter).map_err(|error| NotRun {
+            let done = match run.guests {
+                Some(guests) => {
+                    Host { out: &args.out, reporter, format: args.output.format }.with_command(run, guests)
+                }
+                None => runner().execute(&run, &args.out, reporter),
+            };
+            let done = done.map_err(|error| NotRun {
                 suite: job.loaded.suite.title(),
                 exit: Exit::Harness,
                 why: format!("{} seed {}: {error}", job.loaded.file, job.seed),
@@ -288,6 +323,8 @@ impl Job<'_> {
             };
         }
         command.extend(args.nodes.map(|nodes| format!(" --nodes {nodes}")));
+        command.extend(args.duration_ns.map(|ns| format!(" --for {}", units::duration_text(ns))));
+        command.extend(args.clients.map(|clients| format!(" --clients {clients}")));
         command.extend(args.speed.map(|speed| format!(" --speed {speed}x")));
         if let Some(cell) = &suite.cell {
             command.push_str(&format!(" --cell {}", shell::quote(cell)));
@@ -310,6 +347,8 @@ impl Job<'_> {
             demands,
             version: self.version,
             packets: if args.pcap { Packets::Captured } else { Packets::Forgotten },
+            guests: (!args.command.is_empty())
+                .then(|| Guests { command: &args.command, ..Guests::default() }),
             after: if args.keep_running { After::Keep } else { After::Stop },
             ..RunRequest::new(suite, text, command, self.seed)
         }

@@ -62,6 +62,11 @@ pub(in crate::cli) fn of(paths: &[PathBuf]) -> Result<Vec<Source>, Failure> {
     Ok(files)
 }
 
+/// Whether a word is a suite file, a folder or a built-in suite.
+pub(super) fn names_suites(word: &Path) -> bool {
+    word.is_dir() || suite::is_suite(word) || word.to_str().and_then(carried::find).is_some()
+}
+
 fn is_absent(path: &Path) -> bool {
     path.symlink_metadata().is_err_and(|error| error.kind() == ErrorKind::NotFound)
 }

@@ -8,6 +8,7 @@ mod action;
 mod calls;
 mod election;
 mod last;
+mod live;
 mod program;
 mod results;
 mod threads;
@@ -21,10 +22,11 @@ use election::CutLinks;
 use events::NodeEvent;
 use events::moment::Moment;
 pub use last::LastClient;
+use live::Supply;
 use program::{Opcode, Program};
 use records::{Nanos, StepFailure, StoryLine};
 use results::BegunOrder;
-use script::model::Script;
+use script::model::{Script, ScriptStep};
 use script::scene::{ObservedNode, Scene};
 use stores::client::RequestNumber;
 use stores::system::{NodeId, Role, View, WriteMode};
@@ -68,6 +70,10 @@ pub enum ScriptEvent {
         actor: NodeId,
         at: Nanos,
     },
+    /// The next step of a choreography that stays open.
+    Given(Box<ScriptStep>),
+    /// No more steps will be given.
+    Closed,
 }
 
 /// A command for the timeline.
@@ -79,6 +85,8 @@ pub enum ScriptCommand {
     Invoke(Invocation),
     /// Write this into the story of the run.
     Tell(StoryLine),
+    /// A choreography that stays open waits for its next step. The last one came about, or was missed like this.
+    Settled(Option<StepFailure>),
 }
 
 /// How far a choreography is.
@@ -121,6 +129,7 @@ pub struct Player {
     cut_links: CutLinks,
     first_process: u64,
     missed: Option<StepFailure>,
+    supply: Supply,
 }
 
 /// A client that several operations belong to.
@@ -173,18 +182,20 @@ impl Player {
             cut_links: CutLinks::default(),
             first_process: first_process.max(PROCESSES_FROM),
             missed: None,
+            supply: Supply::Closed,
         }
     }
 
     /// Begins, or goes on because a time has come.
     pub fn tick(&mut self, now: Nanos, out: &mut Vec<ScriptCommand>) {
         self.go_on(now, out);
+        self.settle(out);
     }
 
     /// Takes note of something and goes on.
     pub fn hear(&mut self, now: Nanos, event: ScriptEvent, out: &mut Vec<ScriptCommand>) {
         self.note(now, event, out);
-        self.go_on(now, out);
+        self.tick(now, out);
     }
 
     /// Takes note of something, and of no step: what is told before the first one begins.
@@ -209,6 +220,8 @@ impl Player {
             }
             ScriptEvent::Executed { ticket, result } => self.executed(now, ticket, result, out),
             ScriptEvent::Ended { number, outcome } => self.ended(number, outcome),
+            ScriptEvent::Given(step) => self.take(&step),
+            ScriptEvent::Closed => self.supply = Supply::Closed,
             ScriptEvent::Happened { events } => {
                 self.scene.events.extend(events);
                 self.scene.events_read = now;
@@ -221,6 +234,7 @@ impl Player {
 
     pub fn progress(&self) -> ScriptProgress {
         match (&self.missed, self.threads.first()) {
+            _ if self.supply != Supply::Closed => ScriptProgress::Going,
             (Some(_), _) => ScriptProgress::Missed,
             (None, Some(thread)) if !thread.is_over() => ScriptProgress::Going,
             _ => ScriptProgress::Done,

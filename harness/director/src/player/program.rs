@@ -98,6 +98,14 @@ impl Program {
         program
     }
 
+    /// Adds a step after the end. Returns where it begins.
+    pub(super) fn append(&mut self, step: &ScriptStep) -> Pc {
+        let (start, number) = (self.here(), self.titles.len());
+        self.step(step);
+        self.push(number, Opcode::End);
+        start
+    }
+
     fn push(&mut self, step: usize, what: Opcode) -> Pc {
         self.instructions.push(Instruction { step, what });
         self.instructions.len() - 1

@@ -95,6 +95,20 @@ impl Thread {
         self.holders.push(self.began);
     }
 
+    /// Ends it wherever it stands. It keeps the names that were bound outside of procedures.
+    pub(super) fn abandon(&mut self) {
+        if let Some(outermost) = self.saved.drain(..).next() {
+            self.bindings = outermost;
+        }
+        self.loops.clear();
+        self.holders.clear();
+        self.state = ThreadState::Over;
+    }
+
+    pub(super) fn resume_at(&mut self, pc: Pc) {
+        (self.pc, self.state) = (pc, ThreadState::Fresh);
+    }
+
     pub(super) fn is_over(&self) -> bool {
         self.state == ThreadState::Over
     }

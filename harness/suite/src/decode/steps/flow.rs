@@ -49,6 +49,13 @@ impl<'r, 'n> Reader<'r, 'n> {
         beside: &mut Fields<'n>,
         out: &mut Diagnostics,
     ) -> Option<Verb> {
+        if let YamlValue::Scalar(YamlScalar { text, .. }) = &given.value.value
+            && let Ok(hold_ns) = crate::scalars::duration(text)
+        {
+            // A pause is a condition that always holds, and has to hold for so long.
+            let until = Text::try_from("0 = 0".to_owned()).ok()?;
+            return Some(Verb::Wait { until, moment: None, hold_ns, then: Vec::new(), otherwise: None });
+        }
         let (until, moment) = match self.moment_named(given.value) {
             Some(name) => (Text::try_from(name).ok(), Some(moments::moment(given.value, self.system, out))),
             None => (self.condition(given.value, out), None),

@@ -272,7 +272,7 @@ pub(crate) const VERBS: &[(&str, &str)] = &[
     ("retry", "Sends an operation again, with the same session and number: `retry: { op: w, at: n2 }`."),
     (
         "wait",
-        "Waits for a moment or a condition: `wait: elected`, `wait: role(n1) = leader@1` with `within`, `for`, `then`, `else`.",
+        "Waits for a moment, a time or a condition: `wait: elected`, `wait: 2s`, `wait: role(n1) = leader@1` with `within`, `for`, `then`, `else`.",
     ),
     ("assert", "Demands a condition: `assert: term(n1) = 1`."),
     ("if", "Takes one of two branches: `if: role(n1) = leader` with `then`, `else`."),

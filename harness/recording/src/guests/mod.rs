@@ -1,0 +1,241 @@
+//! The timeline's part in guests: their questions, the calls that they record, and the end of their command.
+//!
+//! Invariant: a call of a guest is in the file before the guest is told to send it, and its answer is stamped when the guest has
+//! told it. So the socket only widens a call. No call begins once the final reads have.
+
+mod calls;
+mod socket;
+mod steps;
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use calls::Calls;
+use checker::history::{Event, EventBody, Outcome};
+use cluster::control::{ClusterControl, ProcessState};
+use director::{DirectorEvent, RunEnd};
+use records::guests::{CommandRecord, GuestRecord};
+use records::plan::Plan;
+use records::rundir::RunDir;
+use records::{Nanos, Phase};
+use serde_json::{Value, json};
+pub(super) use socket::GuestEvent;
+use socket::{Answer, Request};
+use steps::LiveSteps;
+use stores::system::{NodeId, View};
+use tokio::net::UnixListener;
+use tokio::sync::mpsc::UnboundedSender;
+
+use crate::error::{Result, failed};
+use crate::timeline::{Incoming, Timeline};
+
+/// A node that has not told its role for so long has none. A busy host misses single answers.
+const ROLE_LASTS: Duration = Duration::from_secs(2);
+
+/// The arguments of the recording process that let guests in.
+#[derive(Clone, Debug, Default, clap::Args)]
+pub(super) struct GuestArgs {
+    /// Where guests are heard
+    #[arg(long)]
+    socket: Option<PathBuf>,
+    /// Take more steps from them
+    #[arg(long)]
+    pub(super) live: bool,
+    /// The command whose end the run waits for
+    #[arg(long)]
+    command: Option<String>,
+    /// Give the nodes disks that can fail
+    #[arg(long)]
+    pub(super) disks: bool,
+    /// Give each node its own clock
+    #[arg(long)]
+    pub(super) clocks: bool,
+}
+
+pub(super) struct Guests {
+    socket: PathBuf,
+    /// `None` once guests are heard.
+    listener: Option<UnixListener>,
+    port: Option<u16>,
+    calls: Calls,
+    record: GuestRecord,
+    steps: Option<LiveSteps>,
+}
+
+impl From<GuestEvent> for Incoming {
+    fn from(event: GuestEvent) -> Self {
+        Incoming::Guest(event)
+    }
+}
+
+impl Guests {
+    /// `None` for a run without a socket. Guests of a session wait until its first step has ended.
+    pub(super) fn admit(
+        args: &GuestArgs,
+        (plan, dir): (&Plan, &RunDir),
+        cluster: &cluster::cluster::Cluster,
+        events: &UnboundedSender<Incoming>,
+    ) -> Result<Option<Self>> {
+        let Some(socket) = args.socket.clone() else { return Ok(None) };
+        let listener =
+            UnixListener::bind(&socket).map_err(|error| failed(format!("{}: {error}", socket.display())))?;
+        // The bundled stores and etcd serve their clients at their lowest port.
+        let lowest = || cluster.listens(NodeId(1)).iter().map(std::net::SocketAddr::port).min();
+        let command = args.command.clone().map(|text| CommandRecord { text, ended: None });
+        let mut guests = Self {
+            socket,
+            listener: Some(listener),
+            port: cluster.system().facts().stated_port.or_else(lowest),
+            calls: Calls::default(),
+            record: GuestRecord { is_live: args.live, command, ..GuestRecord::default() },
+            steps: args.live.then(|| LiveSteps::new(args, plan, dir)).transpose()?,
+        };
+        if !args.live {
+            guests.listen(events);
+        }
+        Ok(Some(guests))
+    }
+
+    fn listen(&mut self, events: &UnboundedSender<Incoming>) {
+        if let Some(listener) = self.listener.take() {
+            tokio::spawn(socket::serve(listener, events.clone()));
+        }
+    }
+
+    pub(super) fn has_command(&self) -> bool {
+        self.record.command.is_some()
+    }
+
+    pub(super) fn record(&self) -> GuestRecord {
+        GuestRecord {
+            own_calls: self.calls.begun,
+            own_calls_ok: self.calls.acknowledged,
+            ..self.record.clone()
+        }
+    }
+}
+
+impl Timeline {
+    pub(super) fn hear_guest(&mut self, now: Nanos, event: GuestEvent) -> Result<Option<RunEnd>> {
+        let is_open = self.phase() < Phase::FinalReads;
+        let is_interrupted = self.director.is_interrupted();
+        let Some(guests) = &mut self.guests else { return Ok(None) };
+        let (connection, request, reply) = match event {
+            GuestEvent::Asked { connection, request, reply } => (connection, request, reply),
+            GuestEvent::Free => return self.next_step(now),
+            GuestEvent::Gone { connection } => {
+                for process in guests.calls.lose(connection) {
+                    let body = EventBody::Complete(Outcome::Unknown("its program is gone".to_owned()));
+                    self.record(&Event { time: now, process, node: None, body })?;
+                }
+                return Ok(None);
+            }
+        };
+        let mut end = None;
+        let answer: Answer = match request {
+            Request::Step { step } => return self.queue_step(now, Some(step), reply),
+            Request::Leave => return self.queue_step(now, None, reply),
+            Request::Suite => guests.saved(now).map(|(text, _)| json!({ "text": text })),
+            Request::Status => Ok(self.status()),
+            Request::Enter => {
+                guests.record.programs += 1;
+                Ok(json!({ "env": self.environment() }))
+            }
+            Request::Invoke(_) if !is_open => Err("the run is ending, so do not send this call".to_owned()),
+            Request::Invoke(invoked) => match guests.calls.invoke(connection, &invoked) {
+                Ok((call, process, op)) => {
+                    self.record(&Event { time: now, process, node: None, body: EventBody::Invoke(op) })?;
+                    self.history.flush()?;
+                    Ok(json!({ "call": call }))
+                }
+                Err(why) => Err(why),
+            },
+            Request::Complete(completed) => match guests.calls.complete(&completed) {
+                Ok((process, outcome)) => {
+                    self.record(&Event {
+                        time: now,
+                        process,
+                        node: None,
+                        body: EventBody::Complete(outcome),
+                    })?;
+                    Ok(json!({}))
+                }
+                Err(why) => Err(why),
+            },
+            Request::Exit { code } => {
+                // A command that fails after Ctrl-C says nothing about the store.
+                if let Some(command) = guests.record.command.as_mut().filter(|_| !is_interrupted) {
+                    command.ended = code.map(|code| (now, code));
+                }
+                end = self.handle_at(now, DirectorEvent::Released)?;
+                Ok(json!({}))
+            }
+        };
+        // The guest may be gone.
+        let _ = reply.send(answer);
+        Ok(end)
+    }
+
+    /// The last view of a node that runs, unless it is old.
+    fn shown_view(&self, node: NodeId) -> Option<&View> {
+        let (view, asked) = self.state.views.get(&node)?;
+        (self.cluster.process(node) == ProcessState::Running && asked.elapsed() <= ROLE_LASTS).then_some(view)
+    }
+
+    fn shown_leader(&self) -> Option<NodeId> {
+        let serving = self.state.views.keys().filter(|node| self.facts.serves(**node));
+        stores::view::leader(serving.filter_map(|node| Some((*node, self.shown_view(*node)?))))
+    }
+
+    fn status(&self) -> Value {
+        let port = self.guests.as_ref().and_then(|guests| guests.port);
+        let node = |id: NodeId| {
+            let view = self.shown_view(id);
+            json!({
+                "name": id.to_string(),
+                "host": cluster::hosts::node_address(id).to_string(),
+                "port": port.filter(|_| self.facts.serves(id)),
+                "process": match self.cluster.process(id) {
+                    ProcessState::Running => "running",
+                    ProcessState::Paused => "paused",
+                    ProcessState::Down => "down",
+                },
+                "answers": view.is_some(),
+                "role": view.and_then(|view| view.role),
+                "term": view.and_then(|view| view.term),
+            })
+        };
+        json!({
+            "protocol": 1,
+            "store": self.plan.suite.system.system,
+            "phase": self.phase(),
+            "takes_steps": self.guests.as_ref().is_some_and(|guests| guests.steps.is_some()),
+            "nodes": self.snapshot_with_spares().nodes.iter().map(|one| node(one.id)).collect::<Vec<_>>(),
+            "leader": self.shown_leader().map(|node| node.to_string()),
+            "faults": self.faults.active(),
+        })
+    }
+
+    /// The variables that tell a program where the nodes are.
+    fn environment(&self) -> BTreeMap<String, String> {
+        let Some(guests) = &self.guests else { return BTreeMap::new() };
+        let suite = &self.plan.suite;
+        let serving = self.facts.serving(suite.system.nodes);
+        let host = |node: &NodeId| cluster::hosts::node_address(*node).to_string();
+        let address =
+            |node: &NodeId| host(node) + &guests.port.map(|port| format!(":{port}")).unwrap_or_default();
+        let seconds =
+            (suite.warm_up() + suite.duration()).div_f64(suite.system.speed.into()).as_secs_f64().ceil();
+        let all = [
+            ("SOCKET", Some(guests.socket.display().to_string())),
+            ("NODES", Some(serving.iter().map(address).collect::<Vec<_>>().join(","))),
+            ("HOSTS", Some(serving.iter().map(host).collect::<Vec<_>>().join(","))),
+            ("PORT", guests.port.map(|port| port.to_string())),
+            ("SECONDS", suite.script.is_none().then(|| seconds.to_string())),
+        ];
+        let all = all.into_iter().filter_map(|(name, value)| Some((format!("RAFTCHECK_{name}"), value?)));
+        let hosts = self.cluster.nodes().into_iter().chain(self.cluster.spares());
+        all.chain(hosts.map(|node| (format!("RAFTCHECK_N{}", node.0), host(&node)))).collect()
+    }
+}

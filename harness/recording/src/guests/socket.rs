@@ -1,0 +1,108 @@
+//! The socket of a run: one JSON object a line comes in, and one goes out.
+//!
+//! Invariant: only the user of the run is heard. Each request gets one reply, in order, and the end of a connection is told to the
+//! timeline. Reference: `SO_PEERCRED` in unix(7).
+
+use serde::Deserialize;
+use serde_json::{Value, json};
+use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
+use tokio::net::{UnixListener, UnixStream};
+use tokio::sync::mpsc::UnboundedSender;
+use tokio::sync::oneshot;
+
+use super::calls::{Completed, Invoked};
+
+/// The longest request.
+const LINE_BYTES_MAX: u64 = 16 << 20;
+
+#[derive(Debug, Deserialize)]
+#[serde(tag = "op", rename_all = "kebab-case")]
+pub(crate) enum Request {
+    Status,
+    Step {
+        step: String,
+    },
+    Invoke(Invoked),
+    Complete(Completed),
+    Suite,
+    Leave,
+    /// A program is about to start in the clients' network.
+    Enter,
+    /// The command of the run has ended. It has no code if it did not end by itself.
+    Exit {
+        code: Option<i32>,
+    },
+}
+
+/// The fields of a reply, or why there are none.
+pub(super) type Answer = Result<Value, String>;
+pub(super) type Replier = oneshot::Sender<Answer>;
+
+pub(crate) enum GuestEvent {
+    Asked {
+        connection: u64,
+        request: Request,
+        reply: Replier,
+    },
+    Gone {
+        connection: u64,
+    },
+    /// The next step can begin.
+    Free,
+}
+
+/// Hears guests until the process ends.
+pub(super) async fn serve<T: From<GuestEvent> + Send + 'static>(
+    listener: UnixListener,
+    events: UnboundedSender<T>,
+) {
+    for connection in 0.. {
+        let stream = match listener.accept().await {
+            Ok((stream, _)) => stream,
+            Err(error) => {
+                tracing::warn!("a guest could not be heard: {error}");
+                // Without descriptors, the next attempt would fail at once.
+                tokio::time::sleep(std::time::Duration::from_millis(100)).await;
+                continue;
+            }
+        };
+        if stream.peer_cred().is_ok_and(|peer| peer.uid() == nix::unistd::geteuid().as_raw()) {
+            let events = events.clone();
+            tokio::spawn(async move {
+                // An error is the end of the connection, like any other.
+                let _ = converse(stream, connection, &events).await;
+                let _ = events.send(GuestEvent::Gone { connection }.into());
+            });
+        }
+    }
+}
+
+async fn converse<T: From<GuestEvent>>(
+    stream: UnixStream,
+    connection: u64,
+    events: &UnboundedSender<T>,
+) -> std::io::Result<()> {
+    let mut stream = BufReader::new(stream);
+    loop {
+        let mut line = Vec::new();
+        if (&mut stream).take(LINE_BYTES_MAX).read_until(b'\n', &mut line).await? == 0 {
+            return Ok(());
+        }
+        let is_cut = line.len() as u64 == LINE_BYTES_MAX && !line.ends_with(b"\n");
+        let answer = match serde_json::from_slice(&line) {
+            _ if is_cut => Err("a request has at most 16 MiB".to_owned()),
+            Err(error) => Err(format!("this is no request: {error}")),
+            Ok(request) => {
+                let (reply, answer) = oneshot::channel();
+                let _ = events.send(GuestEvent::Asked { connection, request, reply }.into());
+                answer.await.unwrap_or_else(|_| Err("the run is over".to_owned()))
+            }
+        };
+        let (ok, mut reply) = (answer.is_ok(), answer.unwrap_or_else(|error| json!({ "error": error })));
+        reply["ok"] = ok.into();
+        stream.write_all(format!("{reply}\n").as_bytes()).await?;
+        if is_cut {
+            return Ok(());
+        }
+    }
+}

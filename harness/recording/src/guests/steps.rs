@@ -1,0 +1,165 @@
+//! The timeline's part in the steps of guests: it queues them, reads them, hands them to the director, and answers.
+//!
+//! Invariant: steps are played one after another, in the order of their arrival. At the end, the plan and the suite of the run
+//! directory hold the steps that came about, so they can be run without any guest.
+
+use std::collections::VecDeque;
+
+use cluster::cluster::{ClockSource, FailingDisk};
+use director::RunEnd;
+use director::player::ScriptEvent;
+use records::plan::Plan;
+use records::rundir::RunDir;
+use records::{Nanos, Phase, StepFailure, StoryLine};
+use script::model::{Script, ScriptStep};
+use serde_json::json;
+use suite::live::{Given, Played, Transcript};
+
+use super::socket::{GuestEvent, Replier};
+use super::{GuestArgs, Guests};
+use crate::error::Result;
+use crate::timeline::Timeline;
+
+const SUITE: &str = "suite.yaml";
+
+pub(super) struct LiveSteps {
+    transcript: Transcript,
+    args: GuestArgs,
+    /// The lines that wait. `None` ends the session.
+    queue: VecDeque<(Option<String>, Replier)>,
+    playing: Option<(Given, Played, Replier)>,
+    /// The story of the step that is played.
+    said: Vec<String>,
+    /// When the last step ended, and when the session did.
+    idle_since: Nanos,
+    left: Option<Nanos>,
+}
+
+impl LiveSteps {
+    pub(super) fn new(args: &GuestArgs, plan: &Plan, dir: &RunDir) -> Result<Self> {
+        let transcript = Transcript::new(&plan.suite, std::fs::read_to_string(dir.file(SUITE))?);
+        let (queue, playing, said, idle_since, left) = Default::default();
+        Ok(Self { transcript, args: args.clone(), queue, playing, said, idle_since, left })
+    }
+
+    /// Refuses a step that needs what a cluster can only get at its start.
+    fn fits(&self, step: &ScriptStep, plan: &Plan) -> std::result::Result<(), String> {
+        let mut plan = plan.clone();
+        plan.suite.script = Some(Script { steps: vec![step.clone()], ..Script::default() });
+        let usual = FailingDisk::default();
+        Err(match plan.disk() {
+            Some(needed) if needed.and(usual) != usual => {
+                "this fault needs a disk that only a suite can ask for"
+            }
+            Some(_) if !self.args.disks => {
+                "this step needs disks that can fail: start `raftcheck up` with --disks"
+            }
+            _ if plan.strikes_at_files() => "crash points are watched only in a suite",
+            _ if crate::clocks(&plan.suite) == ClockSource::PerNode && !self.args.clocks => {
+                "this step needs a clock for each node: start `raftcheck up` with --clocks"
+            }
+            _ => return Ok(()),
+        }
+        .to_owned())
+    }
+}
+
+impl Guests {
+    /// The session so far, as a suite file and as steps.
+    pub(super) fn saved(&self, now: Nanos) -> std::result::Result<(String, Script), String> {
+        let steps = self.steps.as_ref().ok_or("this run has a suite already")?;
+        steps.transcript.suite(steps.left.unwrap_or(now).saturating_sub(steps.idle_since))
+    }
+
+    /// Writes the steps of a session into its run directory.
+    pub(crate) fn write_steps(&self, now: Nanos, plan: &Plan, dir: &RunDir) -> Result {
+        if self.steps.is_none() {
+            return Ok(());
+        }
+        match self.saved(now) {
+            Ok((text, script)) => {
+                let mut plan = plan.clone();
+                plan.suite.script = Some(script);
+                dir.write_plan(&plan)?;
+                Ok(basics::files::replace(&dir.file(SUITE), text.as_bytes())?)
+            }
+            // A very long session is no suite. Its verdict does not depend on that.
+            Err(why) => Ok(std::fs::write(
+                dir.file(SUITE),
+                format!("# The steps are in steps.jsonl only: {why:?}\n"),
+            )?),
+        }
+    }
+
+    pub(crate) fn hear_story(&mut self, line: &StoryLine) {
+        if let Some(steps) = &mut self.steps {
+            steps.said.extend(Some(line.seen.clone()).filter(|seen| !seen.is_empty()));
+        }
+    }
+}
+
+impl Timeline {
+    pub(super) fn queue_step(
+        &mut self,
+        now: Nanos,
+        line: Option<String>,
+        reply: Replier,
+    ) -> Result<Option<RunEnd>> {
+        match self.guests.as_mut().and_then(|guests| guests.steps.as_mut()) {
+            Some(steps) => steps.queue.push_back((line, reply)),
+            None => drop(reply.send(Err(
+                "the suite decides the faults of this run. Use `raftcheck up` for your own".to_owned(),
+            ))),
+        }
+        self.next_step(now)
+    }
+
+    /// Begins the first step of the queue that can be played, unless one is being played.
+    pub(super) fn next_step(&mut self, now: Nanos) -> Result<Option<RunEnd>> {
+        let (leader, is_open) = (self.shown_leader(), self.phase() == Phase::Faults);
+        let Some(Guests { steps: Some(steps), record, .. }) = &mut self.guests else { return Ok(None) };
+        while steps.playing.is_none()
+            && let Some((line, reply)) = steps.queue.pop_front()
+        {
+            let read = match line {
+                _ if !is_open => Err("the session is ending".to_owned()),
+                Some(line) => steps
+                    .transcript
+                    .read(&line)
+                    .and_then(|given| steps.fits(&given.step, &self.plan).map(|()| given)),
+                None => {
+                    (steps.left, record.step_calls) = (Some(now), self.director.calls().ok);
+                    let _ = reply.send(Ok(json!({})));
+                    steps.queue.clear();
+                    return self.tell_steps(now, ScriptEvent::Closed);
+                }
+            };
+            match read {
+                Ok(given) => {
+                    let step = Box::new(given.step.clone());
+                    let played =
+                        Played { pause_ns: now.saturating_sub(steps.idle_since), leader, came_about: true };
+                    steps.playing = Some((given, played, reply));
+                    return self.tell_steps(now, ScriptEvent::Given(step));
+                }
+                Err(why) => drop(reply.send(Err(why))),
+            }
+        }
+        Ok(None)
+    }
+
+    /// Answers the step that has ended.
+    pub(crate) fn step_settled(&mut self, missed: Option<StepFailure>) {
+        let Some(guests) = &mut self.guests else { return };
+        guests.listen(&self.sender);
+        let Some(steps) = &mut guests.steps else { return };
+        let said = std::mem::take(&mut steps.said);
+        steps.idle_since = self.clock.now();
+        if let Some((given, played, reply)) = steps.playing.take() {
+            steps.transcript.add(given, Played { came_about: missed.is_none(), ..played });
+            let _ =
+                reply.send(missed.map_or(Ok(json!({ "said": said.join("\n") })), |missed| Err(missed.why)));
+        }
+        let _ = self.sender.send(GuestEvent::Free.into());
+    }
+}

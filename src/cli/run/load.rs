@@ -1,0 +1,58 @@
+//! `--for` and `--clients`: the length and the load of a run, in the place of those of its suite.
+//!
+//! Invariant: a bound on a count follows the length, so a short run is not vacuous only because it is short.
+
+use basics::exit::Failure;
+use suite::{BoundComparison, SCRIPTED, Suite};
+
+use super::Args;
+use super::sources::LoadedSuite;
+
+pub(super) fn duration(text: &str) -> Result<u64, String> {
+    units::duration(text).map_err(|error| error.to_string()).and_then(|ns| match ns {
+        0 => Err("nothing would happen".to_owned()),
+        _ => Ok(ns),
+    })
+}
+
+pub(super) fn replace(args: &Args, one: &mut LoadedSuite) -> Result<(), Failure> {
+    let (suite, file) = (&mut one.suite, &one.file);
+    if let Some(duration_ns) = args.duration_ns {
+        if suite.script.is_some() {
+            return Err(Failure::usage(format!("{file} ends when its steps have ended: leave --for out")));
+        }
+        let factor = duration_ns as f64 / suite.duration_ns as f64;
+        scale_counts(suite, factor, |_| true);
+        suite.duration_ns = duration_ns;
+    }
+    if let Some(clients) = args.clients.map(|clients| clients as usize) {
+        let Some(kind) = workloads::find(&suite.workload.kind).filter(|_| suite.workload.kind != SCRIPTED)
+        else {
+            return Err(Failure::usage(format!("{file} has no workload: leave --clients out")));
+        };
+        (kind.build)(&suite.workload.settings, clients, 0)
+            .map_err(|why| Failure::usage(format!("{file} cannot run with --clients {clients}: {why}")))?;
+        let factor = (clients as f64 / suite.workload.clients as f64).min(1.0);
+        scale_counts(suite, factor, |measure| measure == "ops_ok");
+        suite.workload.clients = clients;
+    }
+    Ok(())
+}
+
+/// Lowers the least counts for a factor below 1, and raises the greatest counts for one above.
+fn scale_counts(suite: &mut Suite, factor: f64, is_meant: impl Fn(&str) -> bool) {
+    for bound in
+        suite.thresholds.iter_mut().filter(|bound| bound.aggregate == "count" && is_meant(&bound.measure))
+    {
+        let (sign, value) = match bound.comparison {
+            BoundComparison::AtLeast if factor < 1.0 => {
+                (">=", (bound.value * factor).floor().max(bound.value.min(1.0)))
+            }
+            BoundComparison::Above if factor < 1.0 => (">", (bound.value * factor).floor()),
+            BoundComparison::AtMost if factor > 1.0 => ("<=", (bound.value * factor).ceil()),
+            BoundComparison::Below if factor > 1.0 => ("<", (bound.value * factor).ceil()),
+            _ => continue,
+        };
+        (bound.value, bound.text) = (value, format!("count{sign}{value}"));
+    }
+}

@@ -1,0 +1,86 @@
+//! Starts a program in the clients' network, with the addresses of the nodes in its environment.
+//!
+//! Invariant: only its network differs. It keeps your user, files and terminal, and dies with the thread that started it.
+//! Reference: setns(2), user_namespaces(7).
+
+use std::ffi::{CStr, OsString};
+use std::fs::File;
+use std::io;
+use std::os::unix::fs::PermissionsExt;
+use std::os::unix::process::{CommandExt, ExitStatusExt};
+use std::path::Path;
+use std::process::{Command, ExitStatus};
+
+use basics::exit::Failure;
+use basics::shell;
+use nix::fcntl::{OFlag, open};
+use nix::sched::{CloneFlags, setns, unshare};
+use nix::sys::signal::{SigSet, Signal};
+use nix::sys::stat::Mode;
+use nix::unistd::{getegid, geteuid};
+use serde_json::json;
+
+use super::socket::Connection;
+
+/// No proxy can be reached from that network.
+const PROXIES: [&str; 3] = ["http_proxy", "https_proxy", "all_proxy"];
+
+/// Fails if the first word names no program: better now than when the cluster is up.
+pub(in crate::cli) fn must_exist(words: &[OsString]) -> Result<(), Failure> {
+    let Some(program) = words.first().map(Path::new) else { return Ok(()) };
+    let runs = |path: &Path| {
+        path.metadata().is_ok_and(|found| found.is_file() && found.permissions().mode() & 0o111 != 0)
+    };
+    let is_found = match program.as_os_str().as_encoded_bytes().contains(&b'/') {
+        true => runs(program),
+        false => std::env::var_os("PATH")
+            .is_none_or(|path| std::env::split_paths(&path).any(|folder| runs(&folder.join(program)))),
+    };
+    let why = || format!("{} is no program that you can run, so nothing was started", shell::quote(program));
+    if is_found { Ok(()) } else { Err(Failure::usage(why())) }
+}
+
+/// The command for these words, ready to be started.
+pub(super) fn command(connection: &mut Connection, words: &[OsString]) -> io::Result<Command> {
+    let (program, arguments) = words.split_first().ok_or(io::ErrorKind::InvalidInput)?;
+    let reply = connection.ask(&json!({ "op": "enter" })).map_err(|why| io::Error::other(why.to_string()))?;
+    let mut command = Command::new(program);
+    command.args(arguments);
+    for (name, value) in reply["env"].as_object().into_iter().flatten() {
+        command.env(name, value.as_str().unwrap_or_default());
+    }
+    for proxy in PROXIES {
+        command.env_remove(proxy).env_remove(proxy.to_uppercase());
+    }
+    let namespace = |kind: &str| File::open(format!("/proc/{}/ns/{kind}", connection.recorder));
+    let (user, network) = (namespace("user")?, namespace("net")?);
+    let maps = (!geteuid().is_root()).then(|| (format!("{} 0 1", geteuid()), format!("{} 0 1", getegid())));
+    let enter = move || {
+        // Root needs no more than the network.
+        if setns(&network, CloneFlags::CLONE_NEWNET).is_err() {
+            setns(&user, CloneFlags::CLONE_NEWUSER)?;
+            setns(&network, CloneFlags::CLONE_NEWNET)?;
+            // You are root in the sandbox. One more namespace gives you your own number back.
+            if let Some((users, groups)) = &maps {
+                unshare(CloneFlags::CLONE_NEWUSER)?;
+                write(c"/proc/self/uid_map", users)?;
+                write(c"/proc/self/gid_map", groups)?;
+            }
+        }
+        nix::sys::prctl::set_pdeathsig(Signal::SIGKILL)?;
+        SigSet::empty().thread_set_mask()
+    };
+    // SAFETY: the closure makes only system calls, and allocates nothing.
+    unsafe { command.pre_exec(move || Ok(enter()?)) };
+    Ok(command)
+}
+
+fn write(path: &CStr, text: &str) -> nix::Result<()> {
+    nix::unistd::write(open(path, OFlag::O_WRONLY | OFlag::O_CLOEXEC, Mode::empty())?, text.as_bytes())
+        .map(drop)
+}
+
+/// The exit code, as a shell tells it.
+pub(super) fn code(status: ExitStatus) -> i32 {
+    status.code().unwrap_or_else(|| 128 + status.signal().unwrap_or_default())
+}
