@@ -12,6 +12,11 @@ pub(super) fn of(line: &str) -> String {
     if let Some(message) = line.starts_with('{').then(|| of_json(line)).flatten() {
         return without_folders(&message);
     }
+    // A frame of Java needs no package: its file follows.
+    if let Some((method, place)) = line.strip_prefix("\tat ").and_then(|frame| frame.split_once('(')) {
+        let short = method.rmatch_indices('.').nth(1).map_or(method, |(at, _)| &method[at + 1..]);
+        return format!("  at {short}({place}");
+    }
     let mut rest = line.trim_end();
     while let Some((_, after)) = rest.split_once(' ').filter(|(word, _)| is_stamp(word)) {
         rest = after.trim_start();
@@ -109,6 +114,7 @@ mod tests {
                 "open 'wal/1.log' by http://a/b/c/d/e/f",
             ),
             ("  File \"/a/b/c/d/lib/journal.py\", line 9", "  File \".../lib/journal.py\", line 9"),
+            ("\tat org.a.Log.open(Log.java:7)", "  at Log.open(Log.java:7)"),
             ("3 entries are missing", "3 entries are missing"),
         ] {
             assert_eq!(of(line), message);

@@ -6,6 +6,7 @@
 mod draft;
 mod faults;
 mod lines;
+mod losses;
 mod message;
 mod roles;
 mod rows;
@@ -14,7 +15,7 @@ mod usual;
 
 use checker::history::{Outcome, Recording};
 use checker::verdict::{Counterexample, Evidence, Verdict};
-use judge::{Check, Judgement};
+use judge::{Check, Judged, Judgement};
 use records::Nanos;
 use records::rundir::RunDir;
 
@@ -53,6 +54,7 @@ pub struct Violation {
     pub also: Vec<String>,
     /// The times around which the cause lies, in order.
     anchors: Vec<Nanos>,
+    run_end: Nanos,
 }
 
 /// The part of a story that is told.
@@ -78,31 +80,39 @@ impl Default for Focus {
 impl Story {
     /// The story of the first violation that the suite does not expect, or else of any.
     pub fn read(dir: &RunDir, judgement: &Judgement) -> Self {
-        let checks = &judgement.judged.checks;
-        let first = checks.iter().find(|check| check.is_unexpected());
-        Self::of_check(dir, judgement, first.or_else(|| checks.iter().find(|check| check.is_violated())))
+        let violated = judgement.judged.checks.iter().filter(|check| check.is_violated());
+        // An outage is often the effect of another violation.
+        let first = violated.min_by_key(|check| (!check.is_unexpected(), check.name == judge::RECOVERS));
+        Self::of_check(dir, judgement, first)
     }
 
     pub fn of_check(dir: &RunDir, judgement: &Judgement, check: Option<&Check>) -> Self {
         let Judgement { judged, recorded, .. } = judgement;
         let mut violation = check.and_then(|check| match &check.verdict {
-            Verdict::Violated(counterexample) => Some(Violation::of(check, counterexample, &judged.checks)),
+            Verdict::Violated(counterexample) => Some(Violation::of(check, counterexample, judged)),
             _ => None,
         });
         let (faults, reports) = (faults::spans(recorded), dir.reports());
         let mut facts = faults::steps(&recorded.steps);
         facts.extend(roles::setbacks(&reports));
-        if let Some(outage) = violation.as_mut().filter(|violation| violation.check == judge::RECOVERS) {
-            let (last_write, rows) = outage_rows(&recorded.history, outage.end());
-            outage.anchors.splice(0..0, last_write);
-            facts.extend(rows.into_iter().chain(roles::last_states(&reports, outage.end())));
-        }
+        let is_unformed = recorded.record.as_ref().is_some_and(|record| record.unformed.is_some());
         let calm_until = faults.first().map_or(0, |first| first.from);
         let around = violation.as_ref().map_or(judged.lasted, Violation::end);
         let logs = lines::read(dir, &reports, (calm_until, around));
+        if let Some(outage) = violation.as_mut().filter(|violation| violation.check == judge::RECOVERS) {
+            if is_unformed {
+                // Its proof is the strikes, which are faults. What matters is what the nodes said after them.
+                outage.anchors.extend(logs.lines.last().map(|last| last.at.max(around)));
+                outage.proof.clear();
+            }
+            let (last_write, rows) = outage_rows(&recorded.history, outage.end());
+            outage.anchors.extend(last_write);
+            facts.extend(rows.into_iter().chain(roles::last_states(&reports, outage.end())));
+        }
         if let Some(violation) = &mut violation {
             violation.add_earlier_ends(&logs.lines);
         }
+        let around = violation.as_ref().map_or(around, Violation::end);
         let end = judged.lasted.max(around);
         Self {
             subject: subject(dir, judgement),
@@ -119,23 +129,26 @@ impl Story {
 }
 
 impl Violation {
-    fn of(check: &Check, counterexample: &Counterexample, all: &[Check]) -> Self {
+    fn of(check: &Check, counterexample: &Counterexample, judged: &Judged) -> Self {
         let proof = counterexample.evidence.clone();
-        let mut anchors: Vec<Nanos> = proof.iter().map(|one| one.end.unwrap_or(one.start)).collect();
+        // Evidence of the whole run has no time.
+        let times = proof.iter().map(|one| one.end.unwrap_or(one.start)).filter(|at| *at > 0);
+        let mut anchors: Vec<Nanos> = times.collect();
         anchors.sort_unstable();
-        let others = all.iter().filter(|other| other.is_violated() && other.name != check.name);
+        let others = judged.checks.iter().filter(|other| other.is_violated() && other.name != check.name);
         Self {
             check: check.name.clone(),
             summary: counterexample.summary.clone(),
             also: others.map(|other| other.name.clone()).collect(),
             proof,
             anchors,
+            run_end: judged.lasted,
         }
     }
 
     /// When the proof is complete.
     pub fn end(&self) -> Nanos {
-        self.anchors.last().copied().unwrap_or(Nanos::MAX)
+        self.anchors.iter().copied().max().unwrap_or(self.run_end)
     }
 
     /// A node that cannot start was broken when it last ended of a fault.

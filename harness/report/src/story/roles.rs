@@ -79,6 +79,15 @@ pub(super) fn nodes(dir: &RunDir, judgement: &Judgement, lines: &[Line], end: Na
     for node in &mut nodes {
         node.spans.retain(|span| span.from < span.to);
         node.spans.sort_by_key(|span| span.from);
+        // The log and the status both tell of one role.
+        node.spans.dedup_by(|next, span| {
+            let is_same = (next.from, next.state) == (span.to, span.state)
+                && span.term.or(next.term) == next.term.or(span.term);
+            if is_same {
+                (span.to, span.term) = (next.to, span.term.or(next.term));
+            }
+            is_same
+        });
     }
     nodes.sort_by(|one, other| (one.name.len(), &one.name).cmp(&(other.name.len(), &other.name)));
     nodes
@@ -119,7 +128,7 @@ pub(super) fn setbacks(reports: &[Report]) -> Vec<Row> {
                 if let Some((had, true)) = last.insert(report.node, (now, false))
                     && (fell(had.term, now.term) || fell(had.commit, now.commit))
                 {
-                    let text = format!("is back with {}; it had {}", numbers(now), numbers(had));
+                    let text = format!("back with {}, after {}", numbers(now), numbers(had));
                     // Many stores learn their commit index anew at each start.
                     let score = if fell(had.term, now.term) { 62 } else { 42 };
                     rows.push(Row::new(report.t, RowKind::Fact, &report.node.to_string(), text, score));

@@ -9,7 +9,7 @@ use records::Nanos;
 
 use super::lines::{Line, Weight};
 use super::roles::NodeState;
-use super::{Focus, LineKind, Story, Violation, message, seconds};
+use super::{Focus, LineKind, Story, Violation, losses, message, seconds};
 
 /// The score of a row that is always told.
 pub(super) const NEEDED: i32 = 200;
@@ -18,6 +18,8 @@ const WORTH_TELLING: i32 = 22;
 const SECOND: Nanos = 1_000_000_000;
 /// Like rows of several nodes within this time are one row.
 const TOGETHER: Nanos = SECOND / 4;
+/// Lines of one node that follow one another within this time have one cause.
+const BURST: Nanos = SECOND / 10;
 /// Of a longer proof, the first calls and the last ones are told.
 const PROOF_MAX: usize = 8;
 /// How many lines a node's last words have.
@@ -131,11 +133,7 @@ impl Story {
             let (caller, node) = one.who.split_once(" via ").unwrap_or((&one.who, ""));
             let is_node = self.nodes.iter().any(|node| node.name == one.who);
             let (what, said) = one.what.split_once("; it said last:").unwrap_or((&one.what, ""));
-            let began = if at - one.start.min(at) > SECOND / 10 {
-                format!(", from {}", seconds(one.start))
-            } else {
-                String::new()
-            };
+            let began = if one.start < at { format!(", from {}", seconds(one.start)) } else { String::new() };
             let text = match one.end {
                 _ if is_node => message::of(what),
                 None => format!("{what} ({caller}, no answer)"),
@@ -226,7 +224,7 @@ impl Story {
             match line.kind {
                 LineKind::Point => points.entry(&line.node).or_default().push(line),
                 LineKind::Start if ended.contains(&line.node) => {
-                    rows.push(row("starts again".to_owned(), 56))
+                    rows.push(row("started again".to_owned(), 56))
                 }
                 LineKind::End => {
                     ended.insert(&line.node);
@@ -240,8 +238,17 @@ impl Story {
                     } else {
                         format!(", last at {}", recent.join(", "))
                     };
-                    let score = if line.is_own_end() { 75 } else { 54 };
-                    rows.extend((!is_proof(line)).then(|| row(format!("ends: {}{near}", line.text), score)));
+                    // The row of its fault tells of a plain kill.
+                    let score = if line.is_own_end() {
+                        75
+                    } else if recent.is_empty() {
+                        26
+                    } else {
+                        58
+                    };
+                    rows.extend(
+                        (!is_proof(line)).then(|| row(format!("ended ({}){near}", line.text), score)),
+                    );
                 }
                 _ => {}
             }
@@ -249,39 +256,30 @@ impl Story {
         rows
     }
 
-    /// One row for each power failure. The files that alarming lines name come first, then whole files, then ranges.
+    /// One row for each power failure. One that loses what another has lost before is less of a clue.
     fn lost_rows(&self) -> Vec<Row> {
         let lost: Vec<&Line> = self.lines.iter().filter(|line| line.kind == LineKind::Lost).collect();
-        let row = |failure: &[&Line]| {
+        let (from, _) = self.window(&Focus::default());
+        let (mut rows, mut told) = (Vec::new(), BTreeSet::new());
+        for failure in lost.chunk_by(|one, next| next.at - one.at < TOGETHER) {
             let at = failure[0].at;
-            let later = self
-                .lines
+            let is_later =
+                |line: &&Line| line.at > at && matches!(line.weight, Weight::Alarm | Weight::Warning);
+            let losses =
+                losses::telling(failure, &self.lines.iter().filter(is_later).take(500).collect::<Vec<_>>());
+            let nodes: BTreeSet<&String> = failure.iter().map(|line| &line.node).collect();
+            let news = losses
                 .iter()
-                .filter(|line| line.at > at && matches!(line.weight, Weight::Alarm | Weight::Warning));
-            let later: Vec<&Line> = later.take(500).collect();
-            let is_named = |loss: &&Line| {
-                let names = loss
-                    .text
-                    .split([' ', ','])
-                    .filter(|word| word.contains(['.', '/']) && !word.contains(".."));
-                names
-                    .filter_map(|path| path.rsplit('/').next())
-                    .any(|name| later.iter().any(|line| line.message.contains(name)))
-            };
-            let mut shapes = BTreeSet::new();
-            let mut losses: Vec<&Line> =
-                failure.iter().copied().filter(|line| shapes.insert(&line.shape)).collect();
-            losses.sort_by_cached_key(|loss| (!is_named(loss), loss.text.starts_with("remove ")));
-            let nodes: BTreeSet<String> = failure.iter().map(|line| line.node.clone()).collect();
-            let texts: Vec<&str> = losses.iter().map(|line| &*line.text).collect();
-            let text = format!(
-                "lost {}: {}",
-                checker::verdict::counted(failure.len() as u64, "changes"),
-                texts.join("; ")
+                .filter(|(loss, _)| at < from || told.insert((nodes.len(), &loss.shape)))
+                .count();
+            let words: Vec<&str> = losses.iter().map(|(_, words)| &**words).collect();
+            let text = format!("lost what was not synced: {}", words.join("; "));
+            let row = Row::new(at, RowKind::Lost, "", text, if 2 * news >= losses.len() { 88 } else { 48 });
+            rows.extend(
+                (!losses.is_empty()).then(|| Row { nodes: nodes.into_iter().cloned().collect(), ..row }),
             );
-            Row { nodes: nodes.into_iter().collect(), ..Row::new(at, RowKind::Lost, "", text, 88) }
-        };
-        lost.chunk_by(|one, next| next.at - one.at < TOGETHER).map(row).collect()
+        }
+        rows
     }
 
     /// The reason of the first end that the proof names, with the frames of its stack trace that lie next to it.
@@ -297,17 +295,23 @@ impl Story {
         let of_node = self.lines.iter().filter(|line| line.node == exit.who && line.at <= exit.start).rev();
         let life =
             of_node.take_while(|line| line.kind != LineKind::Start).filter(|line| line.kind.is_printed());
-        let mut life: Vec<&Line> =
-            life.filter(|line| line.text.contains(char::is_alphanumeric)).take(2000).collect();
+        let mut life: Vec<&Line> = life
+            .filter(|line| line.text.contains(char::is_alphanumeric) && !line.text.starts_with("\t..."))
+            .take(2000)
+            .collect();
         life.reverse();
         let messages = (0..life.len()).rev().filter(|at| !message::is_frame(&life[*at].text)).take(8);
         let Some(reason) = messages.max_by_key(|at| (message::alarm(&life[*at].message), *at)) else {
             return Vec::new();
         };
         let frames_follow = life.get(reason + 1).is_some_and(|next| message::is_frame(&next.text));
-        let first = if frames_follow { reason } else { (reason + 1).saturating_sub(LAST_WORDS) };
-        let score = |at: usize| if at == reason { NEEDED } else { 70 - at.abs_diff(reason) as i32 };
-        (first..life.len().min(first + LAST_WORDS)).map(|at| (life[at], score(at))).collect()
+        let told = match frames_follow {
+            true => reason..life.len().min(reason + 2 * LAST_WORDS - 1),
+            false => (reason + 1).saturating_sub(LAST_WORDS)..reason + 1,
+        };
+        let score = |at: usize| if at == reason { NEEDED } else { 72 - 3 * at.abs_diff(reason) as i32 };
+        let told = told.filter(|at| *at <= reason || message::is_frame(&life[*at].text));
+        told.map(|at| (life[at], score(at))).collect()
     }
 
     /// One row for each shape of a line, at its best place. In a window that the reader has chosen, each line has its row.
@@ -339,18 +343,27 @@ impl Story {
                 continue;
             };
             let mut first = row(best, score(best));
+            let nodes: BTreeSet<&str> = lines.iter().map(|line| &*line.node).collect();
             if is_chosen {
                 let others = lines.iter().filter(|line| !std::ptr::eq(**line, *best));
-                rows.extend(others.map(|line| row(line, score(line) - 60)));
-            } else if lines.len() > 1 {
-                let nodes: BTreeSet<&str> = lines.iter().map(|line| &*line.node).collect();
-                let place =
-                    if nodes.len() > 1 { format!(" on {} nodes", nodes.len()) } else { String::new() };
+                rows.extend(others.map(|line| (*line, row(line, score(line) - 60))));
+            } else if lines.len() > nodes.len() {
+                let place = if nodes.len() > 1 { format!(", {} nodes", nodes.len()) } else { String::new() };
                 first.text = format!("({}x{place}) {}", lines.len(), first.text);
+            } else if nodes.len() > 1 {
+                first.text = format!("({} nodes) {}", nodes.len(), first.text);
             }
-            rows.push(first);
+            rows.push((*best, first));
         }
-        rows.sort_by_key(|row| row.at);
+        // The lines lie in one slice, in the order in which they were printed.
+        rows.sort_by_key(|(line, _)| std::ptr::from_ref::<Line>(line));
+        let mut rows: Vec<Row> = rows.into_iter().map(|(_, row)| row).collect();
+        // One mishap makes many lines. The best of them is a clue, and each further one is less so.
+        for burst in rows.chunk_by_mut(|one, next| one.nodes == next.nodes && next.at - one.at < BURST) {
+            let mut rows: Vec<&mut Row> = burst.iter_mut().collect();
+            rows.sort_by_key(|row| Reverse(row.score));
+            rows.into_iter().zip(0..).for_each(|(row, place)| row.score -= 8 * place.min(5));
+        }
         rows
     }
 }

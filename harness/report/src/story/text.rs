@@ -51,7 +51,7 @@ impl Row {
             RowKind::Fault => ("!!", 3),
             RowKind::Proof => ("=>", 3),
             RowKind::Lost => ("  ", 4),
-            RowKind::Log if self.score >= 60 => ("  ", 3),
+            RowKind::Log if self.score >= 45 => ("  ", 3),
             _ => ("  ", 2),
         };
         let bar = if self.kind == RowKind::Log { " |" } else { "" };
@@ -71,6 +71,9 @@ impl Story {
         let (width, mut about) = (width.max(40), format!("{}; times in seconds", self.subject));
         let result = match &self.violation {
             Some(violation) => {
+                let is_calm =
+                    self.faults.iter().all(|fault| fault.from > violation.end()) && !self.has_steps();
+                about.extend(is_calm.then_some("; no fault came before it"));
                 about.extend(
                     (!violation.also.is_empty())
                         .then(|| format!("; also violated: {}", violation.also.join(", "))),
@@ -87,6 +90,10 @@ impl Story {
             old.map(|old| wrap(old, width, 2)).unwrap_or_default(),
         ]
         .concat()
+    }
+
+    fn has_steps(&self) -> bool {
+        self.facts.iter().any(|row| row.kind == RowKind::Step)
     }
 
     /// How many lines are not rows.

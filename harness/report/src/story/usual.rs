@@ -30,9 +30,9 @@ pub(super) struct Usual {
 }
 
 impl Usual {
-    /// What was known when the run was recorded, or else what is known here.
+    /// What was known when the run was recorded.
     pub(super) fn of(dir: &RunDir) -> Self {
-        dir.read_json(FILE).ok().or_else(|| Self::cached(&place(dir)?)).unwrap_or_default()
+        dir.read_json(FILE).unwrap_or_default()
     }
 
     fn cached(path: &std::path::Path) -> Option<Self> {
