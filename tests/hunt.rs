@@ -90,7 +90,7 @@ fn an_episode_ends_when_a_node_ends_by_itself() {
 /// Runs the command that follows `label` in a text, as a shell would.
 fn paste(folder: &Path, text: &str, label: &str) -> Done {
     let (_, rest) = text.split_once(label).unwrap_or_else(|| panic!("no `{label}` in {text}"));
-    let line = format!("raftcheck() {{ \"$0\" \"$@\"; }}; {}", rest.lines().next().unwrap());
+    let line = format!("raftcheck() {{ \"$0\" \"$@\"; }}; {}", rest.trim_start().lines().next().unwrap());
     finish(Command::new("sh").args(["-c", &line, env!("CARGO_BIN_EXE_raftcheck")]).current_dir(folder))
 }
 
@@ -112,12 +112,12 @@ fn a_finding_is_tried_at_the_true_speed_and_its_commands_can_be_pasted() {
     paste(here, &annotations, "REPRODUCE WITH: ").exits(1).prints("violated again in 1 of 1");
     typed(&["replay", latest.to_str().unwrap(), "--out", out]).exits(1);
     assert_eq!(latest.canonicalize().unwrap(), finding, "a replay has moved `latest`");
-    paste(here, &found.stdout.replace("--runs 20", ""), "at 1x   ").exits(1);
+    paste(here, &found.stdout.replace("--runs 20", ""), "  at 1x").exits(1);
 
     let second = hunt(&["--for", "1ms"]).exits(4).prints("starved");
     typed(&["hunt", "--merge", out]).exits(1).prints("linearizable");
     typed(&["summary", out]).exits(0).prints("raftcheck hunt (earlier)");
-    paste(here, &second.stderr, "remove that result: ").exits(0);
+    paste(here, &second.stderr, "result:").exits(0);
     typed(&["hunt", "--merge", out]).exits(4);
 }
 
@@ -133,7 +133,8 @@ fn an_interrupted_replay_does_not_count_the_run_that_it_cut_short() {
     let plan = folder.path().join("raftcheck-runs/s/latest/plan.json");
     fs::write(&plan, fs::read_to_string(&plan).unwrap().replace("123000000", "29000000000")).unwrap();
 
-    let mut replay = raftcheck(&["replay", "raftcheck-runs/s/latest", "--out", "again", "--format", "json"]);
+    let mut replay =
+        raftcheck(&["replay", "raftcheck-runs/s/latest", "--whole", "--out", "again", "--format", "json"]);
     let child = replay.current_dir(folder.path()).stdout(Stdio::piped()).spawn().unwrap();
     let has_begun = || {
         let runs = fs::read_dir(folder.path().join("again/s")).ok()?;

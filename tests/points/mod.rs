@@ -161,16 +161,23 @@ fn a_hunt_that_keeps_going_lists_each_bug_once_and_passes_with_accepted_ones() {
     merged.prints("in the first start");
 
     let folder = "raftcheck-found/keeper+bug=in-place";
+    let gate = || command(&place, "run partition --store keeper.yaml --set bug=in-place --dry-run").exits(0);
+    for id in &both {
+        gate().complains(&format!("{id}.yaml"));
+    }
     place.write(&format!("{folder}/accepted.txt"), &both[0]);
     command(&place, hunt).exits(64).complains("accepted.txt:1");
     let accepted =
         format!("# Known.\r\n{}: soon\r\n{}: later\r\nwrong-value+kill: mended\r\n", both[0], both[1]);
     place.write(&format!("{folder}/accepted.txt"), accepted);
-    let again = command(&place, &format!("{hunt} --for 15s")).prints(&format!("x {}: soon", both[0]));
-    assert!(matches!(again.code(), 0 | 4), "{again}");
+    // A hunt that a busy host has starved gets more time, and must pass in the end.
+    let mut hunts =
+        [15, 30, 60].into_iter().map(|seconds| command(&place, &format!("{hunt} --for {seconds}s")));
+    let again = hunts.find(|done| done.code() != 4).expect("every hunt was starved");
+    let again = again.exits(0).prints("PASS  only accepted").prints(&format!("x {}: soon", both[0]));
     again.prints("not found this time:\n  wrong-value+kill");
-    let gate = command(&place, "run partition --store keeper.yaml --set bug=in-place --dry-run").exits(0);
-    assert!(!gate.stderr.contains("has failed in a hunt"), "{gate}");
+    let gate = gate();
+    assert!(both.iter().all(|id| !gate.stderr.contains(id)), "{gate}");
 }
 
 #[test]

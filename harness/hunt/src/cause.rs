@@ -55,7 +55,7 @@ pub enum Weight {
 }
 
 impl Weight {
-    pub(super) fn text(self) -> &'static str {
+    pub fn text(self) -> &'static str {
         match self {
             Weight::WrongAnswer => "A wrong answer or a lost write",
             Weight::ClusterDown => "The cluster stays down",
@@ -298,7 +298,7 @@ fn in_words(used: &FaultUse) -> String {
 }
 
 /// A line without what differs between runs: numbers, folders, and the time at its start.
-fn plain(line: &str) -> String {
+pub(super) fn plain(line: &str) -> String {
     let word = |word: &str| match word.split_once('/').zip(word.rsplit_once('/')) {
         Some(((before, _), (_, name))) if !before.ends_with(char::is_alphanumeric) => {
             format!("{before}{name}")
@@ -331,7 +331,7 @@ impl Cause {
     }
 
     /// The real events in one sentence.
-    pub(super) fn sentence(&self) -> String {
+    pub fn sentence(&self) -> String {
         let words: Vec<&str> = self.events.values().map(String::as_str).collect();
         let sentence = match words[..] {
             [] => "No fault was needed.".to_owned(),

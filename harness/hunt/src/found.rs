@@ -7,7 +7,7 @@ use std::{fs, io};
 
 use basics::files;
 use basics::files::named;
-use suite::{Expect, Suite, write};
+use suite::{Expect, Suite};
 
 use super::store::Store;
 
@@ -36,7 +36,7 @@ pub fn files(folder: &Path) -> Vec<PathBuf> {
 }
 
 /// A file for a new suite of this name. A file that is there may have been shrunk or edited.
-pub(super) fn free_file(folder: &Path, name: &str) -> PathBuf {
+pub fn free_file(folder: &Path, name: &str) -> PathBuf {
     let mut file = folder.join(format!("{name}.yaml"));
     for number in 2.. {
         if file.symlink_metadata().is_err() {
@@ -47,15 +47,16 @@ pub(super) fn free_file(folder: &Path, name: &str) -> PathBuf {
     file
 }
 
-/// Writes a suite below these lines of comment, and returns its text.
-pub fn save(path: &Path, comment: &[String], suite: &Suite, store: &Store) -> io::Result<String> {
+/// Writes a suite below these lines of comment. `text` makes the suite from the word after `use:`.
+pub fn save(path: &Path, lines: &[String], text: &dyn Fn(&str) -> String, store: &Store) -> io::Result<()> {
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
     fs::create_dir_all(folder).map_err(|error| named(folder, error))?;
-    let comment: String =
-        comment.iter().map(|line| format!("# {}\n", line.replace(char::is_control, " "))).collect();
-    let text = comment + &write::suite(suite, &store.word_in(folder));
-    files::replace(path, text.as_bytes())?;
-    Ok(text)
+    files::replace(path, (comment(lines) + &text(&store.word_in(folder))).as_bytes())
+}
+
+/// These lines as a comment of YAML.
+pub fn comment(lines: &[String]) -> String {
+    lines.iter().map(|line| format!("# {}\n", line.replace(char::is_control, " "))).collect()
 }
 
 /// Keeps the violated checks, which must hold from now on. A named check of traces that has nothing to judge would leave the suite undecided

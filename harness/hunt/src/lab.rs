@@ -48,6 +48,13 @@ impl Rate {
         f64::from(self.failed) / f64::from(self.runs.max(1))
     }
 
+    pub(super) fn add(&mut self, other: &Self) {
+        self.failed += other.failed;
+        self.runs += other.runs;
+        self.failed_otherwise += other.failed_otherwise;
+        self.undecided += other.undecided;
+    }
+
     pub fn of<'j>(check: &str, runs: impl IntoIterator<Item = &'j Judged>) -> Self {
         let mut rate = Self::default();
         for judged in runs {

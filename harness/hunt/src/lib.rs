@@ -15,6 +15,7 @@ mod groups;
 #[cfg(test)]
 mod keep_going_tests;
 pub mod lab;
+pub mod lines;
 mod load;
 pub mod memory;
 mod profile;
@@ -24,7 +25,6 @@ pub mod results;
 pub mod run_files;
 pub mod search;
 pub mod shrink;
-mod simpler;
 mod steering;
 pub mod store;
 mod storms;
@@ -34,6 +34,7 @@ mod tally;
 #[cfg(test)]
 mod tests;
 mod traps;
+pub mod travel;
 pub mod true_speed;
 
 pub use basics::exit::Failure;

@@ -131,7 +131,7 @@ impl Memory {
     }
 
     /// The points of the store. One that a single call came to may have a random name.
-    pub(super) fn known_points(&self) -> impl Iterator<Item = (&String, &PointMemory)> {
+    pub fn known_points(&self) -> impl Iterator<Item = (&String, &PointMemory)> {
         self.points.iter().filter(|(_, point)| sum(point.passes.values()) > 1 || !point.struck.is_empty())
     }
 

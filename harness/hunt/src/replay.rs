@@ -1,4 +1,6 @@
-//! A recorded run as something to run again: as its plan, or as a suite of steps.
+//! A recorded run as something to run again.
+//!
+//! Invariant: nothing here needs the place where the run was recorded. `travel` finds its store.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -6,20 +8,25 @@ use std::{fs, io};
 
 use basics::files::named;
 use checker::params::Param;
-use judge::{JudgeLimits, Judged};
+use judge::{Check, JudgeLimits, Judged, NODES_STAY_UP};
 use nemesis::target::Target;
-use records::plan::{Plan, moment_of};
+use records::plan::{Demands, Plan};
 use records::rundir::RunDir;
-use suite::{FaultPlan, FaultStep, FaultUse, SEED, Suite, WHEN};
+use records::{Phase, RunRecord};
+use suite::Suite;
 
+use super::run_files;
 use super::storms::round;
 
 /// A run directory that was read.
 pub struct Recorded {
+    pub dir: RunDir,
     pub plan: Plan,
     pub judged: Judged,
     /// The text of the suite file.
     pub text: String,
+    /// A killed run has none.
+    pub(super) record: Option<RunRecord>,
     /// The target of each fault that was begun.
     targets: BTreeMap<u64, Target>,
 }
@@ -31,19 +38,26 @@ impl Recorded {
         if dir.is_going_on() {
             return Err(named(path, io::Error::other("this run is still going on; wait for its end")));
         }
-        let judged = Judged::read(&dir)
+        let mut judged = Judged::read(&dir)
             .or_else(|_| judge::again(&dir, &JudgeLimits::default()).map(|again| again.judged))?;
+        dir.path().clone_into(&mut judged.directory);
         let mut targets = BTreeMap::new();
         targets.extend(dir.ledger_entries()?.into_iter().map(|entry| (entry.id.0, entry.target)));
         let (plan, file) = (dir.plan()?, dir.file("suite.yaml"));
         let text = fs::read_to_string(&file).map_err(|error| named(&file, error))?;
-        Ok(Self { plan, judged, text, targets })
+        Ok(Self { record: dir.record().ok(), dir, plan, judged, text, targets })
+    }
+
+    /// The version of the store in the recorded run.
+    pub fn version(&self) -> Option<String> {
+        let environment: serde_json::Value = self.dir.read_json("env.json").ok()?;
+        Some(environment["system"].as_str()?.to_owned())
     }
 
     /// The plan with the targets of the ledger. A fault that is aimed by a role or by an actor chooses anew, because another node
     /// may lead this time.
     pub fn replay(&self) -> Plan {
-        // The recorded command may work only in the folder where it was typed.
+        // The recorded command may work only in the folder where it was typed. A copy of a prepared cluster only saved time.
         let mut plan = Plan { command: String::new(), copy: None, ..self.plan.clone() };
         if !plan.has_steps() {
             plan.faults.retain(|fault| self.targets.contains_key(&fault.id.0));
@@ -60,28 +74,66 @@ impl Recorded {
         plan
     }
 
-    /// The suite with its faults as steps, up to the first violation. `None` for a choreography.
-    pub fn as_steps(&self) -> Option<Suite> {
-        let mut suite = self.plan.suite.clone();
-        if suite.script.is_some() || self.plan.has_steps() {
-            return suite.script.is_none().then_some(suite);
+    /// The same plan, with faults that end soon after the time of the first violation. `None` if they do that anyway.
+    pub fn short_replay(&self) -> Option<Plan> {
+        let suite = &self.plan.suite;
+        let violation = self.judged.checks.iter().filter_map(|check| self.time_of(check)).min()?;
+        let lasted = violation.saturating_sub(self.start_of(Phase::Faults).unwrap_or(violation));
+        let duration_ns = with_margin(lasted, suite).saturating_add(beat_ns(suite));
+        // Claims are about the whole length of a suite.
+        if !self.is_before_healing(violation)
+            || duration_ns >= suite.duration_ns
+            || !suite.expect.claims().is_empty()
+        {
+            return None;
         }
-        let until = self.judged.first_violation.unwrap_or(u64::MAX);
-        let (mut steps, mut now) = (Vec::new(), 0);
-        for fault in self.replay().faults.iter().filter(|fault| fault.at_ns <= until) {
-            steps.push(FaultStep::Delay(round(fault.at_ns.saturating_sub(now) as f64)));
-            steps.extend(moment_of(fault).map(FaultStep::Wait));
-            now = fault.at_ns;
-            let mut settings = fault.params.clone();
-            let lasts = round(fault.for_ns as f64);
-            settings.0.entry("for".to_owned()).and_modify(|range| *range = Param::Range(lasts, lasts));
-            settings.0.remove(WHEN);
-            settings.0.insert(SEED.to_owned(), Param::Count(fault.seed));
-            steps.push(FaultStep::Fault(FaultUse { fault: fault.kind.clone(), weight: 1, settings }));
-        }
-        let (within_ns, permanent) =
-            suite.faults.take().map_or((None, None), |faults| (faults.within_ns, faults.permanent));
-        suite.faults = Some(FaultPlan { within_ns, permanent, ..FaultPlan::of_steps(steps) });
-        Some(suite)
+        let mut plan = self.replay();
+        plan.faults.retain(|fault| fault.at_ns < duration_ns);
+        plan.suite.duration_ns = duration_ns;
+        // A part of a run cannot gather the evidence that was demanded of the whole.
+        plan.suite.thresholds.retain(|bound| bound.measure == "ops_ok" && bound.value <= 1.0);
+        plan.demands = Demands { every_fault: false, leader_change: false, ..plan.demands };
+        Some(plan)
     }
+
+    /// Whether a replay may end as soon as it proves the first violation. It may not if a later phase has shown another one.
+    pub fn may_end_at_proof(&self) -> bool {
+        let mut violated = self.judged.checks.iter().filter(|check| check.is_violated()).peekable();
+        violated.peek().is_some()
+            && violated.all(|check| {
+                check.is_unexpected() && self.time_of(check).is_some_and(|at| self.is_before_healing(at))
+            })
+    }
+
+    /// When the violation of a check was complete.
+    pub(super) fn time_of(&self, check: &Check) -> Option<u64> {
+        time_of(check, self.record.as_ref())
+    }
+
+    pub(super) fn start_of(&self, phase: Phase) -> Option<u64> {
+        run_files::start_of(phase, self.record.as_ref()?)
+    }
+
+    pub(super) fn is_before_healing(&self, at: u64) -> bool {
+        self.start_of(Phase::Healing).is_none_or(|healing| at <= healing)
+    }
+}
+
+/// When the violation of a check was complete. Of the nodes that end, the first one counts.
+pub(super) fn time_of(check: &Check, record: Option<&RunRecord>) -> Option<u64> {
+    let exit = record.and_then(|record| record.unexpected_exits.first());
+    let exit = exit.filter(|_| check.name == NODES_STAY_UP).map(|exit| exit.at);
+    exit.or_else(|| judge::first_violation(std::slice::from_ref(check)))
+}
+
+/// About the time that the store needs to get over a fault. An episode waits three beats for a moment.
+pub(super) fn beat_ns(suite: &Suite) -> u64 {
+    const USUAL_NS: u64 = 500_000_000;
+    let within_ns = suite.faults.as_ref().and_then(|plan| plan.within_ns);
+    within_ns.map_or(USUAL_NS * u64::from(suite.system.speed), |ns| ns / 3)
+}
+
+/// A time in which something happens again that took so long once.
+pub(super) fn with_margin(ns: u64, suite: &Suite) -> u64 {
+    round(ns as f64 * 1.25 + beat_ns(suite) as f64)
 }

@@ -211,7 +211,7 @@ impl Search<'_> {
             format!("`raftcheck hunt` found this with seed {}.", finding.seed),
             format!("{check}: {sentence}"),
         ];
-        found::save(&path, &comment, &suite, &self.subject.store)?;
+        found::save(&path, &comment, &|store| suite::write::suite(&suite, store), &self.subject.store)?;
         finding.file = Some(path.display().to_string());
         Ok(())
     }

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::coverage::{self, Coverage, add_counts};
 use super::finding::Finding;
+use super::lines::WHOLE;
 use super::memory::Memory;
 use super::{accepted, groups};
 
@@ -152,7 +153,7 @@ impl Summary {
     }
 
     /// Each reason why the hunt has tested too little for a pass, with its cure.
-    fn starvation(&self) -> Vec<String> {
+    pub fn starvation(&self) -> Vec<String> {
         let reasons =
             self.exercised.as_ref().map(|coverage| coverage.starvation(&self.faults)).unwrap_or_default();
         let is_empty = self.episodes == 0 || (!self.faults.is_empty() && sum(&self.faults) == 0);
@@ -211,6 +212,14 @@ impl Summary {
         line
     }
 
+    /// The state in a few words, for a line that lives.
+    pub fn brief(&self) -> String {
+        let counts = [(self.episodes, "episodes"), (sum(&self.faults), "faults"), (self.calls, "calls")];
+        let found = (!self.findings.is_empty())
+            .then(|| format!("; {} found", counted(self.findings.len() as u64, "groups")));
+        counts.map(|(count, what)| counted(count, what)).join(", ") + &found.unwrap_or_default()
+    }
+
     /// The report for people.
     pub fn text(&self) -> String {
         let Self { subject, reached, .. } = self;
@@ -237,8 +246,8 @@ impl Summary {
         let entries: String =
             self.findings.iter().zip(1..).map(|(group, number)| group.entry(number)).collect();
         format!(
-            "{entries}For the folder RUN of a page, `raftcheck replay RUN --runs 20` tells how often it fails.\n\
-             To accept a finding, add the line `ID: your reason` to {}\n\n",
+            "{entries}`raftcheck shrink RUN` makes a finding small, and `raftcheck replay RUN` repeats it.\n\
+             To accept a finding, add the line `ID: your reason` to\n{WHOLE}{}\n\n",
             kept_going.file
         )
     }
@@ -273,7 +282,7 @@ impl Summary {
             ),
             (
                 "Episodes without a verdict".to_owned(),
-                reasons.chain(self.undecided_runs.iter().map(|run| format!("see {run}"))).collect(),
+                reasons.chain(self.undecided_runs.iter().map(|run| format!("  {run}"))).collect(),
             ),
             (
                 "In the logs".to_owned(),
@@ -296,7 +305,8 @@ impl Summary {
         text
     }
 
-    fn verdict(&self) -> String {
+    /// The result in one line.
+    pub fn verdict(&self) -> String {
         let verdict = match self.exit() {
             Exit::Differs if self.kept_going.is_some() => {
                 return format!(

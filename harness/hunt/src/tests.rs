@@ -1,23 +1,20 @@
-//! Tests of drawing, writing and shrinking, without processes.
+//! Tests of drawing, writing and results, without processes.
 
 use std::collections::BTreeSet;
 use std::path::Path;
-use std::time::{Duration, Instant};
 
-use basics::exit::{Exit, Failure};
+use basics::exit::Exit;
 use rand::SeedableRng;
 use suite::{FaultPlan, FaultStep, Problems, Suite, write};
 
 use super::coverage::{Coverage, Needs, Skipped, calls_needed};
 use super::episode::{Episode, Guide};
 use super::finding::Finding;
-use super::lab::Rate;
 use super::results::{self, Stored};
-use super::shrink::{Shrinker, Trials, clean_runs_to_refuse};
 use super::subject::Subject;
 use super::summary::Summary;
 use super::true_speed::TrueSpeed;
-use super::{episode, profile, simpler, storms};
+use super::{episode, profile, storms};
 
 fn subject(store: &str, sets: &[&str]) -> Subject {
     let sets: Vec<String> = sets.iter().map(|set| (*set).to_owned()).collect();
@@ -119,67 +116,6 @@ fn all_mistakes_in_steps_are_told_at_once() {
     ] {
         assert!(said.contains(part), "{part}: {said}");
     }
-}
-
-/// A bug that needs a pause and a kill, and shows in three of four runs.
-struct Bug;
-
-impl Trials for Bug {
-    fn rate(
-        &self,
-        suite: &Suite,
-        runs: u32,
-        enough: &(dyn Fn(&Rate) -> bool + Sync),
-    ) -> Result<Rate, Failure> {
-        let has = |name| simpler::faults(suite).iter().any(|used| used.fault == name);
-        let mut rate = Rate::default();
-        while rate.runs < runs && !enough(&rate) {
-            rate.failed += u32::from(has("pause") && has("kill") && !rate.runs.is_multiple_of(4));
-            rate.runs += 1;
-        }
-        Ok(rate)
-    }
-}
-
-#[test]
-fn shrinking_leaves_the_faults_that_matter() {
-    let shrinker = Shrinker {
-        interrupt: Default::default(),
-        trials: &Bug,
-        runs: 20,
-        deadline: Instant::now() + Duration::from_secs(3600),
-        tell: &drop,
-    };
-    let shrink =
-        |steps| shrinker.shrink(with_steps(&subject("raftkv", &[]), steps).unwrap(), "linearizable").unwrap();
-    let shrunk = shrink(
-        "flap, wait: 1s, pause: { for: 2s }, partition, wait: vote, stop, kill: { for: 1ms }, campaign, flap",
-    )
-    .unwrap();
-    let table: Vec<String> = shrunk.without.iter().map(|(fault, rate)| format!("{fault} {rate}")).collect();
-    assert_eq!(table, ["pause: { for: 250ms } 0 of 20", "kill: { for: 1ms } 0 of 20"]);
-    assert_eq!((shrunk.rate.failed, shrunk.suite.system.nodes), (15, 3));
-    assert!(shrink("pause, flap").is_none());
-    assert_eq!([0.5, 0.2].map(clean_runs_to_refuse), [11, 29]);
-}
-
-/// Every suite fails in the short trials of the search. In a measurement of 20 runs, only suites with a fault do.
-struct Luck;
-
-impl Trials for Luck {
-    fn rate(&self, suite: &Suite, runs: u32, _: &(dyn Fn(&Rate) -> bool + Sync)) -> Result<Rate, Failure> {
-        let fails = runs != 20 || !simpler::faults(suite).is_empty();
-        Ok(Rate { runs, failed: if fails { runs } else { 0 }, ..Rate::default() })
-    }
-}
-
-#[test]
-fn shrinking_never_ends_with_a_suite_that_failed_by_luck() {
-    let deadline = Instant::now() + Duration::from_secs(3600);
-    let shrinker = Shrinker { interrupt: Default::default(), trials: &Luck, runs: 20, deadline, tell: &drop };
-    let suite = with_steps(&subject("raftkv", &[]), "pause").unwrap();
-    let shrunk = shrinker.shrink(suite, "linearizable").unwrap().unwrap();
-    assert_eq!((shrunk.rate.failed, shrunk.without.len(), shrunk.is_complete), (20, 1, false));
 }
 
 #[test]

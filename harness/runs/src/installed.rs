@@ -3,7 +3,10 @@
 //! Invariant: "this host cannot run it" is said only if a program is missing. A build of the user's own that fails is an error,
 //! because CI servers show the former as a test that was skipped.
 
+mod carried;
+
 use std::collections::BTreeMap;
+use std::io::IsTerminal;
 use std::path::PathBuf;
 use std::process::ExitStatus;
 use std::sync::{Mutex, PoisonError};
@@ -41,9 +44,13 @@ impl From<Unavailable> for ProbeError {
     }
 }
 
-/// The results of the builds so far, by their folders and commands.
+/// What a runner finds out about a store only once.
 #[derive(Debug, Default)]
-pub(super) struct Builds(Mutex<BTreeMap<BuildKey, Result<(), ProbeError>>>);
+pub(super) struct Builds {
+    /// The results of the builds so far, by their folders and commands.
+    results: Mutex<BTreeMap<BuildKey, Result<(), ProbeError>>>,
+    lists: carried::Lists,
+}
 
 type BuildKey = (PathBuf, Vec<String>);
 
@@ -100,7 +107,7 @@ impl Runner {
             );
             Err(ProbeError::Mistake(Unavailable { what, fix }))
         };
-        let mut builds = self.builds.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut builds = self.builds.results.lock().unwrap_or_else(PoisonError::into_inner);
         builds.entry((command.folder.clone(), command.words.clone())).or_insert_with(run).clone()
     }
 
@@ -141,8 +148,9 @@ impl Runner {
         command: &HostCommand,
         limit: Duration,
     ) -> Result<Option<ExitStatus>, ProbeError> {
-        let begun = Instant::now();
+        let (begun, mut clock) = (Instant::now(), Clock::default());
         loop {
+            clock.show(begun.elapsed());
             let status = running.status().map_err(|error| cannot_run(command, &error))?;
             // Ctrl-C reaches the command too, which then fails.
             if self.interrupt.is_requested() {
@@ -152,6 +160,29 @@ impl Runner {
                 return Ok(status);
             }
             std::thread::sleep(Duration::from_millis(5));
+        }
+    }
+}
+
+/// The seconds of a wait, on a terminal. Dropping it clears them.
+#[derive(Default)]
+struct Clock {
+    shown: u64,
+}
+
+impl Clock {
+    fn show(&mut self, waited: Duration) {
+        if waited.as_secs() > self.shown && std::io::stderr().is_terminal() {
+            self.shown = waited.as_secs();
+            eprint!("\r{:>4} s ", self.shown);
+        }
+    }
+}
+
+impl Drop for Clock {
+    fn drop(&mut self) {
+        if self.shown > 0 {
+            eprint!("\r\x1b[K");
         }
     }
 }

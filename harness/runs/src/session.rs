@@ -111,6 +111,7 @@ impl Session<'_> {
             dir.write_json(judge::CONTROL, &control)?;
         }
         dir.write_plan(self.plan)?;
+        self.runner.carry_store(&self.plan.suite.system, dir);
         resolved::write(dir)?;
         dir.write_json("env.json", &environment(self.request.version))
     }

@@ -9,6 +9,9 @@ use nix::sys::signal::Signal;
 use records::rundir::RunDir;
 use suite::Suite;
 
+use crate::Runner;
+use crate::interrupt::Interrupt;
+
 /// The least time between two looks. It grows with the run, because each look reads all records.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
@@ -19,6 +22,13 @@ pub struct Supervision<'a> {
     pub is_cancelled: &'a dyn Fn() -> bool,
     /// Whether a check shows the violation that the command looks for.
     pub is_sought: &'a dyn Fn(&Check) -> bool,
+}
+
+impl Runner {
+    /// A runner whose runs can be ended apart from all others. That works in every phase, also before the nodes are ready.
+    pub fn with_own_interrupt(&self) -> Self {
+        Self { interrupt: Interrupt::default(), ..self.clone() }
+    }
 }
 
 /// Supervises one run.

@@ -101,7 +101,7 @@ pub struct SystemUse {
     pub settings: Params,
     /// The store file as it was read, so that a run can be repeated after the file has changed; `None` for a built-in store.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) described: Option<Box<Description>>,
+    pub described: Option<Box<Description>>,
     /// Other builds of the store, by name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub programs: BTreeMap<String, ProgramUse>,

@@ -1,12 +1,15 @@
 //! `raftcheck hunt`, and the options that it shares with `replay` and `shrink`.
 
+mod again;
 mod merge;
 pub(super) mod replay;
 pub(super) mod shrink;
+mod status;
 
-use std::io::IsTerminal;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
+
+use status::{Status, say};
 
 use super::run::sources::{self, Source};
 use super::{amount, carried, failure, stores};
@@ -17,9 +20,10 @@ use crate::hunt::lab::Lab;
 use crate::hunt::replay::Recorded;
 use crate::hunt::results::{self, Stored};
 use crate::hunt::search::{Kept, Search};
+use crate::hunt::shrink::Listener;
 use crate::hunt::subject::Subject;
 use crate::hunt::summary::Summary;
-use crate::hunt::{found, true_speed};
+use crate::hunt::{found, lines, true_speed};
 use crate::interrupt::runner;
 use crate::suite::{self, Replaced, Suite};
 use crate::{interrupt, runs, stdout};
@@ -45,8 +49,8 @@ pub(super) struct Args {
     /// Begin each episode with this older program of the store, and upgrade the nodes one by one
     #[arg(long, value_name = "PROGRAM")]
     upgrade_from: Option<PathBuf>,
-    /// Replace a protocol rule, or a setting of the store file
-    #[arg(long, value_name = "RULE=VALUE")]
+    /// Replace a setting of the store, or a protocol rule of the bundled node
+    #[arg(long, value_name = "NAME=VALUE")]
     set: Vec<String>,
     /// Hunt with the suite on this store
     #[arg(long, value_name = "FILE|NAME")]
@@ -91,7 +95,7 @@ pub(super) struct Args {
 /// The options of all three commands.
 #[derive(Clone, Debug, clap::Args)]
 struct Common {
-    /// How many runs go on side by side. By default each core gets one, or three with the bundled node. A hunt adds more while cores are idle
+    /// How many runs go on side by side. By default each core gets one, or three with the bundled node. `hunt` and `shrink` add more while cores are idle
     #[arg(long, value_parser = super::jobs)]
     jobs: Option<usize>,
     /// Where run directories go
@@ -136,7 +140,7 @@ impl Common {
 
     fn print(&self, text: &str, json: &serde_json::Value) {
         match self.format {
-            Format::Human => stdout::print(text),
+            Format::Human => stdout::print(&lines::fit(text)),
             Format::Json => stdout::print(&format!("{json:#}\n")),
         }
     }
@@ -168,24 +172,26 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         .collect();
     let lab = args.common.lab(subject.suite())?;
     let seed = args.seed.unwrap_or_else(runs::random_seed);
-    eprintln!(
+    say(&format!(
         "hunting {key} for {} from seed {seed}, with --jobs {}",
         units::duration_text(args.limit.as_nanos() as u64),
         lab.jobs
-    );
+    ));
     if env!("OPT_LEVEL") == "0" {
         eprintln!("note: this build is not optimised, so it hunts slowly. Build it with --release");
     }
-    kept.iter().for_each(|one| eprintln!("first: {}", one.file));
+    kept.iter().for_each(|one| eprint!("{}", lines::labelled("first", &one.file)));
     let start = Instant::now();
     let memory = if args.forget { Default::default() } else { results::memory(&lab.out, &key) };
+    let status = Status::new(start, "measuring how fast the store starts and replaces its leader");
     subject.calibrate(args.speed, memory.pace.as_ref(), &lab)?;
+    drop(status);
     if subject.beat_ns > 0 {
-        eprintln!(
+        say(&format!(
             "faults go by a beat of {}, and time runs at {}x",
             units::duration_text(subject.beat_ns),
             subject.suite().system.speed
-        );
+        ));
     }
 
     let search = Search {
@@ -216,7 +222,7 @@ fn save(summary: &mut Summary, lab: &Lab) -> std::io::Result<()> {
         summary.remarks.push(format!("the finding could not be tried at 1x: {why}"));
     }
     let stored = results::in_folder(&lab.out).into_iter().filter_map(|file| Stored::read(&file).ok());
-    stored.filter_map(|one| one.reminder()).for_each(|reminder| eprintln!("note: {reminder}"));
+    stored.filter_map(|one| one.reminder()).for_each(|reminder| say(&format!("note: {reminder}")));
     saved.and_then(|()| if *summary == first { Ok(()) } else { results::update(&lab.out, &first, summary) })
 }
 
@@ -224,12 +230,13 @@ fn try_at_true_speed(finding: &mut Finding, lab: &Lab) -> Result<(), Failure> {
     let (Some(trial), Some((check, _))) = (&mut finding.true_speed, finding.violated.first()) else {
         return Ok(());
     };
-    eprintln!(
+    say(&format!(
         "`{check}` was violated at {}x. Trying that at 1x, for up to {} runs or {}; Ctrl-C skips it",
         trial.found_at,
         true_speed::RUNS,
         units::duration_text(true_speed::LIMIT.as_nanos() as u64)
-    );
+    ));
+    let _status = Status::new(Instant::now(), "trying the finding at 1x");
     let recorded = Recorded::read(Path::new(&finding.directory))?;
     trial.measure(&recorded, check, lab)
 }
@@ -243,11 +250,12 @@ fn report(args: &Args, summary: &Summary, kept: &[Kept], lab: &Lab) -> Exit {
     }
     if let Some(finding) = summary.findings.first().filter(|_| args.shrink && !interrupt::interrupted()) {
         if args.common.format == Format::Human {
-            stdout::print(&std::mem::take(&mut text));
+            stdout::print(&lines::fit(&std::mem::take(&mut text)));
         }
         // The file of an earlier hunt may have been edited by hand, so only a new one is replaced.
         let file = finding.file.as_deref().filter(|file| kept.iter().all(|one| one.file != *file));
-        let shrunk = shrink::after_hunt(Path::new(&finding.directory), file.map(Path::new), lab);
+        let shrunk =
+            shrink::after_hunt(Path::new(&finding.directory), file.map(Path::new), lab, &args.common);
         ending = ending.worst(exit(shrunk.map(|result| {
             (text, json["shrunk"]) = result;
             Exit::AsExpected
@@ -292,25 +300,12 @@ fn subject(args: &Args) -> Result<(Subject, String), Failure> {
 
 /// Searches. A terminal shows one line that lives, and a log gets one line a minute.
 fn with_status_line(search: &Search<'_>) -> Result<Summary, Failure> {
-    const CLEAR: &str = "\r\x1b[K";
-    let (is_terminal, mut minutes) = (std::io::stderr().is_terminal(), 1.0);
-    let result = search.run(|summary| {
-        let groups = summary.findings.len() as u64;
-        let found = if groups > 0 {
-            format!("; {} found", checker::verdict::counted(groups, "groups"))
-        } else {
-            String::new()
-        };
-        if is_terminal {
-            // A line that wraps cannot be cleared.
-            eprint!("{CLEAR}\x1b[?7l{}{found}\x1b[?7h", summary.line());
-        } else if summary.seconds >= 60.0 * minutes {
+    let (status, mut minutes) = (Status::new(search.start, "starting"), 1.0);
+    search.run(|summary| {
+        status.show(&summary.brief());
+        if !status.is_live() && summary.seconds >= 60.0 * minutes {
             minutes += 1.0;
-            eprintln!("{}{found}", summary.line());
+            status.tell(&summary.brief());
         }
-    });
-    if is_terminal {
-        eprint!("{CLEAR}");
-    }
-    result
+    })
 }

@@ -1,20 +1,27 @@
 //! `raftcheck replay`: the plan of a recorded run, once more.
 
 use std::path::{Path, PathBuf};
+use std::time::Instant;
 
 use checker::verdict::counted;
+use serde_json::json;
 
+use super::again::{self, StoreOptions};
+use super::status::{Status, say};
 use super::{Common, Format};
 use crate::exit::{Exit, Failure};
-use crate::hunt::lab::{Rate, violations};
+use crate::hunt::lab::{Lab, Rate, violations};
 use crate::hunt::replay::Recorded;
 use crate::hunt::run_files;
-use crate::interrupt::runner;
-use crate::judge::Judged;
+use crate::judge::{Check, Judged};
+use crate::plan::Plan;
 use crate::records::EndRecord;
 use crate::report::{self, OutputFormat, Reporter, Silent};
 use crate::rundir;
-use crate::runs::RunRequest;
+use crate::runs::{RunRequest, Supervision};
+
+/// The file that the run directory gets.
+const RESULT: &str = "replayed.json";
 
 /// The arguments of `raftcheck replay`.
 #[derive(Clone, Debug, clap::Args)]
@@ -27,48 +34,89 @@ pub(in crate::cli) struct Args {
     /// Run at this speed instead of the recorded one, such as 1x
     #[arg(long, value_parser = crate::suite::speed)]
     speed: Option<u32>,
+    /// Play the whole plan. Without this, a run stops soon after the time of the violation
+    #[arg(long)]
+    whole: bool,
+    #[command(flatten)]
+    store: StoreOptions,
     #[command(flatten)]
     common: Common,
 }
 
 /// Replays. The exit code is that of `raftcheck run` for the same runs.
 pub(in crate::cli) fn main(args: &Args) -> Result<Exit, Failure> {
-    let recorded = Recorded::read(&args.run).map_err(Failure::usage)?;
-    let mut plan = recorded.replay();
-    plan.suite.system.speed = args.speed.unwrap_or(plan.suite.system.speed);
-    let lab = args.common.lab(&plan.suite)?;
-    let reporter: Box<dyn Reporter> = match args.common.format {
-        Format::Human => report::reporter(OutputFormat::Human, args.runs.into()),
-        Format::Json => Box::new(Silent),
+    let recorded = args.store.read(&args.run)?;
+    let (plan, lab) = (args.plan(&recorded), again::lab(&recorded, &args.common)?);
+    let (reporter, status): (Box<dyn Reporter>, _) = match args.common.format {
+        Format::Human => (report::reporter(OutputFormat::Human, args.runs.into()), None),
+        Format::Json => (Box::new(Silent), Some(Status::new(Instant::now(), "replaying"))),
     };
-    let request =
-        RunRequest { version: &lab.version, ..RunRequest::new(&plan.suite, &recorded.text, "", plan.seed) };
-    let work = |_, (): &(), _: &dyn Fn(String)| {
-        runner()
-            .execute_plan(&request, &plan, None, &lab.out, reporter.as_ref())
-            .inspect(|judged| reporter.judged(judged))
-    };
-    let runs = runner()
-        .in_order(lab.jobs, &vec![(); args.runs.into()], work, |_| ())
-        .into_iter()
-        .collect::<Result<Vec<_>, _>>()?;
+    let (runs, cut_short): (Vec<Judged>, Vec<bool>) =
+        args.run_all(&recorded, &plan, &lab, reporter.as_ref())?.into_iter().unzip();
+    drop(status);
     if let Some(last) = runs.last() {
         move_latest(&last.directory, &args.run);
     }
-    let whole: Vec<Judged> = runs.iter().filter(|judged| !was_cut_short(judged)).cloned().collect();
+    let whole: Vec<Judged> =
+        runs.iter().zip(cut_short).filter(|(_, is_cut)| !is_cut).map(|(judged, _)| judged.clone()).collect();
     reporter.finished(&whole);
 
     let rates: Vec<(&str, Rate)> = violations(&recorded.judged)
         .iter()
         .map(|check| (check.name.as_str(), Rate::of(&check.name, &whole)))
         .collect();
+    // A replay with other settings says nothing about the recorded run.
+    let is_same = args.store.set.is_empty() && plan.suite.system.speed == recorded.plan.suite.system.speed;
+    if let Some((check, rate)) = rates.first().filter(|(_, rate)| is_same && rate.runs > rate.undecided) {
+        let result = json!({ "format": 1, "check": check, "failed": rate.failed, "runs": rate.runs, "version": lab.version });
+        again::leave(&recorded, RESULT, &result);
+    }
     let cut_short = runs.len() - whole.len();
     let again: serde_json::Map<_, _> =
-        rates.iter().map(|(check, rate)| ((*check).to_owned(), serde_json::json!(rate))).collect();
-    let json = serde_json::json!({ "again": again, "cut_short": cut_short, "runs": runs });
-    args.common.print(&text(&rates, cut_short), &json);
+        rates.iter().map(|(check, rate)| ((*check).to_owned(), json!(rate))).collect();
+    args.common
+        .print(&text(&rates, cut_short), &json!({ "again": again, "cut_short": cut_short, "runs": runs }));
     let start = if crate::interrupt::interrupted() { Exit::Interrupted } else { Exit::AsExpected };
     Ok(runs.iter().fold(start, |exit, judged| exit.worst(judged.exit)))
+}
+
+impl Args {
+    fn plan(&self, recorded: &Recorded) -> Plan {
+        let short = recorded.short_replay().filter(|_| !self.whole).inspect(|short| {
+            let [now, before] = [short, &recorded.plan].map(|plan| units::duration_text(plan.suite.duration_ns));
+            say(&format!("note: the faults end after {now}, soon after the time of the violation. --whole plays all {before}"));
+        });
+        let mut plan = short.unwrap_or_else(|| recorded.replay());
+        plan.suite.system.speed = self.speed.unwrap_or(plan.suite.system.speed);
+        plan
+    }
+
+    /// Each run, and whether Ctrl-C has cut it short.
+    fn run_all(
+        &self,
+        recorded: &Recorded,
+        plan: &Plan,
+        lab: &Lab,
+        reporter: &dyn Reporter,
+    ) -> Result<Vec<(Judged, bool)>, Failure> {
+        let request = RunRequest {
+            version: &lab.version,
+            ..RunRequest::new(&plan.suite, &recorded.text, "", plan.seed)
+        };
+        let violated = violations(&recorded.judged);
+        let first = violated.first().filter(|_| !self.whole && recorded.may_end_at_proof());
+        let work = |_, (): &(), _: &dyn Fn(String)| {
+            let is_sought =
+                |one: &Check| one.is_violated() && first.is_some_and(|first| first.name == one.name);
+            let supervision = Supervision { is_cancelled: &|| false, is_sought: &is_sought };
+            let judged =
+                lab.runner.execute_plan(&request, plan, first.map(|_| supervision), &lab.out, reporter)?;
+            reporter.judged(&judged);
+            let is_cut = was_cut_short(&judged);
+            Ok((judged, is_cut))
+        };
+        lab.runner.in_order(lab.jobs, &vec![(); self.runs.into()], work, |_| ()).into_iter().collect()
+    }
 }
 
 /// Points `latest` at a replay, unless it leads to the replayed run. People go on with `shrink .../latest`.

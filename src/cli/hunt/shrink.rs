@@ -3,21 +3,27 @@
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use checker::verdict::counted;
 use serde_json::{Value, json};
 
 use super::Common;
+use super::again::{self, StoreOptions};
+use super::status::{Status, say};
 use crate::cli::amount;
 use crate::exit::{Exit, Failure};
 use crate::hunt::found;
 use crate::hunt::lab::{Lab, violations};
+use crate::hunt::lines::{self, labelled};
 use crate::hunt::replay::Recorded;
-use crate::hunt::shrink::{RealTrials, Shrinker, Shrunk};
+use crate::hunt::shrink::{Happened, Limits, Listener, RealTrials, Shrunk, shrink};
 use crate::hunt::store::Store;
-use crate::suite::{Suite, write};
-use crate::{interrupt, shell};
+use crate::{files, interrupt, shell};
 
 const RUNS: u32 = 20;
 const LIMIT: Duration = Duration::from_secs(180);
+/// The files that the run directory gets.
+const SUITE: &str = "shrunk.yaml";
+const RESULT: &str = "shrunk.json";
 
 /// The arguments of `raftcheck shrink`.
 #[derive(Clone, Debug, clap::Args)]
@@ -27,104 +33,139 @@ pub(in crate::cli) struct Args {
     #[command(flatten)]
     options: Options,
     #[command(flatten)]
+    store: StoreOptions,
+    #[command(flatten)]
     common: Common,
 }
 
 #[derive(Clone, Debug, Default, clap::Args)]
 struct Options {
-    /// The file for the suite [default: shrunk.yaml in the run directory]
+    /// The file for the suite, beside shrunk.yaml in the run directory
     #[arg(long, value_name = "FILE")]
     to: Option<PathBuf>,
     /// The check that must stay violated [default: the first one that the run violated]
     #[arg(long, value_name = "NAME")]
     check: Option<String>,
-    /// How long to try smaller suites. The final measurements take extra time [default: 3m]
+    /// How long to shrink. The runs that have begun by then may finish [default: 3m]
     #[arg(long = "for", value_name = "TIME", value_parser = amount::duration)]
     limit: Option<Duration>,
-    /// How many runs are used to measure a failure rate [default: 20]
+    /// The most runs that measure the rate of the result [default: 20]
     #[arg(long, value_parser = clap::value_parser!(u32).range(1..=1000))]
     runs: Option<u32>,
 }
 
 /// Shrinks. The exit code is 0 if a suite was written, and 2 if the violation did not come back.
 pub(in crate::cli) fn main(args: &Args) -> Result<Exit, Failure> {
-    let task = Task::read(&args.run, &args.options)?;
-    let (text, json) = task.carry_out(&args.options, &args.common.lab(&task.suite)?)?;
+    let task = Task::new(Instant::now(), args.store.read(&args.run)?, &args.options)?;
+    let (text, json) = task.carry_out(&again::lab(&task.recorded, &args.common)?, &args.common)?;
     args.common.print(&text, &json);
     Ok(if interrupt::interrupted() { Exit::Interrupted } else { Exit::AsExpected })
 }
 
 /// Shrinks a run with the usual options, and returns the report as text and as JSON.
-pub(super) fn after_hunt(run: &Path, to: Option<&Path>, lab: &Lab) -> Result<(String, Value), Failure> {
+pub(super) fn after_hunt(
+    run: &Path,
+    to: Option<&Path>,
+    lab: &Lab,
+    common: &Common,
+) -> Result<(String, Value), Failure> {
     let options = Options { to: to.map(Path::to_owned), ..Options::default() };
-    Task::read(run, &options)?.carry_out(&options, lab)
+    Task::new(Instant::now(), Recorded::read(run)?, &options)?.carry_out(lab, common)
 }
 
-/// A failing suite to shrink, and the file for the result.
-struct Task {
-    suite: Suite,
+/// A failed run to shrink.
+struct Task<'a> {
+    start: Instant,
+    recorded: Recorded,
+    options: &'a Options,
+    happened: Happened,
     store: Store,
     check: String,
-    file: PathBuf,
 }
 
-impl Task {
-    fn read(run: &Path, options: &Options) -> Result<Self, Failure> {
-        let refuse = |why: &str| Failure::usage(format!("{}: {why}", run.display()));
-        let recorded = Recorded::read(run).map_err(Failure::usage)?;
-        let violated: Vec<&str> =
-            violations(&recorded.judged).iter().map(|check| check.name.as_str()).collect();
-        let first = *violated
-            .first()
-            .ok_or_else(|| refuse("this run has no violation; `raftcheck hunt` searches for one"))?;
-        let check = options.check.as_deref().unwrap_or(first);
-        if !violated.contains(&check) {
-            return Err(refuse(&format!("this run did not violate `{check}`, but {}", violated.join(", "))));
-        }
-        let suite = recorded.as_steps().ok_or_else(|| refuse("a person has written the steps of this run, and only drawn faults can be shrunk; `raftcheck replay` runs it again"))?;
-        let suite = Suite { name: format!("{check}-{}", recorded.plan.seed), cell: None, ..suite };
-        let store = Store::of(&suite.system);
-        store
-            .read(&write::suite(&suite, &store.word))
-            .map_err(|why| refuse(&format!("it cannot be written as steps:\n{why}")))?;
-        let file = options
-            .to
-            .clone()
-            .unwrap_or_else(|| run.canonicalize().unwrap_or_else(|_| run.to_owned()).join("shrunk.yaml"));
-        crate::cli::can_write("--to", &file)?;
-        Ok(Self { suite, store, check: check.to_owned(), file })
+impl<'a> Task<'a> {
+    fn new(start: Instant, recorded: Recorded, options: &'a Options) -> Result<Self, Failure> {
+        let violated = violations(&recorded.judged);
+        let Some(first) = violated.first() else {
+            return Err(Failure::usage("this run has no violation; `raftcheck hunt` searches for one"));
+        };
+        let check = options.check.as_ref().unwrap_or(&first.name).clone();
+        let Some(violation) = violated.iter().find(|one| one.name == check) else {
+            let names: Vec<&str> = violated.iter().map(|one| one.name.as_str()).collect();
+            return Err(Failure::usage(format!(
+                "this run did not violate `{check}`, but {}",
+                names.join(", ")
+            )));
+        };
+        options.to.iter().try_for_each(|file| crate::cli::can_write("--to", file))?;
+        let (happened, store) = (Happened::of(&recorded, violation)?, Store::of(&recorded.plan.suite.system));
+        Ok(Self { start, recorded, options, happened, store, check })
     }
 
-    fn carry_out(&self, options: &Options, lab: &Lab) -> Result<(String, Value), Failure> {
-        let (Self { suite, store, check, file }, start) = (self, Instant::now());
-        eprintln!("shrinking the violation of `{check}`, with --jobs {}", lab.jobs);
-        let shrinker = Shrinker {
-            interrupt: lab.runner.interrupt().clone(),
-            trials: &RealTrials { lab, store, check },
-            runs: options.runs.unwrap_or(RUNS),
-            deadline: start + options.limit.unwrap_or(LIMIT),
-            tell: &|line| {
-                if !interrupt::interrupted() {
-                    eprintln!("{:>5} s  {line}", start.elapsed().as_secs())
-                }
-            },
-        };
-        let Some(shrunk) = shrinker.shrink(suite.clone(), check)? else {
-            let why = "the violation did not come back, so it cannot be shrunk. The recorded run still proves it. Try more --runs, \
-                       or hunt for another run";
-            return Err(Failure::new(Exit::Inconclusive, why));
-        };
-        let written = found::save(file, &shrunk.comment(check), &shrunk.suite, store)?;
-        let Shrunk { rate, without, is_complete, .. } = shrunk;
-        let mut text = format!("\n{written}\nRun it: raftcheck run {} --runs 20\n", shell::near(file));
-        if !is_complete {
-            text += "Not every change was tried. To go on, run that suite and shrink a run that fails.\n";
+    fn carry_out(&self, lab: &Lab, common: &Common) -> Result<(String, Value), Failure> {
+        let Self { start, recorded, options, happened, store, check } = self;
+        let limits = Limits { time: options.limit.unwrap_or(LIMIT), runs: options.runs.unwrap_or(RUNS) };
+        let time = units::duration_text(limits.time.as_nanos() as u64);
+        say(&format!("shrinking the violation of `{check}` for {time}, with --jobs {}", lab.jobs));
+        let status = Status::new(*start, "starting");
+        let (before, struck) = (happened.whole.faults(), happened.start.faults());
+        status.tell(&format!("{struck} of {} struck before the violation", counted(before as u64, "faults")));
+        let mut trials = RealTrials::new(lab, store, recorded, check, *start);
+        if common.jobs.is_none() {
+            trials.fill_host();
         }
-        let without: Vec<Value> =
-            without.iter().map(|(fault, rate)| json!({ "fault": fault, "rate": rate })).collect();
-        Ok((
-            text,
-            json!({ "check": check, "file": file.to_string_lossy(), "rate": rate, "without": without, "complete": is_complete, "seconds": start.elapsed().as_secs_f64() }),
-        ))
+        let shrunk = shrink(happened, &mut trials, &status, limits)?;
+        trials.keep(&shrunk.example);
+        drop((trials, status));
+
+        let file = self.save(&shrunk, lab)?;
+        let Shrunk { draft, rate, without, example, is_complete } = &shrunk;
+        let json = json!({
+            "format": 1, "check": check, "file": file.to_string_lossy(), "failed": rate.failed, "runs": rate.runs, "rate": rate,
+            "faults_before": before, "faults": draft.faults(), "turns": draft.turns(), "without": without,
+            "example": example.to_string_lossy(), "version": lab.version, "complete": is_complete,
+            "seconds": start.elapsed().as_secs_f64(),
+        });
+        again::leave(recorded, RESULT, &json);
+        Ok((self.text(&shrunk, &file), json))
+    }
+
+    /// Writes the suite into the run directory and to `--to`. Returns the file to name.
+    fn save(&self, shrunk: &Shrunk, lab: &Lab) -> Result<PathBuf, Failure> {
+        let (comment, dir) = (shrunk.comment(&self.check), &self.recorded.dir);
+        let save = |file: PathBuf| {
+            found::save(&file, &comment, &|store| shrunk.draft.text(store), &self.store).map(|()| file)
+        };
+        // A run of an older release gets its copy of the store now.
+        lab.runner.carry_store(&self.recorded.plan.suite.system, dir);
+        // The directory may move away from the store's own folder, so only its copy gets a relative path.
+        let is_carried = self.recorded.uses_carried_store();
+        let word = if is_carried { self.store.word_in(dir.path()) } else { self.store.word.clone() };
+        let own = files::replace(
+            &dir.file(SUITE),
+            (found::comment(&comment) + &shrunk.draft.text(&word)).as_bytes(),
+        );
+        Ok(match (&self.options.to, own) {
+            (Some(file), _) => save(file.clone())?,
+            (None, Ok(())) => dir.file(SUITE),
+            (None, Err(_)) => save(found::free_file(&lab.out, "shrunk"))?,
+        })
+    }
+
+    fn text(&self, shrunk: &Shrunk, file: &Path) -> String {
+        let wrapped = |line: &str| lines::wrap(line, "    ") + "\n";
+        let suite: String = shrunk.draft.text(&self.store.word).lines().map(wrapped).collect();
+        let table: String = shrunk
+            .comment(&self.check)
+            .iter()
+            .map(|line| wrapped(&checker::history::visible(line)))
+            .collect();
+        let mut text = format!("\n{suite}\n{table}");
+        if !shrunk.is_complete {
+            text += "Not every change was tried. To go on, shrink the run below.\n";
+        }
+        let run = format!("raftcheck run {} --runs 20", shell::near(file));
+        let explain = format!("raftcheck explain {}", shell::near(&shrunk.example));
+        format!("{text}\n{}{}", labelled("why", &explain), labelled("run it", &run))
     }
 }

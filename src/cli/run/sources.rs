@@ -135,7 +135,11 @@ fn with_own_store(vocabulary: Vocabulary, source: &Source, bytes: &[u8]) -> Resu
         return Ok(vocabulary);
     };
     let folder = path.parent().unwrap_or(Path::new(""));
-    stores::with_file(vocabulary, &folder.join(&written), &written)
+    let named = folder.join(&written);
+    // A suite in a run directory that was moved finds the copy that the run carries.
+    let copy = named.file_name().map(|name| folder.join("store").join(name));
+    let copy = copy.filter(|copy| !named.exists() && copy.is_file() && folder.join("plan.json").is_file());
+    stores::with_file(vocabulary, &copy.unwrap_or(named), &written)
 }
 
 /// The command that was typed, with this store file as its `--store`. `sources` is the number of files that it names.

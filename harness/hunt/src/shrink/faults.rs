@@ -1,0 +1,175 @@
+//! Takes faults out of `faults: steps`. Pure.
+//!
+//! Invariant: the faults that stay keep their times as well as they can, and no step waits for what only a missing fault would cause.
+
+use checker::params::Param;
+use events::moment::{Moment, aim};
+use nemesis::settings;
+use suite::{FaultPlan, FaultStep, FaultUse, Suite, write};
+
+use crate::cause::event_of;
+use crate::replay::beat_ns;
+use crate::storms::round;
+
+/// Something that a suite can do without: a fault, one point of a `crash-at`, or a step of a choreography.
+pub(super) struct Part {
+    pub(super) words: String,
+    /// The real event that it stands for. `None` if it is no fault.
+    pub(super) family: Option<String>,
+    pub(super) is_point: bool,
+}
+
+pub(super) fn uses(suite: &Suite) -> impl Iterator<Item = &FaultUse> {
+    suite.faults.iter().flat_map(FaultPlan::uses)
+}
+
+pub(super) fn is_trap(used: &FaultUse) -> bool {
+    nemesis::faults::strikes_at_files(&used.fault, &used.settings)
+}
+
+fn strikes(used: &FaultUse) -> usize {
+    settings::count(&used.settings, "strikes").map_or(1, |strikes| strikes as usize)
+}
+
+pub(super) fn count(suite: &Suite) -> usize {
+    uses(suite).map(strikes).sum()
+}
+
+/// The points of a trap that strikes each of them.
+pub(super) fn points(used: &FaultUse) -> Option<Vec<&str>> {
+    settings::words(&used.settings, "point")
+        .ok()
+        .filter(|points| is_trap(used) && points.len() == strikes(used))
+}
+
+/// The trap that strikes each of these points. `None` if there is none.
+pub(super) fn at_points(used: &FaultUse, points: &[&str]) -> Option<FaultUse> {
+    let (mut used, list) = (used.clone(), points.iter().map(|point| Param::Text((*point).to_owned())));
+    used.settings.0.insert("point".to_owned(), Param::List(list.collect()));
+    used.settings.0.insert("strikes".to_owned(), Param::Count(points.len() as u64));
+    (!points.is_empty()).then_some(used)
+}
+
+/// How long a fault lasts at most. 0 if it stays until the healing.
+pub(super) fn length_ns(used: &FaultUse) -> u64 {
+    settings::for_range(&used.settings).map_or(0, |(_, longest)| longest)
+}
+
+pub(super) fn parts(suite: &Suite) -> Vec<Part> {
+    let part = |used: &FaultUse, is_point| Part {
+        words: write::fault(used),
+        family: Some(event_of(used)),
+        is_point,
+    };
+    let of_use = |used| match points(used) {
+        Some(points) => {
+            points.iter().filter_map(|one| at_points(used, &[one])).map(|one| part(&one, true)).collect()
+        }
+        None => vec![part(used, false)],
+    };
+    uses(suite).flat_map(of_use).collect()
+}
+
+/// The suite without these of its [`parts`].
+pub(super) fn without(suite: &Suite, is_gone: &dyn Fn(usize) -> bool) -> Suite {
+    let mut numbers = 0..;
+    let mut stays = || numbers.next().is_some_and(|number| !is_gone(number));
+    rebuilt(suite, &mut |_, used| match points(used) {
+        Some(mut points) => {
+            points.retain(|_| stays());
+            at_points(used, &points)
+        }
+        None => stays().then(|| used.clone()),
+    })
+}
+
+/// The suite with what `rest` leaves of the fault of each step. The permanent fault comes after the last step.
+pub(super) fn rebuilt(suite: &Suite, rest: &mut dyn FnMut(usize, &FaultUse) -> Option<FaultUse>) -> Suite {
+    let Some(plan) = &suite.faults else { return suite.clone() };
+    let anybody = steady_moment(suite);
+    // `Some` while the waits are those for a missing fault. It holds the time until that would have ended.
+    let (mut steps, mut missing) = (Vec::new(), None);
+    for (at, step) in plan.steps.iter().enumerate() {
+        match (step, &mut missing) {
+            (FaultStep::Fault(used), _) => {
+                let (rest, follows_fault) =
+                    (rest(at, used), matches!(steps.last(), Some(FaultStep::Fault(one)) if !is_trap(one)));
+                missing = (rest.is_none() && !follows_fault).then(|| length_ns(used));
+                steps.extend(rest.map(FaultStep::Fault));
+            }
+            (FaultStep::Wait(moment), Some(left_ns)) => steps.extend(in_place_of(*moment, left_ns, anybody)),
+            _ => steps.push(step.clone()),
+        }
+    }
+    let permanent = plan.permanent.as_ref().and_then(|used| rest(plan.steps.len(), used));
+    let rebuilt = FaultPlan { steps: tidy(steps, anybody), permanent, ..plan.clone() };
+    if rebuilt.uses().next().is_some() {
+        return Suite { faults: Some(rebuilt), ..suite.clone() };
+    }
+    let lasted = plan.all_steps().map(|step| time_ns(step, 0)).fold(0, u64::saturating_add);
+    Suite {
+        faults: None,
+        duration_ns: round(lasted.max(beat_ns(suite)) as f64).min(suite.duration_ns),
+        ..suite.clone()
+    }
+}
+
+/// The time that a step may take, if a moment takes `moment_ns`.
+pub(super) fn time_ns(step: &FaultStep, moment_ns: u64) -> u64 {
+    match step {
+        FaultStep::Fault(used) => length_ns(used),
+        FaultStep::Delay(ns) => *ns,
+        FaultStep::Wait(_) => moment_ns,
+    }
+}
+
+/// A moment that comes at once in a healthy cluster, and names an actor.
+pub(super) fn steady_moment(suite: &Suite) -> Moment {
+    if Moment::Leader.is_visible(&suite.system.facts()) { Moment::Leader } else { Moment::Write }
+}
+
+/// Whether a moment comes without any fault.
+pub(super) fn is_steady(moment: Moment) -> bool {
+    use Moment::{Ack, Append, Commit, Leader, Snapshot, Write};
+    matches!(moment, Leader | Write | Append | Ack | Commit | Snapshot)
+}
+
+fn in_place_of(moment: Moment, left_ns: &mut u64, anybody: Moment) -> Option<FaultStep> {
+    match moment {
+        _ if is_steady(moment) => Some(FaultStep::Wait(moment)),
+        Moment::Healed | Moment::Restart => {
+            Some(std::mem::take(left_ns)).filter(|ns| *ns > 0).map(FaultStep::Delay)
+        }
+        _ => Some(FaultStep::Wait(anybody)),
+    }
+}
+
+/// Joins waits that meet, and gives the first fault that needs an actor a moment.
+pub(super) fn tidy(mut steps: Vec<FaultStep>, anybody: Moment) -> Vec<FaultStep> {
+    steps.dedup_by(|next, first| match (first, next) {
+        (FaultStep::Delay(first), FaultStep::Delay(next)) => {
+            *first = first.saturating_add(*next);
+            true
+        }
+        (FaultStep::Wait(Moment::Leader), FaultStep::Wait(Moment::Leader)) => true,
+        _ => false,
+    });
+    let mut before_moments = steps.iter().take_while(|step| !matches!(step, FaultStep::Wait(_)));
+    let aimed = before_moments.position(|step| step.fault().is_some_and(needs_actor));
+    if let Some(at) = aimed.or(steps.is_empty().then_some(0)) {
+        steps.insert(at, FaultStep::Wait(anybody));
+    }
+    steps
+}
+
+pub(super) fn needs_actor(used: &FaultUse) -> bool {
+    aim(&used.settings, None, 1).is_err()
+}
+
+pub(super) fn with_plan(suite: &Suite, change: impl FnOnce(&mut FaultPlan)) -> Suite {
+    let mut suite = suite.clone();
+    if let Some(plan) = &mut suite.faults {
+        change(plan);
+    }
+    suite
+}

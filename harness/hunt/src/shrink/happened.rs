@@ -1,0 +1,216 @@
+//! What a recorded run tells about its faults, without another run.
+//!
+//! Invariant: a fault stays unless the files show that it was skipped, had no effect, or came after the violation.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use basics::exit::Failure;
+use checker::params::Param;
+use judge::{Check, NODES_STAY_UP, RECOVERS};
+use nemesis::target::Effect;
+use records::plan::{Plan, moment_of};
+use records::{FaultEvent, Phase, StrikeRecord};
+use suite::{FaultPlan, FaultStep, FaultUse, SEED, Suite, WHEN};
+
+use super::draft::Draft;
+use super::faults::{self, at_points, is_trap, with_plan};
+use super::kills::{self, Hit};
+use crate::found;
+use crate::replay::{Recorded, beat_ns, with_margin};
+use crate::storms::round;
+
+/// The few faults that are left of a mix may be played so often.
+const TURNS_OF_A_MIX: u32 = 4;
+
+/// The place from which a run is shrunk.
+pub struct Happened {
+    /// The suite with all its faults.
+    pub whole: Draft,
+    /// The suite with those that struck before the violation.
+    pub start: Draft,
+    /// The one that struck last, alone.
+    pub(super) last: Option<Draft>,
+    /// No result plays its faults more often, or more of them in all.
+    pub(super) turns_max: u32,
+    pub(super) played_max: usize,
+    pub(super) hits: Vec<Hit>,
+    /// The true time that the run took.
+    pub(super) took: Duration,
+}
+
+/// When a step last began its fault, and in which turn.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Begun {
+    at: u64,
+    turn: u32,
+}
+
+impl Happened {
+    pub fn of(recorded: &Recorded, check: &Check) -> Result<Self, Failure> {
+        let (plan, name) = (&recorded.plan, check.name.as_str());
+        if ![RECOVERS, NODES_STAY_UP].contains(&name)
+            && plan.suite.checks.iter().all(|used| used.check != name)
+        {
+            return Err(Failure::usage(format!(
+                "`{name}` is a claim about the whole suite, so it cannot be shrunk"
+            )));
+        }
+        let mut suite = Suite { name: format!("{name}-{}", plan.seed), ..plan.suite.clone() };
+        found::narrow_checks(&mut suite, &[name]);
+        let until = recorded.time_of(check).unwrap_or(u64::MAX);
+        let is_mix = suite.faults.is_some() && !plan.has_steps();
+        if is_mix {
+            suite.faults = Some(mix_as_steps(plan));
+        }
+        let whole = Draft::of(suite, &recorded.text)?;
+        let (start, last) = match (&whole.choreography, &plan.suite.script) {
+            (Some(steps), Some(script)) => {
+                let until = if recorded.is_before_healing(until) { until } else { u64::MAX };
+                let choreography = Some(steps.until(script, &recorded.judged.steps, until));
+                (Draft { choreography, ..whole.clone() }, None)
+            }
+            _ => struck(&whole.suite, recorded, until),
+        };
+        let end = recorded.record.as_ref().and_then(|record| record.phases.last()).map(|phase| phase.at);
+        let turns_max = if is_mix { TURNS_OF_A_MIX } else { whole.turns() };
+        Ok(Self {
+            played_max: whole.faults() * whole.turns() as usize,
+            hits: kills::hits(&recorded.dir, plan, until),
+            took: Duration::from_nanos(end.or(recorded.time_of(check)).unwrap_or(0))
+                / plan.suite.system.speed,
+            whole,
+            start,
+            last,
+            turns_max,
+        })
+    }
+}
+
+/// The faults that were drawn from a mix, with their times, lengths and seeds.
+fn mix_as_steps(plan: &Plan) -> FaultPlan {
+    let (mut steps, mut now) = (Vec::new(), 0);
+    for fault in &plan.faults {
+        steps.push(FaultStep::Delay(round(fault.at_ns.saturating_sub(now) as f64)));
+        steps.extend(moment_of(fault).map(FaultStep::Wait));
+        now = fault.at_ns;
+        let mut settings = fault.params.clone();
+        let lasts = round(fault.for_ns as f64);
+        settings.0.entry("for".to_owned()).and_modify(|range| *range = Param::Range(lasts, lasts));
+        settings.0.remove(WHEN);
+        settings.0.insert(SEED.to_owned(), Param::Count(fault.seed));
+        steps.push(FaultStep::Fault(FaultUse { fault: fault.kind.clone(), weight: 1, settings }));
+    }
+    steps.push(FaultStep::Delay(round(plan.suite.duration_ns.saturating_sub(now) as f64)));
+    let mix = plan.suite.faults.as_ref();
+    FaultPlan {
+        within_ns: mix.and_then(|mix| mix.within_ns),
+        permanent: mix.and_then(|mix| mix.permanent.clone()),
+        ..FaultPlan::of_steps(steps)
+    }
+}
+
+/// The suite with the faults that struck until then, and with the last of them alone.
+fn struck(whole: &Suite, recorded: &Recorded, until: u64) -> (Draft, Option<Draft>) {
+    let mut begun = whole.faults.as_ref().map(|plan| begun(plan, recorded, until)).unwrap_or_default();
+    let strikes = strikes(whole, recorded, until);
+    let mut points: Vec<&str> = Vec::new();
+    for strike in strikes.iter().flatten() {
+        points.retain(|point| *point != strike.point);
+        points.push(&strike.point);
+    }
+    let fault_of = |step: usize| whole.faults.as_ref().and_then(|plan| plan.steps.get(step)?.fault());
+    let is_known_trap = |step: usize| strikes.is_some() && fault_of(step).is_some_and(is_trap);
+    begun.retain(|step, _| !is_known_trap(*step) || !points.is_empty());
+
+    let has_permanent = !recorded.is_before_healing(until);
+    let (cut, steps) =
+        (cut(whole, &begun, recorded, until), whole.faults.as_ref().map_or(0, |plan| plan.steps.len()));
+    let permanent = cut.faults.as_ref().map_or(steps, |plan| plan.steps.len());
+    let keeping = |stays: &dyn Fn(usize) -> bool, points: &[&str]| -> Draft {
+        let rest = &mut |step, used: &FaultUse| match step {
+            _ if !stays(step) => None,
+            _ if step != permanent && is_known_trap(step) => at_points(used, points),
+            _ => Some(used.clone()),
+        };
+        faults::rebuilt(&cut, rest).into()
+    };
+    let last_strike = strikes.iter().flatten().map(|strike| strike.at).max();
+    let time =
+        |(step, begun): &(&usize, &Begun)| last_strike.filter(|_| is_known_trap(**step)).unwrap_or(begun.at);
+    let last = begun
+        .iter()
+        .max_by_key(time)
+        .map(|(last, _)| keeping(&|step| step == *last, &points[points.len().saturating_sub(1)..]));
+    (
+        keeping(&|step| if step == permanent { has_permanent } else { begun.contains_key(&step) }, &points),
+        last,
+    )
+}
+
+/// The steps whose faults began until then, and had an effect.
+fn begun(plan: &FaultPlan, recorded: &Recorded, until: u64) -> BTreeMap<usize, Begun> {
+    let (mut times, lines) = (BTreeMap::new(), recorded.dir.fault_lines());
+    for line in &lines {
+        match line.event {
+            FaultEvent::Installed { requested, .. } => times.insert(line.id, requested),
+            FaultEvent::Indeterminate { .. } => times.insert(line.id, asked_at(recorded, line.t)),
+            FaultEvent::Undone { effect: Effect::None(_), .. } => times.remove(&line.id),
+            _ => None,
+        };
+    }
+    let (mut begun, mut planned) = (BTreeMap::new(), recorded.plan.faults.iter());
+    let (mut turn, mut before) = (0, None);
+    for step in plan.all_steps() {
+        let index = plan.steps.iter().position(|one| std::ptr::eq(one, step));
+        turn += u32::from(index <= before);
+        before = index;
+        let at = step.fault().and_then(|_| times.get(&planned.next()?.id.0)).filter(|at| **at <= until);
+        begun.extend(index.zip(at).map(|(index, at)| (index, Begun { at: *at, turn })));
+    }
+    begun
+}
+
+/// A fault with an unclear result is recorded late, but was asked for before the healing.
+fn asked_at(recorded: &Recorded, recorded_at: u64) -> u64 {
+    recorded.start_of(Phase::Healing).map_or(recorded_at, |healing| healing.min(recorded_at))
+}
+
+/// The strikes until then, the likeliest culprit last. `None` if nobody can tell which fault has made them.
+fn strikes<'r>(whole: &Suite, recorded: &'r Recorded, until: u64) -> Option<Vec<&'r StrikeRecord>> {
+    let traps: Vec<&FaultUse> = faults::uses(whole).filter(|used| is_trap(used)).collect();
+    // With `skip`, the other points count too.
+    let skips = |trap: &FaultUse| nemesis::settings::count(&trap.settings, "skip").is_ok_and(|skip| skip > 0);
+    let record = recorded.record.as_ref().filter(|_| matches!(traps[..], [trap] if !skips(trap)))?;
+    let mut strikes: Vec<_> = record.strikes.iter().filter(|strike| strike.at <= until).collect();
+    let unready = record.unformed.as_ref().and_then(|unformed| Some(unformed.node?.to_string()));
+    let victim = record.unexpected_exits.first().map(|exit| exit.node.clone()).or(unready);
+    strikes.sort_by_key(|strike| strike.nodes.iter().any(|node| Some(node.to_string()) == victim));
+    Some(strikes)
+}
+
+/// The suite without the steps and turns that came after the last fault that struck.
+fn cut(whole: &Suite, begun: &BTreeMap<usize, Begun>, recorded: &Recorded, until: u64) -> Suite {
+    let last = begun.values().max();
+    if let Some(last) = last.filter(|last| last.turn > 0) {
+        return with_plan(whole, |plan| plan.repeat = last.turn + 1);
+    }
+    let from = recorded.start_of(Phase::Faults).map(|start| last.map_or(start, |last| last.at.max(start)));
+    let tail_ns = match (from, recorded.start_of(Phase::Healing)) {
+        (Some(from), Some(healing)) if healing < until => round(healing.saturating_sub(from) as f64),
+        (Some(from), _) => with_margin(until.saturating_sub(from), whole),
+        (None, _) => round(beat_ns(whole) as f64),
+    };
+    let tail_ns = tail_ns.min(whole.duration_ns);
+    if whole.faults.is_none() {
+        return Suite { duration_ns: tail_ns, ..whole.clone() };
+    }
+    with_plan(whole, |plan| {
+        let rest = plan.steps.split_off(begun.last_key_value().map_or(0, |(step, _)| step + 1));
+        let rest_ns =
+            rest.iter().map(|step| faults::time_ns(step, 3 * beat_ns(whole))).fold(0, u64::saturating_add);
+        let tail_ns = if plan.repeat == 1 { tail_ns.min(rest_ns) } else { tail_ns };
+        plan.steps.extend((tail_ns > 0).then_some(FaultStep::Delay(tail_ns)));
+        plan.repeat = 1;
+    })
+}

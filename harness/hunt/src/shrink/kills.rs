@@ -1,0 +1,110 @@
+//! Turns a kill by the clock into the crash point that it hit.
+//!
+//! Invariant: this only makes guesses. The timed log of a node has its last points if the run has watched them.
+
+use std::fs::File;
+use std::io::{BufRead, BufReader};
+use std::path::Path;
+
+use checker::params::Param;
+use records::plan::Plan;
+use records::rundir::RunDir;
+use records::timed_log::{self, LineKind, TIMED_LOG};
+use records::{FaultEvent, FaultLine};
+use suite::{FaultStep, FaultUse, Suite};
+
+use super::faults::{self, length_ns, needs_actor};
+use crate::replay::beat_ns;
+
+/// So many of the last kills before a violation are looked at.
+const KILLS: usize = 2;
+
+/// The last point that a node had come to when a fault killed it.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Hit {
+    pub(super) fault: String,
+    pub(super) target: Option<Param>,
+    pub(super) point: String,
+    /// Whether the fault has killed several nodes.
+    pub(super) is_together: bool,
+}
+
+/// Whether a fault has a blow of its name at a point.
+pub(super) fn is_kill(fault: &str) -> bool {
+    matches!(fault, "kill" | "power-failure")
+}
+
+/// The hits of a run until this time, the last one first.
+pub(super) fn hits(dir: &RunDir, plan: &Plan, until: u64) -> Vec<Hit> {
+    let began = |line: FaultLine| match line.event {
+        FaultEvent::Installed { requested, .. } if requested <= until && is_kill(&line.fault) => {
+            Some((plan.fault(line.id)?, requested))
+        }
+        _ => None,
+    };
+    let (ledger, mut hits) = (dir.ledger_entries().unwrap_or_default(), Vec::new());
+    for (kill, at) in dir.fault_lines().into_iter().rev().filter_map(began).take(KILLS) {
+        let nodes =
+            ledger.iter().find(|entry| entry.id == kill.id).map_or(&[][..], |entry| entry.target.processes());
+        let points =
+            nodes.iter().filter_map(|node| last_point(&dir.file(&format!("nodes/{node}/{TIMED_LOG}")), at));
+        hits.extend(points.map(|point| Hit {
+            fault: kill.kind.clone(),
+            target: kill.params.0.get("target").cloned(),
+            point,
+            is_together: nodes.len() > 1,
+        }));
+    }
+    hits
+}
+
+/// The last point of the life that was the first to end from this time on.
+fn last_point(log: &Path, from: u64) -> Option<String> {
+    let mut point = None;
+    for line in BufReader::new(File::open(log).ok()?).split(b'\n') {
+        match timed_log::parse(&line.ok()?) {
+            Some((_, LineKind::Point, text)) => point = Some(String::from_utf8_lossy(text).into_owned()),
+            Some((at, LineKind::End, _)) if at >= from => return point,
+            Some((_, LineKind::End, _)) => point = None,
+            _ => {}
+        }
+    }
+    None
+}
+
+impl Hit {
+    /// The suite with a trap in the place of its last such kill. `None` if it has none.
+    pub(super) fn in_suite(&self, suite: &Suite) -> Option<Suite> {
+        let steps = &suite.faults.as_ref()?.steps;
+        let is_it = |used: &FaultUse| {
+            used.fault == self.fault && used.settings.0.get("target") == self.target.as_ref()
+        };
+        let at = steps.iter().rposition(|step| step.fault().is_some_and(is_it))?;
+        let kill = steps[at].fault()?;
+        let trap = self.trap(kill, beat_ns(suite))?;
+        // The node came to the point before the kill, and may not come to it again. So the trap is set early.
+        let moment = steps[..at].iter().rposition(|step| matches!(step, FaultStep::Wait(_)));
+        let early = moment.filter(|_| needs_actor(kill)).map_or(0, |moment| moment + 1);
+        Some(faults::with_plan(suite, |plan| {
+            plan.steps.remove(at);
+            plan.steps.push(FaultStep::Delay(length_ns(kill)));
+            plan.steps.insert(early, FaultStep::Fault(trap));
+            plan.steps = faults::tidy(std::mem::take(&mut plan.steps), faults::steady_moment(suite));
+        }))
+    }
+
+    fn trap(&self, kill: &FaultUse, beat_ns: u64) -> Option<FaultUse> {
+        let mut settings = suite::defaults(nemesis::faults::find("crash-at")?.settings);
+        let word = |text: &str| Param::Text(text.to_owned());
+        settings.0.remove("for");
+        let aiming =
+            kill.settings.0.iter().filter(|(name, _)| matches!(name.as_str(), "target" | "limit" | "role"));
+        settings.0.extend(aiming.map(|(name, value)| (name.clone(), value.clone())));
+        let together_ns = if self.is_together { crate::storms::round(beat_ns as f64) } else { 0 };
+        let own =
+            [("how", word(&self.fault)), ("side", word("after")), ("together", Param::Duration(together_ns))];
+        let down = Some(length_ns(kill)).filter(|ns| *ns > 0).map(|ns| ("down", Param::Duration(ns)));
+        settings.0.extend(own.into_iter().chain(down).map(|(name, value)| (name.to_owned(), value)));
+        faults::at_points(&FaultUse { fault: "crash-at".to_owned(), weight: 1, settings }, &[&self.point])
+    }
+}

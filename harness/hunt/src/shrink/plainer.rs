@@ -1,0 +1,181 @@
+//! The changes that make a suite easier to read, once its needless faults are gone. Pure: `search` tries them.
+//!
+//! Invariant: no change adds a fault or a turn, or makes a fault longer.
+
+use checker::params::Param;
+use events::moment::Moment;
+use suite::{FaultStep, FaultUse, SEED, Suite};
+
+use super::faults::{self, is_steady, with_plan};
+use crate::storms::round;
+
+/// A changed suite, and the change in words.
+type Candidate = (String, Suite);
+
+/// The kinds of change. Those that make the next runs quicker come first.
+pub(super) const CHANGES: [fn(&Suite) -> Vec<Candidate>; 6] =
+    [sooner, smaller_cluster, plainer_faults, fewer_waits, shorter_faults, moments_for_times];
+
+fn steps(suite: &Suite) -> &[FaultStep] {
+    suite.faults.as_ref().map_or(&[], |plan| &plan.steps)
+}
+
+fn changed(suite: &Suite, change: impl FnOnce(&mut Suite)) -> Suite {
+    let mut suite = suite.clone();
+    change(&mut suite);
+    suite
+}
+
+/// The suite with one turn, or with no other wait before its first fault than the one that aims it.
+fn sooner(suite: &Suite) -> Vec<Candidate> {
+    let at_once = with_plan(suite, |plan| {
+        let first = plan.steps.iter().position(|step| step.fault().is_some()).unwrap_or(0);
+        let aiming = plan
+            .steps
+            .drain(..first)
+            .rfind(|step| matches!(step, FaultStep::Wait(moment) if is_steady(*moment)));
+        plan.steps.splice(..0, aiming);
+        plan.steps = faults::tidy(std::mem::take(&mut plan.steps), faults::steady_moment(suite));
+    });
+    others(
+        suite,
+        [("no waits at the start", at_once), ("one turn", with_plan(suite, |plan| plan.repeat = 1))],
+    )
+}
+
+fn others<const N: usize>(suite: &Suite, changes: [(&str, Suite); N]) -> Vec<Candidate> {
+    changes
+        .into_iter()
+        .filter(|(_, other)| other != suite)
+        .map(|(words, other)| (words.to_owned(), other))
+        .collect()
+}
+
+/// The suite without one wait, from the last one to the first.
+fn fewer_waits(suite: &Suite) -> Vec<Candidate> {
+    let without = |(at, step)| {
+        let shorter = with_plan(suite, |plan| drop(plan.steps.remove(at)));
+        (format!("no `{}`", suite::write::step(step)), shorter)
+    };
+    let waits = steps(suite).iter().enumerate().rev().filter(|(_, step)| step.fault().is_none());
+    // The reader would refuse a suite without a step, and an aimed fault without a moment.
+    let is_whole = |(_, shorter): &Candidate| {
+        faults::tidy(steps(shorter).to_vec(), Moment::Write).len() <= steps(shorter).len()
+    };
+    waits.map(without).filter(is_whole).collect()
+}
+
+/// The suite with one fault that leaves less to chance, or that is milder.
+fn plainer_faults(suite: &Suite) -> Vec<Candidate> {
+    let word = |text: &str| Param::Text(text.to_owned());
+    each_fault(suite, |used| {
+        let with = |name: &str, value: Param| {
+            let mut used = used.clone();
+            used.settings.0.remove(SEED);
+            used.settings.0.insert(name.to_owned(), value);
+            used
+        };
+        let mut plainer = Vec::new();
+        for (name, value) in &used.settings.0 {
+            match (name.as_str(), value) {
+                ("shape" | "how" | "change" | "unsynced" | "kinds" | "point", Param::List(items))
+                    if items.len() > 1 && faults::points(used).is_none() =>
+                {
+                    plainer.extend(items.iter().map(|item| with(name, Param::List(vec![item.clone()]))))
+                }
+                ("target", _) if *value == word("pair") => plainer.push(with(name, word("actor"))),
+                ("target", _) if used.settings.0.contains_key(SEED) => {
+                    plainer.extend((*value == word("any")).then(|| with(name, word("leader"))));
+                    plainer.push(with(name, value.clone()));
+                }
+                _ => {}
+            }
+        }
+        if used.fault == "power-failure" {
+            let mut kill = FaultUse { fault: "kill".to_owned(), ..used.clone() };
+            kill.settings.0.retain(|name, _| matches!(name.as_str(), "target" | "for" | "limit" | SEED));
+            plainer.push(kill);
+        }
+        plainer
+    })
+}
+
+/// The suite with one long fault at half of its length.
+fn shorter_faults(suite: &Suite) -> Vec<Candidate> {
+    const SHORT_NS: u64 = 300_000_000;
+    each_fault(suite, |used| match used.settings.0.get("for") {
+        Some(Param::Range(_, longest)) if *longest > SHORT_NS * u64::from(suite.system.speed) => {
+            let (mut used, half) = (used.clone(), round(*longest as f64 / 2.0));
+            used.settings.0.insert("for".to_owned(), Param::Range(half, half));
+            vec![used]
+        }
+        _ => Vec::new(),
+    })
+}
+
+fn each_fault(suite: &Suite, variants: impl Fn(&FaultUse) -> Vec<FaultUse>) -> Vec<Candidate> {
+    let faults = steps(suite).iter().enumerate().filter_map(|(at, step)| Some((at, step.fault()?)));
+    faults
+        .flat_map(|(at, used)| {
+            variants(used).into_iter().map(move |used| {
+                (suite::write::fault(&used), with_plan(suite, |plan| plan.steps[at] = FaultStep::Fault(used)))
+            })
+        })
+        .collect()
+}
+
+/// The suite with fewer nodes, clients, keys, calls or drawn settings.
+fn smaller_cluster(suite: &Suite) -> Vec<Candidate> {
+    others(
+        suite,
+        [
+            ("3 nodes", changed(suite, |suite| suite.system.nodes = suite.system.nodes.min(3))),
+            ("the usual settings", changed(suite, |suite| crate::profile::reset(&mut suite.system))),
+            (
+                "one client for each node",
+                changed(suite, |suite| {
+                    suite.workload.clients = suite.workload.clients.min(suite.system.nodes.into())
+                }),
+            ),
+            (
+                "one key",
+                changed(suite, |suite| {
+                    suite
+                        .workload
+                        .settings
+                        .0
+                        .entry("keys".to_owned())
+                        .and_modify(|keys| *keys = Param::Count(1));
+                }),
+            ),
+            (
+                "100 calls a second",
+                changed(suite, |suite| {
+                    suite.workload.rate = Some(suite.workload.rate.map_or(100.0, |rate| rate.min(100.0)))
+                }),
+            ),
+        ],
+    )
+}
+
+/// The suite with a moment in the place of one delay between two faults.
+fn moments_for_times(suite: &Suite) -> Vec<Candidate> {
+    let steps = steps(suite);
+    let has_fault = |steps: &[FaultStep]| steps.iter().any(|step| step.fault().is_some());
+    let (mut candidates, facts) = (Vec::new(), suite.system.facts());
+    for (at, step) in
+        steps.iter().enumerate().filter(|(at, _)| has_fault(&steps[..*at]) && has_fault(&steps[*at..]))
+    {
+        let FaultStep::Delay(ns) = step else { continue };
+        let moments =
+            [Moment::Elected, Moment::Healed].into_iter().filter(|moment| moment.is_visible(&facts));
+        candidates.extend(moments.map(|moment| {
+            let waiting = with_plan(suite, |plan| {
+                plan.steps[at] = FaultStep::Wait(moment);
+                plan.within_ns = plan.within_ns.max(Some(2 * ns));
+            });
+            (format!("`wait: {}` for a time", moment.name()), waiting)
+        }));
+    }
+    candidates
+}

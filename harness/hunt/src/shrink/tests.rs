@@ -1,0 +1,237 @@
+//! Tests of the shrinker on imagined bugs, in virtual time.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use basics::exit::{Exit, Failure};
+use checker::params::Param;
+use suite::Suite;
+
+use super::kills::Hit;
+use super::search::clean_runs_to_refuse;
+use super::trials::{Outcome, Purpose, Trials};
+use super::{Draft, Happened, Limits, Listener, Need, Shrunk, faults, shrink};
+use crate::lab::Rate;
+
+const SECOND: Duration = Duration::from_secs(1);
+
+/// Whether the run of this number fails, for a draft with this text.
+type Bug = fn(&str, u32, Purpose) -> bool;
+
+/// Two runs side by side. Each takes `cost`.
+struct Imagined {
+    bug: Bug,
+    cost: Duration,
+    now: Duration,
+    open: Vec<(Duration, usize, bool)>,
+    begun: BTreeMap<usize, u32>,
+}
+
+impl Trials for Imagined {
+    fn elapsed(&self) -> Duration {
+        self.now
+    }
+
+    fn is_interrupted(&self) -> bool {
+        false
+    }
+
+    fn jobs(&self) -> usize {
+        2
+    }
+
+    fn has_room(&mut self) -> bool {
+        self.open.len() < 2
+    }
+
+    fn begin(&mut self, number: usize, draft: &Draft, purpose: Purpose) -> Result<(), Failure> {
+        let (text, run) = (draft.text("raftkv"), self.begun.entry(number).or_default());
+        read(&text);
+        self.open.push((self.now + self.cost, number, (self.bug)(&text, *run, purpose)));
+        *run += 1;
+        Ok(())
+    }
+
+    fn next(&mut self) -> Result<Option<(usize, Outcome)>, Failure> {
+        let Some(at) = self.open.iter().position(|(end, ..)| *end <= self.now) else {
+            self.now += SECOND;
+            return Ok(None);
+        };
+        let (_, number, fails) = self.open.remove(at);
+        let rate = Rate { runs: 1, failed: fails.into(), ..Rate::default() };
+        Ok(Some((
+            number,
+            Outcome { rate, took: self.cost, example: fails.then(|| "run".into()), ..Outcome::default() },
+        )))
+    }
+
+    fn cancel(&mut self, number: usize) {
+        self.open.retain(|(_, other, _)| *other != number);
+    }
+}
+
+impl Listener for () {
+    fn tell(&self, _: &str) {}
+    fn show(&self, _: &str) {}
+}
+
+fn read(text: &str) -> Suite {
+    suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary())
+        .unwrap_or_else(|why| panic!("{why}\n{text}"))
+}
+
+fn with_steps(steps: &str) -> Suite {
+    read(&format!(
+        "version: 1\nname: s\nsystem: {{ use: raftkv, nodes: 5 }}\nworkload: {{ kind: register }}\nduration: 9s\n\
+         checks: [linearizable]\nfaults: {{ steps: [{steps}] }}\n"
+    ))
+}
+
+fn steps_of(suite: &Suite) -> String {
+    suite.faults.iter().flat_map(|plan| &plan.steps).map(suite::write::step).collect::<Vec<_>>().join(", ")
+}
+
+fn happened(steps: &str) -> Happened {
+    let whole = Draft::from(with_steps(steps));
+    let played_max = whole.faults();
+    Happened {
+        start: whole.clone(),
+        whole,
+        last: None,
+        turns_max: 1,
+        played_max,
+        hits: Vec::new(),
+        took: SECOND,
+    }
+}
+
+/// The result after so many seconds at most, with the trials as they have ended.
+fn shrunk(happened: &Happened, bug: Bug, cost: u32, limit: u32) -> (Result<Shrunk, Failure>, Imagined) {
+    let mut trials =
+        Imagined { bug, cost: cost * SECOND, now: Duration::ZERO, open: Vec::new(), begun: BTreeMap::new() };
+    (shrink(happened, &mut trials, &(), Limits { time: limit * SECOND, runs: 20 }), trials)
+}
+
+const STORM: &str =
+    "flap, wait: 1s, pause: { for: 2s }, partition, wait: vote, stop, kill: { for: 1ms }, campaign, flap";
+/// A bug that needs a pause and a kill, and shows in three of four runs.
+const PAUSE_AND_KILL: Bug = |text, run, _| text.contains("pause") && text.contains("kill") && run % 4 != 3;
+
+#[test]
+fn shrinking_leaves_the_faults_that_matter() {
+    let result = shrunk(&happened(STORM), PAUSE_AND_KILL, 1, 3600).0.unwrap();
+    let table: Vec<_> =
+        result.without.iter().map(|row| (row.fault.as_str(), row.rate.failed, row.need)).collect();
+    assert_eq!(table, [("pause: { for: 250ms }", 0, Need::Needed), ("kill: { for: 1ms }", 0, Need::Needed)]);
+    assert_eq!((result.rate.failed, result.rate.runs, result.draft.suite.system.nodes), (15, 20, 3));
+    assert!(result.is_complete);
+    assert_eq!(
+        shrunk(&happened("pause, flap"), PAUSE_AND_KILL, 1, 3600).0.unwrap_err().exit,
+        Exit::Inconclusive
+    );
+    assert_eq!([1.0, 0.5, 0.2].map(clean_runs_to_refuse), [3, 6, 17]);
+}
+
+#[test]
+fn shrinking_never_ends_with_a_suite_that_failed_by_luck() {
+    let luck: Bug = |text, _, purpose| purpose == Purpose::Search || text.contains("pause");
+    let result = shrunk(&happened("pause"), luck, 1, 3600).0.unwrap();
+    assert_eq!((result.rate.failed, result.without.len(), result.is_complete), (20, 1, false));
+}
+
+#[test]
+fn the_limit_is_passed_by_one_run_at_most_and_the_result_is_always_measured() {
+    for (cost, limit) in [(1, 0), (1, 7), (7, 180), (40, 180), (100, 180), (500, 180)] {
+        let (result, trials) = shrunk(&happened(STORM), PAUSE_AND_KILL, cost, limit);
+        assert!(trials.now <= (limit + cost) * SECOND, "{cost} {limit}: {:?}", trials.now);
+        assert!(result.unwrap().rate.runs >= 2, "{cost} {limit}");
+    }
+}
+
+#[test]
+fn a_bold_guess_needs_no_run_of_the_whole_suite() {
+    let last_alone: Bug = |text, _, _| text.contains("flap");
+    let (result, trials) = shrunk(&happened("pause, kill, partition, stop, flap"), last_alone, 30, 180);
+    assert_eq!((result.unwrap().draft.faults(), trials.begun.get(&0)), (1, None));
+}
+
+#[test]
+fn a_rare_result_gets_turns_but_never_more_faults_than_the_run_had() {
+    let rare: Bug = |text, run, _| text.contains("kill") && (text.contains("repeat") || run % 3 != 2);
+    let given = happened("pause: { for: 1s }, flap: { for: 1s }, kill: { for: 1s }");
+    assert_eq!(shrunk(&given, rare, 1, 3600).0.unwrap().draft.turns(), 1);
+    let draft = shrunk(&Happened { turns_max: 4, ..given }, rare, 1, 3600).0.unwrap().draft;
+    assert_eq!((draft.faults(), draft.turns(), draft.suite.duration()), (1, 3, 9 * SECOND));
+}
+
+#[test]
+fn a_kill_that_never_hits_again_becomes_its_crash_point() {
+    let target = Some(Param::Text("actor".to_owned()));
+    let hits =
+        vec![Hit { fault: "kill".to_owned(), target, point: "rename a".to_owned(), is_together: false }];
+    let given =
+        Happened { hits, ..happened("wait: write, wait: 1s, kill: { target: actor, for: 20ms }, wait: 1s") };
+    let trap = "crash-at: { target: actor, point: \"rename a\", how: kill, side: after, down: 20ms }";
+    assert_eq!(
+        steps_of(&given.hits[0].in_suite(&given.start.suite).unwrap()),
+        format!("wait: write, {trap}, wait: 2s20ms")
+    );
+    let result = shrunk(&given, |text, _, _| text.contains("rename a"), 1, 3600).0.unwrap();
+    assert_eq!(result.without[0].fault, trap);
+}
+
+#[test]
+fn no_step_waits_for_a_fault_that_is_gone() {
+    let suite = with_steps(
+        "kill: { for: 2s }, wait: restart, wait: 1s, pause: { target: actor, for: 1s }, wait: elected, stop: { target: actor }",
+    );
+    assert_eq!(
+        steps_of(&faults::without(&suite, &|at| at == 0)),
+        "wait: 3s, wait: leader, pause: { target: actor, for: 1s }, wait: elected, stop: { target: actor }"
+    );
+    assert_eq!(
+        steps_of(&faults::without(&suite, &|at| at < 2)),
+        "wait: 3s, wait: leader, stop: { target: actor }"
+    );
+    assert_eq!(faults::without(&suite, &|_| true).duration(), 4 * SECOND);
+}
+
+#[test]
+fn a_fault_is_needed_only_if_the_numbers_say_so() {
+    let rate = |failed, runs, undecided| Rate { failed, runs, undecided, ..Rate::default() };
+    for (with, without, need) in [
+        (rate(5, 5, 0), rate(0, 2, 0), Need::Needed),
+        (rate(3, 3, 0), rate(0, 3, 0), Need::NotShown),
+        (rate(2, 20, 0), rate(0, 20, 0), Need::NotShown),
+        (rate(20, 20, 0), rate(0, 8, 8), Need::NotShown),
+        (rate(0, 0, 0), rate(0, 0, 0), Need::NotShown),
+        (rate(20, 20, 0), rate(1, 8, 0), Need::Helps),
+        (rate(15, 20, 0), rate(2, 3, 0), Need::NotNeeded),
+    ] {
+        assert_eq!(Need::of(&with, &without), need, "{with} against {without}");
+    }
+}
+
+#[test]
+fn the_choreographies_of_the_catalogue_read_back_from_their_drafts() {
+    let (vocabulary, mut seen) = (suite::vocabulary(), 0);
+    for file in crate::found::files(concat!(env!("CARGO_MANIFEST_DIR"), "/../../suites/questions").as_ref()) {
+        let text = std::fs::read_to_string(&file).unwrap();
+        let cells = suite::read_file("", text.as_bytes(), &[], &vocabulary).unwrap().suites;
+        for mut cell in cells.into_iter().filter(|cell| cell.script.is_some()) {
+            cell.expect = suite::Expect::Safe;
+            let written = Draft::of(cell.clone(), &text).unwrap().text(&cell.system.system);
+            let again = suite::read("", written.as_bytes(), &[], &vocabulary);
+            let mut again = again.unwrap_or_else(|why| panic!("{}: {why}", file.display()));
+            for script in [&mut cell, &mut again].into_iter().filter_map(|suite| suite.script.as_mut()) {
+                script.walk_mut(&mut |step| (step.line, step.text) = (0, String::new()));
+            }
+            assert!(
+                (again.script, again.system, again.workload) == (cell.script, cell.system, cell.workload),
+                "{written}"
+            );
+            seen += 1;
+        }
+    }
+    assert!(seen > 100, "{seen}");
+}

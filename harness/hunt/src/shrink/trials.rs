@@ -1,0 +1,266 @@
+//! Runs the drafts of the shrinker on real processes, side by side.
+//!
+//! Invariant: a run that was cancelled counts for nothing, and no process or directory of it stays.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::sync::mpsc::{self, Receiver, Sender};
+use std::thread::JoinHandle;
+use std::time::{Duration, Instant};
+
+use basics::exit::{Exit, Failure};
+use judge::{Check, Judged, NODES_STAY_UP, RECOVERS};
+use records::RunRecord;
+use records::plan::Demands;
+use records::rundir::RunDir;
+use report::Silent;
+use runs::Supervision;
+use runs::interrupt::Interrupt;
+use suite::Suite;
+
+use super::draft::Draft;
+use super::faults;
+use super::kills::{self, Hit};
+use crate::lab::{self, Lab, Rate};
+use crate::load::{self, Load};
+use crate::replay::{self, Recorded};
+use crate::store::Store;
+use crate::{cause, run_files};
+
+/// The most runs for each processor, while it has time to spare.
+const JOBS_PER_CORE_MAX: usize = 3;
+/// The time for each check. A history that needs longer is not worth the wait.
+const CHECK_NS: u64 = 10_000_000_000;
+const LOOK_EVERY: Duration = Duration::from_millis(50);
+
+/// Why a draft is run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Purpose {
+    /// Its run may watch the crash points, which slows writes down.
+    Search,
+    /// Its run is what `raftcheck run` would do.
+    Measure,
+}
+
+/// What one run has shown.
+#[derive(Default)]
+pub struct Outcome {
+    /// A rate of one run.
+    pub(super) rate: Rate,
+    pub(super) took: Duration,
+    /// Its directory, if it has failed.
+    pub(super) example: Option<PathBuf>,
+    pub(super) hits: Vec<Hit>,
+    /// Why it could not be run.
+    pub(super) trouble: Option<Failure>,
+}
+
+/// Runs drafts for the shrinker, and is its clock. The shrinker knows each draft by a number.
+pub trait Trials {
+    fn elapsed(&self) -> Duration;
+    fn is_interrupted(&self) -> bool;
+    /// How many runs always have room side by side.
+    fn jobs(&self) -> usize;
+    /// Whether one more run may begin.
+    fn has_room(&mut self) -> bool;
+    /// Begins a run. `Err` says why the draft is no suite.
+    fn begin(&mut self, number: usize, draft: &Draft, purpose: Purpose) -> Result<(), Failure>;
+    /// Waits a moment for the end of a run.
+    fn next(&mut self) -> Result<Option<(usize, Outcome)>, Failure>;
+    /// Ends the runs of this draft.
+    fn cancel(&mut self, number: usize);
+}
+
+/// The violation that must come again.
+#[derive(Clone)]
+struct Sought {
+    check: String,
+    /// The last words of the node that ended. Other words are another bug.
+    words: Option<String>,
+    /// Whether a node that ends makes the rest of a run useless.
+    ends_at_exit: bool,
+}
+
+struct Open {
+    number: usize,
+    interrupt: Interrupt,
+    thread: JoinHandle<()>,
+}
+
+type Ended = (u64, Result<Outcome, Failure>);
+
+/// Trials on real processes. Dropping it ends them, and removes their directories.
+pub struct RealTrials<'a> {
+    lab: &'a Lab,
+    store: &'a Store,
+    sought: Sought,
+    start: Instant,
+    /// With this, more runs than the lab's jobs go on while the processors have time for them.
+    load: Option<Load>,
+    begun: u64,
+    open: BTreeMap<u64, Open>,
+    channel: (Sender<Ended>, Receiver<Ended>),
+    /// One failing run of each draft.
+    examples: BTreeMap<usize, PathBuf>,
+}
+
+impl<'a> RealTrials<'a> {
+    /// Trials that look for the violation of `check` in the recorded run. Their time counts from `start`.
+    pub fn new(lab: &'a Lab, store: &'a Store, recorded: &Recorded, check: &str, start: Instant) -> Self {
+        let has_exit =
+            recorded.judged.checks.iter().any(|one| one.name == NODES_STAY_UP && one.is_violated());
+        let sought = Sought {
+            check: check.to_owned(),
+            words: recorded.record.iter().flat_map(last_words).next().filter(|_| check == NODES_STAY_UP),
+            ends_at_exit: !has_exit && check != RECOVERS,
+        };
+        let (open, examples) = Default::default();
+        Self { lab, store, sought, start, load: None, begun: 0, open, channel: mpsc::channel(), examples }
+    }
+
+    pub fn fill_host(&mut self) {
+        self.load = Some(Load::from_now());
+    }
+
+    /// Lets the directory of a failing run stay.
+    pub fn keep(&mut self, example: &Path) {
+        self.examples.retain(|_, directory| directory != example);
+    }
+
+    fn end(&mut self, serial: u64) {
+        let Some(Open { interrupt, thread, .. }) = self.open.remove(&serial) else { return };
+        // The second request kills, and so does each later one if the process has begun only now.
+        while !thread.is_finished() {
+            interrupt.request();
+            interrupt.request();
+            std::thread::sleep(Duration::from_millis(5));
+        }
+    }
+}
+
+impl Trials for RealTrials<'_> {
+    fn elapsed(&self) -> Duration {
+        self.start.elapsed()
+    }
+
+    fn is_interrupted(&self) -> bool {
+        self.lab.is_interrupted()
+    }
+
+    fn jobs(&self) -> usize {
+        self.lab.jobs
+    }
+
+    fn has_room(&mut self) -> bool {
+        self.open.len() < self.lab.jobs
+            || (self.open.len() < load::cores() * JOBS_PER_CORE_MAX
+                && self.load.as_mut().is_some_and(Load::admits))
+    }
+
+    fn begin(&mut self, number: usize, draft: &Draft, purpose: Purpose) -> Result<(), Failure> {
+        let text = draft.text(&self.store.word);
+        let read = suite::read("the smaller suite", text.as_bytes(), &[], &self.store.vocabulary);
+        let mut suite =
+            read.map_err(|why| Failure::harness(why.to_string().trim_start_matches("error: ")))?;
+        suite.checks.iter_mut().for_each(|check| check.timeout_ns = check.timeout_ns.min(CHECK_NS));
+        let lab = Lab { runner: self.lab.runner.with_own_interrupt(), ..self.lab.clone() };
+        let (interrupt, sought) = (lab.runner.interrupt().clone(), self.sought.clone());
+        let (serial, sender) = (self.begun, self.channel.0.clone());
+        let thread =
+            std::thread::spawn(move || drop(sender.send((serial, sought.run(&lab, suite, &text, purpose)))));
+        self.open.insert(serial, Open { number, interrupt, thread });
+        self.begun += 1;
+        // A new run needs some time to show its load.
+        self.load = self.load.take().map(|_| Load::from_now());
+        Ok(())
+    }
+
+    fn next(&mut self) -> Result<Option<(usize, Outcome)>, Failure> {
+        let Ok((serial, outcome)) = self.channel.1.recv_timeout(LOOK_EVERY) else { return Ok(None) };
+        let Some(Open { number, .. }) = self.open.remove(&serial) else {
+            remove(outcome.ok().and_then(|outcome| outcome.example));
+            return Ok(None);
+        };
+        let mut outcome = outcome?;
+        if self.examples.contains_key(&number) {
+            remove(outcome.example.take());
+        }
+        self.examples.extend(outcome.example.clone().map(|directory| (number, directory)));
+        Ok(Some((number, outcome)))
+    }
+
+    fn cancel(&mut self, number: usize) {
+        let serials: Vec<u64> =
+            self.open.iter().filter(|(_, open)| open.number == number).map(|(serial, _)| *serial).collect();
+        serials.into_iter().for_each(|serial| self.end(serial));
+    }
+}
+
+impl Drop for RealTrials<'_> {
+    fn drop(&mut self) {
+        Vec::from_iter(self.open.keys().copied()).into_iter().for_each(|serial| self.end(serial));
+        self.channel
+            .1
+            .try_iter()
+            .for_each(|(_, outcome)| remove(outcome.ok().and_then(|outcome| outcome.example)));
+        std::mem::take(&mut self.examples).into_values().for_each(|directory| remove(Some(directory)));
+    }
+}
+
+/// A directory that stays does no harm.
+fn remove(directory: Option<PathBuf>) {
+    let _ = directory.map(std::fs::remove_dir_all);
+}
+
+fn last_words(record: &RunRecord) -> impl Iterator<Item = String> {
+    record.unexpected_exits.iter().filter_map(|exit| exit.words.as_deref().map(cause::plain))
+}
+
+impl Sought {
+    fn run(&self, lab: &Lab, suite: Suite, text: &str, purpose: Purpose) -> Result<Outcome, Failure> {
+        let (begun, has_kills) =
+            (Instant::now(), faults::uses(&suite).any(|used| kills::is_kill(&used.fault)));
+        let mut plan = lab::plan(Suite { name: "shrink".to_owned(), ..suite }, runs::random_seed())?;
+        // A rate does not depend on what would have ended an outage.
+        plan.demands =
+            Demands { crash_points: has_kills && purpose == Purpose::Search, ..Demands::default() };
+        let is_sought = |one: &Check| {
+            one.is_violated() && (one.name == self.check || (self.ends_at_exit && one.name == NODES_STAY_UP))
+        };
+        let judged =
+            lab.run(&plan, text, Supervision { is_cancelled: &|| false, is_sought: &is_sought }, &Silent)?;
+        let record = run_files::record(&judged);
+        let unavailable = judged.unavailable.as_ref().map(|why| Failure::new(Exit::Unavailable, why));
+        let trouble = unavailable.or(judged.harness_failure.as_ref().map(Failure::harness));
+        let mut outcome = Outcome {
+            rate: self.rate(&judged, record.as_ref()),
+            took: begun.elapsed(),
+            trouble,
+            ..Outcome::default()
+        };
+        if outcome.rate.failed == 0 {
+            lab::discard(&judged);
+            return Ok(outcome);
+        }
+        let violated = judged.checks.iter().find(|one| one.name == self.check);
+        let until = violated.and_then(|check| replay::time_of(check, record.as_ref())).unwrap_or(u64::MAX);
+        outcome.hits =
+            RunDir::open(&judged.directory).map(|dir| kills::hits(&dir, &plan, until)).unwrap_or_default();
+        Ok(Outcome { example: Some(judged.directory), ..outcome })
+    }
+
+    fn rate(&self, judged: &Judged, record: Option<&RunRecord>) -> Rate {
+        let (rate, one_run) = (Rate::of(&self.check, [judged]), Rate { runs: 1, ..Rate::default() });
+        let has_words = |words: &String| record.into_iter().flat_map(last_words).any(|last| last == *words);
+        match rate {
+            // Without its record the run was killed, and its nodes may still have been writing.
+            _ if record.is_none() => Rate { undecided: 1, ..one_run },
+            Rate { failed: 1, .. } if !self.words.as_ref().is_none_or(has_words) => {
+                Rate { failed_otherwise: 1, ..one_run }
+            }
+            // These steps do not lead to the violation.
+            Rate { undecided: 1, .. } if judged.missed.is_some() => one_run,
+            rate => rate,
+        }
+    }
+}

@@ -1,0 +1,156 @@
+//! Finds the store of a recorded run on this machine.
+//!
+//! Invariant: the store's own folder wins over the copy in the run directory, so a replay tests a program that was mended since.
+//! Each choice other than the recorded one is told.
+
+use std::fs;
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
+
+use basics::exit::Failure;
+use basics::shell;
+use checker::history::visible;
+use stores::described::Description;
+use suite::{Suite, SystemUse};
+
+use super::lines::WHOLE;
+use super::replay::Recorded;
+use super::shrink::Draft;
+use super::store::Store;
+
+/// The folder of a run directory that has the copy.
+pub const CARRIED: &str = "store";
+
+impl Recorded {
+    /// Points the plan at the store on this machine: at `given`, or else at the recorded one. Returns notes for the user.
+    pub fn find_store(&mut self, given: Option<Store>, sets: &[String]) -> Result<Vec<String>, Failure> {
+        let (carried, system) = (self.dir.file(CARRIED), &mut self.plan.suite.system);
+        let mut notes = match given {
+            Some(_) => Vec::new(),
+            None => Vec::from_iter(find_folder(system, &carried)?),
+        };
+        notes.extend(forget_missing_paths(system, sets));
+        if given.is_some() || !sets.is_empty() {
+            let store = given.unwrap_or_else(|| Store::of(system));
+            let suite = Suite { faults: None, ..self.plan.suite.clone() };
+            let text = Draft::of(suite, &self.text)?.text(&store.word);
+            let read = suite::read("the suite of the run", text.as_bytes(), sets, &store.vocabulary);
+            let read = read.map_err(|why| Failure::usage(why.to_string().trim_start_matches("error: ")))?;
+            self.plan.suite.system = read.system;
+        }
+        Ok(notes)
+    }
+
+    /// Whether the plan uses the copy of its store in the run directory.
+    pub fn uses_carried_store(&self) -> bool {
+        self.plan.suite.system.described.as_ref().is_some_and(|store| store.folder == self.dir.file(CARRIED))
+    }
+}
+
+/// Gives a described store a folder that exists here.
+fn find_folder(system: &mut SystemUse, carried: &Path) -> Result<Option<String>, Failure> {
+    let Some(store) = system.described.as_deref_mut() else { return Ok(None) };
+    let (name, recorded) = (store.name.clone(), store.folder.clone());
+    let shipped =
+        suite::shipped::descriptions().find(|one| one.name == name).filter(|_| is_in_a_cache(store));
+    // The name of such a folder is a hash of its files.
+    if let Some(same) = shipped.as_ref().filter(|one| one.folder.file_name() == recorded.file_name()) {
+        move_to(store, &same.folder);
+        return Ok(None);
+    }
+    if has_store(&recorded, &name) {
+        return Ok(None);
+    }
+    let name = visible(&name);
+    if let Some(folder) = below_here(&recorded).find(|folder| has_store(folder, &store.name)) {
+        move_to(store, &folder);
+        rebase_paths(system, &recorded, &folder);
+        return Ok(Some(format!("the store {name} has moved. This uses\n{WHOLE}{}", shell::path(&folder))));
+    }
+    if has_store(carried, &store.name) {
+        make_programs_executable(carried);
+        move_to(store, carried);
+        rebase_paths(system, &recorded, carried);
+        return Ok(Some(format!(
+            "this uses the copy of {name} that the run carries. --store names another one"
+        )));
+    }
+    let Some(shipped) = shipped else {
+        return Err(Failure::usage(format!(
+            "the store file of {name} is not on this machine, and this run has no\ncopy of it. Name it with --store FILE. It was \
+             in\n{WHOLE}{}",
+            shell::path(&recorded)
+        )));
+    };
+    *store = shipped;
+    Ok(Some(format!("another release has recorded this run. This uses the {name} of this release")))
+}
+
+/// Whether the store came with some release of raftcheck, which writes it to `CACHE/raftcheck/NAME-HASH`.
+fn is_in_a_cache(store: &Description) -> bool {
+    let hash = store.folder.file_name().and_then(|name| name.to_str()?.strip_prefix(&store.name));
+    hash.is_some_and(|hash| hash.len() == 17)
+        && store.folder.parent().is_some_and(|up| up.ends_with("raftcheck"))
+}
+
+/// The folders below the working directory that end as this one does, the longest first. One of them may be in another checkout.
+fn below_here(folder: &Path) -> impl Iterator<Item = PathBuf> {
+    let here = std::env::current_dir().ok();
+    (1..=folder.components().count()).filter_map(move |skipped| {
+        here.as_ref()?.join(folder.components().skip(skipped).collect::<PathBuf>()).canonicalize().ok()
+    })
+}
+
+fn has_store(folder: &Path, name: &str) -> bool {
+    let files = fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
+    let read = |file: PathBuf| suite::read_store("", &fs::read(file).ok()?, folder).ok();
+    files.filter(|file| suite::is_suite(file)).filter_map(read).any(|store| store.name == name)
+}
+
+fn move_to(store: &mut Description, folder: &Path) {
+    folder.clone_into(&mut store.folder);
+    store.roles.iter_mut().for_each(|role| move_to(&mut role.description, folder));
+}
+
+/// Lets the settings and programs that lay in the old folder lie in the new one.
+fn rebase_paths(system: &mut SystemUse, old: &Path, new: &Path) {
+    let moved = |path: &Path| Some(new.join(path.strip_prefix(old).ok()?)).filter(|path| path.exists());
+    for value in system.rules.iter_mut().flat_map(|rules| rules.set.values_mut()) {
+        moved(Path::new(value)).into_iter().for_each(|path| *value = path.display().to_string());
+    }
+    for program in system.programs.values_mut() {
+        moved(&program.path).into_iter().for_each(|path| program.path = path);
+    }
+}
+
+/// Takes back a `program` that named a file of the other machine.
+fn forget_missing_paths(system: &mut SystemUse, sets: &[String]) -> Option<String> {
+    const PROGRAM: &str = "program";
+    let set = &mut system.rules.as_mut()?.set;
+    let path = Path::new(set.get(PROGRAM)?);
+    if path.is_relative() || path.exists() || sets.iter().any(|set| set.split('=').next() == Some(PROGRAM)) {
+        return None;
+    }
+    let path = shell::path(path);
+    set.remove(PROGRAM);
+    Some(format!(
+        "this uses the store's usual program. Name another one with --set program=FILE. The recorded one is not \
+         here:\n{WHOLE}{path}"
+    ))
+}
+
+/// A zip file, such as an artifact of a CI, forgets which files can be executed.
+fn make_programs_executable(folder: &Path) {
+    for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
+        let (path, Ok(about)) = (entry.path(), entry.metadata()) else { continue };
+        let is_program =
+            || fs::read(&path).is_ok_and(|bytes| bytes.starts_with(b"#!") || bytes.starts_with(b"\x7fELF"));
+        if about.is_dir() {
+            make_programs_executable(&path);
+        } else if about.is_file() && about.permissions().mode() & 0o100 == 0 && is_program() {
+            // If this fails, the start of the program tells why.
+            let _ =
+                fs::set_permissions(&path, fs::Permissions::from_mode(about.permissions().mode() | 0o111));
+        }
+    }
+}

@@ -1,0 +1,67 @@
+//! What `replay` and `shrink` share: a recorded run, and its store on this machine.
+
+use std::path::{Path, PathBuf};
+
+use checker::history::visible;
+
+use super::Common;
+use super::status::say;
+use crate::cli::stores;
+use crate::exit::{Exit, Failure};
+use crate::hunt::lab::Lab;
+use crate::hunt::lines::WHOLE;
+use crate::hunt::replay::Recorded;
+use crate::hunt::store::Store;
+use crate::hunt::travel::CARRIED;
+use crate::{shell, suite};
+
+#[derive(Clone, Debug, clap::Args)]
+pub(super) struct StoreOptions {
+    /// Use this store in the place of the recorded one
+    #[arg(long, value_name = "FILE|NAME")]
+    store: Option<PathBuf>,
+    /// Replace a setting of the store, such as program=/usr/bin/etcd
+    #[arg(long, value_name = "NAME=VALUE")]
+    pub(super) set: Vec<String>,
+}
+
+impl StoreOptions {
+    /// Reads a run directory, and finds its store.
+    pub(super) fn read(&self, run: &Path) -> Result<Recorded, Failure> {
+        let mut recorded = Recorded::read(run).map_err(Failure::usage)?;
+        let given = self.store.as_deref().map(given_store).transpose()?;
+        recorded.find_store(given, &self.set)?.iter().for_each(|note| say(&format!("note: {note}")));
+        Ok(recorded)
+    }
+}
+
+fn given_store(path: &Path) -> Result<Store, Failure> {
+    let (name, vocabulary) = (path.display().to_string(), suite::vocabulary());
+    let file = path.canonicalize().ok().filter(|_| vocabulary.system(&name).is_none());
+    let word = file.map_or(name, |file| file.display().to_string());
+    Ok(Store { vocabulary: stores::with_file(vocabulary, path, &word)?, word })
+}
+
+/// Makes sure that the store of a recorded run can start, and tells if its version is another one.
+pub(super) fn lab(recorded: &Recorded, common: &Common) -> Result<Lab, Failure> {
+    let lab = common.lab(&recorded.plan.suite).map_err(|failure| {
+        if !recorded.uses_carried_store() || !matches!(failure.exit, Exit::Unavailable | Exit::Usage) {
+            return failure;
+        }
+        let folder = shell::path(&recorded.dir.file(CARRIED));
+        let advice =
+            "A run carries only small files. Name your store file with --store FILE,\nor install the rest in";
+        Failure::new(failure.exit, format!("{failure}\n{advice}\n{WHOLE}{folder}"))
+    })?;
+    if let Some(version) = recorded.version().filter(|version| *version != lab.version) {
+        say(&format!("note: the run had the version `{}`, and this is `{}`", visible(&version), lab.version));
+    }
+    Ok(lab)
+}
+
+/// Leaves a result in the run directory, if that can be written to.
+pub(super) fn leave(recorded: &Recorded, name: &str, result: &serde_json::Value) {
+    if let Err(error) = recorded.dir.write_json(name, result) {
+        say(&format!("note: the run directory gets no {name}: {}", error.kind()));
+    }
+}
