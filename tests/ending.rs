@@ -271,7 +271,9 @@ fn a_host_without_network_namespaces_is_told_apart_from_a_failure() {
 fn in_namespaces(command: &std::process::Command, before: &str, after: &str) -> Option<Done> {
     let allowed = finish(std::process::Command::new("unshare").args(["-rm", "true"]));
     if !allowed.status.success() {
-        eprintln!("SKIPPED: this host does not let a test make namespaces with `unshare -rm`: {allowed}");
+        support::not_tested(format!(
+            "this host does not let a test make namespaces with `unshare -rm`: {allowed}"
+        ));
         return None;
     }
     let mut outer = std::process::Command::new("unshare");

@@ -44,7 +44,10 @@ checks: [linearizable]
 ",
     );
     typed(&place, "summary .").exits(64).complains("has no results");
-    typed(&place, "run stale.yaml --out runs").exits(1).prints("raftcheck replay runs/stale/");
+    typed(&place, "run stale.yaml --out runs")
+        .exits(1)
+        .prints("`raftcheck replay`")
+        .prints("raftcheck explain runs/stale/");
     place.write("runs/hunt-1-of-1.json", "{");
     typed(&place, "summary runs")
         .exits(0)

@@ -36,7 +36,7 @@ fn possible() -> bool {
         let works = bridge["works"] == true;
         assert!(works || why.contains("to fix it"), "{why}");
         if !works {
-            println!("NOT TESTED: {why}");
+            crate::support::not_tested(why);
         }
         works
     })

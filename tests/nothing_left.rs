@@ -236,7 +236,7 @@ fn nothing_is_left_after_kills_at_random_moments() {
 #[test]
 fn nothing_is_left_for_an_ordinary_user_either() {
     if !nix::unistd::geteuid().is_root() {
-        eprintln!("SKIPPED: only root can become an ordinary user; the other test is this one already");
+        support::not_tested("only root can become an ordinary user; the other test is this one already");
         return;
     }
     let site = Site::new(User::Nobody);
@@ -245,7 +245,7 @@ fn nothing_is_left_for_an_ordinary_user_either() {
     let whole = site.command(suite, 0).status().expect("start");
     drop(slot);
     if whole.code() == Some(77) {
-        eprintln!("SKIPPED: this host lets no ordinary user make namespaces");
+        support::not_tested("this host lets no ordinary user make namespaces");
         return;
     }
     assert_eq!(whole.code(), Some(0), "a whole run as an ordinary user");

@@ -289,8 +289,7 @@ fn etcd_passes_too_where_it_is_installed() {
     );
     let done = place.run(&text, &["--seed", "10"]);
     if done.code() == 77 {
-        eprintln!("SKIPPED: {}", done.stderr);
-        return;
+        return crate::support::not_tested(done.stderr);
     }
     done.exits(0).prints("3 nodes of etcd").prints("PASS no violation found");
     every_fault_was_undone(&place.only_run());

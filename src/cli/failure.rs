@@ -2,10 +2,10 @@
 //!
 //! Invariant: each failure is printed once. One that is printed already has an empty message.
 
-use std::io::{self, Write};
+use std::io;
 
 use basics::exit::{Exit, Failure};
-use report::Style;
+use report::{Style, terminal};
 use suite::{Colour, Problems};
 
 use crate::interrupt;
@@ -13,7 +13,7 @@ use crate::interrupt;
 /// Prints the message to standard error, and returns the exit code.
 pub(super) fn print(failure: Failure) -> Exit {
     if !failure.message.is_empty() {
-        eprintln!("error: {failure}");
+        terminal::note(&format!("error: {failure}"));
     }
     failure.exit
 }
@@ -36,5 +36,5 @@ pub(super) fn unless_interrupted(failure: Failure) -> Failure {
 /// Prints the mistakes or warnings of a file, with their source lines.
 pub(super) fn print_problems(problems: &Problems) {
     let colour = if Style::of(&io::stderr()) == Style::Ansi { Colour::Ansi } else { Colour::Plain };
-    let _ = writeln!(io::stderr().lock(), "{}", problems.render(colour));
+    terminal::note(&problems.render(colour));
 }

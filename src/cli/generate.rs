@@ -1,7 +1,7 @@
 //! `raftcheck generate history`: a history whose verdict is known, to try a checker on.
 
 use std::fs::File;
-use std::io::{self, BufWriter, ErrorKind, Write};
+use std::io::{self, BufWriter, ErrorKind, IsTerminal, Write};
 use std::path::PathBuf;
 
 use basics::exit::{Exit, Failure};
@@ -9,6 +9,7 @@ use checker::generate::{self, EdnWriter, Settings, Values};
 use checker::history::formats::Specification;
 use checker::history::jsonl;
 use clap::ValueEnum;
+use report::terminal;
 
 use super::model::{self, ModelOption};
 
@@ -110,6 +111,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
             File::create(path).map_err(|error| Failure::usage(format!("{}: {error}", path.display())))?,
         ),
     };
+    let _busy = (args.out.is_some() || !io::stdout().is_terminal()).then(|| terminal::busy("generating"));
     let sink = Sink { out: BufWriter::new(out), error: None };
     match args.model {
         ModelOption::ListAppend => transactions(args, sink),
@@ -156,7 +158,7 @@ fn history(args: &HistoryArgs, format: Format, mut sink: Sink) -> Result<(), Fai
     });
     finish(truth, sink, ("linearizable", "operations"))?;
     if format == Format::Edn && args.keys > 1 {
-        eprintln!("note: its values are [key value], so judge it with --independent");
+        terminal::note("note: its values are [key value], so judge it with --independent");
     }
     Ok(())
 }
@@ -201,6 +203,9 @@ fn finish(
         None => property.to_owned(),
         Some(proof) => format!("not {property}: {proof}"),
     };
-    eprintln!("truth: {verdict} ({} {unit}, {} of them unknown)", truth.operations, truth.unknown);
+    terminal::note(&format!(
+        "truth: {verdict} ({} {unit}, {} of them unknown)",
+        truth.operations, truth.unknown
+    ));
     Ok(())
 }

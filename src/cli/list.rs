@@ -8,6 +8,7 @@ use basics::stdout::print;
 use checker::params::{Setting, SettingType};
 use clap::ValueEnum;
 use report::Style;
+use report::terminal::fit;
 use script::expr::Function;
 use stores::registry::BUNDLED;
 use suite::{RegistryEntry, Vocabulary};
@@ -16,8 +17,14 @@ use super::carried::{self, Carried};
 #[cfg(feature = "developer-tools")]
 use super::reference;
 
+const OLDER_NAMES: &str = "\
+Older names, which still work:
+  [TOPIC]
+          - systems: write stores";
+
 /// The arguments of `raftcheck list`.
 #[derive(Clone, Debug, clap::Args)]
+#[command(after_long_help = OLDER_NAMES)]
 pub(super) struct Args {
     /// The topic to list; all topics if not given
     #[arg(value_enum)]
@@ -33,9 +40,9 @@ pub(super) struct Args {
 /// The topics that you can list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum Topic {
-    /// The built-in stores; you can also write `stores`
-    #[value(alias = "stores")]
-    Systems,
+    /// The built-in stores
+    #[value(alias = "systems")]
+    Stores,
     Workloads,
     Faults,
     Checks,
@@ -51,7 +58,7 @@ enum Topic {
 
 const TOPICS: [Topic; 10] = [
     Topic::Suites,
-    Topic::Systems,
+    Topic::Stores,
     Topic::StoreKeys,
     Topic::Workloads,
     Topic::Faults,
@@ -105,7 +112,7 @@ fn overview(topic: Topic, vocabulary: &Vocabulary) -> String {
     for item in items {
         let _ = writeln!(text, "  {:width$}  {}", item.name, item.summary);
     }
-    text
+    fit(&text)
 }
 
 fn page(topic: Topic, name: &str, vocabulary: &Vocabulary) -> Result<String, Failure> {
@@ -124,7 +131,7 @@ fn page(topic: Topic, name: &str, vocabulary: &Vocabulary) -> Result<String, Fai
 
 fn title(topic: Topic) -> &'static str {
     match topic {
-        Topic::Systems => "systems",
+        Topic::Stores => "stores",
         Topic::StoreKeys => "keys of a store file",
         Topic::Workloads => "workloads",
         Topic::Faults => "faults",
@@ -155,7 +162,11 @@ fn system(system: &suite::SystemEntry) -> Item {
 fn store_keys() -> Vec<Item> {
     let item = |(name, key): (&String, &serde_json::Value)| {
         let summary = key["description"].as_str().unwrap_or_default().to_owned();
-        Item { page: format!("{name}\n  {summary}\n  See docs/stores.md.\n"), name: name.clone(), summary }
+        Item {
+            page: fit(&format!("{name}\n  {summary}\n  See docs/stores.md.\n")),
+            name: name.clone(),
+            summary,
+        }
     };
     suite::store_schema()["properties"].as_object().into_iter().flatten().map(item).collect()
 }
@@ -166,14 +177,14 @@ fn carried_suite(suite: Carried) -> Item {
 
 /// Something of which there is no more to say than a sentence.
 fn sentence(name: &str, summary: &str) -> Item {
-    let page = format!("{name}\n  {summary}\n  See docs/steps.md.\n");
+    let page = fit(&format!("{name}\n  {summary}\n  See docs/steps.md.\n"));
     Item { name: name.to_owned(), summary: summary.to_owned(), page }
 }
 
 fn items(topic: Topic, vocabulary: &Vocabulary) -> Vec<Item> {
     match topic {
         Topic::Suites => carried::all().map(carried_suite).collect(),
-        Topic::Systems => vocabulary.systems.iter().map(system).collect(),
+        Topic::Stores => vocabulary.systems.iter().map(system).collect(),
         Topic::StoreKeys => store_keys(),
         Topic::Steps => suite::verbs().iter().map(|(verb, what)| sentence(verb, what)).collect(),
         Topic::Conditions => {
@@ -189,7 +200,7 @@ fn items(topic: Topic, vocabulary: &Vocabulary) -> Vec<Item> {
                 let aggregates: Vec<&str> = measure.aggregates.iter().map(|(name, _)| *name).collect();
                 let page =
                     format!("{}: {}\n\nnumbers: {}\n", measure.name, measure.summary, aggregates.join(", "));
-                Item { name: measure.name.to_owned(), summary: measure.summary.to_owned(), page }
+                Item { name: measure.name.to_owned(), summary: measure.summary.to_owned(), page: fit(&page) }
             })
             .collect(),
         Topic::Rules => vocabulary
@@ -210,20 +221,24 @@ fn rules(rule_book: &suite::RuleBook) -> Vec<Item> {
             let values = if rule.values.is_empty() { rule.form.clone() } else { rule.values.join(" | ") };
             let page =
                 format!("{}: {}\n\nvalues: {values}\ndefault: {}\n", rule.name, rule.summary, rule.default);
-            Item { name: rule.name.clone(), summary: format!("[{}] {}", rule.default, rule.summary), page }
+            Item {
+                name: rule.name.clone(),
+                summary: format!("[{}] {}", rule.default, rule.summary),
+                page: fit(&page),
+            }
         })
         .collect()
 }
 
 fn entry(entry: &RegistryEntry) -> Item {
-    let mut page = format!("{}: {}\n\n{}\n", entry.name, entry.summary, entry.example.trim_end());
-    if !entry.settings.is_empty() {
-        page.push_str("\nsettings\n");
-    }
+    let mut settings = String::from(if entry.settings.is_empty() { "" } else { "\nsettings\n" });
     for setting in entry.settings {
-        let _ = writeln!(page, "  {}: {}{}", setting.name, form(setting.kind), default(setting));
-        let _ = writeln!(page, "      {}", setting.doc);
+        let _ = writeln!(settings, "  {}: {}{}", setting.name, form(setting.kind), default(setting));
+        let _ = writeln!(settings, "      {}", setting.doc);
     }
+    let head = format!("{}: {}", entry.name, entry.summary);
+    // The example is for copying, so it is not wrapped.
+    let page = format!("{}\n\n{}\n{}", fit(&head), entry.example.trim_end(), fit(&settings));
     Item { name: entry.name.to_owned(), summary: entry.summary.to_owned(), page }
 }
 

@@ -14,6 +14,7 @@ mod doctor;
 mod explain;
 mod failure;
 mod generate;
+mod help;
 mod hunt;
 mod init;
 mod list;
@@ -34,10 +35,10 @@ use basics::exit::{Exit, Failure};
 use basics::{files, stdout};
 use clap::builder::Styles;
 use clap::builder::styling::{AnsiColor, Effects};
-use clap::{CommandFactory, Parser, Subcommand};
+use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use judge::Judged;
-use report::NotRun;
 pub use report::OutputFormat;
+use report::{NotRun, Reporter, Style, terminal};
 use tracing_subscriber::filter::Targets;
 use tracing_subscriber::prelude::*;
 
@@ -48,14 +49,18 @@ const STYLES: Styles = Styles::styled()
     .placeholder(AnsiColor::Cyan.on_default());
 
 const AFTER_HELP: &str = "\
-New here? Try `raftcheck demo`, `raftcheck run partition` and `raftcheck ask split brain`.
+New here? Try `raftcheck demo`. `raftcheck COMMAND --help` explains a command.
 
-Exit codes: 0 as expected, 1 verdict differs, 2 inconclusive, 4 vacuous (too little happened), 64 bad arguments or \
-suite, 70 harness failure, 77 this host cannot run it, 99 only a threshold was missed, 130 interrupted.";
+Exit codes:
+   0  as expected                      70  raftcheck itself failed
+   1  a verdict differs                77  this host cannot run it
+   2  inconclusive                     99  only a threshold was missed
+   4  too little happened to tell     130  interrupted
+  64  bad arguments or a bad file";
 
 /// Breaks real processes of a replicated store and checks what its clients saw.
 #[derive(Parser)]
-#[command(name = "raftcheck", version, styles = STYLES, after_help = AFTER_HELP, max_term_width = 120)]
+#[command(name = "raftcheck", version, styles = STYLES, after_help = AFTER_HELP, max_term_width = 80)]
 pub struct Cli {
     #[command(subcommand)]
     command: Command,
@@ -63,27 +68,27 @@ pub struct Cli {
 
 #[derive(Subcommand)]
 enum Command {
-    /// Answer a question about Raft by running it on real processes
+    /// Ask "is it safe if...?", and get the answer of a real run
     Ask(ask::Args),
     /// Write a first store file, or a first suite
     Init(init::Args),
     /// Try a store of your own: start it, call it, kill its leader
     Try(try_store::Args),
-    /// Run suites and judge them
+    /// Run suites of faults, and judge what the clients saw
     Run(run::Args),
-    /// Search for violations with many short episodes of random faults
+    /// Search for violations with many short runs of random faults
     Hunt(hunt::Args),
     /// Start a cluster, and break it by hand or from your own tests
     Up(up::Args),
-    /// Tell the story of a violation: faults, leaders, calls and log lines
+    /// Tell the story of a violation: faults, leaders, calls and logs
     Explain(explain::Args),
     /// Write one page for a folder of runs, or a bug report for a run
     Report(overview::Args),
-    /// Run the plan of a recorded run again, and count how often it fails the same way
+    /// Repeat a recorded run, and count how often it fails again
     Replay(hunt::replay::Args),
     /// Reduce a failed run to the smallest suite that still fails
     Shrink(hunt::shrink::Args),
-    /// Judge a recorded run again, or a history that another tool recorded
+    /// Judge a recorded run again, or a history of another tool
     Check(check::Args),
     /// Sum up recorded runs and hunts for a CI server
     Summary(summary::Args),
@@ -91,11 +96,11 @@ enum Command {
     Generate(generate::Args),
     /// See raftcheck find a bug, in 10 seconds
     Demo(demo::Args),
-    /// List the built-in suites, stores, workloads, faults, checks and rules
+    /// List the built-in suites, stores, workloads, faults and checks
     List(list::Args),
     /// Test this host, and tell you how to fix each problem
     Doctor(doctor::Args),
-    /// Run the whole catalogue of questions as a test of raftcheck itself
+    /// Run all questions of `ask` as a test of raftcheck itself
     Selftest(selftest::Args),
     /// Write the answer book from the catalogue and its results
     #[cfg(feature = "developer-tools")]
@@ -103,7 +108,7 @@ enum Command {
     /// Measure raftcheck itself on this host
     #[cfg(feature = "developer-tools")]
     Bench(bench::Args),
-    /// Print the JSON schema of suite files
+    /// Print the JSON schema of suites or store files
     Schema {
         /// Print the schema of store files instead
         #[arg(long)]
@@ -146,6 +151,22 @@ enum Command {
     InsideTry(trial::Args),
 }
 
+impl Command {
+    /// What the status line says until the command names a phase of its own. A command that prompts, streams to standard output
+    /// or enters a sandbox has none.
+    fn activity(&self) -> Option<&'static str> {
+        Some(match self {
+            Command::Try(_) => "trying the store",
+            Command::Run(_) | Command::Demo(_) | Command::Replay(_) | Command::Selftest(_) => "running",
+            Command::Hunt(_) => "hunting",
+            Command::Shrink(_) => "shrinking",
+            Command::Check(_) => "judging",
+            Command::Explain(_) | Command::Report(_) | Command::Summary(_) => "reading the runs",
+            _ => return None,
+        })
+    }
+}
+
 /// The settings that `run` and `check` share.
 #[derive(Clone, Debug, clap::Args)]
 pub struct Output {
@@ -155,11 +176,44 @@ pub struct Output {
     /// Also write a JUnit report
     #[arg(long, value_name = "FILE")]
     pub junit: Option<PathBuf>,
+    /// Show every check, threshold and step, also those that went as expected
+    #[arg(long, overrides_with = "all_checks")]
+    pub all_checks: bool,
+}
+
+/// How a command prints that has rows, and no runs.
+#[derive(Clone, Debug, clap::Args)]
+struct Rows {
+    /// How to print results
+    #[arg(long, value_enum, default_value = "human")]
+    format: RowFormat,
+    #[arg(long, hide = true, conflicts_with = "format")]
+    json: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+enum RowFormat {
+    /// For people
+    Human,
+    /// One JSON object for each row
+    #[value(alias = "jsonl")]
+    Json,
+}
+
+impl Rows {
+    fn is_json(&self) -> bool {
+        self.json || self.format == RowFormat::Json
+    }
+}
+
+/// All that can be typed.
+pub fn command() -> clap::Command {
+    help::arrange(Cli::command())
 }
 
 /// Parses the arguments and carries the command out.
 pub fn main() -> Exit {
-    let exit = match Cli::try_parse() {
+    let exit = match command().try_get_matches().and_then(|matches| Cli::from_arg_matches(&matches)) {
         Ok(cli) => carry_out(cli).unwrap_or_else(failure::print),
         // The user asked for help or for the version.
         Err(error) if !error.use_stderr() => {
@@ -167,7 +221,11 @@ pub fn main() -> Exit {
             Exit::AsExpected
         }
         Err(error) => {
-            let _ = error.print();
+            let message = error.render();
+            let is_coloured = Style::of(&std::io::stderr()) == Style::Ansi;
+            terminal::note(
+                if is_coloured { message.ansi().to_string() } else { message.to_string() }.trim_end(),
+            );
             Exit::Usage
         }
     };
@@ -184,6 +242,7 @@ fn carry_out(cli: Cli) -> Result<Exit, Failure> {
         // These run an event loop on this thread.
         basics::allocator::reuse_small_blocks();
     }
+    let _busy = cli.command.activity().map(terminal::busy);
     match cli.command {
         Command::Ask(args) => ask::main(&args),
         Command::Init(args) => init::main(&args),
@@ -208,14 +267,14 @@ fn carry_out(cli: Cli) -> Result<Exit, Failure> {
         Command::Schema { store } => Ok(list::schema(store)),
         Command::Completions { shell } => {
             let mut script = Vec::new();
-            clap_complete::generate(shell, &mut Cli::command(), "raftcheck", &mut script);
+            clap_complete::generate(shell, &mut command(), "raftcheck", &mut script);
             stdout::print(&String::from_utf8_lossy(&script));
             Ok(Exit::AsExpected)
         }
         Command::Summary(args) => summary::main(&args),
         Command::Man { dir } => outcome_of(
             std::fs::create_dir_all(&dir)
-                .and_then(|()| clap_mangen::generate_to(Cli::command(), &dir))
+                .and_then(|()| clap_mangen::generate_to(command(), &dir))
                 .map_err(|error| format!("{}: {error}", dir.display())),
         ),
         Command::Node(args) => outcome_of(raftkv::node::run(args)),
@@ -241,7 +300,7 @@ fn log() {
     let asked = std::env::var("RAFTCHECK_LOG").ok().and_then(|text| text.parse().ok());
     let filter = asked.unwrap_or_else(|| Targets::new().with_default(tracing::Level::WARN));
     tracing_subscriber::registry()
-        .with(tracing_subscriber::fmt::layer().with_writer(std::io::stderr))
+        .with(tracing_subscriber::fmt::layer().with_writer(|| terminal::StandardError))
         .with(filter)
         .init();
 }
@@ -268,6 +327,15 @@ fn jobs(text: &str) -> Result<usize, String> {
 }
 
 impl Output {
+    /// The reporter that was asked for. `runs` is how many there will be.
+    pub fn reporter(&self, runs: usize) -> Box<dyn Reporter> {
+        if self.all_checks {
+            self.format.reporter_of_all_checks(runs)
+        } else {
+            report::reporter(self.format, runs)
+        }
+    }
+
     /// Fails if the JUnit report could not be written: better now than after all runs.
     fn can_write(&self) -> Result<(), Failure> {
         self.junit.as_deref().map_or(Ok(()), |path| can_write("--junit", path))

@@ -1,12 +1,14 @@
 //! `raftcheck try`: a first look at a store, without any suite. The work is done in the crate `trial`, inside a sandbox.
 
+use std::io::{BufRead, BufReader, Read};
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use basics::exit::{Exit, Failure};
 use basics::files::named;
-use basics::{files, shell, stdout};
+use basics::{files, shell};
+use report::terminal;
 
 use super::{carried, failure};
 use crate::interrupt;
@@ -40,10 +42,10 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         .map_err(|error| Failure::harness(format!("{error}; choose another place with --out DIR")))?;
     interrupt::watch()?;
     let version = runner().probe(&suite, &name)?;
-    stdout::print(&format!("{}  {version}\n", suite.system.system));
+    terminal::print(&format!("{}  {version}\n", suite.system.system));
     let exit = carry_out(&directory, &suite)?;
     if let Some(command) = next_command(args, &name, &vocabulary).filter(|_| exit == Exit::AsExpected) {
-        stdout::print(&format!("\nNow break it: {command}\n"));
+        terminal::print(&format!("\nNow break it: {command}\n"));
     }
     Ok(exit)
 }
@@ -81,7 +83,7 @@ fn read(args: &Args, name: &str, vocabulary: &suite::Vocabulary) -> Result<suite
         vocabulary,
     );
     read.map(|(mut file, _)| file.suites.swap_remove(0)).map_err(|problems| {
-        eprintln!("{problems}");
+        terminal::note(&problems.to_string());
         failure::printed(Exit::Usage)
     })
 }
@@ -93,21 +95,34 @@ fn carry_out(directory: &Path, suite: &suite::Suite) -> std::io::Result<Exit> {
         .arg(directory)
         .args(["--parent".to_owned(), std::process::id().to_string()])
         .stdin(Stdio::null())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
         .process_group(0)
         .spawn()?;
     let registered = runner().interrupt().register(child.id());
+    let (said, errors) = (child.stdout.take(), child.stderr.take());
+    let errors = std::thread::spawn(|| lines(errors).collect::<Vec<_>>());
+    lines(said).for_each(|line| terminal::print(&format!("{line}\n")));
+    // An error ends the trial, so it belongs below the last entry.
+    errors.join().unwrap_or_default().iter().for_each(|line| terminal::note(line));
     let status = child.wait()?;
     drop(registered);
-    stdout::print(&format!("\n  logs      {}\n", files::shown(&directory.join("nodes"))));
+    terminal::print(&format!("\n  logs      {}\n", files::shown(&directory.join("nodes"))));
     let log = directory.join(trial::LOG);
     if log.metadata().is_ok_and(|log| log.len() > 0) {
-        stdout::print(&format!("            {}, of the client programs\n", files::shown(&log)));
+        terminal::print(&format!("            {}, of the client programs\n", files::shown(&log)));
     }
     if interrupt::interrupted() {
         return Ok(Exit::Interrupted);
     }
     let codes = [Exit::AsExpected, Exit::Differs, Exit::Unavailable];
     Ok(codes.into_iter().find(|exit| Some(i32::from(exit.code())) == status.code()).unwrap_or(Exit::Harness))
+}
+
+/// The lines of the trial. They pass through this process, which knows the terminal.
+fn lines(pipe: Option<impl Read>) -> impl Iterator<Item = String> {
+    let lines = pipe.into_iter().flat_map(|pipe| BufReader::new(pipe).split(b'\n').map_while(Result::ok));
+    lines.map(|line| String::from_utf8_lossy(&line).into_owned())
 }
 
 /// A directory for this trial. The one before is removed: a look leaves nothing that somebody would want to keep.

@@ -191,7 +191,7 @@ fn the_example_in_the_manual_is_a_history() {
     let place = Place::new();
     let program = place.write("record.py", block("python").expect("a program"));
     let python = std::process::Command::new("python3").arg(&program).current_dir(place.path()).output();
-    let Ok(python) = python else { return eprintln!("SKIPPED: there is no python3") };
+    let Ok(python) = python else { return crate::support::not_tested("there is no python3") };
     assert!(python.status.success(), "{}", String::from_utf8_lossy(&python.stderr));
     finish(raftcheck(&["check"]).arg(place.path().join("history.jsonl")))
         .exits(HOLDS)

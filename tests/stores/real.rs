@@ -1,6 +1,6 @@
 //! Store files for servers that we did not write: TLS with etcd and Redis, and the actions and watches of etcd.
 
-use crate::support::{Done, Place, finish, raftcheck, slot};
+use crate::support::{Done, Place, finish, lacks_fuse, lacks_program, raftcheck, slot};
 
 fn tried(store: &str) -> Done {
     let (place, _slot) = (Place::new(), slot());
@@ -10,6 +10,9 @@ fn tried(store: &str) -> Done {
 
 #[test]
 fn etcd_takes_all_actions_and_watches_over_tls() {
+    if lacks_program("etcd", "the actions and watches of etcd") {
+        return;
+    }
     let (_, file) = raftcheck::suite::shipped::files("etcd-gateway").next().unwrap();
     let certificates = "environment:\n  ETCD_CERT_FILE: '{cert}'\n  ETCD_KEY_FILE: '{cert-key}'\n  ETCD_TRUSTED_CA_FILE: '{ca}'\n  ETCD_CLIENT_CERT_AUTH: true\n";
     let secure = file
@@ -25,6 +28,9 @@ fn etcd_takes_all_actions_and_watches_over_tls() {
 
 #[test]
 fn redis_speaks_tls_and_pages_and_its_log_is_recognised() {
+    if lacks_program("redis-server", "TLS and pages with Redis") {
+        return;
+    }
     let store = r#"name: one-redis
 nodes: 1
 start: >-
@@ -42,7 +48,8 @@ client:
 
 #[test]
 fn the_end_of_another_fault_does_not_start_a_removed_member() {
-    if crate::support::lacks_fuse("a slow disk beside a removed member") {
+    let subject = "a slow disk beside a removed member";
+    if lacks_program("etcd", subject) || lacks_fuse(subject) {
         return;
     }
     let suite = "version: 1

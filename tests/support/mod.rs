@@ -3,7 +3,7 @@
 //! Invariant: nothing here waits for a time to pass. Whatever is waited for is a condition with a deadline, and missing
 //! the deadline is a failed test that shows what the program had said until then.
 
-use std::io::{BufRead, BufReader, Read};
+use std::io::{BufRead, BufReader, Read, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
@@ -18,10 +18,28 @@ pub(crate) mod processes;
 /// Longer than any run of these tests takes on a slow, busy machine.
 pub(crate) const DEADLINE: Duration = Duration::from_secs(90);
 
-/// Whether this user may not open `/dev/fuse`. If so, it prints that `subject` is not tested.
+/// Says that this host cannot test something. With RAFTCHECK_TEST_ALL, which CI sets, the test fails instead.
+#[track_caller]
+pub(crate) fn not_tested(why: impl std::fmt::Display) {
+    assert!(std::env::var_os("RAFTCHECK_TEST_ALL").is_none(), "RAFTCHECK_TEST_ALL is set, but: {why}");
+    // `eprintln!` of a test that passes is never shown.
+    let _ = writeln!(std::io::stderr(), "NOT TESTED: {why}");
+}
+
+/// Whether this user may not open `/dev/fuse`. If so, `subject` is [`not_tested`].
 pub(crate) fn lacks_fuse(subject: &str) -> bool {
     let fuse = std::fs::OpenOptions::new().read(true).write(true).open("/dev/fuse");
-    fuse.inspect_err(|error| println!("NOT TESTED: {subject} (/dev/fuse: {error})")).is_err()
+    fuse.inspect_err(|error| not_tested(format!("{subject} (/dev/fuse: {error})"))).is_err()
+}
+
+/// Whether a program is not on the PATH. If so, `subject` is [`not_tested`].
+pub(crate) fn lacks_program(program: &str, subject: &str) -> bool {
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    let is_missing = !std::env::split_paths(&path).any(|folder| folder.join(program).is_file());
+    if is_missing {
+        not_tested(format!("{subject} ({program} is not installed)"));
+    }
+    is_missing
 }
 
 /// How many clusters run at once. A machine has few cores, and a cluster that gets none is slow, not
@@ -173,10 +191,10 @@ impl Place {
         self.path().join("runs")
     }
 
-    /// `raftcheck run` of a suite with this text.
+    /// `raftcheck run` of a suite with this text. It prints every check.
     pub(crate) fn command(&self, suite: &str, arguments: &[&str]) -> Command {
         let file = self.write("suite.yaml", suite);
-        let mut command = raftcheck(&["run"]);
+        let mut command = raftcheck(&["run", "--all-checks"]);
         command.arg(file).arg("--out").arg(self.out()).args(arguments);
         command
     }

@@ -9,6 +9,7 @@ mod json;
 mod junit;
 pub mod story;
 mod style;
+pub mod terminal;
 
 use basics::exit::Exit;
 use judge::Judged;

@@ -158,7 +158,7 @@ pub(super) fn of_run(judgement: &Judgement, display: &DisplayOptions) -> Result<
         let context = html::material_of_run(&judgement.recorded.history, judgement.room);
         for check in &judgement.judged.checks {
             let explanation = explain::explain(&check.name, &check.verdict, &context);
-            basics::stdout::print(&format!("\n{}", explain::text(&explanation)));
+            report::terminal::print(&format!("\n{}", explain::text(&explanation)));
         }
     }
     let Some(path) = &display.html else { return Ok(()) };

@@ -108,7 +108,9 @@ fn check_in_time(
         let name = input::name(file);
         if let Some(rendered) = unexplained.get() {
             if options.display.is_wanted() {
-                eprintln!("note: {name}: the --timeout ended before the verdict was explained");
+                report::terminal::note(&format!(
+                    "note: {name}: the --timeout ended before the verdict was explained"
+                ));
             }
             return Ok(rendered.clone());
         }

@@ -15,6 +15,7 @@ mod options;
 mod show;
 mod transactions;
 
+use std::io::IsTerminal;
 use std::path::{Path, PathBuf};
 
 use basics::exit::{Exit, Failure};
@@ -24,12 +25,13 @@ use deadline::Deadline;
 use judge::{JudgeLimits, Judged};
 use options::Options;
 use records::rundir::RunDir;
-use report::Reporter;
+use report::{Reporter, terminal};
 
 use super::{Output, failure};
 
 /// The arguments of `raftcheck check`.
 #[derive(Clone, Debug, clap::Args)]
+#[command(after_help = "In a pipe or a file, a run gets a line for every check.")]
 pub(super) struct Args {
     /// Run directories, or history files of raftcheck, Jepsen, Knossos or Porcupine. You can also name a Jepsen store or
     /// one of its test directories. `-` is standard input
@@ -72,10 +74,10 @@ impl Found {
         }
         let store = input::JepsenStore::of(path)?;
         for test in &store.without {
-            eprintln!(
+            terminal::note(&format!(
                 "note: {}: there is no history.edn or history.txt, so it is not judged",
                 test.display()
-            );
+            ));
         }
         if store.histories.is_empty() {
             return Err(Failure::usage(nothing_in(path)));
@@ -151,7 +153,9 @@ fn check_runs(args: &Args, runs: &[PathBuf]) -> Result<Exit, Failure> {
             "{option} is for history files: a run directory is judged by its own suite"
         )));
     }
-    let reporter = report::reporter(args.output.format, runs.len());
+    // Scripts search the output for the line of one check.
+    let all_checks = args.output.all_checks || !std::io::stdout().is_terminal();
+    let reporter = Output { all_checks, ..args.output.clone() }.reporter(runs.len());
     let mut all = Vec::new();
     let mut exit = Exit::AsExpected;
     for directory in runs {

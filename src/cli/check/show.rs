@@ -7,7 +7,7 @@ use basics::stdout::print;
 use checker::history::formats::{CasFailure, Clock, Format, Keys, NilReads};
 use checker::history::visible;
 use checker::verdict::{Cause, Counterexample, Verdict, counted, render, render_since};
-use report::{Style, explain};
+use report::{Style, explain, terminal};
 use serde_json::json;
 
 use super::history::{Cost, JudgedHistory};
@@ -92,7 +92,7 @@ pub(super) fn style() -> Style {
 /// Shows one history as soon as it is judged.
 pub(super) fn judged(rendered: &RenderedHistory, output: OutputFormat) {
     match output {
-        OutputFormat::Human => print(&rendered.human),
+        OutputFormat::Human => terminal::print(&rendered.human),
         OutputFormat::Jsonl => {
             print(&format!("{}\n", json!({ "event": "judged-history", "result": rendered.value })))
         }
@@ -107,7 +107,7 @@ pub(super) fn finished(all: Vec<serde_json::Value>, exits: &[Exit], output: Outp
             let document = json!({ "format": 1, "histories": all });
             print(&format!("{}\n", serde_json::to_string_pretty(&document).unwrap_or_default()));
         }
-        OutputFormat::Human if exits.len() > 1 => print(&summary(exits)),
+        OutputFormat::Human if exits.len() > 1 => terminal::print(&summary(exits)),
         OutputFormat::Human | OutputFormat::Jsonl => {}
     }
 }

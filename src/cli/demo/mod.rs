@@ -3,10 +3,11 @@
 use std::path::PathBuf;
 
 use basics::exit::{Exit, Failure};
-use basics::stdout::print;
 use judge::Judged;
+use report::terminal::print;
 use runs::{RunRequest, random_seed};
 
+use super::{Output, OutputFormat};
 use crate::interrupt;
 use crate::interrupt::runner;
 
@@ -19,6 +20,9 @@ pub(super) struct Args {
     /// Where run directories go
     #[arg(long, value_name = "DIR", default_value = "raftcheck-runs")]
     out: PathBuf,
+    /// Show every check, also those that went as expected
+    #[arg(long)]
+    all_checks: bool,
 }
 
 const UNSAFE: &str = include_str!("unsafe.yaml");
@@ -26,10 +30,12 @@ const SAFE: &str = include_str!("safe.yaml");
 
 const BEFORE: &str = "\
 Three real nodes serve clients while the network is cut around the leader.
-First, each node answers reads from its own copy (read_mode: local). That copy may be old.
+First, each node answers reads from its own copy (read_mode: local).
+That copy may be old.
 ";
 const BETWEEN: &str = "
-Now only the leader answers. First a majority must confirm that it still leads (read_mode: read_index).
+Now only the leader answers. First a majority must confirm that it still leads
+(read_mode: read_index).
 ";
 const AFTER: &str = "
 Next, try:
@@ -57,7 +63,8 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
 
 fn side(args: &Args, text: &str, seed: u64) -> Result<Judged, Failure> {
     let suite = suite::read("demo", text.as_bytes(), &[], &suite::vocabulary()).map_err(Failure::harness)?;
-    let reporter = report::reporter(super::OutputFormat::Human, 1);
+    let reporter =
+        Output { format: OutputFormat::Human, junit: None, all_checks: args.all_checks }.reporter(1);
     let judged = runner().execute(
         &RunRequest::new(&suite, text, "raftcheck demo", seed),
         &args.out,

@@ -1,8 +1,8 @@
 //! `raftcheck doctor`: every mechanism that a run needs is tried for real, and what is missing comes with its fix.
 
 mod faults;
+mod show;
 
-use std::fmt::Write as _;
 use std::io::{self, Write as _};
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -15,20 +15,23 @@ use cluster::control::{ClusterControl, Endpoint, Link, LinkRule, NodeSignal, Pro
 use cluster::network::NetworkKind;
 use cluster::programs::Programs;
 use cluster::sandbox::{self, Entered};
-use report::Style;
+use report::terminal;
 use serde::{Deserialize, Serialize};
 use stores::registry::{BUNDLED, SystemOptions, registry};
 use stores::system::NodeId;
 
+use super::Rows;
 use super::child::{self, StderrMode};
 use crate::interrupt;
 
 /// The arguments of `raftcheck doctor`.
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
-    /// Print the findings as JSON lines
+    #[command(flatten)]
+    rows: Rows,
+    /// Show every check, also those that work
     #[arg(long)]
-    json: bool,
+    all_checks: bool,
     /// Try what has to be tried inside a sandbox
     #[arg(long, hide = true)]
     inside: bool,
@@ -36,6 +39,8 @@ pub(super) struct Args {
 
 /// The finding that is about the directory in which it is looked for, not about the host.
 const HERE: &str = "disk for run directories";
+/// The finding about a store begins like this. Scripts know this word from the JSON.
+const STORE: &str = "system ";
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct Finding {
@@ -60,6 +65,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         return Ok(inside());
     }
     interrupt::watch()?;
+    let _busy = terminal::busy("trying each kind of fault on a small cluster");
     let mut findings = match findings_inside() {
         _ if interrupt::interrupted() => return Ok(Exit::Interrupted),
         Ok(findings) => findings,
@@ -68,51 +74,22 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     findings.push(Finding::new(HERE, false, fsync(Path::new("."))));
     findings.push(Finding::new("open files", true, open_files()));
     for kind in registry() {
+        let _busy = terminal::busy(&format!("looking for {}", kind.name));
         let built = (kind.build)(&SystemOptions::default());
         let probe = built.and_then(|system| system.probe().map_err(|error| error.to_string()));
-        findings.push(Finding::new(&format!("system {}", kind.name), kind.name == BUNDLED.name, probe));
+        findings.push(Finding::new(&format!("{STORE}{}", kind.name), kind.name == BUNDLED.name, probe));
     }
-    stdout::print(&if args.json { lines(&findings) } else { table(&findings) });
+    match (args.rows.is_json(), args.all_checks) {
+        (true, _) => stdout::print(&lines(&findings)),
+        (false, true) => terminal::print(&show::all(&findings)),
+        (false, false) => terminal::print(&show::problems(&findings)),
+    }
     let missing = findings.iter().any(|finding| finding.needed && !finding.works);
     Ok(if missing { Exit::Unavailable } else { Exit::AsExpected })
 }
 
 fn lines(findings: &[Finding]) -> String {
     findings.iter().map(|finding| serde_json::to_string(finding).unwrap_or_default() + "\n").collect()
-}
-
-fn table(findings: &[Finding]) -> String {
-    let style = Style::of(&io::stdout());
-    let width = findings.iter().map(|finding| finding.what.len()).max().unwrap_or(0);
-    let mut text = String::new();
-    for finding in findings {
-        let mark = match (finding.works, finding.needed) {
-            (true, _) => style.good("works  "),
-            (false, true) => style.bad("MISSING"),
-            (false, false) => style.warn("missing"),
-        };
-        let detail = finding.detail.replace('\n', &format!("\n{:1$}", "", width + 11));
-        let _ = writeln!(text, "{mark}  {:width$}  {detail}", finding.what);
-    }
-    text + &format!("\n{}\n", conclusion(findings))
-}
-
-/// The conclusion for a user who wants to run suites on this host.
-fn conclusion(findings: &[Finding]) -> String {
-    let lacks = |needed: bool| {
-        let of_host = findings.iter().filter(|finding| finding.what != HERE);
-        let lacking = of_host.filter(|finding| !finding.works && finding.needed == needed);
-        lacking.map(|finding| finding.what.as_str()).collect::<Vec<_>>().join(", ")
-    };
-    let host = match (lacks(true).as_str(), lacks(false).as_str()) {
-        ("", "") => "This host can run everything.".to_owned(),
-        ("", some) => {
-            format!("This host can run the bundled store, and every suite that does not need: {some}.")
-        }
-        (needed, _) => format!("This host cannot run anything yet. It needs: {needed}."),
-    };
-    let here = findings.iter().all(|finding| finding.works || finding.what != HERE);
-    if here { host } else { host + " You cannot keep runs in this directory, so use --out DIR." }
 }
 
 /// Starts this program again, since entering a sandbox cannot be taken back, and reads what it finds.
@@ -277,25 +254,4 @@ fn open_files() -> Result<String, String> {
         return Err(format!("the limit is {soft}\n  to fix it: ulimit -n {}", hard.min(4096)));
     }
     Ok(format!("the limit is {soft}"))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::{Finding, conclusion};
-
-    #[test]
-    fn the_last_line_says_what_can_be_run() {
-        let finding = |what: &str, needed, works: bool| {
-            Finding::new(what, needed, if works { Ok(String::new()) } else { Err(String::new()) })
-        };
-        let mut findings = vec![finding("sandbox", true, true), finding("system etcd", false, true)];
-        assert_eq!(conclusion(&findings), "This host can run everything.");
-        findings.push(finding("a bridge", false, false));
-        assert!(conclusion(&findings).ends_with("every suite that does not need: a bridge."));
-        findings.push(finding(super::HERE, false, false));
-        assert!(conclusion(&findings).contains("need: a bridge. You cannot keep runs"));
-        findings.pop();
-        findings.push(finding("hosts", true, false));
-        assert_eq!(conclusion(&findings), "This host cannot run anything yet. It needs: hosts.");
-    }
 }

@@ -5,8 +5,8 @@ use std::io::Write;
 use std::path::Path;
 
 use basics::exit::{Exit, Failure};
-use basics::stdout;
 use clap::builder::PossibleValuesParser;
+use report::terminal;
 use stores::registry::BUNDLED;
 use suite::shipped;
 
@@ -19,7 +19,7 @@ pub(super) struct Args {
     /// How clients speak to your store
     #[arg(long, value_name = "KIND", default_value = "http")]
     from: Protocol,
-    /// The language of that program
+    /// With --from program: the language of the client program
     #[arg(long, value_name = "LANGUAGE", default_value = "python")]
     language: Language,
     /// Copy a store that comes with raftcheck, with its programs
@@ -76,7 +76,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     }
     for (path, text) in files {
         write_new(Path::new(path), text).map_err(|error| Failure::usage(format!("{path}: {error}")))?;
-        stdout::print(&format!("wrote {path}\n"));
+        terminal::print(&format!("wrote {path}\n"));
     }
     let task = if args.like.is_some() || args.suite {
         "change it as you need"
@@ -84,7 +84,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         "fill in the lines marked with <-"
     };
     let next = if args.suite { "run" } else { "try" };
-    stdout::print(&format!("Now {task}, and type: raftcheck {next} {file}\n"));
+    terminal::print(&format!("Now {task}, and type: raftcheck {next} {file}\n"));
     Ok(Exit::AsExpected)
 }
 

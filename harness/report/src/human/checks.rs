@@ -1,0 +1,99 @@
+//! The checks and thresholds of a run, for people.
+//!
+//! Invariant: `ok` is earned. A check that had nothing to judge does not get it, nor one that a broader check contradicts. The
+//! short form only counts what held without any reservation.
+
+use std::fmt::Write as _;
+
+use checker::verdict::{Coverage, Verdict, counted, render};
+use judge::{Check, Expected, Judged, JudgedThreshold};
+
+use super::Detail;
+use crate::Style;
+
+/// Each of these sees only some of the wrong answers that `linearizable` sees.
+const NARROWER: [&str; 3] = ["stale-read", "monotonic-reads", "read-your-writes"];
+/// So many of the checks that are only counted are named too.
+const NAMED_MAX: usize = 2;
+
+/// The lines of the checks and of the thresholds.
+pub(super) fn lines(judged: &Judged, detail: Detail, style: Style) -> String {
+    let is_shown = |check: &&Check| detail == Detail::All || is_news(check, judged);
+    let (shown, others): (Vec<&Check>, Vec<&Check>) = judged.checks.iter().partition(is_shown);
+    let mut text: String = shown.iter().map(|check| line(check, judged, style)).collect();
+    // That anything happened at all is only news if nothing did.
+    let thresholds = judged.thresholds.iter().filter(|one| !one.kept || one.bound != "count>=1");
+    let (shown, kept): (Vec<&JudgedThreshold>, Vec<_>) =
+        thresholds.partition(|one| detail == Detail::All || !one.kept);
+    for threshold in shown {
+        let mark = if threshold.kept { style.good("ok") } else { style.bad("missed") };
+        let _ = writeln!(text, "  {mark} {} {}: {}", threshold.measure, threshold.bound, threshold.measured);
+    }
+    text + &rest(&others, kept.len(), judged, style)
+}
+
+/// Whether the short form has a line for a check: it did not hold, it held with a remark, or the suite is about it.
+fn is_news(check: &Check, judged: &Judged) -> bool {
+    let Verdict::Holds(coverage) = &check.verdict else { return true };
+    let is_first = judged.checks.first().is_some_and(|first| first.name == check.name);
+    let has_remark = coverage.power.is_some() || coverage.unit.contains(';');
+    is_claim(check) || has_remark || is_first && !has_violation(judged)
+}
+
+/// Whether a check is a claim of the suite. It may claim that nothing happens.
+fn is_claim(check: &Check) -> bool {
+    ["live", "stalls", "degrades", "behaviour"].contains(&check.name.as_str())
+}
+
+fn has_violation(judged: &Judged) -> bool {
+    judged.checks.iter().any(Check::is_violated)
+}
+
+fn had_nothing(check: &Check) -> bool {
+    matches!(check.verdict, Verdict::Holds(Coverage { examined: 0, .. })) && !is_claim(check)
+}
+
+/// The checks that have no line of their own, and the number of such thresholds.
+fn rest(checks: &[&Check], thresholds: usize, judged: &Judged, style: Style) -> String {
+    let (idle, held): (Vec<&Check>, Vec<&Check>) = checks.iter().partition(|check| had_nothing(check));
+    let names =
+        |checks: &[&Check]| checks.iter().map(|check| check.name.as_str()).collect::<Vec<_>>().join(", ");
+    let mut parts = Vec::new();
+    match held.len() {
+        0 => {}
+        count if count <= NAMED_MAX && !has_violation(judged) => parts.push(format!("{} held", names(&held))),
+        count => parts.push(format!("{} held", counted(count as u64, "other checks"))),
+    }
+    parts.extend((thresholds > 0).then(|| format!("{} kept", counted(thresholds as u64, "thresholds"))));
+    let mut text = String::new();
+    if !parts.is_empty() {
+        let mark = if has_violation(judged) { style.faint("--") } else { style.good("ok") };
+        let _ = writeln!(text, "  {mark} {} {}", parts.join(", "), style.faint("(--all-checks shows each)"));
+    }
+    if !idle.is_empty() {
+        let _ = writeln!(text, "  {} nothing to judge for {}", style.faint("--"), names(&idle));
+    }
+    text
+}
+
+fn line(check: &Check, judged: &Judged, style: Style) -> String {
+    let is_contradicted = NARROWER.contains(&check.name.as_str())
+        && judged.checks.iter().any(|other| other.name == "linearizable" && other.is_violated());
+    let body = render(&check.name, &check.verdict);
+    let (mark, body) = match (&check.verdict, check.expected) {
+        (Verdict::Holds(coverage), _) if had_nothing(check) => {
+            (style.faint("--"), format!("{}: nothing to judge: {}", check.name, counted(0, &coverage.unit)))
+        }
+        (Verdict::Holds(_), _) if is_contradicted => (
+            style.faint("--"),
+            format!("{}; it tests less than linearizable, which is violated", body.trim_end()),
+        ),
+        (_, Expected::Tolerated) => (style.faint("--"), body),
+        (Verdict::Holds(_), Expected::Holds) => (style.good("ok"), body),
+        (Verdict::Violated(_), Expected::Violated) => (style.good("found"), body),
+        (Verdict::Holds(_), Expected::Violated) => (style.warn("--"), body),
+        (Verdict::Violated(_), Expected::Holds) => (style.bad("!!"), body),
+        (Verdict::Inconclusive(_), _) => (style.warn("??"), body),
+    };
+    format!("  {mark} {}\n", body.trim_end().replace('\n', "\n     "))
+}

@@ -1,0 +1,310 @@
+//! Results for people: a status line while a run goes on, a few lines for a pass, and the evidence of a violation.
+//!
+//! Invariant: the short form of a run leaves out no remark, and nothing that went otherwise than expected.
+
+mod checks;
+mod live;
+
+use std::fmt::Write as _;
+use std::sync::{Mutex, PoisonError};
+
+use basics::exit::Exit;
+use basics::shell;
+use checker::verdict::counted;
+use judge::{Check, Judged};
+use records::plan::Plan;
+use records::{Phase, RunEvent, StepStatus, StoryLine};
+
+use super::{OutputFormat, Reporter, Style};
+use crate::terminal::{self, Busy};
+
+/// How much is told of what went as expected.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Detail {
+    Short,
+    All,
+}
+
+pub(super) struct Human {
+    style: Style,
+    detail: Detail,
+    /// How many runs there will be: one is shown in full, several get a line each.
+    runs: usize,
+    progress: Mutex<Progress>,
+}
+
+struct Progress {
+    /// The status line of the run that was heard of last.
+    line: Option<Busy>,
+    phase: Phase,
+    done: usize,
+    /// Whether something was heard of a run: what was recorded before cannot be run more often.
+    heard: bool,
+}
+
+impl OutputFormat {
+    /// Like [`crate::reporter`], but people see every check, threshold and step.
+    pub fn reporter_of_all_checks(self, runs: usize) -> Box<dyn Reporter> {
+        match self {
+            OutputFormat::Human => Box::new(Human { detail: Detail::All, ..Human::new(runs) }),
+            OutputFormat::Json | OutputFormat::Jsonl => super::reporter(self, runs),
+        }
+    }
+}
+
+impl Human {
+    pub(super) fn new(runs: usize) -> Self {
+        let progress = Mutex::new(Progress { line: None, phase: Phase::Starting, done: 0, heard: false });
+        Self { style: Style::of(&std::io::stdout()), detail: Detail::Short, runs, progress }
+    }
+
+    fn progress(&self) -> std::sync::MutexGuard<'_, Progress> {
+        self.progress.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Reporter for Human {
+    fn event(&self, plan: &Plan, event: &RunEvent) {
+        let mut progress = self.progress();
+        progress.heard = true;
+        let busy = |what: &str| Some(terminal::busy(&format!("{}  {what}", plan.suite.title())));
+        match event {
+            RunEvent::Phase { phase, .. } => {
+                progress.phase = *phase;
+                if matches!(phase, Phase::Starting | Phase::Stopping) {
+                    progress.line = busy(&format!("{} the nodes", phase.label()));
+                }
+            }
+            RunEvent::Progress { at, calls, leader, active } => {
+                let (phase, leader) = (progress.phase, leader.as_deref());
+                let moment = live::Moment { at_ns: *at, phase, calls: *calls, leader, active };
+                let run = (progress.done + 1, self.runs);
+                let line = progress.line.get_or_insert_with(|| terminal::busy(""));
+                line.show(&live::line(plan, run, &moment, line.room()));
+            }
+            RunEvent::Kept { hint } => {
+                progress.line = busy("the nodes keep running until Ctrl-C");
+                // It has commands to copy, so it is not wrapped.
+                basics::stdout::print(&format!("{hint}\n"));
+            }
+            RunEvent::Finished { .. } => progress.line = busy("judging"),
+            _ => {}
+        }
+    }
+
+    fn judged(&self, judged: &Judged) {
+        let mut progress = self.progress();
+        progress.done += 1;
+        progress.line = None;
+        let ran = !matches!(judged.exit, Exit::Harness | Exit::Usage | Exit::Unavailable | Exit::Interrupted);
+        let advice = if progress.heard && ran && !judged.steps.is_empty() { LUCK } else { "" };
+        terminal::print(&match self.runs {
+            1 => full(judged, advice, self.detail, self.style),
+            _ => brief(judged, self.detail, self.style),
+        });
+    }
+
+    fn finished(&self, all: &[Judged]) {
+        self.progress().line = None;
+        if self.runs > 1 {
+            terminal::print(&summary(all, self.style));
+        }
+    }
+}
+
+/// The word that a run ends with.
+fn word(exit: Exit, style: Style) -> String {
+    match exit {
+        Exit::AsExpected => style.good("PASS"),
+        Exit::Differs => style.bad("FAIL"),
+        Exit::Inconclusive => style.warn("INCONCLUSIVE"),
+        Exit::Vacuous => style.warn("VACUOUS"),
+        Exit::Thresholds => style.warn("THRESHOLD"),
+        Exit::Unavailable => style.warn("UNAVAILABLE"),
+        Exit::Interrupted => style.warn("INTERRUPTED"),
+        Exit::Harness | Exit::Usage => style.bad("HARNESS FAILURE"),
+    }
+}
+
+/// Steps meet a cluster that is never quite the same.
+const LUCK: &str = "  one run may be luck: --runs 20 shows how often it ends like this\n";
+
+/// One line for a run, and the evidence below it where the result is not the expected one.
+fn brief(judged: &Judged, detail: Detail, style: Style) -> String {
+    let mut text = format!(
+        "{} {} seed {}  {:.1}s  {} ok, {} failed, {} unknown  {}  {}\n",
+        word(judged.exit, style),
+        judged.suite,
+        judged.seed,
+        judged.lasted as f64 / 1e9,
+        judged.calls.ok,
+        judged.calls.failed,
+        judged.calls.unknown,
+        judged.exercised.brief(judged.faults),
+        judged.headline,
+    );
+    if !matches!(judged.exit, Exit::AsExpected | Exit::Interrupted) {
+        let _ = writeln!(text, "  {}", judged.exercised.line(judged.faults));
+        text.push_str(&details(judged, detail, style));
+        text.push_str(&place(judged));
+        text.extend(how_often(judged));
+        let _ = writeln!(text, "  {}", judged.reproduce);
+        text.extend(next(judged).map(|next| format!("  {next}")));
+    } else if detail == Detail::All {
+        text.push_str(&details(judged, detail, style));
+    }
+    text
+}
+
+/// Everything about one run. `advice` is a line before the result.
+fn full(judged: &Judged, advice: &str, detail: Detail, style: Style) -> String {
+    let mut text = format!(
+        "{}  seed {}  {}  {:.1} s\n",
+        style.bold(&judged.suite),
+        judged.seed,
+        judged.cluster,
+        judged.lasted as f64 / 1e9
+    );
+    let calls = judged.calls;
+    let _ = writeln!(
+        text,
+        "  {}: {} ok, {} failed (provably without effect), {} unknown",
+        counted(calls.ok + calls.failed + calls.unknown, "calls"),
+        calls.ok,
+        calls.failed,
+        calls.unknown
+    );
+    let _ = writeln!(text, "  {}", judged.exercised.line(judged.faults));
+    text.push_str(&story(judged, detail, style));
+    text.push_str(&details(judged, detail, style));
+    text.push_str(&place(judged));
+    text.push_str(how_often(judged).unwrap_or(advice));
+    let _ = writeln!(text, "{} {}", word(judged.exit, style), judged.headline);
+    if judged.exit != Exit::AsExpected {
+        let _ = writeln!(text, "{}", judged.reproduce);
+    }
+    text.extend(next(judged));
+    text
+}
+
+/// Tells that the same seed may not fail again, and how to measure that.
+fn how_often(judged: &Judged) -> Option<&'static str> {
+    let line = "  a seed does not fix the timing: `raftcheck replay` counts how often it fails\n";
+    judged.checks.iter().any(Check::is_unexpected).then_some(line)
+}
+
+/// The command to type after a violation.
+fn next(judged: &Judged) -> Option<String> {
+    let command = || format!("NEXT: raftcheck explain {}\n", shell::near(&judged.directory));
+    judged.checks.iter().any(Check::is_violated).then(command)
+}
+
+/// Where the page of the run is. If it could not be written, where the other files are.
+fn place(judged: &Judged) -> String {
+    let page = judged.directory.join(super::html::FILE);
+    match page.is_file() {
+        true => format!("  page {}\n", shell::near(&page)),
+        false => format!("  run directory {}\n", shell::near(&judged.directory)),
+    }
+}
+
+/// A pass without a violation only counts a longer story.
+const STEPS_OF_A_PASS: usize = 8;
+
+/// Of more steps of one line of the suite, only the first and the last are shown.
+const OF_ONE_LINE: usize = 8;
+
+/// Describes the actions and observations of the steps of a choreography.
+fn story(judged: &Judged, detail: Detail, style: Style) -> String {
+    let is_plain_pass = judged.exit == Exit::AsExpected && !judged.checks.iter().any(Check::is_violated);
+    if detail == Detail::Short && is_plain_pass && judged.steps.len() > STEPS_OF_A_PASS {
+        let others: Vec<StoryLine> =
+            judged.steps.iter().filter(|step| step.came != StepStatus::Done).cloned().collect();
+        let done = counted((judged.steps.len() - others.len()) as u64, "steps");
+        return format!(
+            "  {done} done {}\n{}",
+            style.faint("(--all-checks shows each)"),
+            steps(&others, style)
+        );
+    }
+    steps(&judged.steps, style)
+}
+
+fn steps(all: &[StoryLine], style: Style) -> String {
+    let mut text = String::new();
+    for steps in all.chunk_by(is_one_more) {
+        // `elect` of a node that cannot win makes a hundred steps of one line.
+        let (shown, more) = if steps.len() > OF_ONE_LINE { (3, steps.len() - 4) } else { (steps.len(), 0) };
+        text.extend(steps[..shown].iter().map(|step| told(step, style)));
+        if more > 0 {
+            let _ =
+                writeln!(text, "               {}", style.faint(&format!("... and {more} more like these")));
+            text.extend(steps.last().map(|step| told(step, style)));
+        }
+    }
+    text
+}
+
+/// Whether a step is one of the same line that went as well.
+fn is_one_more(step: &StoryLine, next: &StoryLine) -> bool {
+    step.line == next.line && next.came != StepStatus::Missed
+}
+
+fn told(step: &StoryLine, style: Style) -> String {
+    let mark = match step.came {
+        StepStatus::Done => ' ',
+        StepStatus::Otherwise => '-',
+        StepStatus::Missed => '!',
+    };
+    let at = step.t as f64 / 1e6;
+    let mut text = format!("  {mark}{at:>8.1} ms  {}\n", step.step);
+    if let Some(note) = &step.note {
+        let _ = writeln!(text, "               {}", style.faint(note));
+    }
+    if !step.seen.is_empty() {
+        let _ = writeln!(text, "               {}", style.faint(&step.seen));
+    }
+    text
+}
+
+fn details(judged: &Judged, detail: Detail, style: Style) -> String {
+    let mut text = checks::lines(judged, detail, style);
+    for remark in &judged.remarks {
+        let _ = writeln!(text, "  {} {remark}", style.warn("note"));
+    }
+    if let Some(missed) = &judged.missed {
+        let _ = writeln!(text, "  {} {}", style.warn("missed:"), missed.replace('\n', "\n    "));
+    }
+    if let Some(missing) = &judged.unavailable {
+        let _ = writeln!(text, "  {} {}", style.warn("unavailable:"), missing.replace('\n', "\n    "));
+    }
+    if let Some(failure) = &judged.harness_failure {
+        let _ = writeln!(text, "  {} {}", style.bad("harness failure:"), failure.replace('\n', "\n    "));
+    }
+    text
+}
+
+/// The counts over all runs.
+fn summary(all: &[Judged], style: Style) -> String {
+    let passed = all.iter().filter(|judged| judged.exit == Exit::AsExpected).count();
+    let calls: u64 = all.iter().map(|judged| judged.calls.ok).sum();
+    let faults: u64 = all.iter().map(|judged| judged.faults.installed).sum();
+    let mut text = format!(
+        "\n{} of {} as expected; {}, {}\n",
+        style.bold(&passed.to_string()),
+        counted(all.len() as u64, "runs"),
+        counted(calls, "acknowledged operations"),
+        counted(faults, "faults"),
+    );
+    let mut times: Vec<f64> =
+        all.iter().filter_map(|judged| judged.first_violation).map(|at| at as f64 / 1e9).collect();
+    times.sort_by(f64::total_cmp);
+    if let (Some(median), Some(worst)) = (times.get(times.len() / 2), times.last()) {
+        let _ = writeln!(
+            text,
+            "a violation in {}, complete after {median:.1} s (median) and {worst:.1} s (worst)",
+            counted(times.len() as u64, "runs")
+        );
+    }
+    text
+}

@@ -1,0 +1,174 @@
+//! The status line: the last line of the terminal says what goes on, and moves while nothing else does.
+//!
+//! Phases nest, and the line shows the latest one. A process has one terminal, so this is a global.
+//! Invariant: the line is gone before anything else is printed, and when the last phase ends. It never takes two rows.
+
+use std::io::{self, IsTerminal, Write as _};
+use std::sync::{LazyLock, Mutex, MutexGuard, Once, PoisonError};
+use std::time::{Duration, Instant};
+
+use super::{columns, shorten, width};
+
+/// A command that is over sooner shows no line.
+const PATIENCE: Duration = Duration::from_millis(500);
+const FRAME: Duration = Duration::from_millis(200);
+const SPINNER: [char; 4] = ['|', '/', '-', '\\'];
+/// The columns of the spinner, of the gap behind it, and the last one, in which some terminals begin a new row.
+const MARGIN: usize = 3;
+const ERASE: &str = "\r\x1b[2K";
+
+static IS_WANTED: LazyLock<bool> = LazyLock::new(|| {
+    let is_dumb = std::env::var_os("TERM").is_some_and(|term| term == "dumb");
+    io::stderr().is_terminal() && !is_dumb && std::env::var_os("CI").is_none()
+});
+static STATUS: Mutex<Status> = Mutex::new(Status { phases: Vec::new(), next_id: 0, is_drawn: false });
+
+struct Status {
+    phases: Vec<Phase>,
+    next_id: u64,
+    is_drawn: bool,
+}
+
+struct Phase {
+    id: u64,
+    begun: Instant,
+    text: Text,
+}
+
+enum Text {
+    /// The seconds since the phase began follow it.
+    Timed(String),
+    Whole(String),
+    Hidden,
+}
+
+/// A phase that the status line shows until this is dropped.
+#[must_use = "the phase ends when this is dropped"]
+pub struct Busy(u64);
+
+/// Names a phase that may be slow: "measuring the failover". On a terminal, the first call starts a thread. So a process that
+/// will enter a sandbox must not call it.
+pub fn busy(what: &str) -> Busy {
+    static DRAWER: Once = Once::new();
+    if *IS_WANTED {
+        DRAWER.call_once(start_drawing);
+    }
+    begin(Text::Timed(what.to_owned()))
+}
+
+/// Hides the status line, while a prompt or another program has the terminal.
+pub fn quiet() -> Busy {
+    let hidden = begin(Text::Hidden);
+    // What `draw` has left there must not erase a prompt later.
+    basics::stdout::note(io::stdout().flush());
+    hidden
+}
+
+fn begin(text: Text) -> Busy {
+    let mut status = status();
+    if matches!(text, Text::Hidden) {
+        status.erase();
+    }
+    let id = status.next_id;
+    status.next_id += 1;
+    status.phases.push(Phase { id, begun: Instant::now(), text });
+    Busy(id)
+}
+
+impl Busy {
+    /// Shows this line instead of the name and the seconds of the phase.
+    pub fn show(&self, line: &str) {
+        if let Some(phase) = status().phases.iter_mut().find(|phase| phase.id == self.0) {
+            phase.text = Text::Whole(line.to_owned());
+        }
+    }
+
+    /// The columns that [`Busy::show`] has. A longer line is cut.
+    pub fn room(&self) -> usize {
+        room()
+    }
+}
+
+impl Drop for Busy {
+    fn drop(&mut self) {
+        let mut status = status();
+        status.phases.retain(|phase| phase.id != self.0);
+        if status.phases.is_empty() {
+            status.erase();
+        }
+    }
+}
+
+/// Erases the line, and keeps it away while `print` runs.
+pub(super) fn without_line<T>(print: impl FnOnce() -> T) -> T {
+    let mut status = status();
+    status.erase();
+    print()
+}
+
+fn status() -> MutexGuard<'static, Status> {
+    STATUS.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+fn room() -> usize {
+    width(&io::stderr()).unwrap_or(super::USUAL_WIDTH) - MARGIN
+}
+
+impl Status {
+    fn erase(&mut self) {
+        if std::mem::take(&mut self.is_drawn) {
+            let _ = io::stderr().write_all(ERASE.as_bytes());
+        }
+    }
+
+    fn line(&self, room: usize) -> Option<String> {
+        self.phases.first().filter(|first| first.begun.elapsed() >= PATIENCE)?;
+        let phase = self.phases.last()?;
+        match &phase.text {
+            Text::Timed(what) => {
+                let seconds = format!("  {} s", phase.begun.elapsed().as_secs());
+                Some(shorten(what, room.saturating_sub(columns(&seconds))) + &seconds)
+            }
+            Text::Whole(line) => Some(shorten(line, room)),
+            Text::Hidden => None,
+        }
+    }
+}
+
+/// Starts the thread that draws. It is born deaf to signals, so they go to whoever waits for them.
+fn start_drawing() {
+    let forever = || {
+        for spinner in SPINNER.into_iter().cycle() {
+            std::thread::sleep(FRAME);
+            draw(spinner);
+        }
+    };
+    // SAFETY: both sets are plain data on this stack, and the mask of this thread is restored before the block ends.
+    unsafe {
+        let (mut all, mut before) = (std::mem::zeroed(), std::mem::zeroed());
+        libc::sigfillset(&mut all);
+        libc::pthread_sigmask(libc::SIG_SETMASK, &all, &mut before);
+        // A command does its work without the line too.
+        let _ = std::thread::Builder::new().name("status line".to_owned()).spawn(forever);
+        libc::pthread_sigmask(libc::SIG_SETMASK, &before, std::ptr::null_mut());
+    }
+}
+
+fn draw(spinner: char) {
+    let mut stdout = io::stdout().lock();
+    let mut status = status();
+    let Some(line) = status.line(room()).filter(|_| !is_in_background()) else { return };
+    let _ = io::stderr().write_all(format!("{ERASE}{spinner} {line}").as_bytes());
+    status.is_drawn = true;
+    // Standard output holds this back until its next line is whole. So whoever prints there erases the status line first.
+    if stdout.is_terminal() {
+        let _ = stdout.write_all(ERASE.as_bytes());
+    }
+}
+
+/// Whether the terminal belongs to another job of the shell.
+fn is_in_background() -> bool {
+    // SAFETY: both calls only return a number.
+    let (foreground, own) = unsafe { (libc::tcgetpgrp(libc::STDERR_FILENO), libc::getpgrp()) };
+    foreground > 0 && foreground != own
+}

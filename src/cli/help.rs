@@ -1,0 +1,68 @@
+//! The help: commands in groups, and one name for each idea.
+//!
+//! Invariant: an older name keeps working, but no list of options has it. Only a footnote of the long `--help` tells what it
+//! has become, for whoever finds it in a script.
+
+use std::fmt::Write as _;
+
+use clap::{Arg, Command};
+
+/// The commands by job, in the order in which a new user needs them.
+const GROUPS: [(&str, &[&str]); 6] = [
+    ("Start here", &["demo", "ask", "doctor"]),
+    ("Describe your store", &["init", "try", "list"]),
+    ("Break it", &["run", "hunt", "up"]),
+    ("Understand a result", &["explain", "replay", "shrink", "check", "report", "summary"]),
+    ("Set up your shell and editor", &["completions", "man", "schema"]),
+    ("For developers of raftcheck", &["selftest", "book", "bench", "generate", "node", "design-node"]),
+];
+
+/// The command line as people see it.
+pub(super) fn arrange(command: Command) -> Command {
+    let template = format!(
+        "{{about-with-newline}}\n{{usage-heading}} {{usage}}\n\n{}{{options}}{{after-help}}",
+        commands(&command)
+    );
+    command.help_template(template).mut_subcommands(with_one_name)
+}
+
+/// The list of commands, and the heading of the options below it.
+fn commands(command: &Command) -> String {
+    let (header, literal) = (command.get_styles().get_header(), command.get_styles().get_literal());
+    let width = GROUPS.iter().flat_map(|(_, names)| *names).map(|name| name.len()).max().unwrap_or(0);
+    let mut text = format!("{header}Commands:{header:#}\n");
+    for (job, names) in GROUPS {
+        let _ = writeln!(text, " {header}{job}{header:#}");
+        // A build may leave some tools of developers out.
+        for one in names.iter().filter_map(|name| command.find_subcommand(name)) {
+            let about = one.get_about().map(ToString::to_string).unwrap_or_default();
+            let _ = writeln!(text, "  {literal}{:width$}{literal:#}  {about}", one.get_name());
+        }
+        text.push('\n');
+    }
+    text + &format!("{header}Options:{header:#}\n")
+}
+
+fn with_one_name(command: Command) -> Command {
+    // The harness starts nodes of every release with `--rule`, so their crates keep that name.
+    let renamed = |arg: Arg| if arg.get_long() == Some("rule") { arg.long("set").alias("rule") } else { arg };
+    let command = command.mut_args(renamed).mut_subcommands(with_one_name);
+    let older: String = command.get_arguments().flat_map(older_names).collect();
+    if older.is_empty() {
+        return command;
+    }
+    let before = command.get_after_long_help().or(command.get_after_help());
+    let before = before.map(|text| format!("{}\n\n", text.ansi())).unwrap_or_default();
+    command.after_long_help(format!("{before}Older names, which still work:{older}"))
+}
+
+/// The lines of the footnote for one option.
+fn older_names(arg: &Arg) -> Vec<String> {
+    match arg.get_long() {
+        Some("json") if arg.is_hide_set() => vec!["\n  --json is --format json".to_owned()],
+        Some(name) => {
+            arg.get_aliases().into_iter().flatten().map(|old| format!("\n  --{old} is --{name}")).collect()
+        }
+        None => Vec::new(),
+    }
+}
