@@ -17,7 +17,14 @@ pub fn wrap(line: &str, hang: &str) -> String {
     let words = line.trim_start_matches(' ');
     let indent = &line[..line.len() - words.len()];
     let (mut text, mut width) = (indent.to_owned(), indent.len());
-    for (number, word) in words.split(' ').enumerate() {
+    // A key of YAML stays with its value.
+    let mut is_after_key = false;
+    let is_gap = |sign: char| {
+        let is_gap = sign == ' ' && (!is_after_key || hang.is_empty());
+        is_after_key = sign == ':';
+        is_gap
+    };
+    for (number, word) in words.split(is_gap).enumerate() {
         let length = word.chars().count();
         if number > 0 && width + 1 + length > COLUMNS {
             text += &format!("\n{indent}{hang}");
@@ -50,6 +57,7 @@ mod tests {
         let text = fit(&format!("  {}\n{}", sentence.trim_end(), labelled("why", &command)));
         let (first, second) = (["word"; 15].join(" "), ["word"; 5].join(" "));
         assert_eq!(text, format!("  {first}\n  {second}\n  why\n    {command}\n"));
+        assert_eq!(wrap(&format!("{first} how: kill"), "  "), format!("{first}\n  how: kill"));
         assert_eq!(labelled("page", "a.html"), "  page       a.html\n");
     }
 }

@@ -31,6 +31,12 @@ impl StoreOptions {
         let mut recorded = Recorded::read(run).map_err(Failure::usage)?;
         let given = self.store.as_deref().map(given_store).transpose()?;
         recorded.find_store(given, &self.set)?.iter().for_each(|note| say(&format!("note: {note}")));
+        if let Some(command) = &recorded.plan.beside {
+            say(&format!(
+                "note: this command ran beside the faults, and is not run again:\n{WHOLE}{}",
+                visible(command)
+            ));
+        }
         Ok(recorded)
     }
 }

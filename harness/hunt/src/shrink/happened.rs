@@ -53,7 +53,7 @@ impl Happened {
             && plan.suite.checks.iter().all(|used| used.check != name)
         {
             return Err(Failure::usage(format!(
-                "`{name}` is a claim about the whole suite, so it cannot be shrunk"
+                "`{name}` cannot be shrunk, because no suite can name it as a check"
             )));
         }
         let mut suite = Suite { name: format!("{name}-{}", plan.seed), ..plan.suite.clone() };

@@ -269,14 +269,19 @@ impl Search<'_> {
         })
     }
 
+    /// If the best draft has never failed, takes any other one that has.
+    fn take_any_failure(&mut self) {
+        let failing = self.book.entries.iter().enumerate().filter(|(_, entry)| entry.rate.failed > 0);
+        let best =
+            failing.min_by_key(|(_, entry)| (entry.misses() / entry.rate.failed, entry.draft.faults()));
+        if let Some((number, _)) = best.filter(|_| self.entry().rate.failed == 0) {
+            self.take(number);
+        }
+    }
+
     /// Measures the best draft with fresh runs, and again without each of its faults.
     fn finish(mut self, is_complete: bool) -> Result<Shrunk, Failure> {
-        if self.entry().rate.failed == 0 {
-            let failing = self.book.entries.iter().enumerate().filter(|(_, entry)| entry.rate.failed > 0);
-            let best =
-                failing.min_by_key(|(_, entry)| (entry.misses() / entry.rate.failed, entry.draft.faults()));
-            best.map(|(number, _)| number).into_iter().for_each(|number| self.take(number));
-        }
+        self.take_any_failure();
         let draft = self.entry().draft.clone();
         let mut rows = Vec::new();
         for (at, part) in draft.parts().into_iter().enumerate().filter(|(_, part)| part.family.is_some()) {
@@ -286,10 +291,7 @@ impl Search<'_> {
             ));
         }
         let result = self.book.fresh("the result", draft.clone());
-        let (runs, can_go_back) = (
-            self.book.limits.runs,
-            self.earlier.iter().any(|one| self.book.entries[*one].example.is_some() || *one == 0),
-        );
+        let (runs, can_go_back) = (self.book.limits.runs, !self.earlier.is_empty());
         let was_luck = |entry: &Entry| can_go_back && entry.rate.failed == 0 && entry.rate.runs >= FIRST_RUNS;
         let numbers: Vec<usize> = rows.iter().map(|(_, number)| *number).collect();
         if self.book.has_time(Purpose::Measure) {
