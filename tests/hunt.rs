@@ -80,7 +80,7 @@ fn an_episode_ends_when_a_node_ends_by_itself() {
     let done =
         finish(raftcheck(&["hunt", "s.yaml", "--jobs", "1", "--for", "60s"]).current_dir(folder.path()));
     if done.stderr.contains("/dev/fuse") {
-        return println!("NOT TESTED: {}", done.stderr);
+        return support::not_tested(done.stderr);
     }
     done.exits(1).prints("nodes-stay-up");
     let runs = support::run_dirs(&folder.path().join("raftcheck-runs"));
@@ -112,7 +112,7 @@ fn a_finding_is_tried_at_the_true_speed_and_its_commands_can_be_pasted() {
     paste(here, &annotations, "REPRODUCE WITH: ").exits(1).prints("violated again in 1 of 1");
     typed(&["replay", latest.to_str().unwrap(), "--out", out]).exits(1);
     assert_eq!(latest.canonicalize().unwrap(), finding, "a replay has moved `latest`");
-    paste(here, &found.stdout.replace("--runs 20", ""), "  at 1x").exits(1);
+    paste(here, &found.stdout.replace("--runs 20", ""), "to try it at 1x: ").exits(1);
 
     let second = hunt(&["--for", "1ms"]).exits(4).prints("starved");
     typed(&["hunt", "--merge", out]).exits(1).prints("linearizable");

@@ -67,9 +67,7 @@ fn a_run_replays_and_shrinks_on_another_machine() {
     let replayed = support::json(&run.join("replayed.json"));
     assert_eq!([&replayed["format"], &replayed["failed"], &replayed["runs"]], [1, 1, 1]);
 
-    let done = typed(&second, "shrink run --for 1ms --jobs 2").exits(0).prints("in 2 of 2 runs");
-    let is_long = |line: &&str| line.chars().count() > 80 && !line.starts_with("    raftcheck ");
-    assert_eq!(done.stdout.lines().chain(done.stderr.lines()).find(is_long), None, "{done}");
+    typed(&second, "shrink run --for 1ms --jobs 2").exits(0).prints("in 2 of 2 runs");
     let result = support::json(&run.join("shrunk.json"));
     assert_eq!(
         ["format", "failed", "runs", "faults_before", "faults"].map(|name| &result[name]),

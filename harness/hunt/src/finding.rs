@@ -10,7 +10,6 @@ use report::cut;
 use serde::{Deserialize, Serialize};
 
 use super::cause::Cause;
-use super::lines::{self, labelled};
 use super::true_speed::TrueSpeed;
 
 /// A violation that was not expected. It may be the simplest example of a group.
@@ -55,20 +54,14 @@ impl Finding {
         );
         let from_faults = self.suite.lines().skip_while(|line| *line != "faults:").enumerate();
         for (_, line) in from_faults.take_while(|(number, line)| *number == 0 || line.starts_with(' ')) {
-            let _ = writeln!(text, "{}", lines::wrap(&format!("  {}", cut::lines(line)), "    "));
+            let _ = writeln!(text, "  {}", cut::lines(line));
         }
         let run = shell::path(self.directory());
-        let mut commands = vec![
-            ("smaller", format!("raftcheck shrink {run}")),
-            ("how often", format!("raftcheck replay {run} --runs 20")),
-        ];
-        commands.extend(
-            self.true_speed
-                .as_ref()
-                .map(|_| ("at 1x", format!("raftcheck replay {run} --runs 20 --speed 1x"))),
-        );
-        let commands: String = commands.iter().map(|(label, command)| labelled(label, command)).collect();
-        format!("{text}\n{}{commands}\n", self.files())
+        let _ = writeln!(text, "\n{}  to make it small: raftcheck shrink {run}", self.files());
+        if self.true_speed.is_some() {
+            let _ = writeln!(text, "  to try it at 1x: raftcheck replay {run} --runs 20 --speed 1x");
+        }
+        format!("{text}  to see how often: raftcheck replay {run} --runs 20\n\n")
     }
 
     /// One entry of a list of groups.
@@ -76,11 +69,11 @@ impl Finding {
         let Some(cause) = &self.cause else { return self.text() };
         let times = if cause.count == 1 { "once".to_owned() } else { counted(cause.count, "times") };
         format!(
-            "{number}. {} ({times}, first after {:.0} s)\n{}{}{}\n",
+            "{number}. {} ({times}, first after {:.0} s)\n{}  id         {}\n{}\n",
             cause.weight.text(),
             cause.first_after_seconds,
             self.what(1),
-            labelled("id", &visible(&cause.id)),
+            visible(&cause.id),
             self.files()
         )
     }
@@ -105,8 +98,8 @@ impl Finding {
 
     /// Its files, and the command that comes next.
     fn files(&self) -> String {
-        let page = labelled("page", &format!("{}/report.html", self.directory().display()));
-        let suite = self.file.as_ref().map(|file| labelled("suite", file)).unwrap_or_default();
-        page + &suite + &labelled("why", &format!("raftcheck explain {}", shell::path(self.directory())))
+        let suite = self.file.as_ref().map(|file| format!("  suite      {file}\n")).unwrap_or_default();
+        let (page, run) = (self.directory().join("report.html"), shell::path(self.directory()));
+        format!("  page       {}\n{suite}  to see why: raftcheck explain {run}\n", page.display())
     }
 }

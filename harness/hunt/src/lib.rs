@@ -15,7 +15,6 @@ mod groups;
 #[cfg(test)]
 mod keep_going_tests;
 pub mod lab;
-pub mod lines;
 mod load;
 pub mod memory;
 mod profile;

@@ -13,7 +13,6 @@ use basics::exit::Exit;
 use basics::files::named;
 use basics::{files, shell};
 
-use super::lines::WHOLE;
 use super::memory::Memory;
 use super::summary::{FORMAT, Summary};
 
@@ -122,7 +121,7 @@ impl Stored {
         (self.is_earlier() && !self.summary.findings.is_empty()).then(|| {
             format!(
                 "an earlier hunt of {} found a violation, and `hunt --merge` and `summary` still report it. If you have fixed \
-                 the bug, hunt with a new --out folder, or remove that result:\n{WHOLE}rm {}",
+                 the bug, hunt with a new --out folder, or remove that result:\n  rm {}",
                 self.summary.subject,
                 shell::path(&self.file)
             )

@@ -10,7 +10,6 @@ use serde::{Deserialize, Serialize};
 
 use super::coverage::{self, Coverage, add_counts};
 use super::finding::Finding;
-use super::lines::WHOLE;
 use super::memory::Memory;
 use super::{accepted, groups};
 
@@ -212,14 +211,6 @@ impl Summary {
         line
     }
 
-    /// The state in a few words, for a line that lives.
-    pub fn brief(&self) -> String {
-        let counts = [(self.episodes, "episodes"), (sum(&self.faults), "faults"), (self.calls, "calls")];
-        let found = (!self.findings.is_empty())
-            .then(|| format!("; {} found", counted(self.findings.len() as u64, "groups")));
-        counts.map(|(count, what)| counted(count, what)).join(", ") + &found.unwrap_or_default()
-    }
-
     /// The report for people.
     pub fn text(&self) -> String {
         let Self { subject, reached, .. } = self;
@@ -247,7 +238,7 @@ impl Summary {
             self.findings.iter().zip(1..).map(|(group, number)| group.entry(number)).collect();
         format!(
             "{entries}`raftcheck shrink RUN` makes a finding small, and `raftcheck replay RUN` repeats it.\n\
-             To accept a finding, add the line `ID: your reason` to\n{WHOLE}{}\n\n",
+             To accept a finding, add the line `ID: your reason` to {}\n\n",
             kept_going.file
         )
     }
@@ -282,7 +273,7 @@ impl Summary {
             ),
             (
                 "Episodes without a verdict".to_owned(),
-                reasons.chain(self.undecided_runs.iter().map(|run| format!("  {run}"))).collect(),
+                reasons.chain(self.undecided_runs.iter().map(|run| format!("see {run}"))).collect(),
             ),
             (
                 "In the logs".to_owned(),

@@ -13,7 +13,6 @@ use checker::history::visible;
 use stores::described::Description;
 use suite::{Suite, SystemUse};
 
-use super::lines::WHOLE;
 use super::replay::Recorded;
 use super::shrink::Draft;
 use super::store::Store;
@@ -65,7 +64,7 @@ fn find_folder(system: &mut SystemUse, carried: &Path) -> Result<Option<String>,
     if let Some(folder) = below_here(&recorded).find(|folder| has_store(folder, &store.name)) {
         move_to(store, &folder);
         rebase_paths(system, &recorded, &folder);
-        return Ok(Some(format!("the store {name} has moved. This uses\n{WHOLE}{}", shell::path(&folder))));
+        return Ok(Some(format!("the store {name} has moved. This uses {}", shell::path(&folder))));
     }
     if has_store(carried, &store.name) {
         make_programs_executable(carried);
@@ -77,8 +76,8 @@ fn find_folder(system: &mut SystemUse, carried: &Path) -> Result<Option<String>,
     }
     let Some(shipped) = shipped else {
         return Err(Failure::usage(format!(
-            "the store file of {name} is not on this machine, and this run has no\ncopy of it. Name it with --store FILE. It was \
-             in\n{WHOLE}{}",
+            "the store file of {name} is not on this machine, and this run has no copy of it. Name it with --store FILE. It was \
+             in {}",
             shell::path(&recorded)
         )));
     };
@@ -135,7 +134,7 @@ fn forget_missing_paths(system: &mut SystemUse, sets: &[String]) -> Option<Strin
     set.remove(PROGRAM);
     Some(format!(
         "this uses the store's usual program. Name another one with --set program=FILE. The recorded one is not \
-         here:\n{WHOLE}{path}"
+         here: {path}"
     ))
 }
 

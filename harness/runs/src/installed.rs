@@ -6,7 +6,6 @@
 mod carried;
 
 use std::collections::BTreeMap;
-use std::io::IsTerminal;
 use std::path::PathBuf;
 use std::process::ExitStatus;
 use std::sync::{Mutex, PoisonError};
@@ -15,6 +14,7 @@ use std::time::{Duration, Instant};
 use basics::exit::{Exit, Failure};
 use basics::shell;
 use checker::history::visible;
+use report::terminal;
 use stores::system::{HostCommand, Purpose, Unavailable};
 use suite::Suite;
 
@@ -85,7 +85,8 @@ impl Runner {
     fn build(&self, suite: &Suite, command: &HostCommand) -> Result<(), ProbeError> {
         let store = &suite.system.system;
         let run = || {
-            eprintln!("note: building {store}: {}", shown(command));
+            terminal::note(&format!("note: building {store}: {}", shown(command)));
+            let _busy = terminal::busy(&format!("building {store}"));
             let mut running = self.start(command)?;
             let Some(status) = self.wait(&mut running, command, Duration::MAX)? else {
                 return Err(ProbeError::Interrupted);
@@ -116,7 +117,7 @@ impl Runner {
         let mut running = self.start(command)?;
         let mut status = self.wait(&mut running, command, MOMENT)?;
         if status.is_none() {
-            eprintln!("note: asking for the version of {store}: {}", shown(command));
+            terminal::note(&format!("note: asking for the version of {store}: {}", shown(command)));
             status = self.wait(&mut running, command, VERSION_LIMIT - MOMENT)?;
         }
         let failed = |how: String| format!("`{}` {how}{}", shown(command), output(&running));
@@ -148,9 +149,8 @@ impl Runner {
         command: &HostCommand,
         limit: Duration,
     ) -> Result<Option<ExitStatus>, ProbeError> {
-        let (begun, mut clock) = (Instant::now(), Clock::default());
+        let begun = Instant::now();
         loop {
-            clock.show(begun.elapsed());
             let status = running.status().map_err(|error| cannot_run(command, &error))?;
             // Ctrl-C reaches the command too, which then fails.
             if self.interrupt.is_requested() {
@@ -160,29 +160,6 @@ impl Runner {
                 return Ok(status);
             }
             std::thread::sleep(Duration::from_millis(5));
-        }
-    }
-}
-
-/// The seconds of a wait, on a terminal. Dropping it clears them.
-#[derive(Default)]
-struct Clock {
-    shown: u64,
-}
-
-impl Clock {
-    fn show(&mut self, waited: Duration) {
-        if waited.as_secs() > self.shown && std::io::stderr().is_terminal() {
-            self.shown = waited.as_secs();
-            eprint!("\r{:>4} s ", self.shown);
-        }
-    }
-}
-
-impl Drop for Clock {
-    fn drop(&mut self) {
-        if self.shown > 0 {
-            eprint!("\r\x1b[K");
         }
     }
 }

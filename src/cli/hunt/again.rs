@@ -5,14 +5,13 @@ use std::path::{Path, PathBuf};
 use checker::history::visible;
 
 use super::Common;
-use super::status::say;
 use crate::cli::stores;
 use crate::exit::{Exit, Failure};
 use crate::hunt::lab::Lab;
-use crate::hunt::lines::WHOLE;
 use crate::hunt::replay::Recorded;
 use crate::hunt::store::Store;
 use crate::hunt::travel::CARRIED;
+use crate::report::terminal::note;
 use crate::{shell, suite};
 
 #[derive(Clone, Debug, clap::Args)]
@@ -30,10 +29,10 @@ impl StoreOptions {
     pub(super) fn read(&self, run: &Path) -> Result<Recorded, Failure> {
         let mut recorded = Recorded::read(run).map_err(Failure::usage)?;
         let given = self.store.as_deref().map(given_store).transpose()?;
-        recorded.find_store(given, &self.set)?.iter().for_each(|note| say(&format!("note: {note}")));
+        recorded.find_store(given, &self.set)?.iter().for_each(|text| note(&format!("note: {text}")));
         if let Some(command) = &recorded.plan.beside {
-            say(&format!(
-                "note: this command ran beside the faults, and is not run again:\n{WHOLE}{}",
+            note(&format!(
+                "note: this command ran beside the faults, and is not run again: {}",
                 visible(command)
             ));
         }
@@ -56,11 +55,15 @@ pub(super) fn lab(recorded: &Recorded, common: &Common) -> Result<Lab, Failure> 
         }
         let folder = shell::path(&recorded.dir.file(CARRIED));
         let advice =
-            "A run carries only small files. Name your store file with --store FILE,\nor install the rest in";
-        Failure::new(failure.exit, format!("{failure}\n{advice}\n{WHOLE}{folder}"))
+            "A run carries only small files. Name your store file with --store FILE, or install the rest in";
+        Failure::new(failure.exit, format!("{failure}\n  {advice} {folder}"))
     })?;
     if let Some(version) = recorded.version().filter(|version| *version != lab.version) {
-        say(&format!("note: the run had the version `{}`, and this is `{}`", visible(&version), lab.version));
+        note(&format!(
+            "note: the run had the version `{}`, and this is `{}`",
+            visible(&version),
+            lab.version
+        ));
     }
     Ok(lab)
 }
@@ -68,6 +71,6 @@ pub(super) fn lab(recorded: &Recorded, common: &Common) -> Result<Lab, Failure> 
 /// Leaves a result in the run directory, if that can be written to.
 pub(super) fn leave(recorded: &Recorded, name: &str, result: &serde_json::Value) {
     if let Err(error) = recorded.dir.write_json(name, result) {
-        say(&format!("note: the run directory gets no {name}: {}", error.kind()));
+        note(&format!("note: the run directory gets no {name}: {}", error.kind()));
     }
 }

@@ -4,12 +4,10 @@ mod again;
 mod merge;
 pub(super) mod replay;
 pub(super) mod shrink;
-mod status;
 
+use std::io::IsTerminal;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
-
-use status::{Status, say};
 
 use super::run::sources::{self, Source};
 use super::{amount, carried, failure, stores};
@@ -20,11 +18,11 @@ use crate::hunt::lab::Lab;
 use crate::hunt::replay::Recorded;
 use crate::hunt::results::{self, Stored};
 use crate::hunt::search::{Kept, Search};
-use crate::hunt::shrink::Listener;
 use crate::hunt::subject::Subject;
 use crate::hunt::summary::Summary;
-use crate::hunt::{found, lines, true_speed};
+use crate::hunt::{found, true_speed};
 use crate::interrupt::runner;
+use crate::report::terminal::{self, note};
 use crate::suite::{self, Replaced, Suite};
 use crate::{interrupt, runs, stdout};
 
@@ -108,7 +106,9 @@ struct Common {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 enum Format {
+    /// For people
     Human,
+    /// One JSON document at the end
     Json,
 }
 
@@ -140,7 +140,7 @@ impl Common {
 
     fn print(&self, text: &str, json: &serde_json::Value) {
         match self.format {
-            Format::Human => stdout::print(&lines::fit(text)),
+            Format::Human => terminal::print(text),
             Format::Json => stdout::print(&format!("{json:#}\n")),
         }
     }
@@ -172,22 +172,22 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         .collect();
     let lab = args.common.lab(subject.suite())?;
     let seed = args.seed.unwrap_or_else(runs::random_seed);
-    say(&format!(
+    note(&format!(
         "hunting {key} for {} from seed {seed}, with --jobs {}",
         units::duration_text(args.limit.as_nanos() as u64),
         lab.jobs
     ));
     if env!("OPT_LEVEL") == "0" {
-        eprintln!("note: this build is not optimised, so it hunts slowly. Build it with --release");
+        note("note: this build is not optimised, so it hunts slowly. Build it with --release");
     }
-    kept.iter().for_each(|one| eprint!("{}", lines::labelled("first", &one.file)));
+    kept.iter().for_each(|one| note(&format!("first: {}", one.file)));
     let start = Instant::now();
     let memory = if args.forget { Default::default() } else { results::memory(&lab.out, &key) };
-    let status = Status::new(start, "measuring how fast the store starts and replaces its leader");
+    let measuring = terminal::busy("measuring how fast the store starts and replaces its leader");
     subject.calibrate(args.speed, memory.pace.as_ref(), &lab)?;
-    drop(status);
+    drop(measuring);
     if subject.beat_ns > 0 {
-        say(&format!(
+        note(&format!(
             "faults go by a beat of {}, and time runs at {}x",
             units::duration_text(subject.beat_ns),
             subject.suite().system.speed
@@ -222,7 +222,7 @@ fn save(summary: &mut Summary, lab: &Lab) -> std::io::Result<()> {
         summary.remarks.push(format!("the finding could not be tried at 1x: {why}"));
     }
     let stored = results::in_folder(&lab.out).into_iter().filter_map(|file| Stored::read(&file).ok());
-    stored.filter_map(|one| one.reminder()).for_each(|reminder| say(&format!("note: {reminder}")));
+    stored.filter_map(|one| one.reminder()).for_each(|reminder| note(&format!("note: {reminder}")));
     saved.and_then(|()| if *summary == first { Ok(()) } else { results::update(&lab.out, &first, summary) })
 }
 
@@ -230,13 +230,13 @@ fn try_at_true_speed(finding: &mut Finding, lab: &Lab) -> Result<(), Failure> {
     let (Some(trial), Some((check, _))) = (&mut finding.true_speed, finding.violated.first()) else {
         return Ok(());
     };
-    say(&format!(
+    note(&format!(
         "`{check}` was violated at {}x. Trying that at 1x, for up to {} runs or {}; Ctrl-C skips it",
         trial.found_at,
         true_speed::RUNS,
         units::duration_text(true_speed::LIMIT.as_nanos() as u64)
     ));
-    let _status = Status::new(Instant::now(), "trying the finding at 1x");
+    let _busy = terminal::busy("trying the finding at 1x");
     let recorded = Recorded::read(Path::new(&finding.directory))?;
     trial.measure(&recorded, check, lab)
 }
@@ -250,7 +250,7 @@ fn report(args: &Args, summary: &Summary, kept: &[Kept], lab: &Lab) -> Exit {
     }
     if let Some(finding) = summary.findings.first().filter(|_| args.shrink && !interrupt::interrupted()) {
         if args.common.format == Format::Human {
-            stdout::print(&lines::fit(&std::mem::take(&mut text)));
+            terminal::print(&std::mem::take(&mut text));
         }
         // The file of an earlier hunt may have been edited by hand, so only a new one is replaced.
         let file = finding.file.as_deref().filter(|file| kept.iter().all(|one| one.file != *file));
@@ -300,12 +300,15 @@ fn subject(args: &Args) -> Result<(Subject, String), Failure> {
 
 /// Searches. A terminal shows one line that lives, and a log gets one line a minute.
 fn with_status_line(search: &Search<'_>) -> Result<Summary, Failure> {
-    let (status, mut minutes) = (Status::new(search.start, "starting"), 1.0);
+    let (busy, is_log, mut minutes) = (terminal::busy("hunting"), !std::io::stderr().is_terminal(), 1.0);
     search.run(|summary| {
-        status.show(&summary.brief());
-        if !status.is_live() && summary.seconds >= 60.0 * minutes {
+        let groups = Some(summary.findings.len() as u64).filter(|groups| *groups > 0);
+        let found = groups.map(|groups| format!("{} found; ", checker::verdict::counted(groups, "groups")));
+        let line = found.unwrap_or_default() + &summary.line();
+        busy.show(&line);
+        if is_log && summary.seconds >= 60.0 * minutes {
             minutes += 1.0;
-            status.tell(&summary.brief());
+            note(&line);
         }
     })
 }

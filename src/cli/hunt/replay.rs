@@ -1,13 +1,11 @@
 //! `raftcheck replay`: the plan of a recorded run, once more.
 
 use std::path::{Path, PathBuf};
-use std::time::Instant;
 
 use checker::verdict::counted;
 use serde_json::json;
 
 use super::again::{self, StoreOptions};
-use super::status::{Status, say};
 use super::{Common, Format};
 use crate::exit::{Exit, Failure};
 use crate::hunt::lab::{Lab, Rate, violations};
@@ -16,6 +14,7 @@ use crate::hunt::run_files;
 use crate::judge::{Check, Judged};
 use crate::plan::Plan;
 use crate::records::EndRecord;
+use crate::report::terminal::note;
 use crate::report::{self, OutputFormat, Reporter, Silent};
 use crate::rundir;
 use crate::runs::{RunRequest, Supervision};
@@ -47,13 +46,12 @@ pub(in crate::cli) struct Args {
 pub(in crate::cli) fn main(args: &Args) -> Result<Exit, Failure> {
     let recorded = args.store.read(&args.run)?;
     let (plan, lab) = (args.plan(&recorded), again::lab(&recorded, &args.common)?);
-    let (reporter, status): (Box<dyn Reporter>, _) = match args.common.format {
-        Format::Human => (report::reporter(OutputFormat::Human, args.runs.into()), None),
-        Format::Json => (Box::new(Silent), Some(Status::new(Instant::now(), "replaying"))),
+    let reporter: Box<dyn Reporter> = match args.common.format {
+        Format::Human => report::reporter(OutputFormat::Human, args.runs.into()),
+        Format::Json => Box::new(Silent),
     };
     let (runs, cut_short): (Vec<Judged>, Vec<bool>) =
         args.run_all(&recorded, &plan, &lab, reporter.as_ref())?.into_iter().unzip();
-    drop(status);
     if let Some(last) = runs.last() {
         move_latest(&last.directory, &args.run);
     }
@@ -84,7 +82,7 @@ impl Args {
     fn plan(&self, recorded: &Recorded) -> Plan {
         let short = recorded.short_replay().filter(|_| !self.whole).inspect(|short| {
             let [now, before] = [short, &recorded.plan].map(|plan| units::duration_text(plan.suite.duration_ns));
-            say(&format!("note: the faults end after {now}, soon after the time of the violation. --whole plays all {before}"));
+            note(&format!("note: the faults end after {now}, soon after the time of the violation. --whole plays all {before}"));
         });
         let mut plan = short.unwrap_or_else(|| recorded.replay());
         plan.suite.system.speed = self.speed.unwrap_or(plan.suite.system.speed);

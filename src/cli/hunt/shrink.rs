@@ -3,20 +3,20 @@
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use checker::history::visible;
 use checker::verdict::counted;
 use serde_json::{Value, json};
 
 use super::Common;
 use super::again::{self, StoreOptions};
-use super::status::{Status, say};
 use crate::cli::amount;
 use crate::exit::{Exit, Failure};
 use crate::hunt::found;
 use crate::hunt::lab::{Lab, violations};
-use crate::hunt::lines::{self, labelled};
 use crate::hunt::replay::Recorded;
 use crate::hunt::shrink::{Happened, Limits, Listener, RealTrials, Shrunk, shrink};
 use crate::hunt::store::Store;
+use crate::report::terminal::{self, Busy, note};
 use crate::{files, interrupt, shell};
 
 const RUNS: u32 = 20;
@@ -73,6 +73,28 @@ pub(super) fn after_hunt(
     Task::new(Instant::now(), Recorded::read(run)?, &options)?.carry_out(lab, common)
 }
 
+/// Tells the progress, with the seconds since the start.
+struct Status {
+    start: Instant,
+    line: Busy,
+}
+
+impl Status {
+    fn timed(&self, line: &str) -> String {
+        format!("{:>4} s  {}", self.start.elapsed().as_secs(), visible(line))
+    }
+}
+
+impl Listener for Status {
+    fn tell(&self, line: &str) {
+        note(&self.timed(line));
+    }
+
+    fn show(&self, line: &str) {
+        self.line.show(self.timed(line).trim_start());
+    }
+}
+
 /// A failed run to shrink.
 struct Task<'a> {
     start: Instant,
@@ -106,8 +128,8 @@ impl<'a> Task<'a> {
         let Self { start, recorded, options, happened, store, check } = self;
         let limits = Limits { time: options.limit.unwrap_or(LIMIT), runs: options.runs.unwrap_or(RUNS) };
         let time = units::duration_text(limits.time.as_nanos() as u64);
-        say(&format!("shrinking the violation of `{check}` for {time}, with --jobs {}", lab.jobs));
-        let status = Status::new(*start, "starting");
+        note(&format!("shrinking the violation of `{check}` for {time}, with --jobs {}", lab.jobs));
+        let status = Status { start: *start, line: terminal::busy("shrinking") };
         let (before, struck) = (happened.whole.faults(), happened.start.faults());
         status.tell(&format!("{struck} of {} struck before the violation", counted(before as u64, "faults")));
         let mut trials = RealTrials::new(lab, store, recorded, check, *start);
@@ -153,19 +175,15 @@ impl<'a> Task<'a> {
     }
 
     fn text(&self, shrunk: &Shrunk, file: &Path) -> String {
-        let wrapped = |line: &str| lines::wrap(line, "    ") + "\n";
-        let suite: String = shrunk.draft.text(&self.store.word).lines().map(wrapped).collect();
-        let table: String = shrunk
-            .comment(&self.check)
-            .iter()
-            .map(|line| wrapped(&checker::history::visible(line)))
-            .collect();
-        let mut text = format!("\n{suite}\n{table}");
+        let table: String =
+            shrunk.comment(&self.check).iter().map(|line| format!("{}\n", visible(line))).collect();
+        let mut text = format!("\n{}\n{table}", shrunk.draft.text(&self.store.word));
         if !shrunk.is_complete {
-            text += "Not every change was tried. To go on, shrink the run below.\n";
+            text += "Not every change was tried. To go on, shrink the run that the next line names.\n";
         }
-        let run = format!("raftcheck run {} --runs 20", shell::near(file));
-        let explain = format!("raftcheck explain {}", shell::near(&shrunk.example));
-        format!("{text}\n{}{}", labelled("why", &explain), labelled("run it", &run))
+        let (example, file) = (shell::near(&shrunk.example), shell::near(file));
+        format!(
+            "{text}\nTo see why: raftcheck explain {example}\nTo run it: raftcheck run {file} --runs 20\n"
+        )
     }
 }

@@ -329,7 +329,7 @@ impl Search<'_> {
         trouble.unwrap_or_else(|| {
             let runs = counted(self.book.runs() as u64, "runs");
             let why = format!(
-                "the violation did not come back in {runs}, so it cannot be shrunk.\nThe recorded run still proves it. Try a \
+                "the violation did not come back in {runs}, so it cannot be shrunk. The recorded run still proves it. Try a \
                  longer --for, or hunt for another run"
             );
             Failure::new(Exit::Inconclusive, why)
