@@ -33,7 +33,10 @@ fn a_session_finds_a_stale_read_and_its_suite_finds_it_again() {
                  wait leader() != old\nput x 2 at=leader\nget x at=old\n";
     let sets = ["--set", "read_mode=local", "--set", "check_quorum=off", "--save", "stale.yaml"];
     let done = typed(&place, lines, &sets).exits(1).prints("linearizable");
-    done.complains("did you mean `kill`").complains("with --disks").complains("it does not hold");
+    done.prints("3 steps of the session")
+        .complains("did you mean `kill`")
+        .complains("with --disks")
+        .complains("it does not hold");
     check(&place.only_run()).exits(1);
     finish(raftcheck(&["run", "stale.yaml"]).current_dir(place.path())).exits(1).prints("linearizable");
 }
@@ -55,6 +58,10 @@ fn the_exit_code_of_a_command_is_a_check() {
     let connects = "exec 3<>/dev/tcp/$RAFTCHECK_N1/$RAFTCHECK_PORT && exit 7";
     typed(&place, "", &["--nodes", "1", "--", "bash", "-c", connects]).exits(1).prints("exit code 7");
     check(&place.only_run()).exits(1);
+
+    finish(raftcheck(&["run", "partition", "--for", "1ms"]).current_dir(place.path()))
+        .exits(64)
+        .complains("no fault fits");
 
     // The command outlasts the suite, and the run waits for it.
     let place = Place::new();

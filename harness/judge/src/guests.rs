@@ -6,7 +6,7 @@ use std::collections::HashSet;
 
 use checker::history::{Key, Op, Recording, Reply, Value, visible};
 use checker::properties::{self, PropertyInput};
-use checker::verdict::{Cause, Coverage, Evidence, Verdict};
+use checker::verdict::{Cause, Coverage, Evidence, Verdict, counted};
 use records::guests::{CommandRecord, GuestRecord};
 use suite::Suite;
 
@@ -22,6 +22,9 @@ fn of(recorded: &RecordedRun) -> Option<&GuestRecord> {
 pub(super) fn amend(suite: &Suite, recorded: &RecordedRun, checks: &mut Vec<Check>) -> Vec<String> {
     let Some(guests) = of(recorded) else { return Vec::new() };
     let mut remarks = Vec::new();
+    if guests.failed_steps > 0 {
+        remarks.push(format!("{} of the session did not come about", counted(guests.failed_steps, "steps")));
+    }
     if guests.own_calls > 0 && checks.iter().any(|check| check.name == "linearizable") {
         // The client of the store file may spell keys and values otherwise, so it does not read those of a guest.
         let is_unread = |check: &mut Check| {

@@ -14,6 +14,8 @@ pub struct GuestRecord {
     pub is_live: bool,
     /// How many calls of their steps were acknowledged.
     pub step_calls: u64,
+    /// How many of their steps were refused or missed.
+    pub failed_steps: u64,
     /// How many calls they have recorded themselves, and how many of those were acknowledged.
     pub own_calls: u64,
     pub own_calls_ok: u64,

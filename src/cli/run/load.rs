@@ -5,8 +5,8 @@
 use basics::exit::Failure;
 use suite::{BoundComparison, SCRIPTED, Suite};
 
-use super::Args;
 use super::sources::LoadedSuite;
+use super::{Args, Job};
 
 pub(super) fn duration(text: &str) -> Result<u64, String> {
     units::duration(text).map_err(|error| error.to_string()).and_then(|ns| match ns {
@@ -37,6 +37,22 @@ pub(super) fn replace(args: &Args, one: &mut LoadedSuite) -> Result<(), Failure>
         suite.workload.clients = clients;
     }
     Ok(())
+}
+
+/// Fails if `--for` is so short that no run has a fault: better now than after all of them.
+pub(super) fn must_leave_a_fault(args: &Args, jobs: &[Job<'_>]) -> Result<(), Failure> {
+    let is_idle = |job: &Job<'_>| {
+        job.run(args)
+            .plan()
+            .is_ok_and(|plan| plan.suite.faults.is_some() && plan.faults.is_empty() && !plan.has_steps())
+    };
+    match args.duration_ns.filter(|_| !jobs.is_empty() && jobs.iter().all(is_idle)) {
+        Some(ns) => Err(Failure::usage(format!(
+            "no fault fits into {}: give --for more time",
+            units::duration_text(ns)
+        ))),
+        None => Ok(()),
+    }
 }
 
 /// Lowers the least counts for a factor below 1, and raises the greatest counts for one above.

@@ -142,6 +142,9 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let (mut ready, mut not_run) = probe(loaded);
     let measured = failover::fit_to_measured(args, &mut ready, first);
     let jobs = jobs(&ready, first, args.runs);
+    if measured.is_empty() {
+        load::must_leave_a_fault(args, &jobs)?;
+    }
     let reporter = report::reporter(args.output.format, jobs.len());
     let (mut judged, failures) = carry_out(args, &jobs, reporter.as_ref());
     // A violation in the measurement of the failover must not hide behind runs that pass.

@@ -195,14 +195,16 @@ struct Roles {
 }
 
 impl Roles {
-    /// A line for each node that has changed. `None` when the session is over.
+    /// A line for each node whose role has changed. `None` when the session is over.
     fn news(&mut self) -> Option<String> {
         let status = self.connection.ask(&json!({ "op": "status" })).ok()?;
         let seconds = self.begun.elapsed().as_secs_f64();
         let changed = nodes(&status).filter_map(|(name, node)| {
             let state = state(node);
-            let before = self.known.insert(name.to_owned(), state.clone());
-            (before.as_ref() != Some(&state)).then(|| format!("  [{seconds:.1}s] {name}: {state}\n"))
+            // Some stores tell a term that grows with each write.
+            let role = state.split(',').next().unwrap_or_default();
+            let before = self.known.insert(name.to_owned(), role.to_owned());
+            (before.as_deref() != Some(role)).then(|| format!("  [{seconds:.1}s] {name}: {state}\n"))
         });
         let news = changed.collect();
         matches!(status["phase"].as_str(), Some("warm-up" | "faults")).then_some(news)

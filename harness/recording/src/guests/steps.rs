@@ -142,7 +142,10 @@ impl Timeline {
                     steps.playing = Some((given, played, reply));
                     return self.tell_steps(now, ScriptEvent::Given(step));
                 }
-                Err(why) => drop(reply.send(Err(why))),
+                Err(why) => {
+                    record.failed_steps += u64::from(is_open);
+                    let _ = reply.send(Err(why));
+                }
             }
         }
         Ok(None)
@@ -156,6 +159,7 @@ impl Timeline {
         let said = std::mem::take(&mut steps.said);
         steps.idle_since = self.clock.now();
         if let Some((given, played, reply)) = steps.playing.take() {
+            guests.record.failed_steps += u64::from(missed.is_some());
             steps.transcript.add(given, Played { came_about: missed.is_none(), ..played });
             let _ =
                 reply.send(missed.map_or(Ok(json!({ "said": said.join("\n") })), |missed| Err(missed.why)));
