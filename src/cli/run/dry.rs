@@ -7,6 +7,7 @@ use std::fmt::Write as _;
 use basics::exit::{Exit, Failure};
 use basics::stdout;
 use records::plan::{self, Plan};
+use report::terminal;
 use serde::Serialize;
 
 use super::sources::LoadedSuite;
@@ -38,7 +39,7 @@ pub(super) fn main(args: &Args, loaded: &[LoadedSuite], first_seed: u64) -> Resu
     let mut exit = Exit::AsExpected;
     for one in loaded {
         if let Some(lack) = plan::network_lacks(&one.suite) {
-            eprintln!("error: {} cannot run like this: {lack}", one.file);
+            terminal::note(&format!("error: {} cannot run like this: {lack}", one.file));
             exit = Exit::Unavailable;
         }
     }

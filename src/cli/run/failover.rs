@@ -5,10 +5,10 @@
 use std::collections::BTreeMap;
 
 use checker::params::{Param, Params};
+use report::terminal;
 use units::duration_text;
 
 use super::sources::LoadedSuite;
-use super::waiting::Waiting;
 use super::{Args, Job};
 use crate::cli::carried;
 use crate::hunt::failover::{self, Measured, NoFailover};
@@ -42,10 +42,10 @@ pub(super) fn fit_to_stated(args: &Args, loaded: &mut [LoadedSuite]) {
         if let Some(failover_ns) = stated_failover_ns(&one.suite) {
             fit(args, one, failover_ns);
         } else if one.suite.faults.is_some() && one.suite.system.nodes > 1 && is_unmeasurable(&one.suite) {
-            eprintln!(
+            terminal::note(&format!(
                 "note: {}: without `leader:`, no failover can be measured. If yours takes over a second, state it: `failover: 5s`",
                 one.file
-            );
+            ));
         }
     }
 }
@@ -72,10 +72,12 @@ pub(super) fn fit_to_measured(args: &Args, ready: &mut [(LoadedSuite, String)], 
         };
         let failover = *known.entry((fault.fault.clone(), one.suite.system.nodes)).or_insert_with(|| {
             let store = &one.suite.system.system;
-            let waiting = Waiting::for_the(format!("measuring how long {store} needs to replace its leader"));
+            let waiting = terminal::busy(&format!("measuring how long {store} needs to replace its leader"));
             let measured = measure(args, &Job { loaded: one, version, seed }, fault, &mut violated);
             drop(waiting);
-            measured.inspect_err(|why| eprintln!("note: the faults keep their lengths: {why}")).ok()
+            measured
+                .inspect_err(|why| terminal::note(&format!("note: the faults keep their lengths: {why}")))
+                .ok()
         });
         if let Some(failover_ns) = failover {
             fit(args, one, failover_ns);
@@ -89,11 +91,11 @@ fn fit(args: &Args, one: &mut LoadedSuite, failover_ns: u64) {
     let factor = one.suite.fit_to_failover(failover_ns);
     one.suite.duration_ns = args.duration_ns.unwrap_or(one.suite.duration_ns);
     if factor > 1.0 {
-        eprintln!(
+        terminal::note(&format!(
             "note: a failover takes {:.1} s, so faults last {factor:.1} times as long, for {}",
             failover_ns as f64 / 1e9,
             duration_text(one.suite.duration_ns)
-        );
+        ));
     }
 }
 

@@ -5,7 +5,6 @@ mod dry;
 mod failover;
 mod load;
 pub(super) mod sources;
-pub(super) mod waiting;
 
 use std::collections::BTreeSet;
 use std::ffi::OsString;
@@ -20,11 +19,11 @@ use hunt::accepted::Accepted;
 use hunt::found;
 use judge::{Check, Judged};
 use records::plan::{Demands, Packets};
+use report::terminal;
 use report::{NotRun, Reporter};
 use runs::{After, Guests, RunRequest, random_seed};
 use sources::LoadedSuite;
 use suite::Replaced;
-use waiting::Waiting;
 
 use super::up::host::Host;
 use super::up::program;
@@ -145,7 +144,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     if measured.is_empty() {
         load::must_leave_a_fault(args, &jobs)?;
     }
-    let reporter = report::reporter(args.output.format, jobs.len());
+    let reporter = args.output.reporter(jobs.len());
     let (mut judged, failures) = carry_out(args, &jobs, reporter.as_ref());
     // A violation in the measurement of the failover must not hide behind runs that pass.
     if !judged.iter().flat_map(|run| &run.checks).any(Check::is_unexpected) {
@@ -154,7 +153,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     }
     reporter.finished(&judged);
     for failure in &failures {
-        eprintln!("error: {}", failure.why);
+        terminal::note(&format!("error: {}", failure.why));
     }
     not_run.extend(failures);
     let exit = not_run.iter().fold(Exit::AsExpected, |exit, one| exit.worst(one.exit));
@@ -229,7 +228,10 @@ fn found_before(args: &Args, loaded: &[LoadedSuite]) -> Result<Vec<LoadedSuite>,
     let mut kept = sources::load(&files, &[], None, Replaced::default())?;
     for one in &mut kept {
         one.is_found = true;
-        eprintln!("note: {} has failed in a hunt, so it runs first; --no-found leaves it out", one.file);
+        terminal::note(&format!(
+            "note: {} has failed in a hunt, so it runs first; --no-found leaves it out",
+            one.file
+        ));
     }
     Ok(kept)
 }
@@ -254,7 +256,7 @@ fn probe(loaded: Vec<LoadedSuite>) -> (Vec<(LoadedSuite, String)>, Vec<NotRun>) 
     let mut ready = Vec::new();
     let mut not_run = Vec::new();
     for one in loaded {
-        let waiting = Waiting::for_the(format!("preparing {}", one.suite.system.system));
+        let waiting = terminal::busy(&format!("preparing {}", one.suite.system.system));
         let probed = runner().probe(&one.suite, &one.file);
         drop(waiting);
         match probed {

@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 use basics::exit::{Exit, Failure};
 use basics::shell;
+use report::terminal;
 use suite::{Replaced, Suite, Vocabulary};
 
 use crate::catalogue::Catalogue;
@@ -202,7 +203,7 @@ fn load_one(
             failure::print_problems(&problems);
             failure::printed(Exit::Usage)
         })?;
-    notes.iter().for_each(|note| eprintln!("note: {file}: {note}"));
+    notes.iter().for_each(|note| terminal::note(&format!("note: {file}: {note}")));
     read.warnings.iter().for_each(failure::print_problems);
     let text: Arc<str> = read.source.into();
     let loaded = |suite| LoadedSuite {

@@ -7,6 +7,7 @@ use std::io::{self, IsTerminal, Write};
 use std::os::fd::AsFd;
 
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
+use report::terminal;
 
 use super::socket::TICK;
 
@@ -79,10 +80,11 @@ impl Editor {
 
     /// The prompt and as much of the line as fits, with the cursor in its place.
     fn shown(&self, prompt: &str) -> String {
-        let room = width().saturating_sub(prompt.len() + 1).max(1);
+        let room =
+            terminal::width(&io::stderr()).unwrap_or(usize::MAX).saturating_sub(prompt.len() + 1).max(1);
         let first = self.cursor.saturating_sub(room);
         let part = |end: usize| self.line[first..end.min(self.line.len())].iter().collect::<String>();
-        format!("{prompt}{}\r{prompt}{}", part(first + room), part(self.cursor))
+        format!("{prompt}{}\r{prompt}{}", part(first.saturating_add(room)), part(self.cursor))
     }
 
     fn take(&mut self, byte: u8) -> Typed {
@@ -138,16 +140,6 @@ impl Editor {
 fn has_input() -> bool {
     let timeout = PollTimeout::try_from(TICK).unwrap_or(PollTimeout::ZERO);
     poll(&mut [PollFd::new(io::stdin().as_fd(), PollFlags::POLLIN)], timeout).is_ok_and(|ready| ready > 0)
-}
-
-fn width() -> usize {
-    // SAFETY: TIOCGWINSZ fills the structure that it is given, and zeroes are a valid one.
-    let size = unsafe {
-        let mut size: libc::winsize = std::mem::zeroed();
-        libc::ioctl(libc::STDERR_FILENO, libc::TIOCGWINSZ, &mut size);
-        size
-    };
-    if size.ws_col == 0 { 80 } else { size.ws_col.into() }
 }
 
 /// Holds the settings that the terminal gets back.

@@ -18,13 +18,13 @@ use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use records::plan::Plan;
 use records::{Phase, RunEvent};
+use report::terminal;
 use report::{OutputFormat, Reporter};
 use runs::{Guests, RunRequest};
 use serde_json::json;
 
 use super::program;
 use super::socket::{Connection, Place};
-use crate::cli::run::waiting::Waiting;
 use crate::interrupt::{interrupted, runner};
 
 /// How long a command may take to end after SIGTERM.
@@ -55,7 +55,7 @@ impl Host<'_> {
         let format = self.format;
         self.with_guest(request, guests, |visit| {
             let code = run_command(visit, guests.command, format).unwrap_or_else(|error| {
-                eprintln!("error: the command cannot be run: {error}");
+                terminal::note(&format!("error: the command cannot be run: {error}"));
                 None
             });
             // If the run is over already, its record says that the command did not end.
@@ -73,7 +73,7 @@ impl Host<'_> {
         let (place, (opened, is_open)) = (Place::new()?, channel());
         let (socket, is_over, is_gone) = (&place.socket(), &AtomicBool::new(false), &AtomicBool::new(false));
         let system = &request.suite.system;
-        let starting = Waiting::for_the(format!("starting {} nodes of {}", system.nodes, system.system));
+        let starting = terminal::busy(&format!("starting {} nodes of {}", system.nodes, system.system));
         let request = RunRequest { guests: Some(Guests { socket: Some(socket), ..guests }), ..request };
         let gate = Gate { host: self, opened, is_gone, is_live: guests.is_live, phase: Mutex::new(None) };
         std::thread::scope(|scope| {
@@ -82,14 +82,16 @@ impl Host<'_> {
                 drop(starting);
                 if let Some(connection) = connection {
                     let mut visit = Visit { socket, connection, is_over };
+                    let quiet = terminal::quiet();
                     guest(&mut visit);
+                    drop(quiet);
                     if guests.is_live && !interrupted() {
                         // Somebody else may have ended it.
                         let _ = visit.connection.ask(&json!({ "op": "leave" }));
                     }
                 }
                 is_gone.store(true, Ordering::SeqCst);
-                guests.is_live.then(|| Waiting::for_the("healing the cluster, and judging".to_owned()))
+                guests.is_live.then(|| terminal::busy("healing the cluster, and judging"))
             });
             let judged = runner().execute(&request, self.out, &gate);
             is_over.store(true, Ordering::SeqCst);
@@ -104,7 +106,7 @@ impl Host<'_> {
 fn welcomed(socket: &Path) -> Option<Connection> {
     let mut connection = Connection::open(socket)
         .inspect_err(|failure| {
-            eprintln!("error: {failure}");
+            terminal::note(&format!("error: {failure}"));
             runner().interrupt().request();
         })
         .ok()?;
@@ -164,12 +166,12 @@ impl Reporter for Gate<'_> {
         match event {
             RunEvent::Phase { phase: begun, .. } => {
                 if *begun == Phase::Settling && !self.is_live {
-                    eprintln!("note: the faults are over, and the run waits for your command");
+                    terminal::note("note: the faults are over, and the run waits for your command");
                 }
                 *phase = Some(event.clone());
             }
             RunEvent::Fault { at, text } if !self.is_live => {
-                eprintln!("{:>6.1}s {}", *at as f64 / 1e9, visible(text))
+                terminal::note(&format!("{:>6.1}s {}", *at as f64 / 1e9, visible(text)))
             }
             _ => {}
         }

@@ -18,13 +18,13 @@ use judge::Judged;
 use prompt::{Line, Prompt};
 use records::plan::Demands;
 use report::OutputFormat;
+use report::terminal;
 use runs::{Guests, RunRequest, random_seed};
 use serde_json::json;
 use socket::Connection;
 use suite::Suite;
 use suite::live::Opening;
 
-use super::run::waiting::Waiting;
 use super::{Output, failure, stores};
 use crate::interrupt::{self, runner};
 
@@ -106,7 +106,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     args.save.iter().try_for_each(|file| super::can_write("--save", file))?;
     interrupt::watch()?;
     let version = {
-        let _waiting = Waiting::for_the(format!("preparing {}", suite.system.system));
+        let _waiting = terminal::busy(&format!("preparing {}", suite.system.system));
         runner().probe(&suite, &args.store.display().to_string())?
     };
     let request = RunRequest {
@@ -114,7 +114,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         demands: Demands { confirmed_outage: true, ..Demands::default() },
         ..RunRequest::new(&suite, &text, command_line(args), args.seed.unwrap_or_else(random_seed))
     };
-    let reporter = report::reporter(args.output.format, 1);
+    let reporter = args.output.reporter(1);
     let host = Host { out: &args.out, reporter: reporter.as_ref(), format: args.output.format };
     let judged = [session(args, &host, request)?];
     records::rundir::make_latest(&judged[0].directory);
@@ -170,7 +170,7 @@ fn session(args: &Args, host: &Host<'_>, request: RunRequest<'_>) -> Result<Judg
         Ok(mut prompt) => {
             prompt.has_stdout = args.output.format == OutputFormat::Human;
             if args.no_prompt {
-                eprintln!("the cluster is up, with the socket {}", visit.socket.display());
+                terminal::note(&format!("the cluster is up, with the socket {}", visit.socket.display()));
                 prompt.watch();
             } else {
                 prompt.converse();
@@ -185,7 +185,7 @@ fn keep(judged: &Judged, args: &Args) -> Result<(), Failure> {
     let recorded = judged.directory.join("suite.yaml");
     let Some(file) = &args.save else {
         if args.command.is_empty() && judged.steps.len() > 1 {
-            eprintln!("To play it again: raftcheck run {}", shell::near(&recorded));
+            terminal::note(&format!("To play it again: raftcheck run {}", shell::near(&recorded)));
         }
         return Ok(());
     };
@@ -212,6 +212,7 @@ fn attach(args: &Args) -> Result<Exit, Failure> {
 }
 
 fn visit(args: &Args, connection: &mut Connection, socket: &Path) -> Result<Line, Failure> {
+    let _quiet = terminal::quiet();
     let mut prompt = Prompt::new(connection, socket)?;
     if args.steps.is_empty() {
         interrupt::watch()?;

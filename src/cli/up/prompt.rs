@@ -9,8 +9,9 @@ use std::path::Path;
 use std::time::Instant;
 
 use basics::exit::Failure;
-use basics::{files, shell, stdout};
+use basics::{files, shell};
 use checker::history::visible;
+use report::terminal;
 use serde_json::{Value, json};
 
 use super::editor::Editor;
@@ -100,9 +101,9 @@ impl<'a> Prompt<'a> {
             }),
         };
         match &answer {
-            Ok(text) if self.has_stdout => stdout::print(text),
+            Ok(text) if self.has_stdout => terminal::print(text),
             Ok(text) => eprint!("{text}"),
-            Err(why) => eprint!("error: {}", indented(why).trim_start()),
+            Err(why) => terminal::note(&format!("error: {}", indented(why).trim())),
         }
         if answer.is_ok() { Line::Done } else { Line::Failed }
     }
