@@ -1,1 +1,238 @@
-//! Tests of pages.
+//! The pages: the overview of a folder, the page of a run, and both in a real browser.
+
+mod browser;
+
+use std::fmt::Write;
+use std::fs;
+use std::path::Path;
+
+use browser::Browser;
+use serde_json::json;
+
+use crate::support::{Done, Place, copy_run, finish, json, lacks_program, raftcheck, run_dirs, slot};
+
+const HOSTILE: &str = "</script><img src=x onerror=\"alert('1')\"><!--&amp;(.*";
+
+/// n3 is cut off, and answers a read by itself. In the second cell the leader answers it.
+const STALE: &str = "version: 1
+name: stale
+system: { use: raftkv, nodes: 3, rules: { election_timer: manual, read_mode: local } }
+steps:
+  - elect: n1
+  - isolate: n3
+  - put: { at: n1, key: k, value: 1, expect: ok }
+  - get: { at: \"${{ reader }}\", key: k, expect: ok }
+checks: [linearizable]
+matrix:
+  - { cell: follower, values: { reader: n3 }, expect: safe }
+  - { cell: leader, values: { reader: n1 }, expect: safe }
+";
+
+fn typed(place: &Place, line: &str) -> Done {
+    finish(raftcheck(&line.split(' ').collect::<Vec<_>>()).current_dir(place.path()))
+}
+
+fn read(path: &Path) -> String {
+    fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
+}
+
+/// Puts a hostile line and a hostile file name at the start of a node's log, and behind them more lines than a page holds.
+fn flood(run: &Path) {
+    let path = run.join("nodes/n3/timed.log");
+    let mut lines = format!("0.000001 n3 err {HOSTILE}\n0.000002 n3 lost {HOSTILE}\n");
+    for number in 0..20_000 {
+        let _ =
+            writeln!(lines, "{}.000000 n3 out compacted segment {number} {}", 100 + number, "x".repeat(200));
+    }
+    fs::write(&path, lines + &read(&path)).expect("written");
+}
+
+#[test]
+fn a_reader_clicks_from_the_overview_to_the_moment_of_the_wrong_call() {
+    if lacks_program(browser::PROGRAM, "the pages in a browser") {
+        return;
+    }
+    let place = Place::new();
+    place.run(STALE, &["--seed", "1"]).exits(1);
+    let run = run_dirs(&place.out().join("stale")).remove(0);
+    flood(&run);
+    finish(raftcheck(&["report"]).arg(&run)).exits(0).prints("report.html");
+    assert!(read(&run.join("report.html")).len() < 4_000_000);
+    // The links survive any name of a folder, and a move after the page was written.
+    fs::rename(place.out().join("stale"), place.out().join("javascript:a b#?\"<%41")).expect("renamed");
+    typed(&place, "report runs").exits(0).prints("runs/index.html");
+    fs::rename(place.out(), place.path().join("moved")).expect("moved");
+
+    let _slot = slot();
+    let mut browser = Browser::start();
+    for width in [1400, 390] {
+        browser.resize(width);
+        browser.open(&place.path().join("moved/index.html"));
+        assert_eq!(browser.texts(".cells .run"), ["FAIL seed 1", "PASS seed 1"]);
+        fits(&mut browser);
+        browser.follow(".group .run");
+        fits(&mut browser);
+        goes_to_the_moments(&mut browser);
+        searches_the_logs(&mut browser);
+    }
+    browser.open(&place.path().join("moved/index.html"));
+    browser.follow(".run.good");
+    assert_eq!(browser.texts(".wrong"), [""; 0], "a pass has nothing red");
+    assert_eq!(browser.texts(".story .name"), ["n1", "n2", "n3"]);
+    browser.click("#picture summary");
+    assert!(!browser.texts(".lanes .item").is_empty());
+}
+
+/// Nothing reaches beyond the window, not even a bar of the proof.
+fn fits(browser: &mut Browser) {
+    let beyond = "[...document.querySelectorAll('.sketch .core, .run, section')].filter((node) => node.getBoundingClientRect().right > innerWidth)";
+    assert_eq!(browser.ask(&format!("{beyond}.length")), 0);
+    assert_eq!(browser.ask("document.documentElement.scrollWidth <= innerWidth"), true);
+}
+
+fn goes_to_the_moments(browser: &mut Browser) {
+    for red in [".sketch .wrong .letter", ".story .wrong .letter", ".lanes .is-wrong text"] {
+        let letters = browser.texts(red);
+        assert!(letters.len() == 1 && letters[0].starts_with('b'), "{red}: {letters:?}");
+    }
+    assert!(browser.texts("tr.wrong .faults")[0].contains("in force: partition"));
+    assert_eq!(browser.texts(".served"), ["n1 answered a. n3 answered b."]);
+    assert!(browser.texts(".story .bandname")[0].starts_with("partition"));
+    assert!(!browser.texts(".story .traffic path").is_empty());
+
+    browser.click("table.core tbody tr");
+    let moment = browser.texts(".moment").concat();
+    assert!(moment.contains("(a) · n1: leader, term 1"), "{moment}");
+    assert!(browser.texts(".log .here").concat().ends_with("n1a: write k = 1"));
+    let cursor = "Number(document.querySelector('.cursor').getAttribute('x1'))";
+    let before = browser.ask(cursor);
+
+    browser.click(".story .call.wrong rect");
+    assert!(browser.texts(".log .here").concat().ends_with("n3b: read k -> nil"));
+    assert!(browser.ask(cursor).as_f64() > before.as_f64());
+    let is_in_view = "((row, log) => row.top >= log.top && row.top < log.bottom)(...['.log .here', '.log'].map((name) => \
+                      document.querySelector(name).getBoundingClientRect()))";
+    assert_eq!(browser.ask(is_in_view), true);
+}
+
+fn searches_the_logs(browser: &mut Browser) {
+    assert!(browser.texts(".left-out").concat().contains("log lines, far from the proof"));
+    browser.fill("input[type=search]", "&AMP;(.*");
+    assert_eq!(browser.texts(".log mark"), ["&amp;(.*"; 2]);
+    let lines = browser.texts(".log > :not(.proof) .text");
+    assert_eq!(lines, [HOSTILE.to_owned(), format!("loses: {HOSTILE}")]);
+    assert_eq!(browser.texts("img"), [""; 0]);
+    browser.click("[title='Show or hide the lines of n3']");
+    assert!(browser.texts(".count")[0].starts_with("0 of "));
+}
+
+#[test]
+fn the_page_of_a_question_opens_with_its_answer_and_shows_the_decisive_step() {
+    let (place, _slot) = (Place::new(), slot());
+    typed(&place, "ask amnesia-majority --cell forgetful-first --out runs").exits(0);
+    let page = read(&place.out().join("amnesia-majority/forgetful-first/latest/report.html"));
+    let part =
+        |from: &str, to: &str| page.split_once(from).and_then(|(_, rest)| rest.split(to).next()).expect(from);
+    let head = part("<header>", "</header>");
+    assert!(head.contains("<h1>More than half of the nodes") && head.contains("class=\"answer\""), "{head}");
+    assert!(head.contains(">unsafe<") && !head.contains("PASS"), "{head}");
+    assert!(part("Between the nodes", "</section>").contains("wipe: [n2, n3]"));
+    assert!(page.contains("last client") && !page.contains("process 1000000"));
+}
+
+#[test]
+fn after_a_fix_the_earlier_runs_are_named_and_not_counted() {
+    let (place, _slot) = (Place::new(), slot());
+    place.write("stale.yaml", STALE);
+    typed(&place, "run stale.yaml --cell follower --out runs --seed 1").exits(1);
+    let cell = place.out().join("stale/follower");
+    let first = cell.join("latest").canonicalize().expect("a run");
+    let later = |name: &str, seed: u64, started: &str, arguments: &str| {
+        let (run, mut verdict) = (cell.join(name), json(&first.join("verdict.json")));
+        copy_run(&first, &run);
+        verdict["reproduce"] = verdict["reproduce"]
+            .as_str()
+            .map(|line| line.replace("--seed 1", &format!("--seed {seed}")))
+            .into();
+        (verdict["seed"], verdict["exit"]) = (seed.into(), json!(basics::exit::Exit::AsExpected));
+        fs::write(run.join("verdict.json"), verdict.to_string()).expect("written");
+        let arguments: Vec<&str> = arguments.split(' ').collect();
+        fs::write(run.join("env.json"), json!({ "started": started, "arguments": arguments }).to_string())
+            .expect("written");
+    };
+    // Neither another seed that was named, nor the next run of the same `--runs`, replaces a run.
+    later("b", 70, "2998-01-01T00:00:01Z", "run stale.yaml --runs=2");
+    later("c", 71, "2998-01-01T00:00:02Z", "run stale.yaml --runs=2");
+    let done = typed(&place, "summary runs").exits(0).prints("2 of 3 runs as expected");
+    assert!(!done.stdout.contains("Not counted"), "{done}");
+    // The same command with new seeds does, and so does the same seed.
+    later("d", 500, "2999-01-01T00:00:01Z", "run stale.yaml --runs=2");
+    typed(&place, "summary runs").prints("1 of 2 runs as expected").prints("2 earlier runs");
+    later("e", 1, "2999-01-01T00:00:02Z", "run stale.yaml --seed 1");
+    typed(&place, "summary runs")
+        .prints("2 of 2 runs as expected")
+        .prints("3 earlier runs of the same commands, 1 of them not as expected")
+        .prints("seed 1: violated: linearizable");
+    assert_eq!(typed(&place, "summary runs --annotations").exits(0).stdout, "");
+    typed(&place, "summary runs --all").prints("4 of 5 runs as expected");
+    typed(&place, "report runs").exits(0);
+    let page = read(&place.out().join("index.html"));
+    assert!(
+        page.contains(">PASS</span> 2 of 2 runs") && page.contains("3 earlier runs, not counted"),
+        "{page}"
+    );
+}
+
+#[test]
+fn the_overview_of_a_hunt_from_another_machine_has_its_groups_and_what_it_missed() {
+    let place = Place::new();
+    typed(&place, "report .").exits(64).complains("has no results");
+    let group = |id: &str, weight: &str| {
+        let cause = json!({
+            "id": id, "weight": weight, "symptom": HOSTILE, "is_telling": true, "events": {}, "needs": [], "faults": 0, "point": null,
+            "workloads": [], "count": 3, "first_after_seconds": 1.0,
+        });
+        json!({
+            "violated": [["recovers", HOSTILE]], "seed": 1, "after_seconds": 1.0, "directory": "/gone/hunt/1", "suite": "",
+            "file": null, "cause": cause,
+        })
+    };
+    let result = json!({
+        "format": 1, "subject": "kv", "parts": [[1, 1]], "seconds": 9.0, "episodes": 8, "undecided": {}, "undecided_runs": [],
+        "calls": 900, "faults": { "kill": 4, "clock": 0 }, "reached": { "elected": 0 }, "remarks": [], "interrupted": false,
+        "next_seed": 9, "findings": [group("ends", "node-down"), group("loses", "wrong-answer")], "kept_going": {},
+        "memory": { "points": {
+            "rename meta": { "passes": { "serving": 7 } },
+            "write wal": { "passes": { "serving": 9 }, "struck": { "serving kill after": 2 } },
+        } },
+    });
+    place.write("hunt-1-of-1.json", result.to_string());
+    let own = place.write("index.html", "mine");
+    let done = typed(&place, "report .").complains("is no page of raftcheck");
+    assert!(done.code() != 0 && read(&own) == "mine", "{done}");
+    fs::remove_file(&own).expect("removed");
+    for _ in ["made", "replaced"] {
+        typed(&place, "report .").exits(0);
+    }
+    let page = read(&own);
+    let mut rest = page.as_str();
+    for words in [
+        "A wrong answer or a lost write",
+        "loses <small>3 times",
+        "Its run is not in this folder",
+        "A node ends",
+        "1 of 2 struck",
+        "1 not struck",
+        "rename meta",
+        "2 strikes",
+        "1 not installed",
+        "0 of 1 reached",
+    ] {
+        rest = rest
+            .split_once(words)
+            .unwrap_or_else(|| panic!("{words} is missing, or out of order:\n{page}"))
+            .1;
+    }
+    assert!(!page.contains("<img"));
+    typed(&place, "report . --format markdown").exits(64).complains("is no run directory");
+}

@@ -12,6 +12,8 @@ use super::{cut, word};
 /// GitHub drops a summary of more than 1 MiB. These bounds keep it below that.
 const RUNS_SHOWN: usize = 20;
 const PROOF_CHARACTERS: usize = 8_000;
+/// GitHub keeps only so many UTF-16 units of an annotation.
+const ANNOTATION_UNITS: usize = 4_096;
 
 /// The count of the runs, and the proof of each unexpected result.
 pub fn markdown(runs: &[Judged]) -> String {
@@ -53,7 +55,25 @@ pub fn annotate(exit: Exit, text: &str, file: Option<&str>) -> Option<String> {
     let data = |text: &str| text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A");
     let property = |text: &str| data(text).replace(':', "%3A").replace(',', "%2C");
     let place = file.map(|file| format!("file={},line=1,", property(file))).unwrap_or_default();
-    Some(format!("::{level} {place}title=raftcheck {}::{}\n", word(exit), data(text)))
+    Some(format!("::{level} {place}title=raftcheck {}::{}\n", word(exit), data(&fitting(text))))
+}
+
+/// A text that GitHub does not cut. Its end stays, because the command to reproduce stands there.
+fn fitting(text: &str) -> String {
+    let shorter = (0..=ANNOTATION_UNITS).rev().step_by(128).map(|most| cut::to(most, text));
+    shorter.into_iter().find(|text| text.encode_utf16().count() <= ANNOTATION_UNITS).unwrap_or_default()
+}
+
+/// Names the runs that later ones have replaced, so that a failure among them is not lost from sight.
+pub fn earlier(runs: &[Judged]) -> String {
+    let others: Vec<&Judged> = runs.iter().filter(|run| run.exit != Exit::AsExpected).collect();
+    let text = format!(
+        "Not counted: {} of the same commands, {} of them not as expected. `--all` counts them.\n\n",
+        counted(runs.len() as u64, "earlier runs"),
+        others.len()
+    );
+    let lines: String = others.iter().take(RUNS_SHOWN).map(|run| headline(run)).collect();
+    if lines.is_empty() { text } else { text + &code_block(&lines) }
 }
 
 fn headline(run: &Judged) -> String {
@@ -68,4 +88,19 @@ fn proof(run: &Judged) -> String {
         .collect();
     let shown = cut::to(PROOF_CHARACTERS, &cut::lines(&parts.join("\n")));
     format!("{}{shown}\n{}", headline(run), run.reproduce)
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_long_annotation_keeps_the_command_to_reproduce() {
+        for filler in ["x", "\u{1f600}"] {
+            let text = super::fitting(&format!(
+                "head\n{}\nREPRODUCE WITH: raftcheck run kill",
+                filler.repeat(9_000)
+            ));
+            assert!(text.encode_utf16().count() <= 4_096 && text.starts_with("head\n"));
+            assert!(text.ends_with("\nREPRODUCE WITH: raftcheck run kill"));
+        }
+    }
 }

@@ -202,8 +202,6 @@ fn page(
         findings,
         timeline: HistoryTimeline::default(),
         picture: chart,
-        messages: None,
-        tables: Vec::new(),
-        remarks: Vec::new(),
+        ..Page::default()
     }
 }

@@ -1,6 +1,6 @@
 //! The operations or events of a counterexample, each with a letter by which sentences call it.
 
-use checker::history::Operation;
+use checker::history::{Op, Operation};
 use checker::linearizability::describe;
 use checker::verdict::Evidence;
 
@@ -24,6 +24,15 @@ pub struct Actor {
     pub lines: Option<(u64, Option<u64>)>,
     /// The positions of its call and its end in the history, where it is an operation of one.
     pub events: Option<(usize, Option<usize>)>,
+    /// Whether it completes the contradiction. The others only show why it is wrong.
+    pub is_wrong: bool,
+}
+
+impl Actor {
+    /// The node that a call was sent to.
+    pub fn node(&self) -> Option<&str> {
+        self.who.split_once(" via ").map(|(_, node)| node)
+    }
 }
 
 /// How the positions of events map to lines of the file.
@@ -72,9 +81,20 @@ pub(super) fn actors(evidence: &[Evidence], context: &ExplainContext<'_>) -> Vec
                 let operation = context.recording.operation(at);
                 (operation.invoked.index, operation.settled().map(|point| point.index))
             }),
+            is_wrong: false,
         }
     };
-    evidence.iter().enumerate().map(actor).collect()
+    let mut actors: Vec<Actor> = evidence.iter().enumerate().map(actor).collect();
+    // An acknowledged write says nothing of the state, so only another answer can contradict it.
+    let observes = |actor: &Actor| {
+        actor.operation.is_none_or(|at| {
+            let op = context.recording.operation(at).op;
+            !matches!(op, Op::Write { .. } | Op::Append { .. } | Op::Add { .. } | Op::Delete { .. })
+        })
+    };
+    let last = actors.iter_mut().max_by_key(|actor| (actor.end.is_some(), observes(actor), actor.end));
+    last.into_iter().for_each(|actor| actor.is_wrong = true);
+    actors
 }
 
 /// `T1`, `T12`.

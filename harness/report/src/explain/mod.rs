@@ -117,7 +117,11 @@ fn plain(sentence: String, points: Vec<Option<Section>>) -> Explanation {
 
 fn violated(property: &str, counterexample: &Counterexample, context: &ExplainContext<'_>) -> Explanation {
     let left_out = counterexample.evidence.len().saturating_sub(SHOWN);
-    let actors = actors::actors(&counterexample.evidence[left_out..], context);
+    let mut actors = actors::actors(&counterexample.evidence[left_out..], context);
+    if property == judge::NODES_STAY_UP {
+        // Each of these ends is a violation by itself.
+        actors.iter_mut().for_each(|actor| actor.is_wrong = true);
+    }
     let complete = left_out == 0;
     let cycle = transactions::dependencies(counterexample);
     let points = match property {

@@ -1,91 +1,88 @@
 //! A [`Page`] as the bytes of one file.
 //!
-//! Invariant: every text of the page passes through [`html`] or, inside the data of the script, through [`script`].
+//! Invariant: every text of the page passes through [`html`], [`prose`] or, inside the data of the script, through [`script`].
 
 use std::fmt::Write as _;
 
-use super::escape::{clip, html, script};
-use super::figures;
-use super::page::{Page, Table, Tone, VerdictCard};
-use crate::explain::Explanation;
+use serde::Serialize;
 
-const STYLE: &str = include_str!("style.css");
-const SCRIPT: &str = include_str!("picture.js");
-/// Nothing is loaded from anywhere.
-const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'";
+use super::escape::{clip, html, prose, script};
+use super::frame::{self, pill};
+use super::lanes::Lanes;
+use super::page::{Band, Chart, Page, Tone, VerdictCard};
+use super::{figures, sketch};
+use crate::explain::{Actor, Explanation};
+
+const SCRIPTS: [&str; 2] = [include_str!("picture.js"), include_str!("lanes.js")];
 
 /// Characters of a sentence, and of what one operation or reason may take.
 const SENTENCE: usize = 4_000;
 const ACTOR: usize = 400;
 /// The most remarks that are shown.
 const REMARKS: usize = 100;
+/// The most faults that are named beside one call.
+const FAULTS: usize = 4;
+
+/// What the scripts draw.
+#[derive(Serialize)]
+struct Data<'p> {
+    #[serde(flatten)]
+    picture: &'p Chart,
+    story: Option<&'p Lanes>,
+}
 
 pub(super) fn render(page: &Page) -> String {
-    let mut text = String::with_capacity(1 << 16);
-    let title = html(&page.title);
-    text.push_str("<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n");
-    let _ = write!(
-        text,
-        "<meta http-equiv=\"Content-Security-Policy\" content=\"{POLICY}\">\n<meta name=\"viewport\" \
-         content=\"width=device-width, initial-scale=1\">\n<meta name=\"color-scheme\" content=\"light dark\">\n\
-         <title>{title} - raftcheck</title>\n<style>\n{STYLE}</style>\n</head>\n<body>\n"
-    );
+    let mut text = frame::open(&page.title);
     head(&mut text, page);
     text.push_str("<main>\n");
     let (found, others): (Vec<&VerdictCard>, Vec<&VerdictCard>) =
         page.findings.iter().partition(|card| !card.explanation.actors.is_empty());
     if let Some((first, rest)) = found.split_first() {
-        counterexample(&mut text, first);
+        counterexample(&mut text, first, page);
+        lanes(&mut text, page);
         messages(&mut text, page);
-        rest.iter().for_each(|card| counterexample(&mut text, card));
+        further(&mut text, rest, page);
         viewer(&mut text, page);
         over_time(&mut text, page);
-        verdicts(&mut text, "Other verdicts", &others);
+        other_verdicts(&mut text, &others);
     } else {
         over_time(&mut text, page);
-        verdicts(&mut text, "Verdicts", &others);
+        lanes(&mut text, page);
+        verdicts(&mut text, "Verdicts", "", &others);
         viewer(&mut text, page);
     }
     remarks(&mut text, page);
-    page.tables.iter().for_each(|one| table(&mut text, one));
+    page.tables.iter().for_each(|one| frame::table(&mut text, one));
     text.push_str("</main>\n");
-    let _ = writeln!(
-        text,
-        "<footer>raftcheck {} · one file, which loads nothing from anywhere</footer>",
-        env!("CARGO_PKG_VERSION")
-    );
-    let data = serde_json::to_string(&page.picture).unwrap_or_else(|_| "null".to_owned());
-    let _ = write!(
-        text,
-        "<script type=\"application/json\" id=\"data\">{}</script>\n<script>\n{SCRIPT}</script>\n</body>\n</html>\n",
-        script(&data)
-    );
-    text
-}
-
-fn class(tone: Tone) -> &'static str {
-    match tone {
-        Tone::Good => "good",
-        Tone::Bad => "bad",
-        Tone::Expected => "expected",
-        Tone::Unclear => "unclear",
-    }
+    let data = Data { picture: &page.picture, story: page.lanes.as_ref() };
+    let data = serde_json::to_string(&data).unwrap_or_else(|_| "null".to_owned());
+    let _ = writeln!(text, "<script type=\"application/json\" id=\"data\">{}</script>", script(&data));
+    frame::close(text, &SCRIPTS)
 }
 
 fn head(text: &mut String, page: &Page) {
-    let _ = write!(
-        text,
-        "<header>\n<div class=\"bar\"><h1>{}</h1><button id=\"theme\" type=\"button\" hidden>theme</button></div>\n<p \
-         class=\"result\"><span class=\"pill {}\">{}</span> {}</p>\n<dl class=\"facts\">",
-        html(&page.title),
-        class(page.tone),
-        html(&page.word),
-        html(&page.headline)
-    );
-    for (name, value) in &page.facts {
-        let _ = write!(text, "<div><dt>{}</dt><dd>{}</dd></div>", html(name), html(value));
+    frame::heading(text, page.question.as_ref().map_or(&page.title, |asked| &asked.question.en));
+    let mut run = String::new();
+    if let Some(asked) = &page.question {
+        let _ = writeln!(
+            text,
+            "<p class=\"answer\">{}</p>\n<details class=\"why\"><summary>The reason, and all of it in Chinese</summary><p>{}</p><p \
+             lang=\"zh\"><b>{}</b> {}</p><p lang=\"zh\">{}</p></details>",
+            prose(&asked.answer.en),
+            prose(&asked.why.en),
+            prose(&asked.question.zh),
+            prose(&asked.answer.zh),
+            prose(&asked.why.zh)
+        );
+        run = format!("<b>{}</b>: ", html(&page.title));
     }
-    text.push_str("</dl>\n");
+    let _ = writeln!(
+        text,
+        "<p class=\"result\">{} {run}{}</p>",
+        pill(page.tone, &page.word),
+        prose(&page.headline)
+    );
+    frame::facts(text, &page.facts);
     if let Some(command) = &page.repeat {
         let _ = writeln!(
             text,
@@ -97,35 +94,92 @@ fn head(text: &mut String, page: &Page) {
     text.push_str("</header>\n");
 }
 
-fn counterexample(text: &mut String, card: &VerdictCard) {
+fn counterexample(text: &mut String, card: &VerdictCard, page: &Page) {
     let explanation = &card.explanation;
     let _ = write!(
         text,
-        "<section class=\"found\"><h2>{} <span class=\"pill {}\">{}</span> <small>{}</small></h2>\n<p class=\"sentence\">{}</p>\n",
+        "<section class=\"found\"><h2>{} {} <small>{}</small></h2>\n<p class=\"sentence\">{}</p>\n",
         html(&explanation.property),
-        class(card.tone),
-        html(&card.word),
+        pill(card.tone, &card.word),
         html(&clip(&card.note, ACTOR)),
-        html(&clip(&explanation.sentence, SENTENCE))
+        prose(&clip(&explanation.sentence, SENTENCE))
     );
-    if let Some(tab) = card.tab {
-        let _ = writeln!(
-            text,
-            "<p class=\"jump\" hidden><button type=\"button\" data-tab=\"{tab}\">Show it in the picture</button></p>"
-        );
+    proof(text, card, page);
+    text.push_str("</section>\n");
+}
+
+/// The other violations. They often have the cause of the first, so each is one line until you open it.
+fn further(text: &mut String, cards: &[&VerdictCard], page: &Page) {
+    if cards.is_empty() {
+        return;
     }
-    text.push_str(&figures::sketch(explanation));
-    let _ = match explanation.sketch.skipped {
-        0 => writeln!(text, "<p class=\"hint\">In the order of time, not to scale.</p>"),
-        _ => writeln!(
-            text,
-            "<p class=\"hint\">The last {} of them, in the order of time, not to scale.</p>",
-            explanation.sketch.bars.len()
-        ),
-    };
-    actors(text, explanation);
+    text.push_str("<section><h2>Other violations</h2>\n");
+    for card in cards {
+        summary(text, card, SENTENCE);
+        proof(text, card, page);
+        text.push_str("</details>\n");
+    }
+    text.push_str("</section>\n");
+}
+
+fn proof(text: &mut String, card: &VerdictCard, page: &Page) {
+    let explanation = &card.explanation;
+    if let Some(served) = served(&explanation.actors) {
+        let _ = writeln!(text, "<p class=\"served\">{}</p>", html(&served));
+    }
+    if explanation.actors.len() > 1 {
+        bars(text, card);
+    }
+    actors(text, explanation, page);
     circle(text, explanation);
     sections(text, explanation);
+}
+
+fn bars(text: &mut String, card: &VerdictCard) {
+    let explanation = &card.explanation;
+    text.push_str(&sketch::svg(explanation));
+    let which = match explanation.sketch.skipped {
+        0 => "In".to_owned(),
+        _ => format!("The last {} of them, in", explanation.sketch.bars.len()),
+    };
+    let _ =
+        write!(text, "<p class=\"hint\">{which} the order of time, not to scale. Red completes the proof.");
+    if let Some(tab) = card.tab {
+        let _ = write!(
+            text,
+            " <button type=\"button\" data-tab=\"{tab}\" hidden>Show the calls around it</button>"
+        );
+    }
+    text.push_str("</p>\n");
+}
+
+/// Which node answered which calls: "n1 answered a and b. n3 answered c."
+fn served(actors: &[Actor]) -> Option<String> {
+    let mut nodes: Vec<(&str, Vec<&str>)> = Vec::new();
+    for actor in actors.iter().filter(|actor| actor.end.is_some()) {
+        let Some(node) = actor.node() else { continue };
+        match nodes.iter_mut().find(|(known, _)| *known == node) {
+            Some((_, letters)) => letters.push(&actor.letter),
+            None => nodes.push((node, vec![&actor.letter])),
+        }
+    }
+    let sentence = |(node, letters): &(&str, Vec<&str>)| match letters.split_last() {
+        Some((last, others @ [_, ..])) => format!("{node} answered {} and {last}.", others.join(", ")),
+        _ => format!("{node} answered {}.", letters.concat()),
+    };
+    (!nodes.is_empty()).then(|| clip(&nodes.iter().map(sentence).collect::<Vec<_>>().join(" "), ACTOR))
+}
+
+/// The section that `lanes.js` fills.
+fn lanes(text: &mut String, page: &Page) {
+    let Some(lanes) = &page.lanes else { return };
+    text.push_str(
+        "<section id=\"nodes\"><h2>What each node did</h2>\n<noscript><p class=\"hint\">The lanes and the logs need a script. \
+         <code>raftcheck explain</code> tells the same story in the terminal.</p></noscript>\n<div id=\"story\"></div>\n",
+    );
+    for note in &lanes.notes {
+        let _ = writeln!(text, "<p class=\"hint left-out\">{}</p>", prose(note));
+    }
     text.push_str("</section>\n");
 }
 
@@ -135,29 +189,65 @@ fn messages(text: &mut String, page: &Page) {
         "<section><h2>Between the nodes</h2>\n<p class=\"hint\">Time goes down, not to scale. A vote or an ack was sent, and may \
          have been lost. An append arrived. Heartbeats are not shown.</p>\n",
     );
-    text.push_str(&super::sequence::svg(messages));
+    text.push_str(&super::sequence::table(messages));
     text.push_str("</section>\n");
 }
 
-fn actors(text: &mut String, explanation: &Explanation) {
+fn actors(text: &mut String, explanation: &Explanation, page: &Page) {
     if explanation.left_out > 0 {
         let _ =
             write!(text, "<p class=\"hint\">{} earlier operations are left out.</p>", explanation.left_out);
     }
-    text.push_str(
-        "<div class=\"scroll\"><table class=\"core\"><thead><tr><th></th><th>who</th><th>when</th><th>what</th></tr></thead><tbody>\n",
+    let bands = &page.picture.bands;
+    let faults = if bands.is_empty() { "" } else { "<th>faults</th>" };
+    let _ = writeln!(
+        text,
+        "<table class=\"core\"><thead><tr><th></th><th>what</th><th>who</th><th>when</th>{faults}</tr></thead><tbody>"
     );
+    let mut since = 0;
     for actor in &explanation.actors {
-        let _ = writeln!(
+        let (what, said) = actor.what.split_once('\n').unwrap_or((&actor.what, ""));
+        let said = if said.is_empty() {
+            String::new()
+        } else {
+            format!("<pre>{}</pre>", html(&clip(said, 3 * ACTOR)))
+        };
+        let _ = write!(
             text,
-            "<tr><th scope=\"row\">{}</th><td>{}</td><td class=\"num\">{}</td><td class=\"what\">{}</td></tr>",
+            "<tr{} data-at=\"{}\" data-who=\"{}\"><th scope=\"row\">{}</th><td class=\"what\">{}{said}</td><td>{}</td><td \
+             class=\"num\">{}</td>",
+            if actor.is_wrong { " class=\"wrong\"" } else { "" },
+            actor.start,
+            html(&actor.who),
             html(&actor.letter),
+            prose(&clip(what, ACTOR)),
             html(&actor.who),
             html(&crate::explain::when(actor, explanation.clock)),
-            html(&clip(&actor.what, ACTOR))
         );
+        if !bands.is_empty() {
+            let _ = write!(text, "<td class=\"faults\">{}</td>", prose(&faults_at(actor, since, bands)));
+        }
+        text.push_str("</tr>\n");
+        since = actor.start;
     }
-    text.push_str("</tbody></table></div>\n");
+    text.push_str("</tbody></table>\n");
+}
+
+/// The faults that were in force during a call, and those that have ended since the call before it began.
+fn faults_at(actor: &Actor, since: u64, bands: &[Band]) -> String {
+    let until = |band: &Band| band.to.unwrap_or(u64::MAX);
+    let near =
+        bands.iter().filter(|band| band.from <= actor.end.unwrap_or(actor.start) && until(band) >= since);
+    let (in_force, ended): (Vec<&Band>, Vec<&Band>) = near.partition(|band| until(band) >= actor.start);
+    let list = |word: &str, found: &[&Band]| {
+        let more = found.len().saturating_sub(FAULTS);
+        let names: Vec<&str> = found[more..].iter().map(|band| band.label.as_str()).collect();
+        let rest = if more > 0 { format!("; and {more} earlier") } else { String::new() };
+        (!names.is_empty()).then(|| format!("{word}: {}{rest}", names.join("; ")))
+    };
+    let lists: Vec<String> =
+        [list("in force", &in_force), list("before it", &ended)].into_iter().flatten().collect();
+    if lists.is_empty() { "no fault in force".to_owned() } else { lists.join("\n") }
 }
 
 fn circle(text: &mut String, explanation: &Explanation) {
@@ -179,7 +269,7 @@ fn circle(text: &mut String, explanation: &Explanation) {
             html(&arrow.from),
             html(&arrow.to),
             html(arrow.kind),
-            html(&clip(&arrow.why, ACTOR))
+            prose(&clip(&arrow.why, ACTOR))
         );
     }
     text.push_str("</ol>\n");
@@ -190,7 +280,7 @@ fn sections(text: &mut String, explanation: &Explanation) {
     for section in &explanation.points {
         let _ = write!(text, "<div><h3>{}</h3><ul>", html(section.heading));
         for line in &section.lines {
-            let _ = write!(text, "<li>{}</li>", html(&clip(line, ACTOR)));
+            let _ = write!(text, "<li>{}</li>", prose(&clip(line, ACTOR)));
         }
         text.push_str("</ul></div>");
     }
@@ -202,9 +292,14 @@ fn viewer(text: &mut String, page: &Page) {
     if page.picture.tabs.is_empty() {
         return;
     }
-    text.push_str(
-        "<section id=\"picture\"><h2>The picture</h2>\n<noscript><p class=\"hint\">The picture needs a script. You can read all \
-         findings without it, in the text and tables of this page. The picture covers:</p><ul>",
+    // Beside the lanes of a run without a violation, single calls are for those who look for them.
+    let is_open = page.lanes.is_none() || page.picture.tabs.iter().any(|tab| tab.violated);
+    let _ = write!(
+        text,
+        "<section id=\"picture\"><details class=\"fold\"{}><summary><h2>The calls of the clients</h2></summary>\n<noscript><p \
+         class=\"hint\">The picture needs a script. You can read all findings without it, in the text and tables of this page. \
+         The picture covers:</p><ul>",
+        if is_open { " open" } else { "" }
     );
     for tab in &page.picture.tabs {
         let _ = write!(
@@ -217,7 +312,7 @@ fn viewer(text: &mut String, page: &Page) {
             html(&figures::extent(tab.drawn, page.picture.clock()))
         );
     }
-    text.push_str("</ul></noscript>\n<div id=\"viewer\"></div>\n</section>\n");
+    text.push_str("</ul></noscript>\n<div id=\"viewer\"></div>\n</details></section>\n");
 }
 
 fn over_time(text: &mut String, page: &Page) {
@@ -244,26 +339,44 @@ fn over_time(text: &mut String, page: &Page) {
     text.push_str("</p></section>\n");
 }
 
-fn verdicts(text: &mut String, title: &str, findings: &[&VerdictCard]) {
+fn other_verdicts(text: &mut String, findings: &[&VerdictCard]) {
+    let (holding, open): (Vec<&VerdictCard>, Vec<&VerdictCard>) =
+        findings.iter().partition(|card| card.tone == Tone::Good);
+    verdicts(text, "Other verdicts", "", &open);
+    let hint =
+        "Each check looks for its own pattern. That one finds nothing does not weaken the proof above.";
+    verdicts(text, "Checks that found nothing", hint, &holding);
+}
+
+/// With a hint, the section is closed at first.
+fn verdicts(text: &mut String, title: &str, hint: &str, findings: &[&VerdictCard]) {
     if findings.is_empty() {
         return;
     }
-    let _ = writeln!(text, "<section><h2>{title}</h2>");
+    let open = if hint.is_empty() { " open" } else { "" };
+    let _ = writeln!(
+        text,
+        "<section><details class=\"fold\"{open}><summary><h2>{title} <small>{}</small></h2></summary><p class=\"hint\">{hint}</p>",
+        findings.len()
+    );
     for card in findings {
-        let explanation = &card.explanation;
-        let _ = write!(
-            text,
-            "<details><summary><span class=\"pill {}\">{}</span> <b>{}</b> <span class=\"brief\">{}</span> <small>{}</small></summary>",
-            class(card.tone),
-            html(&card.word),
-            html(&explanation.property),
-            html(&clip(&explanation.sentence, ACTOR)),
-            html(&clip(&card.note, ACTOR))
-        );
-        sections(text, explanation);
+        summary(text, card, ACTOR);
+        sections(text, &card.explanation);
         text.push_str("</details>\n");
     }
-    text.push_str("</section>\n");
+    text.push_str("</details></section>\n");
+}
+
+/// Opens the `details` of a verdict, with so many characters of its sentence.
+fn summary(text: &mut String, card: &VerdictCard, characters: usize) {
+    let _ = write!(
+        text,
+        "<details><summary>{} <b>{}</b> <span class=\"brief\">{}</span> <small>{}</small></summary>",
+        pill(card.tone, &card.word),
+        html(&card.explanation.property),
+        prose(&clip(&card.explanation.sentence, characters)),
+        html(&clip(&card.note, ACTOR))
+    );
 }
 
 fn remarks(text: &mut String, page: &Page) {
@@ -272,31 +385,10 @@ fn remarks(text: &mut String, page: &Page) {
     }
     text.push_str("<section><h2>Notes</h2><ul>");
     for remark in page.remarks.iter().take(REMARKS) {
-        let _ = write!(text, "<li>{}</li>", html(&clip(remark, 4 * ACTOR)));
+        let _ = write!(text, "<li>{}</li>", prose(&clip(remark, 4 * ACTOR)));
     }
     if page.remarks.len() > REMARKS {
         let _ = write!(text, "<li>and {} more</li>", page.remarks.len() - REMARKS);
     }
     text.push_str("</ul></section>\n");
-}
-
-fn table(text: &mut String, table: &Table) {
-    let _ = write!(text, "<section><h2>{}</h2>\n<div class=\"scroll\"><table>", html(table.title));
-    if table.head.iter().any(|name| !name.is_empty()) {
-        text.push_str("<thead><tr>");
-        for name in &table.head {
-            let _ = write!(text, "<th>{}</th>", html(name));
-        }
-        text.push_str("</tr></thead>");
-    }
-    text.push_str("<tbody>\n");
-    for row in &table.rows {
-        text.push_str("<tr>");
-        for cell in row {
-            let missed = if cell == "missed" { " class=\"missed\"" } else { "" };
-            let _ = write!(text, "<td{missed}>{}</td>", html(cell));
-        }
-        text.push_str("</tr>\n");
-    }
-    text.push_str("</tbody></table></div></section>\n");
 }

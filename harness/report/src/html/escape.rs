@@ -1,5 +1,7 @@
 //! Untrusted text on its way into a page.
 
+use std::path::Path;
+
 /// The text as content or as an attribute in double quotes.
 pub(super) fn html(text: &str) -> String {
     let mut safe = String::with_capacity(text.len() + 8);
@@ -16,6 +18,33 @@ pub(super) fn html(text: &str) -> String {
         }
     }
     safe
+}
+
+/// A sentence as content. What stands between two backticks becomes code.
+pub(super) fn prose(text: &str) -> String {
+    let mut safe = String::with_capacity(text.len() + 8);
+    let mut rest = text;
+    while let Some((before, (code, after))) =
+        rest.split_once('`').and_then(|(before, open)| Some((before, open.split_once('`')?)))
+    {
+        safe.push_str(&format!("{}<code>{}</code>", html(before), html(code)));
+        rest = after;
+    }
+    safe + &html(rest)
+}
+
+/// A sentence for a figure, which cannot show code.
+pub(super) fn unquoted(text: &str) -> String {
+    if text.matches('`').count().is_multiple_of(2) { text.replace('`', "") } else { text.to_owned() }
+}
+
+/// A relative path as the address of a link. No name can turn it into the address of another place.
+pub(super) fn address(path: &Path) -> String {
+    let encoded = |&byte: &u8| match byte.is_ascii_alphanumeric() || b"/-._".contains(&byte) {
+        true => char::from(byte).to_string(),
+        false => format!("%{byte:02X}"),
+    };
+    format!("./{}", path.as_os_str().as_encoded_bytes().iter().map(encoded).collect::<String>())
 }
 
 /// JSON inside a script element: nothing in it can end the element or open a comment.

@@ -40,8 +40,8 @@ const BREAK: &str = "!";
 struct KeyOperations<'m> {
     key: &'m Key,
     total: u64,
-    /// The letters of counterexamples on it, by position of the operation.
-    core: Vec<(usize, String)>,
+    /// The actors of counterexamples on it, by position of the operation.
+    core: Vec<(usize, Actor)>,
     /// Positions of its operations; only of keys that are drawn.
     own: Vec<u32>,
 }
@@ -90,7 +90,7 @@ fn keys<'m>(context: &ExplainContext<'m>, cores: &[&[Actor]]) -> Vec<KeyOperatio
         if let Some(&slot) = at.get(context.recording.operation(operation).op.key())
             && keys[slot].core.iter().all(|(known, _)| *known != operation)
         {
-            keys[slot].core.push((operation, actor.letter.clone()));
+            keys[slot].core.push((operation, actor.clone()));
         }
     }
     keys.sort_by(|a, b| {
@@ -127,15 +127,17 @@ fn tab(
     let order = budget.and_then(|budget| order(key, context, budget));
     let places = order.as_ref().map(|order| places(&order.operations, context)).unwrap_or_default();
     let broken = order.as_ref().and_then(|order| order.breaks_at).map(|breaks| breaks.operation);
+    let actor = |position: usize| key.core.iter().find(|(at, _)| *at == position).map(|(_, actor)| actor);
     let letter = |position: usize| {
-        let found = key.core.iter().find(|(at, _)| *at == position).map(|(_, letter)| letter.clone());
+        let found = actor(position).map(|actor| actor.letter.clone());
         found.or((broken == Some(position)).then(|| BREAK.to_owned())).unwrap_or_default()
     };
     let mut items: Vec<Item> = picked
         .iter()
         .map(|&own| {
             let order = places.get(&position(own)).copied();
-            Item { letter: letter(position(own)), order, ..item(&at(own), context) }
+            let is_wrong = actor(position(own)).is_some_and(|actor| actor.is_wrong);
+            Item { letter: letter(position(own)), is_wrong, order, ..item(&at(own), context) }
         })
         .collect();
     // Long values cost what others could have had; those of the counterexample are drawn in any case.
@@ -299,7 +301,7 @@ fn label(op: &Op, reply: Option<&Reply>) -> String {
     }
 }
 
-/// Puts the bars into rows, one for each process and more than one process in a row where they follow each other.
+/// Puts the bars into rows. Processes that follow each other share a row. One of the counterexample has its own, with its name.
 pub(super) fn into_lanes(items: &mut [Item], process: impl Fn(usize) -> u64) -> Vec<String> {
     let mut processes: Vec<u64> = (0..items.len()).map(&process).collect();
     let of: Vec<u64> = processes.clone();
@@ -311,6 +313,9 @@ pub(super) fn into_lanes(items: &mut [Item], process: impl Fn(usize) -> u64) -> 
         let life = &mut lives[index(process)];
         life.0 = life.0.min(item.start);
         life.1 = life.1.max(item.end.unwrap_or(u64::MAX));
+        if !item.letter.is_empty() {
+            *life = (0, u64::MAX);
+        }
     }
     let (mut row, count) = items::rows(&lives);
     // The rows in the order of their first processes: those are the clients in theirs. Where there are more than one sees at

@@ -1,25 +1,29 @@
-//! Finds the messages between nodes that led to a violation, in the traces and the recorded faults.
+//! Finds the messages between nodes that led to a violation, in the traces and the recorded faults and steps.
 //!
 //! Invariant: each arrow has a witness. The sender has traced a vote or an acknowledgement. The receiver has traced entries, and
 //! its acknowledgement names their sender. Heartbeats and refused requests leave no trace, so they have no arrow.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 
 use checker::trace::{
     ConfigState, PackedTrace, SnapshotState, TraceEvent, TraceEventKind, TracedNode, TracedRole,
 };
 use nemesis::target::Effect;
-use records::{FaultEvent, FaultLine};
+use records::{FaultEvent, FaultLine, StoryLine};
 
-use super::items;
 use super::sequence::{RowShape, Sequence, SequenceRow};
+use super::{items, steps};
 use crate::explain::Actor;
 
 /// So many rows are drawn. They are those nearest to the counterexample.
 const ROWS: usize = 60;
 
 /// The diagram up to the last of these actors.
-pub(super) fn around(trace: &PackedTrace, faults: &[FaultLine], actors: &[Actor]) -> Option<Sequence> {
+pub(super) fn around(
+    trace: &PackedTrace,
+    (faults, steps): (&[FaultLine], &[StoryLine]),
+    actors: &[Actor],
+) -> Option<Sequence> {
     let end = |actor: &Actor| actor.end.unwrap_or(actor.start);
     let until = actors.iter().map(end).max().filter(|_| !trace.is_empty())?;
     let mut nodes = trace.nodes.clone();
@@ -27,11 +31,17 @@ pub(super) fn around(trace: &PackedTrace, faults: &[FaultLine], actors: &[Actor]
     let column = |who: &str| nodes.iter().position(|name| who.rsplit(' ').next() == Some(name));
     let proof = actors.iter().map(|actor| SequenceRow {
         at: end(actor),
-        shape: RowShape::Proof(column(&actor.who)),
+        shape: if actor.is_wrong { RowShape::Wrong } else { RowShape::Proof }(column(&actor.who)),
         words: format!("{}: {}", actor.letter, actor.what),
     });
+    // A step tells of its own faults, in the words of the suite.
+    let steps: Vec<&StoryLine> = steps.iter().filter(|step| steps::interferes(step)).collect();
+    let is_told = |line: &&FaultLine| steps.iter().any(|step| (step.from..=step.t).contains(&line.t));
+    let faults = faults.iter().filter(|line| !is_told(line)).filter_map(fault);
+    let steps =
+        steps.iter().map(|step| SequenceRow { at: step.from, shape: RowShape::Fault, words: step.text() });
     let mut outer: Vec<SequenceRow> =
-        faults.iter().filter_map(fault).filter(|row| row.at <= until).chain(proof).collect();
+        faults.chain(steps).filter(|row| row.at <= until).chain(proof).collect();
     outer.sort_by_key(|row| row.at);
     let mut outer = outer.into_iter().peekable();
 
@@ -59,11 +69,15 @@ fn fault(line: &FaultLine) -> Option<SequenceRow> {
     Some(SequenceRow { at, shape: RowShape::Fault, words })
 }
 
+/// The rows around the proof. The last faults and steps before its end stay however far away they are, because one of them is the cause.
 fn nearest(all: &[SequenceRow]) -> Vec<SequenceRow> {
+    let positions = |fits: fn(RowShape) -> bool| (0..all.len()).filter(move |at| fits(all[*at].shape));
     let proof: Vec<usize> =
-        (0..all.len()).filter(|at| matches!(all[*at].shape, RowShape::Proof(_))).collect();
+        positions(|shape| matches!(shape, RowShape::Proof(_) | RowShape::Wrong(_))).collect();
+    let mut picked = BTreeSet::from_iter(items::pick(all.len(), |at| (at as u64, None), &proof, ROWS));
+    picked.extend(positions(|shape| shape == RowShape::Fault).rev().take(ROWS / 2));
     let (mut rows, mut next) = (Vec::new(), 0);
-    for at in items::pick(all.len(), |at| (at as u64, None), &proof, ROWS) {
+    for at in picked {
         if at > next {
             let words = format!("{} left out", checker::verdict::counted((at - next) as u64, "rows"));
             rows.push(SequenceRow { at: 0, shape: RowShape::Gap, words });
@@ -203,8 +217,9 @@ mod tests {
             operation: None,
             lines: None,
             events: None,
+            is_wrong: false,
         };
-        around(&PackedTrace::of(&builder.finish()), &[], &[actor]).unwrap()
+        around(&PackedTrace::of(&builder.finish()), (&[], &[]), &[actor]).unwrap()
     }
 
     #[test]
@@ -230,7 +245,7 @@ mod tests {
                 (RowShape::Proof(Some(1)), "a: read <b>"),
             ]
         );
-        assert!(!super::super::sequence::svg(&sequence).contains("<b>"));
+        assert!(!super::super::sequence::table(&sequence).contains("<b>"));
     }
 
     #[test]

@@ -6,17 +6,22 @@
 //! counterexample. Lacks a server, and lacks any way to load more.
 //! The picture of operations as bars follows Porcupine's visualisation (<https://github.com/anishathalye/porcupine>).
 
+mod clients;
 mod document;
 mod escape;
 mod figures;
+mod frame;
 mod items;
 mod keys;
+mod lanes;
 mod messages;
-mod nodes;
+pub mod overview;
 mod page;
+mod question;
 mod run;
 mod sequence;
-mod story;
+mod sketch;
+mod steps;
 mod timeline;
 mod transactions;
 
@@ -38,14 +43,18 @@ pub const FILE: &str = "report.html";
 
 /// Writes a page in one piece. The error names the file.
 pub fn write(path: &Path, page: &Page) -> io::Result<()> {
-    let text = render(page);
+    write_text(path, &render(page))
+}
+
+fn write_text(path: &Path, text: &str) -> io::Result<()> {
     let named = |error| basics::files::named(path, error);
     // A pipe or a device cannot be replaced.
     if path.symlink_metadata().is_ok_and(|found| !found.is_file()) {
         return std::fs::write(path, text).map_err(named);
     }
     let mut temporary = path.as_os_str().to_owned();
-    temporary.push(".tmp");
+    // Two commands may write one overview at the same time.
+    temporary.push(format!(".{}.tmp", std::process::id()));
     let written = std::fs::write(&temporary, text).and_then(|()| std::fs::rename(&temporary, path));
     written.map_err(|error| {
         // Half a page helps nobody, and on a full disk its place does.

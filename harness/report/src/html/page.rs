@@ -1,18 +1,23 @@
 //! The content of a page, as a value.
 
+use basics::exit::Exit;
 use checker::history::formats::Clock;
 use serde::{Serialize, Serializer};
 
 use super::HistoryTimeline;
 use super::escape::clip;
+use super::lanes::Lanes;
+use super::question::Question;
 use super::sequence::Sequence;
 use crate::explain::Explanation;
 
 /// Everything on a page.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Page {
     /// The name of the run or of the history file.
     pub title: String,
+    /// The question that the run answers. The page opens with it.
+    pub question: Option<Question>,
     /// The result in a word: "PASS".
     pub word: String,
     pub tone: Tone,
@@ -26,6 +31,8 @@ pub struct Page {
     pub findings: Vec<VerdictCard>,
     /// The whole history over time.
     pub timeline: HistoryTimeline,
+    /// What happened at each node. A history has none.
+    pub lanes: Option<Lanes>,
     /// The operations around what was found.
     pub picture: Chart,
     /// The messages between nodes before the first counterexample.
@@ -35,7 +42,7 @@ pub struct Page {
 }
 
 /// How good a result is.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Tone {
     /// As it should be.
     Good,
@@ -44,7 +51,28 @@ pub enum Tone {
     /// A violation that the suite expects or allows.
     Expected,
     /// No answer, or one that nobody waits for.
+    #[default]
     Unclear,
+}
+
+impl Tone {
+    pub(super) fn of(exit: Exit) -> Self {
+        match exit {
+            Exit::AsExpected => Tone::Good,
+            Exit::Differs | Exit::Harness | Exit::Usage => Tone::Bad,
+            _ => Tone::Unclear,
+        }
+    }
+
+    /// Its class in the style sheet.
+    pub(super) fn class(self) -> &'static str {
+        match self {
+            Tone::Good => "good",
+            Tone::Bad => "bad",
+            Tone::Expected => "expected",
+            Tone::Unclear => "unclear",
+        }
+    }
 }
 
 #[derive(Debug)]
@@ -70,7 +98,7 @@ pub struct Table {
 /// The data that the script draws.
 #[derive(Debug, Default, Serialize)]
 pub struct Chart {
-    /// A tab for each key, or for the nodes.
+    /// A tab for each key.
     pub tabs: Vec<Tab>,
     /// Keys that are not drawn, with their number of operations, the largest first.
     pub others: Vec<(String, u64)>,
@@ -88,9 +116,9 @@ pub struct Chart {
 /// One tab of the picture.
 #[derive(Debug, Default, Serialize)]
 pub struct Tab {
-    /// The name of the key, of the property.
+    /// The name of the key.
     pub label: String,
-    /// The name for the items: "operations", "transactions", "events".
+    /// The name for the items: "operations", "transactions".
     pub unit: &'static str,
     /// A note for the reader.
     pub note: String,
@@ -124,6 +152,8 @@ pub struct Item {
     pub label: String,
     /// The letter of the counterexample's actor; `!` where the longest order breaks; empty for others.
     pub letter: String,
+    /// Whether it is the actor that completes the contradiction.
+    pub is_wrong: bool,
     /// The place in the order that was found, from 1, and the moment of the effect there.
     pub order: Option<(usize, u64)>,
     /// The operation or event in words.
@@ -143,16 +173,6 @@ pub enum BarShape {
     Failed = 1,
     /// Nobody knows.
     Unknown = 2,
-    /// An event without duration.
-    Instant = 3,
-    /// A node that leads.
-    Leader = 4,
-    /// A node that stands for election.
-    Candidate = 5,
-    /// A node that follows.
-    Follower = 6,
-    /// A node that is down.
-    Down = 7,
 }
 
 impl Chart {
@@ -184,7 +204,21 @@ impl Serialize for Item {
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
         let (place, effect) = self.order.unwrap_or((0, 0));
         let head = (self.lane, self.start, self.end, self.shape as u8, &self.label, &self.letter);
-        (head.0, head.1, head.2, head.3, head.4, head.5, place, effect, &self.words, &self.who, &self.place)
+        let Self { words, who, place: lines, is_wrong, .. } = self;
+        (
+            head.0,
+            head.1,
+            head.2,
+            head.3,
+            head.4,
+            head.5,
+            place,
+            effect,
+            words,
+            who,
+            lines,
+            u8::from(*is_wrong),
+        )
             .serialize(to)
     }
 }

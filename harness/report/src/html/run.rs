@@ -8,23 +8,25 @@ use checker::history::formats::Clock;
 use checker::history::{Operation, Outcome, Recording};
 use checker::linearizability::FailedCas;
 use checker::properties::{self, PropertyInput};
-use checker::trace::Trace;
 use checker::verdict::{Budget, Verdict};
 use judge::{Check, Expected, Judged, Judgement, ThresholdMeaning, traces_again};
 use nemesis::target::Effect;
 use records::plan::Plan;
 use records::rundir::RunDir;
-use records::{ExitRecord, FaultEvent, FaultLine, PhaseRecord};
+use records::{FaultEvent, FaultLine, PhaseRecord};
 
 use super::escape::clip;
-use super::page::{Band, Chart, Mark, Page, Table, Tone, VerdictCard};
-use super::{CallEnd, HistoryTimeline, keys, messages, nodes, story};
+use super::page::{Chart, Mark, Page, Table, Tone, VerdictCard};
+use super::{CallEnd, HistoryTimeline, clients, keys, lanes, messages, question, steps};
 use crate::explain::{Actor, ExplainContext, LineMapping, explain};
+use crate::story::Story;
 
-/// Rows of the table of faults, and bands of the picture.
+/// Rows of the table of faults.
 const FAULTS: usize = 400;
 /// Traces that take longer to read get no diagram.
 const TRACE_TIME: Duration = Duration::from_secs(5);
+/// The lines that the proof shows of a node that has ended. The logs have the others.
+const LAST_WORDS: usize = 4;
 /// Characters of a text.
 const LONG: usize = 240;
 /// The line of the first event in `history.jsonl`: its header comes before.
@@ -37,11 +39,8 @@ struct RunData<'r> {
     recording: &'r Recording,
     /// Bytes that may be held beside it.
     room: usize,
-    trace: &'r Trace,
     faults: &'r [FaultLine],
     phases: &'r [PhaseRecord],
-    /// The nodes that ended although no fault ended them.
-    exits: &'r [ExitRecord],
     /// `env.json`.
     environment: &'r serde_json::Value,
 }
@@ -50,25 +49,37 @@ struct RunData<'r> {
 pub fn page(dir: &RunDir, judgement: &Judgement) -> Page {
     let Judgement { judged, recorded, plan, room } = judgement;
     let environment = dir.read_json("env.json").unwrap_or_default();
-    let reported = recorded.trace.events.is_empty().then(|| judge::reported_lanes(dir, judged.lasted));
     let mut page = of(&RunData {
         judged,
         plan,
         recording: &recorded.history,
         room: *room,
-        trace: reported.as_ref().unwrap_or(&recorded.trace),
         faults: &recorded.faults.lines,
         phases: recorded.record.as_ref().map_or(&[], |record| &record.phases),
-        exits: recorded.record.as_ref().map_or(&[], |record| &record.unexpected_exits),
         environment: &environment,
     });
-    if let Some(first) = page.findings.first().filter(|first| !first.explanation.actors.is_empty()) {
+    if plan.suite.script.is_some() {
+        clients::name(&mut page);
+    }
+    page.question = question::read(dir);
+    if page.question.is_some() {
+        let (word, tone) = question::result(judged.exit, &plan.suite.expect);
+        (page.word, page.tone) = (word.to_owned(), tone);
+    }
+    let story = Story::read(dir, judgement);
+    let proof = page.findings.first().map_or(&[][..], |first| &first.explanation.actors);
+    let (lanes, bands) = lanes::of(&story, &dir.traffic(), proof);
+    (page.lanes, page.picture.bands) = (Some(lanes), bands);
+    page.picture.bands.extend(steps::bands(&judged.steps, &recorded.faults.lines));
+    page.picture.bands.sort_by_key(|band| band.from);
+    page.picture.marks.extend(lanes::leaders(&story));
+    if !proof.is_empty() {
         let begun = Instant::now();
         let trace =
             traces_again(dir, &Budget { expired: &|| begun.elapsed() > TRACE_TIME, memory_bytes: room / 2 });
         // A part of the traces would show nodes as silent that were not.
         if trace.len() == recorded.trace_events && recorded.trace_damage.is_none() {
-            page.messages = messages::around(&trace, &recorded.faults.lines, &first.explanation.actors);
+            page.messages = messages::around(&trace, (&recorded.faults.lines, &judged.steps), proof);
         }
     }
     page
@@ -91,16 +102,16 @@ fn of(run: &RunData<'_>) -> Page {
     let judged = run.judged;
     let context = material(run.recording, run.room);
     let mut findings: Vec<VerdictCard> = judged.checks.iter().map(|check| card(check, &context)).collect();
-    findings.sort_by_key(|card| card.explanation.actors.is_empty());
+    findings.sort_by_key(|card| (card.explanation.actors.is_empty(), card.tone == Tone::Expected));
     let chart = chart(run, &context, &mut findings);
     let calls = || run.recording.operations().map(call);
     Page {
         title: format!("{} · seed {}", judged.suite, judged.seed),
         word: crate::word(judged.exit).to_owned(),
+        // Green would say that nothing was found.
         tone: match judged.exit {
-            Exit::AsExpected => Tone::Good,
-            Exit::Differs | Exit::Harness | Exit::Usage => Tone::Bad,
-            _ => Tone::Unclear,
+            Exit::AsExpected if judged.checks.iter().any(Check::is_violated) => Tone::Expected,
+            exit => Tone::of(exit),
         },
         headline: clip(&judged.headline, LONG),
         facts: facts(run),
@@ -108,9 +119,8 @@ fn of(run: &RunData<'_>) -> Page {
         timeline: HistoryTimeline::of(calls),
         picture: chart,
         findings,
-        messages: None,
         tables: [
-            story::table(&judged.steps),
+            steps::table(&judged.steps),
             thresholds(judged),
             faults(run.faults),
             environment(run.environment),
@@ -119,6 +129,7 @@ fn of(run: &RunData<'_>) -> Page {
         .flatten()
         .collect(),
         remarks: remarks(judged),
+        ..Page::default()
     }
 }
 
@@ -148,13 +159,19 @@ fn card(check: &Check, context: &ExplainContext<'_>) -> VerdictCard {
         Expected::Violated => "the suite allows a violation here",
         Expected::Tolerated => "for information only",
     };
-    VerdictCard {
-        word: word.to_owned(),
-        tone,
-        note: note.to_owned(),
-        explanation: explain(&check.name, &check.verdict, context),
-        tab: None,
+    let mut explanation = explain(&check.name, &check.verdict, context);
+    if check.name == judge::NODES_STAY_UP {
+        explanation.actors.iter_mut().for_each(|actor| actor.what = with_last_words(&actor.what));
     }
+    VerdictCard { word: word.to_owned(), tone, note: note.to_owned(), explanation, tab: None }
+}
+
+/// A verdict has the last words of a node in one line. This is how it ended, and below that the last few of them.
+fn with_last_words(what: &str) -> String {
+    let Some((end, words)) = what.split_once("; it said last:") else { return what.to_owned() };
+    let lines: Vec<&str> = words.split(" | ").collect();
+    let last = &lines[lines.len().saturating_sub(LAST_WORDS)..];
+    last.iter().fold(end.to_owned(), |text, line| format!("{text}\n{}", line.trim()))
 }
 
 /// The picture; findings learn which tab shows them.
@@ -171,48 +188,11 @@ fn chart(run: &RunData<'_>, context: &ExplainContext<'_>, findings: &mut [Verdic
     for (card, tab) in findings.iter_mut().zip(shown) {
         card.tab = tab;
     }
-    if !run.trace.events.is_empty() {
-        let violated = |card: &&mut VerdictCard| of_trace(card) && !card.explanation.actors.is_empty();
-        for card in findings.iter_mut().filter(violated) {
-            let explanation = &card.explanation;
-            card.tab = Some(chart.tabs.len());
-            chart.tabs.push(nodes::tab(run.trace, run.exits, &explanation.property, &explanation.actors));
-        }
-        if chart.tabs.iter().all(|tab| tab.unit != "events") {
-            chart.tabs.push(nodes::tab(run.trace, run.exits, "nodes", &[]));
-        }
-    }
     chart.give_reasons(findings);
-    chart.bands = bands(run.faults);
     let phase =
         |phase: &PhaseRecord| Mark { at: phase.at, label: phase.phase.label().to_owned(), kind: "phase" };
-    chart.marks = run.phases.iter().map(phase).chain(nodes::changes(run.trace)).collect();
+    chart.marks = run.phases.iter().map(phase).collect();
     chart
-}
-
-fn bands(lines: &[FaultLine]) -> Vec<Band> {
-    let mut open: BTreeMap<u64, usize> = BTreeMap::new();
-    let mut bands: Vec<Band> = Vec::new();
-    for line in lines {
-        match &line.event {
-            FaultEvent::Installed { effective, proof, .. } if bands.len() < FAULTS => {
-                open.insert(line.id, bands.len());
-                bands.push(Band {
-                    from: *effective,
-                    to: None,
-                    label: clip(&format!("{} {}", line.fault, line.what), 80),
-                    detail: clip(proof, LONG),
-                });
-            }
-            FaultEvent::Undone { .. } => {
-                if let Some(at) = open.remove(&line.id) {
-                    bands[at].to = Some(line.t);
-                }
-            }
-            _ => {}
-        }
-    }
-    bands
 }
 
 fn facts(run: &RunData<'_>) -> Vec<(&'static str, String)> {

@@ -1,15 +1,13 @@
-//! Draws a sequence diagram as SVG: a column for each node, and a row for each event. It needs no script.
+//! Draws a sequence diagram as a table: two columns for each node with its line between them, and a row for each event.
+//!
+//! It needs no script, and its words wrap on a narrow screen.
 
 use std::fmt::Write;
 
-use super::escape::{clip, html};
+use super::escape::{clip, html, prose};
 
-const LEFT: usize = 100;
-const ROW: usize = 24;
-const WIDTH_MIN: usize = 1000;
-const COLUMN_MIN: usize = 190;
-/// The width of a character, in pixels.
-const CHARACTER: usize = 7;
+/// More nodes than these get a table that scrolls on a narrow screen.
+const NARROW: usize = 3;
 
 /// The messages and events around a violation.
 #[derive(Debug, Default)]
@@ -37,64 +35,45 @@ pub(super) enum RowShape {
     Elected(usize),
     /// A part of the counterexample.
     Proof(Option<usize>),
+    /// The part that completes it.
+    Wrong(Option<usize>),
+    /// A fault, or a step of a choreography.
     Fault,
     /// Stands for rows that are left out.
     Gap,
 }
 
-pub(super) fn svg(sequence: &Sequence) -> String {
-    let column = (WIDTH_MIN / sequence.nodes.len().max(1)).max(COLUMN_MIN);
-    let (inner, height) = (column * sequence.nodes.len(), (sequence.rows.len() + 2) * ROW + 8);
-    let (width, x) = (LEFT + inner, |node: usize| LEFT + node * column + column / 2);
-    let mut text = format!(r#"<div class="scroll"><svg class="sequence" width="{width}" height="{height}">"#);
-    for (node, name) in sequence.nodes.iter().enumerate() {
-        let (x, name) = (x(node), html(&clip(name, 24)));
-        let _ = write!(text, r#"<path class="life" d="M{x} 20V{}"/>"#, height - ROW);
-        for y in [14, height - 8] {
-            let _ = write!(text, r#"<text class="node" x="{x}" y="{y}">{name}</text>"#);
-        }
+pub(super) fn table(sequence: &Sequence) -> String {
+    let columns = 2 * sequence.nodes.len();
+    let wide = if sequence.nodes.len() > NARROW { " wide" } else { "" };
+    let mut text =
+        format!(r#"<div class="scroll"><table class="sequence{wide}"><thead><tr><th class="at"></th>"#);
+    for name in &sequence.nodes {
+        let _ = write!(text, r#"<th colspan="2">{}</th>"#, html(&clip(name, 24)));
     }
-    for (number, row) in sequence.rows.iter().enumerate() {
-        let y = (number + 1) * ROW;
-        let words = clip(&row.words, inner / CHARACTER - 4);
-        let half = (words.chars().count() + 2) * CHARACTER / 2;
-        let boxed = |class, middle: usize, half: usize| {
-            let middle = middle.max(LEFT + half).min(width - half);
-            (
-                class,
-                middle,
-                format!(
-                    r#"<rect x="{}" y="{}" width="{}" height="19" rx="4"/>"#,
-                    middle - half,
-                    y + 1,
-                    2 * half
-                ),
-            )
+    text.push_str("</tr></thead><tbody>\n");
+    for row in &sequence.rows {
+        let of_node = |node: Option<usize>| node.map_or(0..columns, |node| 2 * node..2 * node + 2);
+        let (class, span) = match row.shape {
+            RowShape::Message { from, to } if from < to => ("right", 2 * from + 1..2 * to + 1),
+            RowShape::Message { from, to } if from > to => ("left", 2 * to + 1..2 * from + 1),
+            RowShape::Message { to: node, .. } | RowShape::Event(node) => ("event", of_node(Some(node))),
+            RowShape::Elected(node) => ("elected", of_node(Some(node))),
+            RowShape::Proof(node) => ("proof", of_node(node)),
+            RowShape::Wrong(node) => ("proof wrong", of_node(node)),
+            RowShape::Fault => ("fault", of_node(None)),
+            RowShape::Gap => ("skipped", of_node(None)),
         };
-        let (class, middle, figure) = match row.shape {
-            RowShape::Message { from, to } => {
-                let back = if from < to { -8 } else { 8 };
-                let arrow =
-                    format!(r#"<path d="M{} {}H{}l{back} -3v6l{} -3"/>"#, x(from), y + 19, x(to), -back);
-                ("message", if from < to { x(from) + column / 2 } else { x(from) - column / 2 }, arrow)
-            }
-            RowShape::Event(node) => boxed("event", x(node), half),
-            RowShape::Elected(node) => boxed("elected", x(node), half),
-            RowShape::Proof(node) => boxed("proof", node.map_or(LEFT + inner / 2, x), half),
-            RowShape::Fault => boxed("fault", 0, inner / 2),
-            RowShape::Gap => boxed("skipped", 0, inner / 2),
-        };
-        let _ = write!(text, r#"<g class="{class}"><title>{}</title>{figure}"#, html(&clip(&row.words, 400)));
-        let _ = write!(text, r#"<text x="{middle}" y="{}">{}</text></g>"#, y + 15, html(&words));
-        if row.shape != RowShape::Gap {
-            let _ = write!(
-                text,
-                r#"<text class="tick" x="{}" y="{}">{:.1} ms</text>"#,
-                LEFT - 10,
-                y + 15,
-                row.at as f64 / 1e6
-            );
-        }
+        let at =
+            if row.shape == RowShape::Gap { String::new() } else { format!("{:.1} ms", row.at as f64 / 1e6) };
+        let _ = write!(text, r#"<tr><td class="at">{at}</td>"#);
+        let empty =
+            |column: usize| if column.is_multiple_of(2) { r#"<td class="life"></td>"# } else { "<td></td>" };
+        text.extend((0..span.start).map(empty));
+        let words = prose(&clip(&row.words, 240));
+        let _ = write!(text, r#"<td class="{class}" colspan="{}"><div>{words}</div></td>"#, span.len());
+        text.extend((span.end..columns).map(empty));
+        text.push_str("</tr>\n");
     }
-    text + "</svg></div>\n"
+    text + "</tbody></table></div>\n"
 }

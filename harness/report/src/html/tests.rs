@@ -95,9 +95,9 @@ fn page(recording: &Recording, core: &[usize], summary: &str) -> (Page, String) 
         findings,
         timeline: HistoryTimeline::of(|| recording.operations().map(call)),
         picture,
-        messages: None,
         tables: vec![Table { title: "Faults", head: vec!["what"], rows: vec![vec![summary.to_owned()]] }],
         remarks: vec![summary.to_owned()],
+        ..Page::default()
     };
     let text = render(&page);
     (page, text)

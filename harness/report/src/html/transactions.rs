@@ -24,16 +24,14 @@ pub fn picture(
     clock: Clock,
 ) -> (Chart, Option<usize>) {
     let list = &transactions.list;
-    let found: Vec<(usize, &str)> = core
-        .iter()
-        .filter_map(|actor| Some((find(transactions, objects, actor)?, actor.letter.as_str())))
-        .collect();
+    let found: Vec<(usize, &Actor)> =
+        core.iter().filter_map(|actor| Some((find(transactions, objects, actor)?, actor))).collect();
     let positions: Vec<usize> = found.iter().map(|(at, _)| *at).collect();
     let mut picked = items::pick(list.len(), |at| list[at].times, &positions, BARS);
     let mut items: Vec<Item> = picked
         .iter()
         .map(|&at| {
-            let letter = found.iter().find(|(core, _)| *core == at).map_or("", |(_, letter)| letter);
+            let actor = found.iter().find(|(core, _)| *core == at).map(|(_, actor)| actor);
             let words = objects.describe(transactions, &list[at]);
             Item {
                 start: list[at].times.0,
@@ -44,7 +42,8 @@ pub fn picture(
                     Fate::Unknown => BarShape::Unknown,
                 },
                 label: clip(&words, SHORT),
-                letter: letter.to_owned(),
+                letter: actor.map(|actor| actor.letter.clone()).unwrap_or_default(),
+                is_wrong: actor.is_some_and(|actor| actor.is_wrong),
                 words: clip(&words, LONG),
                 who: format!("process {}", list[at].process.0),
                 ..Item::default()

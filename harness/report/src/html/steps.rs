@@ -1,16 +1,38 @@
-//! The story of a choreography as a table: what each step wanted, when, and what was seen.
+//! The steps of a choreography on the page: what each step wanted, when, and what was seen.
 //!
 //! Invariant: however many steps there were, the last one is shown, because a run that missed a step ended there.
 
-use records::{StepStatus, StoryLine};
+use records::{FaultLine, StepStatus, StoryLine};
 
 use super::escape::clip;
-use super::page::Table;
+use super::page::{Band, Table};
 
 /// Rows of the table.
 const STEPS: usize = 400;
 /// Characters of a text.
 const LONG: usize = 240;
+
+/// The steps that do nothing to a store that it does not see every day: those that control other steps, calls, and elections.
+const ORDINARY: &str = "wait assert if let repeat for-each parallel call begin retry put get delete cas append add members lock unlock \
+                        campaign elect timers";
+
+/// Whether a step has done something to the store that may be the cause of a violation, such as `wipe`.
+pub(super) fn interferes(step: &StoryLine) -> bool {
+    let verb = step.step.split([':', ' ']).next().unwrap_or_default();
+    step.came == StepStatus::Done && ORDINARY.split(' ').all(|ordinary| ordinary != verb)
+}
+
+/// The steps that interfered without a fault, as bands beside those of the faults.
+pub(super) fn bands(steps: &[StoryLine], faults: &[FaultLine]) -> Vec<Band> {
+    let has_no_fault = |step: &&StoryLine| faults.iter().all(|line| !(step.from..=step.t).contains(&line.t));
+    let band = |step: &StoryLine| Band {
+        from: step.from,
+        to: Some(step.t),
+        label: clip(&step.step, LONG),
+        detail: clip(&step.seen, LONG),
+    };
+    steps.iter().filter(|step| interferes(step)).filter(has_no_fault).take(STEPS).map(band).collect()
+}
 
 /// The table; `None` of a run without steps.
 pub(super) fn table(steps: &[StoryLine]) -> Option<Table> {

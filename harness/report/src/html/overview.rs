@@ -1,0 +1,328 @@
+//! One page for many runs and hunts: the findings, what was reached, and a link to each run.
+//!
+//! Invariant: every link is relative and leads into the folder of the page, so the folder can be moved. The size is bounded:
+//! of long lists the rest is counted.
+
+use std::fmt::Write as _;
+use std::io::{self, Read};
+use std::path::{Path, PathBuf};
+
+use basics::exit::Exit;
+use checker::verdict::counted;
+
+use super::escape::{address, clip, html, prose};
+use super::frame::{self, pill};
+use super::page::{Table, Tone};
+
+/// The name of the page in its folder.
+pub const FILE: &str = "index.html";
+
+/// The most entries of one list.
+const LISTED: usize = 500;
+/// A longer list is closed at first.
+const OPEN: usize = 12;
+/// Characters of a text.
+const LONG: usize = 600;
+
+/// Everything on the page.
+#[derive(Debug)]
+pub struct Overview {
+    pub title: String,
+    pub exit: Exit,
+    pub headline: String,
+    /// The results of each hunted store, and of the other runs.
+    pub parts: Vec<Part>,
+    pub notes: Vec<String>,
+}
+
+/// A hunt, or runs of suites.
+#[derive(Debug, Default)]
+pub struct Part {
+    pub title: String,
+    pub result: Option<(Exit, String)>,
+    pub facts: Vec<(&'static str, String)>,
+    /// The worst comes first.
+    pub groups: Vec<Group>,
+    pub suites: Vec<SuiteRuns>,
+    pub reach: Vec<Reach>,
+    pub notes: Vec<String>,
+}
+
+/// Findings that seem to have one cause.
+#[derive(Debug)]
+pub struct Group {
+    /// How bad it is: "A wrong answer or a lost write".
+    pub weight: &'static str,
+    pub is_accepted: bool,
+    pub name: String,
+    pub count: u64,
+    /// What happened in the example, a sentence each.
+    pub sentences: Vec<String>,
+    /// The example comes first. Empty if its run is not in this folder.
+    pub runs: Vec<Run>,
+}
+
+/// A suite, with a row for each cell of its matrix.
+#[derive(Debug)]
+pub struct SuiteRuns {
+    pub name: String,
+    pub cells: Vec<Cell>,
+}
+
+#[derive(Debug)]
+pub struct Cell {
+    /// Empty if the suite has no matrix.
+    pub name: String,
+    pub cluster: String,
+    pub expect: String,
+    pub runs: Vec<Run>,
+}
+
+#[derive(Clone, Debug)]
+pub struct Run {
+    /// Its page, or its directory if it has none, from the folder of the overview on.
+    pub link: PathBuf,
+    pub seed: u64,
+    pub exit: Exit,
+    pub headline: String,
+    /// Whether it has found the violation that its suite expects.
+    pub has_expected_violation: bool,
+    /// Whether a later run has taken its place.
+    pub is_earlier: bool,
+}
+
+/// Things of one kind that a test should come to: faults, moments, crash points.
+#[derive(Debug)]
+pub struct Reach {
+    /// "Crash points".
+    pub title: &'static str,
+    /// "struck".
+    pub verb: &'static str,
+    /// What the counts are: "strikes".
+    pub unit: &'static str,
+    /// Each with its count and a remark.
+    pub things: Vec<(String, u64, String)>,
+}
+
+impl Reach {
+    pub fn points(things: Vec<(String, u64, String)>) -> Self {
+        Self { title: "Crash points", verb: "struck", unit: "strikes", things }
+    }
+
+    pub fn faults(things: Vec<(String, u64, String)>) -> Self {
+        Self { title: "Kinds of faults", verb: "installed", unit: "times", things }
+    }
+
+    pub fn assertions(unit: &'static str, things: Vec<(String, u64, String)>) -> Self {
+        Self { title: "Assertions of the store", verb: "reached", unit, things }
+    }
+}
+
+/// Writes the page in one piece. A file of that name that raftcheck did not write is left alone.
+pub fn write(path: &Path, overview: &Overview) -> io::Result<()> {
+    let mut beginning = vec![0; frame::BEGINNING.len()];
+    let is_ours = path.is_file()
+        && std::fs::File::open(path).and_then(|mut file| file.read_exact(&mut beginning)).is_ok()
+        && beginning == frame::BEGINNING.as_bytes();
+    if !is_ours && path.symlink_metadata().is_ok() {
+        let why = format!("{} is no page of raftcheck, so it is not replaced. Move it away", path.display());
+        return Err(io::Error::new(io::ErrorKind::AlreadyExists, why));
+    }
+    super::write_text(path, &render(overview))
+}
+
+pub(super) fn render(overview: &Overview) -> String {
+    let mut text = frame::open(&overview.title);
+    frame::heading(&mut text, &overview.title);
+    result(&mut text, overview.exit, &overview.headline);
+    text.push_str("</header>\n<main class=\"overview\">\n");
+    for one in &overview.parts {
+        part(&mut text, one);
+    }
+    notes(&mut text, &overview.notes);
+    text.push_str("</main>\n");
+    frame::close(text, &[])
+}
+
+fn result(text: &mut String, exit: Exit, headline: &str) {
+    let _ = writeln!(
+        text,
+        "<p class=\"result\">{} {}</p>",
+        pill(Tone::of(exit), crate::word(exit)),
+        short(headline)
+    );
+}
+
+fn short(words: &str) -> String {
+    prose(&clip(words, LONG))
+}
+
+fn part(text: &mut String, part: &Part) {
+    let _ = writeln!(text, "<h2 class=\"part\">{}</h2>", short(&part.title));
+    if let Some((exit, headline)) = &part.result {
+        result(text, *exit, headline);
+    }
+    frame::facts(text, &part.facts);
+    let groups = &part.groups[..part.groups.len().min(LISTED)];
+    for alike in
+        groups.chunk_by(|one, other| (one.weight, one.is_accepted) == (other.weight, other.is_accepted))
+    {
+        let (class, mark) = match alike[0].is_accepted {
+            true => ("accepted", pill(Tone::Expected, "accepted")),
+            false => ("found", String::new()),
+        };
+        let count = counted(alike.len() as u64, "groups");
+        let _ = writeln!(
+            text,
+            "<section class=\"{class}\"><h2>{} {mark} <small>{count}</small></h2>",
+            html(alike[0].weight)
+        );
+        alike.iter().for_each(|one| group(text, one));
+        text.push_str("</section>\n");
+    }
+    more(text, part.groups.len(), "groups");
+    suites(text, &part.suites);
+    let reach: Vec<&Reach> = part.reach.iter().filter(|reach| !reach.things.is_empty()).collect();
+    if !reach.is_empty() {
+        text.push_str("<section><h2>What was reached, and what was not</h2>\n");
+        reach.into_iter().for_each(|one| reached(text, one));
+        text.push_str("</section>\n");
+    }
+    notes(text, &part.notes);
+}
+
+/// Counts what a list leaves out.
+fn more(text: &mut String, all: usize, unit: &str) {
+    if all > LISTED {
+        let _ = write!(text, "<p class=\"hint\">Left out: {}.</p>", counted((all - LISTED) as u64, unit));
+    }
+}
+
+fn group(text: &mut String, group: &Group) {
+    let times = if group.count == 1 { "once".to_owned() } else { counted(group.count, "times") };
+    let _ = write!(
+        text,
+        "<div class=\"group\"><h3>{} <small>{times}</small></h3>",
+        html(&clip(&group.name, LONG))
+    );
+    for sentence in &group.sentences {
+        let _ = write!(text, "<p>{}</p>", short(sentence));
+    }
+    match group.runs.is_empty() {
+        true => text.push_str("<p class=\"hint\">Its run is not in this folder.</p>"),
+        false => links(text, &group.runs.iter().collect::<Vec<_>>()),
+    }
+    text.push_str("</div>\n");
+}
+
+fn tone(run: &Run) -> Tone {
+    if run.has_expected_violation { Tone::Expected } else { Tone::of(run.exit) }
+}
+
+fn links(text: &mut String, runs: &[&Run]) {
+    text.push_str("<div class=\"runs\">");
+    for run in runs.iter().take(LISTED) {
+        let _ = write!(
+            text,
+            "<a class=\"run {}\" href=\"{}\" title=\"{}\">{} <small>seed {}</small></a> ",
+            tone(run).class(),
+            address(&run.link),
+            html(&clip(&run.headline, LONG)),
+            if run.has_expected_violation { "found" } else { crate::word(run.exit) },
+            run.seed
+        );
+    }
+    text.push_str("</div>");
+    more(text, runs.len(), "runs");
+}
+
+/// A matrix is a table of its cells. The other suites share one table.
+fn suites(text: &mut String, suites: &[SuiteRuns]) {
+    let (matrices, plain): (Vec<&SuiteRuns>, Vec<&SuiteRuns>) =
+        suites.iter().partition(|suite| suite.cells.iter().any(|cell| !cell.name.is_empty()));
+    let plain = plain.iter().flat_map(|suite| suite.cells.iter().map(|cell| (suite.name.as_str(), cell)));
+    cells(text, "Suites", "suite", &plain.collect::<Vec<_>>());
+    for matrix in matrices.iter().take(LISTED) {
+        let rows: Vec<(&str, &Cell)> = matrix.cells.iter().map(|cell| (cell.name.as_str(), cell)).collect();
+        cells(text, &matrix.name, "cell", &rows);
+    }
+    more(text, matrices.len(), "suites");
+}
+
+fn cells(text: &mut String, title: &str, unit: &str, rows: &[(&str, &Cell)]) {
+    if rows.is_empty() {
+        return;
+    }
+    let _ = writeln!(
+        text,
+        "<section><h2>{}</h2>\n<table class=\"cells\"><thead><tr><th>{unit}</th><th>expected</th><th>result</th><th>runs</th></tr>\
+         </thead><tbody>",
+        short(title)
+    );
+    for (name, cell) in rows.iter().take(LISTED) {
+        let (earlier, mut runs): (Vec<&Run>, Vec<&Run>) = cell.runs.iter().partition(|run| run.is_earlier);
+        let worst = runs.iter().fold(Exit::AsExpected, |worst, run| worst.worst(run.exit));
+        runs.sort_by_key(|run| (run.exit != worst, run.exit == Exit::AsExpected));
+        let passed = runs.iter().filter(|run| run.exit == Exit::AsExpected).count();
+        let share =
+            if runs.len() > 1 { format!("{passed} of {} as expected", runs.len()) } else { String::new() };
+        let _ = write!(
+            text,
+            "<tr><th scope=\"row\">{}<small>{}</small></th><td class=\"expects\">{}</td><td>{}<small>{share}</small></td><td>",
+            short(name),
+            short(&cell.cluster),
+            short(&cell.expect),
+            runs.first().map(|run| short(&run.headline)).unwrap_or_default()
+        );
+        links(text, &runs);
+        if !earlier.is_empty() {
+            let count = counted(earlier.len() as u64, "earlier runs");
+            let _ = write!(text, "<details class=\"earlier\"><summary>{count}, not counted</summary>");
+            links(text, &earlier);
+            text.push_str("</details>");
+        }
+        text.push_str("</td></tr>\n");
+    }
+    text.push_str("</tbody></table>");
+    more(text, rows.len(), "rows");
+    text.push_str("</section>\n");
+}
+
+fn reached(text: &mut String, Reach { title, verb, unit, things }: &Reach) {
+    let (missed, hit): (Vec<_>, Vec<_>) = things.iter().partition(|(_, count, _)| *count == 0);
+    let _ = write!(
+        text,
+        "<div class=\"reach\"><h3>{title}</h3><p><meter max=\"{1}\" value=\"{0}\"></meter> {0} of {1} {verb}</p>",
+        hit.len(),
+        things.len()
+    );
+    for (list, is_hit) in [(missed, false), (hit, true)].iter().filter(|(list, _)| !list.is_empty()) {
+        let open = if !is_hit && list.len() <= OPEN { " open" } else { "" };
+        let not = if *is_hit { "" } else { "not " };
+        let _ = write!(text, "<details{open}><summary>{} {not}{verb}</summary>", list.len());
+        let row = |(name, count, remark): &&(String, u64, String)| {
+            let count = is_hit.then(|| counted(*count, unit));
+            [clip(name, LONG)].into_iter().chain(count).chain([clip(remark, LONG)]).collect()
+        };
+        frame::rows(
+            text,
+            &Table { title, head: Vec::new(), rows: list.iter().take(LISTED).map(row).collect() },
+        );
+        more(text, list.len(), "rows");
+        text.push_str("</details>");
+    }
+    text.push_str("</div>\n");
+}
+
+fn notes(text: &mut String, notes: &[String]) {
+    if notes.is_empty() {
+        return;
+    }
+    text.push_str("<section><h2>Notes</h2><ul>");
+    for note in notes.iter().take(LISTED) {
+        let _ = write!(text, "<li>{}</li>", short(note));
+    }
+    text.push_str("</ul>");
+    more(text, notes.len(), "notes");
+    text.push_str("</section>\n");
+}

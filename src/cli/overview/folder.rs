@@ -1,0 +1,177 @@
+//! The stored results below a folder, and which runs a later one has replaced.
+//!
+//! Invariant: a run is replaced only by a run with a verdict that a later use of the same command has made. So no run of
+//! `--runs 20` hides another one, and a seed that you named counts until that seed runs again.
+
+use std::collections::HashMap;
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+use basics::exit::{Exit, Failure};
+use basics::files::named;
+use hunt::results::{self, Stored};
+use judge::Judged;
+use records::rundir::{self, RunDir};
+use report::html::{self, overview};
+use report::terminal;
+
+#[derive(Default)]
+pub(in crate::cli) struct Results {
+    pub(in crate::cli) runs: Vec<StoredRun>,
+    pub(in crate::cli) hunts: Vec<Stored>,
+    /// A sentence for each result that cannot be read. It does not hide the others.
+    pub(super) left_out: Vec<String>,
+}
+
+pub(in crate::cli) struct StoredRun {
+    /// Where it lies today.
+    pub(in crate::cli) directory: PathBuf,
+    pub(in crate::cli) judged: Judged,
+    /// Whether a later run has taken its place.
+    pub(in crate::cli) is_earlier: bool,
+    /// `None` for a run of a hunt or a replay, and for one that does not tell.
+    origin: Option<Origin>,
+}
+
+/// When and by which command a run was started, from its `env.json`.
+#[derive(serde::Deserialize)]
+struct Origin {
+    started: String,
+    arguments: Vec<String>,
+}
+
+impl Results {
+    /// Fails if there is no result.
+    pub(in crate::cli) fn below(folder: &Path) -> Result<Self, Failure> {
+        Self::within(folder, usize::MAX)
+    }
+
+    /// Like [`Self::below`], down to so many folders.
+    pub(super) fn within(folder: &Path, depth: usize) -> Result<Self, Failure> {
+        let mut results = Self::default();
+        results.collect(folder, depth).map_err(Failure::usage)?;
+        if results.runs.is_empty() && results.hunts.is_empty() {
+            let damage: String = results.left_out.iter().map(|why| format!("\n{why}")).collect();
+            return Err(Failure::usage(format!(
+                "{} has no results. Name the --out folder of a run or a hunt{damage}",
+                folder.display()
+            )));
+        }
+        let earlier = earlier(&results.runs);
+        results.runs.iter_mut().zip(earlier).for_each(|(run, is_earlier)| run.is_earlier = is_earlier);
+        Ok(results)
+    }
+
+    pub(in crate::cli) fn warn(&self) {
+        self.left_out.iter().for_each(|why| terminal::note(&format!("warning: {why}")));
+    }
+
+    fn collect(&mut self, dir: &Path, depth: usize) -> io::Result<()> {
+        if dir.join(rundir::PLAN).is_file() {
+            match StoredRun::read(dir) {
+                Ok(run) => self.runs.push(run),
+                Err(_) if RunDir::open(dir).is_ok_and(|run| run.is_going_on()) => {
+                    self.leave_out(dir, "this run is still going on");
+                }
+                Err(why) => self.leave_out(&dir.join("verdict.json"), &why.to_string()),
+            }
+            return Ok(());
+        }
+        if depth == 0 {
+            return Ok(());
+        }
+        let entries = fs::read_dir(dir).map_err(|error| named(dir, error))?;
+        let mut paths: Vec<PathBuf> = entries.flatten().map(|entry| entry.path()).collect();
+        paths.sort();
+        for path in paths.iter().filter(|path| !path.is_symlink() && !is_copy_of_latest(path)) {
+            let read = if path.is_dir() {
+                self.collect(path, depth - 1).map_err(|error| error.to_string())
+            } else if results::is_result(path) {
+                Stored::read(path).map(|hunt| self.hunts.push(hunt))
+            } else {
+                Ok(())
+            };
+            read.unwrap_or_else(|why| self.leave_out(path, &why));
+        }
+        Ok(())
+    }
+
+    fn leave_out(&mut self, path: &Path, why: &str) {
+        self.left_out.push(format!("{} is left out: {why}", path.display()));
+    }
+}
+
+/// An archive that follows links has the newest run twice.
+fn is_copy_of_latest(path: &Path) -> bool {
+    let original = || {
+        let judged = Judged::from_json(&fs::read(path.join("verdict.json")).ok()?).ok()?;
+        Some(path.with_file_name(judged.directory.file_name()?))
+    };
+    path.ends_with(rundir::LATEST) && original().is_some_and(|original| original != path && original.is_dir())
+}
+
+impl StoredRun {
+    /// A command that needs the run directory gets the place where that lies now.
+    fn read(dir: &Path) -> io::Result<Self> {
+        let mut judged = Judged::from_json(&fs::read(dir.join("verdict.json"))?)?;
+        // Older hunts named the suite file of the run directory without its folder.
+        let is_old_episode =
+            judged.suite == "hunt" && judged.reproduce.contains("raftcheck run suite.yaml --seed");
+        let mut origin = None;
+        if is_old_episode || judged.reproduce == rundir::reproduce(&judged.directory) {
+            judged.reproduce = rundir::reproduce(dir);
+        } else if let Ok(bytes) = fs::read(dir.join("env.json")) {
+            origin = serde_json::from_slice(&bytes).ok();
+        }
+        Ok(Self { directory: dir.to_owned(), judged, is_earlier: false, origin })
+    }
+
+    /// The run as the overview of this folder links to it.
+    pub(super) fn link(&self, folder: &Path) -> overview::Run {
+        let (page, judged) = (self.directory.join(html::FILE), &self.judged);
+        let target = if page.is_file() { &page } else { &self.directory };
+        let is_found =
+            |check: &judge::Check| check.is_violated() && check.expected == judge::Expected::Violated;
+        overview::Run {
+            link: target.strip_prefix(folder).unwrap_or(target).to_owned(),
+            seed: judged.seed,
+            exit: judged.exit,
+            headline: judged.headline.clone(),
+            has_expected_violation: judged.exit == Exit::AsExpected && judged.checks.iter().any(is_found),
+            is_earlier: self.is_earlier,
+        }
+    }
+}
+
+impl Origin {
+    /// How many seeds in a row one use of the command runs.
+    fn seeds(&self) -> u64 {
+        let words: Vec<&str> = self.arguments.iter().flat_map(|argument| argument.splitn(2, '=')).collect();
+        let option = words.windows(2).find(|pair| matches!(pair[0], "--runs" | "--repeat"));
+        option.map_or(1, |pair| pair[1].parse().unwrap_or(u64::MAX))
+    }
+}
+
+/// For each run, whether a later one in the same folder has replaced it.
+fn earlier(runs: &[StoredRun]) -> Vec<bool> {
+    let mut with_verdict: HashMap<Option<&Path>, Vec<(&Judged, &Origin)>> = HashMap::new();
+    for run in runs
+        .iter()
+        .filter(|run| matches!(run.judged.exit, Exit::AsExpected | Exit::Differs | Exit::Thresholds))
+    {
+        let beside = with_verdict.entry(run.directory.parent()).or_default();
+        beside.extend(run.origin.as_ref().map(|origin| (&run.judged, origin)));
+    }
+    let is_earlier = |run: &StoredRun| {
+        let (Some(own), Some(beside)) = (&run.origin, with_verdict.get(&run.directory.parent())) else {
+            return false;
+        };
+        let seeds = own.seeds();
+        beside.iter().filter(|(_, origin)| origin.started > own.started).any(|(later, origin)| {
+            let has_drawn_anew =
+                later.seed.abs_diff(run.judged.seed) >= seeds && origin.arguments == own.arguments;
+            has_drawn_anew || later.reproduce == run.judged.reproduce
+        })
+    };
+    runs.iter().map(is_earlier).collect()
+}

@@ -1,0 +1,118 @@
+//! `raftcheck report`: the overview of a folder, the page of a run, or the draft of a bug report.
+//!
+//! Invariant: an overview shows stored results. Nothing is judged again for it.
+
+pub(super) mod folder;
+mod hunts;
+mod runs;
+
+use std::io;
+use std::path::{Path, PathBuf};
+
+use basics::exit::{Exit, Failure};
+use basics::{files, stdout};
+use checker::verdict::counted;
+use folder::Results;
+use judge::JudgeLimits;
+use records::rundir::{self, RunDir};
+use report::html::overview::{self, Overview};
+use report::{html, terminal};
+
+/// The arguments of `raftcheck report`.
+#[derive(Clone, Debug, clap::Args)]
+pub(super) struct Args {
+    /// A folder of runs or hunts, or the directory of one run
+    #[arg(default_value = "raftcheck-runs", value_name = "DIR|RUN")]
+    path: PathBuf,
+    /// What to make
+    #[arg(long, default_value = "html")]
+    format: Format,
+}
+
+#[derive(Clone, Copy, Debug, clap::ValueEnum)]
+enum Format {
+    /// Write index.html into a folder, or report.html into a run, and print its path
+    Html,
+    /// Print a draft of a bug report for the maintainers of the store
+    Markdown,
+}
+
+/// Its exit code does not depend on the verdicts.
+pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
+    let path = &args.path;
+    let is_run = path.join(rundir::PLAN).is_file();
+    let text = match args.format {
+        Format::Markdown if is_run || !path.is_dir() => super::explain::draft(path)?,
+        Format::Markdown => {
+            return Err(Failure::usage(format!(
+                "{} is no run directory, and a draft is about one run. For a folder, use `raftcheck summary`",
+                path.display()
+            )));
+        }
+        Format::Html if is_run => format!("{}\n", files::shown(&page_of_run(path)?)),
+        Format::Html => {
+            let results = Results::below(path)?;
+            results.warn();
+            format!("{}\n", files::shown(&write(path, results).map_err(Failure::harness)?))
+        }
+    };
+    stdout::print(&text);
+    Ok(Exit::AsExpected)
+}
+
+/// Writes the overview of an `--out` folder after its runs, and tells its path. A failure here changes no verdict.
+pub(super) fn announce(out: &Path) {
+    // A run lies in SUITE/CELL/RUN, and `--out .` may have a large tree beside that.
+    let Ok(results) = Results::within(out, 3) else { return };
+    match write(out, results) {
+        Ok(page) => terminal::note(&format!("overview: {}", files::shown(&page))),
+        Err(error) => terminal::note(&format!("warning: the overview was not written: {error}")),
+    }
+}
+
+fn page_of_run(path: &Path) -> Result<PathBuf, Failure> {
+    let unreadable = |error| Failure::usage(files::named(path, error));
+    let dir = RunDir::open(path).map_err(unreadable)?;
+    if dir.is_going_on() {
+        let why = format!("{}: this run is still going on. It writes its page when it ends", path.display());
+        return Err(Failure::new(Exit::Inconclusive, why));
+    }
+    let judgement = judge::again(&dir, &JudgeLimits::default()).map_err(unreadable)?;
+    let page = path.join(html::FILE);
+    html::write(&page, &html::page_of_run(&dir, &judgement)).map_err(|error| {
+        Failure::harness(format!("{error}. `raftcheck check RUN --html FILE` writes the page elsewhere"))
+    })?;
+    Ok(page)
+}
+
+fn write(folder: &Path, results: Results) -> io::Result<PathBuf> {
+    let page = folder.join(overview::FILE);
+    overview::write(&page, &of(folder, results))?;
+    Ok(page)
+}
+
+fn of(folder: &Path, Results { mut runs, hunts, left_out }: Results) -> Overview {
+    let mut parts = hunts::parts(folder, hunts, &mut runs);
+    let mut counts = Vec::from_iter((!parts.is_empty()).then(|| counted(parts.len() as u64, "hunts")));
+    if !runs.is_empty() {
+        let part = runs::part(folder, &runs);
+        counts.extend(part.result.iter().map(|(_, headline)| headline.clone()));
+        parts.push(part);
+    }
+    let results = || parts.iter().filter_map(|part| part.result.as_ref());
+    let mut exit = results().fold(Exit::AsExpected, |worst, (exit, _)| worst.worst(*exit));
+    let mut headline = counts.join(", and ");
+    if let [only] = &mut parts[..]
+        && let Some((_, own)) = only.result.take()
+    {
+        headline = own;
+    }
+    if !left_out.is_empty() {
+        // Nobody knows what these would say.
+        exit = exit.worst(Exit::Inconclusive);
+        headline += &format!("; {} could not be read", counted(left_out.len() as u64, "results"));
+    }
+    let whole = folder.canonicalize().unwrap_or_else(|_| folder.to_owned());
+    let title = format!("Results in {}", whole.file_name().unwrap_or(whole.as_os_str()).display());
+    Overview { title, exit, headline, parts, notes: left_out }
+}

@@ -1,0 +1,143 @@
+//! Runs of suites as a part of an overview: their violations by weight and check, their cells, and what they reached together.
+//!
+//! Invariant: a run that a later one has replaced has its link, and counts nowhere.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use basics::exit::Exit;
+use checker::properties::{self, PropertyInput};
+use checker::verdict::{Verdict, counted};
+use hunt::cause::Weight;
+use judge::{Check, NODES_STAY_UP, RECOVERS};
+use records::rundir::RunDir;
+use report::html::overview::{Cell, Group, Part, Reach, SuiteRuns};
+
+use super::folder::StoredRun;
+
+pub(super) fn part(folder: &Path, all: &[StoredRun]) -> Part {
+    let runs: Vec<&StoredRun> = all.iter().filter(|run| !run.is_earlier).collect();
+    let exit = runs.iter().fold(Exit::AsExpected, |worst, run| worst.worst(run.judged.exit));
+    let passed = runs.iter().filter(|run| run.judged.exit == Exit::AsExpected).count();
+    let total = |count: fn(&StoredRun) -> u64| {
+        runs.iter().map(|run| count(run)).fold(0, u64::saturating_add).to_string()
+    };
+    let mut facts = vec![
+        ("calls", total(|run| run.judged.calls.ok)),
+        ("faults", total(|run| run.judged.faults.installed)),
+        ("leader changes", total(|run| run.judged.exercised.leader_changes.unwrap_or(0))),
+        ("restarts", total(|run| run.judged.exercised.restarts.unwrap_or(0))),
+    ];
+    let earlier = all.iter().filter(|run| run.is_earlier);
+    let failed = earlier.clone().filter(|run| run.judged.exit != Exit::AsExpected).count();
+    if all.len() > runs.len() {
+        facts.push((
+            "earlier runs, not counted",
+            format!("{}, {failed} of them not as expected", earlier.count()),
+        ));
+    }
+    Part {
+        title: "Runs".to_owned(),
+        result: Some((exit, format!("{passed} of {} as expected", counted(runs.len() as u64, "runs")))),
+        facts,
+        groups: groups(folder, &runs),
+        suites: suites(folder, all),
+        reach: reach(&runs),
+        notes: Vec::new(),
+    }
+}
+
+fn weight(check: &Check) -> Weight {
+    match (check.name.as_str(), properties::find(&check.name)) {
+        (RECOVERS, _) => Weight::ClusterDown,
+        (NODES_STAY_UP, _) => Weight::NodeDown,
+        (_, Some(kind)) if kind.needs != PropertyInput::Trace => Weight::WrongAnswer,
+        _ => Weight::BrokenRule,
+    }
+}
+
+/// A run is in one group: that of its suite and its worst unexpected violation.
+fn groups(folder: &Path, runs: &[&StoredRun]) -> Vec<Group> {
+    let mut groups: BTreeMap<(Weight, String), Group> = BTreeMap::new();
+    for run in runs {
+        let worst =
+            run.judged.checks.iter().filter(|check| check.is_unexpected()).min_by_key(|check| weight(check));
+        let Some(check @ Check { verdict: Verdict::Violated(found), .. }) = worst else { continue };
+        let name = format!("{} in {}, {}", check.name, run.judged.suite, run.judged.cluster);
+        let group = groups.entry((weight(check), name.clone())).or_insert_with(|| Group {
+            weight: weight(check).text(),
+            is_accepted: false,
+            name,
+            count: 0,
+            sentences: vec![found.summary.clone()],
+            runs: Vec::new(),
+        });
+        group.count += 1;
+        group.runs.push(run.link(folder));
+    }
+    groups.into_values().collect()
+}
+
+fn suites(folder: &Path, runs: &[StoredRun]) -> Vec<SuiteRuns> {
+    let mut suites: BTreeMap<&str, Vec<Cell>> = BTreeMap::new();
+    for run in runs {
+        let judged = &run.judged;
+        let (suite, name) = judged.suite.split_once('/').unwrap_or((&judged.suite, ""));
+        let cells = suites.entry(suite).or_default();
+        let is_its = |cell: &&mut Cell| {
+            cell.name == name && cell.cluster == judged.cluster && cell.expect == judged.expect
+        };
+        match cells.iter_mut().find(is_its) {
+            Some(cell) => cell.runs.push(run.link(folder)),
+            None => cells.push(Cell {
+                name: name.to_owned(),
+                cluster: judged.cluster.clone(),
+                expect: judged.expect.clone(),
+                runs: vec![run.link(folder)],
+            }),
+        }
+    }
+    suites.into_iter().map(|(name, cells)| SuiteRuns { name: name.to_owned(), cells }).collect()
+}
+
+/// A count and a remark for each name.
+#[derive(Default)]
+struct Counts(BTreeMap<String, (u64, String)>);
+
+impl Counts {
+    fn add(&mut self, name: &str, count: u64) -> &mut String {
+        let (sum, remark) = self.0.entry(name.to_owned()).or_default();
+        *sum = sum.saturating_add(count);
+        remark
+    }
+
+    fn things(self) -> Vec<(String, u64, String)> {
+        self.0.into_iter().map(|(name, (count, remark))| (name, count, remark)).collect()
+    }
+}
+
+fn reach(runs: &[&StoredRun]) -> Vec<Reach> {
+    let [mut faults, mut points, mut assertions] = <[Counts; 3]>::default();
+    for run in runs {
+        let exercised = &run.judged.exercised;
+        for (fault, count) in &exercised.struck {
+            faults.add(fault, *count);
+        }
+        for skipped in &exercised.skipped {
+            *faults.add(&skipped.fault, 0) = format!("skipped at times: {}", skipped.why);
+        }
+        for (assertion, is_reached) in &exercised.assertions {
+            assertions.add(assertion, u64::from(*is_reached));
+        }
+        let Ok(record) = RunDir::open(&run.directory).and_then(|dir| dir.record()) else { continue };
+        let passed = record.points.iter().map(|passed| (&passed.point, 0));
+        for (point, count) in passed.chain(record.strikes.iter().map(|strike| (&strike.point, 1))) {
+            points.add(point, count);
+        }
+    }
+    vec![
+        Reach::points(points.things()),
+        Reach::faults(faults.things()),
+        Reach::assertions("runs", assertions.things()),
+    ]
+}
