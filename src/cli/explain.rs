@@ -1,6 +1,5 @@
 //! `raftcheck explain`: the story of a violation in the terminal, and as a draft of a bug report.
 
-use std::io::IsTerminal;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -72,7 +71,8 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     // Whoever begins after the violation wants to see what followed it.
     let is_after = from.zip(story.violation.as_ref()).is_some_and(|(from, violation)| from > violation.end());
     let to = args.to.map(nanos).or(is_after.then_some(u64::MAX));
-    let focus = Focus { from, to, nodes: args.node.clone(), lines: args.lines as usize, width: width() };
+    let width = report::terminal::width(&std::io::stdout()).unwrap_or(Focus::default().width);
+    let focus = Focus { from, to, nodes: args.node.clone(), lines: args.lines as usize, width };
     stdout::print(&story.text(&focus, Style::of(&std::io::stdout())));
     Ok(Exit::AsExpected)
 }
@@ -97,14 +97,6 @@ fn read(path: &Path) -> Result<(RunDir, Judgement), Failure> {
     if dir.is_going_on() {
         return Err(failed("this run is still going on; wait for its end".to_owned()));
     }
-    let judgement = judge::again(&dir, &JudgeLimits::default()).map_err(|error| failed(error.to_string()))?;
+    let judgement = judge::look(&dir, &JudgeLimits::default()).map_err(|error| failed(error.to_string()))?;
     Ok((dir, judgement))
-}
-
-fn width() -> usize {
-    let mut size = libc::winsize { ws_row: 0, ws_col: 0, ws_xpixel: 0, ws_ypixel: 0 };
-    // SAFETY: TIOCGWINSZ writes one winsize to a valid place.
-    let is_known =
-        std::io::stdout().is_terminal() && unsafe { libc::ioctl(1, libc::TIOCGWINSZ, &mut size) } == 0;
-    if is_known && size.ws_col > 0 { size.ws_col.into() } else { Focus::default().width }
 }

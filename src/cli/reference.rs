@@ -17,20 +17,27 @@ const HEAD: &str = "# Reference of the faults
 <!-- Written by `raftcheck list faults --markdown` from the files in `nemesis/src/faults/`. Change those, not this page. -->
 
 Use a fault in the `mix` of a suite, with an optional `weight`, or in a step `fault`.
-[faults.md](faults.md) explains how several faults combine.
+[faults.md](faults.md) lists them by family, and explains how several combine.
 
 The targets `leader` and `follower` need a store that reports its leader.
 ";
 
+const TABLE: &str = "| setting | value | default | meaning |\n|---|---|---|---|\n";
+
+/// A setting that so many faults have in the same form is described once, at the top.
+const COMMON_FROM: usize = 10;
+
 pub(super) fn faults() -> String {
-    let mut page = format!("{HEAD}\n| fault | effect |\n|---|---|\n");
-    for kind in registry() {
-        // Writing to a String cannot fail.
-        let _ = writeln!(page, "| [`{0}`](#{0}) | {1} |", kind.name, kind.summary);
-    }
+    let links: Vec<String> = registry().iter().map(|kind| format!("[`{0}`](#{0})", kind.name)).collect();
+    let rows: Vec<String> = registry().iter().flat_map(|kind| kind.settings).map(row).collect();
+    let is_common = |one: &&String| rows.iter().filter(|other| other == one).count() >= COMMON_FROM;
+    let common: BTreeSet<&str> = rows.iter().filter(is_common).map(String::as_str).collect();
+    let table: String = common.iter().copied().collect();
+    let mut page = format!("{HEAD}\n{}\n\n## Common settings\n\n{TABLE}{table}", links.join(", "));
     for kind in registry() {
         let (does, proof) = kind.page_and_proof();
-        let (settings, needs) = (settings(kind.settings), needs(kind));
+        let (settings, needs) = (settings(kind.settings, &common), needs(kind));
+        // Writing to a String cannot fail.
         let _ = write!(
             page,
             "\n## {}\n\n{}\n\n{settings}**Needs** {needs}\n\n**Proof.** {}\n",
@@ -42,20 +49,31 @@ pub(super) fn faults() -> String {
     page
 }
 
-fn settings(settings: &[Setting]) -> String {
-    if settings.is_empty() {
-        return String::new();
-    }
-    let mut table = "| setting | value | default | meaning |\n|---|---|---|---|\n".to_owned();
+/// A table of the fault's own settings, and the names of its common ones.
+fn settings(settings: &[Setting], common: &BTreeSet<&str>) -> String {
+    let (mut own, mut names) = (String::new(), Vec::new());
     for setting in settings {
-        let value = form(setting.kind).replace('|', "\\|");
-        let default = match setting.default {
-            Some(value) => format!("`{value}`"),
-            None => default(setting).trim_start_matches(", ").to_owned(),
-        };
-        let _ = writeln!(table, "| `{}` | {value} | {default} | {} |", setting.name, setting.doc);
+        let row = row(setting);
+        if common.contains(row.as_str()) {
+            names.push(format!("`{}`", setting.name));
+        } else {
+            own += &row;
+        }
     }
-    table + "\n"
+    let mut text = if own.is_empty() { own } else { format!("{TABLE}{own}\n") };
+    if !names.is_empty() {
+        let _ = write!(text, "[Common settings](#common-settings): {}.\n\n", names.join(", "));
+    }
+    text
+}
+
+fn row(setting: &Setting) -> String {
+    let value = form(setting.kind).replace('|', "\\|");
+    let default = match setting.default {
+        Some(value) => format!("`{value}`"),
+        None => default(setting).trim_start_matches(", ").to_owned(),
+    };
+    format!("| `{}` | {value} | {default} | {} |\n", setting.name, setting.doc)
 }
 
 /// The requirements on the system or the host, in one sentence, followed by the extra requirements of single settings.

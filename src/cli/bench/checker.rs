@@ -25,11 +25,10 @@ use crate::interrupt;
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
     /// How often each case is judged
-    #[arg(long, default_value = "5", value_parser = clap::value_parser!(u32).range(1..=100))]
-    repeat: u32,
-    /// Print JSON lines
-    #[arg(long)]
-    json: bool,
+    #[arg(long, alias = "repeat", default_value = "5", value_parser = clap::value_parser!(u32).range(1..=100))]
+    runs: u32,
+    #[command(flatten)]
+    rows: crate::cli::Rows,
     /// Measure large histories instead, from their files; that takes minutes and up to 2 GB of the directory for
     /// temporary files
     #[arg(long)]
@@ -38,7 +37,7 @@ pub(super) struct Args {
     #[arg(value_name = "FILE", conflicts_with = "large")]
     files: Vec<PathBuf>,
     /// Compare with Porcupine. This needs Go, and a clone of github.com/anishathalye/porcupine in DIR
-    #[arg(long, value_name = "DIR", conflicts_with_all = ["large", "files", "json"])]
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["large", "files", "json", "format"])]
     porcupine: Option<PathBuf>,
     /// Judge this case, by number, in this process
     #[arg(long, hide = true)]
@@ -71,30 +70,30 @@ struct Measured {
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     if let Some(case) = args.case {
         let case = BARS.get(case).ok_or(failure::printed(Exit::Usage))?;
-        println!("{}", serde_json::to_string(&measure(case, args.repeat)).unwrap_or_default());
+        println!("{}", serde_json::to_string(&measure(case, args.runs)).unwrap_or_default());
         return Ok(Exit::AsExpected);
     }
     if !args.files.is_empty() {
-        return recorded::main(&args.files, args.repeat, args.json);
+        return recorded::main(&args.files, args.runs, args.rows.is_json());
     }
     interrupt::watch()?;
     if let Some(source) = &args.porcupine {
-        porcupine::main(source, args.repeat)?;
+        porcupine::main(source, args.runs)?;
         return Ok(Exit::AsExpected);
     }
     if args.large {
-        return large::main(args.repeat, args.json);
+        return large::main(args.runs, args.rows.is_json());
     }
-    if !args.json {
+    if !args.rows.is_json() {
         print(&format!(
             "{:58} {:>10} {:>10} {:>10} {:>6}  {:>9} {:6}  {:>11}  verdict\n",
             "check time in ms", "median", "min", "max", "MiB", "bar", "", "textbook"
         ));
     }
     for (number, case) in BARS.iter().enumerate() {
-        let found = in_a_process(number, args.repeat)
+        let found = in_a_process(number, args.runs)
             .map_err(|error| Failure::harness(format!("{}: {error}", case.name)))?;
-        print(&if args.json {
+        print(&if args.rows.is_json() {
             serde_json::to_string(&found).unwrap_or_default() + "\n"
         } else {
             row(&found)
@@ -104,7 +103,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
 }
 
 fn in_a_process(case: usize, repeat: u32) -> Result<Measured, Failure> {
-    let arguments = ["bench", "checker", "--case", &case.to_string(), "--repeat", &repeat.to_string()];
+    let arguments = ["bench", "checker", "--case", &case.to_string(), "--runs", &repeat.to_string()];
     let output = child::run(&arguments, StderrMode::Shown)?;
     serde_json::from_slice(&output.stdout)
         .map_err(|_| Failure::harness(format!("no figure came back ({})", output.status)))

@@ -30,11 +30,10 @@ pub(super) struct Args {
     #[command(subcommand)]
     part: Option<Part>,
     /// How often each figure is measured
-    #[arg(long, default_value = "5", value_parser = clap::value_parser!(u32).range(1..=100))]
-    repeat: u32,
-    /// Print JSON lines
-    #[arg(long)]
-    json: bool,
+    #[arg(long, alias = "repeat", default_value = "5", value_parser = clap::value_parser!(u32).range(1..=100))]
+    runs: u32,
+    #[command(flatten)]
+    rows: crate::cli::Rows,
     /// Measure what has to be measured inside a sandbox, once
     #[arg(long, hide = true)]
     inside: bool,
@@ -172,14 +171,14 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     })?;
     interrupt::watch()?;
     let mut samples = Vec::new();
-    for round in 1..=args.repeat {
-        eprintln!("round {round} of {}", args.repeat);
+    for round in 1..=args.runs {
+        let _busy = report::terminal::busy(&format!("round {round} of {}", args.runs));
         samples.extend(mechanisms::measure()?);
         samples.extend(runs::measure()?);
         samples.extend(writes::measure()?);
     }
     let rows = rows(&samples);
-    stdout::print(&if args.json { lines(&rows) } else { table(&rows) });
+    stdout::print(&if args.rows.is_json() { lines(&rows) } else { table(&rows) });
     Ok(Exit::AsExpected)
 }
 

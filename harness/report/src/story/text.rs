@@ -6,7 +6,7 @@ use checker::history::visible;
 
 use super::rows::{Row, RowKind};
 use super::{Focus, Story, seconds};
-use crate::Style;
+use crate::{Style, terminal};
 
 /// The width of a time, with the blank after it.
 const TIME: usize = 8;
@@ -14,8 +14,7 @@ const LEGEND: &str = "!! fault  => proof  | log line. See more with --lines, --f
 
 /// A text in `most` lines at most, broken at words.
 fn wrap(text: &str, width: usize, most: usize) -> Vec<String> {
-    // Characters beyond the Latin ones may take two columns.
-    let columns = |one: char| if one < '\u{1100}' { 1 } else { 2 };
+    let columns = |one: char| terminal::columns(one.encode_utf8(&mut [0; 4]));
     let text =
         text[..text.floor_char_boundary(8 * width.saturating_mul(most).min(1 << 16))].replace('\t', "  ");
     let text = visible(&text);
