@@ -128,7 +128,7 @@ pub(super) fn setbacks(reports: &[Report]) -> Vec<Row> {
                 if let Some((had, true)) = last.insert(report.node, (now, false))
                     && (fell(had.term, now.term) || fell(had.commit, now.commit))
                 {
-                    let text = format!("back with {}, after {}", numbers(now), numbers(had));
+                    let text = format!("back with {} (before: {})", numbers(now), numbers(had));
                     // Many stores learn their commit index anew at each start.
                     let score = if fell(had.term, now.term) { 62 } else { 42 };
                     rows.push(Row::new(report.t, RowKind::Fact, &report.node.to_string(), text, score));

@@ -318,6 +318,13 @@ impl Story {
     fn log_rows<'s>(&'s self, lines: impl Iterator<Item = &'s Line>, is_chosen: bool) -> Vec<Row> {
         let proof = self.violation.iter().flat_map(|violation| &violation.proof);
         let in_proof: BTreeSet<&str> = proof.filter_map(|one| one.who.rsplit(' ').next()).collect();
+        let calm_until = self.faults.first().map_or(0, |first| first.from);
+        let restarts: Vec<&Line> =
+            self.lines.iter().filter(|line| line.kind == LineKind::Start && line.at > calm_until).collect();
+        let is_of_restart = |line: &Line| {
+            let earlier = restarts[..restarts.partition_point(|start| start.at <= line.at)].iter().rev();
+            earlier.take_while(|start| line.at - start.at < SECOND).any(|start| start.node == line.node)
+        };
         let mut shapes: BTreeMap<&str, Vec<&Line>> = BTreeMap::new();
         lines
             .filter(|line| !line.text.is_empty())
@@ -328,10 +335,12 @@ impl Story {
                 let weight = match line.weight {
                     Weight::Alarm | Weight::Mark => 95,
                     Weight::Warning => 58,
-                    Weight::Event if line.is_of_roles => 20,
+                    Weight::Event if line.is_of_roles || line.at < calm_until => 20,
                     Weight::Event => 52,
                     Weight::Unusual => 44,
                     Weight::Usual if message::is_frame(&line.text) => -20,
+                    // What a node found on its disk differs from other starts only in its numbers.
+                    Weight::Usual if is_of_restart(line) => 36,
                     Weight::Usual => 18,
                 };
                 weight + 4 * i32::from(in_proof.contains(&*line.node)) - 3 * lines.len().ilog2() as i32
