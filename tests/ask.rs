@@ -7,7 +7,7 @@ use std::os::unix::fs::OpenOptionsExt;
 
 use nix::poll::{PollFd, PollFlags, poll};
 
-use crate::support::{finish, raftcheck};
+use crate::support::{Place, finish, raftcheck, slot};
 
 #[test]
 fn groups_and_their_questions_are_listed_in_either_language() {
@@ -44,13 +44,54 @@ fn an_unknown_question_names_the_three_nearest() {
 
 #[test]
 fn the_understood_question_comes_first() {
-    let done = finish(&mut raftcheck(&["ask", "split", "brain", "--lang", "en"])).exits(0);
+    let done = finish(&mut raftcheck(&["ask", "split", "brain", "--lang", "en", "--dry-run"])).exits(0);
     assert!(done.stdout.starts_with("Understood as: What is split brain"), "{done}");
+    // An answer in words is followed by a run, and no numbers of sources stand above either.
+    assert!(
+        done.stdout.contains("A run shows it: With two leaders") && !done.stdout.contains("S0-"),
+        "{done}"
+    );
+}
+
+#[test]
+fn a_result_is_a_sentence_in_the_language_of_the_question() {
+    let (place, _slot) = (Place::new(), slot());
+    let mut command = raftcheck(&[
+        "ask",
+        "还没等多数副本收到就先给客户端返回成功，行吗",
+        "--cell",
+        "local-append",
+        "--out",
+    ]);
+    let done = finish(command.arg(place.out()))
+        .exits(0)
+        .prints("不安全  本地写入后就确认。")
+        .prints("已确认的写丢了。");
+    assert!(!done.stdout.contains("Proof"), "{done}");
+}
+
+#[test]
+fn two_parts_get_two_answers() {
+    let query = "What if the master's drive fills up? What if four of seven servers are down?";
+    let done = finish(&mut raftcheck(&["ask", query, "--dry-run", "--format", "json"])).exits(0);
+    let document: serde_json::Value = serde_json::from_str(&done.stdout).expect("one JSON document");
+    assert_eq!(document["questions"][0]["id"], "disk-full-leader", "{done}");
+    assert_eq!(document["questions"][1]["id"], "majority-down", "{done}");
+}
+
+#[test]
+fn in_a_pipe_each_line_of_a_menu_has_its_command() {
+    let browse =
+        |path: &[&str]| finish(&mut raftcheck(&[&["ask", "--lang", "en", "--browse"], path].concat()));
+    browse(&[]).exits(0).prints("What broke?").prints("raftcheck ask --browse disk\n");
+    browse(&["disk"]).exits(0).prints("raftcheck ask --browse disk service\n");
+    browse(&["disk", "service"]).exits(0).prints("raftcheck ask disk-full-leader\n");
+    browse(&["dsk"]).exits(64).complains("it has nodes, network, disk");
 }
 
 #[test]
 fn words_that_are_not_clear_get_candidates_and_no_answer() {
-    let query = "Seven nodes, four die: what follows?";
+    let query = "a question about snapshots";
     let done = finish(&mut raftcheck(&["ask", query, "--json"])).exits(64);
     let document: serde_json::Value = serde_json::from_str(&done.stdout).expect("one JSON document");
     assert_eq!(document["questions"], serde_json::json!([]));
@@ -82,7 +123,7 @@ fn terminal() -> (File, File) {
 fn on_a_terminal_a_candidate_is_picked() {
     let pick = |typed: &str| {
         let (mut keyboard, terminal) = terminal();
-        let mut command = raftcheck(&["ask", "What is split brain? What is the FLP theorem?"]);
+        let mut command = raftcheck(&["ask", "--dry-run", "a question about snapshots"]);
         let mut child = command.stdin(terminal.try_clone().unwrap()).stdout(terminal).spawn().unwrap();
         drop(command);
         let mut screen = Vec::new();

@@ -5,11 +5,10 @@
 //! yet; the index is derived from the files, and no question is named in Rust. Deliberately absent: verdicts, which come
 //! from runs ([`results`]).
 
-mod clear;
+pub mod browse;
 mod data;
+mod matching;
 pub mod results;
-mod search;
-mod words;
 
 #[cfg(test)]
 mod tests;
@@ -19,12 +18,13 @@ use std::sync::OnceLock;
 
 use basics::exit::Failure;
 use data::{NotYetFile, NumberFile, TextFile};
-pub use search::QueryResult;
+pub use matching::{Heading, QueryResult, Share, Understood, find, is_chinese, share_of};
 use suite::{Bilingual, Language, SuiteFile};
-pub use words::{is_chinese, parts};
 
 /// The files of the catalogue, by their paths from `suites/questions`.
 static FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/questions.rs"));
+
+const NUMBERS: &str = "index-numbers.yaml";
 
 /// The group of the answers in words.
 pub const TEXTS: char = 'T';
@@ -52,8 +52,6 @@ pub struct Catalogue {
     brief_answers: BTreeMap<String, Bilingual>,
     /// The situation of each cell, by entry and cell.
     cells: BTreeMap<String, BTreeMap<String, Bilingual>>,
-    words: words::Words,
-    index: OnceLock<search::Index>,
 }
 
 pub struct CatalogueEntry {
@@ -74,6 +72,8 @@ pub enum EntryAnswer {
         text: Bilingual,
         /// Entries that bear on it.
         see: Vec<String>,
+        /// The suite that shows it by a run.
+        shown_by: Option<String>,
     },
     NotYet,
 }
@@ -100,31 +100,44 @@ impl Catalogue {
     /// The catalogue of this program. A failure says which of its own files is wrong; a test sees to it that none is.
     pub fn get() -> Result<&'static Catalogue, Failure> {
         static CATALOGUE: OnceLock<Result<Catalogue, Failure>> = OnceLock::new();
-        CATALOGUE.get_or_init(Catalogue::load).as_ref().map_err(Clone::clone)
+        CATALOGUE.get_or_init(|| Catalogue::load(None)).as_ref().map_err(Clone::clone)
     }
 
-    fn load() -> Result<Self, Failure> {
+    /// The part of the catalogue with these entries, and with those of these numbers. Reading all suites takes much longer.
+    pub fn part(names: &[&str]) -> Result<Catalogue, Failure> {
+        let (ids, numbers): (Vec<&str>, Vec<&str>) = names.iter().partition(|name| !name.starts_with('S'));
+        let found: Vec<NumberFile> = data::items(NUMBERS, Some(&numbers))?;
+        let led_to = found.iter().flat_map(|number| &number.leads_to).map(String::as_str);
+        let asking = FILES.iter().filter(|(_, text)| numbers.iter().any(|number| text.contains(number)));
+        let asking = asking.map(|(file, _)| id_of(file));
+        Self::load(Some(
+            &ids.into_iter().chain(led_to).chain(asking.map(|id| -> &str { id })).collect::<Vec<_>>(),
+        ))
+    }
+
+    fn load(only: Option<&[&str]>) -> Result<Self, Failure> {
+        let is_wanted = |id: &str| only.is_none_or(|ids| ids.contains(&id));
         let mut entries = BTreeMap::new();
-        let mut numbers: Vec<NumberFile> = Vec::new();
-        let mut not_yet: Vec<NotYetFile> = Vec::new();
-        let (mut cells, mut words_file) = Default::default();
-        for &(file, text) in FILES {
-            match file {
-                "index-numbers.yaml" => numbers = data::read(file, text)?,
-                "index-not-yet.yaml" => not_yet = data::read(file, text)?,
-                "index-cells.yaml" => cells = data::read(file, text)?,
-                "index-words.yaml" => words_file = data::read(file, text)?,
-                _ if file.starts_with("texts/") => put(&mut entries, words(file, text)?)?,
-                _ => put(&mut entries, runs(file, text)?)?,
-            }
+        for &(file, text) in
+            FILES.iter().filter(|(file, _)| !file.starts_with("index-") && is_wanted(id_of(file)))
+        {
+            put(
+                &mut entries,
+                if file.starts_with("texts/") { words(file, text)? } else { runs(file, text)? },
+            )?;
         }
+        let asked = entries.values().flat_map(|entry| &entry.asked).map(String::as_str);
+        let mentioned: Option<Vec<&str>> = only.map(|ids| asked.chain(ids.iter().copied()).collect());
+        let numbers: Vec<NumberFile> = data::items(NUMBERS, mentioned.as_deref())?;
+        let not_yet: Vec<NotYetFile> = data::items("index-not-yet.yaml", None)?;
+        let cells = data::items("index-cells.yaml", only)?;
         let brief_answers = not_yet.iter().map(|one| (one.id.clone(), one.answer.clone())).collect();
         for one in not_yet {
             // An entry may be written before it leaves the list.
             entries.entry(one.id.clone()).or_insert_with(|| one.into_entry());
         }
         for number in &numbers {
-            for id in &number.leads_to {
+            for id in number.leads_to.iter().filter(|id| is_wanted(id)) {
                 let entry = entries.entry(id.clone()).or_insert_with(|| CatalogueEntry {
                     id: id.clone(),
                     group: None,
@@ -153,14 +166,7 @@ impl Catalogue {
             )
         });
         let numbers = numbers.collect();
-        Ok(Self {
-            entries,
-            numbers,
-            brief_answers,
-            cells,
-            words: words::Words::new(words_file),
-            index: OnceLock::new(),
-        })
+        Ok(Self { entries, numbers, brief_answers, cells })
     }
 
     /// All entries, sorted by name.
@@ -172,14 +178,23 @@ impl Catalogue {
         self.entries.get(id)
     }
 
+    /// The entry with this name, or the entries of this number.
+    pub fn named(&self, name: &str) -> Vec<&CatalogueEntry> {
+        match self.number(name) {
+            Some(number) => number.entries.iter().filter_map(|id| self.entry(id)).collect(),
+            None => self.entry(name).into_iter().collect(),
+        }
+    }
+
     /// The answer of an entry that no suite decides yet.
     pub fn brief_answer(&self, id: &str) -> Option<&Bilingual> {
         self.brief_answers.get(id)
     }
 
-    /// The situation of a cell in a few words.
-    pub fn situation(&self, id: &str, cell: &str) -> Option<&Bilingual> {
-        self.cells.get(id)?.get(cell)
+    /// The situation of a cell in a few words, or else its name.
+    pub fn situation(&self, id: &str, cell: &str, language: Language) -> String {
+        let words = self.cells.get(id).and_then(|cells| cells.get(cell));
+        words.map_or(cell, |words| words.text(language)).to_owned()
     }
 
     /// The entries of a group, sorted by name.
@@ -204,6 +219,11 @@ impl CatalogueEntry {
             EntryAnswer::Runs(runs) => Some(runs),
             EntryAnswer::Words { .. } | EntryAnswer::NotYet => None,
         }
+    }
+
+    /// Whether it answers numbers that are no questions.
+    pub fn is_note(&self) -> bool {
+        Heading::of(&self.id).is_some_and(|heading| heading.is_note)
     }
 
     fn rank(&self) -> u8 {
@@ -265,6 +285,6 @@ fn words(file: &str, text: &str) -> Result<CatalogueEntry, Failure> {
         group: Some(TEXTS),
         question: read.question,
         asked: read.asked,
-        answer: EntryAnswer::Words { text: read.answer, see: read.see },
+        answer: EntryAnswer::Words { text: read.answer, see: read.see, shown_by: read.shown_by },
     })
 }

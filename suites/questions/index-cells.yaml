@@ -429,10 +429,10 @@ log-tail-truncated:
   leader-lives: { en: "the leader lives and sends them again", zh: "leader 还在并重发" }
   leader-lives-refuse: { en: "the leader lives, and the node refuses to go on", zh: "leader 还在，节点拒绝继续" }
 majority-down:
-  writes-of-3-with-leader: { en: "writes, the leader is left of 3", zh: "写，3 个中只剩 leader" }
-  writes-of-3-without-leader: { en: "writes, a follower is left of 3", zh: "写，3 个中只剩 follower" }
-  writes-of-5: { en: "writes, a majority of 5 is down", zh: "写，5 个中多数宕机" }
-  confirmed-reads: { en: "confirmed reads", zh: "确认后的读" }
+  writes-of-3-with-leader: { en: "writes, when only the leader is left of 3 nodes", zh: "3 个节点只剩 leader 时写入" }
+  writes-of-3-without-leader: { en: "writes, when only a follower is left of 3 nodes", zh: "3 个节点只剩一个 follower 时写入" }
+  writes-of-5: { en: "writes, when 3 of 5 nodes are down", zh: "5 个节点挂了 3 个时写入" }
+  confirmed-reads: { en: "reads that a majority must confirm", zh: "需要多数派确认的读" }
   local-reads: { en: "local reads", zh: "本地读" }
 membership-direct-vs-joint:
   direct-3-to-5: { en: "from 3 to 5, direct", zh: "从 3 到 5，直接切换" }

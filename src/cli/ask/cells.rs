@@ -128,6 +128,7 @@ impl<'a> CellRunner<'a> {
         seed: u64,
         controls: &[(String, Judged)],
     ) -> (Sample, Option<Judged>) {
+        let _busy = report::terminal::busy(&suite.title());
         let begun = Instant::now();
         let seconds = || begun.elapsed().as_secs_f64();
         let version = match runner().probe(suite, &entry.id) {

@@ -3,33 +3,43 @@
 //! Invariant: what is printed as the result of a cell comes from a run that was just made and judged; the answer in words
 //! stands beside it and never in its place. A cell that is inconclusive is a miss. A question that is not clear gets no answer.
 
+mod browse;
 pub(super) mod cells;
+pub(super) mod choose;
+mod json;
 mod pick;
+pub(super) mod sentence;
 pub(super) mod show;
 mod verdict;
 
 use std::path::PathBuf;
 
 use basics::exit::{Exit, Failure};
-use basics::stdout::print;
 use cells::{CellRunner, EntryOutcome};
 use checker::verdict::counted;
-use clap::ValueEnum;
-use serde_json::json;
+use choose::Chosen;
+use report::terminal::{busy, note, print};
 use suite::Language;
 
 use super::failure;
 use crate::catalogue::results::{EntryResult, Results, digest, host};
-use crate::catalogue::{Catalogue, CatalogueEntry, EntryAnswer, GROUPS, QueryResult, Runs, group_title};
+use crate::catalogue::{Catalogue, CatalogueEntry, EntryAnswer, Runs};
 use crate::interrupt;
 use crate::interrupt::runner;
 
 /// The arguments of `raftcheck ask`.
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
-    /// A question's name, its number (S1-023), or words of it in English or Chinese. Leave it out to list the groups
-    #[arg(value_name = "ID|NUMBER|WORDS")]
+    /// Your question, in English or Chinese. Or its name, or its number (S1-023)
+    #[arg(value_name = "QUESTION")]
     query: Vec<String>,
+    /// Find a question by menus: what broke, then what you want to know
+    #[arg(long, value_names = ["BROKE", "WISH"], num_args = 0..=2)]
+    #[arg(conflicts_with_all = ["query", "all", "group", "list", "format", "json"])]
+    browse: Option<Vec<String>>,
+    /// List all questions
+    #[arg(long, conflicts_with_all = ["query", "all", "group"])]
+    list: bool,
     /// Ask every question that a run can decide
     #[arg(long, conflicts_with = "query")]
     all: bool,
@@ -54,54 +64,102 @@ pub(super) struct Args {
     /// The language of questions and answers. By default it is the language of your question, or else of the environment
     #[arg(long, value_enum)]
     lang: Option<Language>,
-    /// Print one JSON document instead
-    #[arg(long)]
-    json: bool,
+    /// How to print results
+    #[arg(long, value_enum, default_value = "human")]
+    format: Format,
     /// Where run directories go
     #[arg(long, value_name = "DIR", default_value = "raftcheck-runs")]
     out: PathBuf,
     /// Write the results into this file. They replace earlier results of the same questions
     #[arg(long, value_name = "FILE")]
     results: Option<PathBuf>,
+    #[arg(long, hide = true, conflicts_with = "format")]
+    json: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+enum Format {
+    /// For people
+    Human,
+    /// One JSON document
+    Json,
+}
+
+impl Args {
+    fn is_json(&self) -> bool {
+        self.json || self.format == Format::Json
+    }
 }
 
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
-    let catalogue = Catalogue::get()?;
     let language = args.lang.or_else(|| language_of(&args.query.join(" "))).unwrap_or_else(language);
-    let entries = match chosen(args, catalogue, language)? {
-        Chosen::Certain(entries) => entries,
-        Chosen::Nothing => {
-            print(&if args.json { contents(catalogue, language) } else { show::groups(catalogue, language) });
-            return Ok(Exit::AsExpected);
-        }
-        Chosen::Unclear(candidates) => pick_among(args, &candidates, language)?,
-    };
+    let chosen = choose::chosen(args, language)?;
+    if chosen.names.is_empty() {
+        return Ok(Exit::AsExpected);
+    }
+    let _busy = busy(show::word(language, "正在读取问题", "reading the questions"));
+    let catalogue = Catalogue::part(&chosen.names.iter().map(String::as_str).collect::<Vec<_>>())?;
+    let entries = entries(args, &catalogue, &chosen);
     check_arguments(args, &entries)?;
     interrupt::watch()?;
-    let (exit, results) = answer(args, catalogue, &entries, language);
-    if args.json {
-        print(&format!("{:#}\n", document(&entries, &results, language)));
+    let opening =
+        if args.query.is_empty() { "" } else { show::word(language, "理解为：", "Understood as: ") };
+    let (mut exit, mut results) = answer(args, &catalogue, &entries, opening, language);
+    if args.is_json() {
+        json::print(&json::answered(&catalogue, &entries, &results, &chosen.open, language));
+        return Ok(exit);
+    }
+    if chosen.is_in_words && entries.iter().all(|entry| entry.runs().is_none()) {
+        (exit, results) = demonstrate(args, &entries, language)?;
+    }
+    print(&show::summary(&results, args.runs, language));
+    if !chosen.open.is_empty() {
+        let title = show::word(
+            language,
+            "\n问题的另一部分还没有作答。可能是：",
+            "\nAnother part of your question has no answer yet. It may be one of these:",
+        );
+        print(&pick::list(title, &chosen.open, language));
     }
     Ok(exit)
 }
 
-/// Shows the entries that a query may mean, and returns those that the user picks. Fails if that is none.
-fn pick_among<'c>(
+/// The entries of the chosen names and numbers, each once.
+fn entries<'c>(args: &Args, catalogue: &'c Catalogue, chosen: &Chosen) -> Vec<&'c CatalogueEntry> {
+    let mut entries: Vec<&CatalogueEntry> = Vec::new();
+    for name in &chosen.names {
+        let mut named = catalogue.named(name);
+        if let Some(number) = catalogue.number(name).filter(|_| chosen.is_in_words) {
+            named.sort_by_key(|entry| entry.id != number.best);
+        }
+        named.retain(|entry| entries.iter().all(|earlier| earlier.id != entry.id));
+        entries.extend(named);
+    }
+    if args.all || args.group.is_some() {
+        entries.retain(|entry| is_installed(entry));
+    }
+    entries
+}
+
+/// Runs the suite that shows an answer in words. That answer stands without it, so a host that cannot run it is no failure.
+fn demonstrate(
     args: &Args,
-    candidates: &[&'c CatalogueEntry],
+    texts: &[&CatalogueEntry],
     language: Language,
-) -> Result<Vec<&'c CatalogueEntry>, Failure> {
-    let mut picked = Vec::new();
-    if args.json {
-        print(&unanswered(candidates, language));
-    } else if !candidates.is_empty() {
-        print(&pick::list(&args.query.join(" "), candidates, language));
-        picked = pick::choose(candidates, language);
+) -> Result<(Exit, Results), Failure> {
+    let shown_by = texts.iter().find_map(|entry| match &entry.answer {
+        EntryAnswer::Words { shown_by, .. } => shown_by.as_deref(),
+        EntryAnswer::Runs(_) | EntryAnswer::NotYet => None,
+    });
+    let catalogue = Catalogue::part(shown_by.as_slice())?;
+    let entries: Vec<&CatalogueEntry> = shown_by.and_then(|id| catalogue.entry(id)).into_iter().collect();
+    if let Err(failure) = check_arguments(args, &entries) {
+        note(&format!("note: no run shows this answer: {failure}"));
+        return Ok((Exit::AsExpected, Results::default()));
     }
-    if candidates.is_empty() {
-        return Err(Failure::usage(show::nothing_fits(language)));
-    }
-    if picked.is_empty() { Err(failure::printed(Exit::Usage)) } else { Ok(picked) }
+    let opening = show::word(language, "\n用运行来演示：", "\nA run shows it: ");
+    let (exit, results) = answer(args, &catalogue, &entries, opening, language);
+    Ok((if exit == Exit::Unavailable { Exit::AsExpected } else { exit }, results))
 }
 
 /// Fails if the arguments do not fit these entries, or if what is to come could not be written.
@@ -142,49 +200,6 @@ pub(super) fn language() -> Language {
     }
 }
 
-/// The entries that a query selects.
-enum Chosen<'c> {
-    /// Nothing was asked.
-    Nothing,
-    /// These entries are meant.
-    Certain(Vec<&'c CatalogueEntry>),
-    /// Any of these may be meant, the likeliest first. It is empty if nothing fits.
-    Unclear(Vec<&'c CatalogueEntry>),
-}
-
-fn chosen<'c>(args: &Args, catalogue: &'c Catalogue, language: Language) -> Result<Chosen<'c>, Failure> {
-    if args.all {
-        let testable = catalogue.entries().filter(|entry| entry.runs().is_some() && is_installed(entry));
-        return Ok(Chosen::Certain(testable.collect()));
-    }
-    if let Some(group) = &args.group {
-        let entries = of_group(catalogue, group)?.into_iter();
-        return Ok(Chosen::Certain(entries.filter(|entry| is_installed(entry)).collect()));
-    }
-    let query = args.query.join(" ");
-    if query.trim().is_empty() {
-        return Ok(Chosen::Nothing);
-    }
-    if of_group(catalogue, query.trim()).is_ok() {
-        return Err(Failure::usage(format!(
-            "`{query}` is a group: ask --group {}",
-            query.trim().to_uppercase()
-        )));
-    }
-    match catalogue.find(&query) {
-        QueryResult::Entries(entries) => Ok(Chosen::Certain(entries)),
-        QueryResult::Unclear(candidates) => Ok(Chosen::Unclear(candidates)),
-        QueryResult::Nothing => Ok(Chosen::Unclear(Vec::new())),
-        QueryResult::Near(near) => Err(Failure::usage(show::nearest(&query, &near, language))),
-        QueryResult::NoNumber(Some((first, last))) => {
-            Err(Failure::usage(format!("there is no question {query}; that source has {first} to {last}")))
-        }
-        QueryResult::NoNumber(None) => {
-            Err(Failure::usage(format!("there is no question {query}, nor a source of that number")))
-        }
-    }
-}
-
 /// Whether the stores of a question are on this host. If not, a note says that the question is left out.
 pub(super) fn is_installed(entry: &CatalogueEntry) -> bool {
     let suites = entry.runs().into_iter().flat_map(|runs| &runs.suite.suites);
@@ -192,30 +207,7 @@ pub(super) fn is_installed(entry: &CatalogueEntry) -> bool {
     stores.dedup_by_key(|suite| &suite.system.system);
     let missing = stores.into_iter().find_map(|suite| runner().probe(suite, &entry.id).err());
     let missing = missing.filter(|failure| failure.exit != Exit::Interrupted);
-    missing.inspect(|why| eprintln!("note: left out: {why}")).is_none()
-}
-
-/// The entries of a group.
-pub(super) fn of_group<'c>(
-    catalogue: &'c Catalogue,
-    group: &str,
-) -> Result<Vec<&'c CatalogueEntry>, Failure> {
-    let letter = group.to_uppercase();
-    let mut letters = letter.chars();
-    let known = letters.next().filter(|letter| GROUPS.iter().any(|(known, ..)| known == letter));
-    match (known, letters.next()) {
-        (Some(letter), None) => {
-            let entries = catalogue.group(letter);
-            if entries.is_empty() {
-                return Err(Failure::usage(format!("nothing of group {letter} is written yet")));
-            }
-            Ok(entries)
-        }
-        _ => {
-            let known: Vec<String> = GROUPS.iter().map(|(letter, ..)| letter.to_string()).collect();
-            Err(Failure::usage(format!("there is no group `{group}`; the groups are {}", known.join(", "))))
-        }
-    }
+    missing.inspect(|why| note(&format!("note: left out: {why}"))).is_none()
 }
 
 /// Shows and runs all entries.
@@ -223,32 +215,24 @@ fn answer(
     args: &Args,
     catalogue: &Catalogue,
     entries: &[&CatalogueEntry],
+    opening: &str,
     language: Language,
 ) -> (Exit, Results) {
     let cell_runner = CellRunner::new(&args.out, args.seed, args.runs);
-    let opening =
-        if args.query.is_empty() { "" } else { show::word(language, "理解为：", "Understood as: ") };
     let one = |at: usize, entry: &&CatalogueEntry, say: &dyn Fn(String)| {
         let say = |text: &str| {
-            if !args.json {
+            if !args.is_json() {
                 say(text.to_owned());
             }
         };
         say(if at > 0 { "\n" } else { "" });
-        say(&show::question(opening, entry, language));
+        say(&show::question(opening, entry, &args.query.join(" "), language));
         match &entry.answer {
-            EntryAnswer::Words { text, see } => say(&show::words(text, see, language)),
+            EntryAnswer::Words { text, see, .. } => say(&show::words(text, see, language)),
             EntryAnswer::NotYet => say(&show::not_yet(entry, catalogue, language)),
             EntryAnswer::Runs(runs) => {
-                let show = |cell: &cells::FinishedCell<'_>| {
-                    let name = &cell.result.cell;
-                    say(&verdict::cell(
-                        cell,
-                        catalogue.situation(&entry.id, name).map_or(name, |words| words.text(language)),
-                        language,
-                    ));
-                };
-                let run = run_cells(args, &cell_runner, entry, runs, &say, &show)
+                let situation = |cell: &str| catalogue.situation(&entry.id, cell, language);
+                let run = run_cells(args, &cell_runner, (entry, runs), &say, &situation, language)
                     .unwrap_or_else(|failure| (failure::print(failure), None));
                 say(&show::why(runs, language));
                 return run;
@@ -266,11 +250,8 @@ fn answer(
     if interrupt::interrupted() {
         exit = exit.worst(Exit::Interrupted);
     }
-    if !args.json && !results.entries.is_empty() {
-        print(&show::summary(&results, args.runs, language));
-    }
     if left > 0 {
-        eprintln!("interrupted: {left} of {} not asked", counted(entries.len() as u64, "questions"));
+        note(&format!("interrupted: {left} of {} not asked", counted(entries.len() as u64, "questions")));
     }
     (exit, results)
 }
@@ -279,16 +260,20 @@ fn answer(
 fn run_cells(
     args: &Args,
     cell_runner: &CellRunner<'_>,
-    entry: &CatalogueEntry,
-    runs: &Runs,
+    (entry, runs): (&CatalogueEntry, &Runs),
     say: &dyn Fn(&str),
-    show: &dyn Fn(&cells::FinishedCell<'_>),
+    situation: &dyn Fn(&str) -> String,
+    language: Language,
 ) -> Result<(Exit, Option<EntryResult>), Failure> {
     if args.dry_run {
-        say(&show::planned(&cells::chosen(entry, runs, &args.cell)?));
+        say(&verdict::planned(&cells::chosen(entry, runs, &args.cell)?, situation, language));
         return Ok((Exit::AsExpected, None));
     }
-    let outcome = cell_runner.entry(entry, runs, &args.cell, show)?;
+    let outcome =
+        cell_runner.entry(entry, runs, &args.cell, &|cell| say(&verdict::cell(cell, situation, language)))?;
+    if outcome.gap.is_none() {
+        say(&show::pages(&args.out.join(&entry.id), language));
+    }
     let kept = failure::exit_of(keep(args, entry, runs, &outcome));
     Ok((outcome.exit.worst(kept), (!outcome.cells.is_empty()).then(|| result(runs, &outcome))))
 }
@@ -302,53 +287,10 @@ fn result(runs: &Runs, outcome: &EntryOutcome) -> EntryResult {
 fn keep(args: &Args, entry: &CatalogueEntry, runs: &Runs, outcome: &EntryOutcome) -> Result<(), Failure> {
     let Some(path) = &args.results else { return Ok(()) };
     if let Some(gap) = &outcome.gap {
-        eprintln!("note: {} was not changed for {}: {gap}", path.display(), entry.id);
+        note(&format!("note: {} was not changed for {}: {gap}", path.display(), entry.id));
         return Ok(());
     }
     Results::keep(path, &entry.id, result(runs, outcome)).map_err(|error| {
         Failure::harness(format!("the results of {} could not be written: {error}", entry.id))
     })
-}
-
-/// All questions and their groups as one JSON document.
-fn contents(catalogue: &Catalogue, language: Language) -> String {
-    let entries: Vec<&CatalogueEntry> = catalogue.entries().collect();
-    let group =
-        |(letter, ..): (char, &str, &str)| json!({ "group": letter, "title": group_title(letter, language) });
-    let groups: Vec<serde_json::Value> = GROUPS.into_iter().map(group).collect();
-    let mut document = document(&entries, &Results::default(), language);
-    document["groups"] = groups.into();
-    format!("{document:#}\n")
-}
-
-/// The document of a query that is not clear. Its candidates have no answers.
-fn unanswered(candidates: &[&CatalogueEntry], language: Language) -> String {
-    let candidate = |entry: &&CatalogueEntry| json!({ "id": entry.id, "group": entry.group, "question": entry.question.text(language) });
-    let mut document = document(&[], &Results::default(), language);
-    document["candidates"] = candidates.iter().map(candidate).collect();
-    format!("{document:#}\n")
-}
-
-/// The output of `--json`.
-fn document(entries: &[&CatalogueEntry], results: &Results, language: Language) -> serde_json::Value {
-    let entry = |entry: &&CatalogueEntry| {
-        let answer = match &entry.answer {
-            EntryAnswer::Runs(runs) => runs.suite.question.as_ref().map(|question| &question.answer),
-            EntryAnswer::Words { text, .. } => Some(text),
-            EntryAnswer::NotYet => {
-                Catalogue::get().ok().and_then(|catalogue| catalogue.brief_answer(&entry.id))
-            }
-        };
-        json!({
-            "id": entry.id,
-            "group": entry.group,
-            "asked": entry.asked,
-            "question": entry.question.text(language),
-            "answer": answer.map(|answer| answer.text(language)),
-            "result": results.entries.get(&entry.id),
-        })
-    };
-    let language = language.to_possible_value().map(|value| value.get_name().to_owned());
-    let entries: Vec<serde_json::Value> = entries.iter().map(entry).collect();
-    json!({ "format": 1, "language": language, "questions": entries, "candidates": [] })
 }

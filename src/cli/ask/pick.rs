@@ -1,64 +1,56 @@
-//! A question that is not clear: its candidates, and the user's choice among them.
+//! A list of questions, and the user's choice among them.
 //!
 //! Invariant: a candidate is shown by its question only. Any answer here would be read as the answer to what was asked.
 
 use std::fmt::Write as _;
 use std::io::{self, BufRead, IsTerminal, Write as _};
 
-use basics::stdout::{self, print};
+use basics::stdout;
+use report::terminal::print;
 use suite::Language;
 
 use super::show::word;
-use crate::catalogue::{CatalogueEntry, parts};
+use crate::catalogue::Heading;
 
-/// The list of candidates, with numbers.
-pub(super) fn list(query: &str, candidates: &[&CatalogueEntry], language: Language) -> String {
-    let head = match parts(query).len() {
-        0 | 1 => word(
-            language,
-            "不能确定你问的是哪个问题，所以没有作答。可能是：",
-            "It is not clear which question you mean, so there is no answer yet. It may be one of these:",
-        ),
-        _ => word(
-            language,
-            "你的问题有几个部分，不能确定各指哪个问题，所以没有作答。可能是：",
-            "Your question has several parts, so there is no answer yet. They may be among these:",
-        ),
-    };
-    let mut text = format!("{head}\n\n");
-    for (number, entry) in (1..).zip(candidates) {
-        let _ = writeln!(
-            text,
-            "  {number}  {}\n     raftcheck ask {}",
-            entry.question.text(language).trim(),
-            entry.id
-        );
+/// The questions under a title, with numbers.
+pub(super) fn list(title: &str, questions: &[&Heading], language: Language) -> String {
+    let mut text = format!("{title}\n\n");
+    for (number, one) in (1..).zip(questions) {
+        let _ = writeln!(text, "{number:3}  {}\n     raftcheck ask {}", one.question(language), one.id);
     }
-    format!("{text}\n{}\n", word(language, "全部问题：raftcheck ask", "All questions: raftcheck ask"))
+    text + "\n"
 }
 
-/// Lets the user choose on a terminal. Elsewhere, nothing is chosen.
-pub(super) fn choose<'c>(candidates: &[&'c CatalogueEntry], language: Language) -> Vec<&'c CatalogueEntry> {
-    if !io::stdin().is_terminal() || !io::stdout().is_terminal() {
-        return Vec::new();
-    }
+/// Whether somebody sits at a terminal.
+pub(super) fn is_possible() -> bool {
+    io::stdin().is_terminal() && io::stdout().is_terminal()
+}
+
+/// Lets the user choose questions of a [`list`].
+pub(super) fn choose(questions: &[&'static Heading], language: Language) -> Vec<&'static Heading> {
     let prompt = word(
         language,
         "输入一个或几个序号；直接回车表示都不是：",
         "Type one or more numbers, or only Enter for none: ",
     );
-    loop {
-        print(prompt);
+    numbers(prompt, questions.len()).into_iter().map(|at| questions[at]).collect()
+}
+
+/// The positions that the user types on a terminal. Elsewhere, nothing is chosen.
+pub(super) fn numbers(prompt: &str, count: usize) -> Vec<usize> {
+    while is_possible() {
+        stdout::print(prompt);
         stdout::note(io::stdout().flush());
         let mut line = Vec::new();
         if io::stdin().lock().read_until(b'\n', &mut line).is_err() {
-            return Vec::new();
+            break;
         }
-        if let Some(chosen) = positions(&String::from_utf8_lossy(&line), candidates.len()) {
+        if let Some(chosen) = positions(&String::from_utf8_lossy(&line), count) {
             print("\n");
-            return chosen.into_iter().map(|at| candidates[at]).collect();
+            return chosen;
         }
     }
+    Vec::new()
 }
 
 /// The positions that a line names, each once. `None` if a word of it is no number from 1 to `count`.

@@ -2,104 +2,129 @@
 
 use std::fmt::Write as _;
 use std::io;
+use std::path::Path;
 
 use checker::history::visible;
 use checker::verdict::counted;
-use report::Style;
-use suite::{Bilingual, Language, Suite};
+use report::{Style, terminal};
+use suite::{Bilingual, Language};
 
 use crate::catalogue::results::Results;
-use crate::catalogue::{Catalogue, CatalogueEntry, GROUPS, Runs, group_title};
+use crate::catalogue::{
+    Catalogue, CatalogueEntry, GROUPS, Heading, Runs, Share, group_title, is_chinese, share_of,
+};
 
 fn style() -> Style {
     Style::of(&io::stdout())
 }
 
 /// One of two texts, by the language.
-pub(in crate::cli) fn word(language: Language, zh: &'static str, en: &'static str) -> &'static str {
+pub(in crate::cli) fn word<'a>(language: Language, zh: &'a str, en: &'a str) -> &'a str {
     match language {
         Language::Zh => zh,
         Language::En => en,
     }
 }
 
-/// The groups, with how much there is of each.
-pub(super) fn groups(catalogue: &Catalogue, language: Language) -> String {
+/// Paragraphs of a suite, which its file breaks at its own width. A line that ends a sentence ends a paragraph.
+fn prose(text: &str) -> String {
+    let mut joined = String::new();
+    for line in text.trim().lines() {
+        let ends_sentence =
+            joined.trim_end_matches(['"', '”', ')', '）']).ends_with(['.', '?', ':', '。', '？', '：']);
+        let is_wide = |character: char| is_chinese(character) || "，、；（）“”".contains(character);
+        match () {
+            () if joined.is_empty() => {}
+            () if ends_sentence || line.is_empty() || line.starts_with([' ', '-']) => joined.push('\n'),
+            () if joined.ends_with(is_wide) && line.starts_with(is_wide) => {}
+            () => joined.push(' '),
+        }
+        joined.push_str(line);
+    }
+    // Prose needs no hanging indent.
+    joined.lines().map(|line| terminal::fit(line).replace("\n  ", "\n") + "\n").collect()
+}
+
+/// All questions by group. `unwritten` has those without a suite.
+pub(super) fn groups(unwritten: &Catalogue, language: Language) -> String {
     let style = style();
     let mut text = String::new();
     for (letter, ..) in GROUPS {
-        let entries = catalogue.group(letter);
-        if !entries.is_empty() {
-            let title = style.bold(&format!("{letter}  {}", group_title(letter, language)));
-            let _ = writeln!(text, "{title}");
-            let width = entries.iter().map(|entry| entry.id.len()).max().unwrap_or(0);
-            for entry in entries {
-                let _ = writeln!(text, "  {:width$}  {}", entry.id, entry.question.text(language));
-            }
+        let _ = writeln!(text, "{}", style.bold(&format!("{letter}  {}", group_title(letter, language))));
+        let headings = || Heading::listed().filter(|heading| heading.group == letter);
+        let width = headings().map(|heading| heading.id.len()).max().unwrap_or(0);
+        for heading in headings() {
+            let _ = writeln!(text, "  {:width$}  {}", heading.id, heading.question(language));
         }
     }
-    let missing = catalogue.entries().filter(|entry| entry.group.is_none()).count();
+    let missing = unwritten.entries().filter(|entry| Heading::of(&entry.id).is_none()).count();
     if missing > 0 {
         let what = word(language, "个问题还没有套件。", "questions have no suite yet.");
         let _ = writeln!(text, "\n{missing} {what}");
     }
-    let how = word(
+    format!("{text}\n{}", ways(language))
+}
+
+/// The ways to a question.
+pub(super) fn ways(language: Language) -> &'static str {
+    word(
         language,
-        "raftcheck ask ID、编号（S1-023）或关键词；--group A；--all",
-        "raftcheck ask ID, a number (S1-023), or words; --group A; --all",
-    );
-    let _ = writeln!(text, "{how}");
-    text
+        "用自己的话提问：raftcheck ask 五台挂了三台还能写吗\n按菜单查找：raftcheck ask --browse\n全部问题：raftcheck ask --list\n",
+        "Ask in your own words: raftcheck ask three of five servers are down\n\
+         Find a question by menus: raftcheck ask --browse\nAll questions: raftcheck ask --list\n",
+    )
 }
 
 /// The error for a query that the catalogue has nothing on.
 pub(super) fn nothing_fits(language: Language) -> &'static str {
     word(
         language,
-        "没有合适的问题。这里的问题都是关于 Raft 和多副本存储的；全部问题：raftcheck ask",
-        "nothing fits this question. The catalogue is about Raft and replicated stores; all questions: raftcheck ask",
+        "没有合适的问题。这里的问题都是关于 Raft 和多副本存储的。按菜单查找：raftcheck ask --browse",
+        "nothing fits this question. The catalogue is about Raft and replicated stores. Find a question by menus: raftcheck ask --browse",
     )
 }
 
 /// The error for an unknown name, with the questions that have similar ones.
-pub(super) fn nearest(query: &str, near: &[&CatalogueEntry], language: Language) -> String {
+pub(super) fn nearest(query: &str, near: &[&Heading], language: Language) -> String {
     let what = word(
         language,
         "没有这个问题；最接近的是：",
         "nothing fits, there is no such question; the nearest names are:",
     );
-    let all = word(language, "全部问题：raftcheck ask", "all questions: raftcheck ask");
+    let all = word(language, "全部问题：raftcheck ask --list", "all questions: raftcheck ask --list");
     format!("`{}`: {what}{}\n{all}", visible(query), listed(near, language))
 }
 
-fn listed(entries: &[&CatalogueEntry], language: Language) -> String {
-    entries
-        .iter()
-        .map(|entry| format!("\n  {}  {}", entry.id, entry.question.text(language).trim()))
-        .collect()
+fn listed(headings: &[&Heading], language: Language) -> String {
+    headings.iter().map(|heading| format!("\n  {}  {}", heading.id, heading.question(language))).collect()
 }
 
-/// The head of an entry: the question after these opening words, its name, the short answer.
-pub(super) fn question(opening: &str, entry: &CatalogueEntry, language: Language) -> String {
+/// The head of an entry: the question after these opening words, its command, the short answer.
+pub(super) fn question(opening: &str, entry: &CatalogueEntry, query: &str, language: Language) -> String {
     let style = style();
-    let mut text = format!("{opening}{}\n{}", style.bold(entry.question.text(language).trim()), entry.id);
-    if let Some(group) = entry.group {
-        let _ = write!(text, "  {group}  {}", group_title(group, language));
-    }
-    if !entry.asked.is_empty() {
-        let _ = write!(text, "  {}", style.faint(&entry.asked.join(" ")));
-    }
-    text.push('\n');
+    let mut text = format!("{opening}{}\n", style.bold(entry.question.text(language).trim()));
+    let _ = writeln!(text, "{}", style.faint(&format!("raftcheck ask {}", entry.id)));
+    // The entry may have other numbers than the query.
+    let about = Heading::of(&entry.id).and_then(|heading| heading.share);
+    text += match share_of(query).filter(|share| about == Some(*share)) {
+        Some(Share::Few) => {
+            word(language, "按你给的数字，多数派还在。\n", "With your numbers, a majority is left.\n")
+        }
+        Some(Share::Most) => {
+            word(language, "按你给的数字，已经没有多数派。\n", "With your numbers, no majority is left.\n")
+        }
+        Some(Share::Untold) | None => "",
+    };
     if let Some(question) = entry.runs().and_then(|runs| runs.suite.question.as_ref()) {
-        let _ = writeln!(text, "\n{}\n", question.answer.text(language).trim());
+        let _ = writeln!(text, "\n{}", prose(question.answer.text(language)));
     }
     text
 }
 
 pub(super) fn words(answer: &Bilingual, see: &[String], language: Language) -> String {
-    let mut text = format!("\n{}\n", answer.text(language).trim_end());
+    let mut text = format!("\n{}", prose(answer.text(language)));
     if !see.is_empty() {
-        let _ = writeln!(text, "\n{}: {}", word(language, "参见", "see"), see.join(", "));
+        let _ = writeln!(text, "\n{}{}", word(language, "参见：", "See also: "), see.join(", "));
     }
     text
 }
@@ -114,7 +139,7 @@ pub(super) fn not_yet(entry: &CatalogueEntry, catalogue: &Catalogue, language: L
     let numbers = entry.asked.iter().filter_map(|number| catalogue.number(number));
     let mut others: Vec<&str> = numbers
         .flat_map(|number| &number.entries)
-        .filter(|id| **id != entry.id && catalogue.entry(id).is_some_and(|other| other.group.is_some()))
+        .filter(|id| **id != entry.id && Heading::of(id).is_some())
         .map(String::as_str)
         .collect();
     others.sort_unstable();
@@ -125,32 +150,36 @@ pub(super) fn not_yet(entry: &CatalogueEntry, catalogue: &Catalogue, language: L
     text
 }
 
-/// Lists the expectation of each cell, for a dry run.
-pub(super) fn planned(suites: &[&Suite]) -> String {
-    let cells =
-        || suites.iter().map(|suite| (suite.cell.as_deref().unwrap_or_default(), suite.expect.words()));
-    let width = cells().map(|(cell, _)| cell.len()).max().unwrap_or(0);
-    let mut text = String::new();
-    for (cell, expected) in cells() {
-        let _ = writeln!(text, "  {cell:width$}  {}", in_short(&expected));
-    }
-    text
+/// The way to the pages of the runs in a folder.
+pub(super) fn pages(folder: &Path, language: Language) -> String {
+    let opening = word(language, "每次运行的页面: ", "A page for each run: ");
+    format!("\n{opening}raftcheck report {}\n", basics::shell::path(folder))
 }
 
-/// "violates vote-once or 6 others": any one of them is enough, and the proof names it.
-fn in_short(expected: &str) -> String {
-    match expected.split_once(" or ").map(|(first, rest)| (first, rest.split(" or ").count())) {
-        Some((first, others)) if others > 1 => format!("{first} or {others} others"),
-        _ => expected.to_owned(),
+/// The sources of an answer, on one line. Chinese has its own names for the two texts of Raft; other titles stay.
+pub(in crate::cli) fn sources(sources: &[String], language: Language) -> String {
+    let chinese = |source: &String| {
+        let named =
+            [("paper ", "Raft 论文 "), ("thesis ", "Raft 博士论文 ")].into_iter().find_map(|(en, zh)| {
+                Some(format!(
+                    "{zh}{}",
+                    source.strip_prefix(en)?.replace(" and ", "、").replace("figure ", "图 ")
+                ))
+            });
+        named.unwrap_or_else(|| source.clone())
+    };
+    match language {
+        Language::Zh => format!("来源：{}", sources.iter().map(chinese).collect::<Vec<_>>().join("；")),
+        Language::En => format!("Sources: {}", sources.join("; ")),
     }
 }
 
 /// Why it is so, and where to read about it.
 pub(super) fn why(runs: &Runs, language: Language) -> String {
     let Some(question) = &runs.suite.question else { return String::new() };
-    let mut text = format!("\n{}\n", question.why.text(language).trim_end());
+    let mut text = format!("\n{}", prose(question.why.text(language)));
     if !question.sources.is_empty() {
-        let _ = writeln!(text, "{}", style().faint(&question.sources.join("; ")));
+        let _ = writeln!(text, "{}", style().faint(&sources(&question.sources, language)));
     }
     text
 }
@@ -162,15 +191,25 @@ pub(super) fn summary(results: &Results, runs: u64, language: Language) -> Strin
     if results.entries.len() > 1 {
         let good = cells().filter(|cell| cell.as_expected == cell.runs).count();
         let seconds: f64 = cells().map(|cell| cell.seconds_mean * cell.runs as f64).sum();
-        let entries = counted(results.entries.len() as u64, "questions");
-        let all = counted(cells().count() as u64, "cells");
-        let _ = writeln!(text, "{good} of {all} of {entries} as expected, in {seconds:.0} s");
+        let (entries, all) = (results.entries.len(), cells().count() as u64);
+        let _ = match language {
+            Language::Zh => {
+                writeln!(text, "{entries} 个问题的 {all} 种情形中，{good} 种符合预期，用时 {seconds:.0} 秒。")
+            }
+            Language::En => {
+                writeln!(
+                    text,
+                    "{good} of {} of {entries} questions as expected, in {seconds:.0} s",
+                    counted(all, "cells")
+                )
+            }
+        };
     }
-    if runs == 1 {
+    if runs == 1 && !results.entries.is_empty() {
         let luck = word(
             language,
-            "每格只运行了一次，也可能是运气：--runs 20 会显示这种结果出现的次数。",
-            "One run of a cell may be luck: --runs 20 shows how often it ends like this.",
+            "每种情形只运行了一次，也可能是运气：--runs 20 会显示这种结果出现的次数。",
+            "One run may be luck: --runs 20 shows how often it ends like this.",
         );
         let _ = writeln!(text, "{luck}");
     }

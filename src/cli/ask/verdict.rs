@@ -1,89 +1,106 @@
-//! The result of a cell as an answer: `unsafe  vote kept in memory only: an acknowledged write is gone`.
+//! The result of a cell as an answer: `unsafe  Vote kept in memory only. A node voted twice. An acknowledged write is gone.`
 //!
 //! Invariant: "safe" and "unsafe" stand only for runs that came out as expected. Anything else says so, with its reason.
 
-use std::fmt::Write;
+use std::fmt::Write as _;
+use std::io::IsTerminal as _;
 
 use basics::exit::Exit;
 use checker::verdict::Verdict;
 use judge::Judged;
+use report::terminal::columns;
 use report::{Style, html};
-use suite::{Claim, Expect, Language};
+use suite::{Language, Suite};
 
 use super::cells::FinishedCell;
+use super::sentence::{Mark, outcome, sentence, telling};
 use super::show::word;
 
-/// The damage that a violated check means. The order is that of importance to a user of the store.
-const DAMAGE: &[(&str, &str, &str)] = &[
-    ("lost-commits", "已确认的写丢了", "an acknowledged write is gone"),
-    ("exactly-once", "一个写生效了两次", "a write took effect twice"),
-    ("mutual-exclusion", "两个客户端同时持锁", "two clients acted under one lock"),
-    ("read-your-writes", "客户端读不到自己的写", "a client missed its own write"),
-    ("monotonic-reads", "客户端读到了更旧的值", "a client went back in time"),
-    ("stale-read", "客户端读到旧值", "a client read an old value"),
-    ("linearizable", "客户端得到错误的结果", "a client got a wrong answer"),
-];
-/// The cause of the damage, by the violated check of the nodes.
-const CAUSES: &[(&str, &str, &str)] = &[
-    ("vote-once", "一个节点投了两票", "a node voted twice"),
-    ("election-safety", "一个 term 有两个 leader", "a term had two leaders"),
-    ("quorum-overlap", "两个多数派不相交", "two majorities did not meet"),
-    ("commit-has-quorum", "没有多数派就提交了", "a commit had no majority"),
-    ("leader-completeness", "leader 缺少已提交的日志", "a leader lacked a committed entry"),
-    ("log-matching", "日志分叉了", "the logs diverged"),
-    ("state-machine-safety", "副本应用了不同的日志", "replicas applied different entries"),
-    ("state-hash-equal", "副本的状态不同", "the states of replicas differ"),
-    ("commit-monotonic", "提交被撤回", "a commit was taken back"),
-];
 const INDENT: &str = "          ";
+/// The columns of the widest [`Mark`].
+const MARK_WIDTH: usize = 6;
 
-/// The lines of a cell.
-pub(super) fn cell(cell: &FinishedCell<'_>, situation: &str, language: Language) -> String {
+/// The lines of a cell. `situation` describes a cell by its name.
+pub(super) fn cell(
+    cell: &FinishedCell<'_>,
+    situation: &dyn Fn(&str) -> String,
+    language: Language,
+) -> String {
     let (style, result) = (Style::of(&std::io::stdout()), cell.result);
-    let stalls = cell.suite.expect.claims().iter().any(|claim| matches!(claim, Claim::Stalls(_)));
-    let mark = match (cell.exit, &cell.suite.expect) {
-        (Exit::AsExpected, Expect::Violates(_)) => style.bad(word(language, "不安全", "unsafe")),
-        (Exit::AsExpected, _) if stalls => style.warn(word(language, "停滞  ", "stalls")),
-        (Exit::AsExpected, _) => style.good(word(language, "安全  ", "safe  ")),
-        (Exit::Differs, _) => style.bad(word(language, "与预期不符", "NOT AS EXPECTED")),
-        _ => style.warn(word(language, "没有结论", "NO VERDICT")),
+    let (mark, mut lines) = match cell.exit {
+        Exit::AsExpected => (mark(cell.suite, style, language), shown(cell, situation, language)),
+        Exit::Differs => (style.bad(word(language, "与预期不符", "NOT AS EXPECTED")), reasons(cell)),
+        _ => (style.warn(word(language, "没有结论", "NO VERDICT")), reasons(cell)),
     };
-    let violations = cell
-        .run
-        .iter()
-        .flat_map(|run| [CAUSES, DAMAGE].map(|table| first_violated(run, table, language)))
-        .flatten();
-    let (mut outcome, mut details): (Vec<String>, Vec<String>) = violations.unzip();
-    if cell.exit != Exit::AsExpected {
-        outcome = result.verdicts.keys().cloned().collect();
-        details.extend(cell.run.map_or_else(|| result.evidence.clone(), |run| vec![run.reproduce.clone()]));
-    } else if outcome.is_empty() {
-        outcome = match &cell.suite.expect {
-            Expect::Violates(_) => result.verdicts.keys().cloned().collect(),
-            other => other.claims().iter().map(Claim::words).collect(),
-        };
-    }
-    let mut text = format!("  {mark}  {}", style.bold(situation));
-    if !outcome.is_empty() {
-        let _ = write!(text, "{}{}", word(language, "：", ": "), outcome.join(word(language, "，", ", ")));
-    }
-    if result.runs > 1 {
-        let _ = write!(text, "  ({}/{})", result.as_expected, result.runs);
-    }
-    details.extend(cell.run.map(|run| style.faint(&basics::files::shown(&run.directory.join(html::FILE)))));
-    details.iter().fold(text + "\n", |text, line| format!("{text}{INDENT}{line}\n"))
+    let (good, all) = (result.as_expected, result.runs);
+    lines.extend((all > 1).then(|| match language {
+        Language::Zh => format!("{all} 次运行中有 {good} 次符合预期。"),
+        Language::En => format!("{good} of {all} runs came out as expected."),
+    }));
+    // A path seldom fits a terminal, and cannot be broken. There, one line below the cells leads to all pages.
+    let page = cell.run.filter(|_| cell.exit != Exit::AsExpected || !std::io::stdout().is_terminal());
+    lines.extend(page.map(|run| style.faint(&basics::files::shown(&run.directory.join(html::FILE)))));
+    // A suite without a matrix has no situation beside its question.
+    let head = if result.cell.is_empty() && !lines.is_empty() {
+        lines.remove(0)
+    } else {
+        style.bold(&sentence(&situation(&result.cell), language))
+    };
+    lines.iter().fold(format!("  {mark}  {head}\n"), |text, line| format!("{text}{INDENT}{line}\n"))
 }
 
-/// The first check of a table that the run violated: its meaning, and its proof in one sentence.
-fn first_violated(
-    run: &Judged,
-    table: &[(&str, &'static str, &'static str)],
-    language: Language,
-) -> Option<(String, String)> {
-    table.iter().find_map(|(name, zh, en)| {
-        match &run.checks.iter().find(|check| check.name == *name)?.verdict {
-            Verdict::Violated(found) => Some((word(language, zh, en).to_owned(), found.summary.clone())),
-            _ => None,
+/// The expectation of each cell, for a dry run.
+pub(super) fn planned(suites: &[&Suite], situation: &dyn Fn(&str) -> String, language: Language) -> String {
+    let style = Style::of(&std::io::stdout());
+    let mut text =
+        word(language, "没有运行。预期的结果是：\n", "Nothing was run. These results are expected:\n")
+            .to_owned();
+    for suite in suites {
+        let cell = suite.cell.as_deref();
+        let cell = cell.map(|cell| {
+            format!("{} {}", sentence(&situation(cell), language), style.faint(&format!("({cell})")))
+        });
+        let _ = writeln!(text, "  {}  {}", mark(suite, Style::Plain, language), cell.unwrap_or_default());
+        if !suite.expect.claims().is_empty() {
+            let _ = writeln!(text, "{INDENT}{}", outcome(suite, &[], situation, language));
         }
-    })
+    }
+    text
+}
+
+fn mark(suite: &Suite, style: Style, language: Language) -> String {
+    let mark = Mark::of(&suite.expect);
+    let word = mark.word(language);
+    let padded = format!("{word}{}", " ".repeat(MARK_WIDTH.saturating_sub(columns(word))));
+    match mark {
+        Mark::Safe => style.good(&padded),
+        Mark::Stalls => style.warn(&padded),
+        Mark::Unsafe => style.bad(&padded),
+    }
+}
+
+/// What a cell has shown. The checks write their proofs in English, so a Chinese answer leaves those to the page.
+fn shown(cell: &FinishedCell<'_>, situation: &dyn Fn(&str) -> String, language: Language) -> Vec<String> {
+    let checks = cell.run.iter().flat_map(|run| &run.checks);
+    let violated: Vec<&str> =
+        checks.filter(|check| check.is_violated()).map(|check| check.name.as_str()).collect();
+    let proofs = telling(&violated)
+        .filter(|_| language == Language::En)
+        .filter_map(|(name, ..)| proof(cell.run?, name));
+    [outcome(cell.suite, &violated, situation, language)].into_iter().chain(proofs).collect()
+}
+
+fn proof(run: &Judged, name: &str) -> Option<String> {
+    match &run.checks.iter().find(|check| check.name == name)?.verdict {
+        Verdict::Violated(found) => Some(format!("Proof: {}.", found.summary.trim_end_matches('.'))),
+        _ => None,
+    }
+}
+
+/// Why a cell did not come out as expected, and how to see that again.
+fn reasons(cell: &FinishedCell<'_>) -> Vec<String> {
+    let mut lines: Vec<String> = cell.result.verdicts.keys().cloned().collect();
+    lines.extend(cell.run.map_or_else(|| cell.result.evidence.clone(), |run| vec![run.reproduce.clone()]));
+    lines.dedup();
+    lines
 }

@@ -11,8 +11,9 @@ use std::{fs, io};
 
 use basics::exit::{Exit, Failure};
 use basics::files::named;
-use basics::{shell, stdout};
+use basics::shell;
 use checker::verdict::counted;
+use report::terminal::{busy, note, print};
 
 use crate::catalogue::Catalogue;
 use crate::catalogue::results::{Results, digest};
@@ -36,12 +37,13 @@ pub(super) struct Args {
 
 /// Writes the book, or compares it.
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
+    let _busy = busy("reading the questions");
     let catalogue = Catalogue::get()?;
     let path = args.results.clone().unwrap_or_else(|| args.out.join(RESULTS));
     let results = Results::read(&path)?;
     if results.entries.is_empty() {
         let again = shell::path(&path);
-        eprintln!("note: {} has no results: raftcheck ask --all --results {again}", path.display());
+        note(&format!("note: {} has no results: raftcheck ask --all --results {again}", path.display()));
     }
     let pages = pages(catalogue, &results);
     if args.check {
@@ -53,7 +55,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     for stale in leftovers(&args.out, &pages)? {
         fs::remove_file(&stale).map_err(|error| named(&stale, error))?;
     }
-    stdout::print(&format!("{} in {}\n", counted(pages.len() as u64, "pages"), args.out.display()));
+    print(&format!("{} in {}\n", counted(pages.len() as u64, "pages"), args.out.display()));
     Ok(Exit::AsExpected)
 }
 
@@ -85,7 +87,7 @@ fn check(
         wrong.extend(older(path, catalogue, results));
     }
     for problem in &wrong {
-        eprintln!("error: {problem}");
+        note(&format!("error: {problem}"));
     }
     Ok(if wrong.is_empty() { Exit::AsExpected } else { Exit::Differs })
 }
@@ -184,6 +186,18 @@ mod tests {
             assert!(found == text, "{name} is not what `raftcheck book` writes: run it");
         }
         assert_eq!(leftovers(&book(), &pages(catalogue, &results)).unwrap(), Vec::<PathBuf>::new());
+    }
+
+    #[test]
+    fn the_chinese_pages_have_chinese_results() {
+        let results = Results::read(&book().join(RESULTS)).unwrap();
+        let pages = pages(Catalogue::get().unwrap(), &results);
+        for (name, text) in pages.iter().filter(|(name, _)| name.starts_with("zh/")) {
+            for english in ["violation", "VIOLATED", "violates", "| safe", "a node"] {
+                assert!(!text.contains(english), "{name} has `{english}`");
+            }
+        }
+        assert!(pages["zh/group-a.md"].contains("**不安全**。一个节点投了两票。已确认的写丢了。"));
     }
 
     #[test]

@@ -4,11 +4,12 @@
 
 use std::fmt::Write as _;
 
-use suite::Language;
+use suite::{Expect, Language, Suite};
 
 use crate::catalogue::results::{CellResult, EntryResult, Results, digest};
 use crate::catalogue::{Catalogue, CatalogueEntry, EntryAnswer, GROUPS, Runs, group_title};
-use crate::cli::ask::show::word;
+use crate::cli::ask::sentence::{Mark, outcome, sentence};
+use crate::cli::ask::show::{sources, word};
 
 pub(super) const LANGUAGES: [Language; 2] = [Language::Zh, Language::En];
 
@@ -52,7 +53,7 @@ pub(super) fn cover(catalogue: &Catalogue, results: &Results) -> String {
         let _ = writeln!(
             text,
             "| {letter} | [{zh}](zh/{page}) | [{en}](en/{page}) | {} | {count} | {good} |",
-            entries.len()
+            entries.iter().filter(|entry| !entry.is_note()).count()
         );
     }
     let missing = catalogue.entries().filter_map(|entry| Some((entry, catalogue.brief_answer(&entry.id)?)));
@@ -86,9 +87,14 @@ pub(super) fn numbers(catalogue: &Catalogue, language: Language) -> String {
 
 fn link(entry: &CatalogueEntry, language: Language) -> String {
     match entry.group {
-        Some(group) => format!("[{id}]({}#{id})", file(group), id = entry.id),
+        Some(_) => format!("[{}]({})", entry.id, place(entry)),
         None => format!("{} ({})", entry.id, word(language, "还没有", "not yet")),
     }
+}
+
+/// The address of an entry in the folder of a language.
+fn place(entry: &CatalogueEntry) -> String {
+    format!("{}#{}", entry.group.map(file).unwrap_or_default(), entry.id)
 }
 
 /// The page of a group; `None` where there is nothing of it.
@@ -98,12 +104,14 @@ pub(super) fn group(
     letter: char,
     language: Language,
 ) -> Option<String> {
-    let entries = catalogue.group(letter);
+    let mut entries = catalogue.group(letter);
     if entries.is_empty() {
         return None;
     }
+    // Only the index by number leads to a note.
+    entries.sort_by_key(|entry| entry.is_note());
     let mut text = format!("{GENERATED}# {letter}. {}\n\n", group_title(letter, language));
-    for entry in &entries {
+    for entry in entries.iter().filter(|entry| !entry.is_note()) {
         let _ = writeln!(text, "- [{id}](#{id}) {}", line(entry.question.text(language)), id = entry.id);
     }
     for entry in entries {
@@ -124,11 +132,8 @@ fn one(
     language: Language,
 ) -> String {
     let mut text = format!("## {}\n\n**{}**\n\n", entry.id, line(entry.question.text(language)));
-    if !entry.asked.is_empty() {
-        let _ = writeln!(text, "{}: {}\n", word(language, "编号", "Asked"), entry.asked.join(", "));
-    }
     match &entry.answer {
-        EntryAnswer::Words { text: answer, see } => {
+        EntryAnswer::Words { text: answer, see, .. } => {
             let _ = writeln!(text, "{}", answer.text(language).trim_end());
             if !see.is_empty() {
                 let _ = writeln!(text, "\n{}: {}", word(language, "参见", "See"), see.join(", "));
@@ -157,15 +162,20 @@ fn answered(
             let _ = writeln!(text, "{}\n", word(language, "还没有运行过。", "It was not run yet."));
         }
         Some(result) => {
-            if result.digest != digest(runs.text) {
+            let is_current = result.digest == digest(runs.text);
+            if !is_current {
                 let changed =
                     word(language, "这个套件在运行之后改动过。", "The suite was changed after this run.");
                 let _ = writeln!(text, "{changed}\n");
             }
-            text.push_str(&table(catalogue, &entry.id, &result.cells, language));
-            for cell in &result.cells {
-                text.push_str(&evidence(cell));
-            }
+            let suites = if is_current { runs.suite.suites.as_slice() } else { &[] };
+            let situation = |cell: &str| catalogue.situation(&entry.id, cell, language);
+            text.push_str(&table(suites, &result.cells, &situation, language));
+            // The checks write their evidence in English.
+            text.push_str(&match language {
+                Language::Zh => format!("[各次运行的证据（英文）](../en/{})\n\n", place(entry)),
+                Language::En => result.cells.iter().map(evidence).collect(),
+            });
             let made = word(language, "运行环境", "Run with");
             let _ = writeln!(text, "{made}: raftcheck {}, {}.\n", result.raftcheck, result.host);
         }
@@ -173,41 +183,64 @@ fn answered(
     if let Some(question) = question {
         let _ = writeln!(text, "{}\n", question.why.text(language).trim_end());
         if !question.sources.is_empty() {
-            let _ =
-                writeln!(text, "{}: {}\n", word(language, "来源", "Sources"), question.sources.join("; "));
+            let _ = writeln!(text, "{}\n", sources(&question.sources, language));
         }
     }
     let _ = writeln!(text, "`raftcheck ask {}`", entry.id);
     text
 }
 
-fn table(catalogue: &Catalogue, id: &str, cells: &[CellResult], language: Language) -> String {
+/// The results of the cells. `suites` are those that were run; it is empty if they were changed since.
+fn table(
+    suites: &[Suite],
+    cells: &[CellResult],
+    situation: &dyn Fn(&str) -> String,
+    language: Language,
+) -> String {
     let heads = word(
         language,
-        "| 格 | 预期 | 符合预期 | 结果 | 秒（中位数） |",
-        "| cell | expected | as expected | result | seconds (median) |",
+        "| 情形 | 结果 | 符合预期的运行 | 秒（中位数） |",
+        "| situation | result | runs as expected | seconds (median) |",
     );
-    let mut text = format!("{heads}\n|---|---|---|---|---|\n");
+    let mut text = format!("{heads}\n|---|---|---|---|\n");
     for cell in cells {
-        let name = catalogue
-            .situation(id, &cell.cell)
-            .map_or_else(|| "-".to_owned(), |words| format!("{} (`{}`)", words.text(language), cell.cell));
-        let verdicts: Vec<String> = match cell.verdicts.len() {
-            1 => cell.verdicts.keys().cloned().collect(),
-            _ => cell.verdicts.iter().map(|(verdict, times)| format!("{times} x {verdict}")).collect(),
+        let name = match cell.cell.as_str() {
+            "" => "-".to_owned(),
+            name => format!("{} (`{name}`)", situation(name)),
         };
+        let suite = suites.iter().find(|suite| suite.cell.as_deref().unwrap_or_default() == cell.cell);
+        let result = result(suite, cell, situation, language).replace('|', "\\|");
         let _ = writeln!(
             text,
-            "| {name} | {} | {}/{} | {} | {:.1} |",
-            cell.expected,
-            cell.as_expected,
-            cell.runs,
-            verdicts.join("; ").replace('|', "\\|"),
-            cell.seconds_median
+            "| {name} | {result} | {}/{} | {:.1} |",
+            cell.as_expected, cell.runs, cell.seconds_median
         );
     }
     text.push('\n');
     text
+}
+
+/// What a cell has shown. If a run did not come out as expected, it is the verdicts as they were recorded.
+fn result(
+    suite: Option<&Suite>,
+    cell: &CellResult,
+    situation: &dyn Fn(&str) -> String,
+    language: Language,
+) -> String {
+    let Some(suite) = suite.filter(|_| cell.as_expected == cell.runs) else {
+        let verdicts = cell.verdicts.iter().map(|(verdict, times)| format!("{times} x {verdict}"));
+        return verdicts.collect::<Vec<_>>().join("; ");
+    };
+    // The file of results names the violated checks only in its verdicts.
+    let words: Vec<&str> = cell.verdicts.keys().flat_map(|verdict| verdict.split([' ', ','])).collect();
+    let expected = match &suite.expect {
+        Expect::Violates(names) => names.as_slice(),
+        _ => &[],
+    };
+    let violated: Vec<&str> =
+        expected.iter().map(String::as_str).filter(|name| words.contains(name)).collect();
+    let mark = sentence(&format!("**{}**", Mark::of(&suite.expect).word(language)), language);
+    format!("{mark}{}{}", word(language, "", " "), outcome(suite, &violated, situation, language))
 }
 
 fn evidence(cell: &CellResult) -> String {

@@ -6,8 +6,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use basics::exit::Exit;
-use basics::stdout::print;
 use checker::verdict::counted;
+use report::terminal::print;
 use script::model::Verb;
 use suite::{Expect, Suite};
 

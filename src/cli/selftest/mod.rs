@@ -9,14 +9,14 @@ use std::io;
 use std::path::PathBuf;
 
 use basics::exit::{Exit, Failure};
-use basics::stdout::print;
 use checker::verdict::counted;
 use report::Style;
+use report::terminal::print;
 
 use super::ask::cells::{CellRunner, EntryOutcome};
-use super::ask::of_group;
+use super::ask::choose::of_group;
 use crate::catalogue::results::CellResult;
-use crate::catalogue::{Catalogue, CatalogueEntry};
+use crate::catalogue::{Catalogue, CatalogueEntry, Heading};
 use crate::interrupt;
 use crate::interrupt::runner;
 
@@ -48,17 +48,19 @@ pub(super) struct Args {
 
 /// Runs everything and prints the table.
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
-    let catalogue = Catalogue::get()?;
-    if let Some(unknown) = args.questions.iter().find(|id| catalogue.entry(id).is_none()) {
-        return Err(Failure::usage(format!("there is no question `{unknown}`; `raftcheck ask` lists them")));
-    }
-    let entries: Vec<&CatalogueEntry> = match &args.group {
-        None => catalogue
-            .entries()
-            .filter(|entry| args.questions.is_empty() || args.questions.contains(&entry.id))
-            .collect(),
-        Some(group) => of_group(catalogue, group)?,
+    let names: Vec<&str> = match &args.group {
+        Some(group) => of_group(group)?,
+        None if args.questions.is_empty() => Heading::listed().map(|heading| heading.id).collect(),
+        None => args.questions.iter().map(String::as_str).collect(),
     };
+    let catalogue = Catalogue::part(&names)?;
+    if let Some(unknown) = names.iter().find(|id| catalogue.entry(id).is_none()) {
+        return Err(Failure::usage(format!(
+            "there is no question `{unknown}`; `raftcheck ask --list` lists them"
+        )));
+    }
+    let entries: Vec<&CatalogueEntry> =
+        catalogue.entries().filter(|entry| names.contains(&entry.id.as_str())).collect();
     let suites = entries.iter().filter_map(|entry| entry.runs()).flat_map(|runs| &runs.suite.suites);
     super::can_write_runs(&args.out, suites.map(|suite| suite.title()))?;
     interrupt::watch()?;
@@ -104,8 +106,9 @@ fn row(id: &str, cell: &CellResult) -> String {
     let count = format!("{:>3}/{:<3}", cell.as_expected, cell.runs);
     let count = if cell.as_expected == cell.runs { style.good(&count) } else { style.bad(&count) };
     let name = if cell.cell.is_empty() { id.to_owned() } else { format!("{id}/{}", cell.cell) };
-    let mut text = format!("{count}  {:>6.2} s  {name}  [{}]\n", cell.seconds_mean, cell.expected);
+    let mut text = format!("{count}  {:>6.2} s  {name}\n", cell.seconds_mean);
     if cell.as_expected < cell.runs {
+        let _ = writeln!(text, "                    expected: {}", cell.expected);
         for (verdict, times) in &cell.verdicts {
             let _ = writeln!(text, "                    {times} x {verdict}");
         }

@@ -27,3 +27,4 @@ answer:
     These protocols commit changes to different data together. Raft solves another problem: it keeps copies of
     the same data equal.
 see: [retry-duplicate, leader-crash-points]
+shown-by: two-phase-commit-blocks

@@ -34,3 +34,4 @@ answer:
     problem with checksums, authenticated nodes and a comparison of state hashes. These stop corruption and
     outsiders, but not a member that lies.
 see: [byzantine-minority, bitrot-state, packet-corruption]
+shown-by: byzantine-minority

@@ -22,3 +22,4 @@ answer:
     save that round trip, but they need an assumption about clocks. Local reads choose low latency and may be
     stale.
 see: [majority-down, minority-leader-writes, read-mode-matrix]
+shown-by: majority-down

@@ -26,3 +26,4 @@ answer:
     session at the same position. A command from an expired session gets an error. It is not executed as if
     the session were new.
 see: [client-network-fault, retry-duplicate, write-via-follower, session-expiry, dedup-table-durability]
+shown-by: retry-duplicate

@@ -25,3 +25,4 @@ answer:
     with the data. Otherwise it applies entries twice or skips them.
     Also, "stored on a majority" means "committed" only for entries of the leader's current term.
 see: [applied-index-durability, figure8-old-term-commit, read-without-wait-apply]
+shown-by: applied-index-durability

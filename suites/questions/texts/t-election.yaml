@@ -30,3 +30,4 @@ answer:
     If it times out, it tries again in a new term. A higher term in a reply also makes it a follower.
     "Majority" means a majority of the configured voting members, not of the members that are alive.
 see: [election-restriction, vote-compare-rule, split-vote-fixed-timeout, simultaneous-candidates, voted-for-lost]
+shown-by: simultaneous-candidates

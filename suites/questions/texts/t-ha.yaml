@@ -24,3 +24,4 @@ answer:
     Without a majority, Raft stops writing and loses no data. An operator can decide to force a recovery, but
     that may lose acknowledged writes.
 see: [one-of-three-down, unavailability-during-election, majority-down, client-network-fault]
+shown-by: one-of-three-down

@@ -25,3 +25,4 @@ answer:
     With both, a store on Raft is linearizable. "Always reads the latest" then means that a read sees every
     write that was acknowledged before the read began.
 see: [read-mode-matrix, retry-duplicate, read-local-deposed-leader, retry-put-aba, cas-unknown]
+shown-by: read-local-deposed-leader

@@ -1,5 +1,6 @@
 id: t-links
 asked: [S1-037, S1-038, S1-039, S1-040, S1-041, S1-042, S1-043, S1-044, S1-045]
+note: true
 question:
   zh: "阅读材料的链接和“去源码中验证”的提示"
   en: "Links to reading material, and the advice to verify answers in source code"

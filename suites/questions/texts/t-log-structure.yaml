@@ -27,3 +27,4 @@ answer:
     restart. commitIndex is not a global variable. The leader also keeps nextIndex and matchIndex for each
     follower, in memory.
 see: [invariants-soak, log-not-persisted, applied-index-durability, consistency-check-off, fsync-matrix]
+shown-by: consistency-check-off

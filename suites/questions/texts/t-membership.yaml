@@ -33,3 +33,4 @@ answer:
     New members catch up as learners before they vote. A removed leader steps down when C-new is committed. A
     membership change by itself starts no election.
 see: [membership-direct-vs-joint, single-server-change, single-server-change-bug, config-effective-when, add-empty-server]
+shown-by: membership-direct-vs-joint

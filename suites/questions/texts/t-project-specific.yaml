@@ -1,5 +1,6 @@
 id: t-project-specific
 asked: [S0-039, S0-130, S0-134, S0-161, S0-186, S0-204, S0-213]
+note: true
 question:
   zh: "面试者自己的项目（6.824 实验等）里的 append、选举、存储是怎么做的？"
   en: "How are append, elections and storage done in the interviewee's own project (6.824 lab and similar)?"

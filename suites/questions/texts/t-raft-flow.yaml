@@ -32,3 +32,4 @@ answer:
     that is too far behind gets a snapshot.
     6. Membership: Changes of members are entries in the same log.
 see: [invariants-soak, leader-crash-points, log-repair-figure7, snapshot-lagging-follower]
+shown-by: leader-crash-points

@@ -30,3 +30,4 @@ answer:
     hand or by tools. Use a store on Raft if failover must be automatic and lose no acknowledged write. Also
     use one if the data must be spread over several machines. Neither is better in general.
 see: [ack-before-commit, sync-all-replication, one-of-three-down]
+shown-by: primary-backup-failover

@@ -38,3 +38,4 @@ answer:
     states. There is no essential difference in speed. In the steady state, both need one round trip to a
     majority.
 see: [election-restriction, figure8-old-term-commit, dueling-proposers, omni-constrained-election, paxos-chosen-not-read]
+shown-by: dueling-proposers

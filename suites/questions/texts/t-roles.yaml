@@ -28,3 +28,4 @@ answer:
     replicates the log, but it does not vote or count towards a majority. A witness votes but has no state
     machine.
 see: [initial-role-candidate, restart-role, leader-loses-majority, remove-leader-step-down, add-empty-server]
+shown-by: restart-role

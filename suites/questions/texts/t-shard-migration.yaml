@@ -25,3 +25,4 @@ answer:
     The old group deletes the shard only after the new group has confirmed it. That confirmation is safe to
     repeat.
 see: [multi-raft-scaling, retry-duplicate, membership-direct-vs-joint]
+shown-by: shard-migration

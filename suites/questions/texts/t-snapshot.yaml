@@ -29,3 +29,4 @@ answer:
     Heartbeats must not stop while a node takes a snapshot. Use copy-on-write structures, a background copy,
     or fork.
 see: [snapshot-of-uncommitted, snapshot-contents, compact-before-durable, snapshot-crash-atomicity, snapshot-interval]
+shown-by: snapshot-lagging-follower

@@ -23,3 +23,4 @@ answer:
     is a node that loses its vote or its log. Another is a change of several members in one step. A third is
     old nodes that return after a forced recovery.
 see: [dual-leader-service, minority-leader-writes, read-local-deposed-leader, voted-for-lost, membership-direct-vs-joint, force-new-cluster]
+shown-by: dual-leader-service

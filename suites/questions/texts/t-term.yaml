@@ -25,3 +25,4 @@ answer:
     per term. Servers may be in different terms at the same time. So several servers may believe that they are
     the leader, each in a different term. The leaders of older terms cannot commit anything new.
 see: [term-check-off, current-term-lost, voted-for-lost, one-leader-per-term]
+shown-by: term-check-off

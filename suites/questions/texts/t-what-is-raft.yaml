@@ -23,3 +23,4 @@ answer:
     A client needs more than a common log. On top of the log, you must detect retried requests and make reads
     safe (paper section 8, thesis chapter 6).
 see: [one-of-three-down, leader-crash-points, majority-down]
+shown-by: one-of-three-down

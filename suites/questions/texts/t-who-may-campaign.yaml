@@ -25,3 +25,4 @@ answer:
     A membership change by itself starts no election. There is one indirect exception. A removed leader steps
     down when C-new is committed, and the others then elect a new leader.
 see: [election-restriction, witness-two-plus-one, add-empty-server, removed-server-disrupts, remove-leader-step-down]
+shown-by: election-restriction

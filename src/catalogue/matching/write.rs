@@ -1,0 +1,191 @@
+//! Makes the index that `index.rs` reads. Only `build.rs` has this file.
+//!
+//! An entry is one vector: the sum of the TF-IDF vectors of its texts, with the square root of each weight. The root lets a word of
+//! one wording count beside the words that all of them share. Invariant: the same files give the same bytes.
+//! Reference: Manning, Raghavan and Schütze, "Introduction to Information Retrieval", 14.2 (Rocchio classification).
+
+use std::collections::{BTreeMap, HashMap};
+use std::fmt::Write as _;
+use std::path::Path;
+use std::{fs, io};
+
+use super::share::Share;
+use super::terms::{Terms, fingerprint, rarity, terms};
+
+/// The name above the wordings that are about other subjects.
+const ELSEWHERE: &str = "-";
+/// So many wordings of an entry must have a share, before the other share counts against the entry.
+const LEANING_MIN: usize = 3;
+
+/// What the files say about an entry.
+#[derive(Default)]
+struct Entry {
+    id: String,
+    group: char,
+    is_note: bool,
+    /// Its question in Chinese and in English, then its answers.
+    prose: Vec<String>,
+    /// The questions with a number that it answers best.
+    asked: Vec<String>,
+    wordings: Vec<String>,
+}
+
+/// Writes the index into a folder. `files` has the name and the text of each suite and each answer in words.
+pub(crate) fn index(files: &[(String, String)], numbers: &str, wordings: &str, out: &Path) -> io::Result<()> {
+    let mut entries: Vec<Entry> = files.iter().map(|(id, text)| entry(id, text)).collect();
+    entries.sort_by(|one, other| one.id.cmp(&other.id));
+    entries.push(Entry { id: ELSEWHERE.to_owned(), ..Entry::default() });
+    add_wordings(&mut entries, wordings)?;
+    let numbers = add_numbers(&mut entries, numbers);
+    let texts: Vec<Vec<Terms>> = entries.iter().map(texts).collect();
+    // The other subjects have the last vector, and no heading.
+    entries.pop();
+    let (table, postings) = vectors(&texts);
+    fs::write(out.join("terms.bin"), table)?;
+    fs::write(out.join("postings.bin"), postings)?;
+    fs::write(out.join("known.bin"), known(&entries, &numbers))?;
+    let mut source = String::from("pub(super) static HEADINGS: &[Heading] = &[\n");
+    for (entry, texts) in entries.iter().zip(&texts) {
+        let (Entry { id, group, is_note, .. }, share) = (entry, leaning(texts));
+        let [zh, en] = [0, 1].map(|at| entry.prose.get(at).map_or("", |text| text.trim()));
+        let share = share.map_or("None".to_owned(), |share| format!("Some(Share::{share:?})"));
+        let fields = format!("id: {id:?}, group: {group:?}, zh: {zh:?}, en: {en:?}");
+        let _ = writeln!(source, "    Heading {{ {fields}, is_note: {is_note}, share: {share} }},");
+    }
+    let names: Vec<&String> = numbers.iter().map(|(number, _)| number).collect();
+    let _ = writeln!(source, "];\nstatic NUMBERS: &[&str] = &{names:?};");
+    let _ = writeln!(source, "const TEXTS: u32 = {};", texts.iter().map(Vec::len).sum::<usize>());
+    fs::write(out.join("index.rs"), source)
+}
+
+/// Reads the question of a file by its lines, so that the build needs no second YAML parser. A test compares the two readings.
+fn entry(id: &str, text: &str) -> Entry {
+    let mut entry = Entry { id: id.to_owned(), group: 'T', ..Entry::default() };
+    let mut is_inside = false;
+    for line in text.lines().filter(|line| !line.is_empty() && !line.trim_start().starts_with('#')) {
+        entry.is_note |= line == "note: true";
+        if !line.starts_with(' ') {
+            is_inside = line == "question:" || line == "answer:";
+            continue;
+        }
+        match line.trim().split_once(':').filter(|_| is_inside) {
+            Some(("zh" | "en", text)) => entry.prose.push(unquoted(text)),
+            Some(("group", letter)) => entry.group = letter.trim().chars().next().unwrap_or('T'),
+            Some(("asked" | "answer" | "why" | "sources", _)) => {}
+            _ => {
+                entry.prose.last_mut().filter(|_| is_inside).into_iter().for_each(|text| text.push_str(line))
+            }
+        }
+    }
+    if text.find(" en: ") < text.find(" zh: ") && entry.prose.len() > 1 {
+        entry.prose.swap(0, 1);
+    }
+    entry
+}
+
+fn unquoted(text: &str) -> String {
+    let text = text.trim();
+    match text.strip_prefix('"').and_then(|text| text.strip_suffix('"')) {
+        Some(text) => text.replace("\\\"", "\""),
+        None => text.trim_start_matches(['|', '>', '-']).to_owned(),
+    }
+}
+
+/// A line `# ID` opens the wordings of an entry.
+fn add_wordings(entries: &mut [Entry], wordings: &str) -> io::Result<()> {
+    let mut current = None;
+    for line in wordings.lines().map(str::trim).filter(|line| !line.is_empty()) {
+        let id = line.strip_prefix("# ");
+        current = id.map_or(current, |id| entries.iter().position(|entry| entry.id == id));
+        let wrong =
+            || io::Error::other(format!("suites/questions/wordings: `{line}` belongs to no question"));
+        entries[current.ok_or_else(wrong)?].wordings.extend(id.is_none().then(|| line.to_owned()));
+    }
+    Ok(())
+}
+
+/// Returns each number with its question in both languages.
+fn add_numbers(entries: &mut [Entry], text: &str) -> Vec<(String, Vec<String>)> {
+    let mut numbers: Vec<(String, Vec<String>)> = Vec::new();
+    for (key, value) in text.lines().filter_map(|line| line.trim().split_once(": ")) {
+        match (key, numbers.last_mut()) {
+            ("- number", _) => numbers.push((value.to_owned(), Vec::new())),
+            ("zh" | "en", Some((_, question))) => question.push(unquoted(value)),
+            ("leads-to", Some((_, question))) => {
+                let best = value.split(['[', ',', ']']).nth(1);
+                if let Some(entry) = entries.iter_mut().find(|entry| Some(entry.id.as_str()) == best) {
+                    entry.asked.extend(question.iter().cloned());
+                }
+            }
+            _ => {}
+        }
+    }
+    numbers
+}
+
+fn texts(entry: &Entry) -> Vec<Terms> {
+    let all = [&entry.prose, &entry.asked, &entry.wordings].into_iter().flatten().chain([&entry.id]);
+    all.filter(|_| !entry.is_note).map(|text| terms(text)).collect()
+}
+
+/// The share of lost nodes that an entry is about, if its texts agree.
+fn leaning(texts: &[Terms]) -> Option<Share> {
+    let count = |share| texts.iter().filter(|text| text.share == Some(share)).count();
+    let leans = |to, from| (count(to) >= LEANING_MIN.max(4 * count(from))).then_some(to);
+    leans(Share::Most, Share::Few).or(leans(Share::Few, Share::Most))
+}
+
+/// The table of terms, and their postings.
+fn vectors(entries: &[Vec<Terms>]) -> (Vec<u8>, Vec<u8>) {
+    let count = entries.iter().map(Vec::len).sum::<usize>() as u32;
+    let mut all: HashMap<u32, (u16, Vec<u8>)> = HashMap::new();
+    for (term, _) in entries.iter().flatten().flat_map(|text| &text.weights) {
+        all.entry(*term).or_default().0 += 1;
+    }
+    for (at, texts) in (0_u16..).zip(entries) {
+        let mut sum: BTreeMap<u32, f32> = BTreeMap::new();
+        for text in texts {
+            let weigh = |(term, weight): &(u32, f32)| (*term, weight * rarity(all[term].0.into(), count));
+            let weights: Vec<(u32, f32)> = text.weights.iter().map(weigh).collect();
+            let length = weights.iter().map(|(_, weight)| weight * weight).sum::<f32>().sqrt();
+            for (term, weight) in weights {
+                *sum.entry(term).or_default() += weight / length;
+            }
+        }
+        let total: f32 = sum.values().sum();
+        for (term, weight) in sum {
+            let weight = ((weight / total).sqrt() * f32::from(u16::MAX)) as u16;
+            all.entry(term).or_default().1.extend([at.to_le_bytes(), weight.to_le_bytes()].as_flattened());
+        }
+    }
+    let (mut table, mut postings) = (Vec::new(), Vec::new());
+    for (term, (holders, list)) in BTreeMap::from_iter(all) {
+        postings.extend(list);
+        table.extend([term.to_le_bytes(), (postings.len() as u32).to_le_bytes()].as_flattened());
+        table.extend(holders.to_le_bytes());
+    }
+    (table, postings)
+}
+
+/// The fingerprints of whole questions, each with its entry or, counted on from the entries, its number.
+fn known(entries: &[Entry], numbers: &[(String, Vec<String>)]) -> Vec<u8> {
+    let mut known: BTreeMap<u64, Option<usize>> = BTreeMap::new();
+    for (at, entry) in entries.iter().enumerate() {
+        for wording in &entry.wordings {
+            // A wording of two entries decides nothing.
+            let owner = known.entry(fingerprint(wording)).or_insert(Some(at));
+            *owner = owner.filter(|owner| *owner == at);
+        }
+    }
+    // A title goes before a number, and the first number before a later one.
+    for (at, (_, question)) in numbers.iter().enumerate().rev() {
+        known.extend(question.iter().map(|text| (fingerprint(text), Some(entries.len() + at))));
+    }
+    for (at, entry) in entries.iter().enumerate() {
+        known.extend(entry.prose.iter().take(2).map(|text| (fingerprint(text), Some(at))));
+    }
+    let record = |(print, at): (u64, Option<usize>)| {
+        Some([&print.to_le_bytes()[..], &(at? as u16).to_le_bytes()].concat())
+    };
+    known.into_iter().filter_map(record).flatten().collect()
+}

@@ -1,0 +1,121 @@
+//! Turns the arguments of `ask` into the questions to answer.
+//!
+//! Invariant: a question that is not clear gets no answer. Only the user picks among candidates. No suite is read here.
+
+use basics::exit::{Exit, Failure};
+use report::terminal::print;
+use suite::Language;
+
+use super::show::word;
+use super::{Args, browse, json, pick, show};
+use crate::catalogue::{Catalogue, GROUPS, Heading, QueryResult, TEXTS, Understood, find};
+use crate::cli::failure;
+
+/// The questions to answer.
+#[derive(Default)]
+pub(super) struct Chosen {
+    /// Names and numbers. Without any, the command has printed a list, and is done.
+    pub(super) names: Vec<String>,
+    /// Whether they were asked in words, or picked from a menu.
+    pub(super) is_in_words: bool,
+    /// What a further part of the question may mean.
+    pub(super) open: Vec<&'static Heading>,
+}
+
+impl Chosen {
+    fn named<'a>(names: impl IntoIterator<Item = &'a str>) -> Self {
+        Self { names: names.into_iter().map(str::to_owned).collect(), ..Self::default() }
+    }
+
+    fn picked(picked: &[&Heading]) -> Self {
+        Self { is_in_words: true, ..Self::named(picked.iter().map(|heading| heading.id)) }
+    }
+}
+
+pub(super) fn chosen(args: &Args, language: Language) -> Result<Chosen, Failure> {
+    let query = args.query.join(" ");
+    let is_bare = !args.list && !args.dry_run && !args.is_json();
+    if args.all {
+        Ok(Chosen::named(Heading::listed().filter(|one| one.group != TEXTS).map(|one| one.id)))
+    } else if let Some(group) = &args.group {
+        Ok(Chosen::named(of_group(group)?))
+    } else if !query.trim().is_empty() {
+        asked(args, query.trim(), language)
+    } else if args.browse.is_some() || is_bare && pick::is_possible() {
+        if args.browse.is_none() {
+            print(&format!("{}\n", show::ways(language)));
+        }
+        Ok(Chosen::picked(&browse::walk(args.browse.as_deref().unwrap_or_default(), language)?))
+    } else if args.is_json() {
+        json::print(&json::contents(Catalogue::get()?, language));
+        Ok(Chosen::default())
+    } else {
+        print(&show::groups(&Catalogue::part(&[])?, language));
+        Ok(Chosen::default())
+    }
+}
+
+fn asked(args: &Args, query: &str, language: Language) -> Result<Chosen, Failure> {
+    if of_group(query).is_ok() {
+        return Err(Failure::usage(format!("`{query}` is a group: ask --group {}", query.to_uppercase())));
+    }
+    // A question without a suite has no file, and so no heading.
+    if Catalogue::part(&[])?.entry(query).is_some() {
+        return Ok(Chosen::named([query]));
+    }
+    match find(query) {
+        QueryResult::Named(name) => Ok(Chosen::named([name])),
+        QueryResult::Words(Understood { meant, candidates }) if meant.is_empty() => {
+            pick_among(args, &candidates, language)
+        }
+        QueryResult::Words(Understood { meant, candidates }) => {
+            Ok(Chosen { is_in_words: true, open: candidates, ..Chosen::named(meant) })
+        }
+        QueryResult::Near(near) => Err(Failure::usage(show::nearest(query, &near, language))),
+        QueryResult::NoNumber(Some((first, last))) => {
+            Err(Failure::usage(format!("there is no question {query}; that source has {first} to {last}")))
+        }
+        QueryResult::NoNumber(None) => {
+            Err(Failure::usage(format!("there is no question {query}, nor a source of that number")))
+        }
+    }
+}
+
+/// Shows the entries that a query may mean, and returns those that the user picks. Fails if that is none.
+fn pick_among(args: &Args, candidates: &[&'static Heading], language: Language) -> Result<Chosen, Failure> {
+    let mut picked = Vec::new();
+    if args.is_json() {
+        json::print(&json::unanswered(candidates, language));
+    } else if !candidates.is_empty() {
+        let title = word(
+            language,
+            "不能确定你问的是哪个问题，所以没有作答。可能是：",
+            "It is not clear which question you mean. It may be one of these:",
+        );
+        print(&pick::list(title, candidates, language));
+        print(word(
+            language,
+            "都不是？试试：raftcheck ask --browse\n",
+            "If none fits: raftcheck ask --browse\n",
+        ));
+        picked = pick::choose(candidates, language);
+    }
+    if candidates.is_empty() {
+        return Err(Failure::usage(show::nothing_fits(language)));
+    }
+    if picked.is_empty() { Err(failure::printed(Exit::Usage)) } else { Ok(Chosen::picked(&picked)) }
+}
+
+/// The names of the questions of a group.
+pub(in crate::cli) fn of_group(group: &str) -> Result<Vec<&'static str>, Failure> {
+    let letters = GROUPS.map(|(letter, ..)| letter);
+    let Some(letter) = letters.into_iter().find(|letter| group.to_uppercase().chars().eq([*letter])) else {
+        let known = letters.map(String::from).join(", ");
+        return Err(Failure::usage(format!("there is no group `{group}`; the groups are {known}")));
+    };
+    let names: Vec<&str> = Heading::listed().filter(|one| one.group == letter).map(|one| one.id).collect();
+    if names.is_empty() {
+        return Err(Failure::usage(format!("nothing of group {letter} is written yet")));
+    }
+    Ok(names)
+}

@@ -1,0 +1,61 @@
+//! The output of `raftcheck ask --format json`.
+//!
+//! Invariant: a field of a release stays. A candidate has no answer.
+
+use clap::ValueEnum as _;
+use serde_json::{Value, json};
+use suite::Language;
+
+use crate::catalogue::results::Results;
+use crate::catalogue::{Catalogue, CatalogueEntry, EntryAnswer, GROUPS, Heading, group_title};
+
+pub(super) fn print(document: &Value) {
+    basics::stdout::print(&format!("{document:#}\n"));
+}
+
+/// All questions and their groups.
+pub(super) fn contents(catalogue: &Catalogue, language: Language) -> Value {
+    let entries: Vec<&CatalogueEntry> = catalogue.entries().collect();
+    let group =
+        |(letter, ..): (char, &str, &str)| json!({ "group": letter, "title": group_title(letter, language) });
+    let mut document = answered(catalogue, &entries, &Results::default(), &[], language);
+    document["groups"] = GROUPS.into_iter().map(group).collect();
+    document
+}
+
+/// The document of a query that is not clear.
+pub(super) fn unanswered(candidates: &[&Heading], language: Language) -> Value {
+    let candidate =
+        |one: &&Heading| json!({ "id": one.id, "group": one.group, "question": one.question(language) });
+    let candidates: Vec<Value> = candidates.iter().map(candidate).collect();
+    let language = language.to_possible_value().map(|value| value.get_name().to_owned());
+    json!({ "format": 1, "language": language, "questions": [], "candidates": candidates })
+}
+
+/// The answers, with the candidates for a part of the question that is not clear.
+pub(super) fn answered(
+    catalogue: &Catalogue,
+    entries: &[&CatalogueEntry],
+    results: &Results,
+    candidates: &[&Heading],
+    language: Language,
+) -> Value {
+    let entry = |entry: &&CatalogueEntry| {
+        let answer = match &entry.answer {
+            EntryAnswer::Runs(runs) => runs.suite.question.as_ref().map(|question| &question.answer),
+            EntryAnswer::Words { text, .. } => Some(text),
+            EntryAnswer::NotYet => catalogue.brief_answer(&entry.id),
+        };
+        json!({
+            "id": entry.id,
+            "group": entry.group,
+            "asked": entry.asked,
+            "question": entry.question.text(language),
+            "answer": answer.map(|answer| answer.text(language)),
+            "result": results.entries.get(&entry.id),
+        })
+    };
+    let mut document = unanswered(candidates, language);
+    document["questions"] = entries.iter().map(entry).collect();
+    document
+}

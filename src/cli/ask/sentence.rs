@@ -1,0 +1,273 @@
+//! What a cell shows, as whole sentences in English or Chinese. The terminal and the answer book share them.
+//!
+//! Invariant: a sentence says no more than the claim or the check that it comes from.
+
+use suite::{
+    Behaviour, Claim, ClaimedEvent, Degrades, Expect, Factor, Language, Liveness, ProgressKind, Suite, When,
+};
+
+use super::show::word;
+
+/// The damage that a violated check means. The order is that of importance to a user of the store.
+const DAMAGE: &[(&str, &str, &str)] = &[
+    ("lost-commits", "已确认的写丢了", "An acknowledged write is gone"),
+    ("exactly-once", "一个写生效了两次", "A write took effect twice"),
+    ("mutual-exclusion", "两个客户端同时持锁", "Two clients acted under one lock"),
+    ("read-your-writes", "客户端读不到自己的写", "A client missed its own write"),
+    ("monotonic-reads", "客户端读到了更旧的值", "A client went back in time"),
+    ("stale-read", "客户端读到旧值", "A client read an old value"),
+    ("linearizable", "客户端得到错误的结果", "A client got a wrong answer"),
+];
+/// The cause of the damage, by the violated check of the nodes.
+const CAUSES: &[(&str, &str, &str)] = &[
+    ("vote-once", "一个节点投了两票", "A node voted twice"),
+    ("election-safety", "一个 term 有两个 leader", "A term had two leaders"),
+    ("quorum-overlap", "两个多数派不相交", "Two majorities did not meet"),
+    ("commit-has-quorum", "没有多数派就提交了", "A commit had no majority"),
+    ("leader-completeness", "leader 缺少已提交的日志", "A leader lacked a committed entry"),
+    ("log-matching", "日志分叉了", "The logs diverged"),
+    ("state-machine-safety", "副本应用了不同的日志", "Replicas applied different entries"),
+    ("state-hash-equal", "副本的状态不同", "The states of replicas differ"),
+    ("commit-monotonic", "提交被撤回", "A commit was taken back"),
+];
+const MEASURES: &[(&str, &str, &str)] = &[
+    ("latency.p50", "延迟的中位数", "the median latency"),
+    ("latency.max", "最大延迟", "the longest latency"),
+    ("throughput.mean", "吞吐量", "the throughput"),
+    ("memory.max", "内存峰值", "the peak memory"),
+    ("elections.count", "选举的次数", "the number of elections"),
+    ("terms.count", "用掉的 term 数", "the number of terms"),
+    ("leader_changes.count", "leader 更换的次数", "the number of leader changes"),
+    ("leaderless.total", "没有 leader 的时间", "the time without a leader"),
+];
+
+/// The answer of a cell in one word.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::cli) enum Mark {
+    Safe,
+    Stalls,
+    Unsafe,
+}
+
+impl Mark {
+    pub(in crate::cli) fn of(expect: &Expect) -> Self {
+        match expect {
+            Expect::Violates(_) => Mark::Unsafe,
+            _ if expect.claims().iter().any(|claim| matches!(claim, Claim::Stalls(_))) => Mark::Stalls,
+            _ => Mark::Safe,
+        }
+    }
+
+    pub(in crate::cli) fn word(self, language: Language) -> &'static str {
+        match self {
+            Mark::Safe => word(language, "安全", "safe"),
+            Mark::Stalls => word(language, "停滞", "stalls"),
+            Mark::Unsafe => word(language, "不安全", "unsafe"),
+        }
+    }
+}
+
+/// The violated checks that tell the story: one for the cause, and one for the damage.
+pub(super) fn telling<'a>(violated: &[&str]) -> impl Iterator<Item = &'a (&'a str, &'a str, &'a str)> {
+    [CAUSES, DAMAGE]
+        .map(|table| table.iter().find(|(name, ..)| violated.contains(name)))
+        .into_iter()
+        .flatten()
+}
+
+/// What a cell has shown, if it came out as expected. `situation` describes another cell by its name.
+pub(in crate::cli) fn outcome(
+    suite: &Suite,
+    violated: &[&str],
+    situation: &dyn Fn(&str) -> String,
+    language: Language,
+) -> String {
+    let mut sentences: Vec<String> = match &suite.expect {
+        Expect::Safe => vec![word(language, "没有发现错误", "No error was found").to_owned()],
+        Expect::Shows(claims) => shown(suite, claims, situation, language),
+        Expect::Violates(_) => {
+            telling(violated).map(|(_, zh, en)| word(language, zh, en).to_owned()).collect()
+        }
+    };
+    if sentences.is_empty() {
+        let opening = word(language, "这些检查发现了错误：", "These checks found an error: ");
+        sentences.push(format!("{opening}{}", violated.join(", ")));
+    }
+    sentences.dedup();
+    sentences.iter().map(|text| sentence(text, language)).collect::<Vec<_>>().join(word(language, "", " "))
+}
+
+/// A text with a full stop, and with a capital letter unless it begins with a name such as `n1` or `commitIndex`.
+pub(in crate::cli) fn sentence(text: &str, language: Language) -> String {
+    let mut text = text.to_owned();
+    let first = text.split([' ', ',', '-', '\'']).next().unwrap_or_default();
+    if language == Language::En && !first.is_empty() && first.bytes().all(|byte| byte.is_ascii_lowercase()) {
+        text[..1].make_ascii_uppercase();
+    }
+    text + word(language, "。", ".")
+}
+
+/// The claims in the order of the steps. Two of them may say the opposite about different parts of the run, so "later" parts them.
+fn shown(
+    suite: &Suite,
+    claims: &[Claim],
+    situation: &dyn Fn(&str) -> String,
+    language: Language,
+) -> Vec<String> {
+    let mut told: Vec<(Option<usize>, String)> = claims
+        .iter()
+        .map(|claim| match claim {
+            Claim::Live(claim) => (begin(suite, claim.part.after.as_deref()), live(claim, language)),
+            Claim::Stalls(claim) => (begin(suite, claim.part.after.as_deref()), stalls(claim, language)),
+            Claim::Behaviour(claim) => {
+                (begin(suite, claim.part.after.as_deref()), behaviour(claim, language))
+            }
+            Claim::Degrades(claim) => (None, degrades(claim, &situation(&claim.control), language)),
+        })
+        .collect();
+    told.sort_by_key(|(line, _)| *line);
+    let is_later = |at: usize| at > 0 && told[at - 1].0.is_some() && told[at - 1].0 < told[at].0;
+    let opening = |at| if is_later(at) { word(language, "之后，", "later, ") } else { "" };
+    told.iter().enumerate().map(|(at, (_, text))| format!("{}{text}", opening(at))).collect()
+}
+
+/// The line of the step after which a claim begins.
+fn begin(suite: &Suite, label: Option<&str>) -> Option<usize> {
+    let (label, mut line) = (label?, None);
+    suite.script.as_ref()?.walk(&mut |step| {
+        if step.label.as_deref() == Some(label) {
+            line = Some(step.line);
+        }
+    });
+    line
+}
+
+/// "1.2 s", "350 毫秒".
+fn time(ns: u64, language: Language) -> String {
+    match ns {
+        ..1_000_000_000 => format!("{} {}", ns as f64 / 1e6, word(language, "毫秒", "ms")),
+        _ => format!("{} {}", ns as f64 / 1e9, word(language, "秒", "s")),
+    }
+}
+
+fn live(claim: &Liveness, language: Language) -> String {
+    let text = match claim.of {
+        ProgressKind::Writes => {
+            word(language, "写入能够成功，中断不超过 {}", "writes succeed, with no gap of more than {}")
+        }
+        ProgressKind::Reads => {
+            word(language, "读能得到回答，中断不超过 {}", "reads get answers, with no gap of more than {}")
+        }
+        ProgressKind::Elections => word(language, "{}之内选出了 leader", "a leader is elected within {}"),
+    };
+    text.replace("{}", &time(claim.bound_ns, language))
+}
+
+fn stalls(claim: &Liveness, language: Language) -> String {
+    let text = match claim.of {
+        ProgressKind::Writes => word(language, "至少 {}没有写入成功", "no write succeeds for at least {}"),
+        ProgressKind::Reads => {
+            word(language, "至少 {}没有读得到回答", "no read gets an answer for at least {}")
+        }
+        ProgressKind::Elections => {
+            word(language, "至少 {}选不出 leader", "no leader is elected for at least {}")
+        }
+    };
+    text.replace("{}", &time(claim.bound_ns, language))
+}
+
+fn behaviour(claim: &Behaviour, language: Language) -> String {
+    // The Chinese verb, the English one, and its negation.
+    let (zh, does, does_not) = match claim.event {
+        ClaimedEvent::Elected => ("当选 leader", "wins an election", "wins no election"),
+        ClaimedEvent::Campaigns => ("发起选举", "starts an election", "starts no election"),
+        ClaimedEvent::AsksPreVote => {
+            ("试探自己能否当选", "asks whether it could win", "never asks whether it could win")
+        }
+        ClaimedEvent::Follows => ("退为 follower", "steps down", "does not step down"),
+        ClaimedEvent::Votes => ("投票给别人", "votes for another", "votes for no other"),
+        ClaimedEvent::Truncates => ("截断日志", "cuts off the end of its log", "does not cut its log"),
+        ClaimedEvent::TakesSnapshot => ("生成快照", "takes a snapshot", "takes no snapshot"),
+        ClaimedEvent::InstallsSnapshot => ("安装快照", "installs a snapshot", "installs no snapshot"),
+        ClaimedEvent::Restarts => ("重新启动", "starts again", "does not start again"),
+        ClaimedEvent::CommitsOldTerm => {
+            ("提交旧 term 的日志", "commits an entry of an old term", "commits no entry of an old term")
+        }
+        ClaimedEvent::Exits => ("自行退出", "stops by itself", "does not stop by itself"),
+    };
+    let text = match (language, claim.node.as_deref(), claim.when) {
+        (Language::Zh, Some(node), When::Occurs) => format!("节点 {node} {zh}"),
+        (Language::Zh, Some(node), When::Never) => format!("节点 {node} 没有{zh}"),
+        (Language::Zh, None, When::Occurs) => format!("有节点{zh}"),
+        (Language::Zh, None, When::Never) => format!("没有节点{zh}"),
+        (Language::En, Some(node), When::Occurs) => format!("node {node} {does}"),
+        (Language::En, Some(node), When::Never) => format!("node {node} {does_not}"),
+        (Language::En, None, When::Occurs) => format!("a node {does}"),
+        (Language::En, None, When::Never) => format!("no node {does}"),
+    };
+    match (claim.term, language) {
+        (None, _) => text,
+        (Some(term), Language::Zh) => format!("在 term {term}，{text}"),
+        (Some(term), Language::En) => format!("{text} in term {term}"),
+    }
+}
+
+fn degrades(claim: &Degrades, control: &str, language: Language) -> String {
+    let name = format!("{}.{}", claim.measure, claim.aggregate);
+    let known = MEASURES.iter().find(|(known, ..)| *known == name);
+    let what = known.map_or(name.as_str(), |(_, zh, en)| word(language, zh, en));
+    let (factor, is_floor) = match claim.factor {
+        Factor::AtLeast(factor) => (factor, true),
+        Factor::AtMost(factor) => (factor, false),
+    };
+    // Less throughput is worse, and more of anything else.
+    let is_rate = claim.measure == "throughput";
+    let bound = if is_floor == is_rate {
+        word(language, "至多", "at most")
+    } else {
+        word(language, "至少", "at least")
+    };
+    let (size, unit) = match is_rate {
+        true => ((100.0 / factor).round(), word(language, "%", " % of")),
+        false => (factor, word(language, " 倍", " times")),
+    };
+    match (language, &claim.node) {
+        (Language::Zh, None) => format!("{what}{bound}是“{control}”时的 {size}{unit}"),
+        (Language::Zh, Some(node)) => format!("节点 {node} 的{what}{bound}是“{control}”时的 {size}{unit}"),
+        (Language::En, None) => format!("{what} is {bound} {size}{unit} that with \"{control}\""),
+        (Language::En, Some(node)) => {
+            format!("{what} of node {node} is {bound} {size}{unit} that with \"{control}\"")
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_factor_of_throughput_turns_into_a_share() {
+        let claim = |measure: &str, aggregate: &str, factor| Degrades {
+            measure: measure.to_owned(),
+            aggregate: aggregate.to_owned(),
+            node: None,
+            control: String::new(),
+            factor,
+        };
+        let slower = claim("throughput", "mean", Factor::AtLeast(4.0));
+        assert_eq!(
+            degrades(&slower, "batches", Language::En),
+            "the throughput is at most 25 % of that with \"batches\""
+        );
+        let later = claim("latency", "max", Factor::AtLeast(1.5));
+        assert_eq!(degrades(&later, "批量", Language::Zh), "最大延迟至少是“批量”时的 1.5 倍");
+    }
+
+    #[test]
+    fn a_name_keeps_its_small_letter() {
+        assert_eq!(sentence("no node votes", Language::En), "No node votes.");
+        assert_eq!(sentence("n1 votes", Language::En), "n1 votes.");
+        assert_eq!(sentence("commitIndex on disk", Language::En), "commitIndex on disk.");
+        assert_eq!(time(1_200_000_000, Language::Zh), "1.2 秒");
+    }
+}
