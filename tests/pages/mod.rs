@@ -53,7 +53,7 @@ fn a_reader_clicks_from_the_overview_to_the_moment_of_the_wrong_call() {
         return;
     }
     let place = Place::new();
-    place.run(STALE, &["--seed", "1"]).exits(1);
+    place.run(STALE, &["--seed", "1"]).exits(1).complains("runs/index.html");
     let run = run_dirs(&place.out().join("stale")).remove(0);
     flood(&run);
     finish(raftcheck(&["report"]).arg(&run)).exits(0).prints("report.html");

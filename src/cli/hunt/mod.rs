@@ -209,7 +209,9 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     };
     let mut summary = Summary { subject: key, ..with_status_line(&search)? };
     let saved = save(&mut summary, &lab).map(|()| Exit::AsExpected).map_err(Failure::harness);
-    Ok(exit(saved).worst(report(args, &summary, &kept, &lab)))
+    let ending = exit(saved).worst(report(args, &summary, &kept, &lab));
+    super::overview::announce(&lab.out);
+    Ok(ending)
 }
 
 /// Saves the result, and again when its finding was tried at 1x. So nothing is lost if the hunt is killed meanwhile.

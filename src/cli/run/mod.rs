@@ -152,6 +152,9 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         judged.extend(measured);
     }
     reporter.finished(&judged);
+    if jobs.len() > 1 {
+        super::overview::announce(&args.out);
+    }
     for failure in &failures {
         terminal::note(&format!("error: {}", failure.why));
     }
