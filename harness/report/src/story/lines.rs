@@ -67,7 +67,7 @@ pub(super) struct Logs {
 }
 
 /// Hands over the node, time, kind and text of each line up to the end of the run, as long as `take` returns true.
-pub(super) fn each_timed(dir: &RunDir, take: &mut dyn FnMut(&str, Nanos, LineKind, &[u8]) -> bool) {
+pub(super) fn each_timed(dir: &RunDir, take: &mut impl FnMut(&str, Nanos, LineKind, &[u8]) -> bool) {
     for (node, folder) in dir.node_dirs().unwrap_or_default() {
         let Ok(mut file) = File::open(folder.join(TIMED_LOG)).map(BufReader::new) else { continue };
         let mut line = Vec::new();

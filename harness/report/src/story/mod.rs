@@ -154,8 +154,8 @@ impl Violation {
     /// A node that cannot start was broken when it last ended of a fault.
     fn add_earlier_ends(&mut self, lines: &[Line]) {
         for one in self.proof.iter().filter(|_| self.check == judge::NODES_STAY_UP) {
-            let ends = lines.iter().filter(|line| line.kind == LineKind::End && line.node == one.who);
-            let last = ends.filter(|line| line.at < one.start && !line.is_own_end()).next_back();
+            let mut ends = lines.iter().filter(|line| line.kind == LineKind::End && line.node == one.who);
+            let last = ends.rfind(|line| line.at < one.start && !line.is_own_end());
             self.anchors.extend(last.map(|line| line.at));
         }
         self.anchors.sort_unstable();

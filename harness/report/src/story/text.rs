@@ -82,7 +82,7 @@ impl Story {
             None => "No check was violated in this run.".to_owned(),
         };
         let old = (!self.has_timed_logs)
-            .then(|| "This run has no times of log lines. `raftcheck replay` records them.");
+            .then_some("This run has no times of log lines. `raftcheck replay` records them.");
         [
             wrap(&result, width, 3),
             wrap(&about, width, 2),
