@@ -4,6 +4,9 @@ use std::io::Write;
 
 use records::RunEvent;
 
+/// How often progress is reported.
+pub(super) const PROGRESS_EVERY: std::time::Duration = std::time::Duration::from_millis(200);
+
 /// Tells of an event. If nobody listens any more, this process is about to be killed with its parent.
 pub(super) fn event(event: &RunEvent) {
     if let Ok(mut line) = serde_json::to_string(event) {

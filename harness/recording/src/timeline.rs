@@ -7,6 +7,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::task::{Context, Poll, ready};
 use std::time::{Duration, Instant};
 
 use checker::history::{Event, EventBody, Op, Outcome, ProcessId};
@@ -34,7 +35,7 @@ use super::guests::{GuestEvent, Guests};
 use super::leaders::LeaderWatch;
 use super::memory::Memory;
 use super::observation::{self, Need};
-use super::output;
+use super::output::{self, PROGRESS_EVERY};
 use super::planned::FaultReport;
 use super::scripted::{ScriptRunner, StepCall};
 use super::traffic::Traffic;
@@ -46,8 +47,6 @@ use crate::recorder::HistoryFile;
 const VIEW_FRESH: Duration = Duration::from_millis(500);
 /// The time that the last write gets to reach all replicas. A final read before that would take a stale read for a loss.
 const USUAL_LAG: Duration = Duration::from_millis(300);
-/// How often progress is reported.
-pub(super) const PROGRESS_EVERY: Duration = Duration::from_millis(200);
 /// How long the report of an end may take.
 const LAST_EXITS: Duration = Duration::from_secs(2);
 
@@ -195,7 +194,16 @@ impl Timeline {
 
     /// Closes the history, and keeps what later questions to the cluster need.
     pub(super) fn into_aftermath(self, plan: &Plan) -> Aftermath<'_> {
-        let patience = Patience { clock: self.clock, calls: self.director.calls(), incoming: self.incoming };
+        let mut incoming = self.incoming;
+        let interruption = Box::new(move |context: &mut Context<'_>| {
+            while let Some(event) = ready!(incoming.poll_recv(context)) {
+                if matches!(event, Incoming::Interrupted) {
+                    return Poll::Ready(());
+                }
+            }
+            Poll::Pending
+        });
+        let patience = Patience { clock: self.clock, calls: self.director.calls(), interruption };
         Aftermath {
             plan,
             cluster: self.cluster,

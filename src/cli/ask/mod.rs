@@ -159,7 +159,8 @@ fn demonstrate(
     }
     let opening = show::word(language, "\n用运行来演示：", "\nA run shows it: ");
     let (exit, results) = answer(args, &catalogue, &entries, opening, language);
-    Ok((if exit == Exit::Unavailable { Exit::AsExpected } else { exit }, results))
+    // The words are the answer. A run that decides nothing does not take it back.
+    Ok((if matches!(exit, Exit::Differs | Exit::Interrupted) { exit } else { Exit::AsExpected }, results))
 }
 
 /// Fails if the arguments do not fit these entries, or if what is to come could not be written.

@@ -99,7 +99,7 @@ struct Common {
     /// Where run directories go
     #[arg(long, value_name = "DIR", default_value = "raftcheck-runs")]
     out: PathBuf,
-    /// How to print the result
+    /// How to print
     #[arg(long, value_enum, default_value = "human")]
     format: Format,
 }

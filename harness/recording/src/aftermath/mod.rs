@@ -9,6 +9,7 @@ mod roll_call;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::task::{Context, Poll};
 use std::time::Duration;
 
 use checker::history::{Op, ProcessId};
@@ -16,12 +17,10 @@ use cluster::cluster::Cluster;
 use records::plan::Plan;
 use records::{CallCounts, Phase, RunEvent};
 use stores::system::NodeId;
-use tokio::sync::mpsc::UnboundedReceiver;
 
 use super::clock::RunClock;
 use super::leaders::LeaderWatch;
-use super::output;
-use super::timeline::{Incoming, PROGRESS_EVERY};
+use super::output::{self, PROGRESS_EVERY};
 
 /// The process of these calls. Stores with sessions must not take them for calls of the history.
 const PROCESS: ProcessId = ProcessId(2_000_000_000);
@@ -67,8 +66,11 @@ pub(super) struct Aftermath<'a> {
 pub(super) struct Patience {
     pub(super) clock: RunClock,
     pub(super) calls: CallCounts,
-    pub(super) incoming: UnboundedReceiver<Incoming>,
+    pub(super) interruption: Interruption,
 }
+
+/// Is ready each time that the user wants the run to end.
+pub(super) type Interruption = Box<dyn FnMut(&mut Context<'_>) -> Poll<()>>;
 
 impl Patience {
     /// The result of `work`, or `None` if the user ends the run first. The live line shows `what`.
@@ -79,11 +81,7 @@ impl Patience {
         loop {
             tokio::select! {
                 done = &mut work => return Some(done),
-                Some(incoming) = self.incoming.recv() => {
-                    if matches!(incoming, Incoming::Interrupted) {
-                        return None;
-                    }
-                }
+                () = std::future::poll_fn(&mut self.interruption) => return None,
                 _ = progress.tick() => {
                     let (at, calls, active) = (self.clock.now(), self.calls, vec![what.to_owned()]);
                     output::event(&RunEvent::Progress { at, calls, leader: None, active });
