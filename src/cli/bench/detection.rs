@@ -56,7 +56,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         .collect();
     if values.is_empty() {
         return Err(Failure::usage(
-            "no unsafe rule value contains a text of --only; docs/detection.md lists them",
+            "no unsafe rule value contains a text of --only; docs/planted-bugs.csv lists them",
         ));
     }
     interrupt::watch()?;

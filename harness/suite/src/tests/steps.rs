@@ -5,7 +5,7 @@ use script::expr::Function;
 use crate::{Claim, Expect, Suite, read, verbs, vocabulary};
 
 const PAGE: &str = include_str!("../../../../docs/steps.md");
-const TUTORIAL: &str = include_str!("../../../../docs/questions.md");
+const TUTORIAL: &str = include_str!("../../../../docs/steps-tutorial.md");
 const SUITES: &str = include_str!("../../../../docs/suites.md");
 
 fn accept(source: &str) -> Suite {
