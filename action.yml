@@ -26,27 +26,31 @@ runs:
         cd "$GITHUB_ACTION_PATH"
         digest=$(find . /etc/os-release -name .git -prune -o -xtype f -print0 | sort -z | xargs -0 sha256sum | sha256sum)
         echo "key=raftcheck-$RUNNER_ARCH-${digest%% *}" >>"$GITHUB_OUTPUT"
+        # In a container, the expression `runner.temp` is a path of the host.
+        echo "folder=$RUNNER_TEMP/raftcheck" >>"$GITHUB_OUTPUT"
     - id: cache
-      uses: actions/cache/restore@v4
+      uses: actions/cache/restore@v5
       with:
-        path: ${{ runner.temp }}/raftcheck
+        path: ${{ steps.source.outputs.folder }}
         key: ${{ steps.source.outputs.key }}
     - if: steps.cache.outputs.cache-hit != 'true'
       shell: bash
-      run: |
-        rustup toolchain install 1.95 --profile minimal --no-self-update
-        cargo +1.95 install --locked --profile dist --path "$GITHUB_ACTION_PATH" \
-          --root "$RUNNER_TEMP/raftcheck" --target-dir "$RUNNER_TEMP/raftcheck-build"
+      run: '"$GITHUB_ACTION_PATH/packaging/compile" "$RUNNER_TEMP/raftcheck"'
     # It is saved now, so that a job which finds a bug keeps the program too.
     - if: steps.cache.outputs.cache-hit != 'true'
-      uses: actions/cache/save@v4
+      uses: actions/cache/save@v5
       with:
-        path: ${{ runner.temp }}/raftcheck
+        path: ${{ steps.source.outputs.folder }}
         key: ${{ steps.source.outputs.key }}
     # Ubuntu 24.04 forbids user namespaces by default. Your own runners are not changed.
     - if: runner.environment == 'github-hosted'
       shell: bash
-      run: sudo sysctl -e -w kernel.apparmor_restrict_unprivileged_userns=0
+      run: |
+        switch=/proc/sys/kernel/apparmor_restrict_unprivileged_userns
+        if [ "$(cat "$switch" 2>/dev/null)" != 1 ]; then exit; fi
+        # A container has root, and often no sudo or sysctl.
+        if [ "$(id -u)" = 0 ]; then echo 0 >"$switch"; else echo 0 | sudo -n tee "$switch"; fi ||
+          echo "::warning title=raftcheck::User namespaces may be forbidden here. Give a container 'options: --privileged'."
     - id: gate
       shell: bash
       env:
@@ -58,7 +62,7 @@ runs:
         echo "$RUNNER_TEMP/raftcheck/bin" >>"$GITHUB_PATH"
         PATH="$RUNNER_TEMP/raftcheck/bin:$PATH" "$GITHUB_ACTION_PATH/packaging/gate"
     - if: ${{ !cancelled() && steps.gate.outputs.runs != '' }}
-      uses: actions/upload-artifact@v4
+      uses: actions/upload-artifact@v6
       with:
         name: ${{ steps.gate.outputs.name }}
         path: |

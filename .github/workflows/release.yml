@@ -8,8 +8,12 @@ permissions:
 jobs:
   release:
     runs-on: ubuntu-24.04
+    # Set these variables in the settings of the repository. They name the maintainer of the Debian package.
+    env:
+      DEBFULLNAME: ${{ vars.DEBFULLNAME }}
+      DEBEMAIL: ${{ vars.DEBEMAIL }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with: { persist-credentials: false }
       - run: rustup toolchain install 1.95 --profile minimal --no-self-update && rustup default 1.95
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
@@ -24,7 +28,8 @@ jobs:
           packaging/build target/musl musl
           packaging/test target/musl
           cp target/musl/raftcheck-x86_64-linux target/packages/raftcheck-x86_64-linux-musl
-          cd target/packages && sha256sum raftcheck-x86_64-linux-musl >>SHA256SUMS
+          cp target/musl/raftcheck-copyright.txt target/packages/raftcheck-musl-copyright.txt
+          cd target/packages && sha256sum raftcheck*musl* >>SHA256SUMS
       - run: gh release create "$GITHUB_REF_NAME" target/packages/* --draft --notes-file CHANGELOG.md
         env:
           GH_TOKEN: ${{ github.token }}
