@@ -69,6 +69,9 @@ const TOPICS: [Topic; 10] = [
     Topic::Conditions,
 ];
 
+/// A longer name does not widen the column of all names.
+const NAME_MAX: usize = 24;
+
 struct Item {
     name: String,
     summary: String,
@@ -107,7 +110,8 @@ pub(super) fn schema(of_store: bool) -> Exit {
 fn overview(topic: Topic, vocabulary: &Vocabulary) -> String {
     let style = Style::of(&io::stdout());
     let items = items(topic, vocabulary);
-    let width = items.iter().map(|item| item.name.len()).max().unwrap_or(0);
+    let width =
+        items.iter().map(|item| item.name.len()).filter(|width| *width <= NAME_MAX).max().unwrap_or(0);
     let mut text = format!("{}\n", style.bold(title(topic)));
     for item in items {
         let _ = writeln!(text, "  {:width$}  {}", item.name, item.summary);
