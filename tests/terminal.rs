@@ -126,6 +126,17 @@ fn the_help_fits() {
 }
 
 #[test]
+fn the_options_have_one_name_for_each_idea() {
+    for name in ["doctor", "list", "node", "design-node", "run", "hunt"] {
+        let help = typed(&format!("{name} --help")).exits(0).stdout;
+        let options = help.split("Older names").next().unwrap();
+        for old in ["--json", "--rule", "--repeat", "systems"] {
+            assert!(!options.contains(old), "{name} has {old}\n{help}");
+        }
+    }
+}
+
+#[test]
 fn both_names_of_an_option_are_understood() {
     let rules = |line: &str| {
         let all = raftcheck::cli::command().try_get_matches_from(line.split(' ')).unwrap();

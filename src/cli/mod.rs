@@ -125,8 +125,14 @@ enum Command {
         dir: PathBuf,
     },
     /// Run one node of the bundled Raft KV
+    #[command(
+        override_usage = "raftcheck node --id <NODE> --members <NODE=IP,...>\n         --data-dir <DIR> [OPTIONS]"
+    )]
     Node(raftkv::node::Args),
     /// Run one node of another bundled design, such as Paxos
+    #[command(
+        override_usage = "raftcheck design-node <DESIGN> --id <ID> --members <MEMBERS>\n         --data-dir <DATA_DIR> [OPTIONS]"
+    )]
     DesignNode(designs::Args),
     /// Run a program that speaks the protocol of Maelstrom, as one node
     #[command(hide = true)]
