@@ -241,7 +241,7 @@ fn faults_at(actor: &Actor, since: u64, bands: &[Band]) -> String {
     let (in_force, ended): (Vec<&Band>, Vec<&Band>) = near.partition(|band| until(band) >= actor.start);
     let list = |word: &str, found: &[&Band]| {
         let more = found.len().saturating_sub(FAULTS);
-        let names: Vec<&str> = found[more..].iter().map(|band| band.label.as_str()).collect();
+        let names: Vec<String> = found[more..].iter().map(|band| clip(&band.label, ACTOR)).collect();
         let rest = if more > 0 { format!("; and {more} earlier") } else { String::new() };
         (!names.is_empty()).then(|| format!("{word}: {}{rest}", names.join("; ")))
     };
