@@ -127,7 +127,7 @@ fn the_help_fits() {
 
 #[test]
 fn the_options_have_one_name_for_each_idea() {
-    for name in ["doctor", "list", "node", "design-node", "run", "hunt"] {
+    for name in commands(&raftcheck::cli::command()) {
         let help = typed(&format!("{name} --help")).exits(0).stdout;
         let options = help.split("Older names").next().unwrap();
         for old in ["--json", "--rule", "--repeat", "systems"] {
