@@ -53,7 +53,7 @@ fn pieces(line: &str) -> impl Iterator<Item = &str> {
 /// Where the command begins that a line ends with. It follows a label, or stands alone.
 fn start_of_command(line: &str) -> Option<usize> {
     let is_command = |text: &str| {
-        let unquoted: String = text.split('\'').step_by(2).collect();
+        let unquoted = text.split('\'').step_by(2).collect::<Vec<_>>().join("''");
         let is_sentence = [", ", "; ", ". ", "  "].iter().any(|mark| unquoted.contains(mark));
         COMMANDS.iter().any(|start| text.starts_with(start)) && !is_sentence
     };
