@@ -27,6 +27,8 @@ pub use roles::{NodeState, NodeStory, RoleSpan};
 pub use rows::{Row, RowKind};
 pub use usual::learn;
 
+const LONG: Nanos = 2_000_000_000;
+
 pub struct Story {
     /// The store, its version and its size.
     pub subject: String,
@@ -133,7 +135,12 @@ impl Violation {
         let proof = counterexample.evidence.clone();
         // Evidence of the whole run has no time.
         let times = proof.iter().map(|one| one.end.unwrap_or(one.start)).filter(|at| *at > 0);
-        let mut anchors: Vec<Nanos> = times.collect();
+        // What lasted long, such as an outage, has its cause near its beginning.
+        let is_long = |one: &&Evidence| {
+            one.start > 0 && one.end.is_some_and(|end| end.saturating_sub(one.start) > LONG)
+        };
+        let mut anchors: Vec<Nanos> =
+            times.chain(proof.iter().filter(is_long).map(|one| one.start)).collect();
         anchors.sort_unstable();
         let others = judged.checks.iter().filter(|other| other.is_violated() && other.name != check.name);
         Self {

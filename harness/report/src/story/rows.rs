@@ -20,6 +20,8 @@ const SECOND: Nanos = 1_000_000_000;
 const TOGETHER: Nanos = SECOND / 4;
 /// Lines of one node that follow one another within this time have one cause.
 const BURST: Nanos = SECOND / 10;
+/// So many faults, and so many starts and ends, keep their whole score.
+pub(super) const IN_FULL: usize = 5;
 /// Of a longer proof, the first calls and the last ones are told.
 const PROOF_MAX: usize = 8;
 /// How many lines a node's last words have.
@@ -115,6 +117,7 @@ impl Story {
         rows.iter_mut()
             .filter(|row| row.score < NEEDED - 50)
             .for_each(|row| row.score -= self.distance(row.at));
+        [RowKind::Fault, RowKind::Life].into_iter().for_each(|kind| thin_out(&mut rows, kind));
         let words = last_words
             .iter()
             .map(|(line, score)| Row::new(line.at, RowKind::Log, &line.node, line.message.clone(), *score));
@@ -375,6 +378,16 @@ impl Story {
         }
         rows
     }
+}
+
+/// Many rows of one kind must not crowd out all others. So each one after the best few counts less.
+fn thin_out(rows: &mut [Row], kind: RowKind) {
+    let mut rows: Vec<&mut Row> = rows.iter_mut().filter(|row| row.kind == kind).collect();
+    rows.sort_by_key(|row| (Reverse(row.score), Reverse(row.at)));
+    let further = rows.into_iter().skip(IN_FULL).zip(1..);
+    further.for_each(|(row, place)| {
+        row.score = (row.score - 15 * place.min(20)).max(row.score.min(WORTH_TELLING))
+    });
 }
 
 /// Joins the rows in which several nodes do the same at about one time.

@@ -4,7 +4,7 @@
 
 use checker::history::visible;
 
-use super::rows::{Row, RowKind};
+use super::rows::{IN_FULL, Row, RowKind};
 use super::{Focus, Story, seconds};
 use crate::{Style, terminal};
 
@@ -70,9 +70,13 @@ impl Story {
         let (width, mut about) = (width.max(40), format!("{}; times in seconds", self.subject));
         let result = match &self.violation {
             Some(violation) => {
-                let is_calm =
-                    self.faults.iter().all(|fault| fault.from > violation.end()) && !self.has_steps();
-                about.extend(is_calm.then_some("; no fault came before it"));
+                match self.faults.iter().filter(|fault| fault.from <= violation.end()).count() {
+                    _ if self.has_steps() => {}
+                    0 => about += "; no fault came before it",
+                    // Not all of them may have a row.
+                    count if count > IN_FULL => about += &format!("; {count} faults came before it"),
+                    _ => {}
+                }
                 about.extend(
                     (!violation.also.is_empty())
                         .then(|| format!("; also violated: {}", violation.also.join(", "))),
