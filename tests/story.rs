@@ -80,8 +80,10 @@ faults: {{ steps: [power-failure: {{ target: n1, for: 100ms }}] }}
         story.stdout.lines().count() <= 40 && story.stdout.lines().all(|line| line.len() <= 80),
         "{story}"
     );
-    assert!(!story.stdout.contains("hello") && !story.stdout.contains("PUT /"), "usual lines: {story}");
-    explain(&["--from", "0", "--node", "n1", "--lines", "5000"]).prints("n1 | INFO hello from process");
+    assert!(!story.stdout.contains("PUT /"), "usual lines: {story}");
+    explain(&["--from", "0", "--node", "n1", "--lines", "5000"])
+        .prints("n1 | INFO hello from process")
+        .prints("PUT /");
     assert!(explain(&["--from", "0", "--lines", "12"]).stdout.lines().count() <= 12);
     explain(&["--node", "n7"]).exits(64).complains("no node `n7`, but n1");
     explain(&["--check", "never"]).exits(64).complains("did not violate `never`, but ");

@@ -344,7 +344,7 @@ impl Story {
                     Weight::Usual if message::is_frame(&line.text) => -20,
                     // What a node found on its disk differs from other starts only in its numbers.
                     Weight::Usual if is_of_restart(line) => 36,
-                    Weight::Usual => 18,
+                    Weight::Usual => 17,
                 };
                 weight + 4 * i32::from(in_proof.contains(&*line.node)) - 3 * lines.len().ilog2() as i32
             };
