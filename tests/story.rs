@@ -89,7 +89,11 @@ faults: {{ steps: [power-failure: {{ target: n1, for: 100ms }}] }}
     explain(&["--check", "never"]).exits(64).complains("did not violate `never`, but ");
 
     let draft = finish(raftcheck(&["report", "--format", "markdown"]).arg(&run)).exits(0);
-    let draft = draft.prints("## What was promised").prints("````text\n").prints("all 2 bytes of epoch");
+    let draft = draft
+        .prints("# A node ends by itself: ValueError")
+        .prints("## What was promised")
+        .prints("````text\n")
+        .prints("all 2 bytes of epoch");
     let draft = draft.prints("This suite was not shrunk").prints("How often it fails was not measured");
     assert!(!draft.stdout.contains(['\x1b', '\x07']), "{draft}");
     assert_eq!(fs::read(run.join("verdict.json")).unwrap(), verdict, "a story changes no recording");

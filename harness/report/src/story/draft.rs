@@ -24,8 +24,12 @@ pub fn draft(dir: &RunDir, judgement: &Judgement) -> Option<String> {
     };
     let mut text = story.text(&Focus { width: 110, lines: 45, ..Focus::default() }, Style::Plain);
     text = text.replace(" See more with --lines, --from, --to or --node.", "");
+    // Each crash has the same summary, so its last words tell it from others.
+    let exits = judgement.recorded.record.iter().flat_map(|record| &record.unexpected_exits);
+    let words = exits.filter(|_| check == judge::NODES_STAY_UP).find_map(|exit| exit.words.as_ref());
+    let title = words.map_or_else(|| summary.clone(), |words| format!("A node ends by itself: {words}"));
     let parts = [
-        format!("# {}", escaped(&cut::to(160, summary))),
+        format!("# {}", escaped(&cut::to(160, &title))),
         format!(
             "## Version\n\n* {}\n* Linux {} on {}, tested with raftcheck {}{speed}",
             escaped(&story.subject),
