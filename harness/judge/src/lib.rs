@@ -34,6 +34,7 @@ use records::plan::Plan;
 use records::rundir::RunDir;
 use records::{EndRecord, Lack, StepFailure};
 pub use reported::lanes::reported_lanes;
+pub use reported::reports;
 use suite::{Claim, ClaimedEvent, Expect, Suite, When};
 
 /// The check that a healed cluster acknowledges writes again. Part of every run.

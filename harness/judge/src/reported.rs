@@ -23,7 +23,7 @@ use super::{undecided, violated};
 /// How many lines are shown as evidence, and how many kinds of line get a remark.
 const SHOWN_MAX: usize = 4;
 
-pub(super) fn reports(dir: &RunDir) -> impl Iterator<Item = Report> + use<> {
+pub fn reports(dir: &RunDir) -> impl Iterator<Item = Report> + use<> {
     // A cut last line is a report less, no more.
     lines(&dir.file(REPORTS)).filter_map(|line| serde_json::from_slice(&line).ok())
 }

@@ -198,11 +198,6 @@ impl RunDir {
         self.lines(crate::TRAFFIC)
     }
 
-    /// The lines of `events.jsonl`, as far as they can be read.
-    pub fn reports(&self) -> Vec<events::reported::Report> {
-        self.lines(crate::REPORTS)
-    }
-
     /// Every fault that the ledger has ever held, in order. The reader of plans has the code for targets already.
     pub fn ledger_entries(&self) -> io::Result<Vec<LedgerEntry>> {
         let path = self.file("ledger.jsonl");

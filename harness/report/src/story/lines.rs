@@ -31,8 +31,6 @@ pub struct Line {
     /// The text without the stamps of its logger.
     pub message: String,
     pub(super) shape: String,
-    /// Whether clean runs do not print it.
-    pub(super) is_unusual: bool,
     /// Whether it only tells of an election.
     pub(super) is_of_roles: bool,
 }
@@ -125,7 +123,7 @@ pub(super) fn read(dir: &RunDir, reports: &[Report], (calm_until, around): (Nano
 fn line(node: &str, at: Nanos, kind: LineKind, text: String) -> Line {
     let message = if kind.is_printed() { message::of(&text) } else { text.clone() };
     let (shape, node) = (message::shape(&message), node.to_owned());
-    Line { at, node, kind, text, weight: Weight::Mark, message, shape, is_unusual: false, is_of_roles: false }
+    Line { at, node, kind, text, weight: Weight::Mark, message, shape, is_of_roles: false }
 }
 
 fn key(text: &str) -> &str {
@@ -148,7 +146,7 @@ fn weigh(lines: &mut [Line], reported: &HashMap<&str, &Finding>, usual: &Usual, 
     let mut alarms: BTreeMap<String, u8> = BTreeMap::new();
     for line in lines.iter_mut().filter(|line| line.kind.is_printed()) {
         let is_frame = line.text.is_empty() || message::is_frame(&line.text);
-        line.is_unusual = !is_frame && !calm.contains(&line.shape) && !usual.has(&line.shape);
+        let is_unusual = !is_frame && !calm.contains(&line.shape) && !usual.has(&line.shape);
         let alarm = *alarms.entry(line.shape.clone()).or_insert_with(|| message::alarm(&line.message));
         line.weight = match reported.get(key(&line.text)) {
             Some(Finding::Event(event)) => {
@@ -156,7 +154,7 @@ fn weigh(lines: &mut [Line], reported: &HashMap<&str, &Finding>, usual: &Usual, 
                 Weight::Event
             }
             Some(_) => Weight::Alarm,
-            None if !line.is_unusual => Weight::Usual,
+            None if !is_unusual => Weight::Usual,
             // An exception may be no more than a lost connection.
             None if alarm >= 2 && alarm != 3 => Weight::Alarm,
             None if alarm >= 1 => Weight::Warning,

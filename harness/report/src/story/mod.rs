@@ -94,7 +94,7 @@ impl Story {
             Verdict::Violated(counterexample) => Some(Violation::of(check, counterexample, judged)),
             _ => None,
         });
-        let (faults, reports) = (faults::spans(recorded), dir.reports());
+        let (faults, reports) = (faults::spans(recorded), judge::reports(dir).collect::<Vec<_>>());
         let mut facts = faults::steps(&recorded.steps);
         facts.extend(roles::setbacks(&reports));
         let is_unformed = recorded.record.as_ref().is_some_and(|record| record.unformed.is_some());
