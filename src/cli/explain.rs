@@ -68,7 +68,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     }
     let nanos = |time: Duration| u64::try_from(time.as_nanos()).unwrap_or(u64::MAX);
     let from = args.from.map(nanos);
-    // Whoever begins after the violation wants to see what followed it.
+    // If --from lies after the violation, the story goes on to the end of the run.
     let is_after = from.zip(story.violation.as_ref()).is_some_and(|(from, violation)| from > violation.end());
     let to = args.to.map(nanos).or(is_after.then_some(u64::MAX));
     let width = report::terminal::width(&std::io::stdout()).unwrap_or(Focus::default().width);

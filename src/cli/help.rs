@@ -1,7 +1,7 @@
 //! The help: commands in groups, and one name for each idea.
 //!
 //! Invariant: an older name keeps working, but no list of options has it. Only a footnote of the long `--help` tells what it
-//! has become, for whoever finds it in a script.
+//! has become. You may still find it in a script.
 
 use std::fmt::Write as _;
 

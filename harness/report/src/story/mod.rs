@@ -1,7 +1,7 @@
 //! The story of a run on one time axis: faults, roles, the calls of the proof, and the lines of the logs that matter.
 //!
 //! Invariant: it is for the eye alone, and no verdict depends on it. What it leaves out is counted. Texts of the store are held as
-//! they were recorded, so whoever shows them must escape them.
+//! they were recorded. Escape them before you show them.
 
 mod draft;
 mod faults;

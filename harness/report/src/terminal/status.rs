@@ -135,7 +135,7 @@ impl Status {
     }
 }
 
-/// Starts the thread that draws. It is born deaf to signals, so they go to whoever waits for them.
+/// Starts the thread that draws. It blocks all signals, so they reach the thread that waits for them.
 fn start_drawing() {
     let forever = || {
         for spinner in SPINNER.into_iter().cycle() {
@@ -160,7 +160,7 @@ fn draw(spinner: char) {
     let Some(line) = status.line(room()).filter(|_| !is_in_background()) else { return };
     let _ = io::stderr().write_all(format!("{ERASE}{spinner} {line}").as_bytes());
     status.is_drawn = true;
-    // Standard output holds this back until its next line is whole. So whoever prints there erases the status line first.
+    // Standard output holds this back until its next line is whole. So the next print erases the status line first.
     if stdout.is_terminal() {
         let _ = stdout.write_all(ERASE.as_bytes());
     }
