@@ -89,6 +89,8 @@ enum ActionError {
     Refused(String),
     /// Nothing was done, and nobody refused it.
     NotDone(String),
+    /// A fault found no target.
+    Unaimed(String),
     Failed(String),
     /// The harness cannot go on.
     Recording(RecordingError),
@@ -143,6 +145,7 @@ impl StepExecutor {
             Ok(said) => (ActionStatus::Done, said),
             Err(ActionError::Refused(why)) => (ActionStatus::Refused, why),
             Err(ActionError::NotDone(why)) => (ActionStatus::NotDone, why),
+            Err(ActionError::Unaimed(why)) => (ActionStatus::Unaimed, why),
             Err(ActionError::Failed(why)) => (ActionStatus::Failed, why),
             Err(ActionError::Recording(error)) => return Err(error),
         };
@@ -185,7 +188,7 @@ impl StepExecutor {
                     recorded: None,
                     random,
                 };
-                let aimed = self.faults.aim(request, snapshot).map_err(ActionError::NotDone)?;
+                let aimed = self.faults.aim(request, snapshot).map_err(ActionError::Unaimed)?;
                 self.begin_fault(label, aimed).await
             }
             Action::EndFault { label } => self.end_fault(&label).await,

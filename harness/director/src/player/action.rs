@@ -102,6 +102,8 @@ pub enum ActionStatus {
     Refused,
     /// Nothing was done, and nobody was asked.
     NotDone,
+    /// A fault found no target, so nothing was done or recorded.
+    Unaimed,
     /// It failed, or nobody knows.
     Failed,
 }

@@ -4,6 +4,7 @@
 //! that of an operation. Deliberately absent: doing anything.
 
 use checker::history::{Outcome, Reply};
+use nemesis::select::Selector;
 use records::{Nanos, StepStatus, StoryLine};
 use script::model::{OrderExpect, StartExpect, Verb};
 use script::scene;
@@ -50,7 +51,9 @@ impl Player {
         let (outcome, how) = match result.outcome {
             ActionStatus::Done => (Outcome::Ok(Reply::Done), "done"),
             ActionStatus::Refused => (Outcome::Failed(result.said.clone()), "refused"),
-            ActionStatus::NotDone => (Outcome::Failed(result.said.clone()), "not done"),
+            ActionStatus::NotDone | ActionStatus::Unaimed => {
+                (Outcome::Failed(result.said.clone()), "not done")
+            }
             ActionStatus::Failed => (Outcome::Unknown(result.said.clone()), "unknown"),
         };
         if let Some(name) = order.name {
@@ -97,6 +100,15 @@ impl Player {
                     }
                 }
             }
+        }
+        // Roles come from views, and the view that tells this one may be on its way.
+        if let Verb::Fault { used, .. } = verb.as_ref()
+            && result.outcome == ActionStatus::Unaimed
+            && Selector::needs(&used.settings).roles
+        {
+            let thread = &mut self.threads[index];
+            (thread.state, thread.unaimed) = (ThreadState::Looking, Some((now, result.said)));
+            return;
         }
         let wanted = match verb.as_ref() {
             Verb::Start { expect: StartExpect::Refused, .. } => Some(ActionStatus::Refused),

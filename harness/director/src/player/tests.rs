@@ -437,3 +437,22 @@ fn an_election_that_cannot_be_won_says_why() {
     );
     assert!(told.ends_with("role(n2) is follower@2"), "{told}");
 }
+
+#[test]
+fn a_fault_waits_until_the_role_that_it_aims_at_is_known() {
+    let steps = "steps:\n  - { fault: { pause: { target: follower } }, within: 1s }\n  - campaign: n2\n";
+    let unaimed = || {
+        let mut play = Play::new(steps);
+        let ScriptCommand::Execute { ticket, .. } = play.commands.remove(0) else { panic!("no action") };
+        play.executed(ticket, ActionStatus::Unaimed);
+        assert!(play.at(500 * MS).commands.is_empty(), "nothing new is known");
+        play
+    };
+
+    let mut play = unaimed();
+    assert!(matches!(play.says(2, 499 * MS, Role::Follower, 1).action(), Action::Fault { .. }));
+    assert_eq!(play.campaigns(), NodeId(2));
+
+    let mut play = unaimed();
+    assert_eq!(play.at(1000 * MS).player.missed().unwrap().why, "after 1s, so it is");
+}

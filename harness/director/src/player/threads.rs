@@ -33,6 +33,8 @@ pub(super) struct Thread {
     holds_since: Option<Nanos>,
     /// From when on a moment counts: the start of the last action, which may cause it before it ends, or the end of the last wait.
     moments_from: Nanos,
+    /// When the fault of the present step last found no node in the role that it aims at, and why.
+    pub(super) unaimed: Option<(Nanos, String)>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -87,6 +89,7 @@ impl Thread {
             began: 0,
             holds_since: None,
             moments_from: 0,
+            unaimed: None,
         }
     }
 
@@ -150,6 +153,7 @@ impl Player {
                 let thread = &mut self.threads[index];
                 thread.began = now;
                 thread.holds_since = None;
+                thread.unaimed = None;
                 thread.state = ThreadState::Looking;
                 self.attempt(index, &instruction, now, out)
             }
@@ -357,6 +361,14 @@ impl Player {
                 return self.call_again(index, op, at.as_ref(), now, out, not_known);
             }
             _ => {}
+        }
+        if let Some((tried, why)) = &self.threads[index].unaimed {
+            if self.is_late(index, number, now) {
+                return InstructionResult::Miss(format!("after {}, {why}", self.within(number)));
+            }
+            if !self.scene.nodes.values().any(|node| node.asked > Some(*tried)) {
+                return InstructionResult::Stay;
+            }
         }
         let resolver = self.resolver(index, number, now);
         let (action, filter) = (resolver.action(verb), resolver.filter(verb));
