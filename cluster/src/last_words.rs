@@ -1,7 +1,7 @@
 //! The one line in which a program says why it ends.
 
 /// Only so many of its last messages can be the reason. Earlier errors were survived.
-const MESSAGES: usize = 8;
+pub const MESSAGES: usize = 8;
 const LENGTH_MAX: usize = 300;
 
 /// The reason among the last lines of some streams. The later stream wins a tie.
@@ -15,9 +15,9 @@ pub fn of(streams: &[Vec<String>]) -> Option<String> {
     Some(reason)
 }
 
-/// The lines without those of stack traces.
-fn messages(lines: &[String]) -> Vec<String> {
-    const NO_MESSAGE: [&str; 7] = [
+/// Whether it is a line of a stack trace.
+pub fn is_frame(line: &str) -> bool {
+    const STARTS: [&str; 7] = [
         "goroutine ",
         "created by ",
         "Traceback ",
@@ -26,13 +26,17 @@ fn messages(lines: &[String]) -> Vec<String> {
         "note: Some details",
         "[signal ",
     ];
+    line.starts_with(char::is_whitespace)
+        || line.split(' ').next().is_some_and(|first| first.contains('(') && line.ends_with(')'))
+        || STARTS.iter().any(|start| line.starts_with(start))
+}
+
+/// The lines without those of stack traces.
+fn messages(lines: &[String]) -> Vec<String> {
     let mut messages: Vec<String> = Vec::new();
     for line in lines {
-        let is_frame = line.starts_with(char::is_whitespace)
-            || line.split(' ').next().is_some_and(|first| first.contains('(') && line.ends_with(')'))
-            || NO_MESSAGE.iter().any(|start| line.starts_with(start));
         match messages.last_mut() {
-            _ if is_frame => {}
+            _ if is_frame(line) => {}
             // Rust has the message of a panic in the next line.
             Some(last) if last.contains("panicked at") && last.ends_with(':') => {
                 *last = format!("panic: {line}")

@@ -25,8 +25,6 @@ use crate::story::Story;
 const FAULTS: usize = 400;
 /// Traces that take longer to read get no diagram.
 const TRACE_TIME: Duration = Duration::from_secs(5);
-/// The lines that the proof shows of a node that has ended. The logs have the others.
-const LAST_WORDS: usize = 4;
 /// Characters of a text.
 const LONG: usize = 240;
 /// The line of the first event in `history.jsonl`: its header comes before.
@@ -166,12 +164,10 @@ fn card(check: &Check, context: &ExplainContext<'_>) -> VerdictCard {
     VerdictCard { word: word.to_owned(), tone, note: note.to_owned(), explanation, tab: None }
 }
 
-/// A verdict has the last words of a node in one line. This is how it ended, and below that the last few of them.
+/// How a node ended, and its last words below that.
 fn with_last_words(what: &str) -> String {
-    let Some((end, words)) = what.split_once("; it said last:") else { return what.to_owned() };
-    let lines: Vec<&str> = words.split(" | ").collect();
-    let last = &lines[lines.len().saturating_sub(LAST_WORDS)..];
-    last.iter().fold(end.to_owned(), |text, line| format!("{text}\n{}", line.trim()))
+    let (end, words) = crate::story::ending::parts(what);
+    words.iter().fold(end.to_owned(), |text, line| format!("{text}\n{}", line.trim()))
 }
 
 /// The picture; findings learn which tab shows them.

@@ -1,5 +1,6 @@
 //! What a line of a log says: its message without the stamps of its logger, its shape, and how alarming it is.
 
+pub(super) use records::last_words::is_frame;
 use serde_json::Value as Json;
 
 /// So many characters of a message tell it from others.
@@ -80,15 +81,6 @@ pub(super) fn shape(message: &str) -> String {
     let mut shape = records::without_numbers(message[..message.floor_char_boundary(4 * SHAPE_LENGTH)].trim());
     shape.truncate(shape.floor_char_boundary(SHAPE_LENGTH));
     shape
-}
-
-/// Whether it is a line of a stack trace.
-pub(super) fn is_frame(line: &str) -> bool {
-    line.starts_with(char::is_whitespace)
-        || line.starts_with("goroutine ")
-        || line.starts_with("created by ")
-        || line.starts_with("Traceback ")
-        || line.split(' ').next().is_some_and(|first| first.contains('(') && line.ends_with(')'))
 }
 
 /// From 0 for a plain line to 5 for the reason of a crash.

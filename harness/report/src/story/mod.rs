@@ -4,6 +4,7 @@
 //! they were recorded. Escape them before you show them.
 
 mod draft;
+pub(crate) mod ending;
 mod faults;
 mod lines;
 mod losses;

@@ -9,7 +9,7 @@ use records::Nanos;
 
 use super::lines::{Line, Weight};
 use super::roles::NodeState;
-use super::{Focus, LineKind, Story, Violation, losses, message, seconds};
+use super::{Focus, LineKind, Story, Violation, ending, losses, message, seconds};
 
 /// The score of a row that is always told.
 pub(super) const NEEDED: i32 = 200;
@@ -24,8 +24,6 @@ const BURST: Nanos = SECOND / 10;
 pub(super) const IN_FULL: usize = 5;
 /// Of a longer proof, the first calls and the last ones are told.
 const PROOF_MAX: usize = 8;
-/// How many lines a node's last words have.
-const LAST_WORDS: usize = 4;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Row {
@@ -135,7 +133,7 @@ impl Story {
                 (one.end.unwrap_or(one.start), place < 2 || place + PROOF_MAX - 2 >= proof.len());
             let (caller, node) = one.who.split_once(" via ").unwrap_or((&one.who, ""));
             let is_node = self.nodes.iter().any(|node| node.name == one.who);
-            let (what, said) = one.what.split_once("; it said last:").unwrap_or((&one.what, ""));
+            let (what, said) = ending::parts(&one.what);
             let began = if one.start < at { format!(", from {}", seconds(one.start)) } else { String::new() };
             let text = match one.end {
                 _ if is_node => message::of(what),
@@ -144,11 +142,7 @@ impl Story {
             };
             let score = if check == judge::NODES_STAY_UP && place > 0 { 60 } else { NEEDED + 1 };
             if !self.has_timed_logs && place == 0 {
-                let said: Vec<&str> = said.split(" | ").skip(1).collect();
-                let last = said[said.len().saturating_sub(LAST_WORDS)..].iter();
-                rows.extend(
-                    last.map(|line| Row::new(at, RowKind::Log, &one.who, message::of(line.trim()), NEEDED)),
-                );
+                rows.extend(said.into_iter().map(|line| Row::new(at, RowKind::Log, &one.who, line, NEEDED)));
             }
             rows.extend(
                 is_told.then(|| {
@@ -303,18 +297,10 @@ impl Story {
             .take(2000)
             .collect();
         life.reverse();
-        let messages = (0..life.len()).rev().filter(|at| !message::is_frame(&life[*at].text)).take(8);
-        let Some(reason) = messages.max_by_key(|at| (message::alarm(&life[*at].message), *at)) else {
-            return Vec::new();
-        };
-        let frames_follow = life.get(reason + 1).is_some_and(|next| message::is_frame(&next.text));
-        let told = match frames_follow {
-            true => reason..life.len().min(reason + 2 * LAST_WORDS - 1),
-            false => (reason + 1).saturating_sub(LAST_WORDS)..reason + 1,
-        };
+        let texts: Vec<&str> = life.iter().map(|line| &*line.text).collect();
+        let Some((reason, told)) = ending::reason(&texts) else { return Vec::new() };
         let score = |at: usize| if at == reason { NEEDED } else { 72 - 3 * at.abs_diff(reason) as i32 };
-        let told = told.filter(|at| *at <= reason || message::is_frame(&life[*at].text));
-        told.map(|at| (life[at], score(at))).collect()
+        told.into_iter().map(|at| (life[at], score(at))).collect()
     }
 
     /// One row for each shape of a line, at its best place. In a window that the reader has chosen, each line has its row.
