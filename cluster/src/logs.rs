@@ -2,6 +2,7 @@
 
 use std::fs::File;
 use std::io::{Read, Seek, SeekFrom};
+use std::ops::Range;
 use std::path::Path;
 
 /// How many lines of each file an error message shows.
@@ -9,9 +10,9 @@ pub(crate) const TAIL_LINES: usize = 12;
 /// How much of a file is looked at for them. The stacks of all threads may follow the reason of an end.
 const TAIL_BYTES: u64 = 256 << 10;
 
-/// The last lines of a file, each indented and under its name; empty if there is nothing to show.
-pub(crate) fn last_lines(path: &Path, count: usize) -> String {
-    let text = tail(path).unwrap_or_default();
+/// The last lines of a file before the offset `end`, each indented and under its name; empty if there is nothing to show.
+pub(crate) fn last_lines(path: &Path, end: u64, count: usize) -> String {
+    let text = read(path, 0..end).unwrap_or_default();
     let lines: Vec<&str> = text.lines().filter(|line| !line.trim().is_empty()).collect();
     if lines.is_empty() {
         return String::new();
@@ -24,26 +25,22 @@ pub(crate) fn last_lines(path: &Path, count: usize) -> String {
     message
 }
 
-/// The last lines of what was appended to a file after this offset.
-pub(crate) fn lines_since(path: &Path, offset: u64, count: usize) -> Vec<String> {
-    let text = read_from(path, offset).unwrap_or_default();
+/// The last lines of this part of a file.
+pub(crate) fn lines_in(path: &Path, part: Range<u64>, count: usize) -> Vec<String> {
+    let text = read(path, part).unwrap_or_default();
     let lines: Vec<&str> = text.lines().filter(|line| !line.trim().is_empty()).collect();
     lines[lines.len().saturating_sub(count)..].iter().map(|line| (*line).to_owned()).collect()
 }
 
-fn tail(path: &Path) -> std::io::Result<String> {
-    read_from(path, 0)
-}
-
-/// The text after the offset, limited to the last `TAIL_BYTES` of the file.
-fn read_from(path: &Path, offset: u64) -> std::io::Result<String> {
+/// The text of a part of a file, limited to its last `TAIL_BYTES`.
+fn read(path: &Path, part: Range<u64>) -> std::io::Result<String> {
     let mut file = File::open(path)?;
-    let length = file.metadata()?.len();
+    let end = file.metadata()?.len().min(part.end);
     // The file may have been shortened since.
-    let offset = if offset > length && length > TAIL_BYTES { 0 } else { offset };
-    file.seek(SeekFrom::Start(length.saturating_sub(TAIL_BYTES).max(offset)))?;
+    let start = if part.start > end && end > TAIL_BYTES { 0 } else { part.start };
+    let start = file.seek(SeekFrom::Start(end.saturating_sub(TAIL_BYTES).max(start)))?;
     let mut bytes = Vec::new();
-    file.take(TAIL_BYTES).read_to_end(&mut bytes)?;
+    file.take(end.saturating_sub(start)).read_to_end(&mut bytes)?;
     Ok(String::from_utf8_lossy(&bytes).into_owned())
 }
 
@@ -55,12 +52,13 @@ mod tests {
     fn the_end_is_shown() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("log");
-        assert_eq!(last_lines(&path, 2), "");
+        assert_eq!(last_lines(&path, u64::MAX, 2), "");
         std::fs::write(&path, b"a\nb\n\nc\xff\n").unwrap();
-        let shown = last_lines(&path, 2);
+        let shown = last_lines(&path, u64::MAX, 2);
         assert!(shown.starts_with(&format!("  the end of {}:\n    b\n    c", path.display())), "{shown}");
         assert!(!shown.contains("    a"), "{shown}");
-        assert_eq!(lines_since(&path, 2, 9), ["b", "c\u{fffd}"]);
-        assert_eq!(lines_since(&path, 99, 9), Vec::<String>::new());
+        assert_eq!(lines_in(&path, 2..u64::MAX, 9), ["b", "c\u{fffd}"]);
+        assert_eq!(lines_in(&path, 2..4, 9), ["b"]);
+        assert_eq!(lines_in(&path, 99..u64::MAX, 9), Vec::<String>::new());
     }
 }

@@ -190,6 +190,8 @@ pub enum StartError {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NodeExited {
     pub node: NodeId,
+    /// How often the node had been started before this process.
+    pub life: usize,
     /// How its leader ended.
     pub status: ExitStatus,
     /// The last `Kill` or `Terminate` that this process was asked for; `None` if it ended without being asked. A SIGKILL of
@@ -446,12 +448,18 @@ impl Cluster {
 
     /// The last lines that a node printed.
     pub fn last_output(&self, node: NodeId) -> String {
-        self.node(node).map(NodeHost::last_output).unwrap_or_default()
+        self.node(node).map(|node| node.last_output(None)).unwrap_or_default()
     }
 
     /// The one line that says best why a node has ended.
     pub fn last_words(&self, node: NodeId) -> Option<String> {
-        self.node(node).ok()?.last_words()
+        self.node(node).ok()?.last_words(None)
+    }
+
+    /// The last lines and the last words of a process that has ended. Its node may be running again.
+    pub fn ending(&self, exited: &NodeExited) -> (String, Option<String>) {
+        let (node, life) = (self.node(exited.node), Some(exited.life));
+        node.map(|node| (node.last_output(life), node.last_words(life))).unwrap_or_default()
     }
 
     /// Writes all frames between the hosts to this file from now on, but for those of the harness itself.

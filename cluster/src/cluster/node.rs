@@ -5,6 +5,7 @@
 use std::fs;
 use std::io;
 use std::net::IpAddr;
+use std::ops::Range;
 use std::path::Path;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -48,8 +49,8 @@ pub(super) struct NodeHost {
     pub(super) limited: HostLimits,
     process: Mutex<Option<Arc<NodeProcess>>>,
     identity: Mutex<StartIdentity>,
-    /// How much it had printed before its last start.
-    printed_before: Mutex<[u64; 2]>,
+    /// How much it had printed before each of its starts.
+    printed_before: Mutex<Vec<[u64; 2]>>,
     /// Held while the node is started or its files are edited.
     pub(super) changing: tokio::sync::Mutex<()>,
 }
@@ -255,20 +256,30 @@ impl NodeHost {
         }
     }
 
-    pub(super) fn last_output(&self) -> String {
-        let tail = |path: &Path| logs::last_lines(path, logs::TAIL_LINES);
-        [tail(&self.home.stdout), tail(&self.home.stderr)].concat()
+    /// Begins a life of its process, and returns the number of that life.
+    pub(super) fn note_start(&self) -> usize {
+        let mut starts = self.printed_before.lock().unwrap_or_else(PoisonError::into_inner);
+        starts.push(self.printed());
+        starts.len() - 1
     }
 
-    pub(super) fn note_start(&self) {
-        *self.printed_before.lock().unwrap_or_else(PoisonError::into_inner) = self.printed();
+    /// Its two streams, each with the part that one life has printed. `None` is the latest life.
+    fn streams(&self, life: Option<usize>) -> [(&Path, Range<u64>); 2] {
+        let starts = self.printed_before.lock().unwrap_or_else(PoisonError::into_inner);
+        let life = life.unwrap_or(starts.len().saturating_sub(1));
+        let [out, err] = starts.get(life).copied().unwrap_or_default();
+        let [out_end, err_end] = starts.get(life + 1).copied().unwrap_or_else(|| self.printed());
+        [(&self.home.stdout, out..out_end), (&self.home.stderr, err..err_end)]
     }
 
-    /// The line since its last start that says best why it ends.
-    pub(super) fn last_words(&self) -> Option<String> {
-        let [stdout, stderr] = *self.printed_before.lock().unwrap_or_else(PoisonError::into_inner);
-        let since = |path: &Path, offset| logs::lines_since(path, offset, usize::MAX);
-        crate::last_words::of(&[since(&self.home.stdout, stdout), since(&self.home.stderr, stderr)])
+    /// The last lines up to the end of a life.
+    pub(super) fn last_output(&self, life: Option<usize>) -> String {
+        self.streams(life).map(|(path, part)| logs::last_lines(path, part.end, logs::TAIL_LINES)).concat()
+    }
+
+    /// The line of a life that says best why it ends.
+    pub(super) fn last_words(&self, life: Option<usize>) -> Option<String> {
+        crate::last_words::of(&self.streams(life).map(|(path, part)| logs::lines_in(path, part, usize::MAX)))
     }
 
     /// How much it has printed so far.
@@ -279,7 +290,7 @@ impl NodeHost {
     /// The last lines that it printed since then.
     pub(super) fn printed_since(&self, before: [u64; 2]) -> String {
         let [stdout, stderr] = before;
-        let since = |path: &Path, offset| logs::lines_since(path, offset, logs::TAIL_LINES);
+        let since = |path: &Path, offset| logs::lines_in(path, offset..u64::MAX, logs::TAIL_LINES);
         [since(&self.home.stdout, stdout), since(&self.home.stderr, stderr)].concat().join("\n")
     }
 }

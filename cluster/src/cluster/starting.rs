@@ -57,7 +57,7 @@ impl Cluster {
         let last = node.lock().clone();
         last.iter().for_each(|last| node.mark_end(last, self.points.as_deref()));
         node.begin_logs();
-        node.note_start();
+        let life = node.note_start();
         let process = NodeProcess::spawn(&command, netns, &node.home, interposers).map_err(failed)?;
         tracing::debug!(node = %host, pid = process.id(), "started");
         if how.failpoints.iter().any(|failpoint| failpoint.action == FailpointAction::Crash) {
@@ -75,6 +75,7 @@ impl Cluster {
         ));
         spawn::task(report_exit(
             watched,
+            life,
             errors,
             Arc::clone(&process),
             self.exits.clone(),
@@ -189,6 +190,7 @@ fn refused(status: ExitStatus, said: String) -> StartOutcome {
 
 async fn report_exit(
     (nodes, node): (Arc<[NodeHost]>, NodeId),
+    life: usize,
     errors_before: u64,
     process: Arc<NodeProcess>,
     exits: Reporter,
@@ -202,7 +204,7 @@ async fn report_exit(
     if !exits.stopping.load(Ordering::SeqCst) {
         // Nobody listens any more at the end of a run.
         let (asked, answered, limits) = (process.asked(), process.answered(), process.limits());
-        let _ = exits.sender.send(NodeExited { node, status, asked, answered, disk_errors, limits });
+        let _ = exits.sender.send(NodeExited { node, life, status, asked, answered, disk_errors, limits });
     }
 }
 

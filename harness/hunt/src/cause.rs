@@ -11,7 +11,7 @@ use judge::{Check, Judged, NODES_STAY_UP, RECOVERS};
 use nemesis::target::Effect;
 use records::plan::Plan;
 use records::rundir::RunDir;
-use records::{Blow, FaultEvent, RunRecord, Stage, StrikeRecord, without_numbers};
+use records::{Blow, FaultEvent, RunRecord, Stage, StrikeRecord, last_words, without_numbers};
 use serde::{Deserialize, Serialize};
 use suite::{EvidenceSource, FaultUse, Suite};
 
@@ -297,7 +297,7 @@ fn in_words(used: &FaultUse) -> String {
     }
 }
 
-/// A line without what differs between runs: numbers, folders, and the time at its start.
+/// A line without what differs between runs: numbers, folders, quoted data, and the time at its start.
 pub(super) fn plain(line: &str) -> String {
     let word = |word: &str| match word.split_once('/').zip(word.rsplit_once('/')) {
         Some(((before, _), (_, name))) if !before.ends_with(char::is_alphanumeric) => {
@@ -305,11 +305,26 @@ pub(super) fn plain(line: &str) -> String {
         }
         _ => word.to_owned(),
     };
-    let words: Vec<String> = line.split_whitespace().map(|one| without_numbers(&word(one))).collect();
-    let text = words.join(" ");
+    let words = last_words::without_date(line).split_whitespace().map(|one| without_numbers(&word(one)));
+    let text = words.collect::<Vec<_>>().join(" ");
+    let text = before_data(&text);
     let text = text.trim_start_matches(|c: char| !c.is_alphabetic());
     let text = text.strip_prefix("Caused by: ").unwrap_or(text);
     visible(&text[..text.floor_char_boundary(SYMPTOM_LENGTH_MAX)]).into_owned()
+}
+
+/// The text before a closing quotation of data, such as the damaged line of a file. Data has numbers, or goes on in the next line.
+fn before_data(text: &str) -> &str {
+    const WORDS_MIN: usize = 4;
+    let Some((before, quoted)) = text.split_once(" \"") else { return text };
+    let is_data = match quoted.split_once('"') {
+        None => true,
+        Some((data, after)) => {
+            after.len() <= 1 && (data.matches('#').count() >= 3 || !data.contains(char::is_alphabetic))
+        }
+    };
+    let is_telling = before.split(' ').filter(|word| word.contains(char::is_alphabetic)).count() >= WORDS_MIN;
+    if is_data && is_telling { before } else { text }
 }
 
 impl Cause {
@@ -355,6 +370,12 @@ mod tests {
                 "Caused by: java.io.IOException: read/write of '/a/b' failed",
                 "java.io.IOException: read/write of 'b' failed",
             ),
+            (
+                "7:M 27 Dec 2026 11:20:25.1 # corrupted cluster config file \"vars epoch 6",
+                "corrupted cluster config file",
+            ),
+            ("corrupted cluster config file \"63ab 10.0.0.3:6379 master\".", "corrupted cluster config file"),
+            ("unwrap on an error: \"index 7 is gone\"", "unwrap on an error: \"index # is gone\""),
         ] {
             assert_eq!(super::plain(line), plain);
         }

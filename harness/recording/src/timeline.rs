@@ -283,6 +283,8 @@ impl Timeline {
                 if matches!(outcome, Outcome::Ok(_)) {
                     let phase = self.state.phases.last().map(|last| last.phase);
                     self.state.examples.acknowledged(&op, completion.node, phase);
+                } else {
+                    self.state.examples.unanswered(&op);
                 }
                 let writer =
                     completion.node.filter(|_| matches!(outcome, Outcome::Ok(_)) && workloads::is_write(&op));
@@ -611,7 +613,7 @@ impl Timeline {
             return;
         }
         let (node, status) = (exited.node.to_string(), exited.status.to_string());
-        let (last, words) = (self.cluster.last_output(exited.node), self.cluster.last_words(exited.node));
+        let (last, words) = self.cluster.ending(&exited);
         let record = ExitRecord { node: node.clone(), at: now, status: status.clone(), last, words };
         if ended_of_a_fault(&exited) {
             self.state.excused_exits.push(record);

@@ -1,6 +1,6 @@
 //! The few lines that tell why a node has ended: the reason, and the frames or lines next to it.
 
-use records::last_words::MESSAGES;
+use records::last_words;
 
 use super::message;
 
@@ -12,8 +12,7 @@ const TRAILING: usize = 7;
 /// The place of the reason among the last lines of a process, and the places of all lines that are worth showing.
 pub(super) fn reason(lines: &[&str]) -> Option<(usize, Vec<usize>)> {
     let is_frame = |at: usize| lines.get(at).is_some_and(|line| message::is_frame(line));
-    let messages = (0..lines.len()).rev().filter(|at| !is_frame(*at)).take(MESSAGES);
-    let reason = messages.max_by_key(|at| (message::alarm(&message::of(lines[*at])), *at))?;
+    let reason = last_words::place(lines, |line| message::alarm(&message::of(line)))?;
     let near = match is_frame(reason + 1) {
         true => reason..reason + TRAILING,
         false => (reason + 1).saturating_sub(LEADING)..reason + 1,

@@ -18,7 +18,7 @@ pub(super) fn of(line: &str) -> String {
         let short = method.rmatch_indices('.').nth(1).map_or(method, |(at, _)| &method[at + 1..]);
         return format!("  at {short}({place}");
     }
-    let mut rest = line.trim_end();
+    let mut rest = records::last_words::without_date(line.trim_end());
     while let Some((_, after)) = rest.split_once(' ').filter(|(word, _)| is_stamp(word)) {
         rest = after.trim_start();
     }
@@ -107,6 +107,7 @@ mod tests {
             ),
             ("  File \"/a/b/c/d/lib/journal.py\", line 9", "  File \".../lib/journal.py\", line 9"),
             ("\tat org.a.Log.open(Log.java:7)", "  at Log.open(Log.java:7)"),
+            ("7:M 27 Dec 2026 11:20:25.197 # no file", "# no file"),
             ("3 entries are missing", "3 entries are missing"),
         ] {
             assert_eq!(of(line), message);

@@ -290,8 +290,11 @@ impl Story {
             return Vec::new();
         };
         let of_node = self.lines.iter().filter(|line| line.node == exit.who && line.at <= exit.start).rev();
+        // The node may have been started again before its end was recorded.
+        let ended =
+            of_node.skip_while(|line| exit.what.starts_with("ended by itself") && line.kind != LineKind::End);
         let life =
-            of_node.take_while(|line| line.kind != LineKind::Start).filter(|line| line.kind.is_printed());
+            ended.take_while(|line| line.kind != LineKind::Start).filter(|line| line.kind.is_printed());
         let mut life: Vec<&Line> = life
             .filter(|line| line.text.contains(char::is_alphanumeric) && !line.text.starts_with("\t..."))
             .take(2000)
