@@ -9,7 +9,10 @@ use std::{fs, io};
 use basics::exit::Failure;
 use checker::history::visible;
 
+use super::cause::NO_FAULT;
+
 const FILE: &str = "accepted.txt";
+const ANY: &str = "*";
 
 /// The lines of the file.
 #[derive(Clone, Debug, Default)]
@@ -67,10 +70,13 @@ impl Accepted {
 }
 
 /// An id is a symptom and its events. A group may have more events than the entry, if the hunt could not tell which it needs.
+/// In an entry with events, `*` is any symptom or any fault.
 pub(super) fn covers(entry: &str, id: &str) -> bool {
     let parts = |text| -> BTreeSet<&str> { str::split(text, '+').skip(1).collect() };
     let (wanted, events) = (parts(entry), parts(id));
-    entry.split('+').next() == id.split('+').next()
-        && wanted.is_subset(&events)
+    let symptom = entry.split('+').next();
+    let has = |event: &&str| events.contains(event) || (*event == ANY && !events.contains(NO_FAULT));
+    (symptom == id.split('+').next() || (symptom == Some(ANY) && !wanted.is_empty()))
+        && wanted.iter().all(has)
         && wanted.is_empty() == events.is_empty()
 }

@@ -29,6 +29,8 @@ const VALUE_CHECKS: [&str; 7] = [
     "converges",
 ];
 const SYMPTOM_LENGTH_MAX: usize = 160;
+/// Stands in an id for the events of a finding that needs none.
+pub(super) const NO_FAULT: &str = "no-fault";
 
 /// The real events that several faults stand for. Every other fault, and each action, is an event of its own name.
 const EVENTS: [(&str, &str, &[&str]); 9] = [
@@ -337,7 +339,7 @@ impl Cause {
         };
         let needs = match (self.is_telling, self.needs.is_empty()) {
             (true, _) => Vec::new(),
-            (false, true) => vec!["no-fault".to_owned()],
+            (false, true) => vec![NO_FAULT.to_owned()],
             (false, false) => self.needs.iter().map(|event| slug(event)).collect(),
         };
         let symptom =

@@ -65,6 +65,15 @@ fn findings_are_grouped_by_last_words_or_by_the_events_that_they_share() {
 }
 
 #[test]
+fn a_star_accepts_no_crash_and_nothing_that_needs_no_fault() {
+    assert!(covers("*+failover", "log-order+failover") && covers("log-order+*", "log-order+kill+pause"));
+    assert!(!covers("*+failover", "log-order+kill") && !covers("log-order+*", "recovers+kill"));
+    for (entry, id) in [("*", "panic-no-log"), ("*+*", "panic-no-log"), ("*+*", "wrong-value+no-fault")] {
+        assert!(!covers(entry, id), "{entry} {id}");
+    }
+}
+
+#[test]
 fn an_accepted_id_covers_no_finding_that_does_without_its_events() {
     assert!(covers("wrong-value+kill", "wrong-value+clock+kill") && covers("panic-index", "panic-index"));
     for id in ["wrong-value+network", "wrong-value+no-fault", "recovers+kill"] {
