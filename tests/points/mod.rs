@@ -198,3 +198,21 @@ fn a_crash_during_the_calibration_is_a_finding_that_needs_no_fault() {
     let hunt = command(&place(), "hunt keeper.yaml --set bug=crash --speed 1x --jobs 1").exits(1);
     hunt.prints("The store said: panic: no write is known").prints("No fault was needed");
 }
+
+#[test]
+fn the_end_of_a_hunt_ends_an_episode_whose_nodes_are_still_starting() {
+    let place = place();
+    let hangs =
+        "start: sh -c 'test -d {data}/begun && exec sleep 600; mkdir {data}/begun {data}/done; exec python3";
+    place.write("keeper.yaml", STORE.replace("start: python3", hangs).replace("{bug}\n", "{bug}'\n"));
+    let suite = "version: 1
+name: stuck
+system: { use: keeper.yaml, nodes: 3 }
+workload: { kind: register, clients: 3, mix: { read: 1, write: 1 } }
+duration: 1s
+faults: { steps: [crash-at: { target: n2, point: mkdir done, during: first-start }] }
+";
+    place.write("stuck.yaml", suite);
+    // An episode that is left alone ends with a violation, when `startup` is over.
+    command(&place, "hunt stuck.yaml --jobs 1 --for 2s").exits(4).prints("0 episodes");
+}

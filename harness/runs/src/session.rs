@@ -138,7 +138,12 @@ impl Session<'_> {
         let mut child = command.spawn()?;
         let registered = self.runner.interrupt.register(child.id());
         if let Some(events) = child.stdout.take() {
-            self.listen(BufReader::new(events), (dir, Pid::from_raw(child.id() as i32)), reporter, exit);
+            let recorder = Pid::from_raw(child.id() as i32);
+            let listen = || self.listen(BufReader::new(events), (dir, recorder), reporter, exit);
+            match self.supervision {
+                Some(supervision) => supervision.cancels(recorder, listen),
+                None => listen(),
+            }
         }
         // Signals are passed on until the process is known to be gone, and never to a process id that is free again.
         waitid(Id::Pid(Pid::from_raw(child.id() as i32)), WaitPidFlag::WEXITED | WaitPidFlag::WNOWAIT)?;

@@ -2,10 +2,12 @@
 //!
 //! Invariant: a look at an unfinished run only decides when the run ends. The verdict comes from the closed files, as always.
 
+use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::{Duration, Instant};
 
 use judge::Check;
-use nix::sys::signal::Signal;
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
 use records::rundir::RunDir;
 use suite::Suite;
 
@@ -14,14 +16,34 @@ use crate::interrupt::Interrupt;
 
 /// The least time between two looks. It grows with the run, because each look reads all records.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
+const CANCEL_WITHIN: Duration = Duration::from_millis(100);
 
 /// The wishes of a command that searches for violations. Its runs get a page only if they are violated.
 #[derive(Clone, Copy)]
 pub struct Supervision<'a> {
     /// Whether the run is not needed any more. It is killed then, and its verdict means nothing.
-    pub is_cancelled: &'a dyn Fn() -> bool,
+    pub is_cancelled: &'a (dyn Fn() -> bool + Sync),
     /// Whether a check shows the violation that the command looks for.
     pub is_sought: &'a dyn Fn(&Check) -> bool,
+}
+
+impl Supervision<'_> {
+    /// Calls `listen`, and kills the recording process if the run is cancelled meanwhile. It sends no events while its nodes start.
+    pub(super) fn cancels(self, recorder: Pid, listen: impl FnOnce()) {
+        let is_cancelled = self.is_cancelled;
+        std::thread::scope(|scope| {
+            let (_listening, over) = mpsc::channel::<()>();
+            scope.spawn(move || {
+                while over.recv_timeout(CANCEL_WITHIN) == Err(RecvTimeoutError::Timeout) {
+                    if is_cancelled() {
+                        // It may have ended just now.
+                        let _ = kill(recorder, Signal::SIGKILL);
+                    }
+                }
+            });
+            listen();
+        });
+    }
 }
 
 impl Runner {
@@ -51,11 +73,8 @@ impl<'a> Supervisor<'a> {
         self.has_lost_a_node = true;
     }
 
-    /// The signal for a run that has come to the time `at`, if it should end.
+    /// The signal for a run that has come to the time `at`, if it has proved enough.
     pub(super) fn signal(&mut self, suite: &Suite, dir: &RunDir, at: u64) -> Option<Signal> {
-        if (self.supervision.is_cancelled)() {
-            return Some(Signal::SIGKILL);
-        }
         self.next_look.filter(|next| *next <= Instant::now())?;
         let mut checks = judge::checks_so_far(suite, dir);
         checks.retain(self.supervision.is_sought);
