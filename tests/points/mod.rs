@@ -202,9 +202,8 @@ fn a_crash_during_the_calibration_is_a_finding_that_needs_no_fault() {
 #[test]
 fn the_end_of_a_hunt_ends_an_episode_whose_nodes_are_still_starting() {
     let place = place();
-    let hangs =
-        "start: sh -c 'test -d {data}/begun && exec sleep 600; mkdir {data}/begun {data}/done; exec python3";
-    place.write("keeper.yaml", STORE.replace("start: python3", hangs).replace("{bug}\n", "{bug}'\n"));
+    let hangs = "start: sh -c 'test -d {data}/begun && exec sleep 600; mkdir {data}/begun {data}/done; exec \"$@\"' - python3";
+    place.write("keeper.yaml", STORE.replace("start: python3", hangs));
     let suite = "version: 1
 name: stuck
 system: { use: keeper.yaml, nodes: 3 }

@@ -12,7 +12,7 @@ use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
-use checker::history::{Key, Op, ProcessId};
+use checker::history::{Op, ProcessId};
 use cluster::cluster::Cluster;
 use records::plan::Plan;
 use records::{CallCounts, Phase, RunEvent};
@@ -32,8 +32,8 @@ const RETRY_AFTER: Duration = Duration::from_millis(100);
 pub(super) struct Examples {
     write: Option<Op>,
     read: Option<Op>,
-    /// The key of the last such write that was not acknowledged. Other keys may lie in shards that are in order.
-    stuck: Option<Key>,
+    /// The last write without a condition that was not acknowledged. Other keys may lie in shards that are in order.
+    stuck: Option<Op>,
     /// One call of each node that served before the first fault. A node may hold only some of the keys.
     before_faults: BTreeMap<NodeId, Op>,
 }
@@ -56,26 +56,14 @@ impl Examples {
 
     /// Takes note of a call that was not acknowledged.
     pub(super) fn unanswered(&mut self, op: &Op) {
-        if self.write.as_ref().is_some_and(|write| write.name() == op.name()) {
-            self.stuck = Some(op.key().clone());
+        if matches!(op, Op::Write { .. } | Op::Append { .. } | Op::Add { .. }) {
+            self.stuck = Some(op.clone());
         }
     }
 
-    /// A write that succeeds once the outage is over, and not before.
-    fn stuck_write(&self) -> Option<Op> {
-        let mut write = self.write.clone()?;
-        if let (
-            Op::Write { key, .. }
-            | Op::Cas { key, .. }
-            | Op::Delete { key }
-            | Op::Append { key, .. }
-            | Op::Add { key, .. },
-            Some(stuck),
-        ) = (&mut write, &self.stuck)
-        {
-            key.clone_from(stuck);
-        }
-        Some(write)
+    /// A write that succeeds once the outage is over. `None` if the store has never acknowledged one.
+    fn stuck_write(&self) -> Option<&Op> {
+        self.write.as_ref().map(|write| self.stuck.as_ref().unwrap_or(write))
     }
 }
 
@@ -119,18 +107,19 @@ impl Patience {
 
 #[cfg(test)]
 mod tests {
+    use checker::history::{Key, Value};
+
     use super::*;
 
     #[test]
     fn an_outage_is_confirmed_at_a_key_that_has_it() {
-        let delete = |key| Op::Delete { key: Key::new(key) };
+        let write = |key| Op::Write { key: Key::new(key), value: Value::Int(1) };
         let mut examples = Examples::default();
-        examples.unanswered(&delete("early"));
+        examples.unanswered(&write("early"));
         assert_eq!(examples.stuck_write(), None);
-        examples.acknowledged(&delete("a"), None, None);
-        assert_eq!(examples.stuck_write(), Some(delete("a")));
-        examples.unanswered(&delete("b"));
-        examples.unanswered(&Op::Read { key: Key::new("c") });
-        assert_eq!(examples.stuck_write(), Some(delete("b")));
+        examples.acknowledged(&write("a"), None, None);
+        examples.unanswered(&write("b"));
+        examples.unanswered(&Op::Delete { key: Key::new("c") });
+        assert_eq!(examples.stuck_write(), Some(&write("b")));
     }
 }

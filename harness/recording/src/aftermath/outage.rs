@@ -22,7 +22,7 @@ const TIMEOUT_MIN: Duration = Duration::from_secs(2);
 impl Aftermath<'_> {
     /// What ends the outage. `None` if the store has never acknowledged a write, or if the user ends the first wait.
     pub(crate) async fn confirm_outage(&mut self) -> Option<Outage> {
-        let (suite, write) = (&self.plan.suite, &self.examples.stuck_write()?);
+        let (suite, write) = (&self.plan.suite, self.examples.stuck_write()?);
         let (limit, timeout) = (suite.quiesce().max(WAIT_MIN), suite.op_timeout().max(TIMEOUT_MIN));
         let begun = Instant::now();
         let waiting = is_written(&self.cluster, write, timeout, limit);
