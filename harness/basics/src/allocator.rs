@@ -6,7 +6,8 @@
 //!   of one size at once, and glibc keeps only seven of them at hand.
 //!
 //! Invariant: the system gets the same [`padded`] layout for a block from every thread. So any thread can free or keep any block.
-//! Left out on purpose: mimalloc. A run takes more processor time with it (`docs/performance.md`), and it needs a C compiler.
+//! Left out on purpose: mimalloc. It needs a C compiler, and `run partition` takes 1.1 times the processor time with it. With glibc's
+//! allocator alone, that is 1.2 times.
 
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::cell::Cell;
