@@ -190,8 +190,6 @@ pub enum StartError {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NodeExited {
     pub node: NodeId,
-    /// How often the node had been started before this process.
-    pub life: usize,
     /// How its leader ended.
     pub status: ExitStatus,
     /// The last `Kill` or `Terminate` that this process was asked for; `None` if it ended without being asked. A SIGKILL of
@@ -456,10 +454,11 @@ impl Cluster {
         self.node(node).ok()?.last_words(None)
     }
 
-    /// The last lines and the last words of a process that has ended. Its node may be running again.
-    pub fn ending(&self, exited: &NodeExited) -> (String, Option<String>) {
-        let (node, life) = (self.node(exited.node), Some(exited.life));
-        node.map(|node| (node.last_output(life), node.last_words(life))).unwrap_or_default()
+    /// The last lines and the last words of the process of a node that has ended last. The node may be running again.
+    pub fn ending(&self, node: NodeId) -> (String, Option<String>) {
+        let Ok(node) = self.node(node) else { return Default::default() };
+        let life = Some(node.ended_life.load(Ordering::SeqCst));
+        (node.last_output(life), node.last_words(life))
     }
 
     /// Writes all frames between the hosts to this file from now on, but for those of the harness itself.

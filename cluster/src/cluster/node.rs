@@ -7,7 +7,7 @@ use std::io;
 use std::net::IpAddr;
 use std::ops::Range;
 use std::path::Path;
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, AtomicUsize};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
@@ -51,6 +51,8 @@ pub(super) struct NodeHost {
     identity: Mutex<StartIdentity>,
     /// How much it had printed before each of its starts.
     printed_before: Mutex<Vec<[u64; 2]>>,
+    /// The latest life whose end was reported.
+    pub(super) ended_life: AtomicUsize,
     /// Held while the node is started or its files are edited.
     pub(super) changing: tokio::sync::Mutex<()>,
 }
@@ -165,6 +167,7 @@ impl NodeHost {
             process,
             identity,
             printed_before: Mutex::default(),
+            ended_life: AtomicUsize::new(0),
             changing,
         })
     }

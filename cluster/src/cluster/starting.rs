@@ -198,13 +198,16 @@ async fn report_exit(
 ) {
     let status = process.exited().await;
     let host = nodes.iter().find(|one| one.host() == node);
-    host.iter().for_each(|host| host.mark_end(&process, points.as_deref()));
+    if let Some(host) = host {
+        host.mark_end(&process, points.as_deref());
+        host.ended_life.fetch_max(life, Ordering::SeqCst);
+    }
     let disk_errors =
         host.map_or(0, |host| host.disk_errors_to_blame(errors_before)) + process.errors_to_blame();
     if !exits.stopping.load(Ordering::SeqCst) {
         // Nobody listens any more at the end of a run.
         let (asked, answered, limits) = (process.asked(), process.answered(), process.limits());
-        let _ = exits.sender.send(NodeExited { node, life, status, asked, answered, disk_errors, limits });
+        let _ = exits.sender.send(NodeExited { node, status, asked, answered, disk_errors, limits });
     }
 }
 

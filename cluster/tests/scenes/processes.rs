@@ -197,7 +197,7 @@ fn an_exit_is_reported(directory: &Path) {
         fs::remove_file(cluster.spec(N1).unwrap().data_dir.join("end")).unwrap();
         ClusterControl::start(&*cluster, N1).await.unwrap();
         assert_eq!(cluster.last_words(N1), None);
-        assert_eq!(cluster.ending(&exited).1.as_deref(), Some("the end"), "they outlast the next start");
+        assert_eq!(cluster.ending(N1).1.as_deref(), Some("the end"), "they outlast the next start");
         assert!(!cluster.wait_down(NodeId(2), Duration::from_millis(10)).await);
         cluster.signal(NodeId(2), NodeSignal::Terminate).await.unwrap();
         let NodeExited { node, status, asked, .. } = exits.recv().await.unwrap();

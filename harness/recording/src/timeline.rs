@@ -613,7 +613,7 @@ impl Timeline {
             return;
         }
         let (node, status) = (exited.node.to_string(), exited.status.to_string());
-        let (last, words) = self.cluster.ending(&exited);
+        let (last, words) = self.cluster.ending(exited.node);
         let record = ExitRecord { node: node.clone(), at: now, status: status.clone(), last, words };
         if ended_of_a_fault(&exited) {
             self.state.excused_exits.push(record);
