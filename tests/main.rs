@@ -4,15 +4,18 @@
 //! signals. It takes a `support::slot` while it runs nodes, and knows its processes by descent or by a marker.
 
 mod ask;
+mod checks;
 mod cli;
 mod designs;
 mod ending;
 mod events;
 mod evidence;
 mod explain;
+mod findings;
 mod first_steps;
 mod front_door;
 mod histories;
+mod hosts;
 mod hunt;
 mod library;
 mod machine;

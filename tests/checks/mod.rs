@@ -1,0 +1,1 @@
+//! Each check catches a store that breaks it, and passes one that does not.
