@@ -20,7 +20,7 @@ pub(super) struct Args {
     /// The file of your repository that gets the annotations
     #[arg(long, requires = "annotations")]
     file: Option<String>,
-    /// Also count the runs that a later use of the same command has replaced
+    /// Also count the runs whose seed has run again, or whose store has changed since
     #[arg(long)]
     all: bool,
 }
@@ -29,10 +29,19 @@ pub(super) struct Args {
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let results = Results::below(&args.dir)?;
     results.warn();
-    let (hunts, mut runs, mut earlier) = (results.hunts, Vec::new(), Vec::new());
-    for run in results.runs {
-        if run.is_earlier && !args.all { &mut earlier } else { &mut runs }.push(run.judged);
+    let Results { hunts, runs: stored, left_out } = results;
+    let mut runs = Vec::new();
+    let mut earlier = Vec::new();
+    for run in stored {
+        if run.is_earlier && !args.all {
+            earlier.push(run.judged);
+        } else {
+            runs.push(run.judged);
+        }
     }
+    let unread = left_out.join("\n");
+    // A run that was killed before its verdict may hold a violation.
+    let of_unread = if left_out.is_empty() { Exit::AsExpected } else { Exit::Inconclusive };
     if args.annotations {
         stdout::print(
             &runs.iter().filter_map(|run| ci::annotation(run, args.file.as_deref())).collect::<String>(),
@@ -42,15 +51,24 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
             let annotation = ci::annotate(hunt.summary.exit(), &hunt.summary.text(), args.file.as_deref());
             stdout::print(&annotation.unwrap_or_default());
         }
+        stdout::print(&ci::annotate(of_unread, &unread, args.file.as_deref()).unwrap_or_default());
         return Ok(Exit::AsExpected);
     }
-    for hunt in hunts {
+    for hunt in &hunts {
         let title = if hunt.is_earlier() { "raftcheck hunt (earlier)" } else { "raftcheck hunt" };
         let reminder = hunt.reminder().map(|reminder| format!("\nnote: {reminder}")).unwrap_or_default();
         stdout::print(&format!("### {title}\n\n{}", ci::code_block(&(hunt.summary.text() + &reminder))));
     }
     if !runs.is_empty() {
-        stdout::print(&ci::markdown(&runs));
+        let current = hunts.iter().filter(|hunt| !hunt.is_earlier());
+        let beside = current.fold(of_unread, |worst, hunt| worst.worst(hunt.summary.exit()));
+        stdout::print(&ci::markdown(&runs, beside));
+    }
+    if !left_out.is_empty() {
+        stdout::print(&format!(
+            "Not counted, because they have no readable result:\n\n{}",
+            ci::code_block(&unread)
+        ));
     }
     if !earlier.is_empty() {
         stdout::print(&ci::earlier(&earlier));

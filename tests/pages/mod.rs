@@ -141,13 +141,15 @@ fn the_page_of_a_question_opens_with_its_answer_and_shows_the_decisive_step() {
 }
 
 #[test]
-fn after_a_fix_the_earlier_runs_are_named_and_not_counted() {
+fn a_violation_counts_until_its_seed_passes_or_the_store_changes() {
     let (place, _slot) = (Place::new(), slot());
     place.write("stale.yaml", STALE);
     typed(&place, "run stale.yaml --cell follower --out runs --seed 1").exits(1);
     let cell = place.out().join("stale/follower");
     let first = cell.join("latest").canonicalize().expect("a run");
-    let later = |name: &str, seed: u64, started: &str, arguments: &str| {
+    let original = json(&first.join("env.json"));
+    let unchanged = original["fingerprint"].as_str().expect("a fingerprint");
+    let later = |name: &str, seed: u64, started: &str, fingerprint: &str| {
         let (run, mut verdict) = (cell.join(name), json(&first.join("verdict.json")));
         copy_run(&first, &run);
         verdict["reproduce"] = verdict["reproduce"]
@@ -156,31 +158,44 @@ fn after_a_fix_the_earlier_runs_are_named_and_not_counted() {
             .into();
         (verdict["seed"], verdict["exit"]) = (seed.into(), json!(basics::exit::Exit::AsExpected));
         fs::write(run.join("verdict.json"), verdict.to_string()).expect("written");
-        let arguments: Vec<&str> = arguments.split(' ').collect();
-        fs::write(run.join("env.json"), json!({ "started": started, "arguments": arguments }).to_string())
-            .expect("written");
+        let mut environment = original.clone();
+        environment["started"] = started.into();
+        environment["fingerprint"] = fingerprint.into();
+        *environment["arguments"].as_array_mut().and_then(|words| words.last_mut()).expect("the seed") =
+            seed.to_string().into();
+        fs::write(run.join("env.json"), environment.to_string()).expect("written");
     };
-    // Neither another seed that was named, nor the next run of the same `--runs`, replaces a run.
-    later("b", 70, "2998-01-01T00:00:01Z", "run stale.yaml --runs=2");
-    later("c", 71, "2998-01-01T00:00:02Z", "run stale.yaml --runs=2");
+    // Lucky seeds on the same store hide nothing.
+    later("b", 70, "2998-01-01T00:00:01Z", unchanged);
+    later("c", 71, "2998-01-01T00:00:02Z", unchanged);
     let done = typed(&place, "summary runs").exits(0).prints("2 of 3 runs as expected");
-    assert!(!done.stdout.contains("Not counted"), "{done}");
-    // The same command with new seeds does, and so does the same seed.
-    later("d", 500, "2999-01-01T00:00:01Z", "run stale.yaml --runs=2");
-    typed(&place, "summary runs").prints("1 of 2 runs as expected").prints("2 earlier runs");
-    later("e", 1, "2999-01-01T00:00:02Z", "run stale.yaml --seed 1");
+    assert!(!done.stdout.contains("Not counted") && !done.stdout.contains("PASS"), "{done}");
+    typed(&place, "summary runs --annotations").prints("::error");
+    // A changed store replaces them all, unless the change is reverted.
+    later("d", 500, "2999-01-01T00:00:01Z", "fixed");
     typed(&place, "summary runs")
-        .prints("2 of 2 runs as expected")
-        .prints("3 earlier runs of the same commands, 1 of them not as expected")
+        .prints("1 of 1 run as expected")
+        .prints("**PASS**")
+        .prints("3 earlier runs");
+    later("e", 501, "2999-01-01T00:00:02Z", unchanged);
+    typed(&place, "summary runs").prints("3 of 4 runs as expected");
+    later("f", 1, "2999-01-01T00:00:03Z", unchanged);
+    typed(&place, "summary runs")
+        .prints("4 of 4 runs as expected")
+        .prints("2 earlier runs of the same commands, 1 of them not as expected")
         .prints("seed 1: violated: linearizable");
     assert_eq!(typed(&place, "summary runs --annotations").exits(0).stdout, "");
-    typed(&place, "summary runs --all").prints("4 of 5 runs as expected");
+    typed(&place, "summary runs --all").prints("5 of 6 runs as expected");
     typed(&place, "report runs").exits(0);
     let page = read(&place.out().join("index.html"));
     assert!(
-        page.contains(">PASS</span> 2 of 2 runs") && page.contains("3 earlier runs, not counted"),
+        page.contains(">PASS</span> 4 of 4 runs") && page.contains("2 earlier runs, not counted"),
         "{page}"
     );
+    // A run that was killed before its verdict is no pass.
+    fs::remove_file(cell.join("c/verdict.json")).expect("removed");
+    let done = typed(&place, "summary runs").prints("no readable result");
+    assert!(!done.stdout.contains("PASS"), "{done}");
 }
 
 #[test]

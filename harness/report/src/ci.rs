@@ -15,8 +15,8 @@ const PROOF_CHARACTERS: usize = 8_000;
 /// GitHub keeps only so many UTF-16 units of an annotation.
 const ANNOTATION_UNITS: usize = 4_096;
 
-/// The count of the runs, and the proof of each unexpected result.
-pub fn markdown(runs: &[Judged]) -> String {
+/// The count of the runs, and the proof of each unexpected result. `beside` is the worst of the other results of the same summary.
+pub fn markdown(runs: &[Judged], beside: Exit) -> String {
     let (passed, mut others): (Vec<&Judged>, Vec<&Judged>) =
         runs.iter().partition(|run| run.exit == Exit::AsExpected);
     others.sort_by_key(|run| run.exit != Exit::Differs);
@@ -27,7 +27,9 @@ pub fn markdown(runs: &[Judged]) -> String {
     }
     if !passed.is_empty() {
         let lines: String = passed.iter().take(RUNS_SHOWN).map(|run| headline(run)).collect();
-        text += &format!("**PASS**\n\n{}", code_block(&lines));
+        let heading =
+            if others.is_empty() && beside == Exit::AsExpected { "**PASS**" } else { "As expected:" };
+        text += &format!("{heading}\n\n{}", code_block(&lines));
     }
     if others.len().max(passed.len()) > RUNS_SHOWN {
         text += "The run directories have the other runs.\n";

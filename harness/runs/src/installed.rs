@@ -4,6 +4,7 @@
 //! because CI servers show the former as a test that was skipped.
 
 mod carried;
+mod fingerprint;
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -50,6 +51,7 @@ pub(super) struct Builds {
     /// The results of the builds so far, by their folders and commands.
     results: Mutex<BTreeMap<BuildKey, Result<(), ProbeError>>>,
     lists: carried::Lists,
+    fingerprints: fingerprint::Fingerprints,
 }
 
 type BuildKey = (PathBuf, Vec<String>);

@@ -113,7 +113,8 @@ impl Session<'_> {
         dir.write_plan(self.plan)?;
         self.runner.carry_store(&self.plan.suite.system, dir);
         resolved::write(dir)?;
-        dir.write_json("env.json", &environment(self.request.version))
+        let fingerprint = self.runner.fingerprint(&self.plan.suite.system);
+        dir.write_json("env.json", &environment(self.request.version, &fingerprint))
     }
 
     /// Starts the recording process and passes its events on until it is gone.
@@ -200,13 +201,14 @@ fn lost(status: ExitStatus) -> Option<String> {
 }
 
 /// The facts about the host that a reader of the run needs.
-fn environment(system_version: &str) -> serde_json::Value {
+fn environment(system_version: &str, fingerprint: &str) -> serde_json::Value {
     let kernel = nix::sys::utsname::uname().ok();
     let text = |value: Option<OsString>| value.map(|value| value.to_string_lossy().into_owned());
     json!({
         "format": records::rundir::FORMAT,
         "raftcheck": env!("CARGO_PKG_VERSION"),
         "system": system_version,
+        "fingerprint": fingerprint,
         "started": chrono::DateTime::<chrono::Utc>::from(std::time::SystemTime::now()).to_rfc3339_opts(chrono::SecondsFormat::AutoSi, true),
         "kernel": text(kernel.as_ref().map(|kernel| kernel.release().to_owned())),
         "machine": text(kernel.as_ref().map(|kernel| kernel.machine().to_owned())),

@@ -1,9 +1,7 @@
-//! The stored results below a folder, and which runs a later one has replaced.
+//! The stored results below a folder.
 //!
-//! Invariant: a run is replaced only by a run with a verdict that a later use of the same command has made. So no run of
-//! `--runs 20` hides another one, and a seed that you named counts until that seed runs again.
+//! Invariant: a result that cannot be read hides no other one.
 
-use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
@@ -15,12 +13,14 @@ use records::rundir::{self, RunDir};
 use report::html::{self, overview};
 use report::terminal;
 
+use super::replaced::{self, Origin};
+
 #[derive(Default)]
 pub(in crate::cli) struct Results {
     pub(in crate::cli) runs: Vec<StoredRun>,
     pub(in crate::cli) hunts: Vec<Stored>,
     /// A sentence for each result that cannot be read. It does not hide the others.
-    pub(super) left_out: Vec<String>,
+    pub(in crate::cli) left_out: Vec<String>,
 }
 
 pub(in crate::cli) struct StoredRun {
@@ -30,14 +30,7 @@ pub(in crate::cli) struct StoredRun {
     /// Whether a later run has taken its place.
     pub(in crate::cli) is_earlier: bool,
     /// `None` for a run of a hunt or a replay, and for one that does not tell.
-    origin: Option<Origin>,
-}
-
-/// When and by which command a run was started, from its `env.json`.
-#[derive(serde::Deserialize)]
-struct Origin {
-    started: String,
-    arguments: Vec<String>,
+    pub(super) origin: Option<Origin>,
 }
 
 impl Results {
@@ -57,7 +50,7 @@ impl Results {
                 folder.display()
             )));
         }
-        let earlier = earlier(&results.runs);
+        let earlier = replaced::of(&results.runs);
         results.runs.iter_mut().zip(earlier).for_each(|(run, is_earlier)| run.is_earlier = is_earlier);
         Ok(results)
     }
@@ -141,37 +134,4 @@ impl StoredRun {
             is_earlier: self.is_earlier,
         }
     }
-}
-
-impl Origin {
-    /// How many seeds in a row one use of the command runs.
-    fn seeds(&self) -> u64 {
-        let words: Vec<&str> = self.arguments.iter().flat_map(|argument| argument.splitn(2, '=')).collect();
-        let option = words.windows(2).find(|pair| matches!(pair[0], "--runs" | "--repeat"));
-        option.map_or(1, |pair| pair[1].parse().unwrap_or(u64::MAX))
-    }
-}
-
-/// For each run, whether a later one in the same folder has replaced it.
-fn earlier(runs: &[StoredRun]) -> Vec<bool> {
-    let mut with_verdict: HashMap<Option<&Path>, Vec<(&Judged, &Origin)>> = HashMap::new();
-    for run in runs
-        .iter()
-        .filter(|run| matches!(run.judged.exit, Exit::AsExpected | Exit::Differs | Exit::Thresholds))
-    {
-        let beside = with_verdict.entry(run.directory.parent()).or_default();
-        beside.extend(run.origin.as_ref().map(|origin| (&run.judged, origin)));
-    }
-    let is_earlier = |run: &StoredRun| {
-        let (Some(own), Some(beside)) = (&run.origin, with_verdict.get(&run.directory.parent())) else {
-            return false;
-        };
-        let seeds = own.seeds();
-        beside.iter().filter(|(_, origin)| origin.started > own.started).any(|(later, origin)| {
-            let has_drawn_anew =
-                later.seed.abs_diff(run.judged.seed) >= seeds && origin.arguments == own.arguments;
-            has_drawn_anew || later.reproduce == run.judged.reproduce
-        })
-    };
-    runs.iter().map(is_earlier).collect()
 }

@@ -4,6 +4,7 @@
 
 pub(super) mod folder;
 mod hunts;
+mod replaced;
 mod runs;
 
 use std::io;

@@ -46,19 +46,15 @@ impl Runner {
     }
 }
 
-fn needed(store: &Description, system: &SystemUse) -> Files {
+/// The store file, the small files that it names, and those that they import.
+pub(super) fn needed(store: &Description, system: &SystemUse) -> Files {
     let word = system.word_and_vocabulary().0;
     let Some(own) = Path::new(&word).file_name().filter(|_| Path::new(&word).is_absolute()) else {
         return suite::shipped::files(&store.name).map(|(name, _)| name.into()).collect();
     };
-    let mut texts: Vec<String> = system.options().rules.into_iter().map(|(_, value)| value).collect();
-    collect_texts(serde_json::json!(store), &mut texts);
     let mut packing = Packing { folder: &store.folder, files: [own.into()].into(), bytes: 0 };
     let mut is_module = false;
-    for word in texts
-        .iter()
-        .flat_map(|text| text.split(|sign: char| sign.is_whitespace() || "\"'=:,;()".contains(sign)))
-    {
+    for word in &words_of_store(store, system) {
         let below = word
             .strip_prefix("{folder}/")
             .or_else(|| Path::new(word).strip_prefix(&store.folder).ok()?.to_str());
@@ -70,6 +66,14 @@ fn needed(store: &Description, system: &SystemUse) -> Files {
         is_module = word == "-m";
     }
     packing.files
+}
+
+/// The words of a store file and of its chosen settings. Any of them may name a file.
+pub(super) fn words_of_store(store: &Description, system: &SystemUse) -> Vec<String> {
+    let mut texts: Vec<String> = system.options().rules.into_iter().map(|(_, value)| value).collect();
+    collect_texts(serde_json::json!(store), &mut texts);
+    let is_separator = |sign: char| sign.is_whitespace() || "\"'=:,;()".contains(sign);
+    texts.iter().flat_map(|text| text.split(is_separator)).map(str::to_owned).collect()
 }
 
 fn collect_texts(value: Value, texts: &mut Vec<String>) {
@@ -85,7 +89,7 @@ fn collect_texts(value: Value, texts: &mut Vec<String>) {
     }
 }
 
-fn words(line: &str) -> impl Iterator<Item = &str> {
+pub(super) fn words(line: &str) -> impl Iterator<Item = &str> {
     line.split(|sign: char| !sign.is_alphanumeric() && !"._-/".contains(sign))
 }
 
