@@ -248,10 +248,10 @@ fn a_node_that_does_not_start_is_shown_with_its_last_words() {
     support::install(&script, &place.path().join("etcd"));
     let _slot = slot();
     let path = format!("{}:/usr/bin:/bin", place.path().display());
-    let done = finish(place.command(ETCD, &[]).env("PATH", path)).exits(70);
+    let done = finish(place.command(ETCD, &[]).env("PATH", path)).exits(64);
     let done = done.prints("the licence expired on Friday").prints("exit status: 3");
-    done.prints("HARNESS FAILURE no verdict: n1 ended (exit status: 3) before it answered");
-    check(&place.only_run()).exits(70).prints("the licence expired on Friday");
+    done.prints("SETUP ERROR no verdict: n1 ended (exit status: 3) before it answered");
+    check(&place.only_run()).exits(64).prints("the licence expired on Friday");
 }
 
 #[test]

@@ -96,7 +96,7 @@ fn a_wrong_port_gets_the_right_one() {
 fn a_run_shows_the_answer_to_a_wrong_ready() {
     let place = place_with(&[("ready: { get: /who }", "startup: 5s\nready: { get: /ping }")]);
     typed(&place, "run race --store box.yaml --nodes 1")
-        .exits(70)
+        .exits(64)
         .prints("`GET /ping` of `ready` with 404: no route");
 }
 
@@ -165,7 +165,7 @@ fn a_client_program_that_ends_is_blamed_and_its_words_go_to_the_log() {
         !greetings.is_empty()
             && greetings.iter().all(|line| line.contains("10.77.0.1") && line.contains("10.77.0.2"))
     );
-    let done = typed(&place, "run race --store box.yaml --nodes 1").exits(70);
+    let done = typed(&place, "run race --store box.yaml --nodes 1").exits(64);
     done.prints("no verdict: the client program does not work").prints(told).prints("harness.log");
 }
 

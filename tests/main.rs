@@ -26,6 +26,7 @@ mod nothing_left;
 mod outputs;
 mod pages;
 mod points;
+mod reactions;
 mod releases;
 mod runs;
 mod shrink;

@@ -301,7 +301,7 @@ fn a_cluster_that_never_acknowledges_a_call_cannot_be_tested() {
     let place = Place::new();
     let rest = "checks: [linearizable]\nexpect: safe\n";
     let text = suite(", rules: { election_timer: manual }", REGISTER, "duration: 1s\n", rest);
-    let done = support::finish(&mut place.command(&text, &[])).exits(70);
-    done.prints("HARNESS FAILURE no verdict: the cluster did not acknowledge enough calls before any fault");
-    checks_the_same(&place.only_run(), 70);
+    let done = support::finish(&mut place.command(&text, &[])).exits(64);
+    done.prints("SETUP ERROR no verdict: the cluster did not acknowledge enough calls before any fault");
+    checks_the_same(&place.only_run(), 64);
 }

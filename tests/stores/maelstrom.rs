@@ -115,5 +115,5 @@ fn clients_wait_as_long_as_those_of_maelstrom_unless_the_suite_says_otherwise() 
 
 #[test]
 fn a_program_that_logs_to_its_output_is_told_so() {
-    run("echo", "chatty", "").exits(70).prints("log to standard error");
+    run("echo", "chatty", "").exits(64).prints("log to standard error");
 }

@@ -42,7 +42,7 @@ client:
     assert!(folder.join("runs/calm/latest/nodes/n1/stderr.log").exists());
 
     fs::write(folder.join("template"), "echo last words >&2; exit 3").expect("written");
-    let failed = finish(raftcheck(&["run", "calm.yaml", "--out", "runs"]).current_dir(&folder)).exits(70);
+    let failed = finish(raftcheck(&["run", "calm.yaml", "--out", "runs"]).current_dir(&folder)).exits(64);
     let log = failed.stdout.lines().find(|line| line.contains("the end of")).unwrap_or_default();
     assert!(log.contains("/store/runs/calm/"), "the user does not know the second path\n{failed}");
 }

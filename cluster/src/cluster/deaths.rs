@@ -85,7 +85,8 @@ pub(super) async fn note_deaths(
         if let Some(signal) = end.status.signal() {
             let is_crash = CRASHES.contains(&signal);
             let signal = Signal::try_from(signal).map_or(format!("signal {signal}"), |name| name.to_string());
-            let (at, program, excused) = (end.at, end.program.clone(), of_a_fault || is_ending);
+            let (at, program) = (end.at, end.program.clone());
+            let excused = of_a_fault || is_ending || host.is_damaged();
             if is_crash || !is_ending {
                 host.deaths.add(ProcessDeath { node, at, program, signal, is_crash, excused });
             }

@@ -35,6 +35,9 @@ impl Cluster {
         let mut losses = Vec::new();
         let proof = disk.edit(edit, seed, &mut losses);
         node.mark(LineKind::Lost, &losses);
+        if proof.is_ok() && !matches!(edit, DiskEdit::PowerFailure { .. }) {
+            node.note_damage();
+        }
         proof.map_err(|error| match error {
             DiskEditError::NoDisk(why) => ControlError::Unsupported(why.to_owned()),
             DiskEditError::Nothing(why) => ControlError::WrongState(why),
@@ -63,6 +66,7 @@ impl Cluster {
             let said = String::from_utf8_lossy(&output.stderr);
             return Err(failed(format!("{}: {}", output.status, said.trim())));
         }
+        node.note_damage();
         if let Some(disk) = &node.disk {
             disk.make_durable();
         }
@@ -102,12 +106,14 @@ impl Cluster {
             copies: copies.clone(),
             other: other.map(|other| other.data_dir().to_owned()),
         };
-        let done = tokio::task::spawn_blocking(move || data::edit(&paths, &edit)).await;
+        let to_do = edit.clone();
+        let done = tokio::task::spawn_blocking(move || data::edit(&paths, &to_do)).await;
         let proof =
             done.map_err(|error| ControlError::Failed(error.to_string()))?.map_err(|error| match error {
                 data::DataError::Nothing(why) => ControlError::WrongState(format!("{id}: {why}")),
                 data::DataError::Io { .. } => ControlError::Failed(format!("{id}: {error}")),
             })?;
+        held.iter().for_each(|node| self.note_data_edit(node, &edit));
         held.iter().filter_map(|node| node.disk.as_ref()).for_each(|disk| disk.make_durable());
         Ok(proof)
     }

@@ -181,7 +181,7 @@ impl NodeHost {
         let may_give_up = self.lock().as_ref().is_some_and(|process| {
             process.may_end_of_limits() || process.errors_to_blame() > 0 || process.asked().is_some()
         });
-        let is_excused = may_give_up || self.disk_errors_to_blame(0) > 0;
+        let is_excused = may_give_up || self.disk_errors_to_blame(0) > 0 || self.is_damaged();
         tail.files.retain(|id, _| logs.iter().any(|log| log.id == *id));
         for log in &logs {
             let mut lines = tail.take(log);

@@ -6,6 +6,7 @@
 
 mod control;
 mod copies;
+mod damage;
 mod deaths;
 mod edits;
 mod lines;

@@ -45,6 +45,8 @@ pub(super) struct NodeHost {
     pub(super) tail: Mutex<super::lines::LogTail>,
     /// Whether it has left its cluster, or is leaving or joining it.
     pub(super) is_outside: AtomicBool,
+    /// Whether a fault has changed its stored data.
+    pub(super) was_edited: AtomicBool,
     /// The limits on the resources of its process, if there are any.
     pub(super) limited: HostLimits,
     process: Mutex<Option<Arc<NodeProcess>>>,
@@ -163,6 +165,7 @@ impl NodeHost {
             deaths: Deaths::default(),
             tail: Mutex::default(),
             is_outside: AtomicBool::new(false),
+            was_edited: AtomicBool::new(false),
             limited,
             process,
             identity,

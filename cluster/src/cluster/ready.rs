@@ -12,6 +12,7 @@ use tokio::task::JoinSet;
 use super::node::NodeHost;
 use super::starting::{READY_INTERVAL, first_answer};
 use super::{Cluster, StartError};
+use crate::process_state::Answered;
 use crate::system::{NodeId, NodeSpec, Obstacle};
 
 /// How long a start may take before a watcher is told why.
@@ -91,6 +92,12 @@ impl Cluster {
     pub fn how_ended(&self, node: NodeId) -> Option<String> {
         let status = self.node(node).ok()?.lock().as_ref()?.exit_status()?;
         Some(format!("{node} ended ({status})\n{}", self.after_exit(node, status)).trim_end().to_owned())
+    }
+
+    /// Whether the latest process of a node has lived until all nodes of the new cluster were ready.
+    pub fn was_ready(&self, node: NodeId) -> bool {
+        let process = self.node(node).ok().and_then(|host| host.lock().clone());
+        process.is_some_and(|process| process.answered() == Answered::Once)
     }
 
     pub(super) fn initial(&self) -> &[NodeHost] {

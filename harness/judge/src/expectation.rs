@@ -23,6 +23,8 @@ pub(super) enum Interrupted {
 pub(super) struct RunContext<'a> {
     /// The harness failed, for this reason.
     pub(super) harness: Option<&'a str>,
+    /// That failure is a store that did not come up.
+    pub(super) is_setup_error: bool,
     /// The host cannot run it, for this reason.
     pub(super) unavailable: Option<&'a str>,
     /// The user cut the run short.
@@ -55,7 +57,8 @@ pub(super) fn result(
         return (Exit::Unavailable, first_line(reason));
     }
     if let Some(reason) = context.harness {
-        return (Exit::Harness, format!("no verdict: {}", first_line(reason)));
+        let exit = if context.is_setup_error { Exit::Usage } else { Exit::Harness };
+        return (exit, format!("no verdict: {}", first_line(reason)));
     }
     if let Some(interrupted) = context.interrupted {
         let how = match interrupted {
@@ -149,6 +152,7 @@ mod tests {
         let checks = [check("a", Expected::Holds, violated()), check("b", Expected::Holds, undecided())];
         let context = RunContext {
             harness: Some("disk full"),
+            is_setup_error: false,
             interrupted: Some(Interrupted::AtOnce),
             missed: None,
             unavailable: None,
@@ -188,6 +192,7 @@ mod tests {
         assert_eq!(exit(&safe, &[], RunContext::default()), Exit::AsExpected);
         assert_eq!(exit(&open, &[], RunContext::default()), Exit::Inconclusive);
         assert_eq!(exit(&safe, &[], harness), Exit::Harness);
+        assert_eq!(exit(&safe, &[], RunContext { is_setup_error: true, ..harness }), Exit::Usage);
         assert_eq!(exit(&safe, &[], interrupted), Exit::Interrupted);
         assert_eq!(
             exit(&safe, &[threshold(false, ThresholdMeaning::Coverage)], RunContext::default()),

@@ -3,7 +3,7 @@
 use std::io;
 use std::path::PathBuf;
 
-use basics::exit::Exit;
+use basics::exit::{Exit, Failure};
 use checker::verdict::Verdict;
 use records::rundir::RunDir;
 use records::{CallCounts, StoryLine};
@@ -44,7 +44,7 @@ pub struct Judged {
     pub thresholds: Vec<JudgedThreshold>,
     /// When the first violation was complete, in nanoseconds since the start of the run.
     pub first_violation: Option<u64>,
-    /// Why the harness itself failed, if it did.
+    /// Why the run could not be carried out: the harness failed, or the store did not come up. `exit` tells which.
     pub harness_failure: Option<String>,
     /// The user had the recording process killed.
     #[serde(default)]
@@ -76,6 +76,12 @@ impl Judged {
     /// Reads the bytes of a `verdict.json`. Other crates call this, so that the reader is compiled once.
     pub fn from_json(bytes: &[u8]) -> serde_json::Result<Self> {
         serde_json::from_slice(bytes)
+    }
+
+    /// Why the run could not be carried out, with the exit code for that.
+    pub fn failure(&self) -> Option<Failure> {
+        let exit = if self.exit == Exit::Usage { Exit::Usage } else { Exit::Harness };
+        self.harness_failure.as_ref().map(|why| Failure::new(exit, why))
     }
 
     pub(crate) fn write(&self, dir: &RunDir) -> io::Result<()> {

@@ -58,6 +58,8 @@ pub struct Judgement {
 pub struct RecorderExit {
     /// Why it failed.
     pub failure: Option<String>,
+    /// Whether that failure is a store that did not come up.
+    pub is_setup_error: bool,
     /// Why this host cannot run it.
     pub unavailable: Option<String>,
     pub lack: Option<Lack>,
@@ -103,7 +105,7 @@ pub fn check_of_exit(suite: &Suite) -> Check {
 }
 
 fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::Result<Judgement> {
-    let RecorderExit { failure, unavailable, lack, killed_by_user } = recorder;
+    let RecorderExit { failure, is_setup_error, unavailable, lack, killed_by_user } = recorder;
     let plan = dir.plan()?;
     let mut recorded = evidence::read(dir);
     if plan.suite.faults.is_some() && plan.faults.is_empty() && !plan.has_steps() {
@@ -173,6 +175,7 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
         &thresholds,
         RunContext {
             harness: harness.as_deref(),
+            is_setup_error,
             unavailable: unavailable.as_deref(),
             interrupted: match end {
                 _ if at_once => Some(Interrupted::AtOnce),
@@ -251,6 +254,7 @@ pub fn again(dir: &RunDir, limits: &JudgeLimits) -> io::Result<Judgement> {
 pub fn look(dir: &RunDir, limits: &JudgeLimits) -> io::Result<Judgement> {
     let recorder = Judged::read(dir).ok().map_or_else(RecorderExit::default, |judged| RecorderExit {
         killed_by_user: judged.killed_by_user,
+        is_setup_error: judged.exit == Exit::Usage,
         failure: judged.harness_failure,
         unavailable: judged.unavailable,
         lack: judged.lack,

@@ -39,8 +39,29 @@ pub(super) fn stay_up(suite: &Suite, record: &RunRecord) -> Verdict {
     })
 }
 
-/// Remarks on the deaths that are no violation. Crashes come first.
+/// Remarks on the exits and deaths that are no violation.
 pub(super) fn remarks(suite: &Suite, record: &RunRecord) -> Vec<String> {
+    [remarks_on_damaged(record), remarks_on_deaths(suite, record)].concat()
+}
+
+/// One remark for each node that has stopped after a fault damaged its data.
+fn remarks_on_damaged(record: &RunRecord) -> Vec<String> {
+    let mut first_exits: BTreeMap<&str, &ExitRecord> = BTreeMap::new();
+    for exit in &record.exits_after_damage {
+        first_exits.entry(&exit.node).or_insert(exit);
+    }
+    let remark = |exit: &ExitRecord| {
+        let line = visible(exit.words.as_deref().unwrap_or("none"));
+        format!(
+            "{} exited ({}) after a fault had damaged its data. Refusing to run on such data is no violation. Its message: {line}",
+            exit.node, exit.status
+        )
+    };
+    first_exits.into_values().map(remark).collect()
+}
+
+/// Crashes come first.
+fn remarks_on_deaths(suite: &Suite, record: &RunRecord) -> Vec<String> {
     let mut kinds: BTreeMap<_, (&DeathRecord, u64)> = BTreeMap::new();
     // A node that gives up kills its other processes. That is no news.
     let has_given_up =

@@ -5,12 +5,14 @@ use std::collections::BTreeSet;
 use checker::history::{Recording, visible};
 use checker::verdict::{Coverage, Evidence, Verdict};
 use records::plan::Plan;
-use records::{EndRecord, Nanos, Outage, OutageEnd, Phase, StrikeRecord, Unformed, is_between_final_reads};
+use records::{
+    EndRecord, Nanos, Outage, OutageEnd, Phase, RunRecord, StrikeRecord, Unformed, is_between_final_reads,
+};
 use stores::system::NodeId;
 use suite::{SCRIPTED, Suite};
 
 use super::evidence::RecordedRun;
-use super::judged::Check;
+use super::judged::{Check, Expected};
 use super::{NODES_STAY_UP, RECOVERS, expected, processes, undecided, violated};
 
 /// The most characters of a node's answer in a remark.
@@ -35,20 +37,41 @@ pub(super) fn always(suite: &Suite, recorded: &RecordedRun) -> Vec<Check> {
                 undecided(format!("after healing it still waits for {}", left.join("; ")))
             }
             Some(_) => Verdict::Holds(Coverage { examined: 1, unit: "recovery".to_owned(), power: None }),
-            None => match &recorded.history_spent {
-                Some(cause) => Verdict::Inconclusive(cause.clone()),
-                None => not_recovered(suite, healed, &recorded.history, record.outage),
+            None => match (&recorded.history_spent, excuse_for_outage(suite, record)) {
+                (Some(cause), _) => Verdict::Inconclusive(cause.clone()),
+                (None, Some(excuse)) => undecided(excuse),
+                (None, None) => not_recovered(suite, healed, &recorded.history, record.outage),
             },
         };
         checks.push(check(RECOVERS, verdict));
     }
     if let Some(Unformed { why, .. }) = &record.unformed {
         let why = visible(&why[..why.floor_char_boundary(ANSWER_LENGTH_MAX)]);
-        let summary = format!("the cluster never came up after a strike in its first start: {why}");
+        let summary = format!("the cluster never came up after a fault in its first start: {why}");
         checks.push(check(RECOVERS, violated(summary, record.strikes.iter().map(of_strike).collect())));
+    }
+    if let Some(why) = &record.undecided_start {
+        checks.push(check(RECOVERS, undecided(visible(why).into_owned())));
     }
     checks.push(check(NODES_STAY_UP, processes::stay_up(suite, record)));
     checks
+}
+
+/// Why a cluster may be right to stay unavailable: it lacks nodes that refuse to run on damaged data. A suite that expects the
+/// outage needs no excuse.
+fn excuse_for_outage(suite: &Suite, record: &RunRecord) -> Option<String> {
+    // A node may also refuse without exiting. The others can be expected to go on only if they are a majority.
+    let lacks_majority = 2 * record.damaged.len() >= usize::from(suite.system.nodes);
+    if expected(RECOVERS, suite) != Expected::Holds
+        || (record.exits_after_damage.is_empty() && !lacks_majority)
+    {
+        return None;
+    }
+    Some(format!(
+        "no write was acknowledged after the healing, but a fault had damaged the data of {}. A store may stay down rather than \
+         serve such data",
+        stores::ids::list(&record.damaged)
+    ))
 }
 
 fn of_strike(strike: &StrikeRecord) -> Evidence {

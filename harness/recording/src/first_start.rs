@@ -1,6 +1,7 @@
 //! Faults in the first start of a cluster: they begin before its nodes do, and end with the warm-up.
 //!
-//! Invariant: a cluster that does not come up is a result about the store only if it was struck. Otherwise the harness has failed.
+//! Invariant: a cluster that does not come up is a finding only if a fault was injected, or if a node crashed after all were ready.
+//! Otherwise nobody can tell it from a mistake in the store file, and it is a setup error.
 
 use std::sync::Arc;
 
@@ -49,36 +50,59 @@ pub(super) async fn begin(plan: &Plan, cluster: &Cluster, faults: &Arc<FaultExec
     Ok(())
 }
 
-/// The record of a cluster that was struck and did not come up. `None` if the error says nothing about the store.
-pub(super) fn record_of(error: &StartError, cluster: &Cluster, clock: RunClock) -> Option<RunRecord> {
-    let record = Some(points::record(cluster, clock)).filter(|record| !record.strikes.is_empty())?;
+/// What follows from a start that has failed.
+pub(super) enum AfterFailedStart {
+    /// The run is over, with this record.
+    End(Box<RunRecord>),
+    /// The crash may have come after `prepare` had done its work. The warm-up will show whether the cluster serves.
+    WarmUp { why_unprepared: String },
+}
+
+/// An error is returned unchanged if it says nothing about the store.
+pub(super) fn after_failure(
+    error: StartError,
+    cluster: &Cluster,
+    clock: RunClock,
+) -> Result<AfterFailedStart> {
+    let mut record = points::record(cluster, clock);
+    let has_faults = !record.strikes.is_empty();
     match error {
-        StartError::Exited(node, status, _) => {
-            let exit = ExitRecord {
+        StartError::Exited(node, status, _)
+            if has_faults || (cluster.was_ready(node) && !status.success()) =>
+        {
+            record.unexpected_exits.push(ExitRecord {
                 node: node.to_string(),
                 at: clock.now(),
                 status: status.to_string(),
-                last: cluster.last_output(*node),
-                words: cluster.last_words(*node),
-            };
-            Some(RunRecord { unexpected_exits: vec![exit], ..record })
+                last: cluster.last_output(node),
+                words: cluster.last_words(node),
+            });
         }
-        StartError::Silent(node, waited, _) if must_come_up(&record) => {
-            let why = format!(
-                "{node} did not say that it is ready within {} s of the last strike",
-                waited.as_secs()
-            );
-            Some(RunRecord { unformed: Some(Unformed { node: Some(*node), why }), ..record })
+        StartError::Silent(node, waited, _) if has_faults => {
+            let why = format!("{node} was not ready within {} s of the last fault", waited.as_secs());
+            note_unformed(&mut record, Unformed { node: Some(node), why });
         }
-        // A request of `prepare` that was cut off may not be one that can be repeated.
-        StartError::Unprepared(_)
-        | StartError::Silent(..)
-        | StartError::Prepare(..)
-        | StartError::Spawn(..) => None,
+        StartError::Unprepared(why) if has_faults => {
+            let why = why.lines().next().unwrap_or_default().to_owned();
+            if cluster.system().facts().prepare_is_one_request {
+                return Ok(AfterFailedStart::WarmUp { why_unprepared: why });
+            }
+            record.undecided_start = Some(format!(
+                "a fault in the first start may have interrupted `prepare`, and a program may not be able to repeat its steps: {why}"
+            ));
+        }
+        error => return Err(error.into()),
     }
+    Ok(AfterFailedStart::End(Box::new(record)))
 }
 
-/// Whether a cluster is to blame if it does not come up after these strikes. After an error, a node may wait for its operator.
-pub(super) fn must_come_up(record: &RunRecord) -> bool {
-    !record.strikes.is_empty() && record.strikes.iter().all(|strike| strike.how != Blow::Error)
+/// Records a cluster that did not come up after faults in its first start.
+pub(super) fn note_unformed(record: &mut RunRecord, unformed: Unformed) {
+    if record.strikes.iter().any(|strike| strike.how == Blow::Error) {
+        let why = unformed.why;
+        record.undecided_start =
+            Some(format!("after an I/O error in its first start, a node may wait for its operator: {why}"));
+    } else {
+        record.unformed = Some(unformed);
+    }
 }

@@ -37,7 +37,7 @@ use basics::exit::Exit;
 use clock::RunClock;
 pub use clock::raw_now;
 use cluster::clock::NodeClock;
-use cluster::cluster::{ClockSource, Cluster, ClusterOptions, FailingDisk, Medium, Pace};
+use cluster::cluster::{ClockSource, Cluster, ClusterOptions, FailingDisk, Medium, Pace, StartError};
 use cluster::control::ClusterControl;
 use cluster::network::NetworkKind;
 use cluster::sandbox::{self, Entered};
@@ -47,6 +47,7 @@ use error::{RecordingError, Result, failed};
 use events::{EventKind, EventKinds};
 use executor::StepExecutor;
 use faults::FaultExecutor;
+use first_start::AfterFailedStart;
 use guests::{GuestArgs, Guests};
 use memory::Memory;
 use nix::sys::resource::{UsageWho, getrusage};
@@ -145,8 +146,18 @@ async fn run(args: &Args, outside: u32) -> Result {
         follow_logs(&cluster);
     }
     first_start::begin(&plan, &cluster, &faults).await?;
-    if let Some(record) = start(&plan, &cluster, options.ready_timeout, clock).await? {
-        return end_at_start(&record, &cluster, &dir, clock).await;
+    prepare_logs(&plan, &cluster, clock)?;
+    let mut unprepared = None;
+    if let Err(error) = launch(&plan, &cluster, options.ready_timeout).await {
+        match first_start::after_failure(error, &cluster, clock)? {
+            AfterFailedStart::End(record) => return end_at_start(&record, &cluster, &dir, clock).await,
+            AfterFailedStart::WarmUp { why_unprepared } => unprepared = Some(why_unprepared),
+        }
+    }
+    if let Some(StartCopy::Make(folder)) = &plan.copy {
+        cluster.stop_all(COPY_GRACE).await;
+        cluster.save_files(folder)?;
+        return end_at_start(&RunRecord::empty(), &cluster, &dir, clock).await;
     }
     if plan.packets == Packets::Captured {
         let file = dir.path().join("network.pcapng");
@@ -162,16 +173,23 @@ async fn run(args: &Args, outside: u32) -> Result {
     let steps_written =
         timeline.guests.iter().try_for_each(|guests| guests.write_steps(clock.now(), &plan, &dir));
     let mut record = timeline.run_record(result.clone().map_or(EndRecord::Failed, EndRecord::from));
-    let is_cold = result == Ok(RunEnd::NeverWarm);
-    if is_cold && first_start::must_come_up(&record) {
-        let error = timeline.warm_up_errors().most_frequent().unwrap_or("no answer");
-        record.unformed = Some(Unformed { node: None, why: format!("most calls ended with: {error}") });
-        record.end = EndRecord::Complete;
+    let mut setup_error = None;
+    if result == Ok(RunEnd::NeverWarm) {
+        let errors = timeline.warm_up_errors();
+        if record.strikes.is_empty() {
+            // The nodes must still run for this.
+            setup_error = Some(RecordingError::Setup(cold::never_warm(errors, &cluster)));
+        } else {
+            let of_calls =
+                format!("most calls ended with: {}", errors.most_frequent().unwrap_or("no answer"));
+            first_start::note_unformed(
+                &mut record,
+                Unformed { node: None, why: unprepared.unwrap_or(of_calls) },
+            );
+            record.end = EndRecord::Complete;
+        }
     }
     let mut written = dir.write_record(&record);
-    // The nodes must still run for this.
-    let cold =
-        (is_cold && record.unformed.is_none()).then(|| cold::never_warm(timeline.warm_up_errors(), &cluster));
     let aftermath = timeline.into_aftermath(&plan);
     match result {
         Ok(RunEnd::Complete) if args.keep_running => keep(&cluster, outside).await?,
@@ -182,7 +200,7 @@ async fn run(args: &Args, outside: u32) -> Result {
     let saved =
         cluster.save_disks().map_err(|error| failed(format!("cannot save the nodes' disks: {error}")));
     let end = result?;
-    cold.map(failed).map_or(Ok(()), Err)?;
+    setup_error.map_or(Ok(()), Err)?;
     written?;
     steps_written?;
     saved?;
@@ -194,27 +212,15 @@ async fn run(args: &Args, outside: u32) -> Result {
     Ok(())
 }
 
-/// Starts the nodes. Returns the record of a run that is over with that.
-async fn start(
-    plan: &Plan,
-    cluster: &Cluster,
-    limit: Duration,
-    clock: RunClock,
-) -> Result<Option<RunRecord>> {
-    // A cluster that is struck gets its time for recovery too, so a busy host does not explain its silence.
+/// Starts the nodes, and waits until the cluster is ready and prepared.
+async fn launch(plan: &Plan, cluster: &Cluster, limit: Duration) -> std::result::Result<(), StartError> {
+    // After a fault the cluster also gets its time for recovery, so a busy host does not explain its silence.
     let limit = limit + plan.first_start_faults().next().map_or(Duration::ZERO, |_| plan.suite.quiesce());
-    prepare_logs(plan, cluster, clock)?;
     let files = match &plan.copy {
         Some(StartCopy::Use(folder)) => Some(folder.as_path()),
         _ => None,
     };
-    if let Err(error) = cluster.launch(limit, files, None).await {
-        return first_start::record_of(&error, cluster, clock).map(Some).ok_or_else(|| error.into());
-    }
-    let Some(StartCopy::Make(folder)) = &plan.copy else { return Ok(None) };
-    cluster.stop_all(COPY_GRACE).await;
-    cluster.save_files(folder)?;
-    Ok(Some(RunRecord::empty()))
+    cluster.launch(limit, files, None).await
 }
 
 /// Call this before the first start: a node may be restarted before the cluster is up, and each line must get the right life.

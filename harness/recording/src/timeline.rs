@@ -121,6 +121,7 @@ pub(super) struct TimelineState {
     phases: Vec<PhaseRecord>,
     unexpected_exits: Vec<ExitRecord>,
     excused_exits: Vec<ExitRecord>,
+    exits_after_damage: Vec<ExitRecord>,
     /// How many ends of processes were reported, for each host.
     exits: BTreeMap<NodeId, u64>,
     leaders: LeaderWatch,
@@ -172,6 +173,8 @@ impl Timeline {
             processor_ns: super::processor_ns(),
             unexpected_exits: state.unexpected_exits.clone(),
             excused_exits: state.excused_exits.clone(),
+            damaged: self.cluster.nodes().into_iter().filter(|node| self.cluster.is_damaged(*node)).collect(),
+            exits_after_damage: state.exits_after_damage.clone(),
             recovered_after: state.recovered_after,
             missed: self.director.missed().cloned(),
             moments: moments.map(|(moment, count)| (moment.name().to_owned(), *count)).collect(),
@@ -617,6 +620,8 @@ impl Timeline {
         let record = ExitRecord { node: node.clone(), at: now, status: status.clone(), last, words };
         if ended_of_a_fault(&exited) {
             self.state.excused_exits.push(record);
+        } else if self.cluster.is_damaged(exited.node) {
+            self.state.exits_after_damage.push(record);
         } else {
             output::event(&RunEvent::NodeExited { at: now, node, status });
             self.state.unexpected_exits.push(record);

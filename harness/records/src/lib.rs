@@ -52,6 +52,12 @@ pub struct RunRecord {
     /// Nodes that ended of what a fault did to their disk, memory or descriptors.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub excused_exits: Vec<ExitRecord>,
+    /// The nodes whose stored data a fault has damaged.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub damaged: Vec<NodeId>,
+    /// The exits of those nodes after the damage. They are no violation.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub exits_after_damage: Vec<ExitRecord>,
     /// From healing to the first acknowledged write, in nanoseconds; `None` if there was none.
     pub recovered_after: Option<u64>,
     /// Why the choreography did not come about, if it did not.
@@ -97,6 +103,9 @@ pub struct RunRecord {
     pub strikes: Vec<StrikeRecord>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unformed: Option<Unformed>,
+    /// Why the store is not to blame for a cluster that never came up after a fault in its first start.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub undecided_start: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub guests: Option<guests::GuestRecord>,
 }
@@ -158,6 +167,8 @@ impl RunRecord {
             processor_ns: 0,
             unexpected_exits: Vec::new(),
             excused_exits: Vec::new(),
+            damaged: Vec::new(),
+            exits_after_damage: Vec::new(),
             recovered_after: None,
             missed: None,
             moments: BTreeMap::new(),
@@ -174,6 +185,7 @@ impl RunRecord {
             points: Vec::new(),
             strikes: Vec::new(),
             unformed: None,
+            undecided_start: None,
             guests: None,
         }
     }

@@ -120,6 +120,9 @@ pub enum RunEvent {
     HarnessFailure {
         /// The message: the problem, its place, and the remedy.
         message: String,
+        /// Whether the harness has worked, and the store did not come up as its file and the suite describe it.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        is_setup_error: bool,
     },
     /// This host cannot run it.
     Unavailable {

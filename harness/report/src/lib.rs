@@ -58,6 +58,11 @@ impl Reporter for Silent {
     fn finished(&self, _: &[Judged]) {}
 }
 
+/// The heading of [`Judged::failure`].
+fn failure_heading(exit: Exit) -> &'static str {
+    if exit == Exit::Usage { "setup error" } else { "harness failure" }
+}
+
 /// The result of a run in a word.
 fn word(exit: Exit) -> &'static str {
     match exit {
@@ -68,6 +73,7 @@ fn word(exit: Exit) -> &'static str {
         Exit::Thresholds => "THRESHOLD MISSED",
         Exit::Unavailable => "UNAVAILABLE",
         Exit::Interrupted => "INTERRUPTED",
-        Exit::Harness | Exit::Usage => "HARNESS FAILURE",
+        Exit::Usage => "SETUP ERROR",
+        Exit::Harness => "HARNESS FAILURE",
     }
 }

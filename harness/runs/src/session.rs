@@ -167,7 +167,10 @@ impl Session<'_> {
                 continue;
             };
             match &event {
-                RunEvent::HarnessFailure { message } => exit.failure = Some(message.clone()),
+                RunEvent::HarnessFailure { message, is_setup_error } => {
+                    exit.failure = Some(message.clone());
+                    exit.is_setup_error = *is_setup_error;
+                }
                 RunEvent::Unavailable { message, lack } => {
                     (exit.unavailable, exit.lack) = (Some(message.clone()), Some(*lack));
                 }

@@ -137,6 +137,9 @@ impl Description {
             limits: self.client.limits,
             reported_checks: vec!["assertions"],
             starts_by_rules_only: true,
+            prepare_is_one_request: self.parts().filter_map(|part| part.prepare.as_ref()).all(|probe| {
+                matches!(probe.request.how, Transport::Http { .. } | Transport::Resp(_) | Transport::Line(_))
+            }),
             has_first_command: self.parts().any(|part| {
                 !part.first_start.is_empty()
                     || part.services.iter().any(|service| !service.first_start.is_empty())

@@ -96,7 +96,7 @@ struct Seen {
 
 fn exits(recorded: &RecordedRun) -> Result<Vec<Seen>, String> {
     let record = recorded.record.as_ref().ok_or("the run ended without a record of the nodes that ended")?;
-    let seen = record.unexpected_exits.iter().map(|exit| Seen {
+    let seen = record.unexpected_exits.iter().chain(&record.exits_after_damage).map(|exit| Seen {
         at: exit.at,
         node: exit.node.clone(),
         term: None,

@@ -300,8 +300,9 @@ fn environment(value: &serde_json::Value) -> Option<Table> {
 }
 
 fn remarks(judged: &Judged) -> Vec<String> {
-    let harness = judged.harness_failure.iter().map(|failure| format!("harness failure: {failure}"));
+    let harness =
+        judged.failure().map(|failure| format!("{}: {failure}", crate::failure_heading(failure.exit)));
     let unavailable = judged.unavailable.iter().map(|missing| format!("unavailable: {missing}"));
-    let all = harness.chain(unavailable).chain(judged.remarks.iter().cloned());
+    let all = harness.into_iter().chain(unavailable).chain(judged.remarks.iter().cloned());
     all.collect()
 }

@@ -122,7 +122,8 @@ fn word(exit: Exit, style: Style) -> String {
         Exit::Thresholds => style.warn("THRESHOLD"),
         Exit::Unavailable => style.warn("UNAVAILABLE"),
         Exit::Interrupted => style.warn("INTERRUPTED"),
-        Exit::Harness | Exit::Usage => style.bad("HARNESS FAILURE"),
+        Exit::Usage => style.bad("SETUP ERROR"),
+        Exit::Harness => style.bad("HARNESS FAILURE"),
     }
 }
 
@@ -278,8 +279,9 @@ fn details(judged: &Judged, detail: Detail, style: Style) -> String {
     if let Some(missing) = &judged.unavailable {
         let _ = writeln!(text, "  {} {}", style.warn("unavailable:"), missing.replace('\n', "\n    "));
     }
-    if let Some(failure) = &judged.harness_failure {
-        let _ = writeln!(text, "  {} {}", style.bad("harness failure:"), failure.replace('\n', "\n    "));
+    if let Some(failure) = judged.failure() {
+        let heading = style.bad(&format!("{}:", crate::failure_heading(failure.exit)));
+        let _ = writeln!(text, "  {heading} {}", failure.message.replace('\n', "\n    "));
     }
     text
 }

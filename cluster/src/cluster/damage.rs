@@ -1,0 +1,41 @@
+//! Which nodes have stored data that a fault has damaged.
+//!
+//! Invariant: such a node may refuse to start, and may stop at any later time, because it may read the damaged part late. A power
+//! failure is no damage: a store must cope with the loss of what it has not synced.
+
+use std::sync::atomic::Ordering;
+
+use super::Cluster;
+use super::node::NodeHost;
+use crate::edit::DataEdit;
+use crate::system::NodeId;
+
+impl NodeHost {
+    pub(super) fn note_damage(&self) {
+        self.was_edited.store(true, Ordering::SeqCst);
+    }
+
+    pub(super) fn is_damaged(&self) -> bool {
+        let has_flipped_writes = self.disk.as_ref().is_some_and(|disk| disk.state().stats.flipped > 0);
+        has_flipped_writes || self.was_edited.load(Ordering::SeqCst)
+    }
+}
+
+impl Cluster {
+    /// Whether a fault has corrupted, removed or replaced data that this node had stored.
+    pub fn is_damaged(&self, node: NodeId) -> bool {
+        self.node(node).is_ok_and(NodeHost::is_damaged)
+    }
+
+    pub(super) fn note_data_edit(&self, node: &NodeHost, edit: &DataEdit) {
+        let is_spare = self.members.iter().all(|(member, _)| *member != node.host());
+        match edit {
+            DataEdit::Save { .. } => {}
+            // A node that is no member is emptied in order to join as a new one.
+            DataEdit::Wipe if is_spare || node.is_outside.load(Ordering::SeqCst) => {
+                node.was_edited.store(false, Ordering::SeqCst);
+            }
+            _ => node.note_damage(),
+        }
+    }
+}
