@@ -74,7 +74,7 @@ impl Netns {
 
     /// The namespace of the calling thread.
     fn current() -> io::Result<Self> {
-        File::open("/proc/thread-self/ns/net").map(|file| Self(file.into()))
+        own_namespace("net").map(Self)
     }
 
     /// Runs `work` on a thread of its own inside the namespace. Sockets that it opens stay there.
@@ -92,8 +92,13 @@ impl AsFd for Netns {
     }
 }
 
+/// The namespace of this kind that the calling thread is in.
+pub(crate) fn own_namespace(kind: &str) -> io::Result<OwnedFd> {
+    File::open(format!("/proc/thread-self/ns/{kind}")).map(OwnedFd::from)
+}
+
 /// A thread changes its namespaces for good, so each change gets a thread that ends.
-fn on_thread<T: Send>(work: impl FnOnce() -> io::Result<T> + Send) -> io::Result<T> {
+pub(crate) fn on_thread<T: Send>(work: impl FnOnce() -> io::Result<T> + Send) -> io::Result<T> {
     let mut result = Err(io::Error::other("a namespace thread panicked"));
     spawn::thread_and_wait(Box::new(|| result = work()));
     result

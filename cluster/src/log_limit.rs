@@ -1,6 +1,6 @@
 //! The limit on the logs of a node: a log that is too long keeps its beginning and its end.
 //!
-//! A node appends to its files itself, so it never waits for the harness and gets no error. The file is shortened in place.
+//! The file is shortened in place, so whoever has it open goes on appending to it.
 //!
 //! Invariant: the file says where something is left out.
 
@@ -13,7 +13,7 @@ use std::path::PathBuf;
 const LIMIT_BYTES: u64 = 16 << 20;
 /// How far the end of a line is looked for.
 const LINE_BYTES: u64 = 4096;
-/// What the node appends between the last look and the cut is lost.
+/// What is appended between the last look and the cut is lost.
 const CUT_NOTE: &[u8] =
     b"[raftcheck: this log was shortened at this moment, so a few lines may be missing here]\n";
 
@@ -31,15 +31,33 @@ pub(crate) struct LimitedLog {
 
 impl LimitedLog {
     pub(crate) fn new(path: PathBuf) -> Self {
-        Self { path, limit: LIMIT_BYTES, head: None, note: 0, left_out: 0 }
+        Self::with_limit(path, LIMIT_BYTES)
+    }
+
+    pub(crate) fn with_limit(path: PathBuf, limit: u64) -> Self {
+        Self { path, limit, head: None, note: 0, left_out: 0 }
+    }
+
+    /// The length beyond which the log is too long.
+    pub(crate) fn bytes(&self) -> u64 {
+        self.limit
     }
 
     pub(crate) fn is_too_long(&self) -> bool {
         self.path.metadata().is_ok_and(|file| file.len() > self.limit)
     }
 
-    /// Moves the end of the log to behind its beginning.
+    /// Moves the end of the log to behind its beginning. Nobody may append meanwhile.
     pub(crate) fn shorten(&mut self) -> io::Result<()> {
+        self.shorten_and_append(b"")
+    }
+
+    /// As [`Self::shorten`], while another thread may append.
+    pub(crate) fn shorten_in_use(&mut self) -> io::Result<()> {
+        self.shorten_and_append(CUT_NOTE)
+    }
+
+    fn shorten_and_append(&mut self, seam: &[u8]) -> io::Result<()> {
         let file = OpenOptions::new().read(true).write(true).open(&self.path)?;
         let (length, part) = (file.metadata()?.len(), self.limit / 4);
         if length <= self.limit {
@@ -55,9 +73,9 @@ impl LimitedLog {
         let mut kept = note.clone().into_bytes();
         kept.extend(read(&file, tail, length - tail)?);
         file.write_all_at(&kept, head)?;
-        // The node has gone on meanwhile.
+        // The writer may have gone on meanwhile.
         let mut latest = read(&file, length, part)?;
-        latest.extend(CUT_NOTE);
+        latest.extend(seam);
         let end = head + kept.len() as u64;
         file.write_all_at(&latest, end)?;
         file.set_len(end + latest.len() as u64)?;
@@ -89,12 +107,12 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("log");
         let mut node = OpenOptions::new().create(true).append(true).open(&path).unwrap();
-        let mut log = LimitedLog { limit: 4000, ..LimitedLog::new(path.clone()) };
+        let mut log = LimitedLog::with_limit(path.clone(), 4000);
         for line in 0..2000 {
             writeln!(node, "line {line:04}").unwrap();
             if line % 500 == 499 {
                 assert!(log.is_too_long());
-                log.shorten().unwrap();
+                log.shorten_in_use().unwrap();
                 assert!(!log.is_too_long());
             }
         }

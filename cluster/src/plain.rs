@@ -21,10 +21,20 @@ const PLACES: [&str; 8] =
 static MOUNTS_ARE_PRIVATE: AtomicBool = AtomicBool::new(false);
 /// The second path of each directory that has one.
 static MADE: Mutex<Vec<(PathBuf, PathBuf)>> = Mutex::new(Vec::new());
+static STORE_FOLDERS: Mutex<Vec<PathBuf>> = Mutex::new(Vec::new());
 
 /// Says that this process is inside a sandbox.
 pub(crate) fn allow() {
     MOUNTS_ARE_PRIVATE.store(true, Ordering::Relaxed);
+}
+
+pub(crate) fn is_in_sandbox() -> bool {
+    MOUNTS_ARE_PRIVATE.load(Ordering::Relaxed)
+}
+
+/// The folders that [`folder`] was asked about inside the sandbox. The nodes must be able to reach them.
+pub(crate) fn store_folders() -> Vec<PathBuf> {
+    STORE_FOLDERS.lock().unwrap_or_else(PoisonError::into_inner).clone()
 }
 
 /// The directory of a run. It is mounted at its second path, so that a node that resolves links finds no special character either.
@@ -37,6 +47,9 @@ pub(crate) fn directory(path: &Path) -> io::Result<PathBuf> {
 
 /// The folder of a store file. Its second path leads through a link, so that `..` means what it means in the first.
 pub fn folder(path: &Path) -> io::Result<PathBuf> {
+    if is_in_sandbox() {
+        STORE_FOLDERS.lock().unwrap_or_else(PoisonError::into_inner).push(path.to_owned());
+    }
     let has_special_name = |part: &&Path| part.file_name().is_some_and(|name| !is_plain_path(name.as_ref()));
     let Some(special) = path.ancestors().find(has_special_name).filter(|_| path.is_dir()) else {
         return Ok(path.to_owned());
@@ -55,7 +68,7 @@ pub(crate) fn of_user(path: &Path) -> PathBuf {
 
 fn second_path(path: &Path, make: impl FnOnce(&Path) -> io::Result<()>) -> io::Result<PathBuf> {
     static PLACE: OnceLock<Option<&Path>> = OnceLock::new();
-    if is_plain_path(path) || !MOUNTS_ARE_PRIVATE.load(Ordering::Relaxed) {
+    if is_plain_path(path) || !is_in_sandbox() {
         return Ok(path.to_owned());
     }
     let Some(place) = PLACE.get_or_init(cover_an_empty_directory) else { return Ok(path.to_owned()) };

@@ -222,6 +222,12 @@ pub struct HostCommand {
     pub fix: String,
 }
 
+/// The hosts of a running cluster.
+pub trait NodeHosts: Send + Sync {
+    /// Gives a command the host name, `/dev/shm` and IPC objects of the host with this address. It keeps the clients' network.
+    fn enter(&self, address: IpAddr, command: &mut std::process::Command) -> std::io::Result<()>;
+}
+
 /// A replicated store that raftcheck can run.
 pub trait System: Send + Sync {
     /// The name in suite files.
@@ -232,6 +238,11 @@ pub trait System: Send + Sync {
     /// What else the harness needs to know about it.
     fn facts(&self) -> StoreFacts {
         self.capabilities().facts()
+    }
+
+    /// Receives the hosts of its cluster, before the first node starts.
+    fn use_hosts(&self, hosts: Arc<dyn NodeHosts>) {
+        let _ = hosts;
     }
 
     /// Looks for its programs; called before the sandbox is entered. Returns the version, for `env.json`.

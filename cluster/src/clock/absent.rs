@@ -21,6 +21,10 @@ impl NodeClock {
         match self.0 {}
     }
 
+    pub(crate) fn uptime(&self) -> std::time::Duration {
+        match self.0 {}
+    }
+
     /// Says why there are none.
     pub fn new() -> io::Result<Self> {
         Err(io::Error::new(io::ErrorKind::Unsupported, WHY))

@@ -176,6 +176,11 @@ impl NodeClock {
             .map(|what| format!("{what}. So its time cannot go faster: run at `--speed 1x`"))
     }
 
+    /// What CLOCK_BOOTTIME shows now. This does not count as a reading by the node.
+    pub(crate) fn uptime(&self) -> Duration {
+        Duration::from_nanos(self.page.record(BOOT).shows(now(CLOCKS[BOOT])))
+    }
+
     /// The longest that any of its programs was held up at its start.
     pub fn patch_time(&self) -> Duration {
         Duration::from_nanos(self.page.counter(TracerCounter::PatchNanos).load(Ordering::Relaxed))

@@ -166,7 +166,7 @@ impl ClusterControl for Cluster {
         family: ClockFamily,
         setting: &ClockSetting,
     ) -> Result<Instant, ControlError> {
-        let clock = self.node(node)?.clock.as_ref();
+        let clock = self.node(node)?.machine.clock();
         let host = || ControlError::Unsupported(format!("{node} goes by the clocks of the host"));
         let instant = clock.ok_or_else(host)?.set(family, setting)?;
         // Only a wall clock of the host can be set back, to before the change.
@@ -175,7 +175,7 @@ impl ClusterControl for Cluster {
             spawn::task(async move {
                 tokio::time::sleep_until((instant + COARSE_TICK).into()).await;
                 let host = nodes.iter().find(|host| host.host() == node);
-                if let Some(clock) = host.and_then(|host| host.clock.as_ref()) {
+                if let Some(clock) = host.and_then(|host| host.machine.clock()) {
                     clock.forget_before_wall();
                 }
             });
@@ -203,7 +203,7 @@ impl ClusterControl for Cluster {
     }
 
     fn clock(&self, node: NodeId, family: ClockFamily) -> Option<ClockState> {
-        self.node(node).ok()?.clock.as_ref().map(|clock| clock.state(family))
+        self.node(node).ok()?.machine.clock().map(|clock| clock.state(family))
     }
 }
 

@@ -38,6 +38,11 @@ impl Cluster {
         if proof.is_ok() && !matches!(edit, DiskEdit::PowerFailure { .. }) {
             node.note_damage();
         }
+        if proof.is_ok()
+            && matches!(edit, DiskEdit::PowerFailure { .. } | DiskEdit::Wipe | DiskEdit::Rollback { .. })
+        {
+            reboot(node)?;
+        }
         proof.map_err(|error| match error {
             DiskEditError::NoDisk(why) => ControlError::Unsupported(why.to_owned()),
             DiskEditError::Nothing(why) => ControlError::WrongState(why),
@@ -115,6 +120,15 @@ impl Cluster {
             })?;
         held.iter().for_each(|node| self.note_data_edit(node, &edit));
         held.iter().filter_map(|node| node.disk.as_ref()).for_each(|disk| disk.make_durable());
+        if matches!(edit, DataEdit::Wipe | DataEdit::Restore { .. } | DataEdit::Swap { .. }) {
+            held.into_iter().try_for_each(reboot)?;
+        }
         Ok(proof)
     }
+}
+
+/// A host loses its shared memory in a power failure, and when its whole disk is replaced.
+fn reboot(node: &NodeHost) -> Result<(), ControlError> {
+    let failed = |error| ControlError::Failed(format!("cannot reboot the host of {}: {error}", node.host()));
+    node.machine.reboot().map_err(failed)
 }

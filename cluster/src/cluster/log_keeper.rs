@@ -1,6 +1,6 @@
-//! Keeps the logs of all nodes read and within their limit while the cluster runs.
+//! Keeps the logs of all nodes read, and their timed logs within the limit, while the cluster runs.
 //!
-//! Invariant: the event loop never waits for a log to be copied.
+//! Invariant: the event loop never waits for a timed log to be copied.
 
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::Duration;
@@ -28,9 +28,7 @@ pub(super) struct LogKeeper(Arc<Mutex<Vec<LimitedLog>>>);
 
 impl LogKeeper {
     pub(super) fn of(nodes: &[NodeHost]) -> Self {
-        let paths = nodes.iter().flat_map(|NodeHost { home, .. }| {
-            [home.stdout.clone(), home.stderr.clone(), home.directory.join(TIMED_LOG)]
-        });
+        let paths = nodes.iter().map(|node| node.home.directory.join(TIMED_LOG));
         Self(Arc::new(Mutex::new(paths.map(LimitedLog::new).collect())))
     }
 
@@ -50,7 +48,7 @@ impl LogKeeper {
         }
         let work = move || {
             let mut logs = logs.lock().unwrap_or_else(PoisonError::into_inner);
-            logs.iter_mut().filter(|log| log.is_too_long()).try_for_each(LimitedLog::shorten)
+            logs.iter_mut().filter(|log| log.is_too_long()).try_for_each(LimitedLog::shorten_in_use)
         };
         if let Ok(Err(error)) = tokio::task::spawn_blocking(work).await {
             tracing::warn!("the log of a node cannot be shortened: {error}");

@@ -10,6 +10,7 @@ mod damage;
 mod deaths;
 mod edits;
 mod lines;
+mod log_files;
 mod log_keeper;
 mod node;
 mod pace;
@@ -38,6 +39,7 @@ use crate::disk::{Disk, DiskFault, FaultyStorage, Metadata};
 use crate::hosts::Hosts;
 use crate::limits::Limits;
 use crate::looks;
+use crate::machine::{Machines, Site};
 use crate::network::{Network, NetworkKind};
 use crate::points::PointBook;
 use crate::process::children;
@@ -286,7 +288,16 @@ impl Cluster {
         }
         if pace.speed > 1 {
             let raw = if cluster.system.capabilities().trace { RawClock::True } else { RawClock::Faster };
-            NodeClock::speed_up(cluster.nodes.iter().filter_map(|node| node.clock.as_ref()), pace.speed, raw);
+            NodeClock::speed_up(
+                cluster.nodes.iter().filter_map(|node| node.machine.clock()),
+                pace.speed,
+                raw,
+            );
+        }
+        if options.clocks == ClockSource::PerNode {
+            let nodes = Arc::downgrade(&cluster.nodes);
+            spawn::thread("uptime", move || refresh_uptimes(&nodes, pace.speed))
+                .map_err(|error| StartError::Prepare("the clocks of the nodes".to_owned(), error))?;
         }
         let shared = Arc::new_cyclic(|this| {
             cluster.this = this.clone();
@@ -332,7 +343,8 @@ impl Cluster {
         fs::create_dir_all(&options.run_dir).map_err(failed("the run directory"))?;
         let run_dir = options.run_dir.canonicalize().and_then(|path| crate::plain::directory(&path));
         let run_dir = run_dir.map_err(failed("the run directory"))?;
-        let known_hosts = KnownHosts { members: &members, hosts: &all };
+        let site = Site::prepare(&all, &run_dir).map_err(failed("the host names of the nodes"))?;
+        let known_hosts = KnownHosts { members: &members, hosts: &all, site: &site };
         let nodes = all
             .iter()
             .map(|host| {
@@ -340,6 +352,11 @@ impl Cluster {
                 node.map_err(failed(&format!("the directory of {}", host.0)))
             })
             .collect::<Result<Arc<[NodeHost]>, _>>()?;
+        let machines = all
+            .iter()
+            .zip(nodes.iter())
+            .map(|((_, address), node)| (*address, Arc::downgrade(&node.machine)));
+        options.system.use_hosts(Arc::new(Machines(machines.collect())));
         let children = signal(SignalKind::child()).map_err(failed("watching for ended processes"))?;
         let logs = LogKeeper::of(&nodes);
         let mut tasks =
@@ -429,7 +446,7 @@ impl Cluster {
     pub fn unscaled_time(&self) -> Option<String> {
         self.nodes
             .iter()
-            .find_map(|node| Some(format!("{} {}", node.host(), node.clock.as_ref()?.unscaled()?)))
+            .find_map(|node| Some(format!("{} {}", node.host(), node.machine.clock()?.unscaled()?)))
     }
 
     /// The addresses at which the programs of a node listen.
@@ -499,7 +516,12 @@ impl Cluster {
         for process in &running {
             let _ = tokio::time::timeout(SETTLE_LIMIT, process.exited()).await;
         }
-        self.nodes.iter().for_each(|node| node.read_logs(false));
+        for node in self.nodes.iter() {
+            node.read_logs(false);
+            node.output.flush();
+            node.output.shorten();
+            node.set_assertion_guard(None);
+        }
         self.logs.shorten().await;
         if let Err(error) = self.network.flush_capture() {
             tracing::warn!("the last packets are missing in the capture: {error}");
@@ -546,6 +568,16 @@ async fn reap_orphans(nodes: Arc<[NodeHost]>, mut ended: tokio::signal::unix::Si
                 None => children::reap_stray(&zombie),
             }
         }
+    }
+}
+
+/// Keeps `/proc/uptime` of all nodes current, as long as they exist. That file shows hundredths of a second.
+fn refresh_uptimes(nodes: &Weak<[NodeHost]>, speed: u32) {
+    let interval = (procfs::TICK / 2 / speed.max(1)).max(Duration::from_millis(1));
+    while let Some(nodes) = nodes.upgrade() {
+        nodes.iter().for_each(|node| node.machine.refresh_uptime());
+        drop(nodes);
+        std::thread::sleep(interval);
     }
 }
 

@@ -12,12 +12,14 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
 use nix::mount::{MsFlags, mount};
+use stores::assertion_files::AssertionGuard;
 
-use crate::clock::NodeClock;
 use crate::disk::watched::WatchedDirectory;
 use crate::disk::{Disk, DiskFault, FaultyStorage};
 use crate::limits::HostLimits;
 use crate::logs;
+use crate::machine::{Machine, Site};
+use crate::output::NodeOutput;
 use crate::process::{LATE_END, NodeProcess, ProcessHome};
 use crate::process_state::ProcessState;
 use crate::programs::OWN;
@@ -39,8 +41,10 @@ pub(super) struct NodeHost {
     pub(super) disk: Option<FaultyStorage>,
     /// The errors of the disk that a process may end of.
     disk_blame: Mutex<DiskBlame>,
-    /// The node's clocks, if it does not go by the host's.
-    pub(super) clock: Option<NodeClock>,
+    pub(super) machine: Arc<Machine>,
+    pub(super) output: NodeOutput,
+    /// The guard of the file of assertions of its latest start.
+    assertions: Mutex<Option<AssertionGuard>>,
     pub(super) deaths: Deaths,
     pub(super) tail: Mutex<super::lines::LogTail>,
     /// Whether it has left its cluster, or is leaving or joining it.
@@ -100,6 +104,7 @@ impl StartIdentity {
 pub(super) struct KnownHosts<'a> {
     pub(super) members: &'a [(NodeId, IpAddr)],
     pub(super) hosts: &'a [(NodeId, IpAddr)],
+    pub(super) site: &'a Arc<Site>,
 }
 
 impl NodeHost {
@@ -143,10 +148,11 @@ impl NodeHost {
             stderr: directory.join("stderr.log"),
             directory,
         };
-        let clock = match options.clocks {
-            ClockSource::Host => None,
-            ClockSource::PerNode => Some(NodeClock::new()?),
+        let machine = match options.clocks {
+            ClockSource::Host => Machine::new(all.site, id)?,
+            ClockSource::PerNode => Machine::new(all.site, id)?.with_own_clocks()?,
         };
+        let output = NodeOutput::new(&home.stdout, &home.stderr);
         let rules = options.rules.iter().filter(|(node, _)| *node == id);
         let rules = rules.flat_map(|(_, rules)| rules.iter().cloned()).collect();
         let program = options.programs.first.get(&id).cloned().unwrap_or_else(|| OWN.to_owned());
@@ -161,7 +167,9 @@ impl NodeHost {
             mounted,
             disk,
             disk_blame,
-            clock,
+            machine: Arc::new(machine),
+            output,
+            assertions: Mutex::default(),
             deaths: Deaths::default(),
             tail: Mutex::default(),
             is_outside: AtomicBool::new(false),
@@ -213,6 +221,10 @@ impl NodeHost {
 
     pub(super) fn lock(&self) -> MutexGuard<'_, Option<Arc<NodeProcess>>> {
         self.process.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(super) fn set_assertion_guard(&self, guard: Option<AssertionGuard>) {
+        *self.assertions.lock().unwrap_or_else(PoisonError::into_inner) = guard;
     }
 
     /// The process, unless all of it is gone.
@@ -290,11 +302,12 @@ impl NodeHost {
 
     /// How much it has printed so far.
     pub(super) fn printed(&self) -> [u64; 2] {
-        [&self.home.stdout, &self.home.stderr].map(|path| fs::metadata(path).map_or(0, |file| file.len()))
+        self.output.flush()
     }
 
     /// The last lines that it printed since then.
     pub(super) fn printed_since(&self, before: [u64; 2]) -> String {
+        self.output.flush();
         let [stdout, stderr] = before;
         let since = |path: &Path, offset| logs::lines_in(path, offset..u64::MAX, logs::TAIL_LINES);
         [since(&self.home.stdout, stdout), since(&self.home.stderr, stderr)].concat().join("\n")

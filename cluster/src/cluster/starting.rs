@@ -1,10 +1,13 @@
 //! Starting nodes: all of a new cluster, one again, one otherwise than before.
 
+use std::path::Path;
 use std::process::ExitStatus;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use stores::assertion_files::AssertionGuard;
+use stores::described::{ASSERTIONS_FILES, ASSERTIONS_VARIABLE};
 use stores::error::ControlError;
 
 use crate::disk::FaultyStorage;
@@ -14,7 +17,7 @@ use crate::process::{Interposers, NodeProcess};
 use crate::process_state::ProcessState;
 use crate::spawn;
 use crate::start::{StartAs, StartOutcome};
-use crate::system::{JoinMode, NodeId, NodeSpec, StartOptions, System};
+use crate::system::{JoinMode, NodeCommand, NodeId, NodeSpec, StartOptions, System};
 
 use super::node::NodeHost;
 use super::{Cluster, NodeExited, Reporter, StartError};
@@ -51,13 +54,17 @@ impl Cluster {
         let interposers = Interposers {
             points: points.as_ref(),
             ends: (!self.system.is_one_process()).then_some(&ends),
-            clock: node.clock.as_ref(),
+            machine: Some(&node.machine),
+            output: Some(&node.output),
+            clock: node.machine.clock(),
             watched: data_host.and_then(|host| host.disk.as_ref()).and_then(FaultyStorage::watched),
         };
         let last = node.lock().clone();
         last.iter().for_each(|last| node.mark_end(last, self.points.as_deref()));
         node.begin_logs();
         let life = node.note_start();
+        node.machine.set_name(spec.id);
+        node.set_assertion_guard(guard_assertions(&command, &node.home.directory));
         let process = NodeProcess::spawn(&command, netns, &node.home, interposers).map_err(failed)?;
         tracing::debug!(node = %host, pid = process.id(), "started");
         if how.failpoints.iter().any(|failpoint| failpoint.action == FailpointAction::Crash) {
@@ -182,6 +189,21 @@ impl Cluster {
         }
         self.spawn(node, how).map_err(|error| ControlError::Failed(error.to_string()))
     }
+}
+
+/// Guards the file of assertions of this start. A path that the store file has chosen itself is left alone.
+fn guard_assertions(command: &NodeCommand, home: &Path) -> Option<AssertionGuard> {
+    let (_, path) = command.env.iter().rfind(|(name, _)| name == ASSERTIONS_VARIABLE)?;
+    let path = Path::new(path);
+    let name = path.file_name()?.to_str()?;
+    // A twin that shares its data has the directory of its original.
+    let is_ours = name.starts_with(ASSERTIONS_FILES) && path.parent()?.parent() == home.parent();
+    if !is_ours {
+        return None;
+    }
+    AssertionGuard::start(path)
+        .inspect_err(|error| tracing::info!("the processes of a node share {}: {error}", path.display()))
+        .ok()
 }
 
 fn refused(status: ExitStatus, said: String) -> StartOutcome {

@@ -5,7 +5,6 @@
 //! nodes with it anyway.
 //! Reference: setsid(2), setns(2).
 
-use std::fs::OpenOptions;
 use std::io;
 use std::os::fd::{AsFd, AsRawFd};
 use std::os::unix::process::CommandExt;
@@ -17,6 +16,8 @@ use nix::sys::signal::SigSet;
 use super::members::Mark;
 use crate::calls::FilterFd;
 use crate::hosts::Netns;
+use crate::machine::Machine;
+use crate::output::NodeOutput;
 use crate::system::NodeCommand;
 use crate::tracer::TracerSocket;
 
@@ -25,9 +26,9 @@ use crate::tracer::TracerSocket;
 pub struct ProcessHome {
     /// The working directory.
     pub directory: PathBuf,
-    /// The file that its standard output is appended to.
+    /// The file that its standard output is copied to.
     pub stdout: PathBuf,
-    /// The file that its standard error is appended to.
+    /// The file that its standard error is copied to.
     pub stderr: PathBuf,
 }
 
@@ -44,9 +45,11 @@ pub(super) fn prepare(
     command: &NodeCommand,
     netns: &Netns,
     home: &ProcessHome,
+    machine: Option<&Machine>,
+    output: &NodeOutput,
     hooks: PreExecHooks,
 ) -> io::Result<Command> {
-    let append = |path: &PathBuf| OpenOptions::new().create(true).append(true).open(path);
+    let [stdout, stderr] = output.open()?;
     let mut prepared = Command::new(&command.program);
     prepared
         .args(&command.args)
@@ -57,8 +60,11 @@ pub(super) fn prepare(
         .envs(command.env.iter().map(|(name, value)| (name, value)))
         .current_dir(&home.directory)
         .stdin(Stdio::null())
-        .stdout(append(&home.stdout)?)
-        .stderr(append(&home.stderr)?);
+        .stdout(stdout)
+        .stderr(stderr);
+    if let Some(machine) = machine {
+        machine.enter(&mut prepared)?;
+    }
     let host = netns.as_fd().as_raw_fd();
     let nothing_blocked = SigSet::empty();
     let enter_host = move || {

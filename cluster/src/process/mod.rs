@@ -24,6 +24,8 @@ use crate::clock::NodeClock;
 use crate::disk::watched::WatchedDirectory;
 use crate::hosts::Netns;
 use crate::limits::values::Limits;
+use crate::machine::Machine;
+use crate::output::NodeOutput;
 use crate::points::LifeWatch;
 use crate::process_state::{Answered, NodeSignal, ProcessState};
 use crate::procfs::{self, Stat};
@@ -49,6 +51,10 @@ pub(crate) const LATE_END: Duration = Duration::from_secs(5);
 /// The layers between a node and the kernel.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Interposers<'a> {
+    /// Its host name, `/dev/shm` and IPC objects, instead of the sandbox's.
+    pub machine: Option<&'a Machine>,
+    /// The receiver of its standard output and error, if that outlives this start.
+    pub output: Option<&'a NodeOutput>,
     /// The clocks that it and whatever it starts go by, instead of the host's.
     pub clock: Option<&'a NodeClock>,
     /// The node's data directory, if what it does there is watched.
@@ -138,7 +144,9 @@ impl NodeProcess {
             filter: hearing.as_ref().map(Hearing::fd),
             tracer: tracer.as_ref().and_then(Tracer::socket),
         };
-        let mut child = prepare(command, netns, home, hooks)?.spawn()?;
+        let output =
+            interposers.output.cloned().unwrap_or_else(|| NodeOutput::new(&home.stdout, &home.stderr));
+        let mut child = prepare(command, netns, home, interposers.machine, &output, hooks)?.spawn()?;
         tracer.iter_mut().for_each(Tracer::close_socket);
         let leader = child.id() as i32;
         let heard = hearing.map_or(Ok(()), Hearing::confirm);

@@ -1,7 +1,7 @@
 //! The duties of a tracer that only looks on: it makes way for programs that need ptrace themselves.
 //!
 //! A process has one tracer at most. Debuggers trace their children, and a sanitizer traces its own process to find leaks. Both
-//! are known by the symbols and libraries that their programs name.
+//! are known by the symbols and libraries that their programs name, and a sanitizer also by `LD_PRELOAD`.
 //!
 //! Invariant: it allocates nothing and takes no lock.
 //! Reference: elf(5).
@@ -14,6 +14,10 @@ use super::follow::{Duties, Tracing};
 
 /// In the dynamic string table, where each name has a zero byte before and after it.
 const NAMES: [&[u8]; 5] = [b"\0ptrace\0", b"libasan.so", b"liblsan.so", b"__asan_init", b"__lsan_init"];
+/// In the file names of the sanitizers that look for leaks, of GCC and of Clang.
+const PRELOADED: [&[u8]; 6] =
+    [b"libasan", b"liblsan", b"libhwasan", b"clang_rt.asan", b"clang_rt.lsan", b"clang_rt.hwasan"];
+const PRELOAD: &[u8] = b"LD_PRELOAD=";
 const CHUNK_BYTES: usize = 16 << 10;
 /// More than the longest of the names, so that no chunk cuts one.
 const OVERLAP_BYTES: usize = 16;
@@ -25,11 +29,33 @@ pub(super) struct EndsOnly;
 
 impl Duties for EndsOnly {
     fn executed(&mut self, process: i32) -> Tracing {
+        if open(format_args!("/proc/{process}/environ"))
+            .is_some_and(|variables| preloads_sanitizer(&variables))
+        {
+            return Tracing::Release;
+        }
         match open(format_args!("/proc/{process}/exe")).and_then(|program| needs_ptrace(&program)) {
             Some(true) => Tracing::Release,
             _ => Tracing::Keep,
         }
     }
+}
+
+/// `variables` is an environment, with a zero byte after each variable.
+fn preloads_sanitizer(variables: &File) -> bool {
+    let mut chunk = [0; CHUNK_BYTES];
+    let mut at = 0;
+    while let Ok(length @ 1..) = variables.read_at(&mut chunk, at) {
+        // The next chunk begins with the variable that this one cuts.
+        let whole = chunk[..length].iter().rposition(|byte| *byte == 0).map_or(length, |last| last + 1);
+        let mut lists =
+            chunk[..whole].split(|byte| *byte == 0).filter(|variable| variable.starts_with(PRELOAD));
+        if lists.any(|list| PRELOADED.iter().any(|name| contains(list, name))) {
+            return true;
+        }
+        at += whole as u64;
+    }
+    false
 }
 
 fn needs_ptrace(program: &File) -> Option<bool> {
@@ -81,6 +107,18 @@ mod tests {
         let file = tempfile::tempfile().unwrap();
         file.write_all_at(&[&bytes, strings].concat(), 0).unwrap();
         file
+    }
+
+    #[test]
+    fn a_preloaded_sanitizer_is_found_anywhere_in_the_environment() {
+        let preloads = |variables: &[u8]| {
+            let file = tempfile::tempfile().unwrap();
+            file.write_all_at(variables, 0).unwrap();
+            preloads_sanitizer(&file)
+        };
+        assert!(preloads(b"LD_PRELOAD=/lib/libm.so:/lib/libclang_rt.asan-x86_64.so\0"));
+        assert!(preloads(&[&[b'x'; CHUNK_BYTES - 9][..], b"\0LD_PRELOAD=liblsan.so.0\0"].concat()));
+        assert!(!preloads(b"LD_PRELOAD=libjemalloc.so\0OLD_PRELOAD=libasan.so\0"));
     }
 
     #[test]

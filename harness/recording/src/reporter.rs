@@ -48,6 +48,9 @@ impl Reporter {
     pub fn of_line(&mut self, line: &PrintedLine, now: Nanos) -> Vec<Report> {
         let mut findings =
             self.readers.get(&line.node).map(|reader| reader.read(&line.text)).unwrap_or_default();
+        if line.is_uncertain {
+            findings.retain(|finding| !matches!(finding, Finding::Event(_)));
+        }
         findings.retain(|finding| {
             let count =
                 self.trouble.entry((line.node, *finding == Finding::Never && !line.is_excused)).or_default();

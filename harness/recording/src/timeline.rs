@@ -143,6 +143,7 @@ impl Timeline {
         let result = self.play().await;
         self.note_last_exits().await;
         let (flushed, now) = (self.history.flush(), self.clock.now());
+        self.cluster.include_open_lines();
         let read = self.watch.iter_mut().try_for_each(|watch| watch.read_logs(now));
         result.and_then(|end| read.and(Ok(flushed.map(|()| end)?)))
     }

@@ -1,6 +1,6 @@
 //! Starts a program in the clients' network, with the addresses of the nodes in its environment.
 //!
-//! Invariant: only its network differs. It keeps your user, files and terminal, and dies with the thread that started it.
+//! Invariant: only its network and the names of the nodes differ. It keeps your user, files and terminal, and dies with the thread that started it.
 //! Reference: setns(2), user_namespaces(7).
 
 use std::ffi::{CStr, OsString};
@@ -13,7 +13,9 @@ use std::process::{Command, ExitStatus};
 
 use basics::exit::Failure;
 use basics::shell;
+use cluster::machine::{FileCover, RESOLVER_FILES, hide_name_cache};
 use nix::fcntl::{OFlag, open};
+use nix::mount::{MsFlags, mount};
 use nix::sched::{CloneFlags, setns, unshare};
 use nix::sys::signal::{SigSet, Signal};
 use nix::sys::stat::Mode;
@@ -55,11 +57,15 @@ pub(super) fn command(connection: &mut Connection, words: &[OsString]) -> io::Re
     let namespace = |kind: &str| File::open(format!("/proc/{}/ns/{kind}", connection.recorder));
     let (user, network) = (namespace("user")?, namespace("net")?);
     let maps = (!geteuid().is_root()).then(|| (format!("{} 0 1", geteuid()), format!("{} 0 1", getegid())));
-    let enter = move || {
-        // Root needs no more than the network.
-        if setns(&network, CloneFlags::CLONE_NEWNET).is_err() {
+    let covers = resolver_files(&format!("/proc/{}/root", connection.recorder))?;
+    let enter = move || -> io::Result<()> {
+        // Root needs no user namespace.
+        if setns(&network, CloneFlags::CLONE_NEWNET).is_ok() {
+            resolve_node_names(&covers)?;
+        } else {
             setns(&user, CloneFlags::CLONE_NEWUSER)?;
             setns(&network, CloneFlags::CLONE_NEWNET)?;
+            resolve_node_names(&covers)?;
             // You are root in the sandbox. One more namespace gives you your own number back.
             if let Some((users, groups)) = &maps {
                 unshare(CloneFlags::CLONE_NEWUSER)?;
@@ -68,11 +74,34 @@ pub(super) fn command(connection: &mut Connection, words: &[OsString]) -> io::Re
             }
         }
         nix::sys::prctl::set_pdeathsig(Signal::SIGKILL)?;
-        SigSet::empty().thread_set_mask()
+        Ok(SigSet::empty().thread_set_mask()?)
     };
     // SAFETY: the closure makes only system calls, and allocates nothing.
-    unsafe { command.pre_exec(move || Ok(enter()?)) };
+    unsafe { command.pre_exec(enter) };
     Ok(command)
+}
+
+/// The files by which programs in the sandbox with this root resolve names.
+fn resolver_files(root: &str) -> io::Result<Vec<FileCover>> {
+    let mut covers = Vec::new();
+    for file in RESOLVER_FILES {
+        // An absolute link would lead out of that root.
+        let Ok(resolved) = Path::new(file).canonicalize() else { continue };
+        if let Ok(text) = std::fs::read(format!("{root}{}", resolved.display())) {
+            covers.push(FileCover::new(file, text, Path::new("/proc"))?);
+        }
+    }
+    Ok(covers)
+}
+
+/// Mounts these files for the calling process alone. Async-signal-safe.
+fn resolve_node_names(covers: &[FileCover]) -> io::Result<()> {
+    unshare(CloneFlags::CLONE_NEWNS)?;
+    mount(None::<&str>, c"/", None::<&str>, MsFlags::MS_REC | MsFlags::MS_SLAVE, None::<&str>)?;
+    for cover in covers {
+        cover.mount()?;
+    }
+    hide_name_cache()
 }
 
 fn write(path: &CStr, text: &str) -> nix::Result<()> {

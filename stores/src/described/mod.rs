@@ -50,7 +50,7 @@ pub use shell::{is_plain_path, is_script};
 pub use tls::TLS_FILES;
 
 /// The variable that tells the SDK of Antithesis where to write, and how those files begin in the directory of a node.
-const ASSERTIONS_VARIABLE: &str = "ANTITHESIS_SDK_LOCAL_OUTPUT";
+pub const ASSERTIONS_VARIABLE: &str = "ANTITHESIS_SDK_LOCAL_OUTPUT";
 pub const ASSERTIONS_FILES: &str = "assertions-";
 
 /// A store, as its file describes it. Texts may hold placeholders such as `{address}`.

@@ -210,6 +210,10 @@ impl Described {
 }
 
 impl System for Described {
+    fn use_hosts(&self, hosts: Arc<dyn crate::system::NodeHosts>) {
+        self.watcher.use_hosts(hosts);
+    }
+
     fn name(&self) -> &'static str {
         intern::text(&self.description.name)
     }

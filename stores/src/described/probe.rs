@@ -24,6 +24,7 @@ use super::{Description, Probe, RequestTemplate, Transport};
 use crate::drivers::http::HttpError;
 use crate::ids::{CONTROL, NodeId};
 use crate::obstacle::{self, Obstacle, Outlook};
+use crate::system::NodeHosts;
 use explain::Question;
 
 /// How old the answer of a command may be.
@@ -64,11 +65,16 @@ impl Subject<'_> {
     }
 
     /// A command of the file, ready to be run.
-    fn command(&self, words: &[String]) -> command::Invocation {
+    fn command(&self, words: &[String], hosts: Option<Arc<dyn NodeHosts>>) -> command::Invocation {
         let filled =
             |(name, text): &(String, String)| (name.clone(), fill(text, &self.names, Escaping::Plain));
         let environment = self.store.client.environment.iter().map(filled).collect();
-        command::Invocation { words: resolve(&self.store.folder, fill_all(words, &self.names)), environment }
+        let host = hosts.map(|hosts| (hosts, self.address.ip()));
+        command::Invocation {
+            words: resolve(&self.store.folder, fill_all(words, &self.names)),
+            environment,
+            host,
+        }
     }
 
     /// Where a request goes. A command goes nowhere.
@@ -90,6 +96,7 @@ pub(super) struct Watcher {
     /// Why the last try to prepare the cluster failed.
     unprepared: Mutex<Option<Obstacle>>,
     roster: Mutex<Roster>,
+    hosts: Mutex<Option<Arc<dyn NodeHosts>>>,
 }
 
 /// A command, and the node that it is about.
@@ -115,7 +122,16 @@ impl Watcher {
             leads: Mutex::default(),
             unprepared: Mutex::default(),
             roster,
+            hosts: Mutex::default(),
         }
+    }
+
+    pub(super) fn use_hosts(&self, hosts: Arc<dyn NodeHosts>) {
+        *locked(&self.hosts) = Some(hosts);
+    }
+
+    fn hosts(&self) -> Option<Arc<dyn NodeHosts>> {
+        locked(&self.hosts).clone()
     }
 
     pub(super) fn roster(&self) -> MutexGuard<'_, Roster> {
@@ -241,7 +257,7 @@ impl Watcher {
         deadline: Instant,
     ) -> Option<ProbeResult> {
         match &request.how {
-            Transport::Run(words) => self.last_said(subject.node, subject.command(words)),
+            Transport::Run(words) => self.last_said(subject.node, subject.command(words, self.hosts())),
             _ => Some(self.send(subject, request, deadline).await),
         }
     }
@@ -255,7 +271,7 @@ impl Watcher {
     ) -> ProbeResult {
         let Transport::Run(words) = &request.how else { return self.send(subject, request, deadline).await };
         let (invocation, limit) =
-            (subject.command(words), deadline.saturating_duration_since(Instant::now()));
+            (subject.command(words, self.hosts()), deadline.saturating_duration_since(Instant::now()));
         let ran = tokio::task::spawn_blocking(move || command::run(&invocation, limit)).await;
         ran.unwrap_or_else(|error| Err(ProbeError::Failed(error.to_string())))
     }

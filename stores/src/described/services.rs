@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 use serde::{Deserialize, Serialize};
 
 use super::{ASSERTIONS_VARIABLE, Restart};
+use crate::assertion_files::AssertionGuard;
 
 /// The hidden command that runs [`run`].
 pub(super) const COMMAND: &str = "node-services";
@@ -38,6 +39,7 @@ struct Supervised<'w> {
     starts: u64,
     started: Instant,
     pause: Duration,
+    assertions: Option<AssertionGuard>,
 }
 
 /// Runs the services of these headers, whose commands follow one another in `words`. Returns the exit code of the node.
@@ -51,8 +53,15 @@ pub fn run(headers: &str, mut words: &[String]) -> io::Result<i32> {
     for header in serde_json::from_str::<Vec<Header>>(headers)? {
         let (command, rest) = words.split_at_checked(header.words).ok_or(io::ErrorKind::InvalidInput)?;
         words = rest;
-        let mut service =
-            Supervised { header, command, process: None, starts: 0, started: Instant::now(), pause: PAUSE.0 };
+        let mut service = Supervised {
+            header,
+            command,
+            process: None,
+            starts: 0,
+            started: Instant::now(),
+            pause: PAUSE.0,
+            assertions: None,
+        };
         service.start()?;
         services.push(service);
     }
@@ -89,9 +98,12 @@ impl Supervised<'_> {
         let (program, arguments) = self.command.split_first().ok_or(io::ErrorKind::InvalidInput)?;
         let mut command = Command::new(program);
         self.starts += 1;
-        // Each start empties its file of assertions.
+        // Services start at the same moment, so each gets a path of its own.
         if let Some(file) = std::env::var(ASSERTIONS_VARIABLE).ok().filter(|file| file.ends_with(".jsonl")) {
-            command.env(ASSERTIONS_VARIABLE, format!("{file}.{}.{}", self.header.name, self.starts));
+            let file = format!("{file}.{}.{}", self.header.name, self.starts);
+            // Without a guard, the processes of the service share the file.
+            self.assertions = AssertionGuard::start(file.as_ref()).ok();
+            command.env(ASSERTIONS_VARIABLE, file);
         }
         let failed =
             |error: io::Error| io::Error::new(error.kind(), format!("cannot start {program}: {error}"));

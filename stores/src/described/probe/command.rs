@@ -3,14 +3,17 @@
 //! Invariant: it ends in time, and a failure tells the exit status and what the command printed last.
 
 use std::io::{self, Read};
+use std::net::IpAddr;
 use std::os::unix::process::CommandExt;
 use std::process::{Child, Command, ExitStatus, Stdio};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::{ProbeError, ProbeResult};
 use crate::described::wire::StoreAnswer;
 use crate::obstacle::excerpt;
 use crate::printed::Printed;
+use crate::system::NodeHosts;
 
 /// How long the command of a probe may take.
 pub(super) const LIMIT: Duration = Duration::from_secs(30);
@@ -20,6 +23,8 @@ const OUTPUT_LIMIT: Duration = Duration::from_secs(1);
 pub(super) struct Invocation {
     pub(super) words: Vec<String>,
     pub(super) environment: Vec<(String, String)>,
+    /// The hosts of the cluster, and the address of the node that the command is about.
+    pub(super) host: Option<(Arc<dyn NodeHosts>, IpAddr)>,
 }
 
 /// Runs a command. It answers if it ends well, in time.
@@ -50,7 +55,7 @@ pub(super) fn run(invocation: &Invocation, limit: Duration) -> ProbeResult {
 
 /// The exit status, unless it came too late, the standard output, and the standard error.
 fn outputs(
-    Invocation { words, environment }: &Invocation,
+    Invocation { words, environment, host }: &Invocation,
     limit: Duration,
 ) -> io::Result<(Option<ExitStatus>, String, Printed)> {
     let (program, arguments) = words.split_first().ok_or(io::ErrorKind::InvalidInput)?;
@@ -64,14 +69,20 @@ fn outputs(
         sender.send(String::from_utf8_lossy(&text).into_owned())
     })?;
     let deadline = Instant::now() + limit;
-    let mut child = Command::new(program)
+    let mut command = Command::new(program);
+    command
         .args(arguments)
         .envs(environment.iter().cloned())
         .stdin(Stdio::null())
         .stdout(stdout)
         .stderr(stderr)
-        .process_group(0)
-        .spawn()?;
+        .process_group(0);
+    if let Some((hosts, address)) = host {
+        hosts.enter(*address, &mut command)?;
+    }
+    let mut child = command.spawn()?;
+    // It holds the writing ends of the pipes.
+    drop(command);
     let status = wait(&mut child, deadline)?;
     let left = deadline.saturating_duration_since(Instant::now()).max(OUTPUT_LIMIT);
     Ok((status, text.recv_timeout(left).unwrap_or_default(), errors))
@@ -94,7 +105,7 @@ mod tests {
     use super::*;
 
     fn run(words: &[String]) -> ProbeResult {
-        super::run(&Invocation { words: words.to_vec(), environment: Vec::new() }, LIMIT)
+        super::run(&Invocation { words: words.to_vec(), environment: Vec::new(), host: None }, LIMIT)
     }
 
     #[test]

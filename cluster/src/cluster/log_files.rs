@@ -1,0 +1,276 @@
+//! Follows the log files in the data directory of a node, across truncation, rotation and copies.
+//!
+//! Invariants: a file that loses its name is still read to its end; a copy of a file repeats no line. Reading never touches a disk
+//! that can fail, so it neither waits for that disk nor uses up its errors.
+
+use std::collections::{BTreeMap, HashSet};
+use std::ffi::{OsStr, OsString};
+use std::fs::{self, File};
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+use crate::disk::Disk;
+use crate::output::{Cursor, Excuse, Growth, Line, LineBuffer, Origin, read_at};
+
+/// How long a file is followed after it has lost its name. The node writes to it until it has opened the next one.
+const UNLISTED_FOR: Duration = Duration::from_secs(2);
+/// How many files of a node stay open between two readings.
+const OPEN_MAX: usize = 32;
+/// How many lines are remembered, to recognise them in a copy.
+const KNOWN_LINES_MAX: usize = 1 << 20;
+
+/// Where the log files of a node are.
+#[derive(Clone, Copy)]
+pub(super) enum DataDirectory<'a> {
+    Host(&'a Path),
+    Disk(&'a Disk),
+}
+
+/// The log files of one node, by their inode numbers.
+#[derive(Default)]
+pub(super) struct LogFiles {
+    files: BTreeMap<u64, LogFile>,
+    known: KnownLines,
+}
+
+#[derive(Default)]
+struct LogFile {
+    /// Its latest name. A file on a [`Disk`] needs none.
+    path: PathBuf,
+    handle: Option<File>,
+    cursor: Cursor,
+    lines: LineBuffer,
+    /// Whether its first line has been read, or was there before this start of the node.
+    is_past_first_line: bool,
+    unlisted_since: Option<Instant>,
+    /// Whether it has been read for the last time.
+    is_gone: bool,
+}
+
+/// The hashes of the lines of all log files so far.
+#[derive(Default)]
+struct KnownLines {
+    first: HashSet<u64>,
+    all: HashSet<u64>,
+}
+
+impl LogFiles {
+    /// Skips all that the files have now.
+    pub(super) fn skip_to_end(&mut self, directory: DataDirectory<'_>, patterns: &[String]) {
+        self.files.clear();
+        for (inode, path) in directory.list(patterns) {
+            let mut file = LogFile { path, ..LogFile::default() };
+            file.open(directory, inode);
+            let Some(size) = file.size(directory, inode) else { continue };
+            file.cursor =
+                Cursor::at_end(size, |at, length| read(directory, inode, file.handle.as_ref(), at, length));
+            file.is_past_first_line = size > 0;
+            file.handle = None;
+            self.files.insert(inode, file);
+        }
+    }
+
+    /// The new bytes of each file. Pass each result to [`Self::lines_of`].
+    pub(super) fn read(&mut self, directory: DataDirectory<'_>, patterns: &[String]) -> Vec<(u64, Growth)> {
+        self.files.retain(|_, file| !file.is_gone);
+        let listed = directory.list(patterns);
+        for (inode, path) in &listed {
+            self.files.entry(*inode).or_default().path.clone_from(path);
+        }
+        let mut found = Vec::new();
+        for (position, (inode, file)) in self.files.iter_mut().enumerate() {
+            found.push((*inode, file.read(directory, *inode)));
+            if position >= OPEN_MAX {
+                file.handle = None;
+            }
+            if listed.contains_key(inode) {
+                file.unlisted_since = None;
+            } else {
+                file.is_gone = file.unlisted_since.get_or_insert_with(Instant::now).elapsed() > UNLISTED_FOR;
+            }
+        }
+        found
+    }
+
+    pub(super) fn lines_of(&mut self, inode: u64, growth: &Growth, excuse: Excuse) -> Vec<Line> {
+        let Some(file) = self.files.get_mut(&inode) else { return Vec::new() };
+        let mut lines = Vec::new();
+        if growth.origin == Origin::Rewritten {
+            lines.extend(file.lines.end());
+            file.is_past_first_line = false;
+        }
+        let mut new = file.lines.push(&growth.bytes, excuse);
+        if let Some(first) = new.iter().find(|line| !line.is_preview)
+            && !std::mem::replace(&mut file.is_past_first_line, true)
+            && !self.known.first.insert(hash(first))
+        {
+            // This is a copy, or a new log that begins as an old one did. Only its unknown lines are news, in no certain order.
+            new.retain(|line| !self.known.all.contains(&hash(line)));
+            new.iter_mut().for_each(|line| line.is_uncertain = true);
+        }
+        if self.known.all.len() > KNOWN_LINES_MAX {
+            self.known.all.clear();
+        }
+        self.known.all.extend(new.iter().map(hash));
+        lines.extend(new);
+        if file.is_gone {
+            lines.extend(file.lines.end());
+        }
+        lines
+    }
+
+    /// The line of each file that is not complete yet.
+    pub(super) fn open_lines(&mut self) -> impl Iterator<Item = (u64, &mut LineBuffer)> {
+        self.files.iter_mut().map(|(inode, file)| (*inode, &mut file.lines))
+    }
+}
+
+impl LogFile {
+    fn open(&mut self, directory: DataDirectory<'_>, inode: u64) {
+        if matches!(directory, DataDirectory::Host(_)) && self.handle.is_none() {
+            // Another file may have taken the name since the listing.
+            let is_same = |file: &File| file.metadata().is_ok_and(|found| found.ino() == inode);
+            self.handle = File::open(&self.path).ok().filter(is_same);
+        }
+    }
+
+    fn size(&self, directory: DataDirectory<'_>, inode: u64) -> Option<u64> {
+        match directory {
+            DataDirectory::Host(_) => Some(self.handle.as_ref()?.metadata().ok()?.len()),
+            DataDirectory::Disk(disk) => disk.peek_size(inode),
+        }
+    }
+
+    fn read(&mut self, directory: DataDirectory<'_>, inode: u64) -> Growth {
+        self.open(directory, inode);
+        match self.size(directory, inode) {
+            Some(size) => self
+                .cursor
+                .advance(size, |at, length| read(directory, inode, self.handle.as_ref(), at, length)),
+            None => Growth { origin: Origin::Appended, bytes: Vec::new() },
+        }
+    }
+}
+
+fn hash(line: &Line) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    line.text.hash(&mut hasher);
+    hasher.finish()
+}
+
+fn read(
+    directory: DataDirectory<'_>,
+    inode: u64,
+    handle: Option<&File>,
+    offset: u64,
+    length: u64,
+) -> Vec<u8> {
+    match directory {
+        DataDirectory::Host(_) => handle.map(|file| read_at(file, offset, length)).unwrap_or_default(),
+        DataDirectory::Disk(disk) => disk.peek(inode, offset, length),
+    }
+}
+
+impl DataDirectory<'_> {
+    /// The regular files that match one of the patterns.
+    fn list(self, patterns: &[String]) -> BTreeMap<u64, PathBuf> {
+        let mut files = BTreeMap::new();
+        for pattern in patterns {
+            match self {
+                Self::Host(root) => {
+                    for path in matching(root.to_owned(), pattern, |directory| host_entries(directory)) {
+                        if let Some(found) = fs::metadata(&path).ok().filter(fs::Metadata::is_file) {
+                            files.insert(found.ino(), path);
+                        }
+                    }
+                }
+                Self::Disk(disk) => {
+                    let entries = |directory: &Option<u64>| {
+                        let entries = disk.peek_entries(*directory).into_iter();
+                        entries.map(|(name, inode)| (name, Some(inode))).collect()
+                    };
+                    let inodes = matching(None, pattern, entries).into_iter().flatten();
+                    let regular = inodes.filter(|inode| disk.peek_size(*inode).is_some());
+                    files.extend(regular.map(|inode| (inode, PathBuf::new())));
+                }
+            }
+        }
+        files
+    }
+}
+
+/// Whether a name fits a pattern in which `*` stands for any part.
+fn fits(pattern: &str, name: &str) -> bool {
+    match pattern.split_once('*') {
+        None => pattern == name,
+        Some((head, tail)) => name.strip_prefix(head).is_some_and(|rest| {
+            (0..=rest.len()).any(|skipped| rest.get(skipped..).is_some_and(|rest| fits(tail, rest)))
+        }),
+    }
+}
+
+/// Follows a pattern of a path from `root` on. `entries` lists a directory.
+fn matching<T>(root: T, pattern: &str, entries: impl Fn(&T) -> Vec<(OsString, T)>) -> Vec<T> {
+    pattern.split('/').fold(vec![root], |found, part| {
+        let is_meant = |name: &OsStr| fits(part, &name.to_string_lossy());
+        found.iter().flat_map(&entries).filter(|(name, _)| is_meant(name)).map(|(_, entry)| entry).collect()
+    })
+}
+
+fn host_entries(directory: &Path) -> Vec<(OsString, PathBuf)> {
+    let entries = fs::read_dir(directory).into_iter().flatten().flatten();
+    entries.map(|entry| (entry.file_name(), entry.path())).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The new lines of `*.log`. An uncertain one ends with a question mark.
+    fn take(files: &mut LogFiles, directory: &Path) -> Vec<String> {
+        let found = files.read(DataDirectory::Host(directory), &["*.log".to_owned()]);
+        let text =
+            |line: Line| String::from_utf8(line.text).unwrap() + if line.is_uncertain { "?" } else { "" };
+        found
+            .into_iter()
+            .flat_map(|(inode, growth)| files.lines_of(inode, &growth, Excuse::None))
+            .map(text)
+            .collect()
+    }
+
+    #[test]
+    fn a_line_is_read_once_across_rotations_and_copies() {
+        let (directory, mut files) = (tempfile::tempdir().unwrap(), LogFiles::default());
+        let [log, renamed, copy] = ["a.log", "a.1.log", "a.2.log"].map(|name| directory.path().join(name));
+        fs::write(&log, "one\ntw").unwrap();
+        assert_eq!(take(&mut files, directory.path()), ["one"]);
+        fs::write(&log, "one\ntwo\n").unwrap();
+        fs::rename(&log, &renamed).unwrap();
+        assert_eq!(take(&mut files, directory.path()), ["two"]);
+        fs::copy(&renamed, &copy).unwrap();
+        assert_eq!(take(&mut files, directory.path()), [""; 0]);
+        fs::write(&renamed, "new\n").unwrap();
+        assert_eq!(take(&mut files, directory.path()), ["new"]);
+    }
+
+    #[test]
+    fn no_line_is_lost_when_a_file_is_rewritten_or_removed() {
+        let (directory, mut files) = (tempfile::tempdir().unwrap(), LogFiles::default());
+        let log = directory.path().join("a.log");
+        fs::write(&log, "banner\nopen").unwrap();
+        assert_eq!(take(&mut files, directory.path()), ["banner"]);
+        fs::write(&log, "banner\nlonger than before\n").unwrap();
+        assert_eq!(take(&mut files, directory.path()), ["open?", "longer than before?"]);
+        fs::write(&log, "banner\nlonger than before\nlast\n").unwrap();
+        fs::remove_file(&log).unwrap();
+        assert_eq!(take(&mut files, directory.path()), ["last"]);
+    }
+
+    #[test]
+    fn a_star_stands_for_any_part_of_a_name() {
+        assert!(fits("*.log", "é.log") && fits("pg-*-*.csv", "pg-1-2-3.csv") && fits("log", "log"));
+        assert!(!fits("*.log", "a.log.gz") && !fits("log", "logs"));
+    }
+}

@@ -1,0 +1,253 @@
+//! What makes a node a host of its own, besides its network: its host name, its `/dev/shm` and its IPC objects.
+//!
+//! A machine has a mount, a UTS and an IPC namespace. They outlive the node's processes, as a kernel does, until a reboot.
+//! Invariants: mounts of the sandbox reach every machine, because disks are remounted during a run; no mount of a machine leaves it.
+//! Reference: mount_namespaces(7), uts_namespaces(7), ipc_namespaces(7).
+
+mod cover;
+mod ipc;
+mod names;
+mod shared_memory;
+
+use std::ffi::CString;
+use std::fs::{File, OpenOptions};
+use std::io;
+use std::net::IpAddr;
+use std::os::unix::ffi::OsStrExt;
+use std::os::unix::fs::{FileExt, OpenOptionsExt};
+use std::os::unix::process::CommandExt;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use nix::mount::{MsFlags, mount};
+use nix::sched::{CloneFlags, setns, unshare};
+use nix::unistd::{chdir, chroot, fchdir};
+
+use crate::clock::NodeClock;
+use crate::hosts::{on_thread, own_namespace};
+use crate::system::NodeId;
+pub use cover::FileCover;
+use ipc::IpcNamespace;
+use names::HostTable;
+pub use names::{RESOLVER_FILES, hide_name_cache};
+use shared_memory::{NeededPaths, SharedMemory};
+
+const UPTIME: &str = "/proc/uptime";
+
+/// What all machines of a cluster have in common.
+#[derive(Debug)]
+pub(crate) struct Site {
+    table: HostTable,
+    needed: NeededPaths,
+    /// A directory on which file systems are mounted for a moment.
+    staging: PathBuf,
+}
+
+impl Site {
+    /// Makes the names of these hosts resolve in the whole sandbox, which includes the clients.
+    pub(crate) fn prepare(hosts: &[(NodeId, IpAddr)], run_dir: &Path) -> io::Result<Arc<Self>> {
+        if !crate::plain::is_in_sandbox() {
+            return Err(io::Error::other(
+                "a cluster runs only inside a sandbox: call `sandbox::enter` first",
+            ));
+        }
+        let staging = run_dir.join("nodes");
+        std::fs::create_dir_all(&staging)?;
+        // The sandbox has cut all ties to the mounts of the host, so these are shared only with the machines.
+        set_propagation(MsFlags::MS_SHARED)?;
+        let table = HostTable::new(hosts);
+        table.install_for_all(&staging)?;
+        Ok(Arc::new(Self { table, needed: NeededPaths::of_run(run_dir), staging }))
+    }
+}
+
+/// The host of one node.
+#[derive(Debug)]
+pub struct Machine {
+    site: Arc<Site>,
+    host: NodeId,
+    /// It is emptied rather than replaced at a reboot, because the control page of the clocks lives in it.
+    ipc: IpcNamespace,
+    clock: Option<NodeClock>,
+    state: Mutex<State>,
+    /// The file that covers `/proc/uptime`, if the machine has clocks of its own.
+    uptime: Mutex<Option<File>>,
+}
+
+#[derive(Debug)]
+struct State {
+    name: NodeId,
+    /// `None` until something is started on the machine.
+    boot: Option<Arc<Boot>>,
+}
+
+/// The part of a machine that a reboot replaces.
+#[derive(Debug)]
+struct Boot {
+    mounts: std::os::fd::OwnedFd,
+    uts: std::os::fd::OwnedFd,
+    /// The root and the working directory of the harness, among these mounts. `setns` resets both.
+    root: File,
+    working_directory: Option<File>,
+    shared_memory: Option<SharedMemory>,
+}
+
+impl Machine {
+    pub(crate) fn new(site: &Arc<Site>, host: NodeId) -> io::Result<Self> {
+        Ok(Self {
+            site: Arc::clone(site),
+            host,
+            ipc: IpcNamespace::new()?,
+            clock: None,
+            state: Mutex::new(State { name: host, boot: None }),
+            uptime: Mutex::default(),
+        })
+    }
+
+    pub(crate) fn with_own_clocks(mut self) -> io::Result<Self> {
+        self.clock = Some(self.ipc.run(NodeClock::new)?);
+        Ok(self)
+    }
+
+    /// Its clocks, if it does not go by the host's.
+    pub(crate) fn clock(&self) -> Option<&NodeClock> {
+        self.clock.as_ref()
+    }
+
+    /// Gives it the host name of this node. A twin has the name of its original, as a cloned virtual machine has.
+    pub(crate) fn set_name(&self, name: NodeId) {
+        let mut state = locked(&self.state);
+        if state.name != name {
+            *state = State { name, boot: None };
+        }
+    }
+
+    /// Discards all that a kernel keeps in memory: `/dev/shm`, System V objects and POSIX message queues. The node must be down.
+    pub(crate) fn reboot(&self) -> io::Result<()> {
+        locked(&self.state).boot = None;
+        self.ipc.clear(&self.site.staging)
+    }
+
+    /// Makes a command run on this machine. Its network is not changed. Call this after its words and its directory are set.
+    pub(crate) fn enter(&self, command: &mut Command) -> io::Result<()> {
+        let boot = self.booted()?;
+        if let Some(memory) = &boot.shared_memory {
+            let missing = memory.missing(self.site.needed.with_those_of(command));
+            if !missing.is_empty() {
+                on_thread(|| {
+                    unshare(CloneFlags::CLONE_FS)?;
+                    boot.enter()?;
+                    memory.show(missing)
+                })?;
+            }
+        }
+        let directory = command.get_current_dir().map(|path| CString::new(path.as_os_str().as_bytes()));
+        let (directory, ipc) = (directory.transpose()?, self.ipc.clone());
+        let enter = move || {
+            ipc.enter()?;
+            boot.enter()?;
+            if let Some(directory) = &directory {
+                chdir(directory.as_c_str())?;
+            }
+            Ok(())
+        };
+        // SAFETY: the closure makes only system calls, and allocates nothing.
+        unsafe { command.pre_exec(enter) };
+        Ok(())
+    }
+
+    /// Brings `/proc/uptime` up to date with the machine's clocks.
+    pub(crate) fn refresh_uptime(&self) {
+        if let (Some(clock), Some(file)) = (&self.clock, locked(&self.uptime).as_ref()) {
+            // The text never gets shorter, and its page exists already.
+            let _ = file.write_all_at(uptime_text(clock.uptime()).as_bytes(), 0);
+        }
+    }
+
+    fn booted(&self) -> io::Result<Arc<Boot>> {
+        let mut state = locked(&self.state);
+        if let Some(boot) = &state.boot {
+            return Ok(Arc::clone(boot));
+        }
+        let name = state.name;
+        let boot = on_thread(|| self.boot_on_this_thread(name)).map_err(|error| {
+            io::Error::new(error.kind(), format!("cannot set up the host of {}: {error}", self.host))
+        })?;
+        Ok(Arc::clone(state.boot.insert(Arc::new(boot))))
+    }
+
+    fn boot_on_this_thread(&self, name: NodeId) -> io::Result<Boot> {
+        let Site { table, staging, .. } = self.site.as_ref();
+        self.ipc.enter()?;
+        unshare(CloneFlags::CLONE_NEWNS | CloneFlags::CLONE_NEWUTS)?;
+        set_propagation(MsFlags::MS_SLAVE)?;
+        set_host_name(&name.to_string())?;
+        table.install_at(self.host, name, staging)?;
+        ipc::mount_queues()?;
+        if let Some(clock) = &self.clock
+            && FileCover::new(UPTIME, uptime_text(clock.uptime()), staging)?.mount()?
+        {
+            *locked(&self.uptime) = Some(OpenOptions::new().write(true).open(UPTIME)?);
+        }
+        Ok(Boot {
+            mounts: own_namespace("mnt")?,
+            uts: own_namespace("uts")?,
+            root: open_directory("/")?,
+            working_directory: open_directory(".").ok(),
+            // This comes last, because it may hide the staging directory.
+            shared_memory: SharedMemory::mount()?,
+        })
+    }
+}
+
+impl Boot {
+    /// Moves the calling thread here. Async-signal-safe.
+    fn enter(&self) -> io::Result<()> {
+        setns(&self.uts, CloneFlags::CLONE_NEWUTS)?;
+        setns(&self.mounts, CloneFlags::CLONE_NEWNS)?;
+        fchdir(&self.root)?;
+        chroot(c".")?;
+        if let Some(directory) = &self.working_directory {
+            fchdir(directory)?;
+        }
+        Ok(())
+    }
+}
+
+/// The machines of a cluster by their addresses, for the commands of a store file.
+pub(crate) struct Machines(pub(crate) Vec<(IpAddr, std::sync::Weak<Machine>)>);
+
+impl stores::system::NodeHosts for Machines {
+    fn enter(&self, address: IpAddr, command: &mut Command) -> io::Result<()> {
+        let machine = self.0.iter().find(|(other, _)| *other == address);
+        match machine.and_then(|(_, machine)| machine.upgrade()) {
+            Some(machine) => machine.enter(command),
+            None => Err(io::Error::other(format!("no host has the address {address}"))),
+        }
+    }
+}
+
+/// The second number is the idle time, which is not counted.
+fn uptime_text(uptime: Duration) -> String {
+    format!("{}.{:02} 0.00\n", uptime.as_secs(), uptime.subsec_millis() / 10)
+}
+
+fn set_host_name(name: &str) -> io::Result<()> {
+    // SAFETY: the name is as long as is said.
+    Ok(nix::errno::Errno::result(unsafe { libc::sethostname(name.as_ptr().cast(), name.len()) }).map(drop)?)
+}
+
+/// Sets the propagation type of all mounts of the calling thread.
+fn set_propagation(kind: MsFlags) -> io::Result<()> {
+    Ok(mount(None::<&str>, "/", None::<&str>, MsFlags::MS_REC | kind, None::<&str>)?)
+}
+
+fn open_directory(path: impl AsRef<Path>) -> io::Result<File> {
+    OpenOptions::new().read(true).custom_flags(libc::O_PATH | libc::O_DIRECTORY).open(path)
+}
+
+fn locked<T>(shared: &Mutex<T>) -> MutexGuard<'_, T> {
+    shared.lock().unwrap_or_else(PoisonError::into_inner)
+}
