@@ -28,6 +28,7 @@ mod pages;
 mod points;
 mod reactions;
 mod releases;
+mod replay;
 mod runs;
 mod shrink;
 mod side_by_side;

@@ -90,7 +90,7 @@ faults: {{ steps: [power-failure: {{ target: n1, for: 100ms }}] }}
 
     let draft = finish(raftcheck(&["report", "--format", "markdown"]).arg(&run)).exits(0);
     let draft = draft
-        .prints("# A node ends by itself: ValueError")
+        .prints("# A node crashes: ValueError")
         .prints("## What was promised")
         .prints("````text\n")
         .prints("all 2 bytes of epoch");

@@ -78,7 +78,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
 
 os.chdir(DATA)
-VALUES = load()
+if "complains" in HABITS and not os.path.exists("vault"):
+    threading.Timer(0.5, os.write, [2, b"PANIC: the vault is new\n"]).start()
+VALUES = {} if "forgets" in HABITS else load()
 if NAME != "n1":
     save()
 http.server.ThreadingHTTPServer((ADDRESS, 8000), Handler).serve_forever()

@@ -116,7 +116,7 @@ fn a_kill_by_the_clock_becomes_the_crash_point_that_it_hit() {
 }
 
 #[test]
-fn a_replay_stops_soon_after_the_time_of_the_violation() {
+fn a_replay_of_a_run_that_was_stopped_early_is_as_short() {
     let place = Place::new();
     let suite = "version: 1\nname: s\nsystem: { use: raftkv, nodes: 3, data: memory, rules: { persist_log: false } }\n\
                  workload: { kind: register, clients: 3, rate: 60/s }\nwarm-up: 0s\nduration: 10m\n\

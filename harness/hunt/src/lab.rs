@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::sync::{Mutex, PoisonError};
 use std::{fmt, fs};
 
-use basics::exit::Failure;
+use basics::exit::{Exit, Failure};
 use checker::verdict::Verdict;
 use judge::{Check, Judged};
 use records::plan::{Demands, Plan};
@@ -66,6 +66,8 @@ impl Rate {
                     if judged.harness_failure.is_none()
                         && judged.unavailable.is_none()
                         && judged.missed.is_none() => {}
+                // A store that prints nothing has printed no forbidden line, although the verdict leaves that check out.
+                None if check == "never" && judged.exit == Exit::AsExpected => {}
                 _ => rate.undecided += 1,
             }
         }

@@ -12,7 +12,7 @@ use judge::{Check, JudgeLimits, Judged, NODES_STAY_UP};
 use nemesis::target::Target;
 use records::plan::{Demands, Plan};
 use records::rundir::RunDir;
-use records::{Phase, RunRecord};
+use records::{EndRecord, FaultEvent, Phase, RunRecord};
 use suite::Suite;
 
 use super::run_files;
@@ -29,6 +29,17 @@ pub struct Recorded {
     pub(super) record: Option<RunRecord>,
     /// The target of each fault that was begun.
     targets: BTreeMap<u64, Target>,
+}
+
+/// A part of a recorded run that its replay did not play.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Omission {
+    /// The user's own program, which made calls beside the workload.
+    Program,
+    /// The rest of the plan, after another violation had ended the replay.
+    Rest,
+    /// No fault of this kind took effect.
+    Fault(String),
 }
 
 impl Recorded {
@@ -74,17 +85,18 @@ impl Recorded {
         plan
     }
 
-    /// The same plan, with faults that end soon after the time of the first violation. `None` if they do that anyway.
+    /// For a run that was stopped early: the same plan, with faults that end soon after the time at which it was stopped.
+    /// A complete run is never shortened, because a check reports only its first violation, and may hide a later one.
     pub fn short_replay(&self) -> Option<Plan> {
         let suite = &self.plan.suite;
-        let violation = self.judged.checks.iter().filter_map(|check| self.time_of(check)).min()?;
-        let lasted = violation.saturating_sub(self.start_of(Phase::Faults).unwrap_or(violation));
-        let duration_ns = with_margin(lasted, suite).saturating_add(beat_ns(suite));
         // Claims are about the whole length of a suite.
-        if !self.is_before_healing(violation)
-            || duration_ns >= suite.duration_ns
-            || !suite.expect.claims().is_empty()
-        {
+        if self.record.as_ref()?.end != EndRecord::Interrupted || !suite.expect.claims().is_empty() {
+            return None;
+        }
+        let stopped = self.start_of(Phase::Healing)?;
+        let lasted = stopped.saturating_sub(self.start_of(Phase::Faults).unwrap_or(stopped));
+        let duration_ns = with_margin(lasted, suite).saturating_add(beat_ns(suite));
+        if duration_ns >= suite.duration_ns {
             return None;
         }
         let mut plan = self.replay();
@@ -96,13 +108,39 @@ impl Recorded {
         Some(plan)
     }
 
-    /// Whether a replay may end as soon as it proves the first violation. It may not if a later phase has shown another one.
-    pub fn may_end_at_proof(&self) -> bool {
-        let mut violated = self.judged.checks.iter().filter(|check| check.is_violated()).peekable();
-        violated.peek().is_some()
-            && violated.all(|check| {
-                check.is_unexpected() && self.time_of(check).is_some_and(|at| self.is_before_healing(at))
-            })
+    /// The check whose violation lets a replay stop early: the one that was complete last. `None` if the whole plan must be played,
+    /// because a violation has shown only after the healing.
+    pub fn last_violation(&self) -> Option<&Check> {
+        let mut times = Vec::new();
+        for check in self.judged.checks.iter().filter(|check| check.is_violated()) {
+            let at = self.time_of(check).filter(|at| check.is_unexpected() && self.is_before_healing(*at))?;
+            times.push((at, check));
+        }
+        times.into_iter().max_by_key(|(at, _)| *at).map(|(_, check)| check)
+    }
+
+    /// What a replay has left out of the recorded run. Such a replay cannot show that a violation is gone.
+    pub fn omission_in(&self, replay: &Judged) -> Option<Omission> {
+        let guests = self.record.as_ref().and_then(|record| record.guests.as_ref());
+        if guests.is_some_and(|guests| guests.own_calls > 0 || guests.command.is_some()) {
+            return Some(Omission::Program);
+        }
+        if run_files::record(replay).is_some_and(|record| record.end == EndRecord::Interrupted) {
+            return Some(Omission::Rest);
+        }
+        let lacking =
+            self.faults_that_matter().into_iter().find(|kind| !replay.exercised.struck.contains_key(kind));
+        lacking.map(Omission::Fault)
+    }
+
+    /// The kinds of fault that had an effect, and began before the last violation was complete.
+    fn faults_that_matter(&self) -> Vec<String> {
+        let until = self.last_violation().and_then(|check| self.time_of(check)).unwrap_or(u64::MAX);
+        let lines = self.dir.fault_lines().into_iter();
+        let begun = lines.filter(
+            |line| matches!(line.event, FaultEvent::Installed { requested, .. } if requested <= until),
+        );
+        begun.map(|line| line.fault).filter(|kind| self.judged.exercised.struck.contains_key(kind)).collect()
     }
 
     /// When the violation of a check was complete.

@@ -34,6 +34,7 @@ use judge::{ControlRun, Judged};
 use records::plan::{self, Demands, Packets, Plan};
 use records::rundir::RunDir;
 use report::Reporter;
+pub use resolved::{FILE as RESOLVED, is_unchanged as is_resolved_unchanged};
 use session::Session;
 pub use session::{After, Guests};
 use suite::Suite;

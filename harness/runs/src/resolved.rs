@@ -10,10 +10,22 @@ use records::rundir::{PLAN, RunDir};
 use serde::de::{MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-const FILE: &str = "resolved.yaml";
+/// The name of the file in a run directory.
+pub const FILE: &str = "resolved.yaml";
 
 /// Writes the file. The directory must have its plan already.
 pub(super) fn write(dir: &RunDir) -> io::Result<()> {
+    let path = dir.file(FILE);
+    fs::write(&path, text(dir)?).map_err(|error| named(&path, error))
+}
+
+/// Whether the file still says what the plan says.
+pub fn is_unchanged(dir: &RunDir) -> bool {
+    let value = |text: io::Result<String>| serde_yaml::from_str::<serde_json::Value>(&text.ok()?).ok();
+    value(fs::read_to_string(dir.file(FILE))).is_some_and(|stored| Some(stored) == value(text(dir)))
+}
+
+fn text(dir: &RunDir) -> io::Result<String> {
     let mut plan: Ordered = dir.read_json(PLAN)?;
     let suite = plan.field("suite").ok_or_else(|| io::Error::other(format!("{PLAN} has no suite")))?;
     // These keys are numbers of nodes, and JSON has only texts as keys.
@@ -26,8 +38,7 @@ pub(super) fn write(dir: &RunDir) -> io::Result<()> {
             }
         }
     }
-    let (path, text) = (dir.file(FILE), serde_yaml::to_string(&*suite).map_err(io::Error::other)?);
-    fs::write(&path, text).map_err(|error| named(&path, error))
+    serde_yaml::to_string(&*suite).map_err(io::Error::other)
 }
 
 /// A JSON value whose maps keep the order of their keys.

@@ -1,5 +1,9 @@
 //! `raftcheck replay`: the plan of a recorded run, once more.
+//!
+//! Invariant: a replay counts against a violation only if it has played all that the recorded run did, with each kind of fault that
+//! came before that violation.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use checker::verdict::counted;
@@ -9,7 +13,7 @@ use super::again::{self, StoreOptions};
 use super::{Common, Format};
 use crate::exit::{Exit, Failure};
 use crate::hunt::lab::{Lab, Rate, violations};
-use crate::hunt::replay::Recorded;
+use crate::hunt::replay::{Omission, Recorded};
 use crate::hunt::run_files;
 use crate::judge::{Check, Judged};
 use crate::plan::Plan;
@@ -25,7 +29,7 @@ const RESULT: &str = "replayed.json";
 /// The arguments of `raftcheck replay`.
 #[derive(Clone, Debug, clap::Args)]
 pub(in crate::cli) struct Args {
-    /// The run directory
+    /// The directory of a run, or the id of a finding
     run: PathBuf,
     /// How often to run it
     #[arg(long, default_value = "1", value_parser = clap::value_parser!(u16).range(1..))]
@@ -33,7 +37,7 @@ pub(in crate::cli) struct Args {
     /// Run at this speed instead of the recorded one, such as 1x
     #[arg(long, value_parser = crate::suite::speed)]
     speed: Option<u32>,
-    /// Play the whole plan. Without this, a run stops soon after the time of the violation
+    /// Play the whole plan, also if the violation has come back or the recorded run was stopped early
     #[arg(long)]
     whole: bool,
     #[command(flatten)]
@@ -42,7 +46,7 @@ pub(in crate::cli) struct Args {
     common: Common,
 }
 
-/// Replays. The exit code is that of `raftcheck run` for the same runs.
+/// Replays. The exit code is that of `raftcheck run` for the same runs, or 2 if they leave a recorded violation untested.
 pub(in crate::cli) fn main(args: &Args) -> Result<Exit, Failure> {
     let recorded = args.store.read(&args.run)?;
     let (plan, lab) = (args.plan(&recorded), again::lab(&recorded, &args.common)?);
@@ -59,32 +63,113 @@ pub(in crate::cli) fn main(args: &Args) -> Result<Exit, Failure> {
         runs.iter().zip(cut_short).filter(|(_, is_cut)| !is_cut).map(|(judged, _)| judged.clone()).collect();
     reporter.finished(&whole);
 
-    let rates: Vec<(&str, Rate)> = violations(&recorded.judged)
-        .iter()
-        .map(|check| (check.name.as_str(), Rate::of(&check.name, &whole)))
+    let recurrences: Vec<Recurrence<'_>> = violations(&recorded.judged)
+        .into_iter()
+        .map(|check| Recurrence::of(check, &recorded, &whole))
         .collect();
     // A replay with other settings says nothing about the recorded run.
     let is_same = args.store.set.is_empty() && plan.suite.system.speed == recorded.plan.suite.system.speed;
-    if let Some((check, rate)) = rates.first().filter(|(_, rate)| is_same && rate.runs > rate.undecided) {
-        let result = json!({ "format": 1, "check": check, "failed": rate.failed, "runs": rate.runs, "version": lab.version });
+    if let Some(first) = recurrences.first().filter(|first| is_same && first.is_tested()) {
+        let result = json!({
+            "format": 1,
+            "check": first.check.name,
+            "failed": first.rate.failed,
+            "runs": first.tested(),
+            "version": lab.version,
+        });
         again::leave(&recorded, RESULT, &result);
     }
     let cut_short = runs.len() - whole.len();
     let again: serde_json::Map<_, _> =
-        rates.iter().map(|(check, rate)| ((*check).to_owned(), json!(rate))).collect();
-    args.common
-        .print(&text(&rates, cut_short), &json!({ "again": again, "cut_short": cut_short, "runs": runs }));
-    let start = if crate::interrupt::interrupted() { Exit::Interrupted } else { Exit::AsExpected };
-    Ok(runs.iter().fold(start, |exit, judged| exit.worst(judged.exit)))
+        recurrences.iter().map(|one| (one.check.name.clone(), json!(one.rate))).collect();
+    args.common.print(
+        &text(&recurrences, cut_short),
+        &json!({ "again": again, "cut_short": cut_short, "runs": runs }),
+    );
+
+    let mut exit = runs.iter().fold(Exit::AsExpected, |exit, judged| exit.worst(judged.exit));
+    if crate::interrupt::interrupted() {
+        exit = exit.worst(Exit::Interrupted);
+    }
+    let is_open = |one: &Recurrence<'_>| one.check.is_unexpected() && !one.is_tested();
+    if matches!(exit, Exit::AsExpected | Exit::Thresholds) && recurrences.iter().any(is_open) {
+        exit = Exit::Inconclusive;
+    }
+    Ok(exit)
+}
+
+/// How often the replays have repeated one violation of the recorded run.
+struct Recurrence<'a> {
+    check: &'a Check,
+    /// A run with an omission is among the undecided ones.
+    rate: Rate,
+    /// How many runs without the violation have left out something.
+    omissions: BTreeMap<Omission, u32>,
+}
+
+impl<'a> Recurrence<'a> {
+    fn of(check: &'a Check, recorded: &Recorded, replays: &[Judged]) -> Self {
+        let mut omissions = BTreeMap::new();
+        let mut counted = Vec::new();
+        for replay in replays {
+            let has_recurred = replay.checks.iter().any(|one| one.name == check.name && one.is_violated());
+            match recorded.omission_in(replay) {
+                Some(omission) if !has_recurred => *omissions.entry(omission).or_default() += 1,
+                _ => counted.push(replay),
+            }
+        }
+        let mut rate = Rate::of(&check.name, counted);
+        let omitted: u32 = omissions.values().sum();
+        rate.runs += omitted;
+        rate.undecided += omitted;
+        Self { check, rate, omissions }
+    }
+
+    /// The runs that could have shown the violation.
+    fn tested(&self) -> u32 {
+        self.rate.runs - self.rate.undecided
+    }
+
+    fn is_tested(&self) -> bool {
+        self.tested() > 0
+    }
+
+    fn text(&self) -> String {
+        let name = &self.check.name;
+        let mut text = if self.is_tested() {
+            format!("`{name}` was violated again in {} runs", self.rate)
+        } else {
+            format!("`{name}` was not tested again: no run has a verdict on it")
+        };
+        for (omission, count) in &self.omissions {
+            let what = match omission {
+                Omission::Program => {
+                    "lacked the program that ran beside the recorded run. Repeat its command instead"
+                        .to_owned()
+                }
+                Omission::Rest => "stopped at another violation. --whole plays the whole plan".to_owned(),
+                Omission::Fault(kind) => {
+                    format!("had no `{kind}` that took effect, and the recorded run had one")
+                }
+            };
+            text += &format!("\n  {} {what}", counted((*count).into(), "runs"));
+        }
+        text
+    }
 }
 
 impl Args {
     fn plan(&self, recorded: &Recorded) -> Plan {
-        let short = recorded.short_replay().filter(|_| !self.whole).inspect(|short| {
-            let [now, before] = [short, &recorded.plan].map(|plan| units::duration_text(plan.suite.duration_ns));
-            note(&format!("note: the faults end after {now}, soon after the time of the violation. --whole plays all {before}"));
-        });
-        let mut plan = short.unwrap_or_else(|| recorded.replay());
+        let mut plan = recorded.replay();
+        if !self.whole
+            && let Some(short) = recorded.short_replay()
+        {
+            let [now, before] = [&short, &plan].map(|plan| units::duration_text(plan.suite.duration_ns));
+            note(&format!(
+                "note: the recorded run was stopped early, so the faults end after {now}. --whole plays all {before}"
+            ));
+            plan = short;
+        }
         plan.suite.system.speed = self.speed.unwrap_or(plan.suite.system.speed);
         plan
     }
@@ -101,14 +186,12 @@ impl Args {
             version: &lab.version,
             ..RunRequest::new(&plan.suite, &recorded.text, "", plan.seed)
         };
-        let violated = violations(&recorded.judged);
-        let first = violated.first().filter(|_| !self.whole && recorded.may_end_at_proof());
+        let last = if self.whole { None } else { recorded.last_violation() };
         let work = |_, (): &(), _: &dyn Fn(String)| {
-            let is_sought =
-                |one: &Check| one.is_violated() && first.is_some_and(|first| first.name == one.name);
+            let is_sought = |one: &Check| one.is_violated() && last.is_some_and(|last| last.name == one.name);
             let supervision = Supervision { is_cancelled: &|| false, is_sought: &is_sought };
             let judged =
-                lab.runner.execute_plan(&request, plan, first.map(|_| supervision), &lab.out, reporter)?;
+                lab.runner.execute_plan(&request, plan, last.map(|_| supervision), &lab.out, reporter)?;
             reporter.judged(&judged);
             let is_cut = was_cut_short(&judged);
             Ok((judged, is_cut))
@@ -132,13 +215,10 @@ fn was_cut_short(judged: &Judged) -> bool {
             .is_some_and(|record| matches!(record.end, EndRecord::Complete | EndRecord::Missed))
 }
 
-fn text(rates: &[(&str, Rate)], cut_short: usize) -> String {
-    let mut lines: Vec<String> = rates
-        .iter()
-        .filter(|(_, rate)| rate.runs > 0)
-        .map(|(check, rate)| format!("`{check}` was violated again in {rate} runs"))
-        .collect();
-    if rates.is_empty() {
+fn text(recurrences: &[Recurrence<'_>], cut_short: usize) -> String {
+    let mut lines: Vec<String> =
+        recurrences.iter().filter(|one| one.rate.runs > 0).map(Recurrence::text).collect();
+    if recurrences.is_empty() {
         lines.push("the recorded run had no violation".to_owned());
     }
     if cut_short > 0 {

@@ -4,6 +4,7 @@ mod cells;
 mod dry;
 mod failover;
 mod load;
+mod resolved;
 pub(super) mod sources;
 
 use std::collections::BTreeSet;

@@ -187,6 +187,12 @@ fn load_one(
     vocabulary: &Vocabulary,
 ) -> Result<Vec<LoadedSuite>, Failure> {
     let (bytes, file, word) = (source.read()?, source.name(), source.word());
+    if let Source::File(path) = source
+        && let Some(run) = super::resolved::run_of(path)
+    {
+        let (suite, text) = super::resolved::read(run, sets, replaced)?;
+        return Ok(vec![LoadedSuite { file, word, text: text.into(), is_found: false, suite }]);
+    }
     if stores::is_store_file(&bytes) {
         return Err(Failure::usage(format!(
             "{file} is a store file, not a suite\n  to run a suite on this store: {}\n  \

@@ -1,6 +1,7 @@
 //! A bug report for the maintainers of a store, in Markdown.
 //!
 //! Invariant: each text of the store or its user stands in a code block or is escaped. A rate is given only if it was measured.
+//! No path names a folder of the user.
 
 use std::fs;
 
@@ -9,6 +10,7 @@ use judge::Judgement;
 use records::rundir::RunDir;
 use serde_json::Value as Json;
 
+use super::local_paths::LocalPaths;
 use super::{Focus, Story, Violation};
 use crate::{Style, cut};
 
@@ -16,6 +18,8 @@ use crate::{Style, cut};
 pub fn draft(dir: &RunDir, judgement: &Judgement) -> Option<String> {
     let story = Story::read(dir, judgement);
     let Violation { check, summary, .. } = story.violation.as_ref()?;
+    let paths = LocalPaths::of(dir, &judgement.plan);
+    let summary = &paths.shorten(summary);
     let environment: Json = dir.read_json("env.json").unwrap_or_default();
     let fact = |name: &str| escaped(environment[name].as_str().unwrap_or("not known"));
     let speed = match judgement.plan.suite.system.speed {
@@ -23,23 +27,24 @@ pub fn draft(dir: &RunDir, judgement: &Judgement) -> Option<String> {
         speed => format!("\n* The clocks of all nodes ran {speed} times as fast as true time."),
     };
     let mut text = story.text(&Focus { width: 110, lines: 45, ..Focus::default() }, Style::Plain);
-    text = text.replace(" See more with --lines, --from, --to or --node.", "");
+    text = paths.shorten(&text.replace(" See more with --lines, --from, --to or --node.", ""));
     // Each crash has the same summary, so its last words tell it from others.
     let exits = judgement.recorded.record.iter().flat_map(|record| &record.unexpected_exits);
     let words = exits.filter(|_| check == judge::NODES_STAY_UP).find_map(|exit| exit.words.as_ref());
-    let title = words.map_or_else(|| summary.clone(), |words| format!("A node ends by itself: {words}"));
+    let title =
+        words.map_or_else(|| summary.clone(), |words| format!("A node crashes: {}", paths.shorten(words)));
     let parts = [
         format!("# {}", escaped(&cut::to(160, &title))),
         format!(
             "## Version\n\n* {}\n* Linux {} on {}, tested with raftcheck {}{speed}",
-            escaped(&story.subject),
+            escaped(&paths.shorten(&story.subject)),
             fact("kernel"),
             fact("machine"),
             fact("raftcheck")
         ),
         format!("## What was promised\n\n{}: {}", escaped(check), escaped(promise(check))),
         format!("## What happened\n\n{}\n\n{}", escaped(&cut::lines(summary)), block("text", &text)),
-        format!("## How to reproduce it\n\n{}", reproduction(dir)),
+        format!("## How to reproduce it\n\n{}", paths.shorten(&reproduction(dir))),
     ];
     Some(parts.join("\n\n") + "\n")
 }

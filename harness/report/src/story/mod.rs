@@ -7,6 +7,7 @@ mod draft;
 pub(crate) mod ending;
 mod faults;
 mod lines;
+mod local_paths;
 mod losses;
 mod message;
 mod roles;

@@ -1,0 +1,66 @@
+//! The paths of the user's machine in a text that is to be published. They become relative to the run directory.
+
+use std::path::{Path, PathBuf};
+
+use records::plan::Plan;
+use records::rundir::RunDir;
+
+/// Folders, each with what replaces it and the slash after it. An inner folder comes before an outer one.
+pub(super) struct LocalPaths(Vec<(PathBuf, &'static str)>);
+
+impl LocalPaths {
+    pub(super) fn of(dir: &RunDir, plan: &Plan) -> Self {
+        let mut folders = vec![(dir.path().to_owned(), "")];
+        // The run carries a copy of the store's files there.
+        folders.extend(plan.suite.system.described.as_ref().map(|store| (store.folder.clone(), "store/")));
+        folders.extend(std::env::home_dir().map(|home| (home, "~/")));
+        folders.retain(|(folder, _)| folder.is_absolute() && folder != Path::new("/"));
+        Self(folders)
+    }
+
+    pub(super) fn shorten(&self, text: &str) -> String {
+        let mut text = relative_to_nodes(text);
+        for (folder, short) in &self.0 {
+            text = text.replace(&format!("{}/", folder.display()), short);
+        }
+        text
+    }
+}
+
+/// Cuts off what stands before `nodes/n1/` in an absolute path. The nodes may have known the run directory under another name.
+fn relative_to_nodes(text: &str) -> String {
+    const NODE: &str = "/nodes/n";
+    let is_boundary = |sign: char| sign.is_whitespace() || "\"'`=(<[".contains(sign);
+    let shorten = |word: &'_ str| match word.rfind(NODE) {
+        Some(at) if word.starts_with('/') && is_of_run(&word[..at]) => word[at + 1..].to_owned(),
+        _ => word.to_owned(),
+    };
+    text.split_inclusive(is_boundary).map(shorten).collect()
+}
+
+/// Whether a folder has the name of a run directory, such as `20260102T030405Z-s7`. A key of a store may have `/nodes/n1` too.
+fn is_of_run(folder: &str) -> bool {
+    let name = folder.rsplit('/').next().unwrap_or_default();
+    name.starts_with(|sign: char| sign.is_ascii_digit()) && name.contains("Z-s")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn paths_of_the_user_are_gone_and_others_stay() {
+        let paths = LocalPaths(vec![("/home/ann/my kv".into(), "store/"), ("/home/ann".into(), "~/")]);
+        for (text, short) in [
+            (
+                "open '/ci/out/s/20260102T030405Z-s7/nodes/n2/data/wal': gone",
+                "open 'nodes/n2/data/wal': gone",
+            ),
+            ("use: /home/ann/my kv/kv.yaml", "use: store/kv.yaml"),
+            ("at /home/ann/.cargo/x.rs:3", "at ~/.cargo/x.rs:3"),
+            ("key /cluster/nodes/n1 in /usr/lib/x.py", "key /cluster/nodes/n1 in /usr/lib/x.py"),
+        ] {
+            assert_eq!(paths.shorten(text), short);
+        }
+    }
+}

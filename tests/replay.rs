@@ -1,0 +1,72 @@
+//! A recorded run, run again: `replay` never says that a violation is gone unless it has played all that matters.
+
+use crate::support::{Done, Place, copy_run, finish, raftcheck, slot};
+
+const STORE: &str = "name: vault
+settings: { habit: { default: none } }
+start: python3 vault.py {name} {address} {data} {habit}
+ready: { get: /alive }
+prepare: { post: /format }
+logs: { never: [PANIC] }
+client:
+  port: 8000
+  read: { get: \"/{key}\", missing: 404 }
+  write: { put: \"/{key}\", body: \"{value}\" }
+";
+const RUN: &str = "runs/s/latest";
+
+fn place_with(steps: &str) -> Place {
+    let place = Place::new();
+    place.write("vault.py", include_str!("reactions/vault.py"));
+    place.write("vault.yaml", STORE);
+    let suite = format!(
+        "version: 1\nname: s\nsystem: {{ use: ./vault.yaml, nodes: 1 }}\n\
+         workload: {{ kind: register, clients: 2, rate: 60/s, keys: 8, mix: {{ read: 3, write: 1 }} }}\n\
+         duration: 10s\nfaults: {{ steps: [{steps}] }}\nquiesce: 3s\n"
+    );
+    place.write("s.yaml", suite);
+    place
+}
+
+fn typed(place: &Place, line: &str) -> Done {
+    finish(raftcheck(&line.split(' ').collect::<Vec<_>>()).current_dir(place.path()))
+}
+
+#[test]
+fn a_replay_goes_on_to_a_later_bug_when_an_earlier_one_is_fixed() {
+    let (place, _slot) =
+        (place_with("wait: 3s, kill: { target: n1, limit: none, for: 100ms }, wait: 1s"), slot());
+    typed(&place, "run s.yaml --out runs --set habit=complains,forgets").exits(1);
+    typed(&place, &format!("replay {RUN} --set habit=forgets"))
+        .exits(1)
+        .prints("`linearizable` was violated again in 1 of 1 runs");
+    typed(&place, &format!("replay {RUN} --set habit=none"))
+        .exits(0)
+        .prints("`linearizable` was violated again in 0 of 1 runs")
+        .prints("`never` was violated again in 0 of 1 runs");
+}
+
+#[test]
+fn a_replay_without_the_program_that_failed_gives_no_rate() {
+    let (place, _slot) = (place_with("pause: { target: n1, limit: none, for: 100ms }, wait: 500ms"), slot());
+    typed(&place, "run s.yaml --out runs -- false").exits(1);
+    typed(&place, &format!("replay {RUN}")).exits(2).prints("`command` was not tested again");
+    assert!(!place.path().join(RUN).join("replayed.json").exists());
+}
+
+#[test]
+fn a_moved_run_runs_from_its_resolved_suite_and_its_draft_names_no_local_folder() {
+    let (first, second, _slot) = (place_with("wait: 1s"), Place::new(), slot());
+    typed(&first, "run s.yaml --out runs --set habit=format-crashes").exits(1);
+    let draft = typed(&first, &format!("report {RUN} --format markdown")).exits(0);
+    assert!(!draft.stdout.contains(&*first.path().to_string_lossy()), "{draft}");
+    copy_run(&first.path().join(RUN).canonicalize().unwrap(), &second.path().join("run"));
+    drop(first);
+    typed(&second, "run run/resolved.yaml")
+        .exits(1)
+        .complains("that the run carries")
+        .prints("nodes-stay-up");
+    let resolved = std::fs::read_to_string(second.path().join("run/resolved.yaml")).unwrap();
+    second.write("run/resolved.yaml", resolved.replace("clients: 2", "clients: 3"));
+    typed(&second, "run run/resolved.yaml").exits(64).complains("edit suite.yaml");
+}
