@@ -4,7 +4,8 @@ use std::fs::File;
 use std::io::{BufRead, BufReader, Write};
 use std::os::unix::fs::PermissionsExt;
 use std::os::unix::net::UnixStream;
-use std::process::Command;
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command, Stdio};
 
 use raftcheck_client::{Cluster, json};
 
@@ -130,4 +131,55 @@ fn a_write_that_a_program_has_not_recorded_is_no_violation() {
     let write = r#"exec 3<>/dev/tcp/10.77.0.1/7001; printf "PUT /kv/x HTTP/1.0\r\nContent-Length: 1\r\n\r\n2" >&3; head -1 <&3"#;
     let done = typed(&place, &format!("put x 1\n!bash -c '{write}'\nget x\n"), &["--nodes", "1"]);
     done.exits(2).prints("recorded call");
+}
+
+/// A session without a prompt, and its socket.
+fn session(place: &Place) -> (Child, PathBuf) {
+    let mut command = up(place, &["--out", "runs", "--nodes", "1", "--no-prompt"]);
+    let child = command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("start");
+    let socket = || {
+        let folders = std::fs::read_dir(place.path()).ok()?.flatten();
+        folders.map(|folder| folder.path().join("socket")).find(|socket| socket.exists())
+    };
+    (child, until(DEADLINE, socket).expect("a socket"))
+}
+
+fn send(socket: &Path, request: &str) -> BufReader<UnixStream> {
+    let mut stream = UnixStream::connect(socket).expect("connect");
+    stream.set_read_timeout(Some(DEADLINE)).expect("timeout");
+    writeln!(stream, "{request}").expect("write");
+    BufReader::new(stream)
+}
+
+fn reply(mut stream: BufReader<UnixStream>) -> String {
+    let mut line = String::new();
+    stream.read_line(&mut line).expect("a reply");
+    line
+}
+
+#[test]
+fn a_long_wait_blocks_nobody_once_its_client_is_gone_and_never_blocks_the_end() {
+    const WAIT: &str = r#"{"op":"step","step":"wait 50m"}"#;
+    let (place, _slot) = (Place::new(), slot());
+    let (mut child, socket) = session(&place);
+    drop(send(&socket, WAIT));
+    // A client that has only finished sending, as `nc` does, still gets its answer.
+    let patient = send(&socket, r#"{"op":"step","step":"wait 400ms"}"#);
+    patient.get_ref().shutdown(std::net::Shutdown::Write).expect("shutdown");
+    assert!(reply(patient).contains(r#""ok":true"#));
+    let waiting = send(&socket, WAIT);
+    assert!(reply(send(&socket, r#"{"op":"status"}"#)).contains(r#""ok":true"#));
+    assert!(reply(send(&socket, r#"{"op":"leave"}"#)).contains(r#""ok":true"#));
+    assert!(reply(waiting).contains(r#""ok":false"#));
+    assert_eq!(support::ended(&mut child).code(), Some(4));
+}
+
+#[test]
+fn a_killed_session_leaves_no_socket() {
+    let (place, _slot) = (Place::new(), slot());
+    let (mut child, socket) = session(&place);
+    child.kill().expect("kill");
+    child.wait().expect("wait");
+    let folder = socket.parent().expect("a folder");
+    until(DEADLINE, || (!folder.exists()).then_some(())).expect("the folder is removed");
 }

@@ -6,7 +6,9 @@ use std::fs::Permissions;
 use std::io::{self, BufRead, BufReader, ErrorKind, Write};
 use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::os::unix::net::UnixStream;
+use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
+use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
 use basics::exit::Failure;
@@ -23,8 +25,15 @@ const FOLDER_BYTES_MAX: usize = 75;
 /// How often the one who waits for a reply gets a turn.
 pub(super) const TICK: Duration = Duration::from_millis(100);
 
-/// The directory of a socket. It is removed with this value.
-pub(super) struct Place(TempDir);
+/// Removes the directory `$1` and its socket when its standard input ends.
+const CLEAN_UP: &str = r#"read -r _; rm -f -- "$1/socket"; rmdir -- "$1""#;
+
+/// The directory of a socket. It is removed with this value, and also if this process is killed.
+pub(super) struct Place {
+    directory: TempDir,
+    /// Without a shell there is none, and only a kill leaves the directory behind.
+    cleaner: Option<Child>,
+}
 
 impl Place {
     pub(super) fn new() -> Result<Self, Failure> {
@@ -32,11 +41,25 @@ impl Place {
             .prefix(PREFIX)
             .permissions(Permissions::from_mode(0o700))
             .tempdir_in(folder());
-        made.map(Self).map_err(|error| Failure::harness(format!("the socket has no place: {error}")))
+        let directory =
+            made.map_err(|error| Failure::harness(format!("the socket has no place: {error}")))?;
+        let mut shell = Command::new("sh");
+        shell.args(["-c", CLEAN_UP, "sh"]).arg(directory.path()).process_group(0);
+        let cleaner = shell.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null()).spawn().ok();
+        Ok(Self { directory, cleaner })
     }
 
     pub(super) fn socket(&self) -> PathBuf {
-        self.0.path().join(FILE)
+        self.directory.path().join(FILE)
+    }
+}
+
+impl Drop for Place {
+    fn drop(&mut self) {
+        if let Some(cleaner) = &mut self.cleaner {
+            // This closes its input first.
+            let _ = cleaner.wait();
+        }
     }
 }
 
@@ -57,7 +80,7 @@ pub(super) fn find() -> Result<PathBuf, Failure> {
             && entry.metadata().is_ok_and(|found| found.is_dir() && found.uid() == geteuid().as_raw())
     };
     let places = std::fs::read_dir(folder()).into_iter().flatten().flatten().filter(is_own);
-    // A raftcheck that was killed leaves its socket behind.
+    // A socket may outlive its session, for example after a crash of the host.
     let mut found: Vec<PathBuf> = places
         .map(|place| place.path().join(FILE))
         .filter(|socket| UnixStream::connect(socket).is_ok())

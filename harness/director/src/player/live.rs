@@ -4,8 +4,11 @@
 //! nothing but itself.
 
 use events::moment::Moment;
+use records::Nanos;
 use script::model::ScriptStep;
 
+use super::program::Opcode;
+use super::threads::{Thread, ThreadState};
 use super::{Player, ScriptCommand};
 
 /// Whether more steps may come.
@@ -15,6 +18,8 @@ pub(super) enum Supply {
     Closed,
     /// A step is being played.
     Busy,
+    /// A step is being played, and must not wait any more.
+    Abandoned,
     Idle,
 }
 
@@ -33,9 +38,32 @@ impl Player {
         }
     }
 
+    pub(super) fn abandon(&mut self) {
+        if self.supply == Supply::Busy {
+            self.supply = Supply::Abandoned;
+        }
+    }
+
+    /// Ends an abandoned step that waits. Its actions and calls finish first, so none is left half done.
+    pub(super) fn give_up_waiting(&mut self, now: Nanos, out: &mut Vec<ScriptCommand>) {
+        let is_acting =
+            |thread: &Thread| matches!(thread.state, ThreadState::Doing(_) | ThreadState::Calling(_));
+        if self.supply != Supply::Abandoned || self.missed.is_some() || self.threads.iter().any(is_acting) {
+            return;
+        }
+        let is_waiting = |thread: &Thread| {
+            thread.state == ThreadState::Looking
+                && matches!(self.program.instructions[thread.pc].what, Opcode::Wait { .. })
+        };
+        if let Some(index) = self.threads.iter().position(is_waiting) {
+            self.miss(index, now, "its client has gone, or the session is ending".to_owned(), out);
+        }
+    }
+
     /// Tells that the step has ended, if it has.
     pub(super) fn settle(&mut self, out: &mut Vec<ScriptCommand>) {
-        if self.supply == Supply::Busy && (self.missed.is_some() || self.threads[0].is_over()) {
+        let is_playing = matches!(self.supply, Supply::Busy | Supply::Abandoned);
+        if is_playing && (self.missed.is_some() || self.threads[0].is_over()) {
             self.supply = Supply::Idle;
             self.threads.truncate(1);
             self.threads[0].abandon();

@@ -72,6 +72,8 @@ pub enum ScriptEvent {
     },
     /// The next step of a choreography that stays open.
     Given(Box<ScriptStep>),
+    /// Nobody wants the result of that step any more. It is missed at its next wait.
+    Abandoned,
     /// No more steps will be given.
     Closed,
 }
@@ -189,6 +191,7 @@ impl Player {
     /// Begins, or goes on because a time has come.
     pub fn tick(&mut self, now: Nanos, out: &mut Vec<ScriptCommand>) {
         self.go_on(now, out);
+        self.give_up_waiting(now, out);
         self.settle(out);
     }
 
@@ -221,6 +224,7 @@ impl Player {
             ScriptEvent::Executed { ticket, result } => self.executed(now, ticket, result, out),
             ScriptEvent::Ended { number, outcome } => self.ended(number, outcome),
             ScriptEvent::Given(step) => self.take(&step),
+            ScriptEvent::Abandoned => self.abandon(),
             ScriptEvent::Closed => self.supply = Supply::Closed,
             ScriptEvent::Happened { events } => {
                 self.scene.events.extend(events);

@@ -129,7 +129,7 @@ impl Timeline {
                     let body = EventBody::Complete(Outcome::Unknown("its program is gone".to_owned()));
                     self.record(&Event { time: now, process, node: None, body })?;
                 }
-                return Ok(None);
+                return self.next_step(now);
             }
         };
         let mut end = None;

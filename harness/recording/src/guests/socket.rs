@@ -3,9 +3,11 @@
 //! Invariant: only the user of the run is heard. Each request gets one reply, in order, and the end of a connection is told to the
 //! timeline. Reference: `SO_PEERCRED` in unix(7).
 
+use std::time::Duration;
+
 use serde::Deserialize;
 use serde_json::{Value, json};
-use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
+use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader, Interest, Ready};
 use tokio::net::{UnixListener, UnixStream};
 use tokio::sync::mpsc::UnboundedSender;
 use tokio::sync::oneshot;
@@ -14,6 +16,7 @@ use super::calls::{Completed, Invoked};
 
 /// The longest request.
 const LINE_BYTES_MAX: u64 = 16 << 20;
+const HANG_UP_POLL: Duration = Duration::from_millis(100);
 
 #[derive(Debug, Deserialize)]
 #[serde(tag = "op", rename_all = "kebab-case")]
@@ -62,7 +65,7 @@ pub(super) async fn serve<T: From<GuestEvent> + Send + 'static>(
             Err(error) => {
                 tracing::warn!("a guest could not be heard: {error}");
                 // Without descriptors, the next attempt would fail at once.
-                tokio::time::sleep(std::time::Duration::from_millis(100)).await;
+                tokio::time::sleep(Duration::from_millis(100)).await;
                 continue;
             }
         };
@@ -95,7 +98,10 @@ async fn converse<T: From<GuestEvent>>(
             Ok(request) => {
                 let (reply, answer) = oneshot::channel();
                 let _ = events.send(GuestEvent::Asked { connection, request, reply }.into());
-                answer.await.unwrap_or_else(|_| Err("the run is over".to_owned()))
+                tokio::select! {
+                    answer = answer => answer.unwrap_or_else(|_| Err("the run is over".to_owned())),
+                    () = hung_up(stream.get_ref()) => return Ok(()),
+                }
             }
         };
         let (ok, mut reply) = (answer.is_ok(), answer.unwrap_or_else(|error| json!({ "error": error })));
@@ -103,6 +109,17 @@ async fn converse<T: From<GuestEvent>>(
         stream.write_all(format!("{reply}\n").as_bytes()).await?;
         if is_cut {
             return Ok(());
+        }
+    }
+}
+
+/// Returns when the peer can read no reply any more. A peer that has only shut down its sending side still waits for one.
+async fn hung_up(stream: &UnixStream) {
+    loop {
+        // A socket is nearly always writable, so this does not wait by itself.
+        tokio::time::sleep(HANG_UP_POLL).await;
+        if stream.ready(Interest::WRITABLE).await.is_ok_and(Ready::is_write_closed) {
+            return;
         }
     }
 }

@@ -114,8 +114,21 @@ impl Timeline {
         self.next_step(now)
     }
 
-    /// Begins the first step of the queue that can be played, unless one is being played.
+    /// Goes on with the queue. No step keeps others waiting when its client has gone, or when somebody wants to leave.
     pub(super) fn next_step(&mut self, now: Nanos) -> Result<Option<RunEnd>> {
+        if let Some(end) = self.begin_step(now)? {
+            return Ok(Some(end));
+        }
+        let Some(Guests { steps: Some(steps), .. }) = &self.guests else { return Ok(None) };
+        let Some((_, _, reply)) = &steps.playing else { return Ok(None) };
+        if reply.is_closed() || steps.queue.iter().any(|(line, _)| line.is_none()) {
+            return self.tell_steps(now, ScriptEvent::Abandoned);
+        }
+        Ok(None)
+    }
+
+    /// Begins the first step of the queue that can be played, unless one is being played.
+    fn begin_step(&mut self, now: Nanos) -> Result<Option<RunEnd>> {
         let (leader, is_open) = (self.shown_leader(), self.phase() == Phase::Faults);
         let Some(Guests { steps: Some(steps), record, .. }) = &mut self.guests else { return Ok(None) };
         while steps.playing.is_none()
