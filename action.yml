@@ -68,3 +68,6 @@ runs:
         path: |
           ${{ steps.gate.outputs.runs }}
           !${{ steps.gate.outputs.runs }}/**/nodes/*/data/**
+          !${{ steps.gate.outputs.runs }}/**/nodes/*/copies/**
+          !${{ steps.gate.outputs.runs }}/**/nodes/*/home/**
+          !${{ steps.gate.outputs.runs }}/**/nodes/*/tmp/**
